@@ -61,6 +61,48 @@ bootstrap:
     # -- Its key
     key: token
 
+tls:
+  members:
+    # -- Members prove themselves to each other and encrypt. To turn it off in a running cluster, see [TLS](#tls)
+    enabled: true
+    # -- Shared secrets, each `{generated: ID}` or `{existingSecret: NAME, key: secret}`. Members that share one of them accept each other
+    secrets: [{generated: a}]
+    # -- Certificates, each `{generated: ID}`, `{certManager: ID}` or `{existingSecret: NAME}`. Members show the first and trust the authorities of all
+    certificates: []
+    # -- Secret whose key `ca.crl` lists withdrawn certificates of members
+    crlSecret: ""
+    # -- Never accept plain text from members: not before the cluster has closed, and not after `whitewater peers open`
+    refusePlainText: false
+    # -- Confirms an upgrade that may lock members out: the number of its revision. The refusal names it
+    confirmRevision:
+  clients:
+    # -- Certificates, written as those of the members. Clients see the first; further ones are made in advance, for a change of the authority
+    certificates: []
+    # -- Secrets whose key `ca.crt` holds authorities of clients. Each client that uses TLS then needs a certificate from one of them
+    caSecrets: []
+    # -- Secret whose key `ca.crl` lists withdrawn certificates of clients
+    crlSecret: ""
+    # -- Refuse clients without TLS. Probes and metrics stay open
+    refusePlainText: false
+
+auth:
+  # -- Create the user root and require users, if that was never on in this cluster ([more](#users-and-rights))
+  enabled: false
+  rootPassword:
+    # -- Secret with root's first password. A later change of it has no effect
+    existingSecret: ""
+    # -- Its key
+    key: password
+  jwt:
+    # -- Secret with the private key that signs JSON web tokens. Empty: simple tokens
+    existingSecret: ""
+    # -- Its key
+    key: jwt.key
+    # -- `RS`, `PS`, `ES` or `HS` with 256, 384 or 512, or `EdDSA`
+    signMethod: RS256
+    # -- Lifetime of a token
+    ttl: 5m
+
 # -- Further options of the server, for example `log_level: debug`; `whitewater serve -h` lists them. Those marked `live` change without a restart,
 # within two minutes. Other changes restart the members, one at a time. `extraEnv` wins over it
 config: {}
@@ -155,7 +197,7 @@ scaleIn:
   # -- Confirms a shrink after an upgrade that added members and failed: the number of that revision. The refusal names it
   # ([why](#change-the-number-of-members))
   despiteFailedRevision:
-  # -- Resources of the Job's pod
+  # -- Resources of the Job's pod, and of the Job that generates secrets
   resources:
     requests: {cpu: 10m, memory: 32Mi}
 
@@ -252,9 +294,9 @@ rbac:
 networkPolicy:
   # -- Create a NetworkPolicy: only members reach port 8090, and members reach only each other, DNS and the API server
   enabled: true
-  # -- Who may use the client port 2379, as `from` of a NetworkPolicy. Empty: everybody. There is no authentication yet
+  # -- Who may use the client port 2379, as `from` of a NetworkPolicy. Empty: everybody
   clients: []
-  # -- Who may scrape metrics, if `networkPolicy.clients` is set
+  # -- Who may scrape metrics, if `networkPolicy.clients` or `metrics.port` is set
   monitoring: []
   # -- Ports of the DNS servers' pods; `[5353]` on OpenShift
   dnsPorts: [53]
@@ -266,6 +308,8 @@ networkPolicy:
   extraEgress: []
 
 metrics:
+  # -- A port with only metrics and probes, for example 2381. Probes and monitors then use it, and `networkPolicy.monitoring` reaches no other port
+  port:
   serviceMonitor:
     # -- Create a ServiceMonitor (needs the Prometheus operator)
     enabled: false
@@ -364,6 +408,10 @@ patches:
   roleBinding: {}
   # -- For the Job that removes members
   scaleInJob: {}
+  # -- For the Job that generates secrets where the chart is rendered without a cluster
+  secretsJob: {}
+  # -- For cert-manager's Certificates of members and clients
+  certificates: {}
   # -- For the pods of `helm test`
   testPods: {}
 

@@ -106,8 +106,10 @@ class Cluster:
         self.add("secrets", *(release_record(i + 1, status) for i, status in enumerate(revisions)))
         self.add("persistentvolumeclaims", *(one if isinstance(one, dict) else volume_claim(one) for one in claims))
         self.add("pods", *pods)
+        self.objects[f"/api/v1/namespaces/{NAMESPACE}/services"] = {"kind": "ServiceList", "apiVersion": "v1", "metadata": {}, "items": []}
         if replicas is None:
             return
+        self.add("secrets", {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "ww-whitewater-members-a", "namespace": NAMESPACE}})
         self.add("services", {"apiVersion": "v1", "kind": "Service", "metadata": {
             "name": "ww-whitewater-headless", "namespace": NAMESPACE, "creationTimestamp": MADE}})
         if budget:  # when the members were last all ready, or stopped being so
@@ -167,7 +169,7 @@ class Cluster:
                 pass
 
         self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        threading.Thread(target=self.server.serve_forever, daemon=True).start()
+        threading.Thread(target=self.server.serve_forever, args=(0.02,), daemon=True).start()  # shutdown waits for this interval
         self.folder = tempfile.TemporaryDirectory()
         self.kubeconfig = pathlib.Path(self.folder.name) / "kubeconfig"
         port = self.server.server_address[1]

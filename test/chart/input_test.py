@@ -124,6 +124,8 @@ class Input(unittest.TestCase):
         patches = helm.with_values({f"patches.{key}": {"metadata": {"annotations": {"patch": key}}} for key in keys})
         with helm.Cluster(6) as cluster:  # more than are wanted, so that there is the Job too
             texts = [cluster.upgrade(*EVERYTHING, *patches, "--set", "service.perPod.enabled=true"),
-                     cluster.upgrade(*patches, "--set", "metrics.podMonitor.enabled=true")]
-        seen = [one["metadata"]["annotations"].get("patch") for text in texts for one in yaml.safe_load_all(text) if one]
+                     cluster.upgrade(*patches, "--set", "metrics.podMonitor.enabled=true",
+                                     *helm.with_values({"tls.clients.certificates": [{"certManager": "a", "issuerRef": {"name": "own"}}]}))]
+        objects = [one for text in texts for one in yaml.safe_load_all(text) if one] + [one for one in render(*patches) if one["kind"] == "Job"]
+        seen = [one["metadata"]["annotations"].get("patch") for one in objects]
         self.assertEqual(set(keys), set(seen))

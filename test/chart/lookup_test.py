@@ -78,7 +78,7 @@ class Upgrades(unittest.TestCase):
         for replicas in (3, 2):
             with self.subTest(replicas=replicas), helm.Cluster(replicas) as cluster:
                 self.assertNotIn("kind: Job", cluster.upgrade())
-        self.assertNotIn("kind: Job", helm.template())
+        self.assertNotIn("scale-in", helm.template())
 
     def test_shrinking_below_the_majority_without_the_job_is_refused(self):
         with helm.Cluster(5) as cluster:

@@ -25,11 +25,19 @@ GUARDS = [
     ({"config.election_timeout_ms": "0.2m"}, "request_timeout_ms: 7000 ms must not be less than election_timeout_ms (12000 ms)"),
     ({"config.log_segment_bytes": "5MB"}, "log_segment_bytes: 5000000 is not a multiple of 4 KiB"),
     ({"config.log_budget_bytes": "31M"}, "log_budget_bytes: 32505856 bytes must hold at least two segments of 16777216 bytes"),
+    ({"metrics.port": 2379}, "Take another one"),
+    ({"tls.members.secrets": []}, "neither a secret nor a certificate"),
+    ({"tls.members.crlSecret": "a"}, "no certificates that it could withdraw"),
+    ({"tls.clients.refusePlainText": True}, "need a certificate that clients see"),
+    ({"config.client_cert_auth": True}, "clients are not asked for certificates"),
+    ({"auth.enabled": True, "tls.members.enabled": False}, "need the members' secret or certificate"),
+    ({"auth.enabled": True}, "root needs a first password"),
+    ({"tls.clients.certificates": [{"generated": "a"}], "config.cert_file": "/a"}, "already set cert_file"),
 ]
 
 # Five reasons are given in two ways: a budget, the grace period, a label of the selectors, two times.
 GUARDS_TRIED_HERE = len(GUARDS) - 5
-GUARDS_TRIED_ELSEWHERE = 14  # those that need a cluster, and those of names and texts
+GUARDS_TRIED_ELSEWHERE = 18  # those that need a cluster, and those of names and texts
 
 SCHEMA = [
     ({"replicas": 3}, "replicas"),
@@ -76,6 +84,7 @@ SCHEMA = [
     ({"fullnameOverride": "Upper"}, "fullnameOverride"),
     ({"bootstrap.expect": 0}, "expect"),
     ({"tls": {"enabled": True}}, "tls"),
+    ({"tls.members.secrets": [{"generated": "a", "existingSecret": "b"}]}, "secrets"),
     ({"commonLabels": {"a": 1}}, "commonLabels"),
     ({"scaleIn.stepTimeout": "soon"}, "stepTimeout"),
 ]

@@ -12,8 +12,9 @@ SOURCES = helm.ROOT / "src"
 NO_OPTIONS = {"WHITEWATER_CONFIG", "WHITEWATER_ENDPOINTS"}
 SET_BY_CHART = {"name", "pod_ip", "pod_uid", "zone", "node_name", "data_dir", "listen", "listen_client", "advertise", "discovery", "peers", "peers_file", "label_selector",
                 "kubernetes_folder", "service_name", "service_port_name", "namespace", "bootstrap_expect", "bootstrap_first", "bootstrap_token",
-                "bootstrap_single", "drain_delay_ms", "rejoin_removed"}
-NOT_FOR_THE_CHART = {"refuse_plain_text"}  # its hooks and tests come from other pods and speak plain text
+                "bootstrap_single", "drain_delay_ms", "rejoin_removed", "listen_metrics", "refuse_plain_text", "root_password_file",
+                "peer_secret_file", "peer_cert_file", "peer_key_file", "peer_trusted_ca_file", "peer_crl_file", "peer_cert_allowed_hostname",
+                "peer_refuse_plain_text"}
 
 
 def read(path):
@@ -96,7 +97,7 @@ class Sources(unittest.TestCase):
         self.assertGreater(len(used), 12)
 
     def test_options_of_the_configuration_file(self):
-        self.assertEqual(set(options()) - SET_BY_CHART - NOT_FOR_THE_CHART, set(self.schema["properties"]["config"]["properties"]))
+        self.assertEqual(set(options()) - SET_BY_CHART, set(self.schema["properties"]["config"]["properties"]))
         self.assertLessEqual(SET_BY_CHART, set(options()))
         for name in self.schema["properties"]["config"]["properties"]:
             self.assertEqual(f"WHITEWATER_{name.upper()}", options()[name], "by this name it stands in the pod template")
@@ -150,12 +151,12 @@ class Sources(unittest.TestCase):
 
     def test_verbs_and_flags(self):
         verbs = set(re.findall(r'verb\("([a-z]+)"|add_subcommand\("([a-z]+)"', read("cli/arguments.cpp")))
-        verbs = {a or b for a, b in verbs} | {"serve", "discover"}
+        verbs = {a or b for a, b in verbs} | {"serve", "discover", "create-secret"}
         lines = [container["args"] for container in self.containers() if "args" in container and "command" not in container]
         lines += [container["lifecycle"]["preStop"]["exec"]["command"][1:] for container in self.containers() if "lifecycle" in container]
-        self.assertEqual({"serve", "discover", "scale", "drain", "put", "get", "del", "doctor"}, {line[0] for line in lines})
+        self.assertEqual({"serve", "discover", "scale", "drain", "put", "get", "del", "doctor", "create-secret"}, {line[0] for line in lines})
         self.assertLessEqual({line[0] for line in lines}, verbs)
-        texts = read("cli/arguments.cpp") + "".join(path.read_text() for path in (SOURCES / "cli").glob("discover*.cpp"))
+        texts = "".join(path.read_text() for path in (SOURCES / "cli").glob("*.cpp"))
         for line in lines:
             for flag in (word.split("=")[0] for word in line if word.startswith("--") and line[0] != "serve"):
                 self.assertIn(f'"{flag}"', texts)
@@ -163,7 +164,7 @@ class Sources(unittest.TestCase):
     def test_exit_code_of_a_refusal(self):
         """With which the Job that removes members is not tried again."""
         code = re.search(r"refused = (\d+),", read("cli/client_commands.hpp"))[1]
-        jobs = [one["spec"] for one in self.renders if one["kind"] == "Job"]
+        jobs = [one["spec"] for one in self.renders if one["kind"] == "Job" and one["metadata"]["name"].endswith("-scale-in")]
         self.assertTrue(jobs)
         for job in jobs:
             self.assertEqual([{"action": "FailJob", "onExitCodes": {"containerName": "scale-in", "operator": "In", "values": [int(code)]}}],

@@ -154,6 +154,16 @@
   for: 1h
   labels: {severity: warning}
   summary: The certificate that clients of {{ $labels.pod }} see expires in {{ $value | humanizeDuration }}
+- alert: WhitewaterPeerCertificateExpires
+  expr: (whitewater_peer_certificate_expiry_timestamp_seconds{SELECTOR} > 0) - time() < 21 * 86400
+  for: 1h
+  labels: {severity: warning}
+  summary: The certificate that {{ $labels.pod }} shows to other members expires in {{ $value | humanizeDuration }}
+- alert: WhitewaterPeersOpen
+  expr: count by (namespace) (whitewater_peer_tls_enabled{SELECTOR} == 1 and whitewater_peers_closed{SELECTOR} == 0) > 0
+  for: 90m  # longer than the hour of `whitewater peers open`
+  labels: {severity: warning}
+  summary: "{{ $value }} members have a secret or certificate, but the cluster is still open to members without one"
 - alert: WhitewaterRestarts
   expr: changes(process_start_time_seconds{SELECTOR}[30m]) > 2
   labels: {severity: warning}

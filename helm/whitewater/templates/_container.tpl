@@ -79,18 +79,24 @@
 {{- else if .Values.bootstrap.token }}
 - {name: WHITEWATER_BOOTSTRAP_TOKEN, value: {{ include "whitewater.text" (list .Values.bootstrap.token "bootstrap.token") | quote }}}
 {{- end }}
+{{- with .Values.metrics.port }}
+- {name: WHITEWATER_LISTEN_METRICS, value: ":{{ . }}"}
+{{- end }}
+{{- range include "whitewater.credentialsEnv" (list . "member") | fromJsonArray }}
+- {{ toJson . }}
+{{- end }}
 {{- include "whitewater.startOptionsEnv" . }}
 {{- with .Values.extraEnv }}
 {{ toYaml . }}
 {{- end }}
 {{- end -}}
 
-{{/* (list name path settings): a probe of the kubelet. */}}
+{{/* (list name path settings port): a probe of the kubelet. */}}
 {{- define "whitewater.probe" -}}
 {{- $settings := index . 2 -}}
 {{- if $settings.enabled }}
 {{ index . 0 }}:
-  httpGet: {path: {{ index . 1 }}, port: raft, scheme: HTTP}
+  httpGet: {path: {{ index . 1 }}, port: {{ index . 3 }}, scheme: HTTP}
   {{- toYaml (omit $settings "enabled") | nindent 2 }}
 {{- end }}
 {{- end -}}
@@ -110,6 +116,9 @@ args:
 ports:
   - {name: raft, containerPort: 8090, protocol: TCP}
   - {name: client, containerPort: 2379, protocol: TCP}
+  {{- with .Values.metrics.port }}
+  - {name: metrics, containerPort: {{ . }}, protocol: TCP}
+  {{- end }}
 env:
   {{- include "whitewater.env" . | nindent 2 }}
   {{- with include "whitewater.leftoverEnv" . | trim }}
@@ -120,9 +129,10 @@ envFrom:
   {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- if not .Values.diagnosticMode.enabled }}
-{{- include "whitewater.probe" (list "startupProbe" "/startupz" .Values.probes.startup) }}
-{{- include "whitewater.probe" (list "livenessProbe" "/livez" .Values.probes.liveness) }}
-{{- include "whitewater.probe" (list "readinessProbe" "/readyz" .Values.probes.readiness) }}
+{{- $port := empty .Values.metrics.port | ternary "raft" "metrics" }}
+{{- include "whitewater.probe" (list "startupProbe" "/startupz" .Values.probes.startup $port) }}
+{{- include "whitewater.probe" (list "livenessProbe" "/livez" .Values.probes.liveness $port) }}
+{{- include "whitewater.probe" (list "readinessProbe" "/readyz" .Values.probes.readiness $port) }}
 {{- if .Values.drain.enabled }}
 {{- /* Also where there is one member: the last one must not restart when the others go. */}}
 lifecycle:
@@ -146,6 +156,9 @@ volumeMounts:
   - {name: service-account, mountPath: {{ .Values.discovery.kubernetes.mountPath }}, readOnly: true}
   {{- else if eq .Values.discovery.mode "file" }}
   - {name: peers, mountPath: /config, readOnly: true}
+  {{- end }}
+  {{- with include "whitewater.credentialsMount" (list . "member") }}
+  - {{ . }}
   {{- end }}
   {{- with .Values.extraVolumeMounts }}
   {{- toYaml . | nindent 2 }}

@@ -3,6 +3,7 @@
 {{- include "whitewater.nameGuards" . -}}
 {{- include "whitewater.optionsGuards" . -}}
 {{- include "whitewater.scalingGuards" . -}}
+{{- include "whitewater.credentialsGuards" . -}}
 {{- $n := int .Values.replicaCount -}}
 {{- $expect := int (include "whitewater.expect" .) -}}
 {{- $stated := int .Values.bootstrap.expect -}}
@@ -42,7 +43,10 @@
 {{- if and .Values.metrics.serviceMonitor.enabled .Values.metrics.podMonitor.enabled -}}
 {{- fail "metrics: with a ServiceMonitor and a PodMonitor each member is scraped twice, and sums over members are wrong. Enable one of them" -}}
 {{- end -}}
-{{- $set := list "POD_NAME" "POD_IP" "WHITEWATER_POD_UID" "WHITEWATER_NODE_NAME" "NAMESPACE" "SERVICE_NAME" "SERVICE_PORT_NAME" "LABEL_SELECTOR" "PEERS_FILE" "WHITEWATER_CONFIG" "WHITEWATER_DATA_DIR" "WHITEWATER_DISCOVERY" "WHITEWATER_LISTEN" "WHITEWATER_LISTEN_CLIENT" "WHITEWATER_ENDPOINTS" "WHITEWATER_DRAIN_DELAY_MS" "WHITEWATER_KUBERNETES_FOLDER" "WHITEWATER_REJOIN_REMOVED" "WHITEWATER_BOOTSTRAP_EXPECT" "WHITEWATER_BOOTSTRAP_FIRST" "WHITEWATER_BOOTSTRAP_SINGLE" "WHITEWATER_BOOTSTRAP_TOKEN" -}}
+{{- if has (int .Values.metrics.port) (list 2379 8090) -}}
+{{- fail "metrics.port: 2379 and 8090 are the ports of clients and members. Take another one, for example 2381" -}}
+{{- end -}}
+{{- $set := list "POD_NAME" "POD_IP" "WHITEWATER_POD_UID" "WHITEWATER_NODE_NAME" "NAMESPACE" "SERVICE_NAME" "SERVICE_PORT_NAME" "LABEL_SELECTOR" "PEERS_FILE" "WHITEWATER_CONFIG" "WHITEWATER_DATA_DIR" "WHITEWATER_DISCOVERY" "WHITEWATER_LISTEN" "WHITEWATER_LISTEN_CLIENT" "WHITEWATER_LISTEN_METRICS" "WHITEWATER_ENDPOINTS" "WHITEWATER_DRAIN_DELAY_MS" "WHITEWATER_KUBERNETES_FOLDER" "WHITEWATER_REJOIN_REMOVED" "WHITEWATER_BOOTSTRAP_EXPECT" "WHITEWATER_BOOTSTRAP_FIRST" "WHITEWATER_BOOTSTRAP_SINGLE" "WHITEWATER_BOOTSTRAP_TOKEN" -}}
 {{- range .Values.extraEnv -}}
 {{- if has .name $set -}}
 {{- fail (printf "extraEnv: %s is set by the chart and cannot be set twice" .name) -}}

@@ -89,7 +89,7 @@ imagePullSecrets:
 {{- $root := index . 0 -}}
 {{- $object := index . 2 | fromYaml -}}
 {{- if hasKey $object "Error" }}{{ fail (printf "%s is no YAML: %s" (index . 1) $object.Error) }}{{ end -}}
-{{- toYaml (mergeOverwrite $object (index $root.Values.patches (index . 1) | deepCopy)) -}}
+{{- toYaml (mergeOverwrite $object (index $root.Values.patches (index . 1) | default dict | deepCopy)) -}}
 {{- end -}}
 
 {{/* The number of the first pod: Kubernetes counts from 0 where spec.ordinals says nothing. (list StatefulSet). */}}

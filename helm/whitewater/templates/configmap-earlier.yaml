@@ -20,7 +20,7 @@ data:
 {{- end -}}
 
 {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) -}}
-{{- $wanted := include "whitewater.patched" (list . "statefulSet" (include "whitewater.statefulSet" .)) | fromYaml -}}
+{{- $wanted := include "whitewater.patchedStatefulSet" . | fromYaml -}}
 {{- $isUsed := include "whitewater.mountsEarlierSettings" (list . $wanted) -}}
 {{- if and $live (lookup "v1" "ConfigMap" .Release.Namespace (include "whitewater.fullname" .)) -}}
 {{- $isReplaced := eq (dig "status" "updatedReplicas" 0 $live | int) (int $live.spec.replicas) -}}

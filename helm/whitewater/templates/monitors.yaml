@@ -1,7 +1,8 @@
-{{/* Where and how often a member is scraped. */}}
+{{/* Where and how often a member is scraped: (list root values-of-the-monitor). */}}
 {{- define "whitewater.scrape" -}}
-- port: client
+- port: {{ empty (index . 0).Values.metrics.port | ternary "client" "metrics" }}
   path: /metrics
+  {{- with index . 1 }}
   interval: {{ .interval }}
   {{- with .scrapeTimeout }}
   scrapeTimeout: {{ . }}
@@ -13,6 +14,7 @@
   {{- with .metricRelabelings }}
   metricRelabelings:
     {{- toYaml . | nindent 4 }}
+  {{- end }}
   {{- end }}
 {{- end -}}
 
@@ -30,7 +32,7 @@ spec:
   namespaceSelector:
     matchNames: [{{ .Release.Namespace | quote }}]
   endpoints:
-    {{- include "whitewater.scrape" .Values.metrics.serviceMonitor | nindent 4 }}
+    {{- include "whitewater.scrape" (list . .Values.metrics.serviceMonitor) | nindent 4 }}
 {{- end -}}
 
 {{- define "whitewater.podMonitor" -}}
@@ -45,7 +47,7 @@ spec:
   namespaceSelector:
     matchNames: [{{ .Release.Namespace | quote }}]
   podMetricsEndpoints:
-    {{- include "whitewater.scrape" .Values.metrics.podMonitor | nindent 4 }}
+    {{- include "whitewater.scrape" (list . .Values.metrics.podMonitor) | nindent 4 }}
 {{- end -}}
 
 {{- if .Values.metrics.serviceMonitor.enabled }}

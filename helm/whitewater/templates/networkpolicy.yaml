@@ -26,8 +26,16 @@ spec:
             matchLabels:
               app.kubernetes.io/name: {{ include "whitewater.name" . | quote }}
               app.kubernetes.io/instance: {{ .Release.Name | quote }}
-        {{- toYaml (concat $policy.clients $policy.monitoring) | nindent 8 }}
+        {{- toYaml (concat $policy.clients (empty .Values.metrics.port | ternary $policy.monitoring list)) | nindent 8 }}
       {{- end }}
+    {{- with .Values.metrics.port }}
+    - ports:
+        - {port: {{ . }}, protocol: TCP}
+      {{- with default $policy.clients $policy.monitoring }}
+      from:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
     {{- with $policy.extraIngress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

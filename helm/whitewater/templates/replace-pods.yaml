@@ -28,7 +28,7 @@ spec:
 
 {{- if include "whitewater.hasNeverServed" . }}
 {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) }}
-{{- $set := include "whitewater.patched" (list . "statefulSet" (include "whitewater.statefulSet" .)) | fromYaml }}
+{{- $set := include "whitewater.patchedStatefulSet" . | fromYaml }}
 {{- $areOthers := ne (include "whitewater.comparableClaims" $live) (include "whitewater.comparableClaims" $set) }}
 {{- $_ := set $set.spec "replicas" 0 }}
 {{- $_ := include "whitewater.replacement" 0 | fromYaml | set $set.metadata "annotations" }}

@@ -35,6 +35,10 @@ spec:
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+      {{- with include "whitewater.credentialsVolume" (list . "tool" "optional") }}
+      # Optional: a certificate that this upgrade orders from cert-manager does not exist yet.
+      volumes: [{{ . }}]
+      {{- end }}
       containers:
         - name: scale-in
           image: {{ include "whitewater.image" . | quote }}
@@ -43,6 +47,12 @@ spec:
           args: [scale, --to, {{ .Values.replicaCount | toString | quote }}, --timeout, {{ .Values.scaleIn.stepTimeout }}]
           env:
             - {name: WHITEWATER_ENDPOINTS, value: {{ include "whitewater.endpoints" (list . $live.spec.replicas $live) | quote }}}
+            {{- range include "whitewater.credentialsEnv" (list . "tool") | fromJsonArray }}
+            - {{ toJson . }}
+            {{- end }}
+          {{- with include "whitewater.credentialsMount" (list . "tool") }}
+          volumeMounts: [{{ . }}]
+          {{- end }}
           {{- with .Values.scaleIn.resources }}
           resources:
             {{- toYaml . | nindent 12 }}

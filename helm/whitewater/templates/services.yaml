@@ -5,6 +5,12 @@
 {{- end }}
 {{- end -}}
 
+{{/* A proxy that expects HTTP would not pass TLS on. With users, the chart's hooks and tests depend on TLS. */}}
+{{- define "whitewater.clientProtocol" -}}
+{{- $all := include "whitewater.credentials" . | fromJson -}}
+{{- or $all.clients.certificates $all.clients.refusePlainText $all.auth | empty | ternary "http" "tcp" -}}
+{{- end -}}
+
 {{- define "whitewater.headlessService" -}}
 apiVersion: v1
 kind: Service
@@ -19,7 +25,10 @@ spec:
     {{- include "whitewater.selector" (list . "member") | nindent 4 }}
   ports:
     - {name: raft, port: 8090, targetPort: raft, protocol: TCP, appProtocol: tcp}
-    - {name: client, port: 2379, targetPort: client, protocol: TCP, appProtocol: http}
+    - {name: client, port: 2379, targetPort: client, protocol: TCP, appProtocol: {{ include "whitewater.clientProtocol" . }}}
+    {{- with .Values.metrics.port }}
+    - {name: metrics, port: {{ . }}, targetPort: metrics, protocol: TCP, appProtocol: http}
+    {{- end }}
 {{- end -}}
 
 {{- define "whitewater.clientService" -}}
@@ -45,7 +54,7 @@ spec:
       port: {{ $service.port }}
       targetPort: client
       protocol: TCP
-      appProtocol: http
+      appProtocol: {{ include "whitewater.clientProtocol" . }}
       {{- with $service.nodePort }}
       nodePort: {{ . }}
       {{- end }}
@@ -63,7 +72,7 @@ spec:
     {{- include "whitewater.selector" (list . "member") | nindent 4 }}
     whitewater.io/role: leader
   ports:
-    - {name: client, port: {{ .Values.service.port }}, targetPort: client, protocol: TCP, appProtocol: http}
+    - {name: client, port: {{ .Values.service.port }}, targetPort: client, protocol: TCP, appProtocol: {{ include "whitewater.clientProtocol" . }}}
 {{- end -}}
 
 {{/* The service of one member: (list root name-of-pod). */}}
@@ -81,7 +90,7 @@ spec:
     {{- include "whitewater.selector" (list $root "member") | nindent 4 }}
     statefulset.kubernetes.io/pod-name: {{ index . 1 }}
   ports:
-    - {name: client, port: {{ $service.port }}, targetPort: client, protocol: TCP, appProtocol: http}
+    - {name: client, port: {{ $service.port }}, targetPort: client, protocol: TCP, appProtocol: {{ include "whitewater.clientProtocol" $root }}}
 {{- end -}}
 
 {{ include "whitewater.patched" (list . "headlessService" (include "whitewater.headlessService" .)) }}

@@ -37,10 +37,8 @@ spec:
     metadata:
       labels:
         {{- merge (include "whitewater.selector" (list . "member") | fromYaml) .Values.podLabels .Values.commonLabels | toYaml | nindent 8 }}
-      {{- with merge (dict) .Values.podAnnotations .Values.commonAnnotations }}
       annotations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- merge (dict "whitewater.io/credentials" (include "whitewater.memberCredentials" .)) .Values.podAnnotations .Values.commonAnnotations | toYaml | nindent 8 }}
     spec:
       serviceAccountName: {{ include "whitewater.serviceAccountName" . }}
       automountServiceAccountToken: false
@@ -125,6 +123,10 @@ spec:
     {{- end }}
   {{- end }}
 {{- end -}}
-{{- $set := include "whitewater.patched" (list . "statefulSet" (include "whitewater.statefulSet" .)) -}}
+
+{{- define "whitewater.patchedStatefulSet" -}}
+{{- include "whitewater.withCredentialsVolume" (list . (include "whitewater.patched" (list . "statefulSet" (include "whitewater.statefulSet" .)))) -}}
+{{- end -}}
+{{- $set := include "whitewater.patchedStatefulSet" . -}}
 {{- include "whitewater.immutableGuards" (list . ($set | fromYaml)) }}
 {{ include "whitewater.withoutLeftovers" (list . $set) }}

@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -63,7 +63,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -80,13 +80,28 @@ automountServiceAccountToken: false
 kind: ServiceAccount
 metadata:
   labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+---
+apiVersion: v1
+automountServiceAccountToken: false
+kind: ServiceAccount
+metadata:
+  labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: ww
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -102,8 +117,51 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-live
+  namespace: kv
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+rules:
+- apiGroups:
+  - ''
+  resources:
+  - secrets
+  verbs:
+  - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: ww-whitewater-secrets
+subjects:
+- kind: ServiceAccount
+  name: ww-whitewater-secrets
   namespace: kv
 ---
 apiVersion: v1
@@ -116,7 +174,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -150,7 +208,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -180,7 +238,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -198,6 +256,8 @@ spec:
   serviceName: ww-whitewater-headless
   template:
     metadata:
+      annotations:
+        whitewater.io/credentials: '{"secrets":["ww-whitewater-members-a/secret"]}'
       labels:
         app.kubernetes.io/component: member
         app.kubernetes.io/instance: ww
@@ -259,6 +319,8 @@ spec:
           value: '3000'
         - name: WHITEWATER_REJOIN_REMOVED
           value: 'true'
+        - name: WHITEWATER_PEER_SECRET_FILE
+          value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
         image: whitewater:1
         imagePullPolicy: IfNotPresent
         lifecycle:
@@ -318,6 +380,9 @@ spec:
         - mountPath: /etc/whitewater
           name: settings
           readOnly: true
+        - mountPath: /etc/whitewater-credentials
+          name: whitewater-credentials
+          readOnly: true
       enableServiceLinks: false
       securityContext:
         fsGroup: 10001
@@ -343,6 +408,14 @@ spec:
       - configMap:
           name: ww-whitewater-live
         name: settings
+      - name: whitewater-credentials
+        projected:
+          sources:
+          - secret:
+              items:
+              - key: secret
+                path: ww-whitewater-members-a/secret
+              name: ww-whitewater-members-a
   updateStrategy:
     rollingUpdate:
       partition: 0
@@ -361,6 +434,58 @@ spec:
         requests:
           storage: 10Gi
 ---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets-f1458238
+  namespace: kv
+spec:
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: secrets
+        app.kubernetes.io/instance: ww
+        app.kubernetes.io/name: whitewater
+    spec:
+      automountServiceAccountToken: true
+      containers:
+      - args:
+        - create-secret
+        - ww-whitewater-members-a
+        - --label=app.kubernetes.io/name=whitewater
+        - --label=whitewater.io/release=ww
+        image: whitewater:1
+        imagePullPolicy: IfNotPresent
+        name: create-0
+        resources:
+          requests:
+            cpu: 10m
+            memory: 32Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          privileged: false
+          readOnlyRootFilesystem: true
+      enableServiceLinks: false
+      restartPolicy: Never
+      securityContext:
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: ww-whitewater-secrets
+---
 apiVersion: v1
 kind: Pod
 metadata:
@@ -375,7 +500,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -387,6 +512,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: delete
@@ -401,6 +528,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   initContainers:
   - args:
@@ -410,6 +541,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: write
@@ -424,6 +557,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   - args:
     - get
     - helm-test/ww/1
@@ -432,6 +569,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: read
@@ -446,6 +585,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   restartPolicy: Never
   securityContext:
     runAsGroup: 10001
@@ -453,6 +596,15 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a
 ---
 apiVersion: v1
 kind: Pod
@@ -468,7 +620,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -481,6 +633,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater-0.ww-whitewater-headless.kv.svc:2379,ww-whitewater-1.ww-whitewater-headless.kv.svc:2379,ww-whitewater-2.ww-whitewater-headless.kv.svc:2379
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: doctor
@@ -495,6 +649,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   restartPolicy: Never
   securityContext:
@@ -503,6 +661,15 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a
 ---
 apiVersion: v1
 kind: Pod
@@ -518,7 +685,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:
@@ -536,6 +703,8 @@ spec:
       value: raft
     - name: NAMESPACE
       value: kv
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: discover
@@ -550,6 +719,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   restartPolicy: Never
   securityContext:
@@ -558,3 +731,12 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a

@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -63,7 +63,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -80,13 +80,28 @@ automountServiceAccountToken: false
 kind: ServiceAccount
 metadata:
   labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+---
+apiVersion: v1
+automountServiceAccountToken: false
+kind: ServiceAccount
+metadata:
+  labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: ww
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -103,8 +118,51 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-live
+  namespace: kv
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+rules:
+- apiGroups:
+  - ''
+  resources:
+  - secrets
+  verbs:
+  - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: ww-whitewater-secrets
+subjects:
+- kind: ServiceAccount
+  name: ww-whitewater-secrets
   namespace: kv
 ---
 apiVersion: v1
@@ -117,7 +175,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -151,7 +209,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -181,7 +239,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -199,6 +257,8 @@ spec:
   serviceName: ww-whitewater-headless
   template:
     metadata:
+      annotations:
+        whitewater.io/credentials: '{"secrets":["ww-whitewater-members-a/secret"]}'
       labels:
         app.kubernetes.io/component: member
         app.kubernetes.io/instance: ww
@@ -262,6 +322,8 @@ spec:
           value: '3000'
         - name: WHITEWATER_REJOIN_REMOVED
           value: 'true'
+        - name: WHITEWATER_PEER_SECRET_FILE
+          value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
         image: whitewater:1
         imagePullPolicy: IfNotPresent
         name: whitewater
@@ -292,6 +354,9 @@ spec:
         - mountPath: /config
           name: peers
           readOnly: true
+        - mountPath: /etc/whitewater-credentials
+          name: whitewater-credentials
+          readOnly: true
       enableServiceLinks: false
       securityContext:
         fsGroup: 10001
@@ -319,6 +384,14 @@ spec:
         name: settings
       - emptyDir: {}
         name: peers
+      - name: whitewater-credentials
+        projected:
+          sources:
+          - secret:
+              items:
+              - key: secret
+                path: ww-whitewater-members-a/secret
+              name: ww-whitewater-members-a
   updateStrategy:
     rollingUpdate:
       partition: 0
@@ -337,6 +410,58 @@ spec:
         requests:
           storage: 10Gi
 ---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets-f1458238
+  namespace: kv
+spec:
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: secrets
+        app.kubernetes.io/instance: ww
+        app.kubernetes.io/name: whitewater
+    spec:
+      automountServiceAccountToken: true
+      containers:
+      - args:
+        - create-secret
+        - ww-whitewater-members-a
+        - --label=app.kubernetes.io/name=whitewater
+        - --label=whitewater.io/release=ww
+        image: whitewater:1
+        imagePullPolicy: IfNotPresent
+        name: create-0
+        resources:
+          requests:
+            cpu: 10m
+            memory: 32Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          privileged: false
+          readOnlyRootFilesystem: true
+      enableServiceLinks: false
+      restartPolicy: Never
+      securityContext:
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: ww-whitewater-secrets
+---
 apiVersion: v1
 kind: Pod
 metadata:
@@ -351,7 +476,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -363,6 +488,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: delete
@@ -377,6 +504,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   initContainers:
   - args:
@@ -386,6 +517,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: write
@@ -400,6 +533,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   - args:
     - get
     - helm-test/ww/1
@@ -408,6 +545,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: read
@@ -422,6 +561,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   restartPolicy: Never
   securityContext:
     runAsGroup: 10001
@@ -429,6 +572,15 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a
 ---
 apiVersion: v1
 kind: Pod
@@ -444,7 +596,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -457,6 +609,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater-0.ww-whitewater-headless.kv.svc:2379,ww-whitewater-1.ww-whitewater-headless.kv.svc:2379,ww-whitewater-2.ww-whitewater-headless.kv.svc:2379
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: doctor
@@ -471,6 +625,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   restartPolicy: Never
   securityContext:
@@ -479,6 +637,15 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a
 ---
 apiVersion: v1
 kind: Pod
@@ -494,7 +661,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:
@@ -512,6 +679,8 @@ spec:
       value: raft
     - name: NAMESPACE
       value: kv
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: discover
@@ -526,6 +695,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   restartPolicy: Never
   securityContext:
@@ -534,3 +707,12 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a

@@ -10,7 +10,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
   name: kv
   namespace: kv
@@ -74,7 +74,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
   name: kv
   namespace: kv
@@ -94,13 +94,31 @@ metadata:
   annotations:
     example.com/owner: orders
   labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+    team: orders
+  name: kv-secrets
+  namespace: kv
+---
+apiVersion: v1
+automountServiceAccountToken: false
+kind: ServiceAccount
+metadata:
+  annotations:
+    example.com/owner: orders
+  labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: ww
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
   name: kv
   namespace: kv
@@ -119,7 +137,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
   name: kv-live
   namespace: kv
@@ -130,6 +148,55 @@ data:
 kind: ConfigMap
 metadata:
   name: ww-more
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  annotations:
+    example.com/owner: orders
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+    team: orders
+  name: kv-secrets
+  namespace: kv
+rules:
+- apiGroups:
+  - ''
+  resources:
+  - secrets
+  verbs:
+  - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  annotations:
+    example.com/owner: orders
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+    team: orders
+  name: kv-secrets
+  namespace: kv
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: kv-secrets
+subjects:
+- kind: ServiceAccount
+  name: kv-secrets
+  namespace: kv
 ---
 apiVersion: v1
 kind: Service
@@ -143,7 +210,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
     whitewater.io/service: headless
   name: kv-headless
@@ -181,7 +248,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
     whitewater.io/service: client
   name: kv
@@ -217,7 +284,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
     whitewater.io/service: pod
   name: kv-0
@@ -249,7 +316,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
     whitewater.io/service: pod
   name: kv-1
@@ -281,7 +348,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
     whitewater.io/service: pod
   name: kv-2
@@ -313,7 +380,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
     whitewater.io/service: pod
   name: kv-3
@@ -345,7 +412,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
     whitewater.io/service: pod
   name: kv-4
@@ -378,7 +445,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
   name: kv
   namespace: kv
@@ -401,6 +468,7 @@ spec:
       annotations:
         example.com/owner: orders
         example.com/pod: 'yes'
+        whitewater.io/credentials: '{"secrets":["kv-members-a/secret"]}'
       labels:
         app.kubernetes.io/component: member
         app.kubernetes.io/instance: ww
@@ -465,6 +533,8 @@ spec:
           value: '3000'
         - name: WHITEWATER_REJOIN_REMOVED
           value: 'true'
+        - name: WHITEWATER_PEER_SECRET_FILE
+          value: /etc/whitewater-credentials/kv-members-a/secret
         - name: WHITEWATER_ELECTION_TIMEOUT_MS
           value: '2000'
         - name: WHITEWATER_LEASE_READS
@@ -531,6 +601,9 @@ spec:
         - mountPath: /etc/whitewater
           name: settings
           readOnly: true
+        - mountPath: /etc/whitewater-credentials
+          name: whitewater-credentials
+          readOnly: true
         - mountPath: /scratch
           name: scratch
       - image: side:1
@@ -593,6 +666,14 @@ spec:
         name: settings
       - emptyDir: {}
         name: scratch
+      - name: whitewater-credentials
+        projected:
+          sources:
+          - secret:
+              items:
+              - key: secret
+                path: kv-members-a/secret
+              name: kv-members-a
   updateStrategy:
     rollingUpdate:
       partition: 2
@@ -631,6 +712,70 @@ spec:
           storage: 8Gi
       storageClassName: fastest
 ---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  annotations:
+    example.com/owner: orders
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+    team: orders
+  name: kv-secrets-c07b5205
+  namespace: kv
+spec:
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: secrets
+        app.kubernetes.io/instance: ww
+        app.kubernetes.io/name: whitewater
+    spec:
+      automountServiceAccountToken: true
+      containers:
+      - args:
+        - create-secret
+        - kv-members-a
+        - --label=app.kubernetes.io/name=whitewater
+        - --label=team=orders
+        - --label=whitewater.io/release=ww
+        image: registry.example.com/whitewater@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
+        imagePullPolicy: Always
+        name: create-0
+        resources:
+          requests:
+            cpu: 10m
+            memory: 32Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          privileged: false
+          readOnlyRootFilesystem: true
+      enableServiceLinks: false
+      imagePullSecrets:
+      - name: pull-global
+      - name: pull-own
+      nodeSelector:
+        disk: nvme
+      restartPolicy: Never
+      securityContext:
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: kv-secrets
+      tolerations:
+      - key: dedicated
+        operator: Exists
+---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -643,7 +788,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     release: prometheus
     team: orders
   name: kv
@@ -680,7 +825,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
   name: kv-test-write-read
   namespace: kv
@@ -693,6 +838,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: kv.kv.svc:2379
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/kv-members-a/secret
     image: registry.example.com/whitewater@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
     imagePullPolicy: Always
     name: delete
@@ -707,6 +854,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   imagePullSecrets:
   - name: pull-global
@@ -719,6 +870,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: kv.kv.svc:2379
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/kv-members-a/secret
     image: registry.example.com/whitewater@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
     imagePullPolicy: Always
     name: write
@@ -733,6 +886,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   - args:
     - get
     - helm-test/ww/1
@@ -741,6 +898,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: kv.kv.svc:2379
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/kv-members-a/secret
     image: registry.example.com/whitewater@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
     imagePullPolicy: Always
     name: read
@@ -755,6 +914,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   nodeSelector:
     disk: nvme
   restartPolicy: Never
@@ -767,6 +930,15 @@ spec:
   tolerations:
   - key: dedicated
     operator: Exists
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: kv-members-a/secret
+          name: kv-members-a
 ---
 apiVersion: v1
 kind: Pod
@@ -783,7 +955,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
   name: kv-test-members
   namespace: kv
@@ -797,6 +969,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: kv-0.kv-headless.kv.svc:2379,kv-1.kv-headless.kv.svc:2379,kv-2.kv-headless.kv.svc:2379,kv-3.kv-headless.kv.svc:2379,kv-4.kv-headless.kv.svc:2379
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/kv-members-a/secret
     image: registry.example.com/whitewater@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
     imagePullPolicy: Always
     name: doctor
@@ -811,6 +985,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   imagePullSecrets:
   - name: pull-global
@@ -827,6 +1005,15 @@ spec:
   tolerations:
   - key: dedicated
     operator: Exists
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: kv-members-a/secret
+          name: kv-members-a
 ---
 apiVersion: v1
 kind: Pod
@@ -843,7 +1030,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     team: orders
   name: kv-test-discovery
   namespace: kv
@@ -862,6 +1049,8 @@ spec:
       value: raft
     - name: NAMESPACE
       value: kv
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/kv-members-a/secret
     image: registry.example.com/whitewater@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
     imagePullPolicy: Always
     name: discover
@@ -876,6 +1065,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   imagePullSecrets:
   - name: pull-global
@@ -892,3 +1085,12 @@ spec:
   tolerations:
   - key: dedicated
     operator: Exists
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: kv-members-a/secret
+          name: kv-members-a

@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -79,7 +79,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -95,6 +95,21 @@ apiVersion: v1
 automountServiceAccountToken: false
 kind: ServiceAccount
 metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+---
+apiVersion: v1
+automountServiceAccountToken: false
+kind: ServiceAccount
+metadata:
   annotations:
     example.com/owner: orders
   labels:
@@ -104,7 +119,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -120,7 +135,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-live
   namespace: kv
 ---
@@ -134,7 +149,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 rules:
@@ -179,6 +194,27 @@ rules:
   - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+rules:
+- apiGroups:
+  - ''
+  resources:
+  - secrets
+  verbs:
+  - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   labels:
@@ -188,7 +224,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 roleRef:
@@ -198,6 +234,28 @@ roleRef:
 subjects:
 - kind: ServiceAccount
   name: ww-whitewater
+  namespace: kv
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: ww-whitewater-secrets
+subjects:
+- kind: ServiceAccount
+  name: ww-whitewater-secrets
   namespace: kv
 ---
 apiVersion: v1
@@ -210,7 +268,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -244,7 +302,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -272,7 +330,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     whitewater.io/service: leader
   name: ww-whitewater-leader
   namespace: kv
@@ -303,7 +361,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -321,6 +379,8 @@ spec:
   serviceName: ww-whitewater-headless
   template:
     metadata:
+      annotations:
+        whitewater.io/credentials: '{"secrets":["ww-whitewater-members-a/secret"]}'
       labels:
         app.kubernetes.io/component: member
         app.kubernetes.io/instance: ww
@@ -380,6 +440,8 @@ spec:
           value: '3000'
         - name: WHITEWATER_REJOIN_REMOVED
           value: 'true'
+        - name: WHITEWATER_PEER_SECRET_FILE
+          value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
         image: whitewater:1
         imagePullPolicy: IfNotPresent
         lifecycle:
@@ -442,6 +504,9 @@ spec:
         - mountPath: /run/whitewater/service-account
           name: service-account
           readOnly: true
+        - mountPath: /etc/whitewater-credentials
+          name: whitewater-credentials
+          readOnly: true
       enableServiceLinks: false
       securityContext:
         fsGroup: 10001
@@ -484,6 +549,14 @@ spec:
               - fieldRef:
                   fieldPath: metadata.namespace
                 path: namespace
+      - name: whitewater-credentials
+        projected:
+          sources:
+          - secret:
+              items:
+              - key: secret
+                path: ww-whitewater-members-a/secret
+              name: ww-whitewater-members-a
   updateStrategy:
     rollingUpdate:
       partition: 0
@@ -502,6 +575,58 @@ spec:
         requests:
           storage: 10Gi
 ---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets-f1458238
+  namespace: kv
+spec:
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: secrets
+        app.kubernetes.io/instance: ww
+        app.kubernetes.io/name: whitewater
+    spec:
+      automountServiceAccountToken: true
+      containers:
+      - args:
+        - create-secret
+        - ww-whitewater-members-a
+        - --label=app.kubernetes.io/name=whitewater
+        - --label=whitewater.io/release=ww
+        image: whitewater:1
+        imagePullPolicy: IfNotPresent
+        name: create-0
+        resources:
+          requests:
+            cpu: 10m
+            memory: 32Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          privileged: false
+          readOnlyRootFilesystem: true
+      enableServiceLinks: false
+      restartPolicy: Never
+      securityContext:
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: ww-whitewater-secrets
+---
 apiVersion: v1
 kind: Pod
 metadata:
@@ -516,7 +641,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -528,6 +653,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: delete
@@ -542,6 +669,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   initContainers:
   - args:
@@ -551,6 +682,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: write
@@ -565,6 +698,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   - args:
     - get
     - helm-test/ww/1
@@ -573,6 +710,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: read
@@ -587,6 +726,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   restartPolicy: Never
   securityContext:
     runAsGroup: 10001
@@ -594,6 +737,15 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a
 ---
 apiVersion: v1
 kind: Pod
@@ -609,7 +761,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -622,6 +774,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater-0.ww-whitewater-headless.kv.svc:2379,ww-whitewater-1.ww-whitewater-headless.kv.svc:2379,ww-whitewater-2.ww-whitewater-headless.kv.svc:2379,ww-whitewater-3.ww-whitewater-headless.kv.svc:2379,ww-whitewater-4.ww-whitewater-headless.kv.svc:2379
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: doctor
@@ -636,6 +790,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   restartPolicy: Never
   securityContext:
@@ -644,6 +802,15 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a
 ---
 apiVersion: v1
 kind: Pod
@@ -659,7 +826,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:
@@ -677,6 +844,8 @@ spec:
       value: raft
     - name: NAMESPACE
       value: kv
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: discover
@@ -691,6 +860,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   restartPolicy: Never
   securityContext:
@@ -699,3 +872,12 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a

@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -63,7 +63,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -80,13 +80,28 @@ automountServiceAccountToken: false
 kind: ServiceAccount
 metadata:
   labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+---
+apiVersion: v1
+automountServiceAccountToken: false
+kind: ServiceAccount
+metadata:
+  labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: ww
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -102,7 +117,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-live
   namespace: kv
 ---
@@ -121,8 +136,51 @@ metadata:
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
     grafana_dashboard: '1'
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-dashboard
+  namespace: kv
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+rules:
+- apiGroups:
+  - ''
+  resources:
+  - secrets
+  verbs:
+  - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: ww-whitewater-secrets
+subjects:
+- kind: ServiceAccount
+  name: ww-whitewater-secrets
   namespace: kv
 ---
 apiVersion: v1
@@ -135,7 +193,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -169,7 +227,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -199,7 +257,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -217,6 +275,8 @@ spec:
   serviceName: ww-whitewater-headless
   template:
     metadata:
+      annotations:
+        whitewater.io/credentials: '{"secrets":["ww-whitewater-members-a/secret"]}'
       labels:
         app.kubernetes.io/component: member
         app.kubernetes.io/instance: ww
@@ -278,6 +338,8 @@ spec:
           value: '3000'
         - name: WHITEWATER_REJOIN_REMOVED
           value: 'true'
+        - name: WHITEWATER_PEER_SECRET_FILE
+          value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
         image: whitewater:1
         imagePullPolicy: IfNotPresent
         lifecycle:
@@ -337,6 +399,9 @@ spec:
         - mountPath: /etc/whitewater
           name: settings
           readOnly: true
+        - mountPath: /etc/whitewater-credentials
+          name: whitewater-credentials
+          readOnly: true
       enableServiceLinks: false
       securityContext:
         fsGroup: 10001
@@ -362,6 +427,14 @@ spec:
       - configMap:
           name: ww-whitewater-live
         name: settings
+      - name: whitewater-credentials
+        projected:
+          sources:
+          - secret:
+              items:
+              - key: secret
+                path: ww-whitewater-members-a/secret
+              name: ww-whitewater-members-a
   updateStrategy:
     rollingUpdate:
       partition: 0
@@ -380,6 +453,58 @@ spec:
         requests:
           storage: 10Gi
 ---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets-f1458238
+  namespace: kv
+spec:
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: secrets
+        app.kubernetes.io/instance: ww
+        app.kubernetes.io/name: whitewater
+    spec:
+      automountServiceAccountToken: true
+      containers:
+      - args:
+        - create-secret
+        - ww-whitewater-members-a
+        - --label=app.kubernetes.io/name=whitewater
+        - --label=whitewater.io/release=ww
+        image: whitewater:1
+        imagePullPolicy: IfNotPresent
+        name: create-0
+        resources:
+          requests:
+            cpu: 10m
+            memory: 32Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          privileged: false
+          readOnlyRootFilesystem: true
+      enableServiceLinks: false
+      restartPolicy: Never
+      securityContext:
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: ww-whitewater-secrets
+---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -390,7 +515,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     release: prometheus
   name: ww-whitewater
   namespace: kv
@@ -736,6 +861,29 @@ spec:
         release: ww
         severity: warning
         team: storage
+    - alert: WhitewaterPeerCertificateExpires
+      annotations:
+        runbook_url: https://example.com/runbooks/WhitewaterPeerCertificateExpires.md
+        summary: The certificate that {{ $labels.pod }} shows to other members expires in {{ $value | humanizeDuration }}
+      expr: (whitewater_peer_certificate_expiry_timestamp_seconds{namespace="kv",pod=~"ww-whitewater-[0-9]+"} > 0) - time() < 21 * 86400
+      for: 1h
+      labels:
+        namespace: kv
+        release: ww
+        severity: warning
+        team: storage
+    - alert: WhitewaterPeersOpen
+      annotations:
+        runbook_url: https://example.com/runbooks/WhitewaterPeersOpen.md
+        summary: '{{ $value }} members have a secret or certificate, but the cluster is still open to members without one'
+      expr: count by (namespace) (whitewater_peer_tls_enabled{namespace="kv",pod=~"ww-whitewater-[0-9]+"} == 1 and whitewater_peers_closed{namespace="kv",pod=~"ww-whitewater-[0-9]+"}
+        == 0) > 0
+      for: 90m
+      labels:
+        namespace: kv
+        release: ww
+        severity: warning
+        team: storage
     - alert: WhitewaterRestarts
       annotations:
         runbook_url: https://example.com/runbooks/WhitewaterRestarts.md
@@ -770,7 +918,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     release: prometheus
   name: ww-whitewater
   namespace: kv
@@ -804,7 +952,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -816,6 +964,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: delete
@@ -830,6 +980,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   initContainers:
   - args:
@@ -839,6 +993,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: write
@@ -853,6 +1009,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   - args:
     - get
     - helm-test/ww/1
@@ -861,6 +1021,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: read
@@ -875,6 +1037,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   restartPolicy: Never
   securityContext:
     runAsGroup: 10001
@@ -882,6 +1048,15 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a
 ---
 apiVersion: v1
 kind: Pod
@@ -897,7 +1072,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -910,6 +1085,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater-0.ww-whitewater-headless.kv.svc:2379,ww-whitewater-1.ww-whitewater-headless.kv.svc:2379,ww-whitewater-2.ww-whitewater-headless.kv.svc:2379
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: doctor
@@ -924,6 +1101,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   restartPolicy: Never
   securityContext:
@@ -932,6 +1113,15 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a
 ---
 apiVersion: v1
 kind: Pod
@@ -947,7 +1137,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:
@@ -965,6 +1155,8 @@ spec:
       value: raft
     - name: NAMESPACE
       value: kv
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: discover
@@ -979,6 +1171,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   restartPolicy: Never
   securityContext:
@@ -987,3 +1183,12 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a

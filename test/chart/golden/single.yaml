@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -25,13 +25,28 @@ automountServiceAccountToken: false
 kind: ServiceAccount
 metadata:
   labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+---
+apiVersion: v1
+automountServiceAccountToken: false
+kind: ServiceAccount
+metadata:
+  labels:
     app.kubernetes.io/component: member
     app.kubernetes.io/instance: ww
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -47,8 +62,51 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-live
+  namespace: kv
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+rules:
+- apiGroups:
+  - ''
+  resources:
+  - secrets
+  verbs:
+  - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets
+  namespace: kv
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: ww-whitewater-secrets
+subjects:
+- kind: ServiceAccount
+  name: ww-whitewater-secrets
   namespace: kv
 ---
 apiVersion: v1
@@ -61,7 +119,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -95,7 +153,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -125,7 +183,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -140,6 +198,8 @@ spec:
   serviceName: ww-whitewater-headless
   template:
     metadata:
+      annotations:
+        whitewater.io/credentials: '{"secrets":["ww-whitewater-members-a/secret"]}'
       labels:
         app.kubernetes.io/component: member
         app.kubernetes.io/instance: ww
@@ -192,6 +252,8 @@ spec:
           value: 'true'
         - name: WHITEWATER_BOOTSTRAP_TOKEN
           value: trial
+        - name: WHITEWATER_PEER_SECRET_FILE
+          value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
         image: whitewater:1
         imagePullPolicy: IfNotPresent
         livenessProbe:
@@ -243,6 +305,9 @@ spec:
         - mountPath: /etc/whitewater
           name: settings
           readOnly: true
+        - mountPath: /etc/whitewater-credentials
+          name: whitewater-credentials
+          readOnly: true
       enableServiceLinks: false
       securityContext:
         fsGroup: 10001
@@ -270,10 +335,70 @@ spec:
         name: settings
       - emptyDir: {}
         name: data
+      - name: whitewater-credentials
+        projected:
+          sources:
+          - secret:
+              items:
+              - key: secret
+                path: ww-whitewater-members-a/secret
+              name: ww-whitewater-members-a
   updateStrategy:
     rollingUpdate:
       partition: 0
     type: RollingUpdate
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  labels:
+    app.kubernetes.io/component: secrets
+    app.kubernetes.io/instance: ww
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: whitewater
+    app.kubernetes.io/part-of: whitewater
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: whitewater-0.2.0
+  name: ww-whitewater-secrets-f1458238
+  namespace: kv
+spec:
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: secrets
+        app.kubernetes.io/instance: ww
+        app.kubernetes.io/name: whitewater
+    spec:
+      automountServiceAccountToken: true
+      containers:
+      - args:
+        - create-secret
+        - ww-whitewater-members-a
+        - --label=app.kubernetes.io/name=whitewater
+        - --label=whitewater.io/release=ww
+        image: whitewater:1
+        imagePullPolicy: IfNotPresent
+        name: create-0
+        resources:
+          requests:
+            cpu: 10m
+            memory: 32Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          privileged: false
+          readOnlyRootFilesystem: true
+      enableServiceLinks: false
+      restartPolicy: Never
+      securityContext:
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: ww-whitewater-secrets
 ---
 apiVersion: v1
 kind: Pod
@@ -289,7 +414,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -301,6 +426,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: delete
@@ -315,6 +442,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   initContainers:
   - args:
@@ -324,6 +455,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: write
@@ -338,6 +471,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   - args:
     - get
     - helm-test/ww/1
@@ -346,6 +483,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater.kv.svc:8090
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: read
@@ -360,6 +499,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   restartPolicy: Never
   securityContext:
     runAsGroup: 10001
@@ -367,6 +510,15 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a
 ---
 apiVersion: v1
 kind: Pod
@@ -382,7 +534,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -395,6 +547,8 @@ spec:
     env:
     - name: WHITEWATER_ENDPOINTS
       value: ww-whitewater-0.ww-whitewater-headless.kv.svc:2379
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: doctor
@@ -409,6 +563,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   restartPolicy: Never
   securityContext:
@@ -417,6 +575,15 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a
 ---
 apiVersion: v1
 kind: Pod
@@ -432,7 +599,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.1.0
+    helm.sh/chart: whitewater-0.2.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:
@@ -450,6 +617,8 @@ spec:
       value: raft
     - name: NAMESPACE
       value: kv
+    - name: WHITEWATER_PEER_SECRET_FILE
+      value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
     image: whitewater:1
     imagePullPolicy: IfNotPresent
     name: discover
@@ -464,6 +633,10 @@ spec:
         - ALL
       privileged: false
       readOnlyRootFilesystem: true
+    volumeMounts:
+    - mountPath: /etc/whitewater-credentials
+      name: whitewater-credentials
+      readOnly: true
   enableServiceLinks: false
   restartPolicy: Never
   securityContext:
@@ -472,3 +645,12 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
+  volumes:
+  - name: whitewater-credentials
+    projected:
+      sources:
+      - secret:
+          items:
+          - key: secret
+            path: ww-whitewater-members-a/secret
+          name: ww-whitewater-members-a

@@ -23,6 +23,9 @@ spec:
   tolerations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
+  {{- with include "whitewater.credentialsVolume" (list $root "tool") }}
+  volumes: [{{ . }}]
+  {{- end }}
   {{- if gt (len .) 4 }}
   initContainers:
     {{- index . 4 | nindent 4 }}
@@ -38,7 +41,10 @@ spec:
   imagePullPolicy: {{ $root.Values.image.pullPolicy }}
   args: {{ toJson (index . 2) }}
   env:
-    {{- toYaml (index . 3) | nindent 4 }}
+    {{- include "whitewater.credentialsEnv" (list $root "tool") | fromJsonArray | concat (index . 3) | toYaml | nindent 4 }}
+  {{- with include "whitewater.credentialsMount" (list $root "tool") }}
+  volumeMounts: [{{ . }}]
+  {{- end }}
   {{- with $root.Values.tests.resources }}
   resources:
     {{- toYaml . | nindent 4 }}
