@@ -19,7 +19,7 @@ import chart_sizes  # noqa: E402
 import chart_volumes  # noqa: E402
 import docker_images  # noqa: E402
 from kube import Failure, Skip, say  # noqa: E402
-from release import NAMESPACE, Chart, clear, make_namespace  # noqa: E402
+from release import Chart, clear, make_namespace  # noqa: E402
 
 RUN_FOLDER = docker_images.ROOT / ".run/kind"
 STEPS = {"dry-run": (chart_sizes.dry_run, 400), "install": (chart_sizes.install, 240), "test": (chart_sizes.helm_test, 200),
@@ -44,9 +44,8 @@ def prepare(chart):
     make_namespace(chart)
 
 
-def run_step(chart, name):
+def run_step(chart, function, limit):
     """None, or what went wrong."""
-    function, limit = STEPS[name]
     signal.alarm(limit)
     try:
         function(chart)
@@ -59,33 +58,34 @@ def run_step(chart, name):
         signal.alarm(0)
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", action="append", default=[], metavar="STEP", choices=STEPS, help="repeatable; install runs before what needs it")
+def run_steps(suite, description, steps, without_install):
+    parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--only", action="append", default=[], metavar="STEP", choices=steps, help="repeatable; install runs before what needs it")
     parser.add_argument("--list", action="store_true", help="the steps")
     parser.add_argument("--keep", action="store_true", help="leave the release in the cluster")
     arguments = parser.parse_args()
     if arguments.list:
-        print("\n".join(STEPS))
+        print("\n".join(steps))
         return 0
     signal.signal(signal.SIGALRM, on_alarm)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    wanted = [name for name in STEPS if not arguments.only or name in arguments.only or (name == "install" and set(arguments.only) != {"dry-run"})]
+    only = set(arguments.only or steps)
+    wanted = [name for name in steps if name in only or (name == "install" and only != {without_install})]
     os.umask(0o077)
-    chart = Chart()
-    say(f"cluster {chart.kube.context}, namespace {NAMESPACE}, Pod Security restricted")
+    chart = Chart(f"whitewater-{suite}-test")
+    say(f"cluster {chart.kube.context}, namespace {chart.kube.namespace}, Pod Security restricted")
     prepare(chart)
     try:
         for name in wanted:
             say(f"==> {name}")
             started = time.monotonic()
             try:
-                problem = run_step(chart, name)
+                problem = run_step(chart, *steps[name])
             except Skip as reason:
                 say(f"skipped {name}: {reason}")
                 continue
             if problem:
-                folder = f"failed-{time.strftime('%H%M%S')}-chart-{name}"
+                folder = f"failed-{time.strftime('%H%M%S')}-{suite}-{name}"
                 say(f"FAILED  {name} after {time.monotonic() - started:.1f} s: {problem}")
                 say(f"        logs, descriptions and events: {chart.kube.diagnose(RUN_FOLDER / folder)}")
                 return 1
@@ -93,12 +93,17 @@ def main():
     finally:
         if not arguments.keep:
             clear(chart)
-    say("chart: all steps passed")
+    say(f"{suite}: all steps passed")
     return 0
 
 
-if __name__ == "__main__":
+def main(suite, description, steps, without_install):
+    """`steps`: function and time limit by name. `without_install`: the step that needs no release."""
     try:
-        sys.exit(main())
+        sys.exit(run_steps(suite, description, steps, without_install))
     except Failure as failure:
         sys.exit(f"kind: {failure}")
+
+
+if __name__ == "__main__":
+    main("chart", __doc__, STEPS, without_install="dry-run")

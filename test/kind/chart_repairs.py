@@ -134,11 +134,11 @@ def try_a_bad_option(chart, writer):
 
 
 @contextlib.contextmanager
-def first_chart():
-    """The chart as it was first released, from the repository's history."""
-    done = subprocess.run(["git", "-C", str(docker_images.ROOT), "archive", FIRST_CHART, "helm/whitewater"], capture_output=True, timeout=30)
+def chart_of(commit):
+    """An earlier chart, from the repository's history."""
+    done = subprocess.run(["git", "-C", str(docker_images.ROOT), "archive", commit, "helm/whitewater"], capture_output=True, timeout=30)
     if done.returncode != 0:
-        raise Skip(f"the history has no commit {FIRST_CHART}")
+        raise Skip(f"the history has no commit {commit}")
     with tempfile.TemporaryDirectory() as folder:
         with tarfile.open(fileobj=io.BytesIO(done.stdout)) as archive:
             archive.extractall(folder, filter="data")
@@ -148,7 +148,7 @@ def first_chart():
 def come_from_the_first_chart(chart):
     """Its pods read all options from a file that later charts do not write. They find what they had, while a roll-out hangs and after a rollback."""
     chart.remove()
-    with first_chart() as old, writing_later(chart) as start_writing:
+    with chart_of(FIRST_CHART) as old, writing_later(chart) as start_writing:
         chart.helm("install", RELEASE, old, *PASSES, "--set", "config.election_timeout_ms=1500")
         writer = start_writing()
         try_a_bad_option(chart, writer)
@@ -158,6 +158,7 @@ def come_from_the_first_chart(chart):
         chart.wait_voters(3, 60)
         chart.helm("upgrade", RELEASE, str(CHART), *PASSES, "--set", "config.election_timeout_ms=1600")
         chart.wait_voters(3, 60)
+        chart.exec(0, "peers", "open")
         chart.helm("rollback", RELEASE, "1")
         time.sleep(2)
         chart.kubectl("exec", f"{MEMBERS}-0", "--", "kill", "1")  # a pod of the new chart, whose file the rollback has deleted

@@ -7,30 +7,33 @@ import time
 from kube import Failure, check, run, say, wait_for
 from release import CHART, MEMBERS, RELEASE
 
-CRD_MODULE = "github.com/prometheus-operator/prometheus-operator@v0.85.0"
-CRDS = ("servicemonitors", "podmonitors", "prometheusrules")
+PROMETHEUS = ("github.com/prometheus-operator/prometheus-operator@v0.85.0", "example/prometheus-operator-crd")
+CERT_MANAGER = ("github.com/cert-manager/cert-manager@v1.19.1", "deploy/crds")
+# The Go module and the folder that each definition comes from.
+CRDS = {**{f"{plural}.monitoring.coreos.com": PROMETHEUS for plural in ("servicemonitors", "podmonitors", "prometheusrules")},
+        **{f"{plural}.cert-manager.io": CERT_MANAGER for plural in ("certificates", "issuers")}}
 
 
-def crds_of_the_operator(chart):
-    """Applies the operator's definitions where the cluster has none; returns those that were made."""
+def crds_of_the_operators(chart):
+    """Applies the operators' definitions where the cluster has none; returns those that were made."""
     there = chart.kubectl("get", "crd", "-o", "name").stdout
-    missing = [name for name in CRDS if f"/{name}.monitoring.coreos.com" not in there]
+    missing = [name for name in CRDS if f"/{name}" not in there]
     if not missing:
         return []
     if not shutil.which("go"):
-        raise Failure("Go is missing, with whose modules the definitions of prometheus-operator come. Debian: apt-get install golang")
-    done = run(["go", "mod", "download", "-json", CRD_MODULE], 240)
-    folder = pathlib.Path(json.loads(done.stdout)["Dir"]) / "example/prometheus-operator-crd"
+        raise Failure("Go is missing, with whose modules the definitions of the operators come. Debian: apt-get install golang")
     for name in missing:
-        chart.kubectl("apply", "--server-side", "-f", str(folder / f"monitoring.coreos.com_{name}.yaml"), seconds=60)
-    wait_for("the definitions are served", lambda: all(f"{name}.monitoring" in chart.kubectl(
-        "api-resources", "--api-group=monitoring.coreos.com", "-o", "name").stdout for name in missing), 60)
+        module, folder = CRDS[name]
+        plural, group = name.split(".", 1)
+        root = json.loads(run(["go", "mod", "download", "-json", module], 240).stdout)["Dir"]
+        chart.kubectl("apply", "--server-side", "-f", str(pathlib.Path(root, folder, f"{group}_{plural}.yaml")), seconds=60)
+    wait_for("the definitions are served", lambda: set(missing) <= set(chart.kubectl("api-resources", "-o", "name").stdout.split()), 60)
     return missing
 
 
 def dry_run(chart):
     """Every example of values, as the API server takes it."""
-    made = crds_of_the_operator(chart)
+    made = crds_of_the_operators(chart)
     try:
         for values in sorted((CHART / "ci").glob("*-values.yaml")):
             version = json.loads(chart.kubectl("version", "-o", "json").stdout)["serverVersion"]["gitVersion"]
@@ -42,7 +45,7 @@ def dry_run(chart):
             say(f"  {values.name}: {len(done.stdout.splitlines())} objects accepted without a warning")
     finally:
         for name in made:
-            chart.kubectl("delete", "crd", f"{name}.monitoring.coreos.com", "--wait=false", check=False)
+            chart.kubectl("delete", "crd", name, "--wait=false", check=False)
 
 
 def install(chart):
@@ -135,8 +138,8 @@ def uninstall(chart):
     left = chart.kubectl("get", kinds, "-o", "name").stdout.split()
     mine = [name for name in left if name not in ("configmap/kube-root-ca.crt", "serviceaccount/default")]
     others = [name for name in mine if not name.startswith("persistentvolumeclaim/")]
-    check(not others, f"left behind: {others}")
-    check(len(mine) == 5, f"{len(mine)} volumes stayed, 5 should")
+    check(others == [f"secret/{MEMBERS}-members-a"], f"only the members' secret should stay beside the volumes: {others}")
+    check(len(mine) - 1 == 5, f"{len(mine) - 1} volumes stayed, 5 should")
 
 
 def follow_the_leader(chart):

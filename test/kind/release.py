@@ -7,7 +7,6 @@ import docker_images
 from kube import Failure, Kube, check, run, wait_for
 
 CHART = docker_images.ROOT / "helm/whitewater"
-NAMESPACE = "whitewater-chart-test"
 RELEASE = "ww"
 MEMBERS = f"{RELEASE}-whitewater"
 
@@ -15,7 +14,7 @@ MEMBERS = f"{RELEASE}-whitewater"
 class Chart:
     """helm and kubectl in the namespace of the test. Warnings of the API server are failures."""
 
-    def __init__(self, namespace=NAMESPACE):
+    def __init__(self, namespace):
         self.kube = Kube(namespace, "app.kubernetes.io/component=member")
         own = docker_images.ROOT / ".deps/helm"
         self.helm_path = str(own) if own.exists() else shutil.which("helm")

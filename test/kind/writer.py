@@ -5,7 +5,7 @@ import time
 from kube import check, say, wait_for
 
 NAME = "writer"
-# Without volumes, service account and rights, as Pod Security `restricted` wants it.
+# Without service account and rights, as Pod Security `restricted` wants it.
 POD = """apiVersion: v1
 kind: Pod
 metadata: {{name: {name}}}
@@ -13,11 +13,13 @@ spec:
   terminationGracePeriodSeconds: 0
   automountServiceAccountToken: false
   securityContext: {{runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, seccompProfile: {{type: RuntimeDefault}}}}
+  volumes: [{{name: files, secret: {{secretName: {name}, optional: true}}}}]
   containers:
     - name: whitewater
       image: whitewater:1
       imagePullPolicy: IfNotPresent
       securityContext: {{allowPrivilegeEscalation: false, capabilities: {{drop: [ALL]}}}}
+      volumeMounts: [{{name: files, mountPath: /files}}]
       command:
         - sh
         - -c
@@ -25,11 +27,12 @@ spec:
           i=0
           while true; do
             i=$((i + 1))
-            if said=$(whitewater put "tick/$i" "$i" --endpoints {service}:8090 --timeout 7s 2>&1); then
+            if said=$(whitewater put "{prefix}$i" "$i" --endpoints {service}:8090 --timeout 7s {options} 2>&1); then
               echo "written $i"
             else
               echo "failed $i: $said"
             fi
+            sleep {pause_seconds}
           done
 """
 
@@ -37,6 +40,7 @@ spec:
 class Writer:
     def __init__(self, chart):
         self.chart = chart
+        self.prefix = f"tick/{time.time_ns()}/"  # keys of an earlier writer must not make up for lost ones
 
     def lines(self, word):
         return [line for line in self.chart.kubectl("logs", NAME).stdout.splitlines() if line.startswith(word)]
@@ -53,15 +57,17 @@ class Writer:
 
     def check_nothing_lost(self):
         written = len(self.lines("written"))
-        stored = int(self.chart.exec(0, "get", "--prefix", "tick/", "--count-only").stdout.split()[-1])
+        stored = int(self.chart.exec(0, "get", "--prefix", self.prefix, "--count-only").stdout.split()[-1])
         check(stored >= written, f"{written} writes were acknowledged, and {stored} are there")
 
 
 @contextlib.contextmanager
-def writing(chart, service):
+def writing(chart, service, options="", pause_seconds=0):
+    """`options` of `whitewater put` may name the keys of the Secret NAME, as files in /files."""
     chart.kubectl("delete", "pod", NAME, "--ignore-not-found", seconds=60)
-    chart.kubectl("apply", "-f", "-", stdin=POD.format(name=NAME, service=service))
     writer = Writer(chart)
+    pod = POD.format(name=NAME, service=service, prefix=writer.prefix, options=options, pause_seconds=pause_seconds)
+    chart.kubectl("apply", "-f", "-", stdin=pod)
     try:
         wait_for("the first write", lambda: writer.lines("written"), 60)
         time.sleep(1)

@@ -7,7 +7,7 @@
 kind_name=whitewater
 kind_config=$run_dir/kind/kubeconfig # of the cluster that is ours; its presence says that there is one
 
-kind_usage="kind: up, down, test discovery, test chart, or bench (with --help each of the last three tells more)"
+kind_usage="kind: up, down, test discovery, test chart, test tls, or bench (with --help each of the last four tells more)"
 
 require_tool() { # NAME WHERE
   command -v "$1" >/dev/null || die "$1 is missing: $2"
@@ -54,7 +54,7 @@ kind_test() {
   local -a program
   case "$what" in
     discovery) program=(test/kind/run.py discovery) ;;
-    chart) program=(test/kind/chart.py) ;;
+    chart | tls) program=("test/kind/$what.py") ;;
     *) die "$kind_usage" ;;
   esac
   shift
