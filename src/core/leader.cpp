@@ -149,7 +149,7 @@ base::Result<void> Node::append_change(RequestId request, const ConfigurationCha
 bool Node::can_promote(NodeId learner) const {
   const auto found = progress_.find(learner);
   if (found == progress_.end()) return false;
-  return is_heard(learner) && found->second.match() + options_.promotion_lag_entries_max >= log_.last_index();
+  return is_there(learner) && found->second.match() + options_.promotion_lag_entries_max >= log_.last_index();
 }
 
 void Node::append_configuration(RequestId request, const Configuration& configuration) {
