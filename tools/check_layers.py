@@ -24,15 +24,16 @@ MAY_INCLUDE = {
     "discovery": {"base", "core", "net", "net/http"},
     "founding": {"base", "core", "discovery", "net"},
     "api": {"base", "kv"},
+    "auth": {"api", "base", "net"},
     "options": {"base", "core", "discovery", "log", "net"},
     "watch": {"api", "base", "kv"},
-    "service": {"api", "base", "core", "discovery", "kv", "net", "replica", "watch"},
+    "service": {"api", "auth", "base", "core", "discovery", "kv", "net", "replica", "watch"},
     "gateway": {"api", "base", "kv", "net", "net/http", "net/http2", "service"},
     "runtime": {"base", "core", "discovery", "founding", "kv", "log", "net", "net/peer", "options", "replica", "service"},
     "cluster": {"api", "base", "core", "discovery", "founding", "net", "net/peer", "options", "replica", "runtime"},
     "cli": {"api", "base", "discovery", "net", "net/http", "options"},
-    "etcd": {"api"},
-    "server": {"api", "base", "cli", "cluster", "core", "discovery", "founding", "gateway", "kv", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service"},
+    "etcd": {"api", "net"},
+    "server": {"api", "auth", "base", "cli", "cluster", "core", "discovery", "founding", "gateway", "kv", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service"},
 }
 
 # Of another layer, only these headers: the pure values that the architecture page names.
@@ -42,6 +43,8 @@ ONLY_HEADERS = {
     ("discovery", "core"): re.compile(r"core/types\.hpp$"),
     ("founding", "core"): re.compile(r"core/types\.hpp$"),
     ("options", "core"): re.compile(r"core/types\.hpp$"),
+    ("auth", "net"): re.compile(r"net/keys\.hpp$"),
+    ("etcd", "net"): re.compile(r"net/keys\.hpp$"),
     ("options", "log"): re.compile(r"log/strategy\.hpp$"),
 }
 

@@ -6,6 +6,7 @@
 
 #include "api/absent_members.hpp"
 #include "api/json_writer.hpp"
+#include "api/security.hpp"
 
 namespace whitewater::api {
 namespace {
@@ -22,7 +23,6 @@ constexpr std::string_view options_subject = "options";
 constexpr std::string_view placement_subject = "placement";
 constexpr std::string_view addresses_subject = "addresses";
 constexpr std::string_view history_subject = "history";
-constexpr std::string_view certificate_subject = "certificate";
 
 std::string joined(const std::vector<std::string>& names) {
   std::string text;
@@ -293,28 +293,6 @@ void add_etcd_port(const DoctorInput& in, Findings& findings) {
   }
 }
 
-void add_certificate(const DoctorInput& in, Findings& findings) {
-  const auto& [expires_unix_s, problem] = in.certificate;
-  if (expires_unix_s == 0) return;
-  constexpr std::int64_t day_s = 86'400;
-  const std::int64_t left_s = expires_unix_s - in.unix_s;
-  const std::string days = std::to_string((left_s < 0 ? -left_s : left_s) / day_s) + " days";
-  const std::string step = "renew it, and write the new files to the same places: they are taken over within seconds";
-  if (left_s <= 0) {
-    findings.push_back({Severity::problem, certificate_subject,
-                        "the certificate that clients see has expired, " + days + " ago", step});
-  } else if (left_s < certificate_days_min * day_s) {
-    findings.push_back(
-        {Severity::warning, certificate_subject, "the certificate that clients see expires in " + days, step});
-  } else {
-    findings.push_back({Severity::ok, certificate_subject, "clients may use TLS; its certificate lasts " + days, {}});
-  }
-  if (problem.empty()) return;
-  findings.push_back({Severity::warning, certificate_subject,
-                      "newer files for the TLS of clients are not usable, so the old ones stay in force: " + problem,
-                      "the key must belong to the certificate, and all files must be PEM"});
-}
-
 void add_history(const DoctorInput& in, Findings& findings) {
   if (!is_unattended(in.history)) return;
   findings.push_back(
@@ -480,13 +458,12 @@ std::vector<Finding> diagnose(const DoctorInput& input) {
   add_placement(input, findings);
   add_reactor(input, findings);
   add_etcd_port(input, findings);
-  add_certificate(input, findings);
+  add_security(input, findings);
   Findings ordered;
   for (const Severity severity : {Severity::problem, Severity::warning, Severity::ok}) {
-    for (const bool is_about_speed : {false, true}) {
-      std::copy_if(findings.begin(), findings.end(), std::back_inserter(ordered), [=](const Finding& one) {
-        return one.severity == severity && one.is_about_speed == is_about_speed;
-      });
+    for (const bool can_wait : {false, true}) {
+      std::copy_if(findings.begin(), findings.end(), std::back_inserter(ordered),
+                   [=](const Finding& one) { return one.severity == severity && one.can_wait == can_wait; });
     }
   }
   return ordered;

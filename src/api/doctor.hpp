@@ -87,10 +87,17 @@ struct DoctorInput {
     std::string open_at;  // addresses; empty: it is not open
     std::string reason;   // why not
   };
-  // Of the TLS that clients use.
   struct Certificate {
     std::int64_t expires_unix_s = 0;  // 0: there is none
     std::string problem;              // why newer files are not in force
+  };
+  struct Security {
+    std::string peer_tls;  // MemberRow::peer_tls; empty: not known
+    Certificate of_members;
+    std::string without_tls;       // members that have not shown their credentials to this one
+    std::string distrust;          // the peer that a dial has failed at a moment ago, and why
+    std::int64_t held_open_s = 0;  // how long the cluster does not close by itself
+    bool has_auth = false;
   };
   struct Config {
     std::string path;     // of the options file; empty: there is none
@@ -111,7 +118,8 @@ struct DoctorInput {
   Config config;
   History history;
   EtcdPort etcd_port;
-  Certificate certificate;
+  Certificate certificate;  // that clients see
+  Security security;
   std::int64_t unix_s = 0;           // now
   std::vector<Peer> peers;           // the other members of the configuration
   std::vector<VoterPlace> voters;    // of the configuration, this member included
@@ -126,12 +134,12 @@ struct Finding {
   Severity severity = Severity::ok;
   std::string_view about;  // one word: "bootstrap", "discovery", "disk", ...
   std::string text;
-  std::string next_step;        // empty: there is nothing to do
-  bool is_about_speed = false;  // it costs speed and nothing else
+  std::string next_step;  // empty: there is nothing to do
+  bool can_wait = false;  // the service goes on as it is
 };
 
-// In the order in which they should be dealt with: what stops the service now, what will stop it, what only costs
-// speed, what is well. Never empty.
+// In the order in which they should be dealt with: what stops the service now, what will stop it, what can wait,
+// what is well. Never empty.
 [[nodiscard]] std::vector<Finding> diagnose(const DoctorInput& input);
 
 // {"name":…,"address":…,"ready":…,"findings":[{"severity":…,"about":…,"text":…,"next_step":…},…]} and a newline.

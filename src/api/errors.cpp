@@ -176,6 +176,37 @@ Status to_status(kv::ErrorCode error) {
       return to_status(Error::lease_not_found);
     case kv::ErrorCode::lease_exists:
       return to_status(Error::lease_exists);
+    case kv::ErrorCode::user_name_empty:
+      return to_status(Error::user_name_empty);
+    case kv::ErrorCode::role_name_empty:
+      return to_status(Error::role_name_empty);
+    case kv::ErrorCode::invalid_auth_token:
+      return to_status(Error::invalid_auth_token);
+    case kv::ErrorCode::permission_denied:
+      return to_status(Error::permission_denied);
+    case kv::ErrorCode::invalid_auth_management:
+      return to_status(Error::invalid_auth_management);
+    case kv::ErrorCode::root_user_missing:
+      return to_status(Error::root_user_missing);
+    case kv::ErrorCode::root_role_missing:
+      return to_status(Error::root_role_missing);
+    case kv::ErrorCode::user_exists:
+      return to_status(Error::user_exists);
+    case kv::ErrorCode::user_not_found:
+      return to_status(Error::user_not_found);
+    case kv::ErrorCode::role_exists:
+      return to_status(Error::role_exists);
+    case kv::ErrorCode::role_not_found:
+      return to_status(Error::role_not_found);
+    case kv::ErrorCode::role_not_granted:
+      return to_status(Error::role_not_granted);
+    case kv::ErrorCode::permission_not_granted:
+      return to_status(Error::permission_not_granted);
+    case kv::ErrorCode::auth_too_large:
+      return {
+          resource_exhausted,
+          "etcdserver: over a limit of users and roles: 256 bytes for a name, 1 MiB for one of them, 50,000 and 16 MiB "
+          "for all"};
     case kv::ErrorCode::response_too_large:
       return {resource_exhausted,
               "etcdserver: the answer is too large; read the range in parts, with limit and range_end"};

@@ -38,6 +38,7 @@ enum class Rpc : std::uint8_t {
   leader,
   observe,
   resign,
+  auth,  // every method of that service
   not_served
 };
 

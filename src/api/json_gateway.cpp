@@ -192,6 +192,7 @@ template std::variant<CampaignRequest, HttpAnswer> decode_body(std::string_view 
 template std::variant<ProclaimRequest, HttpAnswer> decode_body(std::string_view body);
 template std::variant<LeaderRequest, HttpAnswer> decode_body(std::string_view body);
 template std::variant<ResignRequest, HttpAnswer> decode_body(std::string_view body);
+template std::variant<AuthRequest, HttpAnswer> decode_body(std::string_view body);
 
 HttpAnswer body_too_large(std::size_t size_bytes) { return message_too_large(size_bytes); }
 

@@ -10,6 +10,7 @@
 #include <variant>
 
 #include "api/admin.hpp"
+#include "api/auth.hpp"
 #include "api/errors.hpp"
 #include "api/gateway_paths.hpp"
 #include "api/http_answer.hpp"
@@ -76,6 +77,7 @@ template <class Request>
 [[nodiscard]] std::string encode_response(const ResponseHeader& header, const ProclaimResponse& response);
 [[nodiscard]] std::string encode_response(const ResponseHeader& header, const LeaderResponse& response);
 [[nodiscard]] std::string encode_response(const ResponseHeader& header, const ResignResponse& response);
+[[nodiscard]] std::string encode_response(const ResponseHeader& header, const AuthResponse& response);
 
 // The body of a range response that may be long, in parts: its pairs are added one by one.
 class RangeEncoder {

@@ -38,6 +38,7 @@ void each_field(Io& io, Row& row) {
   io.number("removed_at", row.removed_at);
   io.number_or_empty("first_ordinal", row.first_ordinal);
   io.removals("removals", row.removals);
+  io.text("peer_tls", row.peer_tls);
 }
 
 template <class Io, class Removal>

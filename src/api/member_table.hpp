@@ -11,6 +11,9 @@
 
 namespace whitewater::api {
 
+// Asks a member for its own row alone.
+inline constexpr std::string_view own_row_target = "/whitewater/members?self=1";
+
 // A silent member that the leader is going to remove.
 struct FutureRemoval {
   std::uint64_t id = 0;
@@ -41,14 +44,16 @@ struct MemberRow {
   std::int64_t removed_at = 0;  // when a silent member is removed if it stays silent: seconds since 1970; 0: it is kept
   std::optional<std::uint32_t> first_ordinal;  // of the StatefulSet, if the member that was asked may read it
   std::vector<FutureRemoval> removals;         // as the leader plans them, in its own row
-  bool is_scaled_in = false;                   // the StatefulSet has no place for it; not part of the table
+  // off: no credentials. open: plain text too. closed: TLS alone. opening: open, but its disk does not say so yet.
+  std::string peer_tls{};
+  bool is_scaled_in = false;  // the StatefulSet has no place for it; not part of the table
   // Its clock minus the asking member's; not part of the table.
   std::optional<std::int64_t> clock_offset_ms;
 };
 // [{"name":…,"id":…,"role":…,"term":…,"commit_index":…,"applied_index":…,"address":…,"log_strategy":…,"reactor":…,
 //   "zone":…,"node_name":…,"preferred_leader_zone":…,"leader":…,"healthy":…,"reason":…,"unix_ms":…,"votes":…,
-//   "without_vote_since":…,"removed_at":…,"first_ordinal":"…","removals":[{"id":…,"unix_seconds":…},…]},…] followed by
-//   a newline. Every key is always there; an ordinal that is not known is "".
+//   "without_vote_since":…,"removed_at":…,"first_ordinal":"…","removals":[{"id":…,"unix_seconds":…},…],"peer_tls":…},…]
+//   followed by a newline. Every key is always there; an ordinal that is not known is "".
 [[nodiscard]] std::string encode_member_table(std::span<const MemberRow> rows);
 // Nothing for a body that is no such table. Keys that are missing or of another kind read as empty, zero or false: the
 // writer may be of another version.

@@ -72,6 +72,14 @@ bool read_bytes(Input& in, const FieldName& field, std::string& value) {
   return decode_base64(text, value) || fail_value(in, "bytes", field);
 }
 
+bool read_text(Input& in, const FieldName& field, std::string& value) {
+  std::string_view text;
+  if (in.peek() != JsonReader::Kind::string) return in.skip_value() && fail_value(in, "string", field);
+  if (!in.read_string(text)) return false;
+  value = text;
+  return true;
+}
+
 bool read_bool(Input& in, const FieldName& field, bool& value) {
   if (in.peek() != JsonReader::Kind::boolean) return in.skip_value() && fail_value(in, "bool", field);
   return in.read_boolean(value);
@@ -420,11 +428,7 @@ bool read_value(Input& in, DowngradeRequest& request) {
   static constexpr std::array<FieldName, 2> fields{{{"action", "action"}, {"version", "version"}}};
   return read_message(in, fields, [&](std::size_t i) {
     if (i == 0) return read_enum(in, fields[i], downgrade_action_names, request.action);
-    std::string_view text;
-    if (in.peek() != JsonReader::Kind::string) return in.skip_value() && fail_value(in, "string", fields[i]);
-    if (!in.read_string(text)) return false;
-    request.version = text;
-    return true;
+    return read_text(in, fields[i], request.version);
   });
 }
 
@@ -575,6 +579,35 @@ bool read_value(Input& in, ResignRequest& request) {
   return read_message(in, fields, [&](std::size_t) { return read_value(in, request.leader.emplace()); });
 }
 
+bool read_value(Input& in, kv::Permission& permission) {
+  static constexpr std::array<FieldName, 3> fields{
+      {{"permType", "permType"}, {"key", "key"}, {"range_end", "rangeEnd"}}};
+  return read_message(in, fields, [&](std::size_t i) {
+    if (i == 0) return read_enum(in, fields[i], access_names, permission.access);
+    return read_bytes(in, fields[i], i == 1 ? permission.key : permission.range_end);
+  });
+}
+
+bool read_value(Input& in, AuthRequest& request) {
+  static constexpr std::array<FieldName, 9> fields{{{"name", "name"},
+                                                    {"user", "user"},
+                                                    {"role", "role"},
+                                                    {"password", "password"},
+                                                    {"hashedPassword", "hashedPassword"},
+                                                    {"key", "key"},
+                                                    {"range_end", "rangeEnd"},
+                                                    {"perm", "perm"},
+                                                    {"options", "options"}}};
+  static constexpr std::array<FieldName, 1> options{{{"no_password", "noPassword"}}};
+  const std::array texts{&request.name, &request.user, &request.role, &request.password, &request.hashed_password};
+  return read_message(in, fields, [&](std::size_t i) {
+    if (i < texts.size()) return read_text(in, fields[i], *texts[i]);
+    if (i < 7) return read_bytes(in, fields[i], i == 5 ? request.key : request.range_end);
+    if (i == 7) return read_value(in, request.permission.emplace());
+    return read_message(in, options, [&](std::size_t) { return read_bool(in, options[0], request.has_no_password); });
+  });
+}
+
 template <class Element>
 bool read_list(Input& in, std::vector<Element>& list) {
   if (!in.begin_array()) return false;
@@ -626,5 +659,6 @@ template std::variant<CampaignRequest, JsonError> read_request(std::string_view 
 template std::variant<ProclaimRequest, JsonError> read_request(std::string_view json);
 template std::variant<LeaderRequest, JsonError> read_request(std::string_view json);
 template std::variant<ResignRequest, JsonError> read_request(std::string_view json);
+template std::variant<AuthRequest, JsonError> read_request(std::string_view json);
 
 }  // namespace whitewater::api

@@ -47,5 +47,6 @@ extern template std::variant<CampaignRequest, JsonError> read_request(std::strin
 extern template std::variant<ProclaimRequest, JsonError> read_request(std::string_view json);
 extern template std::variant<LeaderRequest, JsonError> read_request(std::string_view json);
 extern template std::variant<ResignRequest, JsonError> read_request(std::string_view json);
+extern template std::variant<AuthRequest, JsonError> read_request(std::string_view json);
 
 }  // namespace whitewater::api

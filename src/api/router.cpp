@@ -69,6 +69,10 @@ Route route(std::string_view method, std::string_view target, std::string_view w
         if (method != "GET") return method_not_allowed();
         return MembershipPage{};
       }
+      if (parsed->path == "/whitewater/peers/open" || parsed->path == "/whitewater/peers/close") {
+        if (method != "POST") return method_not_allowed("POST");
+        return ClosureRequest{parsed->path.ends_with("close")};
+      }
       if (parsed->path == "/whitewater/drain") {
         if (method != "POST") return method_not_allowed("POST");
         return drain_request(parsed->query);

@@ -23,8 +23,12 @@ struct DoctorPage {
 struct DrainRequest {
   std::uint64_t timeout_ms = 10'000;
 };
+// POST: members refuse plain text from each other, or accept it again.
+struct ClosureRequest {
+  bool closes = false;
+};
 using Route = std::variant<const GatewayPath*, Probe, MetricsPage, MemberTablePage, DoctorPage, MembershipPage,
-                           DrainRequest, HttpAnswer>;
+                           DrainRequest, ClosureRequest, HttpAnswer>;
 
 [[nodiscard]] Route route(std::string_view method, std::string_view target, std::string_view whitewater_version);
 

@@ -55,6 +55,11 @@ struct ServerSnapshot {
   std::int64_t volume_bytes = 0;                // where the data is
   std::int64_t free_bytes = 0;                  // of the volume
   std::int64_t certificate_expires_unix_s = 0;  // of the TLS that clients use; 0: there is none
+  std::int64_t peer_certificate_expires_unix_s = 0;
+  bool has_peer_tls = false;
+  bool are_peers_closed = false;
+  bool has_auth = false;
+  std::uint64_t auth_failures = 0;
   std::int64_t db_size_bytes = 0;
   std::int64_t db_size_in_use_bytes = 0;
   std::int64_t current_revision = 0;

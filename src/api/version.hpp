@@ -9,11 +9,11 @@
 
 namespace whitewater::api {
 
-inline constexpr std::string_view emulated_etcd_version = "3.6.14";
+inline constexpr std::string_view emulated_etcd_version = "3.6.17";
 inline constexpr std::string_view emulated_cluster_version = "3.6.0";
 inline constexpr std::string_view emulated_storage_version = "3.6.0";
 
-// {"etcdserver":"3.6.14","etcdcluster":"3.6.0","storage":"3.6.0","whitewater":"<whitewater_version>"}
+// {"etcdserver":"3.6.17","etcdcluster":"3.6.0","storage":"3.6.0","whitewater":"<whitewater_version>"}
 [[nodiscard]] std::string encode_version(std::string_view whitewater_version);
 [[nodiscard]] HttpAnswer answer_version(std::string_view method, std::string_view whitewater_version);
 

@@ -74,6 +74,8 @@ class Category final : public boost::system::error_category {
         return "the DNS server cannot answer the question (SERVFAIL)";
       case Errc::dns_unreachable:
         return "the DNS server is not reachable";
+      case Errc::not_trusted:
+        return "the secrets or certificates of the two members do not fit";
     }
     return "unknown error";
   }

@@ -48,6 +48,7 @@ enum class Errc {
   dns_refused,          // a DNS server refuses the question (REFUSED)
   dns_failed,           // a DNS server cannot answer the question (SERVFAIL)
   dns_unreachable,      // nothing listens at the DNS server's address
+  not_trusted,          // two processes have not proved to each other that they are members
 };
 // The highest number that a message may carry. Messages take all up to here, also those that only a later version
 // knows.

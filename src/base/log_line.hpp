@@ -12,6 +12,9 @@ namespace whitewater::base {
 
 enum class LogLevel : std::uint8_t { debug, info, warn, error };
 
+// Its lines say who changed members, users or rights. They are written at every log level.
+inline constexpr std::string_view audit_component = "audit";
+
 struct LogField {
   std::string key;  // snake_case
   std::string value;

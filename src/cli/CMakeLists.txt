@@ -2,18 +2,20 @@ find_package(OpenSSL REQUIRED COMPONENTS SSL)
 
 # The client commands. Pure: the command line, requests, answers and how they are shown.
 ww_library(ww_cli_core
-  SOURCES api_json.cpp arguments.cpp campaign_fsm.cpp common_flags.cpp data_flags.cpp doctor_report.cpp election_view.cpp etcdctl_arguments.cpp etcdctl_fields.cpp
-          etcdctl_json.cpp etcdctl_lines.cpp etcdctl_print.cpp output.cpp print.cpp protocol.cpp quoted_text.cpp scale_plan.cpp
-          txn_text.cpp watch_fsm.cpp
+  # Those that include CLI11 come first, so that the release build compiles it once.
+  SOURCES arguments.cpp common_flags.cpp data_flags.cpp etcdctl_arguments.cpp secret_order.cpp
+          api_json.cpp auth_text.cpp campaign_fsm.cpp doctor_report.cpp election_view.cpp etcdctl_fields.cpp etcdctl_json.cpp
+          etcdctl_lines.cpp etcdctl_print.cpp output.cpp print.cpp protocol.cpp quoted_text.cpp scale_plan.cpp txn_text.cpp
+          watch_fsm.cpp
   LINK ww_options ww_api)
 # Beast's response parser is compiled with the reactor's Asio (one definition per executable); no socket of Asio is opened.
 ww_reactor_library(ww_cli
-  SOURCES call.cpp child_process.cpp client_commands.cpp connection.cpp doctor.cpp etcdctl_commands.cpp http.cpp
-          http_stream.cpp input.cpp lease_keeper.cpp lock_command.cpp membership.cpp tls.cpp wakeup.cpp watch_command.cpp watch_loop.cpp
+  SOURCES access_commands.cpp call.cpp child_process.cpp client_commands.cpp connection.cpp doctor.cpp etcdctl_commands.cpp http.cpp
+          http_stream.cpp input.cpp lease_keeper.cpp lock_command.cpp login.cpp membership.cpp tls.cpp wakeup.cpp watch_command.cpp watch_loop.cpp
   LINK ww_cli_core OpenSSL::SSL REACTOR_LINK ww_discovery_setup ww_net_io)
 foreach(reactor ${WHITEWATER_REACTORS})
   target_compile_definitions(ww_cli_${reactor} PRIVATE WHITEWATER_VERSION="${PROJECT_VERSION}")
 endforeach()
 
 ww_library(ww_discover_core SOURCES discover_report.cpp LINK ww_cli_core ww_discovery)
-ww_reactor_library(ww_discover SOURCES discover.cpp LINK ww_discover_core REACTOR_LINK ww_discovery_setup)
+ww_reactor_library(ww_discover SOURCES create_secret.cpp discover.cpp LINK ww_discover_core REACTOR_LINK ww_discovery_setup)

@@ -248,6 +248,13 @@ Cluster
   doctor              why a member is not ready, and the next step; exit code 1: there is a problem; --members N
   alarm list|disarm   what stops writes on every member
 
+Access
+  user COMMAND        add, delete, get, list, passwd, grant-role, revoke-role
+  role COMMAND        add, delete, get, list, grant-permission, revoke-permission
+  auth COMMAND        whether clients need a user: enable, disable, status
+  peers COMMAND       whether members must use TLS with each other: status, open, close
+  create-secret NAME  in a pod: make a Kubernetes Secret for the members, unless it exists
+
 Member
   serve               run a member (whitewater serve --help lists its options)
   config              the options in force, and where each came from
@@ -263,6 +270,8 @@ Flags of the client commands
   --timeout TIME      longest time for the whole command (default 10s)
   --cacert FILE       authority of the servers' certificates; with it, with --cert FILE and --key FILE, or with https://
                       before an endpoint, the connection has TLS (COMMAND --help lists all flags of TLS)
+  --user NAME         log in; the password comes from --password-file FILE, WHITEWATER_PASSWORD or the terminal
+  --peer-secret-file FILE   act as an administrator, by the secret of the members
 
 Examples
   whitewater put greeting hello
@@ -275,7 +284,7 @@ Exit codes
   0 done    1 no such key, not the value; doctor: a problem    2 wrong usage    3 no endpoint reachable
   4 refused by the server, nothing changed
   5 a write was sent and its outcome is unknown    6 other failure
-  watch, txn, compact, alarm, lease, lock and elect have the exit codes of etcdctl.
+  watch, txn, compact, alarm, lease, lock, elect, user, role, auth and peers have the exit codes of etcdctl.
 )";
 }
 

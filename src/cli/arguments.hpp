@@ -10,7 +10,9 @@
 #include <variant>
 #include <vector>
 
+#include "api/auth.hpp"
 #include "discovery/candidate.hpp"
+#include "options/secret_files.hpp"
 
 namespace whitewater::cli {
 
@@ -40,6 +42,10 @@ enum class CliVerb : std::uint8_t {
   lease_keep_alive,
   lock,
   elect,
+  auth,  // also user and role
+  peers_status,
+  peers_open,
+  peers_close,
 };
 // json is the API's own answer; etcd_json and fields are what etcdctl makes of it.
 enum class CliOutput : std::uint8_t { simple, table, json, etcd_json, fields };
@@ -64,9 +70,27 @@ struct TlsSettings {
   bool skips_verification = false;
   bool operator==(const TlsSettings&) const = default;
 };
+// The secret or the certificate of the members, which makes a command an administrator's.
+struct MemberSettings {
+  options::TlsFiles files;
+  std::vector<std::string> allowed_common_names;
+  std::vector<std::string> allowed_hosts;
+  // They come from the environment, which a command in a pod shares with its member: where they do not fit, it goes on
+  // without.
+  bool are_optional = false;
+};
+
+struct Login {
+  std::string user;
+  std::optional<std::string> password;  // none: it is in the file, or has to be asked for
+  std::string password_file;
+};
+
 struct CliEndpoint {
   discovery::HostPort address;
-  std::optional<TlsSettings> tls;  // nullopt: plain
+  std::optional<TlsSettings> tls;          // nullopt: plain
+  std::optional<MemberSettings> member{};  // in place of `tls`
+  std::optional<Login> login{};
 };
 [[nodiscard]] inline std::string describe(const CliEndpoint& endpoint) { return describe(endpoint.address); }
 
@@ -96,14 +120,16 @@ struct CliCommand {
   std::int64_t create_revision_min = 0, create_revision_max = 0;
   std::string sort_order, sort_by;  // etcdctl's words in small letters; "": as the server has them
 
-  bool is_interactive = false;     // watch, txn: commands or prompts on the terminal
+  bool is_interactive = false;     // watch, txn, user: commands or prompts on the terminal
   bool progress_notify = false;    // watch
   bool is_physical = false;        // compaction
-  bool with_keys = false;          // lease timetolive
+  bool with_keys = false;          // lease timetolive, user get
   bool is_once = false;            // lease keep-alive
   bool is_listening = false;       // elect
   std::int64_t ttl_seconds = 0;    // lease grant, lock, elect
   std::vector<std::string> child;  // watch, lock: the command to run
+
+  api::AuthRequest auth;
 
   std::string member;           // member_*: an address, a name or an id, as it was given
   std::uint64_t member_id = 0;  // the id that `member` stands for, once the cluster was asked; alarm_disarm

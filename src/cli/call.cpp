@@ -3,8 +3,10 @@
 #include <utility>
 #include <variant>
 
+#include "api/errors.hpp"
 #include "api/member_table.hpp"
 #include "base/ids.hpp"
+#include "cli/login.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -14,6 +16,11 @@ struct Judged {
   bool is_final = true;  // false: another endpoint may be asked for the same
 };
 
+bool is_anonymous(const HttpReply& reply) {
+  return reply.status == 400 &&
+         reply.body.find(api::error_row(api::Error::user_name_empty).message) != std::string::npos;
+}
+
 Judged judge(const std::string& place, const CliRequest& request, std::variant<HttpReply, HttpProblem> answer) {
   if (const auto* failure = std::get_if<HttpProblem>(&answer)) {
     const bool is_unknown = request.is_write && failure->may_have_arrived;
@@ -22,7 +29,8 @@ Judged judge(const std::string& place, const CliRequest& request, std::variant<H
             is_unknown};
   }
   auto& reply = std::get<HttpReply>(answer);
-  const ServerAnswer judged = judge_answer(request.is_write, reply.status, reply.body);
+  ServerAnswer judged = judge_answer(request.is_write, reply.status, reply.body);
+  if (is_anonymous(reply)) judged.message += "; where auth is enabled, a command needs --user";
   if (judged.meaning == AnswerMeaning::success) return {{CliExit::ok, std::move(reply.body), ""}};
   const bool is_unknown = judged.meaning == AnswerMeaning::outcome_unknown;
   return {{is_unknown ? CliExit::outcome_unknown : CliExit::refused, "", place + ": " + judged.message},
@@ -39,7 +47,7 @@ std::string advice_on_silence(const CallOutcome& outcome) {
 CallOutcome call_endpoints(const CliCommand& command, const CliRequest& request, CliClock::time_point deadline) {
   CallOutcome outcome{CliExit::unreachable, "", "", true, true};
   for (const CliEndpoint& endpoint : command.endpoints) {
-    Judged judged = judge(describe(endpoint), request, http_call(endpoint, request, deadline));
+    Judged judged = judge(describe(endpoint), request, call_as_user(endpoint, request, deadline));
     if (judged.is_final) return std::move(judged.outcome);
     if (judged.outcome.exit != CliExit::unreachable) outcome.exit = judged.outcome.exit;
     outcome.problem.append(outcome.problem.empty() ? "" : "; ").append(judged.outcome.problem);
@@ -50,15 +58,19 @@ CallOutcome call_endpoints(const CliCommand& command, const CliRequest& request,
 }
 
 CallOutcome call_beside(const CliCommand& command, const CliRequest& request, CliClock::time_point deadline) {
-  CallOutcome row = call_endpoints(command, {"/whitewater/members?self=1", "", false}, deadline);
+  CallOutcome row = call_endpoints(command, {std::string(api::own_row_target), "", false}, deadline);
   if (row.exit == CliExit::unreachable) return row;
   const auto members = api::parse_member_table(row.body);
   if (members && members->size() == 1) {
     const api::MemberRow& member = members->front();
-    auto answer = http_call_beside(base::to_hex(member.id), request, deadline);
+    CliRequest as_user = request;
+    as_user.token = last_token();
+    auto answer = http_call_beside(base::to_hex(member.id), as_user, deadline);
     const auto* failure = std::get_if<HttpProblem>(&answer);
     const bool is_elsewhere = failure != nullptr && !failure->may_have_arrived;
-    if (!is_elsewhere) return judge(member.name, request, std::move(answer)).outcome;
+    // That socket has no TLS, so a certificate or the members' secret proves nothing there.
+    const bool lacks_user = failure == nullptr && is_anonymous(std::get<HttpReply>(answer));
+    if (!is_elsewhere && !lacks_user) return judge(member.name, request, std::move(answer)).outcome;
   }
   return call_endpoints(command, request, deadline);
 }

@@ -18,6 +18,7 @@
 #include "cli/etcdctl_print.hpp"
 #include "cli/http.hpp"
 #include "cli/input.hpp"
+#include "cli/login.hpp"
 #include "cli/membership.hpp"
 #include "cli/output.hpp"
 #include "cli/print.hpp"
@@ -112,11 +113,13 @@ int run_status(const CliCommand& command, CliClock::time_point deadline) {
   return exit_code(all_answered ? CliExit::ok : CliExit::unreachable);
 }
 
-int run_command(const CliCommand& command) {
+int run_command(CliCommand command) {
   if (command.verb == CliVerb::version) {
     return exit_code(print("whitewater " WHITEWATER_VERSION "\n") ? CliExit::ok : CliExit::failure);
   }
-  if (const auto problem = tls_problem(command)) {
+  auto problem = tls_problem(command);
+  if (!problem) problem = read_password(command);
+  if (problem) {
     return is_etcdctl_verb(command.verb) ? complain(EtcdctlExit::usage, *problem) : complain(CliExit::usage, *problem);
   }
   std::optional<std::string> value = command.value;

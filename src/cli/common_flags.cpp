@@ -46,6 +46,38 @@ std::optional<std::string> read_tls(const CommonValues& values, const Environmen
   return std::nullopt;
 }
 
+std::optional<std::string> read_login(const CommonValues& values, const Environment& environment,
+                                      std::optional<Login>& login) {
+  const std::string user = setting_of(values.user, "--user", environment, "WHITEWATER_USER").text;
+  const bool is_typed = !values.password.empty() || !values.password_file.empty();
+  if (user.empty() && is_typed) return "a password needs its user: --user or WHITEWATER_USER";
+  if (user.empty()) return std::nullopt;
+  login = {user, std::nullopt, setting_of(values.password_file, "", environment, "WHITEWATER_PASSWORD_FILE").text};
+  const std::string password = setting_of(values.password, "", environment, "WHITEWATER_PASSWORD").text;
+  if (const auto colon = user.find(':'); colon != std::string::npos && !is_typed) {
+    login = {user.substr(0, colon), user.substr(colon + 1), ""};
+  } else if (!password.empty() && values.password_file.empty()) {
+    login->password = password;
+  }
+  return std::nullopt;
+}
+
+std::optional<MemberSettings> read_member(const CommonValues& values, const Environment& environment) {
+  const auto text = [&](const std::string& typed, std::string_view variable) {
+    return setting_of(typed, "", environment, variable).text;
+  };
+  MemberSettings member;
+  member.files = {text(values.peer_cert_file, "WHITEWATER_PEER_CERT_FILE"),
+                  text(values.peer_key_file, "WHITEWATER_PEER_KEY_FILE"),
+                  options::split_list(text(values.peer_trusted_ca_file, "WHITEWATER_PEER_TRUSTED_CA_FILE")),
+                  text("", "WHITEWATER_PEER_CRL_FILE"),
+                  options::split_list(text(values.peer_secret_file, "WHITEWATER_PEER_SECRET_FILE"))};
+  member.allowed_common_names = options::split_list(text("", "WHITEWATER_PEER_CERT_ALLOWED_CN"));
+  member.allowed_hosts = options::split_list(text("", "WHITEWATER_PEER_CERT_ALLOWED_HOSTNAME"));
+  member.are_optional = values.peer_secret_file.empty() && values.peer_cert_file.empty();
+  return member.files.empty() ? std::nullopt : std::optional(std::move(member));
+}
+
 }  // namespace
 
 std::string try_help(const std::string& problem, const std::string& command) {
@@ -72,6 +104,26 @@ void add_common_flags(CLI::App& app, CommonValues& values) {
   app.add_flag("--insecure-skip-tls-verify", values.skip_tls_verify,
                "accept any certificate: whoever is on the way can read and change everything "
                "(env: WHITEWATER_INSECURE_SKIP_TLS_VERIFY)");
+  app.add_option("--user", values.user,
+                 "user to log in as; without a password the terminal asks for it (env: WHITEWATER_USER)")
+      ->type_name("NAME");
+  app.add_option("--password-file", values.password_file,
+                 "file with the password of --user (env: WHITEWATER_PASSWORD_FILE)")
+      ->type_name("FILE");
+  app.add_option("--password", values.password,
+                 "password of --user; other users of this machine can see a command line (env: WHITEWATER_PASSWORD)")
+      ->type_name("TEXT");
+  app.add_option("--peer-secret-file", values.peer_secret_file,
+                 "secret of the members: act as an administrator without a user (env: WHITEWATER_PEER_SECRET_FILE)")
+      ->type_name("FILE");
+  app.add_option("--peer-cert-file", values.peer_cert_file,
+                 "the same by a member's certificate (env: WHITEWATER_PEER_CERT_FILE)")
+      ->type_name("FILE");
+  app.add_option("--peer-key-file", values.peer_key_file, "its private key (env: WHITEWATER_PEER_KEY_FILE)")
+      ->type_name("FILE");
+  app.add_option("--peer-trusted-ca-file", values.peer_trusted_ca_file,
+                 "authorities of the members' certificates (env: WHITEWATER_PEER_TRUSTED_CA_FILE)")
+      ->type_name("FILE");
 }
 
 void add_write_out(CLI::App& app, CommonValues& values) {
@@ -92,6 +144,9 @@ std::optional<std::string> read_endpoints(const CommonValues& values, const Envi
   }
   TlsSettings tls;
   if (auto problem = read_tls(values, environment, tls)) return problem;
+  std::optional<Login> login;
+  if (auto problem = read_login(values, environment, login)) return problem;
+  const std::optional<MemberSettings> member = read_member(values, environment);
   constexpr std::string_view plain = "http://", secure = "https://";
   for (std::string endpoint : options::split_list(joined)) {
     const bool is_plain = endpoint.starts_with(plain);
@@ -102,7 +157,11 @@ std::optional<std::string> read_endpoints(const CommonValues& values, const Envi
     const auto address = discovery::parse_host_port(endpoint, 8090);
     if (!address) return source + ": \"" + endpoint + "\" is not host:port";
     const bool has_tls = is_secure || (!is_plain && tls != TlsSettings{});
-    command.endpoints.push_back({*address, has_tls ? std::optional(tls) : std::nullopt});
+    if (member && (!member->are_optional || (!has_tls && !login))) {
+      command.endpoints.push_back({*address, std::nullopt, member, login});
+    } else {
+      command.endpoints.push_back({*address, has_tls ? std::optional(tls) : std::nullopt, std::nullopt, login});
+    }
   }
   if (command.endpoints.empty()) return source + ": names no endpoint";
   if (command.endpoints.size() > cli_endpoints_max) return source + ": more than 64 endpoints";

@@ -23,6 +23,8 @@ struct CommonValues {
   std::string timeout = "10s";
   std::string cacert, cert, key, tls_server_name;
   std::string skip_tls_verify;  // "true" for the flag alone
+  std::string user, password, password_file;
+  std::string peer_secret_file, peer_cert_file, peer_key_file, peer_trusted_ca_file;
 };
 
 using Environment = std::map<std::string, std::string>;

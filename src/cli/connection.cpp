@@ -126,8 +126,9 @@ bool wait_until_ready(int fd, short events, CliClock::time_point deadline) {
 std::variant<Socket, HttpProblem> open_connection(const CliEndpoint& endpoint, CliClock::time_point deadline) {
   auto connection = connect_to_host(endpoint.address, deadline);
   auto* socket = std::get_if<Socket>(&connection);
-  if (socket == nullptr || !endpoint.tls) return connection;
+  if (socket == nullptr || (!endpoint.tls && !endpoint.member)) return connection;
   if (auto problem = socket->start_tls(endpoint, std::min(deadline, CliClock::now() + handshake_timeout))) {
+    if (endpoint.member && endpoint.member->are_optional) return connect_to_host(endpoint.address, deadline);
     return std::move(*problem);
   }
   return connection;

@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "cli/auth_text.hpp"
 #include "cli/common_flags.hpp"
 
 namespace whitewater::cli {
@@ -20,6 +21,7 @@ struct EtcdctlVerb {
   std::size_t words_max;
   const char* text;
   const char* examples;
+  api::AuthMethod method{};  // of CliVerb::auth
 };
 
 constexpr std::size_t any_count = 1'000'000;
@@ -67,6 +69,50 @@ constexpr EtcdctlVerb etcdctl_verbs[] = {
      "Stands for election: prints the proposal once it has won, and holds the office until Ctrl-C.",
      "Examples:\n  whitewater elect scheduler \"$HOSTNAME\"\n"
      "  whitewater elect --listen scheduler       (prints each one who wins)"},
+    {CliVerb::auth, "auth", "enable", "", 0, 0,
+     "From now on clients need a user. The user root must exist, with the role root.",
+     "Example:\n  whitewater auth enable", api::AuthMethod::enable},
+    {CliVerb::auth, "auth", "disable", "", 0, 0, "Lets everybody in again. Users and roles stay.",
+     "Example:\n  whitewater auth disable --user root", api::AuthMethod::disable},
+    {CliVerb::auth, "auth", "status", "", 0, 0, "Shows whether clients need a user.",
+     "Example:\n  whitewater auth status --user root", api::AuthMethod::status},
+    {CliVerb::auth, "user", "add", "NAME", 1, 1, "Adds a user, and asks for its password.",
+     "Example:\n  whitewater user add shop\n  whitewater user add shop --interactive=false < password.txt",
+     api::AuthMethod::user_add},
+    {CliVerb::auth, "user", "delete", "NAME", 1, 1, "Deletes a user.", "Example:\n  whitewater user delete shop",
+     api::AuthMethod::user_delete},
+    {CliVerb::auth, "user", "get", "NAME", 1, 1, "Shows the roles of a user.", "Example:\n  whitewater user get shop",
+     api::AuthMethod::user_get},
+    {CliVerb::auth, "user", "list", "", 0, 0, "Shows all users.", "Example:\n  whitewater user list",
+     api::AuthMethod::user_list},
+    {CliVerb::auth, "user", "passwd", "NAME", 1, 1, "Changes a password. Logins with the old one end.",
+     "Example:\n  whitewater user passwd root", api::AuthMethod::user_change_password},
+    {CliVerb::auth, "user", "grant-role", "NAME ROLE", 2, 2, "Gives a role to a user.",
+     "Example:\n  whitewater user grant-role shop orders", api::AuthMethod::user_grant_role},
+    {CliVerb::auth, "user", "revoke-role", "NAME ROLE", 2, 2, "Takes a role from a user.",
+     "Example:\n  whitewater user revoke-role shop orders", api::AuthMethod::user_revoke_role},
+    {CliVerb::auth, "role", "add", "ROLE", 1, 1, "Adds a role without permissions.",
+     "Example:\n  whitewater role add orders", api::AuthMethod::role_add},
+    {CliVerb::auth, "role", "delete", "ROLE", 1, 1, "Deletes a role, and takes it from its users.",
+     "Example:\n  whitewater role delete orders", api::AuthMethod::role_delete},
+    {CliVerb::auth, "role", "get", "ROLE", 1, 1, "Shows the permissions of a role.",
+     "Example:\n  whitewater role get orders", api::AuthMethod::role_get},
+    {CliVerb::auth, "role", "list", "", 0, 0, "Shows all roles.", "Example:\n  whitewater role list",
+     api::AuthMethod::role_list},
+    {CliVerb::auth, "role", "grant-permission", "ROLE read|write|readwrite KEY [RANGE_END]", 3, 4,
+     "Lets a role read or write keys.",
+     "Example:\n  whitewater role grant-permission orders readwrite /orders/ --prefix",
+     api::AuthMethod::role_grant_permission},
+    {CliVerb::auth, "role", "revoke-permission", "ROLE KEY [RANGE_END]", 2, 3,
+     "Takes back a permission, by the keys that it was granted for.",
+     "Example:\n  whitewater role revoke-permission orders /orders/ --prefix", api::AuthMethod::role_revoke_permission},
+    {CliVerb::peers_status, "peers", "status", "", 0, 0, "Shows whether members must use TLS with each other.",
+     "Example:\n  whitewater peers status"},
+    {CliVerb::peers_open, "peers", "open", "", 0, 0,
+     "Lets members use plain text for an hour: before a rollback to a version without TLS.",
+     "Example:\n  whitewater peers open --peer-secret-file secret"},
+    {CliVerb::peers_close, "peers", "close", "", 0, 0, "Ends that hour now.",
+     "Example:\n  whitewater peers close --peer-secret-file secret"},
 };
 
 CliText wrong_line(const std::string& problem, const std::string& command, EtcdctlExit exit) {
@@ -79,7 +125,10 @@ std::string full_name(const EtcdctlVerb& verb) {
 
 // Of the flags of all commands.
 constexpr std::string_view flags_with_value[] = {
-    "--endpoints", "--output", "--timeout", "-w", "--write-out", "--cacert", "--cert", "--key", "--tls-server-name"};
+    "--endpoints",        "--output",         "--timeout",       "-w",
+    "--write-out",        "--cacert",         "--cert",          "--key",
+    "--tls-server-name",  "--user",           "--password",      "--password-file",
+    "--peer-secret-file", "--peer-cert-file", "--peer-key-file", "--peer-trusted-ca-file"};
 
 // Where the command's name stands: behind flags that are written before it.
 std::size_t verb_position(const std::vector<std::string>& arguments) {
@@ -114,6 +163,24 @@ struct EtcdctlValues {
   std::string ttl = "10";
 };
 
+void add_auth_flags(CLI::App& app, CliCommand& command) {
+  using enum api::AuthMethod;
+  const api::AuthMethod method = command.auth.method;
+  if (method == user_add || method == user_change_password) {
+    command.is_interactive = true;
+    app.add_flag("--interactive", command.is_interactive, "=false: read the password from standard input");
+  }
+  if (method == user_add) {
+    app.add_flag("--no-password", command.auth.has_no_password, "the user proves itself by a certificate alone");
+    app.add_option("--new-user-password", command.auth.password, "the password")->type_name("TEXT");
+  }
+  if (method == user_get) app.add_flag("--detail", command.with_keys, "show the permissions of the roles, too");
+  if (method == role_grant_permission || method == role_revoke_permission) {
+    app.add_flag("--prefix", command.prefix, "every key that starts with KEY");
+    app.add_flag("--from-key", command.from_key, "every key from KEY on");
+  }
+}
+
 void add_own_flags(CLI::App& app, EtcdctlValues& values, CliCommand& command) {
   switch (command.verb) {
     case CliVerb::watch:
@@ -142,6 +209,8 @@ void add_own_flags(CLI::App& app, EtcdctlValues& values, CliCommand& command) {
           ->capture_default_str()
           ->type_name("N");
       break;
+    case CliVerb::auth:
+      return add_auth_flags(app, command);
     case CliVerb::elect:
       app.add_flag("-l,--listen", command.is_listening, "only watch who wins");
       break;
@@ -211,6 +280,9 @@ std::optional<Wrong> read_etcdctl_words(const std::vector<std::string>& words, C
       return std::nullopt;
     case CliVerb::elect:
       return read_elect_words(words, command);
+    case CliVerb::auth:
+      if (auto problem = read_auth_words(words, command)) return Wrong{std::move(*problem)};
+      return std::nullopt;
     default:
       return std::nullopt;
   }
@@ -242,6 +314,7 @@ std::variant<CliCommand, CliText> parse_etcdctl_line(const EtcdctlVerb& verb, st
   const std::string name = full_name(verb);
   CliCommand command;
   command.verb = verb.verb;
+  command.auth.method = verb.method;
   EtcdctlValues values;
   CLI::App app(verb.text, "whitewater " + name);
   app.footer(verb.examples);
@@ -274,7 +347,8 @@ std::variant<CliCommand, CliText> parse_etcdctl_line(const EtcdctlVerb& verb, st
   } else if (tail) {
     words.insert(words.end(), tail->begin(), tail->end());
   }
-  if (!command.is_interactive && (words.size() < verb.words_min || words.size() > verb.words_max)) {
+  const bool reads_words = command.is_interactive && command.verb != CliVerb::auth;
+  if (!reads_words && (words.size() < verb.words_min || words.size() > verb.words_max)) {
     const std::string wanted = verb.arguments.empty() ? "no arguments" : std::string(verb.arguments);
     return wrong_line("wrong number of arguments; the command takes " + wanted, name, EtcdctlExit::usage);
   }

@@ -1,4 +1,4 @@
-// The command lines of the commands that etcdctl has under the same name, from watch to elect: its arguments, its flags and
+// The command lines of the commands that etcdctl has under the same name, from watch to role: its arguments, its flags and
 // its exit codes for a wrong line. Pure.
 #pragma once
 

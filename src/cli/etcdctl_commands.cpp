@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/json_fields.hpp"
+#include "cli/access_commands.hpp"
 #include "cli/api_json.hpp"
 #include "cli/call.hpp"
 #include "cli/etcdctl_forms.hpp"
@@ -150,6 +151,12 @@ int run_etcdctl_command(const CliCommand& command) {
       return run_lock_command(command);
     case CliVerb::elect:
       return run_elect_command(command);
+    case CliVerb::auth:
+      return run_auth_command(command);
+    case CliVerb::peers_status:
+    case CliVerb::peers_open:
+    case CliVerb::peers_close:
+      return run_peers_command(command);
     default:
       return finish(command, call_endpoints(command, make_request(command, ""), CliClock::now() + command.timeout));
   }

@@ -26,6 +26,7 @@ std::string request_text(const std::string& host, const CliRequest& request, Cli
   const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - CliClock::now()).count();
   std::string text = (request.body.empty() ? "GET " : "POST ") + request.path + " HTTP/1.1\r\nHost: " + host +
                      "\r\nUser-Agent: whitewater\r\nConnection: close\r\n";
+  text += token_line(request);
   text += "Grpc-Timeout: " + std::to_string(std::max<long long>(left, 1)) + "m\r\n";
   if (!request.body.empty()) {
     text += "Content-Type: application/json\r\nContent-Length: " + std::to_string(request.body.size()) + "\r\n";

@@ -34,7 +34,7 @@ std::string stream_request_text(const std::string& host, const CliRequest& reque
   return "POST " + request.path + " HTTP/1.1\r\nHost: " + host +
          "\r\nUser-Agent: whitewater\r\nConnection: close\r\nGrpc-Metadata-Hasleader: true\r\n"
          "Content-Type: application/json\r\nContent-Length: " +
-         std::to_string(request.body.size()) + "\r\n\r\n" + request.body;
+         std::to_string(request.body.size()) + "\r\n" + token_line(request) + "\r\n" + request.body;
 }
 
 enum class Ready : std::uint8_t { socket, wakeup, deadline };

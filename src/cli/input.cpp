@@ -1,5 +1,7 @@
 #include "cli/input.hpp"
 
+#include <unistd.h>
+
 #include <cstdio>
 #include <utility>
 #include <vector>
@@ -26,6 +28,11 @@ std::optional<std::string> next_input_line() {
     line.push_back(static_cast<char>(c));
   }
   return std::nullopt;
+}
+
+std::optional<std::string> ask_hidden(const std::string& prompt) {
+  const char* line = ::isatty(STDIN_FILENO) == 1 ? ::getpass(prompt.c_str()) : nullptr;
+  return line == nullptr ? std::nullopt : std::optional<std::string>(line);
 }
 
 }  // namespace whitewater::cli

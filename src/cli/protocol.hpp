@@ -16,7 +16,12 @@ struct CliRequest {
   std::string path;
   std::string body;  // empty: GET
   bool is_write = false;
+  std::string token{};  // of a login
 };
+// The line of an HTTP request that carries its token, or nothing.
+[[nodiscard]] inline std::string token_line(const CliRequest& request) {
+  return request.token.empty() ? "" : "Authorization: " + request.token + "\r\n";
+}
 
 // The request of a command; `value` is what put writes (already read from standard input).
 [[nodiscard]] CliRequest make_request(const CliCommand& command, std::string_view value);

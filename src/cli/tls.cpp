@@ -19,6 +19,7 @@
 
 #include "base/assert.hpp"
 #include "discovery/small_file.hpp"
+#include "net/member_tls.hpp"
 #include "net/pem.hpp"
 
 namespace whitewater::cli {
@@ -27,19 +28,12 @@ namespace {
 constexpr int names_shown_max = 8;
 constexpr std::string_view http_1_1 = "\x08http/1.1";  // as ALPN writes it, with its length
 
-using net::Bio;
-using net::bio_of;
 using net::Certificate;
 using net::certificates_in;
 using net::Freed;
-using net::no_password;
-using Key = std::unique_ptr<EVP_PKEY, Freed<EVP_PKEY_free>>;
+using net::last_reason;
+using net::printed;
 using Context = std::unique_ptr<SSL_CTX, Freed<SSL_CTX_free>>;
-
-std::string last_reason() {
-  const char* reason = ERR_reason_error_string(ERR_peek_last_error());
-  return reason != nullptr ? reason : "unknown reason";
-}
 
 // The certificates of a file, or what is wrong with it.
 std::variant<std::vector<Certificate>, std::string> read_certificates(const std::string& flag,
@@ -71,7 +65,7 @@ std::optional<std::string> load_own_certificate(SSL_CTX* context, const TlsSetti
   const std::string& path = settings.key_file;
   const auto file = discovery::read_small_file(path, tls_file_bytes_max);
   if (!file.problem.empty()) return "--key: " + path + " cannot be read: " + file.problem;
-  const Key key(PEM_read_bio_PrivateKey(bio_of(file.text).get(), nullptr, no_password, nullptr));
+  const net::Key key = net::private_key_in(file.text);
   if (key == nullptr) {
     const bool is_encrypted = file.text.find("ENCRYPTED") != std::string::npos;
     return "--key: " + path +
@@ -105,15 +99,13 @@ Context new_context() {
   return context;
 }
 
-// What OpenSSL prints into memory.
-template <class Print>
-std::string printed(Print print) {
-  const Bio memory(BIO_new(BIO_s_mem()));
-  WW_ASSERT(memory != nullptr);
-  print(memory.get());
-  char* data = nullptr;
-  const auto size = BIO_get_mem_data(memory.get(), &data);
-  return {data, static_cast<std::size_t>(size)};
+net::TlsContext member_context(const CliEndpoint& endpoint) {
+  const MemberSettings& member = *endpoint.member;
+  options::SecretReader reader;
+  const net::TlsTexts texts = reader.read(member.files);
+  if (!reader.problem().empty()) return {.problem = reader.problem()};
+  const auto own_host = [host = endpoint.address.host] { return std::vector{host}; };
+  return net::make_member_tls(texts, {member.allowed_common_names, member.allowed_hosts, own_host});
 }
 
 std::string time_text(const ASN1_TIME* time) {
@@ -225,16 +217,21 @@ std::optional<std::string> check_tls_files(const TlsSettings& settings) {
 }
 
 std::variant<std::unique_ptr<TlsSession>, std::string> TlsSession::prepare(int fd, const CliEndpoint& endpoint) {
-  const Context context = new_context();
+  if (endpoint.member) {
+    net::TlsContext made = member_context(endpoint);
+    if (!made.context) return "the credentials of the members: " + made.problem;
+    return std::unique_ptr<TlsSession>(new TlsSession(fd, endpoint, std::move(made.context)));
+  }
+  const net::SharedContext context = new_context();
   if (auto problem = load_files(context.get(), *endpoint.tls)) return std::move(*problem);
   if (endpoint.tls->ca_file.empty()) SSL_CTX_set_default_verify_paths(context.get());
-  std::unique_ptr<TlsSession> session(new TlsSession(fd, endpoint, context.get()));
+  std::unique_ptr<TlsSession> session(new TlsSession(fd, endpoint, context));
   if (auto problem = session->expect_name()) return std::move(*problem);
   return session;
 }
 
-TlsSession::TlsSession(int fd, const CliEndpoint& endpoint, SSL_CTX* context)
-    : endpoint_(endpoint), ssl_(SSL_new(context), SSL_free) {
+TlsSession::TlsSession(int fd, const CliEndpoint& endpoint, net::SharedContext context)
+    : endpoint_(endpoint), context_(std::move(context)), ssl_(SSL_new(context_.get()), SSL_free) {
   WW_ASSERT(ssl_ != nullptr);
   notes_.fd = fd;
   BIO* socket = BIO_new(Callbacks::socket_method());
@@ -242,9 +239,10 @@ TlsSession::TlsSession(int fd, const CliEndpoint& endpoint, SSL_CTX* context)
   BIO_set_data(socket, &notes_);
   SSL_set_bio(ssl_.get(), socket, socket);
   SSL_set_app_data(ssl_.get(), &notes_);
-  SSL_set_cert_cb(ssl_.get(), Callbacks::on_certificate_wanted, &notes_);
   SSL_set_connect_state(ssl_.get());
   SSL_set_mode(ssl_.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+  if (endpoint.member) return;  // its context has settled the rest
+  SSL_set_cert_cb(ssl_.get(), Callbacks::on_certificate_wanted, &notes_);
   const auto* protocols = reinterpret_cast<const unsigned char*>(http_1_1.data());
   WW_ASSERT(SSL_set_alpn_protos(ssl_.get(), protocols, http_1_1.size()) == 0);
   const bool verifies = !endpoint.tls->skips_verification;
@@ -317,10 +315,13 @@ Transfer TlsSession::send(std::string_view text) {
 }
 
 std::string TlsSession::plain_hint() const {
+  if (endpoint_.member) return {};
   return "; if the server speaks plain HTTP, write the endpoint as http://" + describe(endpoint_);
 }
 
 std::string TlsSession::handshake_problem() const {
+  if (endpoint_.member)
+    return "no trust between this command and the member: " + net::explain_member_failure(ssl_.get(), ERR_peek_error());
   if (notes_.refused_certificate != nullptr) return certificate_problem();
   if (const int alert = received_alert(); alert != 0) return alert_problem(alert);
   if (ERR_GET_REASON(ERR_peek_error()) == SSL_R_WRONG_VERSION_NUMBER) {

@@ -50,7 +50,7 @@ class TlsSession {
   };
   struct Callbacks;
 
-  TlsSession(int fd, const CliEndpoint& endpoint, SSL_CTX* context);
+  TlsSession(int fd, const CliEndpoint& endpoint, net::SharedContext context);
   [[nodiscard]] std::optional<std::string> expect_name();
   [[nodiscard]] std::string handshake_problem() const;
   [[nodiscard]] std::string alert_problem(int alert) const;
@@ -58,6 +58,7 @@ class TlsSession {
 
   const CliEndpoint endpoint_;
   Notes notes_;
+  const net::SharedContext context_;
   const std::unique_ptr<SSL, void (*)(SSL*)> ssl_;
 };
 

@@ -8,6 +8,7 @@
 
 #include "base/backoff.hpp"
 #include "cli/http_stream.hpp"
+#include "cli/login.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -40,7 +41,14 @@ std::string silence_problem(const CliEndpoint& endpoint) {
 Visit visit(const CliEndpoint& endpoint, WatchFsm& fsm, WatchControl& control,
             const std::function<bool(const boost::json::object&)>& on_response) {
   Visit result;
-  const CliRequest request = fsm.request(control.wants_progress.exchange(false));
+  CliRequest request = fsm.request(control.wants_progress.exchange(false));
+  if (const auto refused = log_in(endpoint, request, CliClock::now() + first_answer_timeout)) {
+    const auto* reply = std::get_if<HttpReply>(&*refused);
+    if (reply != nullptr) result.next = WatchFsm::Next::finished;
+    result.problem = reply != nullptr ? judge_answer(false, reply->status, reply->body).message
+                                      : std::get<HttpProblem>(*refused).text;
+    return result;
+  }
   const auto begin = CliClock::now();
   auto opened = HttpStream::open(endpoint, request, begin + first_answer_timeout);
   if (auto* problem = std::get_if<HttpProblem>(&opened)) {

@@ -19,12 +19,13 @@ bool is_passing(Errc refusal) {
 
 }  // namespace
 
-net::Awaitable<boost::system::result<void, api::Status>> LeaseQuestions::enable(base::Duration limit) {
+net::Awaitable<boost::system::result<void, api::Status>> LeaseQuestions::enable(std::string_view feature,
+                                                                                base::Duration limit) {
   const LeaseAnswer answer = co_await ask_leader({.step = LeaseStep::enable}, limit);
   if (!answer.missing.empty()) {
-    co_return api::Status{
-        api::GrpcCode::failed_precondition,
-        "etcdserver: leases can be used once every member knows them; still missing: " + answer.missing};
+    co_return api::Status{api::GrpcCode::failed_precondition,
+                          "etcdserver: " + std::string(feature) +
+                              " can be used once every member knows them; still missing: " + answer.missing};
   }
   if (answer.refusal != Errc{}) co_return api::to_status(answer.refusal);
   // The leader has applied it, this member perhaps not.

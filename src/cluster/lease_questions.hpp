@@ -18,8 +18,9 @@ class LeaseQuestions {
   LeaseQuestions(base::NodeId self, runtime::ReplicaLoop& replica, runtime::Peers& peers, MemberTransport& transport)
       : self_(self), replica_(replica), peers_(peers), transport_(transport) {}
 
-  // Returns once this cluster uses leases. Refused with the names of the members that do not know them yet.
-  net::Awaitable<boost::system::result<void, api::Status>> enable(base::Duration limit);
+  // Returns once this cluster may use leases and users. Refused with the names of the members that do not know
+  // `feature` yet.
+  net::Awaitable<boost::system::result<void, api::Status>> enable(std::string_view feature, base::Duration limit);
   // not_found: there is no such lease any more.
   net::Awaitable<base::Result<std::int64_t>> remaining_seconds(std::int64_t lease, base::Duration limit);
   // To another process. Only members of this cluster get an answer.

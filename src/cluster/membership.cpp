@@ -206,6 +206,8 @@ void Membership::on_applied(const replica::AppliedConfiguration& applied) {
     if (member_.fsm().catch_up().has_caught_up()) {
       sink_.info("membership", event.kind + " " + event.name + ": " + event.reason,
                  {{"member_id", event.id}, {"index", event.index}});
+      sink_.info(base::audit_component, "MembersChanged",
+                 {{"kind", event.kind}, {"member", event.name}, {"member_id", event.id}, {"reason", event.reason}});
     }
     registry_
         .counter("whitewater_membership_events_total", "Changes of the members, as this member applied them.",

@@ -2,5 +2,5 @@
 ww_library(ww_etcd SOURCES translate.cpp)
 add_executable(etcd main.cpp)
 ww_common(etcd)
-target_link_libraries(etcd PRIVATE ww_api ww_etcd)
+target_link_libraries(etcd PRIVATE ww_api ww_etcd ww_tls)
 set_target_properties(etcd PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/compat")

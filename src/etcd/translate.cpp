@@ -23,55 +23,49 @@ Names words(const std::string& text) {
   return {std::istream_iterator<std::string>(stream), {}};
 }
 
-// Options of ours with the same values.
-const std::map<std::string_view, std::string_view> same{{"auto-compaction-mode", "auto-compaction-mode"},
-                                                        {"auto-compaction-retention", "auto-compaction-retention"},
-                                                        {"initial-cluster-token", "bootstrap-token"},
-                                                        {"heartbeat-interval", "heartbeat-interval-ms"},
-                                                        {"election-timeout", "election-timeout-ms"},
-                                                        {"max-txn-ops", "max-txn-ops"},
-                                                        {"max-request-bytes", "max-request-bytes"},
-                                                        {"cert-file", "cert-file"},
-                                                        {"key-file", "key-file"},
-                                                        {"trusted-ca-file", "trusted-ca-file"},
-                                                        {"client-crl-file", "client-crl-file"},
-                                                        {"cipher-suites", "cipher-suites"},
-                                                        {"tls-min-version", "tls-min-version"},
-                                                        {"tls-max-version", "tls-max-version"}};
+// Options of ours with the same names and values, and those with other names.
+const Names same = words(
+    "auth-token auth-token-ttl auto-compaction-mode auto-compaction-retention bcrypt-cost cert-file cipher-suites "
+    "client-cert-allowed-hostname client-cert-auth client-crl-file key-file max-request-bytes max-txn-ops "
+    "peer-cert-allowed-cn peer-cert-allowed-hostname peer-cert-file peer-crl-file peer-key-file peer-trusted-ca-file "
+    "tls-max-version tls-min-version trusted-ca-file");
+const std::map<std::string_view, std::string_view> renamed{{"initial-cluster-token", "bootstrap-token"},
+                                                           {"heartbeat-interval", "heartbeat-interval-ms"},
+                                                           {"election-timeout", "election-timeout-ms"}};
 
 // Looked at by finish().
 const Names interpreted = words(
-    "client-cert-auth data-dir initial-advertise-peer-urls initial-cluster initial-cluster-state listen-client-http-urls "
-    "listen-client-urls listen-peer-urls log-level name quota-backend-bytes version watch-progress-notify-interval");
+    "auto-tls data-dir initial-advertise-peer-urls initial-cluster initial-cluster-state listen-client-http-urls "
+    "listen-client-urls listen-metrics-urls listen-peer-urls log-level name peer-auto-tls quota-backend-bytes "
+    "strict-reconfig-check version watch-progress-notify-interval");
 
 // What these ask for is so here in any case, or is about parts of etcd that have no counterpart.
 const Names nothing = words(
-    "advertise-client-urls auth-token auth-token-ttl backend-batch-interval backend-batch-limit "
-    "backend-bbolt-freelist-type bcrypt-cost bootstrap-defrag-threshold-megabytes compaction-batch-limit "
+    "advertise-client-urls backend-batch-interval backend-batch-limit "
+    "backend-bbolt-freelist-type bootstrap-defrag-threshold-megabytes client-cert-file client-key-file "
+    "compaction-batch-limit "
     "compaction-sleep-interval discovery-cacert discovery-cert discovery-dial-timeout discovery-fallback "
     "discovery-insecure-skip-tls-verify discovery-insecure-transport discovery-keepalive-time "
     "discovery-keepalive-timeout discovery-key discovery-password discovery-proxy discovery-request-timeout "
     "discovery-srv-name discovery-user distributed-tracing-address distributed-tracing-instance-id "
     "distributed-tracing-sampling-rate distributed-tracing-service-name downgrade-check-time enable-grpc-gateway "
     "enable-v2 grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout initial-election-tick-advance "
-    "log-format log-outputs log-rotation-config-json logger max-snapshots max-wals metrics pre-vote "
+    "log-format log-outputs log-rotation-config-json logger max-snapshots max-wals metrics peer-client-cert-auth pre-vote "
     "raft-read-timeout raft-write-timeout self-signed-cert-validity snapshot-catchup-entries snapshot-count "
-    "socket-reuse-address strict-reconfig-check txn-mode-write-with-shared-buffer "
+    "socket-reuse-address txn-mode-write-with-shared-buffer "
     "v2-deprecation warning-apply-duration warning-unary-request-duration");
 
 // Have no effect, which their user may want to know.
 const Names ineffective = words(
     "compact-hash-check-enabled compact-hash-check-time "
     "corrupt-check-time cors enable-distributed-tracing enable-log-rotation enable-pprof feature-gates "
-    "host-whitelist listen-metrics-urls max-concurrent-streams max-learners memory-mlock "
+    "host-whitelist max-concurrent-streams max-learners memory-mlock "
     "peer-skip-client-san-verification socket-reuse-port unsafe-no-fsync wal-dir");
 
 // What they ask for is missing, and to start without it would be wrong.
 const Names missing = words(
-    "auto-tls client-cert-allowed-hostname client-cert-file "
-    "client-key-file config-file discovery discovery-endpoints discovery-srv discovery-token force-new-cluster "
-    "peer-auto-tls peer-cert-allowed-cn peer-cert-allowed-hostname peer-cert-file peer-client-cert-auth "
-    "peer-client-cert-file peer-client-key-file peer-crl-file peer-key-file peer-trusted-ca-file");
+    "config-file discovery discovery-endpoints discovery-srv discovery-token force-new-cluster peer-client-cert-file "
+    "peer-client-key-file");
 
 // May stand without a value, and never take the next argument for one.
 const Names switches = words(
@@ -80,6 +74,7 @@ const Names switches = words(
     "peer-auto-tls peer-client-cert-auth peer-skip-client-san-verification pre-vote socket-reuse-address "
     "socket-reuse-port strict-reconfig-check txn-mode-write-with-shared-buffer unsafe-no-fsync version");
 
+constexpr std::size_t token_as_secret_bytes_min = 32;
 constexpr std::string_view experimental = "experimental-";
 
 // etcd leaves at once, even when the others cannot go on without it. Its users stop whole clusters, one member after the
@@ -87,8 +82,8 @@ constexpr std::string_view experimental = "experimental-";
 constexpr int shutdown_timeout_ms = 2000;
 
 bool is_known(std::string_view name) {
-  return same.contains(name) || interpreted.contains(name) || nothing.contains(name) || ineffective.contains(name) ||
-         missing.contains(name);
+  return same.contains(name) || renamed.contains(name) || interpreted.contains(name) || nothing.contains(name) ||
+         ineffective.contains(name) || missing.contains(name);
 }
 
 // etcd keeps the old name of a flag that is an experiment no more.
@@ -138,7 +133,8 @@ constexpr std::string_view plain_scheme = "http://";
 constexpr std::string_view tls_scheme = "https://";
 
 // "http://127.0.0.1:2380" is 127.0.0.1:2380. Nothing for other schemes.
-std::optional<std::string> address_of(std::string_view url, std::string_view scheme = plain_scheme) {
+std::optional<std::string> address_of(std::string_view url) {
+  const std::string_view scheme = url.starts_with(tls_scheme) ? tls_scheme : plain_scheme;
   if (!url.starts_with(scheme)) return std::nullopt;
   url.remove_prefix(scheme.size());
   while (url.ends_with('/')) url.remove_suffix(1);
@@ -182,12 +178,16 @@ class Translator {
     for (const auto& [name, value] : values_) apply(name, value);
     const std::string name = value_of("name", "default");
     add("name", name);
-    add("data-dir", value_of("data-dir", name + ".etcd"));
+    const std::string data_dir = value_of("data-dir", name + ".etcd");
+    add("data-dir", data_dir);
     add("listen", first_address("listen-peer-urls", "http://localhost:2380"));
     const std::string only_http = addresses("listen-client-http-urls", "");
     add("listen-client",
         addresses("listen-client-urls", "http://localhost:2379") + (only_http.empty() ? "" : ",") + only_http);
-    add_tls_of_clients();
+    if (is_on("listen-metrics-urls")) add("listen-metrics", addresses("listen-metrics-urls", ""));
+    add_tls_of_clients(data_dir);
+    add_tls_of_members(data_dir);
+    add("strict-reconfig-check", value_of("strict-reconfig-check", "true"));
     const std::string own_url = value_of("initial-advertise-peer-urls", "http://localhost:2380");
     add("advertise", first_address("initial-advertise-peer-urls", own_url));
     add_members(value_of("initial-cluster", name + "=" + own_url));
@@ -218,7 +218,9 @@ class Translator {
   bool is_on(const std::string& name) const { return !is_off(value_of(name, "")); }
 
   void apply(const std::string& name, const std::string& value) {
-    if (const auto ours = same.find(name); ours != same.end()) {
+    if (same.contains(name)) {
+      add(name, value);
+    } else if (const auto ours = renamed.find(name); ours != renamed.end()) {
       add(ours->second, value);
     } else if (missing.contains(name) && !is_off(value)) {
       refuse("--" + name + " asks for what Whitewater does not have yet");
@@ -228,16 +230,43 @@ class Translator {
   }
 
   // Our certificate is for every client port, and etcd's for its https:// URLs. Plain text stays where one URL has it.
-  void add_tls_of_clients() {
+  void add_tls_of_clients(const std::string& data_dir) {
     const auto urls = split(value_of("listen-client-urls", "") + "," + value_of("listen-client-http-urls", ""));
     const bool wants_tls = std::ranges::any_of(urls, [](const auto& url) { return url.starts_with(tls_scheme); });
     const bool wants_plain = std::ranges::any_of(urls, [](const auto& url) { return url.starts_with(plain_scheme); });
-    if (wants_tls && value_of("cert-file", "").empty())
-      return refuse("an https:// URL needs --cert-file and --key-file");
+    if (wants_tls && value_of("cert-file", "").empty()) {
+      if (!is_on("auto-tls")) return refuse("an https:// URL needs --cert-file and --key-file");
+      result_.self_signed_file = data_dir + "/fixtures/client.pem";
+      add("cert-file", result_.self_signed_file);
+      add("key-file", result_.self_signed_file);
+    }
     if (is_on("client-cert-auth") && value_of("trusted-ca-file", "").empty()) {
       return refuse("--client-cert-auth needs --trusted-ca-file");
     }
     if (wants_tls && !wants_plain) add("refuse-plain-text", "true");
+  }
+
+  // etcd's --peer-auto-tls encrypts, and takes any peer. The nearest here is a secret that every member can work out.
+  void add_tls_of_members(const std::string& data_dir) {
+    const std::string urls = value_of("listen-peer-urls", "") + value_of("initial-advertise-peer-urls", "");
+    if (urls.find(tls_scheme) == std::string::npos) return;
+    add("peer-refuse-plain-text", "true");
+    if (is_on("peer-cert-file")) return;
+    if (!is_on("peer-auto-tls")) return refuse("an https:// URL of a peer needs --peer-cert-file and --peer-key-file");
+    result_.secret_file = data_dir + "/fixtures/peer-secret";
+    result_.secret_seed = value_of("initial-cluster-token", "etcd-cluster");
+    // That secret also makes a client an administrator. It may be guessable only while no other machine can be a client.
+    const auto is_local = [](const std::string& at) {
+      return at.starts_with("localhost:") || at.starts_with("127.") || at.starts_with("[::1]");
+    };
+    const auto clients = split(addresses("listen-client-urls", "") + "," + addresses("listen-client-http-urls", ""));
+    if (result_.secret_seed.size() < token_as_secret_bytes_min && !std::ranges::all_of(clients, is_local)) {
+      return refuse(
+          "--peer-auto-tls takes --initial-cluster-token as the secret of the members: give one of 32 random characters");
+    }
+    add("peer-secret-file", result_.secret_file);
+    result_.warnings.emplace_back(
+        "with --peer-auto-tls, whoever knows --initial-cluster-token counts as a member and an administrator");
   }
 
   void add_progress_interval(const std::string& text) {
@@ -249,9 +278,9 @@ class Translator {
   std::string addresses(const std::string& flag, const std::string& otherwise) {
     std::string list;
     for (const std::string& url : split(value_of(flag, otherwise))) {
-      auto address = address_of(url);
-      if (!address && flag.starts_with("listen-client")) address = address_of(url, tls_scheme);
-      if (!address) refuse("--" + flag + ": " + url + " is no URL that is served here");
+      const auto address = address_of(url);
+      const bool is_served = address && (flag != "listen-metrics-urls" || url.starts_with(plain_scheme));
+      if (!is_served) refuse("--" + flag + ": " + url + " is no URL that is served here");
       if (address) list += (list.empty() ? "" : ",") + *address;
     }
     return list;

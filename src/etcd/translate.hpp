@@ -13,6 +13,10 @@ struct Translation {
   std::vector<std::string> warnings;   // flags that have no effect here
   std::string refusal;                 // why it does not start; empty: it does
   bool is_version = false;             // only the version is asked for
+  // Files that the arguments name, and that have to be made if they are missing; empty: none.
+  std::string self_signed_file;  // a certificate and its key
+  std::string secret_file;
+  std::string secret_seed;  // what the secret follows from
 };
 
 // `arguments`: without the program's name. A flag outweighs its variable, ETCD_NAME for --name.

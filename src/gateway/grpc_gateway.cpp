@@ -28,6 +28,7 @@ struct GrpcMethods {
     if constexpr (std::is_same_v<Service, service::LeaseService>) return gateway.services_.lease;
     if constexpr (std::is_same_v<Service, service::LockService>) return gateway.services_.lock;
     if constexpr (std::is_same_v<Service, service::ElectionService>) return gateway.services_.election;
+    if constexpr (std::is_same_v<Service, service::AuthService>) return gateway.services_.auth;
   }
 
   // What refuses the message, if it holds no request.
@@ -35,6 +36,7 @@ struct GrpcMethods {
   static std::optional<api::Status> decode(const GrpcCall::Message& message, std::string_view rpc, Request& request) {
     if (!message) return message.error();
     if (!*message) return api::Status{GrpcCode::internal, "the request holds no message"};
+    if constexpr (std::is_same_v<Request, api::AuthRequest>) request.method = *api::auth_method_of(rpc);
     if (decode_message(**message, request)) return std::nullopt;
     return api::Status{GrpcCode::internal, "grpc: error unmarshalling request: this is no " + std::string(rpc)};
   }
@@ -69,6 +71,7 @@ struct GrpcMethods {
     context.clock.received = call->stream().received_at();
     context.clock.parsed = net::now();
     context.deadline = call->deadline();
+    context.caller = caller_of(call->stream().headers(), call->stream().origin());
     auto answer = co_await (service_of<Service>(*gateway).*method)(std::move(request), &context);
     note_answer(*gateway, rpc, context.clock);
     if constexpr (std::is_same_v<Response, service::RangeAnswer>) {
@@ -87,6 +90,7 @@ struct GrpcMethods {
     service::CallContext context;
     context.clock.received = context.clock.parsed = net::now();
     context.deadline = call->deadline();
+    context.caller = caller_of(call->stream().headers(), call->stream().origin());
     context.requires_leader = call->stream().headers().get("hasleader") == "true";
     const service::StreamEnd end = co_await (service_of<Service>(*gateway).*method)(&stream, &context);
     co_return end ? api::Status{} : end.error();
@@ -146,7 +150,8 @@ struct GrpcMethods {
         {"/v3electionpb.Election/Resign", Of<&ElectionService::resign>::serve},
     };
     const auto found = methods.find(name);
-    return found == methods.end() ? nullptr : found->second;
+    if (found != methods.end()) return found->second;
+    return api::auth_method_of(name) ? Of<&service::AuthService::call>::serve : nullptr;
   }
 };
 

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "api/admin.hpp"
+#include "api/auth.hpp"
 #include "api/lease.hpp"
 #include "api/lock.hpp"
 #include "api/response_header.hpp"
@@ -70,5 +71,9 @@ void append_message(const api::ResponseHeader& header, const api::CampaignRespon
 void append_message(const api::ResponseHeader& header, const api::ProclaimResponse& response, std::string& out);
 void append_message(const api::ResponseHeader& header, const api::LeaderResponse& response, std::string& out);
 void append_message(const api::ResponseHeader& header, const api::ResignResponse& response, std::string& out);
+
+// The request's method is set already.
+[[nodiscard]] bool decode_message(std::string_view bytes, api::AuthRequest& request);
+void append_message(const api::ResponseHeader& header, const api::AuthResponse& response, std::string& out);
 
 }  // namespace whitewater::gateway

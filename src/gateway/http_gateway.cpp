@@ -58,6 +58,7 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
   }
   service::CallContext context;
   context.clock.received = request.received_at;
+  context.caller = caller_of(request.headers, request.origin);
   api::Route route = api::route(request.method, request.target, version_);
   api::HttpAnswer answer;
   if (const auto* method = std::get_if<const api::GatewayPath*>(&route)) {
@@ -75,17 +76,10 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
     answer = co_await probe(std::move(*wanted_probe));
   } else if (std::holds_alternative<api::MetricsPage>(route)) {
     answer = api::answer_metrics(registry_.expose());
-  } else if (std::holds_alternative<api::MemberTablePage>(route)) {
-    answer = co_await member_table(&request);
-  } else if (const auto* report = std::get_if<api::DoctorPage>(&route)) {
-    answer = co_await doctor(*report);
-  } else if (std::holds_alternative<api::MembershipPage>(route)) {
-    answer = api::answer_json(view_.membership_history());
-  } else if (const auto* wanted_drain = std::get_if<api::DrainRequest>(&route)) {
-    context.caller.is_beside = request.is_local || view_.is_command_beside(request.connection);
-    answer = co_await drain(*wanted_drain, context.caller);
+  } else if (auto* ready = std::get_if<api::HttpAnswer>(&route)) {
+    answer = std::move(*ready);
   } else {
-    answer = std::move(std::get<api::HttpAnswer>(route));
+    answer = co_await operator_page(std::move(route), &request, &context.caller);
   }
   net::HttpResponse response = to_response(std::move(answer));
   allow_other_origins(response);
@@ -97,6 +91,49 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
     }
   }
   co_return response;
+}
+
+net::Awaitable<std::optional<api::Status>> HttpGateway::admit(const api::Route* route, const net::HttpRequest* request,
+                                                              service::Caller* caller) {
+  if (std::holds_alternative<api::ClosureRequest>(*route))
+    co_return co_await host_.guard().admit(caller, service::administrator("Peers"));
+  if (host_.replica() == nullptr || !host_.replica()->store().auth().is_enabled()) co_return std::nullopt;
+  if (std::holds_alternative<api::DrainRequest>(*route))
+    co_return co_await host_.guard().admit(caller, service::administrator("Drain"));
+  // Members ask each other for this, and have nothing to prove themselves with before the cluster is closed.
+  const bool is_own_row = std::holds_alternative<api::MemberTablePage>(*route) && request->query() == "self=1";
+  if (is_own_row && view_.own_row().peer_tls != "closed") co_return std::nullopt;
+  // A login needs a leader, and `doctor` is needed most when there is none.
+  if (host_.replica()->node().leader().is_zero() && view_.is_command_beside(request->connection))
+    co_return std::nullopt;
+  co_return co_await host_.guard().admit(caller, service::any_user(request->path()));
+}
+
+net::Awaitable<api::HttpAnswer> HttpGateway::operator_page(api::Route route, const net::HttpRequest* request,
+                                                           service::Caller* caller) {
+  if (const auto refused = co_await admit(&route, request, caller)) co_return api::to_answer(*refused);
+  if (std::holds_alternative<api::MemberTablePage>(route)) co_return co_await member_table(request);
+  if (std::holds_alternative<api::MembershipPage>(route)) co_return api::answer_json(view_.membership_history());
+  if (const auto* report = std::get_if<api::DoctorPage>(&route)) co_return co_await doctor(*report);
+  const bool is_member = request->origin && request->origin->is_member;
+  if (const auto* wanted = std::get_if<api::DrainRequest>(&route)) {
+    caller->is_beside = request->is_local || is_member || view_.is_command_beside(request->connection);
+    co_return co_await drain(*wanted, *caller);
+  }
+  // Without auth every client is an administrator, and none of them may undo what keeps it from speaking as a member.
+  if (!is_member) {
+    const api::Status refusal{
+        api::GrpcCode::permission_denied,
+        "this needs the secret or a certificate of the members: --peer-secret-file, or in Kubernetes "
+        "`kubectl exec POD -- whitewater peers ...`"};
+    host_.guard().note_refusal(*caller, "Peers", refusal);
+    co_return api::to_answer(refusal);
+  }
+  const bool closes = std::get<api::ClosureRequest>(route).closes;
+  service::Audit audit(host_.guard(), *caller, closes ? "PeersClose" : "PeersOpen");
+  const auto refused = co_await view_.set_peers_closed(closes);
+  audit.set_outcome(refused);
+  co_return refused ? api::to_answer(*refused) : api::answer_json("{}\n");
 }
 
 net::Awaitable<api::HttpAnswer> HttpGateway::member_table(const net::HttpRequest* request) {
@@ -118,7 +155,7 @@ net::Awaitable<api::HttpAnswer> HttpGateway::doctor(api::DoctorPage page) {
 net::Awaitable<api::HttpAnswer> HttpGateway::drain(api::DrainRequest request, service::Caller caller) {
   // Only a process beside this one may drain it: otherwise every client could take all members out of service until
   // they are restarted. The client's address proves nothing, because a sidecar proxy and a port-forward make it one of
-  // this machine.
+  // this machine. The holder of the members' credentials counts as beside.
   if (!caller.is_beside) {
     co_return api::to_answer(api::Status{
         api::GrpcCode::permission_denied,

@@ -28,6 +28,8 @@ class OperatorView {
   virtual net::Awaitable<api::DoctorInput> doctor() = 0;
   // What changed in the membership, as JSON.
   [[nodiscard]] virtual std::string membership_history() = 0;
+  // Returns when the cluster is closed to plain text between members, or when every member has opened.
+  virtual net::Awaitable<std::optional<api::Status>> set_peers_closed(bool is_closed) = 0;
   // Whether the process at the other end of a connection runs beside this one and is the command `whitewater`.
   [[nodiscard]] virtual bool is_command_beside(int connection) = 0;
 };
@@ -40,6 +42,10 @@ class HttpGateway final : public net::HttpHandler {
   net::Awaitable<net::HttpResponse> handle(net::HttpRequest request) override;
 
  private:
+  net::Awaitable<api::HttpAnswer> operator_page(api::Route route, const net::HttpRequest* request,
+                                                service::Caller* caller);
+  net::Awaitable<std::optional<api::Status>> admit(const api::Route* route, const net::HttpRequest* request,
+                                                   service::Caller* caller);
   net::Awaitable<api::HttpAnswer> member_table(const net::HttpRequest* request);
   net::Awaitable<api::HttpAnswer> doctor(api::DoctorPage page);
   net::Awaitable<api::HttpAnswer> drain(api::DrainRequest request, service::Caller caller);

@@ -7,12 +7,20 @@
 #include "gateway/json_stream.hpp"
 
 namespace whitewater::gateway {
+
+service::Caller caller_of(const net::HttpHeaders& headers, std::shared_ptr<const net::Origin> origin) {
+  const std::string_view token = headers.get("token");
+  return {.origin = std::move(origin), .token = std::string(token.empty() ? headers.get("authorization") : token)};
+}
+
 template <class Service, class Request, class Response>
 net::Awaitable<JsonAnswer> JsonCalls::call(Service* service, Method<Service, Request, Response> method,
                                            std::string_view rpc, std::string_view body, service::CallContext* context) {
   auto decoded = api::decode_body<Request>(body);
   context->clock.parsed = net::now();
   if (auto* refused = std::get_if<api::HttpAnswer>(&decoded)) co_return std::move(*refused);
+  if constexpr (std::is_same_v<Request, api::AuthRequest>)
+    std::get<Request>(decoded).method = *api::auth_method_of(rpc);
   metrics_.on_started(rpc);
   auto answer = co_await (service->*method)(std::get<Request>(std::move(decoded)), context);
   metrics_.request_duration(rpc).record_ns((net::now() - context->clock.parsed).count());
@@ -94,6 +102,8 @@ net::Awaitable<JsonAnswer> JsonCalls::answer(const api::GatewayPath* path, const
       return call(&services_.election, &ElectionService::leader, path->name, body, context);
     case api::Rpc::resign:
       return call(&services_.election, &ElectionService::resign, path->name, body, context);
+    case api::Rpc::auth:
+      return call(&services_.auth, &service::AuthService::call, path->name, body, context);
     case api::Rpc::lease_keep_alive:
     case api::Rpc::observe:
     case api::Rpc::watch:
@@ -110,6 +120,7 @@ net::HttpResponse JsonCalls::open(Service& service, service::StreamMethod<Servic
   const auto call = std::make_shared<JsonStreamCall<Service, Request, Response>>(service, method, path.name,
                                                                                  std::move(request.body), metrics_);
   call->context.clock.received = request.received_at;
+  call->context.caller = caller_of(request.headers, request.origin);
   call->context.requires_leader = request.headers.get("Grpc-Metadata-Hasleader") == "true";
   return to_stream_response(call);
 }

@@ -8,6 +8,7 @@
 #include "api/json_gateway.hpp"
 #include "api/server_metrics.hpp"
 #include "net/http/message.hpp"
+#include "service/auth_service.hpp"
 #include "service/cluster_service.hpp"
 #include "service/election_service.hpp"
 #include "service/kv_service.hpp"
@@ -27,7 +28,11 @@ struct Services {
   service::LeaseService& lease;
   service::LockService& lock;
   service::ElectionService& election;
+  service::AuthService& auth;
 };
+
+// With the token of either field: gRPC's clients send "token", and those of HTTP "Authorization".
+[[nodiscard]] service::Caller caller_of(const net::HttpHeaders& headers, std::shared_ptr<const net::Origin> origin);
 
 // The second form is written in parts, as its client takes it.
 using JsonAnswer = std::variant<api::HttpAnswer, net::HttpResponse>;

@@ -1,6 +1,8 @@
 # ww_kv is pure (no Asio, no file): index, store, codec, in-memory backend. ww_kv_rocksdb adds the backend on disk.
 ww_library(ww_kv
   SOURCES
+    auth_record.cpp
+    auth_table.cpp
     check.cpp
     command_codec.cpp
     compaction_walk.cpp
@@ -13,6 +15,7 @@ ww_library(ww_kv
     overlay.cpp
     read_view.cpp
     record.cpp
+    rights.cpp
     snapshot.cpp
     store.cpp
     txn.cpp

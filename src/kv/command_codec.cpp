@@ -22,10 +22,16 @@ enum class Kind : std::uint8_t {
   mark = 7,
   revoke = 8,
   renew = 9,
-  checkpoint = 10
+  checkpoint = 10,
+  change_auth = 11,
+  close_peers = 12,
+  actor = 13
 };
 // The first format that knows the kind: each command has exactly one encoding.
-std::uint8_t format_of(Kind kind) { return kind >= Kind::raise_level ? 2 : 1; }
+std::uint8_t format_of(Kind kind) {
+  if (kind == Kind::close_peers) return 3;
+  return kind >= Kind::raise_level ? 2 : 1;
+}
 enum class OpKind : std::uint8_t { range = 1, put = 2, delete_range = 3, txn = 4 };
 
 // A flag says that a field is true or, where it has a value, that it follows.
@@ -174,6 +180,17 @@ void encode(ByteWriter& writer, const CheckpointLeases& checkpoint) {
   }
 }
 
+void encode(ByteWriter& writer, const ChangeAuth& change) {
+  writer.u8(static_cast<std::uint8_t>(change.kind));
+  writer.blob(change.user);
+  writer.blob(change.role);
+  writer.blob(change.password_hash);
+  writer.blob(change.token_key);
+  writer.u8(to_byte(change.permission.access, static_cast<std::int32_t>(Access::read_write)));
+  writer.blob(change.permission.key);
+  writer.blob(change.permission.range_end);
+}
+
 // Reads a command. The first thing that is wrong is kept; the reader's own failures are malformed.
 class Decoder {
  public:
@@ -181,7 +198,7 @@ class Decoder {
 
   base::Result<Command> command() {
     const std::uint8_t format = reader_.u8();
-    if (format < 1 || format > 2) return reader_.ok() ? Errc::unsupported_version : Errc::malformed;
+    if (format < 1 || format > 3) return reader_.ok() ? Errc::unsupported_version : Errc::malformed;
     const auto kind = static_cast<Kind>(reader_.u8());
     if (format_of(kind) != format) return Errc::malformed;
     Command command;
@@ -219,6 +236,12 @@ class Decoder {
         break;
       case Kind::checkpoint:
         command = checkpoint();
+        break;
+      case Kind::change_auth:
+        command = change_auth();
+        break;
+      case Kind::close_peers:
+        command = ClosePeers{flags(reader_.u8(), 1) == 1};
         break;
       default:
         fail(Errc::malformed);
@@ -382,6 +405,20 @@ class Decoder {
     return out;
   }
 
+  ChangeAuth change_auth() {
+    ChangeAuth out;
+    out.kind = declared(ChangeAuth::Kind::enable_with_root);
+    if (out.kind < ChangeAuth::Kind::enable) fail(Errc::malformed);
+    out.user = text();
+    out.role = text();
+    out.password_hash = text();
+    out.token_key = text();
+    out.permission.access = declared_or_not(Access::read_write);
+    out.permission.key = text();
+    out.permission.range_end = text();
+    return out;
+  }
+
   ByteReader reader_;
   bool is_failed_ = false;
   Errc error_ = Errc::malformed;
@@ -389,11 +426,20 @@ class Decoder {
 
 }  // namespace
 
-std::string encode_command(const Command& command) {
+std::string encode_command(const Command& command) { return encode_command(command, Actor()); }
+
+std::string encode_command(const Command& command, const Actor& actor) {
   std::string out;
   ByteWriter writer(out);
   if (const auto* put = std::get_if<PutRequest>(&command)) {
-    out.reserve(32 + put->key.size() + put->value.size());
+    out.reserve(48 + actor.user.size() + put->key.size() + put->value.size());
+  }
+  if (actor != Actor()) {
+    writer.u8(format_of(Kind::actor));
+    writer.u8(static_cast<std::uint8_t>(Kind::actor));
+    writer.u8(actor.is_member ? 1 : 0);
+    writer.u64(actor.login_revision);
+    writer.blob(actor.user);
   }
   const auto kind = static_cast<Kind>(command.index() + 1);  // the variant's order is Kind's
   writer.u8(format_of(kind));
@@ -417,7 +463,21 @@ std::string encode_command(const Command& command) {
   }
   if (const auto* renew = std::get_if<RenewLeases>(&command)) encode(writer, renew->ids);
   if (const auto* checkpoint = std::get_if<CheckpointLeases>(&command)) encode(writer, *checkpoint);
+  if (const auto* change = std::get_if<ChangeAuth>(&command)) encode(writer, *change);
+  if (const auto* close = std::get_if<ClosePeers>(&command)) writer.u8(close->is_closed ? 1 : 0);
   return out;
+}
+
+Actor take_actor(std::string_view& bytes) {
+  ByteReader reader(bytes);
+  if (reader.u8() != format_of(Kind::actor) || static_cast<Kind>(reader.u8()) != Kind::actor) return {};
+  Actor actor;
+  actor.is_member = reader.u8() == 1;
+  actor.login_revision = reader.u64();
+  actor.user = reader.blob(auth_name_bytes_max);
+  if (!reader.ok()) return {};
+  bytes.remove_prefix(bytes.size() - reader.remaining_bytes());
+  return actor;
 }
 
 base::Result<Command> decode_command(std::string_view bytes) {

@@ -7,7 +7,9 @@
 //   fields that the flags name (command_codec.cpp).
 // - Format 2, for the commands that earlier versions do not know: 5 raise level (u16), 6 grant (u64 id, u64 seconds),
 //   7 mark, 9 renew (u32 count, u64 ids), 8 revoke (u64 id, u64 mark), 10 checkpoint (u32 count, {u64 id, u64 seconds,
-//   u64 mark}).
+//   u64 mark}), 11 change auth (u8 kind; user, role, hash, token key; u8 access, key, range end), 13 actor (u8 is member,
+//   u64 login revision, user; then a whole command of any other kind).
+// - Format 3, which earlier versions skip: 12 close peers (u8).
 #pragma once
 
 #include <string>
@@ -27,6 +29,11 @@ inline constexpr std::size_t txn_depth_max = 129;
 
 // `command` has passed check_request: no empty operation, no list over 65535, no deeper than txn_depth_max.
 [[nodiscard]] std::string encode_command(const Command& command);
+// The same on behalf of `actor`, which needs level_users unless it is anonymous.
+[[nodiscard]] std::string encode_command(const Command& command, const Actor& actor);
+// Takes the actor off the beginning of `bytes`. Anonymous if there is none; a malformed one stays for decode_command to
+// refuse.
+[[nodiscard]] Actor take_actor(std::string_view& bytes);
 // Errors: malformed, limit_exceeded (size, depth), unsupported_version (first byte).
 [[nodiscard]] base::Result<Command> decode_command(std::string_view bytes);
 

@@ -1,6 +1,7 @@
 #include "kv/leases.hpp"
 
 #include "base/assert.hpp"
+#include "kv/auth_table.hpp"
 #include "kv/index.hpp"
 
 namespace whitewater::kv {
@@ -73,7 +74,9 @@ void LeaseTable::check_basic() const {
   WW_ASSERT(keys == attached_.size());
 }
 
-const char* restore(const CheckedRecord& checked, RecordId id, Revision compacted, KeyIndex& keys, LeaseTable& leases) {
+const char* restore(const CheckedRecord& checked, RecordId id, Revision compacted, KeyIndex& keys, LeaseTable& leases,
+                    AuthTable& auth) {
+  if (checked.auth) return auth.restore(*checked.auth, id);
   if (!checked.lease) {
     const RecordView& record = checked.record;
     keys.restore(record.key, id, {record.create_revision, record.version}, record.value.size(), compacted);

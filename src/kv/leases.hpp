@@ -15,6 +15,7 @@
 
 namespace whitewater::kv {
 
+class AuthTable;
 class KeyIndex;
 
 class LeaseTable {
@@ -51,8 +52,8 @@ class LeaseTable {
   Attached attached_;  // the key's bytes are in its lease's entry
 };
 
-// Enters a record into both indexes. Returns what is wrong with it; null: nothing.
+// Enters a record into the indexes. Returns what is wrong with it; null: nothing.
 [[nodiscard]] const char* restore(const CheckedRecord& checked, RecordId id, Revision compacted, KeyIndex& keys,
-                                  LeaseTable& leases);
+                                  LeaseTable& leases, AuthTable& auth);
 
 }  // namespace whitewater::kv

@@ -10,6 +10,7 @@ enum class RecordKind : std::uint8_t { put = 1, tombstone = 2, lease = 3 };
 
 constexpr std::uint8_t meta_version_without_level = 1;
 constexpr std::uint8_t meta_version = 2;
+constexpr std::uint8_t meta_version_closed = 3;
 
 template <class T>
 void put_big_endian(char* out, T value) {
@@ -113,6 +114,12 @@ CheckedRecord check_record(const StoreMeta& meta, RecordId previous, RecordId id
   if (id.main <= 0 || id.sub == record_sub_meta) return problem("a record with a name that no record has");
   if (id <= previous) return problem("records out of order");
   if (id.main > meta.current) return problem("a record newer than the store's revision");
+  if (id.sub >= record_sub_lease && is_auth_record(bytes)) {
+    auto auth = decode_auth_record(bytes);
+    if (!auth) return problem("a user or a role does not decode");
+    if (meta.level < level_users) return problem("a user or a role from before there were any");
+    return {.record = {}, .lease = {}, .auth = std::make_shared<AuthRecord>(std::move(*auth)), .problem = nullptr};
+  }
   if (id.sub >= record_sub_lease) {
     const auto lease = decode_lease(bytes);
     if (!lease) return problem("a lease does not decode");
@@ -128,13 +135,15 @@ CheckedRecord check_record(const StoreMeta& meta, RecordId previous, RecordId id
 std::string encode_meta(const StoreMeta& meta) {
   std::string out;
   base::ByteWriter writer(out);
-  writer.u8(meta.level == 0 ? meta_version_without_level : meta_version);
+  std::uint8_t version = meta.level == 0 ? meta_version_without_level : meta_version;
+  if (meta.are_peers_closed) version = meta_version_closed;
+  writer.u8(version);
   writer.u64(meta.applied.value);
   writer.u64(static_cast<std::uint64_t>(meta.current));
   writer.u64(static_cast<std::uint64_t>(meta.compacted));
   writer.u64(static_cast<std::uint64_t>(meta.compaction_finished));
   writer.blob(meta.configuration.view());
-  if (meta.level == 0) return out;
+  if (version == meta_version_without_level) return out;
   writer.u16(meta.level);
   writer.u32(meta.lease_changes);
   return out;
@@ -143,7 +152,7 @@ std::string encode_meta(const StoreMeta& meta) {
 base::Result<StoreMeta> decode_meta(std::string_view bytes) {
   base::ByteReader reader(bytes);
   const auto version = reader.u8();
-  if (reader.ok() && (version < meta_version_without_level || version > meta_version)) {
+  if (reader.ok() && (version < meta_version_without_level || version > meta_version_closed)) {
     return base::Errc::unsupported_version;
   }
   StoreMeta meta;
@@ -152,11 +161,12 @@ base::Result<StoreMeta> decode_meta(std::string_view bytes) {
   meta.compacted = static_cast<Revision>(reader.u64());
   meta.compaction_finished = static_cast<Revision>(reader.u64());
   meta.configuration = base::SharedBytes(std::string(reader.blob(configuration_bytes_max)));
-  if (version == meta_version) {
+  meta.are_peers_closed = version == meta_version_closed;
+  if (version >= meta_version) {
     meta.level = reader.u16();
     meta.lease_changes = reader.u32();
     if (reader.ok() && meta.level > level_max) return base::Errc::unsupported_version;
-    if (meta.level == 0) return base::Errc::malformed;
+    if (meta.level == 0 && !meta.are_peers_closed) return base::Errc::malformed;
   }
   if (!reader.at_end()) return base::Errc::malformed;
   if (meta.current < 1 || meta.compacted > meta.current) return base::Errc::malformed;

@@ -8,12 +8,14 @@
 //
 // A lease is a record too (kind 3), whose name is the revision at which it was granted or changed and record_sub_lease
 // plus the number of lease changes at that revision. So names stay in the order of history, and no earlier record is
-// touched. When a lease changes or ends, its old record is erased.
+// touched. When a lease changes or ends, its old record is erased. Users and roles (auth_record.hpp) are named in the
+// same way, and count as lease changes.
 #pragma once
 
 #include <array>
 #include <compare>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,6 +23,7 @@
 #include "base/bytes.hpp"
 #include "base/error.hpp"
 #include "base/ids.hpp"
+#include "kv/auth_record.hpp"
 #include "kv/types.hpp"
 
 namespace whitewater::kv {
@@ -31,7 +34,7 @@ inline constexpr std::size_t record_name_bytes = 12;
 // Subs of one revision end below this value; the name (main, record_sub_meta) belongs to the meta record
 // (rocksdb_records.hpp).
 inline constexpr std::uint32_t record_sub_meta = 0xffffffffU;
-// Subs from here on belong to leases.
+// Subs from here on belong to leases, users and roles.
 inline constexpr std::uint32_t record_sub_lease = 0x80000000U;
 // A record holds one key and value of a command (command_codec.hpp: command_bytes_max) and its own header.
 inline constexpr std::size_t record_bytes_max = (2UL << 20) + 64;
@@ -84,20 +87,23 @@ struct StoreMeta {
   // Not in format 1, which is written as long as `level` is 0.
   Level level = 0;
   std::uint32_t lease_changes = 0;  // at revision `current`: the next lease record's number
+  bool are_peers_closed = false;    // format 3 is written only while they are
   bool operator==(const StoreMeta&) const = default;
 };
 
 // A record that may follow `previous` in a store whose meta record is `meta`, decoded. Whatever comes from the disk or
 // from another member passes here before it enters the index.
 struct CheckedRecord {
-  RecordView record;              // unless it is a lease's
-  std::optional<Lease> lease;     // of a lease's record
-  const char* problem = nullptr;  // what is wrong with it; null: nothing
+  RecordView record;                         // of a key's record
+  std::optional<Lease> lease;                // of a lease's record
+  std::shared_ptr<const AuthRecord> auth{};  // of a user, a role or the settings of auth
+  const char* problem = nullptr;             // what is wrong with it; null: nothing
 };
 [[nodiscard]] CheckedRecord check_record(const StoreMeta& meta, RecordId previous, RecordId id, std::string_view bytes);
 
 [[nodiscard]] std::string encode_meta(const StoreMeta& meta);
-// Format 2 appends u16 level and u32 lease_changes to format 1.
+// Format 2 appends u16 level and u32 lease_changes to format 1. Format 3 has the fields of format 2, and says that the
+// cluster is closed.
 // Errors: malformed, or unsupported_version for a store that a newer version wrote.
 [[nodiscard]] base::Result<StoreMeta> decode_meta(std::string_view bytes);
 

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "base/error.hpp"
+#include "kv/auth_table.hpp"
 #include "kv/leases.hpp"
 #include "kv/rocksdb_errors.hpp"
 
@@ -45,6 +46,7 @@ StoreMeta check_everything(rocksdb::DB& db) {
   const std::unique_ptr<rocksdb::Iterator> records(db.NewIterator(options));
   RecordId last;
   LeaseTable leases;
+  AuthTable auth;
   std::size_t meta_count = 0;
   for (records->SeekToFirst(); records->Valid(); records->Next()) {
     if (records->key().size() != record_name_bytes) throw Damage("it holds a malformed name");
@@ -54,7 +56,8 @@ StoreMeta check_everything(rocksdb::DB& db) {
       continue;
     }
     const auto checked = check_record(*meta, last, id, view(records->value()));
-    const char* problem = checked.problem != nullptr ? checked.problem : leases.restore(checked, id);
+    const char* problem = checked.problem;
+    if (problem == nullptr) problem = checked.auth ? auth.restore(*checked.auth, id) : leases.restore(checked, id);
     if (problem != nullptr) throw Damage(std::string("it holds ") + problem);
     last = id;
   }

@@ -8,6 +8,7 @@
 #include "base/assert.hpp"
 #include "base/codec.hpp"
 #include "base/crc32c.hpp"
+#include "kv/auth_table.hpp"
 #include "kv/index.hpp"
 #include "kv/leases.hpp"
 #include "kv/store.hpp"
@@ -177,6 +178,7 @@ SnapshotWriter::SnapshotWriter(std::unique_ptr<Backend> backend, SnapshotHeader 
     : backend_(std::move(backend)),
       index_(std::make_unique<KeyIndex>()),
       leases_(std::make_unique<LeaseTable>()),
+      auth_(std::make_unique<AuthTable>()),
       header_(std::move(header)),
       header_checksum_(checksum_of(header_)) {
   if (!backend_->is_empty()) {
@@ -200,7 +202,7 @@ base::Result<void> SnapshotWriter::add_chunk(std::string_view bytes) {
   if (!backend_->write_without_meta(writes, WriteMode::may_refuse)) return Errc::too_many_requests;
 
   for (const auto& [write, checked] : *records) {
-    const char* problem = restore(checked, write.id, header_.meta.compacted, *index_, *leases_);
+    const char* problem = restore(checked, write.id, header_.meta.compacted, *index_, *leases_, *auth_);
     if (problem != nullptr) is_whole_ = false;
   }
   so_far_.record_count += records->size();
@@ -228,7 +230,8 @@ bool SnapshotWriter::is_durable() {
 
 std::unique_ptr<Store> SnapshotWriter::take_store() {
   WW_ASSERT_MSG(is_durable(), "a snapshot is taken into use only when it would survive a crash");
-  return std::unique_ptr<Store>(new Store(std::move(backend_), std::move(index_), std::move(leases_)));
+  return std::unique_ptr<Store>(
+      new Store(std::move(backend_), std::move(index_), std::move(leases_), std::move(auth_)));
 }
 
 }  // namespace whitewater::kv

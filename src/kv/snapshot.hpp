@@ -25,6 +25,7 @@
 
 namespace whitewater::kv {
 
+class AuthTable;
 class KeyIndex;
 class LeaseTable;
 class Store;
@@ -112,6 +113,7 @@ class SnapshotWriter {
   std::unique_ptr<Backend> backend_;
   std::unique_ptr<KeyIndex> index_;
   std::unique_ptr<LeaseTable> leases_;
+  std::unique_ptr<AuthTable> auth_;
   SnapshotHeader header_;
   std::uint32_t header_checksum_;
   RecordId position_;

@@ -14,6 +14,7 @@
 #include "kv/leases.hpp"
 #include "kv/overlay.hpp"
 #include "kv/read_view.hpp"
+#include "kv/rights.hpp"
 #include "kv/snapshot.hpp"
 #include "kv/txn.hpp"
 #include "kv/write_txn.hpp"
@@ -23,6 +24,7 @@ namespace {
 
 // One command changes each lease that it names.
 constexpr std::uint32_t lease_records_max = record_sub_meta - record_sub_lease - lease_list_max - 1;
+static_assert(auth_names_max < lease_list_max, "deleting a role may change every user");
 
 [[noreturn]] void refuse_store(const std::string& why) {
   throw base::FatalError(base::ExitCode::corrupt,
@@ -55,14 +57,17 @@ void count_txn(const std::variant<ErrorCode, TxnResponse>& result, StoreCounters
 }  // namespace
 
 Store::Store(std::unique_ptr<Backend> backend)
-    : Store(std::move(backend), std::make_unique<KeyIndex>(), std::make_unique<LeaseTable>()) {
+    : Store(std::move(backend), std::make_unique<KeyIndex>(), std::make_unique<LeaseTable>(),
+            std::make_unique<AuthTable>()) {
   rebuild_index();
 }
 
-Store::Store(std::unique_ptr<Backend> backend, std::unique_ptr<KeyIndex> index, std::unique_ptr<LeaseTable> leases)
+Store::Store(std::unique_ptr<Backend> backend, std::unique_ptr<KeyIndex> index, std::unique_ptr<LeaseTable> leases,
+             std::unique_ptr<AuthTable> auth)
     : backend_(std::move(backend)),
       index_(std::move(index)),
       leases_(std::move(leases)),
+      auth_(std::move(auth)),
       overlay_(std::make_unique<RecordOverlay>(*backend_)),
       held_(std::make_shared<HeldRevisions>()) {
   const StoreMeta meta = backend_->meta();
@@ -72,6 +77,7 @@ Store::Store(std::unique_ptr<Backend> backend, std::unique_ptr<KeyIndex> index, 
   history_start_ = compacted_;  // its removals may have begun in an earlier run
   configuration_ = meta.configuration;
   level_ = meta.level;
+  are_peers_closed_ = meta.are_peers_closed;
   lease_records_ = meta.lease_changes;
 }
 
@@ -86,7 +92,7 @@ void Store::rebuild_index() {
     const CheckedRecord checked = check_record(meta, last, id, bytes);
     if (checked.problem != nullptr) refuse_store(checked.problem);
     last = id;
-    if (const char* problem = restore(checked, id, compacted_, *index_, *leases_)) refuse_store(problem);
+    if (const char* problem = restore(checked, id, compacted_, *index_, *leases_, *auth_)) refuse_store(problem);
   });
   if (const char* problem = leases_->check_restored()) refuse_store(problem);
 }
@@ -99,8 +105,9 @@ Revision Store::compact_revision() const { return compacted_; }
 
 CommandResponse Store::apply(Index index, std::string_view encoded_command) {
   WW_ASSERT_MSG(index == applied_.next(), "log entries are applied in order, each once");
+  const Actor actor = take_actor(encoded_command);
   const auto command = decode_command(encoded_command);
-  CommandResponse response = command ? execute(*command) : CommandResponse(ErrorCode::malformed_command);
+  CommandResponse response = command ? execute(*command, actor) : CommandResponse(ErrorCode::malformed_command);
   advance(index);
   return response;
 }
@@ -114,6 +121,7 @@ void Store::advance(Index index) {
   meta.compacted = compacted_;
   meta.configuration = configuration_;
   meta.level = level_;
+  meta.are_peers_closed = are_peers_closed_;
   meta.lease_changes = lease_records_;
   overlay_->end_entry(meta);
 }
@@ -135,12 +143,18 @@ void Store::rename_configuration(std::string_view encoded) {
   backend_->flush();
 }
 
-CommandResponse Store::execute(const Command& command) {
+CommandResponse Store::execute(const Command& command, const Actor& actor) {
+  if (const auto refused = Rights(*auth_, *leases_, actor).refusal_of(command)) return *refused;
   if (const auto* put = std::get_if<PutRequest>(&command)) return execute_put(*put);
   if (const auto* erase = std::get_if<DeleteRangeRequest>(&command)) return execute_delete(*erase);
   if (const auto* txn = std::get_if<TxnRequest>(&command)) return execute_txn_command(*txn);
   if (const auto* compaction = std::get_if<CompactionRequest>(&command)) return execute_compaction(*compaction);
-  return execute_lease_command(command);
+  if (const auto* close = std::get_if<ClosePeers>(&command)) {
+    are_peers_closed_ = close->is_closed;
+    closure_index_ = applied_.next();
+    return Done{};
+  }
+  return execute_later_command(command);
 }
 
 template <class Response>
@@ -180,7 +194,7 @@ CommandResponse Store::execute_compaction(const CompactionRequest& request) {
   return CompactionResponse{.header_revision = current_};
 }
 
-CommandResponse Store::execute_lease_command(const Command& command) {
+CommandResponse Store::execute_later_command(const Command& command) {
   if (const auto* raise = std::get_if<RaiseLevel>(&command)) {
     if (raise->level > level_max) return ErrorCode::malformed_command;
     level_ = std::max(level_, raise->level);
@@ -193,6 +207,7 @@ CommandResponse Store::execute_lease_command(const Command& command) {
     ++current_;
     lease_records_ = 0;
   }
+  if (const auto* change = std::get_if<ChangeAuth>(&command)) return execute_auth(*change);
   if (const auto* grant = std::get_if<GrantLease>(&command)) return execute_grant(*grant);
   if (const auto* revoke = std::get_if<RevokeLease>(&command)) return execute_revoke(*revoke);
   if (const auto* renew = std::get_if<RenewLeases>(&command)) return execute_renew(*renew);
@@ -201,11 +216,22 @@ CommandResponse Store::execute_lease_command(const Command& command) {
   return LeaseResponse{.header_revision = current_, .ttl_seconds = {}};
 }
 
-void Store::write_lease(const Lease& lease) {
-  if (const LeaseTable::Entry* old = leases_->find(lease.id)) overlay_->erase(old->record);
+CommandResponse Store::execute_auth(const ChangeAuth& change) {
+  const auto refused = auth_->apply(change, std::bind_front(&Store::replace_record, this));
+  return refused ? CommandResponse(*refused) : Done{};
+}
+
+RecordId Store::replace_record(RecordId old, std::string bytes) {
+  if (old != RecordId()) overlay_->erase(old);
+  if (bytes.empty()) return {};
   const RecordId id{current_, record_sub_lease + lease_records_++};
-  overlay_->add(id, encode_record(lease));
-  leases_->set(lease, id);
+  overlay_->add(id, std::move(bytes));
+  return id;
+}
+
+void Store::write_lease(const Lease& lease) {
+  const LeaseTable::Entry* old = leases_->find(lease.id);
+  leases_->set(lease, replace_record(old == nullptr ? RecordId() : old->record, encode_record(lease)));
 }
 
 CommandResponse Store::execute_grant(const GrantLease& request) {
@@ -354,8 +380,10 @@ std::uint64_t Store::hash() const {
     hash = mix(hash + static_cast<std::uint64_t>(ids[i].main));
     hash = mix(hash ^ (static_cast<std::uint64_t>(ids[i].sub) << 32 | sums[i]));
   }
+  if (are_peers_closed_) hash = mix(~hash);
   if (level_ == 0) return hash;  // the same as of a member that knows no levels
   hash = mix(hash ^ level_);
+  hash = mix(hash ^ auth_->checksum());
   for (const auto& [id, entry] : leases_->all()) hash = mix(hash ^ base::crc32c(encode_record(entry.lease)));
   return hash;
 }

@@ -25,6 +25,7 @@
 
 namespace whitewater::kv {
 
+class AuthTable;
 class CompactionWalk;
 class HeldRevisions;
 class HistoryRead;
@@ -92,6 +93,10 @@ class Store {
   // What this cluster uses: see kv::Level.
   [[nodiscard]] Level level() const { return level_; }
   [[nodiscard]] const LeaseTable& leases() const { return *leases_; }
+  [[nodiscard]] const AuthTable& auth() const { return *auth_; }
+  [[nodiscard]] bool are_peers_closed() const { return are_peers_closed_; }
+  // The entry of the last ClosePeers since this store was opened; zero: none.
+  [[nodiscard]] Index closure_index() const { return closure_index_; }
   // The changes since the last call, in order. None are noted while a store opens.
   [[nodiscard]] std::vector<LeaseChange> take_lease_changes() { return std::exchange(lease_changes_, {}); }
   // The configuration as last applied; empty before the first one.
@@ -147,13 +152,14 @@ class Store {
  private:
   friend class SnapshotWriter;
   // With the indexes of the backend's records, built already.
-  Store(std::unique_ptr<Backend> backend, std::unique_ptr<KeyIndex> index, std::unique_ptr<LeaseTable> leases);
+  Store(std::unique_ptr<Backend> backend, std::unique_ptr<KeyIndex> index, std::unique_ptr<LeaseTable> leases,
+        std::unique_ptr<AuthTable> auth);
 
-  CommandResponse execute(const Command& command);
+  CommandResponse execute(const Command& command, const Actor& actor);
   // The response of the command if it succeeded, with its transaction committed.
   template <class Response>
   CommandResponse finish(std::variant<ErrorCode, Response> result, WriteTxn& txn);
-  CommandResponse execute_lease_command(const Command& command);
+  CommandResponse execute_later_command(const Command& command);
   CommandResponse execute_put(const PutRequest& request);
   CommandResponse execute_delete(const DeleteRangeRequest& request);
   CommandResponse execute_txn_command(const TxnRequest& request);
@@ -163,6 +169,9 @@ class Store {
   LeaseResponse execute_renew(const RenewLeases& request);
   void execute_mark(const MarkLeases& request);
   void execute_checkpoint(const CheckpointLeases& request);
+  CommandResponse execute_auth(const ChangeAuth& change);
+  // For the record of a lease, a user or a role: see AuthTable::Replace.
+  RecordId replace_record(RecordId old, std::string bytes);
   // Keeps the lease under a new record.
   void write_lease(const Lease& lease);
   void rebuild_index();
@@ -171,6 +180,7 @@ class Store {
   std::unique_ptr<Backend> backend_;
   std::unique_ptr<KeyIndex> index_;
   std::unique_ptr<LeaseTable> leases_;
+  std::unique_ptr<AuthTable> auth_;
   std::unique_ptr<RecordOverlay> overlay_;
   std::shared_ptr<HeldRevisions> held_;
   Index applied_;
@@ -179,6 +189,8 @@ class Store {
   Revision history_start_ = -1;
   base::SharedBytes configuration_;
   Level level_ = 0;
+  bool are_peers_closed_ = false;
+  Index closure_index_;
   std::uint32_t lease_records_ = 0;  // StoreMeta::lease_changes
   std::vector<LeaseChange> lease_changes_;
   mutable StoreCounters counters_;        // reads count, too

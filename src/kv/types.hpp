@@ -129,6 +129,7 @@ struct CompactionResponse {
 // when every member knows the new one.
 using Level = std::uint16_t;
 inline constexpr Level level_leases = 1;
+inline constexpr Level level_users = 1;
 inline constexpr Level level_max = level_leases;
 
 using LeaseId = std::int64_t;
@@ -170,9 +171,60 @@ struct LeaseResponse {
   std::vector<std::int64_t> ttl_seconds;  // of each lease of RenewLeases; 0: there is none
 };
 
+enum class Access : std::int32_t { read = 0, write = 1, read_write = 2 };
+struct Permission {
+  Access access = Access::read;
+  std::string key;
+  std::string range_end;  // as in a request
+  bool operator==(const Permission&) const = default;
+};
+
+inline constexpr std::size_t auth_name_bytes_max = 256;  // of a user or a role
+
+// On whose behalf a command or a read runs. The member that took the request has checked the proof.
+struct Actor {
+  std::string user{};                // empty: anonymous
+  std::uint64_t login_revision = 0;  // the auth revision when the password was checked; 0: proved by a certificate
+  bool is_member = false;            // holds the members' secret or certificate, and so has every right
+  bool operator==(const Actor&) const = default;
+};
+
+// A change of users, roles or permissions. It needs level_users.
+struct ChangeAuth {
+  enum class Kind : std::uint8_t {
+    enable = 1,
+    disable,
+    add_user,
+    delete_user,
+    change_password,
+    grant_role,
+    revoke_role,
+    add_role,
+    delete_role,
+    grant_permission,
+    revoke_permission,
+    enable_with_root  // also makes the user root; no effect if auth has ever been enabled
+  };
+  Kind kind = Kind::enable;
+  std::string user{};
+  std::string role{};
+  std::string password_hash{};  // empty: a user who has a certificate instead
+  std::string token_key{};      // when auth is enabled: signs simple tokens
+  Permission permission{};
+};
+
+// Whether members refuse each other's plain text (docs/decisions/0014). It needs no level: the log of a cluster that was
+// opened again must be readable by earlier versions, which skip this command.
+struct ClosePeers {
+  bool is_closed = true;
+};
+
+// The answer to ChangeAuth and ClosePeers.
+struct Done {};
+
 // Everything that goes through the log.
 using Command = std::variant<PutRequest, DeleteRangeRequest, TxnRequest, CompactionRequest, RaiseLevel, GrantLease,
-                             MarkLeases, RevokeLease, RenewLeases, CheckpointLeases>;
+                             MarkLeases, RevokeLease, RenewLeases, CheckpointLeases, ChangeAuth, ClosePeers>;
 
 // Refusals, each with etcd's gRPC code and exact message (api/errors.hpp holds the table: the strings are API).
 enum class ErrorCode : std::uint8_t {
@@ -189,10 +241,25 @@ enum class ErrorCode : std::uint8_t {
   malformed_command,     // a command in the log that this version cannot decode
   response_too_large,    // a read that would have to hold more than PieceLimits::total_bytes
   lease_exists,          // "lease already exists"
+  // Of users and rights.
+  user_name_empty,
+  role_name_empty,
+  invalid_auth_token,
+  permission_denied,
+  invalid_auth_management,
+  root_user_missing,
+  root_role_missing,
+  user_exists,
+  user_not_found,
+  role_exists,
+  role_not_found,
+  role_not_granted,
+  permission_not_granted,
+  auth_too_large,
 };
 
 using CommandResponse =
-    std::variant<ErrorCode, PutResponse, DeleteRangeResponse, TxnResponse, CompactionResponse, LeaseResponse>;
+    std::variant<ErrorCode, PutResponse, DeleteRangeResponse, TxnResponse, CompactionResponse, LeaseResponse, Done>;
 using RangeResult = std::variant<ErrorCode, RangeResponse>;
 
 }  // namespace whitewater::kv

@@ -8,15 +8,18 @@ ww_library(ww_net
           peer/run_table.cpp peer/send_queue.cpp peer/snapshot_fsm.cpp peer/snapshot_message.cpp
   LINK ww_base ww_core_types)
 
+# Contexts of TLS, keys and certificates. OpenSSL, but no Asio.
+ww_library(ww_tls SOURCES keys.cpp member_tls.cpp server_tls.cpp tls_context.cpp LINK ww_base OpenSSL::SSL)
+
 # The launcher's question whether io_uring may be used here. No Asio, but system calls.
 ww_library(ww_net_probe SOURCES reactor_probe.cpp LINK PkgConfig::LIBURING)
 
 # Everything on the reactor, once per backend, together with Asio's and Beast's own sources.
 ww_reactor_library(ww_net_io
   SOURCES asio_sources.cpp asio_ssl_sources.cpp beast_sources.cpp event.cpp launcher.cpp listener.cpp reactor.cpp
-          server_tls.cpp silent_connections.cpp socket_util.cpp stream.cpp task_group.cpp watchdog.cpp
+          silent_connections.cpp socket_util.cpp stream.cpp task_group.cpp tls_engine.cpp watchdog.cpp
           http/client.cpp http/client_connection.cpp http/local_door.cpp http/parser.cpp http/parted_answer.cpp http/server.cpp
           http2/connection.cpp http2/server.cpp
           peer/frame_stream.cpp peer/peer_acceptor.cpp peer/peer_dial.cpp peer/peer_link.cpp peer/snapshot_receiver.cpp
           peer/snapshot_sender.cpp
-  LINK ww_net ww_net_probe OpenSSL::SSL PkgConfig::NGHTTP2)
+  LINK ww_net ww_net_probe ww_tls PkgConfig::NGHTTP2)

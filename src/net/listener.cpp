@@ -152,9 +152,10 @@ Listener::Listener(Executor executor, const std::vector<ListenAddress>& addresse
       tls_lines_(1, tls_line_interval) {
   WW_ASSERT(!addresses.empty());
   doors_.reserve(addresses.size());
-  for (const auto& [endpoint, serves_peers, is_optional] : addresses) {
-    if (!is_optional) {
-      doors_.push_back({bind(executor_, endpoint, options_.backlog, sink_), serves_peers});
+  for (const ListenAddress& address : addresses) {
+    const Endpoint& endpoint = address.endpoint;
+    if (!address.is_optional) {
+      doors_.push_back({bind(executor_, endpoint, options_.backlog, sink_), address});
       continue;
     }
     error_code error;
@@ -162,7 +163,7 @@ Listener::Listener(Executor executor, const std::vector<ListenAddress>& addresse
     if (error) {
       refused_.push_back({endpoint, error.message(), is_missing_here(error)});
     } else {
-      doors_.push_back({std::move(acceptor), serves_peers});
+      doors_.push_back({std::move(acceptor), address});
     }
   }
 }
@@ -204,7 +205,7 @@ void Listener::take_backlog(Door& door) {
     auto socket = door.acceptor.accept(error);
     if (error) return;
     ++counters_.accepted;
-    connections_.spawn(serve(std::move(socket), door.serves_peers));
+    connections_.spawn(serve(std::move(socket), &door.address));
   }
 }
 
@@ -213,7 +214,7 @@ Awaitable<void> Listener::accept_loop(Door* door) {
     auto [error, socket] = co_await door->acceptor.async_accept(as_result);
     if (!error) {
       ++counters_.accepted;
-      connections_.spawn(serve(std::move(socket), door->serves_peers));
+      connections_.spawn(serve(std::move(socket), &door->address));
       continue;
     }
     if (is_stopping_) co_return;
@@ -243,43 +244,69 @@ Awaitable<base::Result<Listener::Head>> Listener::read_head(Stream* stream) {
   co_return head;
 }
 
-Awaitable<base::Result<Listener::Head>> Listener::open_tls(Stream* stream, std::string head) {
+// Returns the ClientHello itself when this port lacks the kind of TLS that it asks for.
+Awaitable<base::Result<Listener::Head>> Listener::open_tls(Stream* stream, Head head) {
   const std::string from = remote_address(stream->socket());  // a client that leaves has none any more
-  const auto opened = co_await stream->accept_tls(options_.tls(), std::move(head));
-  if (opened) co_return co_await read_head(stream);
+  std::array<char, head_bytes_max> buffer;
+  while (!has_client_hello(head.bytes)) {
+    const auto [error, size] = co_await stream->async_read_some(asio::buffer(buffer), as_result);
+    if (error) co_return error;
+    head.bytes.append(buffer.data(), size);
+  }
+  const bool is_member = offers_member_tls(head.bytes);
+  const auto& context = is_member ? options_.member_tls : options_.tls;
+  if (!context) co_return head;
+  const auto opened = co_await stream->accept_tls(context(), std::move(head.bytes));
+  if (opened) {
+    stream->note_origin(is_member);
+    co_return co_await read_head(stream);
+  }
   if (is_cancelled(opened.error())) co_return opened.error();
-  ++counters_.failed_tls;
   const std::string problem = stream->certificate_problem();
   const std::string cause = problem.empty() ? opened.error().message() : "the client's certificate: " + problem;
-  if (const auto left_out = tls_lines_.take(now(), cause + " " + from)) {
-    std::vector<base::LogField> fields{{"cause", cause}, {"from", from}};
-    if (*left_out != 0) fields.emplace_back("repeated", *left_out);
-    sink_.write({base::LogLevel::info, "net", "a client's TLS handshake failed", std::move(fields)});
-  }
+  note_failed_tls(is_member, is_member ? stream->member_problem(opened.error()) : cause, from);
+  // The other side may have sent more already. Closing now would reset the connection, and it would miss the alert.
+  co_await close_politely(&stream->socket(), refusal_discard_bytes_max, options_.refusal_write_timeout);
   co_return opened.error();
 }
 
-Awaitable<void> Listener::serve(TcpSocket socket, bool serves_peers) {
+void Listener::note_failed_tls(bool is_of_member, const std::string& cause, const std::string& from) {
+  ++counters_.failed_tls;
+  const auto left_out = tls_lines_.take(now(), cause + " " + from);
+  if (!left_out) return;
+  std::vector<base::LogField> fields{{"cause", cause}, {"from", from}};
+  if (*left_out != 0) fields.emplace_back("repeated", *left_out);
+  if (is_of_member) return sink_.warn("net", "a peer's TLS handshake failed", std::move(fields));
+  sink_.info("net", "a client's TLS handshake failed", std::move(fields));
+}
+
+Awaitable<void> Listener::serve(TcpSocket socket, const ListenAddress* address) {
   Stream stream(std::move(socket));
   base::Result<Head> head = base::Errc::timed_out;
   {
     const SilentConnections::Entry silent(silent_, stream.socket());
     head = co_await with_timeout(read_head(&stream), options_.sniff_timeout);
-    if (head && head->protocol == Protocol::tls && options_.tls) {
-      head = co_await with_timeout(open_tls(&stream, std::move(head->bytes)), options_.tls_timeout);
+    if (head && head->protocol == Protocol::tls && (options_.tls || options_.member_tls) &&
+        !address->is_for_monitoring) {
+      head = co_await with_timeout(open_tls(&stream, std::move(*head)), options_.tls_timeout);
     }
   }
   if (head.has_error()) {
     if (head.error() == base::Errc::timed_out) ++counters_.sniff_timeouts;
     co_return;
   }
-  if (head->protocol == Protocol::peer && handlers_.peer != nullptr && serves_peers && !stream.is_encrypted()) {
+  if (!stream.is_encrypted()) stream.note_origin(false);
+  // Also where plain text is refused: by this answer a member learns that this one has no credentials yet.
+  if (head->protocol == Protocol::tls) co_return co_await serve_client(std::move(stream), std::move(*head));
+  const bool may_be_peer = address->serves_peers && (!stream.is_encrypted() || stream.origin()->is_member);
+  if (head->protocol == Protocol::peer && handlers_.peer != nullptr && may_be_peer) {
     const Counted peers(counters_.peer_connections);
     co_await handlers_.peer->serve(std::move(stream), std::move(head->bytes));
     co_return;
   }
-  if (counters_.client_connections >= options_.client_connections_max || must_encrypt(stream)) {
-    co_return co_await serve_once(std::move(stream), std::move(*head));
+  if (counters_.client_connections >= options_.client_connections_max || must_encrypt(stream) ||
+      address->is_for_monitoring) {
+    co_return co_await serve_once(std::move(stream), std::move(*head), address->is_for_monitoring);
   }
   const Counted clients(counters_.client_connections);
   co_await serve_client(std::move(stream), std::move(*head));
@@ -294,24 +321,31 @@ bool Listener::must_encrypt(Stream& stream) const {
   return error || !in_own_form(from).is_loopback();
 }
 
-// For a client beyond the limit, or without the TLS that it needs: one request, if it is of those that always may.
-Awaitable<void> Listener::serve_once(Stream stream, Head head) {
-  const auto [method, target] = request_line_of(head.bytes);
-  const bool lacks_tls = must_encrypt(stream);
-  const auto& is_allowed = lacks_tls ? options_.is_open_to_all : options_.is_probe;
-  if (head.protocol == Protocol::http1 && is_allowed && is_allowed(method, target) &&
-      counters_.probe_connections < options_.probe_connections_max) {
-    const Counted probes(counters_.probe_connections);
+// For a client beyond the limit, without the TLS that it needs, or at an address for monitoring: one request, if it is of
+// those that are allowed all the same.
+Awaitable<void> Listener::serve_once(Stream stream, Head head, bool is_for_monitoring) {
+  const RequestLine line = request_line_of(head.bytes);
+  const bool is_http1 = head.protocol == Protocol::http1;
+  const auto is_among = [&](const auto& allows) { return is_http1 && allows && allows(line.method, line.target); };
+  const bool is_full = counters_.client_connections >= options_.client_connections_max;
+  const bool has_reserve = (is_for_monitoring || is_among(options_.is_probe)) &&
+                           counters_.probe_connections < options_.probe_connections_max;
+  std::string answer;
+  if (is_for_monitoring && !is_among(options_.is_monitoring)) {
+    ++counters_.refused_unknown;
+    answer = plain_answer("404 Not Found", "this port serves /metrics and the probes alone\n", line.method);
+  } else if (must_encrypt(stream) && !is_among(options_.is_open_to_all)) {
+    ++counters_.refused_unknown;
+    answer = plain_answer("403 Forbidden", "clients need TLS here: use https://\n", line.method);
+  } else if (is_full && !has_reserve) {
+    ++counters_.refused_full;
+    answer = plain_answer("503 Service Unavailable", "too many connections\n", line.method);
+  } else {
+    const Counted served(is_full ? counters_.probe_connections : counters_.client_connections);
     stream.allow_one_request();
     co_return co_await serve_client(std::move(stream), std::move(head));
   }
-  ++(lacks_tls ? counters_.refused_unknown : counters_.refused_full);
-  std::string answer;
-  if (head.protocol == Protocol::http1) {
-    answer = lacks_tls ? plain_answer("403 Forbidden", "clients need TLS here: use https://\n", method)
-                       : plain_answer("503 Service Unavailable", "too many connections\n", method);
-  }
-  co_await refuse(std::move(stream), std::move(answer));
+  if (is_http1) co_await refuse(std::move(stream), std::move(answer));
 }
 
 Awaitable<void> Listener::serve_client(Stream stream, Head head) {

@@ -26,11 +26,14 @@ struct ListenerOptions {
   std::function<bool(std::string_view method, std::string_view target)> is_probe;
   std::size_t probe_connections_max = 16;
   // What TLS needs, for each connection anew. Empty: a client that speaks TLS is told that this port does not.
-  std::function<std::shared_ptr<asio::ssl::context>()> tls;
+  std::function<SharedContext()> tls;
+  std::function<SharedContext()> member_tls;  // the same for members
   // Which clients may do without TLS. The others get an answer to a request that is open to all, told as probes are.
   enum class PlainText : std::uint8_t { of_all, of_this_machine, of_nobody };
   PlainText accepted_plain_text = PlainText::of_all;
   std::function<bool(std::string_view method, std::string_view target)> is_open_to_all;
+  // What an address for monitoring answers.
+  std::function<bool(std::string_view method, std::string_view target)> is_monitoring;
   // Connections whose protocol is not known yet. Above the limit the oldest silent one is closed, so that silent
   // connections never keep a member out.
   std::size_t unsniffed_connections_max = 512;
@@ -60,6 +63,7 @@ struct ListenAddress {
   // Nobody asked for this address by name. If it cannot be bound it is among refused(), and the other addresses serve
   // alone.
   bool is_optional = false;
+  bool is_for_monitoring = false;  // probes and metrics alone, in plain text
 };
 
 struct RefusedAddress {
@@ -107,7 +111,7 @@ class Listener {
  private:
   struct Door {
     TcpAcceptor acceptor;
-    bool serves_peers;
+    ListenAddress address;
   };
   void take_backlog(Door& door);
   Awaitable<void> accept_loop(Door* door);
@@ -116,9 +120,10 @@ class Listener {
     std::string bytes;
   };
   static Awaitable<base::Result<Head>> read_head(Stream* stream);
-  Awaitable<base::Result<Head>> open_tls(Stream* stream, std::string head);
-  Awaitable<void> serve(TcpSocket socket, bool serves_peers);
-  Awaitable<void> serve_once(Stream stream, Head head);
+  Awaitable<base::Result<Head>> open_tls(Stream* stream, Head head);
+  void note_failed_tls(bool is_of_member, const std::string& cause, const std::string& from);
+  Awaitable<void> serve(TcpSocket socket, const ListenAddress* address);
+  Awaitable<void> serve_once(Stream stream, Head head, bool is_for_monitoring);
   Awaitable<void> serve_client(Stream stream, Head head);
   Awaitable<void> refuse(Stream stream, std::string text);
   [[nodiscard]] bool must_encrypt(Stream& stream) const;

@@ -10,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "base/assert.hpp"
+
 namespace whitewater::net {
 
 template <auto release>
@@ -18,6 +20,7 @@ struct Freed {
 };
 using Bio = std::unique_ptr<BIO, Freed<BIO_free>>;
 using Certificate = std::unique_ptr<X509, Freed<X509_free>>;
+using Key = std::unique_ptr<EVP_PKEY, Freed<EVP_PKEY_free>>;
 
 // Without it OpenSSL would ask the terminal for the password of a key.
 inline int no_password(char*, int, int, void*) { return -1; }
@@ -33,6 +36,30 @@ inline std::vector<Certificate> certificates_in(const std::string& pem) {
   if (ERR_GET_REASON(ERR_peek_last_error()) != PEM_R_NO_START_LINE) found.clear();
   ERR_clear_error();
   return found;
+}
+
+// Null if there is none, or it has a password.
+inline Key private_key_in(const std::string& pem) {
+  Key key(PEM_read_bio_PrivateKey(bio_of(pem).get(), nullptr, no_password, nullptr));
+  ERR_clear_error();
+  return key;
+}
+
+// What OpenSSL prints into memory.
+template <class Print>
+std::string printed(Print print) {
+  const Bio memory(BIO_new(BIO_s_mem()));
+  WW_ASSERT(memory != nullptr);
+  print(memory.get());
+  char* data = nullptr;
+  const auto size = BIO_get_mem_data(memory.get(), &data);
+  return {data, static_cast<std::size_t>(size)};
+}
+
+// Of OpenSSL's newest error on this thread.
+inline std::string last_reason() {
+  const char* reason = ERR_reason_error_string(ERR_peek_last_error());
+  return reason != nullptr ? reason : "unknown reason";
 }
 
 }  // namespace whitewater::net

@@ -37,6 +37,15 @@ Protocol sniff(std::string_view head) {
   return is_open ? Protocol::need_more : Protocol::unknown;
 }
 
+bool has_client_hello(std::string_view head) {
+  constexpr std::size_t header_bytes = 5;
+  if (head.size() < header_bytes) return false;
+  const std::size_t record_bytes = 256U * static_cast<unsigned char>(head[3]) + static_cast<unsigned char>(head[4]);
+  return head.size() >= std::min(header_bytes + record_bytes, head_bytes_max);
+}
+
+bool offers_member_tls(std::string_view head) { return head.find(member_protocol_prefix) != std::string_view::npos; }
+
 std::string_view to_string(Protocol protocol) {
   switch (protocol) {
     case Protocol::need_more:

@@ -9,6 +9,9 @@ namespace whitewater::net {
 // The first bytes of each frame of the peer protocol (net/peer/frame.hpp).
 inline constexpr std::string_view frame_magic{"\xabWWR", 4};
 
+// Each protocol that a member offers by ALPN begins with this (net/member_tls.hpp).
+inline constexpr std::string_view member_protocol_prefix = "whitewater-member/";
+
 enum class Protocol {
   need_more,  // the bytes so far fit more than one
   peer,       // frame_magic
@@ -26,6 +29,10 @@ inline constexpr std::size_t head_bytes_max = 4096;
 static_assert(head_bytes_max >= sniff_bytes_max);
 
 [[nodiscard]] Protocol sniff(std::string_view head);
+// Of bytes that begin a ClientHello: whether they hold its first record, or as much of it as a head may have.
+[[nodiscard]] bool has_client_hello(std::string_view head);
+// This only chooses the context that judges the handshake, so a false claim gains nothing.
+[[nodiscard]] bool offers_member_tls(std::string_view head);
 [[nodiscard]] std::string_view to_string(Protocol protocol);
 
 }  // namespace whitewater::net

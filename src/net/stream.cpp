@@ -3,26 +3,62 @@
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
 
+#include "net/member_tls.hpp"
+#include "net/socket_util.hpp"
 #include "net/timeout.hpp"
 
 namespace whitewater::net {
 
-Awaitable<base::Result<void>> Stream::accept_tls(std::shared_ptr<asio::ssl::context> context, std::string head) {
-  connection_->context = std::move(context);
-  connection_->tls.emplace(connection_->socket, *connection_->context);
-  const auto [error, size] =
-      co_await connection_->tls->async_handshake(asio::ssl::stream_base::server, asio::buffer(head), as_result);
-  if (error) co_return error;
-  co_return base::Result<void>{};
+Awaitable<base::Result<void>> Stream::connect_tls(SharedContext context) {
+  connection_->tls.emplace(std::move(context), false);
+  return shake_hands();
+}
+
+Awaitable<base::Result<void>> Stream::accept_tls(SharedContext context, std::string head) {
+  connection_->tls.emplace(std::move(context), true).on_input(head);
+  return shake_hands();
+}
+
+Awaitable<base::Result<void>> Stream::shake_hands() {
+  set_stream_options(socket());  // a handshake must not wait for acknowledgements
+  TlsEngine& tls = *connection_->tls;
+  while (true) {
+    error_code failure;
+    const bool is_done = tls.shake_hands(failure);
+    // Also after a failure: the alert tells the other side why.
+    if (const auto output = tls.take_output(failure); output.size() > 0) {
+      const auto [error, size] = co_await asio::async_write(socket(), output, as_result);
+      if (!failure) failure = error;
+    }
+    if (failure) co_return failure;
+    if (is_done) co_return base::Result<void>{};
+    const auto [error, size] = co_await socket().async_read_some(tls.input(), as_result);
+    if (error) co_return error;
+    tls.on_input(size);
+  }
+}
+
+void Stream::note_origin(bool is_member) {
+  Origin origin{.address = remote_address(socket()), .is_encrypted = is_encrypted(), .is_member = is_member};
+  const X509* certificate = is_encrypted() ? SSL_get0_peer_certificate(connection_->tls->native()) : nullptr;
+  if (certificate != nullptr && !is_member) origin.common_name = common_name_of(certificate);
+  connection_->origin = std::make_shared<const Origin>(std::move(origin));
+}
+
+std::string Stream::member_problem(error_code error) const {
+  return explain_member_failure(connection_->tls->native(), openssl_code_of(error));
 }
 
 std::string Stream::certificate_problem() const {
-  const long verdict = SSL_get_verify_result(connection_->tls->native_handle());
+  const long verdict = SSL_get_verify_result(connection_->tls->native());
   return verdict == X509_V_OK ? std::string() : X509_verify_cert_error_string(verdict);
 }
 
 Awaitable<void> Stream::end_tls(base::Duration timeout) {
-  if (is_encrypted()) (void)co_await connection_->tls->async_shutdown(within(timeout));
+  if (!is_encrypted()) co_return;
+  error_code ignored;
+  connection_->tls->add_end();
+  (void)co_await asio::async_write(socket(), connection_->tls->take_output(ignored), within(timeout));
 }
 
 }  // namespace whitewater::net

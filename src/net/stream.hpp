@@ -2,15 +2,18 @@
 // like a socket. Owned by its handler; reactor thread. It has no time-outs: its users do.
 #pragma once
 
-#include <boost/asio/ssl/context.hpp>
-#include <boost/asio/ssl/stream.hpp>
+#include <boost/asio/compose.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/write.hpp>
 #include <cstddef>
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 
+#include "net/origin.hpp"
 #include "net/reactor.hpp"
+#include "net/tls_engine.hpp"
 
 namespace whitewater::net {
 
@@ -21,7 +24,14 @@ class Stream {
   explicit Stream(TcpSocket socket) : connection_(std::make_unique<Connection>(std::move(socket))) {}
 
   // The server's half of TLS's handshake. `head`: what was read of the client's already.
-  Awaitable<base::Result<void>> accept_tls(std::shared_ptr<asio::ssl::context> context, std::string head);
+  Awaitable<base::Result<void>> accept_tls(SharedContext context, std::string head);
+  Awaitable<base::Result<void>> connect_tls(SharedContext context);
+  // Why a handshake of members has ended with this error.
+  [[nodiscard]] std::string member_problem(error_code error) const;
+  // After the handshake, if there is one. `is_member`: it was that of members.
+  void note_origin(bool is_member);
+  // Null before note_origin().
+  [[nodiscard]] const std::shared_ptr<const Origin>& origin() const { return connection_->origin; }
   // What was wrong with the client's certificate; empty: nothing, or it showed none.
   [[nodiscard]] std::string certificate_problem() const;
   // Says that no more comes, so that the client does not take the end for a cut. A plain connection needs no such word.
@@ -37,24 +47,78 @@ class Stream {
 
   template <class Buffers, class Token>
   auto async_read_some(const Buffers& buffers, Token&& token) {
-    if (is_encrypted()) return connection_->tls->async_read_some(buffers, std::forward<Token>(token));
+    if (is_encrypted())
+      return compose(TlsRead{connection_.get(), *asio::buffer_sequence_begin(buffers)}, std::forward<Token>(token));
     return connection_->socket.async_read_some(buffers, std::forward<Token>(token));
   }
   template <class Buffers, class Token>
   auto async_write_some(const Buffers& buffers, Token&& token) {
-    if (is_encrypted()) return connection_->tls->async_write_some(buffers, std::forward<Token>(token));
+    if (is_encrypted()) return compose(TlsWrite<Buffers>{connection_.get(), buffers}, std::forward<Token>(token));
     return connection_->socket.async_write_some(buffers, std::forward<Token>(token));
   }
 
  private:
-  // At an address of its own: TLS refers to the socket, and the stream moves from the listener to its handler.
+  // At an address of its own: operations refer to it, and the stream moves from the listener to its handler.
   struct Connection {
     explicit Connection(TcpSocket accepted) : socket(std::move(accepted)) {}
     TcpSocket socket;
-    std::shared_ptr<asio::ssl::context> context;
-    std::optional<asio::ssl::stream<TcpSocket&>> tls;
+    std::shared_ptr<const Origin> origin;
+    std::optional<TlsEngine> tls;
     bool allows_one_request = false;
   };
+
+  struct TlsRead {
+    Connection* connection;
+    asio::mutable_buffer into;
+    std::size_t size = 0;
+    error_code failure{};
+    bool is_posted = false;
+
+    void operator()(auto& self) {
+      if (is_posted) return self.complete(error_code(failure), std::size_t{size});
+      is_posted = decrypt();
+      if (is_posted) return asio::post(connection->socket.get_executor(), std::move(self));
+      connection->socket.async_read_some(connection->tls->input(), std::move(self));
+    }
+    void operator()(auto& self, error_code error, std::size_t received) {
+      connection->tls->on_input(received);
+      if (decrypt()) return self.complete(error_code(failure), std::size_t{size});
+      if (!error && self.cancelled() != asio::cancellation_type::none) error = asio::error::operation_aborted;
+      if (error) return self.complete(error, 0);
+      connection->socket.async_read_some(connection->tls->input(), std::move(self));
+    }
+    // True when there is something to report.
+    bool decrypt() {
+      size = connection->tls->decrypt(into, failure);
+      return size > 0 || failure || into.size() == 0;
+    }
+  };
+
+  template <class Buffers>
+  struct TlsWrite {
+    Connection* connection;
+    Buffers buffers;
+    std::size_t size = 0;
+    error_code failure{};
+
+    void operator()(auto& self) {
+      const auto end = asio::buffer_sequence_end(buffers);
+      for (auto one = asio::buffer_sequence_begin(buffers); one != end; ++one) size += connection->tls->add(*one);
+      const asio::const_buffer output = connection->tls->take_output(failure);
+      asio::async_write(connection->socket, output, std::move(self));
+    }
+    void operator()(auto& self, error_code error, std::size_t /*sent*/) {
+      if (!error) error = failure;
+      self.complete(error, error ? 0 : size);
+    }
+  };
+
+  template <class Operation, class Token>
+  auto compose(Operation operation, Token&& token) {
+    return asio::async_compose<Token, void(error_code, std::size_t)>(std::move(operation), token, connection_->socket);
+  }
+  Awaitable<base::Result<void>> shake_hands();
+
   std::unique_ptr<Connection> connection_;
 };
 

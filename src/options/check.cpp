@@ -6,6 +6,7 @@
 
 #include "core/types.hpp"
 #include "discovery/candidate.hpp"
+#include "options/auth_token.hpp"
 #include "options/choices.hpp"
 #include "options/memory_budget.hpp"
 #include "options/retention.hpp"
@@ -40,23 +41,26 @@ bool overlap(const discovery::HostPort& a, const discovery::HostPort& b) {
 
 void check_overlaps(const Options& options, std::vector<std::string>& errors) {
   std::vector<std::pair<std::string, std::string>> taken{{"the listen address", options.listen}};
-  for (const auto& address : options.listen_client) {
+  const auto check = [&](const std::string& option, const std::string& address) {
     const auto place = discovery::parse_host_port(address);
     for (const auto& [owner, other] : taken) {
       const auto taken_place = discovery::parse_host_port(other);
       if (!place || !taken_place || !overlap(*place, *taken_place)) continue;
-      errors.push_back("listen_client: " + address + " takes the port of " + owner + ", " + other +
+      errors.push_back(option + ": " + address + " takes the port of " + owner + ", " + other +
                        ": give one of them another port, or leave this one out");
       break;
     }
     taken.emplace_back("another of them", address);
-  }
+  };
+  for (const auto& address : options.listen_client) check("listen_client", address);
+  for (const auto& address : options.listen_metrics) check("listen_metrics", address);
 }
 
 void check_addresses(const Options& options, std::vector<std::string>& errors) {
   check_address(options.is_listen_derived && !options.pod_ip.empty() ? "pod_ip, where this member listens" : "listen",
                 options.listen, errors);
   for (const auto& address : options.listen_client) check_address("listen_client", address, errors);
+  for (const auto& address : options.listen_metrics) check_address("listen_metrics", address, errors);
   if (!options.advertise.empty()) check_address("advertise", options.advertise, errors);
   if (options.advertise.size() > core::member_name_bytes_max) {
     errors.push_back("advertise: longer than " + std::to_string(core::member_name_bytes_max) + " bytes with its port");
@@ -292,7 +296,7 @@ std::string in_cluster_api(const OptionInputs& inputs) {
 }
 
 void check_tls(const Options& options, std::vector<std::string>& errors) {
-  const auto needs = [&](bool is_set, const std::string& other, std::string text) {
+  const auto needs = [&](bool is_set, const auto& other, std::string text) {
     if (is_set && other.empty()) errors.push_back(std::move(text));
   };
   needs(!options.cert_file.empty(), options.key_file, "cert_file: needs key_file, the certificate's private key");
@@ -315,6 +319,26 @@ void check_tls(const Options& options, std::vector<std::string>& errors) {
   }
   needs(options.refuse_plain_text, options.cert_file,
         "refuse_plain_text: needs cert_file and key_file, else no client could connect");
+  needs(options.client_cert_auth, options.trusted_ca_file,
+        "client_cert_auth: needs trusted_ca_file, the authorities of the clients");
+  needs(!options.client_cert_allowed_hostname.empty(), options.trusted_ca_file,
+        "client_cert_allowed_hostname: needs trusted_ca_file, the authorities of the clients");
+
+  const bool has_certificate = !options.peer_cert_file.empty();
+  needs(has_certificate, options.peer_key_file, "peer_cert_file: needs peer_key_file, the certificate's private key");
+  needs(has_certificate, options.peer_trusted_ca_file,
+        "peer_cert_file: needs peer_trusted_ca_file, the authorities of the other members");
+  const auto needs_certificate = [&](const std::string& name, const auto& value) {
+    needs(!value.empty(), options.peer_cert_file, name + ": needs peer_cert_file, the certificate of this member");
+  };
+  needs_certificate("peer_key_file", options.peer_key_file);
+  needs_certificate("peer_trusted_ca_file", options.peer_trusted_ca_file);
+  needs_certificate("peer_crl_file", options.peer_crl_file);
+  needs_certificate("peer_cert_allowed_cn", options.peer_cert_allowed_cn);
+  needs_certificate("peer_cert_allowed_hostname", options.peer_cert_allowed_hostname);
+  needs(options.peer_refuse_plain_text && !has_certificate, options.peer_secret_file,
+        "peer_refuse_plain_text: needs peer_secret_file or peer_cert_file, else no member could connect");
+  if (const auto token = parse_auth_token(options.auth_token); !token) errors.push_back("auth_token: " + token.error());
 }
 
 }  // namespace
@@ -337,8 +361,10 @@ void derive_defaults(const OptionInputs& inputs, LoadedOptions& loaded) {
     return address.starts_with(':') && address.find(':', 1) == std::string::npos;
   };
   if (is_port(options.listen)) options.listen.insert(0, every_address);
-  for (auto& address : options.listen_client) {
-    if (is_port(address)) address.insert(0, every_address);
+  for (auto* list : {&options.listen_client, &options.listen_metrics}) {
+    for (auto& address : *list) {
+      if (is_port(address)) address.insert(0, every_address);
+    }
   }
   if (options.kubernetes_api.empty()) {
     options.kubernetes_api = in_cluster_api(inputs);

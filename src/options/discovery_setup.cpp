@@ -94,12 +94,7 @@ std::unique_ptr<discovery::PeerSource> make_file(net::Executor executor, const O
 std::unique_ptr<discovery::KubernetesSource> make_kubernetes(net::Executor executor, const Options& options,
                                                              base::Rng rng, base::LogSink& log) {
   discovery::KubernetesSourceOptions kubernetes;
-  const auto api = discovery::parse_host_port(options.kubernetes_api, https_port);
-  if (!api) {
-    throw FatalError(ExitCode::usage, "kubernetes_api: \"" + options.kubernetes_api + "\" is not host:port");
-  }
-  kubernetes.api.host = api->host;
-  kubernetes.api.port = api->port;
+  kubernetes.api = kubernetes_api_of(options);
   kubernetes.service_account_folder = options.kubernetes_folder;
   kubernetes.name_space = options.kube_namespace;
   kubernetes.label_selector = options.label_selector;
@@ -244,6 +239,12 @@ void log_search(const Options& options, base::LogSink& log) {
   }
   log.info("discovery", "looking for peers in " + describe_place(options),
            {{"method", choice_name(effective_discovery(options))}, {"because", reason_of_method(options)}});
+}
+
+discovery::KubernetesClientOptions kubernetes_api_of(const Options& options) {
+  const auto api = discovery::parse_host_port(options.kubernetes_api, https_port);
+  if (!api) throw FatalError(ExitCode::usage, "kubernetes_api: \"" + options.kubernetes_api + "\" is not host:port");
+  return {.host = api->host, .port = api->port};
 }
 
 }  // namespace whitewater::options

@@ -8,6 +8,7 @@
 #include "base/log_line.hpp"
 #include "base/rng.hpp"
 #include "discovery/guesses.hpp"
+#include "discovery/kubernetes_client.hpp"
 #include "discovery/kubernetes_source.hpp"
 #include "discovery/peer_source.hpp"
 #include "discovery/refresh_fsm.hpp"
@@ -28,6 +29,8 @@ struct MadeSource {
 void adopt_peers_file(Options& options, base::LogSink& log);
 
 [[nodiscard]] discovery::ResolverOptions resolver_options(const Options& options);
+// Throws FatalError(usage) outside of a cluster.
+[[nodiscard]] discovery::KubernetesClientOptions kubernetes_api_of(const Options& options);
 
 // When discovery asks. A new pod waits a moment before its first question: its own DNS record appears a second or more
 // after its start, and a cache keeps a denial for half a minute, for every pod behind it.

@@ -22,7 +22,8 @@ constexpr std::string_view config_variable = "WHITEWATER_CONFIG";
 // Variables of the client commands. A member ignores them without a warning.
 constexpr std::string_view other_variables[] = {
     config_variable,   "WHITEWATER_ENDPOINTS", "WHITEWATER_OUTPUT",          "WHITEWATER_CACERT",
-    "WHITEWATER_CERT", "WHITEWATER_KEY",       "WHITEWATER_TLS_SERVER_NAME", "WHITEWATER_INSECURE_SKIP_TLS_VERIFY"};
+    "WHITEWATER_CERT", "WHITEWATER_KEY",       "WHITEWATER_TLS_SERVER_NAME", "WHITEWATER_INSECURE_SKIP_TLS_VERIFY",
+    "WHITEWATER_USER", "WHITEWATER_PASSWORD",  "WHITEWATER_PASSWORD_FILE"};
 
 // Sets one value from its text; the answer is empty or says what is wrong with it.
 std::string set_value(const OptionRow& row, Options& options, std::string_view text) {

@@ -41,18 +41,37 @@ struct Options {
   // Where it listens and how others reach it. host:port, IPv6 in brackets.
   std::string listen;              // peers and clients; never empty after loading
   bool is_listen_derived = false;  // not set by the operator: further addresses may belong to it (listen_addresses.hpp)
-  std::vector<std::string> listen_client;  // further addresses for clients only
+  std::vector<std::string> listen_client;   // further addresses for clients only
+  std::vector<std::string> listen_metrics;  // further addresses for probes and metrics only
   std::string advertise;  // empty: the server chooses (pod host name if it resolves to POD_IP, else POD_IP)
 
   // TLS of its clients; PEM files.
   std::string cert_file;  // empty: no TLS
   std::string key_file;
-  std::string trusted_ca_file;             // empty: clients need no certificate
-  std::string client_crl_file;             // empty: no certificate was withdrawn
-  bool refuse_plain_text = false;          // of clients
-  std::string tls_min_version;             // "TLS1.2" or "TLS1.3"
-  std::string tls_max_version;             // the same; empty: the newest
-  std::vector<std::string> cipher_suites;  // of TLS 1.2; empty: OpenSSL's
+  std::vector<std::string> trusted_ca_file;  // empty: clients need no certificate
+  std::string client_crl_file;               // empty: no certificate was withdrawn
+  bool refuse_plain_text = false;            // of clients
+  std::string tls_min_version;               // "TLS1.2" or "TLS1.3"
+  std::string tls_max_version;               // the same; empty: the newest
+  std::vector<std::string> cipher_suites;    // of TLS 1.2; empty: OpenSSL's
+  std::vector<std::string> client_cert_allowed_hostname;
+
+  // TLS between members: secrets, a certificate, or both.
+  std::vector<std::string> peer_secret_file;
+  std::string peer_cert_file;
+  std::string peer_key_file;
+  std::vector<std::string> peer_trusted_ca_file;
+  std::string peer_crl_file;
+  std::vector<std::string> peer_cert_allowed_cn;
+  std::vector<std::string> peer_cert_allowed_hostname;
+  bool peer_refuse_plain_text = false;
+
+  // Users.
+  bool client_cert_auth = false;
+  std::string root_password_file;
+  std::string auth_token;            // see auth_token.hpp
+  std::uint64_t auth_token_ttl = 0;  // seconds
+  std::uint64_t bcrypt_cost = 0;
 
   // How it finds its peers.
   DiscoveryMethod discovery = DiscoveryMethod::automatic;
@@ -86,6 +105,7 @@ struct Options {
   std::uint64_t replace_after_ms = 0;
   std::uint64_t dead_server_timeout_ms = 0;  // 0: never
   bool rejoin_removed = false;
+  bool strict_reconfig_check = false;
 
   // Raft.
   std::uint64_t election_timeout_ms = 0;

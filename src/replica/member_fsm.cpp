@@ -66,7 +66,8 @@ void MemberFsm::propose_compaction(base::Instant now) {
   const auto upto = auto_compactor_.on_time(now, replica_.is_leader(), replica_.store().current_revision());
   if (!upto) return;
   const kv::CompactionRequest request{.revision = *upto, .physical = false};
-  const auto ticket = replica_.on_propose(now, now, base::SharedBytes(kv::encode_command(request)));
+  const kv::Actor self{.is_member = replica_.store().level() >= kv::level_users};
+  const auto ticket = replica_.on_propose(now, now, base::SharedBytes(kv::encode_command(request, self)));
   if (ticket) {
     compaction_ticket_ = *ticket;
     tell(base::LogLevel::info, "store", "compacting the history automatically",
@@ -147,7 +148,10 @@ std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const Vol
   const LogPressure pressure = pressure_of(log);
   const bool is_behind = replica_.store().durable_applied_index() < replica_.store().applied_index();
   const bool is_log_long = log.segments - log.segments_free > flush_above_segments || pressure != LogPressure::low;
-  if (is_behind && is_log_long && volume.free_bytes >= flush_bytes_min) (void)replica_.store().flush_async();
+  // The store on disk decides whether an earlier version may start, so it must soon say whether the cluster is closed.
+  const bool lacks_closure = replica_.store().durable_applied_index() < replica_.store().closure_index();
+  const bool wants_flush = is_log_long || lacks_closure;
+  if (is_behind && wants_flush && volume.free_bytes >= flush_bytes_min) (void)replica_.store().flush_async();
   const core::Index upto = replica_.releasable(pressure);
   if (upto <= released_) return std::nullopt;
   released_ = upto;

@@ -15,6 +15,7 @@ constexpr const char* acknowledged_name = "acknowledged";
 constexpr const char* missing_name = "missing";
 constexpr const char* place_name = "place";
 constexpr const char* copy_name = "copy";
+constexpr const char* closure_name = "closure";
 constexpr std::size_t file_bytes_max = 16UL << 10;
 
 std::string sealed(const std::string& text) {
@@ -82,11 +83,26 @@ std::optional<Place> decode_place(std::string_view text) {
   return place;
 }
 
+std::string encode(const ClosureNote& closure) {
+  return sealed(fmt::format("{} {} {} {}\n", closure.cluster.value, closure.is_closed ? "closed" : "open",
+                            closure.as_of.value, closure.open_until_unix_s));
+}
+
+ClosureNote decode_closure(std::string_view text) {
+  std::istringstream in{std::string(unsealed(text).value_or(""))};
+  ClosureNote closure;
+  std::string state;
+  if (!(in >> closure.cluster.value >> state >> closure.as_of.value >> closure.open_until_unix_s)) return {};
+  closure.is_closed = state == "closed";
+  return closure;
+}
+
 MemberNotes::MemberNotes(std::string directory) : directory_(std::move(directory)) {
   const auto read = [&](const char* name) { return read_whole(directory_ + "/" + name, file_bytes_max); };
   acknowledged_ = decode_acknowledged(read(acknowledged_name));
   missing_ = decode_missing(read(missing_name));
   place_ = decode_place(read(place_name));
+  closure_ = decode_closure(read(closure_name));
   is_copy_ = !read(copy_name).empty();
 }
 
@@ -103,6 +119,10 @@ void MemberNotes::store(const std::optional<core::MissingEntry>& missing) {
   } else {
     remove_whole(directory_, missing_name);
   }
+}
+
+void MemberNotes::store(const ClosureNote& closure) {
+  if (closure != closure_ && try_write_whole(directory_, closure_name, encode(closure))) closure_ = closure;
 }
 
 void MemberNotes::store_is_copy(bool is_copy) {

@@ -18,6 +18,16 @@ struct Place {
   bool operator==(const Place&) const = default;
 };
 
+// Whether the cluster refuses plain text between members. The store says so too, but it reaches the disk later, and a
+// new member hears it from its peers first.
+struct ClosureNote {
+  base::ClusterId cluster{};
+  bool is_closed = false;
+  base::Index as_of{};                 // zero: nothing is known
+  std::int64_t open_until_unix_s = 0;  // an operator has opened it: it does not close by itself before
+  bool operator==(const ClosureNote&) const = default;
+};
+
 // Each ends with a checksum of what stands before it. Nothing for damaged text.
 [[nodiscard]] std::string encode(const std::vector<core::Acknowledged>& acknowledged);
 [[nodiscard]] std::vector<core::Acknowledged> decode_acknowledged(std::string_view text);
@@ -25,6 +35,8 @@ struct Place {
 [[nodiscard]] std::optional<core::MissingEntry> decode_missing(std::string_view text);
 [[nodiscard]] std::string encode(const Place& place);
 [[nodiscard]] std::optional<Place> decode_place(std::string_view text);
+[[nodiscard]] std::string encode(const ClosureNote& closure);
+[[nodiscard]] ClosureNote decode_closure(std::string_view text);
 
 class MemberNotes {
  public:
@@ -33,13 +45,16 @@ class MemberNotes {
   [[nodiscard]] const std::vector<core::Acknowledged>& acknowledged() const { return acknowledged_; }
   [[nodiscard]] const std::optional<core::MissingEntry>& missing() const { return missing_; }
   [[nodiscard]] const std::optional<Place>& place() const { return place_; }
+  [[nodiscard]] const ClosureNote& closure() const { return closure_; }
   // Another member has said that this data is a copy whose original runs.
   [[nodiscard]] bool is_copy() const { return is_copy_; }
 
-  // Writes what has changed. A power cut may take the newest of `acknowledged`; the others are durable on return.
+  // Writes what has changed. A power cut may take the newest of `acknowledged` and `closure`; the others are durable
+  // on return.
   void store(std::vector<core::Acknowledged> acknowledged);
   void store(const std::optional<core::MissingEntry>& missing);
   void store(const Place& place);
+  void store(const ClosureNote& closure);
   void store_is_copy(bool is_copy);
   // What was remembered of the members of a cluster that this one belongs to no more.
   void forget_members();
@@ -49,6 +64,7 @@ class MemberNotes {
   std::vector<core::Acknowledged> acknowledged_;
   std::optional<core::MissingEntry> missing_;
   std::optional<Place> place_;
+  ClosureNote closure_;
   bool is_copy_ = false;
 };
 

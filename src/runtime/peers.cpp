@@ -21,13 +21,14 @@ bool is_control(const core::Message& message) {
 }  // namespace
 
 Peers::Peers(net::Executor executor, discovery::PeerSource& source, discovery::PeerRefresher& refresher,
-             IdentityView identity, base::Rng rng, base::LogSink& sink)
+             IdentityView identity, base::Rng rng, base::LogSink& sink, net::PeerGate* gate)
     : executor_(executor),
       source_(source),
       refresher_(refresher),
       identity_(std::move(identity)),
       rng_(rng),
       sink_(sink),
+      gate_(gate),
       tasks_(executor) {}
 
 net::Awaitable<void> Peers::run() {
@@ -132,6 +133,7 @@ std::string Peers::address_of(const core::Member& member) const {
 std::unique_ptr<net::PeerLink> Peers::make_link(const core::Member& member, net::Channel channel) {
   net::PeerLinkOptions options;
   options.channel = channel;
+  options.gate = gate_;
   return std::make_unique<net::PeerLink>(executor_, member, options, *this, sink_, base::Rng(rng_.next()));
 }
 
@@ -146,6 +148,10 @@ bool Peers::send(core::Message message) {
 bool Peers::is_connected(base::NodeId peer) const {
   const auto links = links_.find(peer);
   return links != links_.end() && links->second->raft->is_connected();
+}
+
+const net::PeerLink* Peers::link_to(base::NodeId peer) const {
+  return is_connected(peer) ? links_.at(peer)->raft.get() : nullptr;
 }
 
 std::uint16_t Peers::version_of(base::NodeId peer) const { return is_connected(peer) ? links_.at(peer)->version : 0; }

@@ -28,7 +28,7 @@ class Peers final : public MessageSender, public net::PeerLinkOwner {
   using IdentityView = std::function<net::LocalIdentity()>;
 
   Peers(net::Executor executor, discovery::PeerSource& source, discovery::PeerRefresher& refresher,
-        IdentityView identity, base::Rng rng, base::LogSink& sink);
+        IdentityView identity, base::Rng rng, base::LogSink& sink, net::PeerGate* gate = net::plain_gate());
 
   // The links' coroutines; ends only by cancellation.
   net::Awaitable<void> run();
@@ -59,6 +59,9 @@ class Peers final : public MessageSender, public net::PeerLinkOwner {
 
   bool send(core::Message message) override;
   [[nodiscard]] bool is_connected(base::NodeId peer) const;
+  // The link that carries the entries to a member; null while it is not connected.
+  [[nodiscard]] const net::PeerLink* link_to(base::NodeId peer) const;
+  [[nodiscard]] net::PeerGate* gate() const { return gate_; }
   // The protocol that this member and a connected one speak with each other; 0 while it is not connected.
   [[nodiscard]] std::uint16_t version_of(base::NodeId peer) const;
   // What a member spoke when it was met last, connected or not; 0: not met since this process began.
@@ -102,6 +105,7 @@ class Peers final : public MessageSender, public net::PeerLinkOwner {
   IdentityView identity_;
   base::Rng rng_;
   base::LogSink& sink_;
+  net::PeerGate* gate_;
   net::TaskGroup tasks_;
   std::map<base::NodeId, std::unique_ptr<Links>> links_;
   std::vector<std::unique_ptr<Links>> closing_;

@@ -188,6 +188,7 @@ net::Awaitable<base::Result<base::Index>> SnapshotSender::send_once(base::NodeId
              {{"peer_id", base::to_hex(peer)}, {"index", index.value}, {"about_mib", as_mib(offer.total_bytes)}});
   net::SnapshotSendOptions options;
   options.rate_bytes_per_s = rate_bytes_per_s_;
+  options.gate = peers_.gate();
   ReaderSource source(*attempt->reader);
   net::SnapshotProgress progress;
   auto result =

@@ -79,6 +79,7 @@ api::MemberRow row_of(const Facts& facts) {
   row.address = facts.address;
   row.log_strategy = log::describe(facts.log.strategy);
   row.reactor = facts.reactor;
+  row.peer_tls = facts.peer_tls;
   row.zone = facts.zone;
   row.node_name = facts.node_name;
   row.preferred_leader_zone = facts.preferred_leader_zone;

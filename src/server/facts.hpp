@@ -33,6 +33,7 @@ struct Facts {
   std::string node_name;
   std::string preferred_leader_zone;
   std::string_view reactor;
+  std::string peer_tls;  // as api::MemberRow has it
   base::Duration disk_stall_limit{0};
   std::uint64_t quota_bytes = 0;   // of the store; 0: none is set
   bool is_data_volatile = false;   // the data directory is gone with the pod

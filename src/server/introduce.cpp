@@ -35,14 +35,16 @@ net::Awaitable<std::vector<core::Member>> members_by_hello(Parts* parts) {
 
 net::Awaitable<base::Result<net::PeerInfo>> dial_for_introduction(Parts* parts, core::Member member,
                                                                   std::function<void(const net::Refusal&)> on_refused) {
+  parts->gate->on_introduction_to(member.name);
   const auto endpoints = co_await parts->peers->resolve(member);
   if (!endpoints) co_return endpoints.error();
   const auto hello = net::make_hello(parts->peer_calls.identity(), net::Channel::discovery, member.id,
                                      testimony_for(*parts, member.id));
-  auto dialed = co_await net::dial_any(*endpoints, hello, dial_timeout, [&](const net::Refusal& refusal) {
-    on_refused(refusal);
-    parts->peers->on_link_refused(member.id, refusal);
-  });
+  auto dialed =
+      co_await net::dial_any(*endpoints, hello, dial_timeout, parts->gate.get(), [&](const net::Refusal& refusal) {
+        on_refused(refusal);
+        parts->peers->on_link_refused(member.id, refusal);
+      });
   if (!dialed) co_return dialed.error();
   co_return std::move(dialed->peer);
 }

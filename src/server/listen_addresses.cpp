@@ -52,6 +52,10 @@ std::vector<net::ListenAddress> listen_addresses(const options::Options& options
   for (const std::string& client : options.listen_client) {
     addresses.push_back({.endpoint = net::parse_listen_address(client), .serves_peers = false});
   }
+  for (const std::string& metrics : options.listen_metrics) {
+    addresses.push_back(
+        {.endpoint = net::parse_listen_address(metrics), .serves_peers = false, .is_for_monitoring = true});
+  }
   if (!options.is_listen_derived || options.pod_ip.empty()) return addresses;
 
   const net::Endpoint own = addresses.front().endpoint;

@@ -210,11 +210,12 @@ StderrLogSink::~StderrLogSink() = default;
 bool StderrLogSink::is_enabled(base::LogLevel level) const { return impl_->logger.should_log(spdlog_level(level)); }
 
 void StderrLogSink::write(base::LogLine line) {
-  if (!is_enabled(line.level)) return;
-  const auto left_out = impl_->take(line);
+  const bool is_audit = line.component == base::audit_component;
+  if (!is_audit && !is_enabled(line.level)) return;
+  const auto left_out = is_audit ? std::optional<std::uint64_t>(0) : impl_->take(line);
   if (!left_out) return;
   if (*left_out != 0) line.fields.emplace_back("lines_left_out", *left_out);
-  impl_->logger.log(spdlog_level(line.level),
+  impl_->logger.log(is_audit ? spdlog::level::critical : spdlog_level(line.level),
                     spdlog::string_view_t(format_log_line(impl_->format, line, impl_->member_fields)));
 }
 

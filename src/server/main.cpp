@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "cli/client_commands.hpp"
+#include "cli/create_secret.hpp"
 #include "cli/discover.hpp"
 #include "net/launcher.hpp"
 #include "options/config.hpp"
@@ -81,6 +82,7 @@ int serve(int argc, char** argv) {
 int main(int argc, char** argv) {
   using namespace whitewater;
   if (const auto exit_code = cli::run_discover_command(argc, argv)) return *exit_code;
+  if (const auto exit_code = cli::run_create_secret_command(argc, argv)) return *exit_code;
   if (const auto exit_code = cli::run_client_command(argc, argv)) return *exit_code;
   return server::serve(argc, argv);
 }

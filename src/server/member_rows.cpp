@@ -32,11 +32,14 @@ net::Awaitable<void> ask_row(Parts* parts, core::Member member, api::MemberRow* 
   options.connect_timeout = row_timeout;
   options.request_timeout = row_timeout;
   options.body_bytes_max = row_bytes_max;
+  const net::PeerLink* link = parts->peers->link_to(member.id);
+  if (!parts->gate->may_dial_plain() || (link != nullptr && link->is_encrypted()))
+    options.tls = {{}, {}, parts->gate->tls()};
   for (const net::Endpoint& endpoint : *endpoints) {
     net::HttpClient client(parts->executor, endpoint, member.name, options);
     net::HttpCall question;
     question.method = "GET";
-    question.target = "/whitewater/members?self=1";
+    question.target = api::own_row_target;
     const std::int64_t asked_ms = unix_ms_now();
     const auto reply = co_await client.call(std::move(question));
     auto told = reply && reply->status == 200 ? api::parse_member_table(reply->body) : std::nullopt;

@@ -101,6 +101,7 @@ net::Awaitable<api::DoctorInput> OperatorPages::doctor() {
   }
   facts.etcd_port = parts_.etcd_port;
   if (parts_.client_tls) facts.certificate = parts_.client_tls->state();
+  facts.security = parts_.gate->facts();
   facts.unix_s = unix_ms_now() / 1000;
   facts.voters = voter_places(parts_, rows);
   for (api::MemberRow& row : rows) {
@@ -121,6 +122,10 @@ std::string OperatorPages::membership_history() {
     }
   }
   return text + "]\n";
+}
+
+net::Awaitable<std::optional<api::Status>> OperatorPages::set_peers_closed(bool is_closed) {
+  return is_closed ? parts_.gate->close() : parts_.gate->open();
 }
 
 bool OperatorPages::is_command_beside(int connection) { return is_called_by_command(connection); }

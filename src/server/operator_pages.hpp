@@ -17,6 +17,7 @@ class OperatorPages final : public gateway::OperatorView {
   net::Awaitable<std::vector<api::MemberRow>> all_rows() override;
   net::Awaitable<api::DoctorInput> doctor() override;
   std::string membership_history() override;
+  net::Awaitable<std::optional<api::Status>> set_peers_closed(bool is_closed) override;
   bool is_command_beside(int connection) override;
 
  private:

@@ -67,6 +67,7 @@ Facts facts_of(const Parts& parts) {
   facts.name = options.name;
   facts.node = parts.node();
   facts.address = parts.advertise;
+  facts.peer_tls = parts.gate->state();
   facts.zone = options.zone;
   facts.node_name = options.node_name;
   facts.preferred_leader_zone = options.preferred_leader_zone;
@@ -106,6 +107,12 @@ api::ServerSnapshot take_metrics(Parts& parts) {
   if (parts.member) usage.store = parts.member->replica.store().size();
   api::ServerSnapshot snapshot = metrics_of(facts_of(parts), usage);
   if (parts.client_tls) snapshot.certificate_expires_unix_s = parts.client_tls->state().expires_unix_s;
+  const api::DoctorInput::Security security = parts.gate->facts();
+  snapshot.peer_certificate_expires_unix_s = security.of_members.expires_unix_s;
+  snapshot.has_peer_tls = parts.gate->tls() != nullptr;
+  snapshot.are_peers_closed = !parts.gate->may_dial_plain();
+  snapshot.has_auth = security.has_auth;
+  snapshot.auth_failures = parts.guard.refusals();
   const auto& watches = parts.watch.counts();
   snapshot.watch_streams = watches.clients;
   snapshot.watches = watches.watches;

@@ -4,10 +4,12 @@
 #include <random>
 
 #include "discovery/small_file.hpp"
+#include "net/server_tls.hpp"
 #include "options/discovery_setup.hpp"
 #include "server/introduce.hpp"
 #include "server/listen_addresses.hpp"
 #include "server/own_facts.hpp"
+#include "server/users.hpp"
 #include "server/watches.hpp"
 
 namespace whitewater::server {
@@ -69,6 +71,7 @@ void make_discovery(Parts& parts) {
     // A peers file that came late may state the number of founders and the token.
     if (parts.options.bootstrap_expect == 0 && peers.expect > 1) parts.options.bootstrap_expect = peers.expect;
     if (parts.options.bootstrap_token.empty()) parts.options.bootstrap_token = peers.token;
+    parts.gate->on_peers(peers);
     parts.bootstrap->on_peers(peers);
     if (parts.member) parts.member->membership.on_peers(peers);
   });
@@ -79,11 +82,13 @@ void make_peers(Parts& parts) {
       parts.executor, *parts.disk.slots, store_options(parts),
       [&parts] { return parts.member ? &parts.member->replica : nullptr; },
       [&parts] { return parts.member && parts.member->snapshots.is_sending(); }, parts.sink, parts.snapshot_counters);
-  parts.acceptor = std::make_unique<net::PeerAcceptor>(parts.peer_calls, parts.watchdog, parts.sink,
-                                                       net::PeerAcceptorOptions{}, parts.snapshot_installer.get());
+  net::PeerAcceptorOptions acceptor;
+  acceptor.gate = parts.gate.get();
+  parts.acceptor = std::make_unique<net::PeerAcceptor>(parts.peer_calls, parts.watchdog, parts.sink, acceptor,
+                                                       parts.snapshot_installer.get());
   parts.peers = std::make_unique<runtime::Peers>(
       parts.executor, parts.search->source(), parts.search->refresher(),
-      [&parts] { return parts.peer_calls.identity(); }, base::Rng(parts.rng.next()), parts.sink);
+      [&parts] { return parts.peer_calls.identity(); }, base::Rng(parts.rng.next()), parts.sink, parts.gate.get());
   parts.peers->on_testimony_call([&parts](base::NodeId peer) { return testimony_for(parts, peer); });
   parts.peers->on_link_up_call([&parts](const net::PeerInfo& peer) {
     if (parts.member && peer.channel == net::Channel::raft) parts.member->replica.on_peer_connected(peer.node);
@@ -104,9 +109,32 @@ void make_metrics(Parts& parts) {
   parts.disk.log->on_write_latency([&parts](base::Duration latency) { parts.metrics->on_log_written(latency); });
 }
 
+// Who needs TLS, and what is answered without it.
+void set_access(Parts& parts, net::ListenerOptions& listener) {
+  const options::Options& options = parts.options;
+  const options::TlsFiles files{options.cert_file, options.key_file, options.trusted_ca_file, options.client_crl_file};
+  if (!files.empty()) {
+    const net::ServerTlsRules rules{options.tls_min_version, options.tls_max_version, options.cipher_suites,
+                                    options.client_cert_allowed_hostname};
+    const auto make = [rules](const net::TlsTexts& texts) { return net::make_server_tls(texts, rules); };
+    parts.client_tls = std::make_unique<WatchedTls>("clients", files, make, parts.sink);
+    listener.tls = [&parts] { return parts.client_tls->context(); };
+  }
+  if (parts.gate->tls()) listener.member_tls = [&parts] { return parts.gate->tls(); };
+  if (options.refuse_plain_text) listener.accepted_plain_text = net::ListenerOptions::PlainText::of_this_machine;
+  listener.is_monitoring = [](std::string_view method, std::string_view target) {
+    const api::Route route = api::route(method, target, {});
+    return std::holds_alternative<api::Probe>(route) || std::holds_alternative<api::MetricsPage>(route);
+  };
+  listener.is_open_to_all = [&parts, is_monitoring = listener.is_monitoring](std::string_view method,
+                                                                             std::string_view target) {
+    return is_monitoring(method, target) || (target == api::own_row_target && parts.gate->may_dial_plain());
+  };
+}
+
 void make_client_port(Parts& parts) {
   const gateway::Services services{parts.kv,    parts.cluster, parts.maintenance, parts.watch,
-                                   parts.lease, parts.lock,    parts.election};
+                                   parts.lease, parts.lock,    parts.election,    parts.auth};
   parts.gateway = std::make_unique<gateway::HttpGateway>(parts.about.version, services, parts.host, parts.pages,
                                                          parts.registry, *parts.metrics);
   net::HttpServerOptions http;
@@ -126,16 +154,7 @@ void make_client_port(Parts& parts) {
   listener.is_probe = [](std::string_view method, std::string_view target) {
     return api::parse_probe(method, target).has_value();
   };
-  if (!parts.options.cert_file.empty()) {
-    parts.client_tls = std::make_unique<ClientTls>(parts.options, parts.sink);
-    listener.tls = [&parts] { return parts.client_tls->context(); };
-  }
-  if (parts.options.refuse_plain_text) {
-    listener.accepted_plain_text = net::ListenerOptions::PlainText::of_this_machine;
-  }
-  listener.is_open_to_all = [is_probe = listener.is_probe](std::string_view method, std::string_view target) {
-    return is_probe(method, target) || (method == "GET" && target == "/metrics");
-  };
+  set_access(parts, listener);
   parts.listener = std::make_unique<net::Listener>(
       parts.executor, listen_addresses(parts.options, hosts.text),
       net::ListenerHandlers{parts.acceptor.get(), parts.http.get(), parts.http2.get()}, parts.sink, listener);
@@ -160,6 +179,8 @@ Parts::Parts(net::Executor io, options::ConfigWatch& watched, About started_as, 
       pages(*this),
       ending(*this),
       answers(budget.answers_bytes),
+      guard(guard_options(options), host, sink),
+      auth(static_cast<unsigned>(options.bcrypt_cost), host),
       kv({options.max_request_bytes, options.max_txn_ops, {.sorted_bytes = budget.answer_pairs_bytes}}, host, answers),
       cluster(host),
       maintenance(host),
@@ -180,6 +201,9 @@ Parts::Parts(net::Executor io, options::ConfigWatch& watched, About started_as, 
                    {{"reactor", net::reactor_name()}, {"reactor_reason", about.reactor_reason}}, sink);
   sink.info("server", "memory: " + describe(budget), {{"memory_mib", options.memory_bytes >> 20}});
   rng = base::Rng(rng.next() ^ node().value);
+  if (!disk.store->auth().was_ever_enabled()) root_password = read_root_password(options);
+  guard.set_waits_for_auth(!root_password.empty());
+  gate = std::make_unique<MemberGate>(*this);
   make_discovery(*this);
   make_metrics(*this);
   make_peers(*this);

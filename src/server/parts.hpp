@@ -21,9 +21,9 @@
 #include "options/config_watch.hpp"
 #include "options/memory_budget.hpp"
 #include "runtime/store_check.hpp"
-#include "server/client_tls.hpp"
 #include "server/disk.hpp"
 #include "server/ending.hpp"
+#include "server/member_gate.hpp"
 #include "server/operator_pages.hpp"
 #include "server/peer_calls.hpp"
 #include "server/peer_search.hpp"
@@ -87,6 +87,7 @@ struct Parts {
   OperatorPages pages;
   Ending ending;
 
+  std::unique_ptr<MemberGate> gate;
   std::unique_ptr<PeerSearch> search;
   std::unique_ptr<cluster::BootstrapLoop> bootstrap;
   std::unique_ptr<runtime::Peers> peers;
@@ -97,6 +98,9 @@ struct Parts {
   std::unique_ptr<runtime::SnapshotInstaller> snapshot_installer;
 
   net::MemoryShare answers;  // the memory of answers that are being made or sent
+  service::Guard guard;
+  std::string root_password;  // until auth has been enabled with it
+  service::AuthService auth;
   service::KvService kv;
   service::ClusterService cluster;
   service::MaintenanceService maintenance;
@@ -105,7 +109,7 @@ struct Parts {
   service::Turns turns;
   service::LockService lock;
   service::ElectionService election;
-  std::unique_ptr<ClientTls> client_tls;  // where the options name a certificate
+  std::unique_ptr<WatchedTls> client_tls;  // where the options name a certificate
   std::unique_ptr<gateway::HttpGateway> gateway;
   net::Watchdog watchdog;
   std::unique_ptr<net::HttpServer> http;

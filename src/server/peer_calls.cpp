@@ -77,7 +77,8 @@ net::Awaitable<base::Result<std::string>> PeerCalls::exchange_at(std::vector<net
   base::Result<std::string> reply = base::make_error_code(base::Errc::connection_lost);
   for (const net::Endpoint& endpoint : endpoints) {
     reply = co_await net::exchange(endpoint, net::make_hello(identity(), net::Channel::discovery, receiver), payload,
-                                   exchange_timeout, [this](const net::PeerInfo& peer) { on_met(parts_, peer); });
+                                   exchange_timeout, parts_.gate.get(),
+                                   [this](const net::PeerInfo& peer) { on_met(parts_, peer); });
     if (reply) break;
   }
   co_return reply;

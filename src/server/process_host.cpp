@@ -7,6 +7,8 @@ namespace whitewater::server {
 namespace {
 
 constexpr base::Duration invited_poll_interval = base::milliseconds(20);
+constexpr const char* kept_place_reason = "member add, by command, before it runs";
+constexpr base::Duration steady_after = base::seconds(5);  // etcd's
 
 // This member, as it introduces itself.
 founding::PeerInfo self_of(const Parts& parts) {
@@ -40,6 +42,25 @@ std::string ProcessHost::reason_without_replica() {
   return reason.empty() ? "this member belongs to no cluster yet" : reason;
 }
 
+service::Guard& ProcessHost::guard() { return parts_.guard; }
+
+std::int64_t ProcessHost::unix_seconds() const { return unix_ms_now() / 1000; }
+
+bool ProcessHost::is_steady_for_change(base::NodeId leaver) {
+  if (!parts_.options.strict_reconfig_check) return true;
+  const core::Configuration& configuration = parts_.member->replica.node().configuration();
+  std::size_t staying = 0;
+  std::size_t steady = 0;
+  for (const core::Member& voter : configuration.voters) {
+    if (voter.id == leaver) continue;
+    const net::PeerLink* link = parts_.peers->link_to(voter.id);
+    ++staying;
+    if (voter.id == node() || (link != nullptr && net::now() - link->connected_at() >= steady_after)) ++steady;
+  }
+  if (steady == staying) return true;
+  return !leaver.is_zero() && (!configuration.is_voter(leaver) || steady > staying / 2);
+}
+
 base::ClusterId ProcessHost::cluster() const { return parts_.disk.identity->cluster(); }
 
 base::NodeId ProcessHost::node() const { return parts_.node(); }
@@ -56,7 +77,7 @@ net::Awaitable<base::Result<base::NodeId>> ProcessHost::invite(std::string addre
   const auto payload =
       co_await parts_.peer_calls.exchange(*place, founding::encode(founding::BootstrapRequest(founding::Hello{self})));
   if (!payload && !must_run && is_nobody_there(payload.error()))
-    co_return co_await keep_place(discovery::describe(*place), give_up);
+    co_return co_await keep_place(base::NodeId(parts_.rng.next()), discovery::describe(*place), give_up);
   if (!payload) co_return payload.error();
   const auto reply = founding::decode_bootstrap_reply(*payload);
   if (!reply) co_return reply.error();
@@ -69,15 +90,30 @@ net::Awaitable<base::Result<base::NodeId>> ProcessHost::invite(std::string addre
   co_return co_await wait_for_member(invited.node_id, give_up);
 }
 
-net::Awaitable<base::Result<base::NodeId>> ProcessHost::keep_place(std::string address, base::Instant give_up) {
+net::Awaitable<base::Result<base::NodeId>> ProcessHost::keep_place(base::NodeId node, std::string address,
+                                                                   base::Instant give_up) {
   for (const core::Member& known : parts_.member->replica.node().configuration().members()) {
     if (known.name == address) co_return base::make_error_code(base::Errc::member_exists);
   }
-  const base::NodeId node(parts_.rng.next());
   const auto added = co_await parts_.member->replica.change(
-      {{{core::ChangeKind::add_learner, {node, std::move(address)}}}, "member add, by command, before it runs"});
+      {{{core::ChangeKind::add_learner, {node, std::move(address)}}}, kept_place_reason});
   if (!added) co_return added.error();
   co_return co_await wait_for_member(node, give_up);
+}
+
+// No process has the id of a kept place, so it may leave the configuration and come back.
+net::Awaitable<base::Result<void>> ProcessHost::move_place(base::NodeId learner, std::string address) {
+  const bool is_kept = std::ranges::any_of(parts_.member->membership.history().events(), [&](const auto& event) {
+    return event.id == base::to_hex(learner) && event.reason == kept_place_reason;
+  });
+  if (!is_kept) co_return base::Errc::not_found;
+  const auto removed = co_await parts_.member->replica.change(
+      {{{core::ChangeKind::remove, {learner, {}}}}, "member update, by command"});
+  if (!removed) co_return removed;
+  const auto kept = co_await keep_place(learner, std::move(address),
+                                        net::now() + base::milliseconds(parts_.options.request_timeout_ms));
+  if (!kept) co_return kept.error();
+  co_return base::Result<void>();
 }
 
 net::Awaitable<base::Result<base::NodeId>> ProcessHost::wait_for_member(base::NodeId node, base::Instant give_up) {
@@ -94,8 +130,8 @@ net::Awaitable<base::Result<void>> ProcessHost::remove(base::NodeId leaver, base
   return parts_.member->removals.remove(leaver, limit);
 }
 
-net::Awaitable<boost::system::result<void, api::Status>> ProcessHost::enable_leases() {
-  return parts_.member->lease_questions.enable(base::milliseconds(parts_.options.request_timeout_ms));
+net::Awaitable<boost::system::result<void, api::Status>> ProcessHost::raise_level(std::string_view feature) {
+  return parts_.member->lease_questions.enable(feature, base::milliseconds(parts_.options.request_timeout_ms));
 }
 
 net::Awaitable<base::Result<std::int64_t>> ProcessHost::remaining_seconds(kv::LeaseId lease) {

@@ -13,6 +13,10 @@ class ProcessHost final : public service::Host {
 
   service::ReplicaAccess* replica() override;
   std::string reason_without_replica() override;
+  service::Guard& guard() override;
+  service::SpaceAlarm& space_alarm() override { return space_alarm_; }
+  std::int64_t unix_seconds() const override;
+  bool is_steady_for_change(base::NodeId leaver) override;
   base::ClusterId cluster() const override;
   base::NodeId node() const override;
   std::string name_of(const core::Member& member) override;
@@ -20,16 +24,18 @@ class ProcessHost final : public service::Host {
   // found itself. A learner that keeps a place is replaced by the autopilot when its process comes, and removed if none
   // does.
   net::Awaitable<base::Result<base::NodeId>> invite(std::string address, bool must_run) override;
+  net::Awaitable<base::Result<void>> move_place(base::NodeId learner, std::string address) override;
   net::Awaitable<base::Result<void>> remove(base::NodeId leaver, base::Duration limit) override;
-  net::Awaitable<boost::system::result<void, api::Status>> enable_leases() override;
+  net::Awaitable<boost::system::result<void, api::Status>> raise_level(std::string_view feature) override;
   net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId lease) override;
   net::Awaitable<bool> drain(base::Duration limit) override;
 
  private:
-  net::Awaitable<base::Result<base::NodeId>> keep_place(std::string address, base::Instant give_up);
+  net::Awaitable<base::Result<base::NodeId>> keep_place(base::NodeId node, std::string address, base::Instant give_up);
   net::Awaitable<base::Result<base::NodeId>> wait_for_member(base::NodeId node, base::Instant give_up);
 
   Parts& parts_;
+  service::SpaceAlarm space_alarm_;
 };
 
 }  // namespace whitewater::server

@@ -5,6 +5,7 @@
 #include "server/log_beginning.hpp"
 #include "server/parts.hpp"
 #include "server/placement.hpp"
+#include "server/users.hpp"
 #include "server/watches.hpp"
 
 namespace whitewater::server {
@@ -93,6 +94,8 @@ net::Awaitable<void> serve_member(Parts* parts) {
   tasks.spawn(member.membership.run());
   if (parts->search->kubernetes() != nullptr) tasks.spawn(watch_replicas(parts));
   tasks.spawn(watch_member(parts));
+  if (parts->gate->tls()) tasks.spawn(parts->gate->run());
+  if (!parts->root_password.empty()) tasks.spawn(enable_auth(parts));
   tasks.spawn(watch_store(parts));
   tasks.spawn(watch_placement(parts));
   co_await member.replica.run();
@@ -120,7 +123,8 @@ net::Awaitable<void> run(Parts* parts) {
   tasks.spawn(parts->local_door->run());
   tasks.spawn(parts->ending.wait_for_signal());
   if (parts->config.has_file()) tasks.spawn(watch_config(parts));
-  if (parts->client_tls) tasks.spawn(watch_client_tls(parts));
+  if (parts->client_tls) tasks.spawn(watch_tls(parts->client_tls.get()));
+  if (parts->gate->tls()) tasks.spawn(watch_tls(parts->gate->files()));
   tasks.spawn(join_the_others(parts));
   co_await tasks.join();
 }

@@ -46,10 +46,10 @@ net::Awaitable<void> watch_config(Parts* parts) {
   }
 }
 
-net::Awaitable<void> watch_client_tls(Parts* parts) {
+net::Awaitable<void> watch_tls(WatchedTls* files) {
   while (true) {
     co_await net::sleep_for(watch_files_interval);
-    parts->client_tls->look();
+    files->look();
   }
 }
 

@@ -7,11 +7,12 @@
 namespace whitewater::server {
 
 struct Parts;
+class WatchedTls;
 
 // The options file.
 net::Awaitable<void> watch_config(Parts* parts);
 // The files of the clients' TLS.
-net::Awaitable<void> watch_client_tls(Parts* parts);
+net::Awaitable<void> watch_tls(WatchedTls* files);
 // Takes over the options that may change while the process runs.
 void take_live_options(Parts& parts, const options::Options& changed);
 // The own StatefulSet states how many members found the cluster, where the account may read it. Read repeatedly until

@@ -4,11 +4,14 @@
 #pragma once
 
 #include <boost/system/result.hpp>
+#include <memory>
 #include <optional>
+#include <string>
 
 #include "api/errors.hpp"
 #include "api/response_header.hpp"
 #include "base/time.hpp"
+#include "net/origin.hpp"
 #include "net/reactor.hpp"
 #include "replica/pending.hpp"
 
@@ -27,7 +30,11 @@ struct StageClock {
 };
 
 struct Caller {
-  bool is_beside = false;  // a process of this machine or this pod, and through no proxy
+  bool is_beside = false;                       // a process of this machine or this pod, and through no proxy
+  std::shared_ptr<const net::Origin> origin{};  // null: not known
+  std::string token{};
+  // Who that is, once the Guard has checked it. A call keeps its identity, also when its token expires meanwhile.
+  kv::Actor actor{};
 };
 
 struct CallContext {
@@ -36,6 +43,14 @@ struct CallContext {
   Caller caller;
   bool requires_leader = false;  // metadata "hasleader": a stream ends while there is none
 };
+
+// For a call that one service makes to another on behalf of its own caller.
+[[nodiscard]] inline CallContext on_behalf_of(const Caller& caller) {
+  CallContext context;
+  context.clock.received = net::now();
+  context.caller = caller;
+  return context;
+}
 
 template <class Response>
 struct Reply {

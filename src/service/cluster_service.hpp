@@ -17,13 +17,13 @@ class ClusterService {
   // learner in any case.
   net::Awaitable<Answer<api::MemberAddResponse>> member_add(api::MemberAddRequest request, CallContext* context);
   net::Awaitable<Answer<api::MemberListResponse>> member_remove(api::MemberRemoveRequest request, CallContext* context);
-  // Members tell each other their addresses, so this succeeds for the present address alone.
+  // Members tell each other their addresses, so this changes only that of a member that was added and has not run yet.
   net::Awaitable<Answer<api::MemberListResponse>> member_update(api::MemberUpdateRequest request, CallContext* context);
   net::Awaitable<Answer<api::MemberListResponse>> member_promote(api::MemberPromoteRequest request,
                                                                  CallContext* context);
 
  private:
-  [[nodiscard]] std::vector<api::Member> members();
+  [[nodiscard]] std::vector<api::Member> members(const Caller& caller);
 
   Host& host_;
 };

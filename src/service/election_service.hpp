@@ -24,10 +24,10 @@ class ElectionService {
   net::Awaitable<Answer<api::ResignResponse>> resign(api::ResignRequest request, CallContext* context);
 
  private:
-  net::Awaitable<Answer<kv::RangeResponse>> read_leader(std::string name);
-  net::Awaitable<Answer<api::LeaderResponse>> wait_for_leader(std::string name);
+  net::Awaitable<Answer<kv::RangeResponse>> read_leader(std::string name, CallContext* context);
+  net::Awaitable<Answer<api::LeaderResponse>> wait_for_leader(std::string name, CallContext* context);
   // Returns when the leader's key is gone.
-  net::Awaitable<StreamEnd> follow(ObserveStream* stream, std::string key, kv::Revision seen_at);
+  net::Awaitable<StreamEnd> follow(ObserveStream* stream, std::string key, kv::Revision seen_at, CallContext* context);
 
   Turns& turns_;
   KvService& kv_;

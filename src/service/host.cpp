@@ -2,6 +2,12 @@
 
 namespace whitewater::service {
 
+std::optional<api::Status> refusal_in(const WriteOutcome& outcome) {
+  if (!outcome.response) return api::to_status(outcome.response.error());
+  const auto* refused = std::get_if<kv::ErrorCode>(&*outcome.response);
+  return refused == nullptr ? std::nullopt : std::optional(api::to_status(*refused));
+}
+
 api::ResponseHeader make_header(Host& host) {
   api::ResponseHeader header;
   header.cluster_id = host.cluster().value;
@@ -17,6 +23,11 @@ api::Status refuse_without_replica(Host& host) {
   api::Status refusal = api::to_status(api::Error::no_leader);
   refusal.reason = host.reason_without_replica();
   return refusal;
+}
+
+api::Status refuse_without_space(Host& host) {
+  host.space_alarm().on_refused_write();
+  return api::to_status(api::Error::no_space);
 }
 
 }  // namespace whitewater::service

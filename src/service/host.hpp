@@ -2,7 +2,9 @@
 // and by the tests, which have no sockets.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "api/errors.hpp"
@@ -13,14 +15,20 @@
 #include "kv/store.hpp"
 #include "net/reactor.hpp"
 #include "replica/pending.hpp"
+#include "service/space_alarm.hpp"
 
 namespace whitewater::service {
+
+class Guard;
 
 struct WriteOutcome {
   base::Result<kv::CommandResponse> response;
   replica::StageTimes times;
   base::Instant applied;
 };
+
+// Why a write has failed, or why its outcome is not known.
+[[nodiscard]] std::optional<api::Status> refusal_in(const WriteOutcome& outcome);
 
 class ReplicaAccess {
  public:
@@ -58,6 +66,13 @@ class Host {
   [[nodiscard]] virtual ReplicaAccess* replica() = 0;
   // Why there is none.
   [[nodiscard]] virtual std::string reason_without_replica() = 0;
+  [[nodiscard]] virtual Guard& guard() = 0;
+  [[nodiscard]] virtual SpaceAlarm& space_alarm() = 0;
+  // The wall clock, by which tokens expire.
+  [[nodiscard]] virtual std::int64_t unix_seconds() const = 0;
+  // False where the options ask for etcd's strict check of a change of members, and too few voters have been connected
+  // for a while. `leaver` is zero for an addition.
+  [[nodiscard]] virtual bool is_steady_for_change(base::NodeId leaver) = 0;
   [[nodiscard]] virtual base::ClusterId cluster() const = 0;
   [[nodiscard]] virtual base::NodeId node() const = 0;
   // What the member with this address is called, as far as this process knows.
@@ -65,11 +80,14 @@ class Host {
   // Asks the process at this address to join, and waits until it is in the configuration: its node id. Where no process
   // answers, a learner keeps the place for one that starts later, unless it `must_run`.
   virtual net::Awaitable<base::Result<base::NodeId>> invite(std::string address, bool must_run) = 0;
+  // Gives such a kept place another address. not_found: this member is none.
+  virtual net::Awaitable<base::Result<void>> move_place(base::NodeId learner, std::string address) = 0;
   // Takes a member out of the configuration, once it has served its clients if that is done within `limit`; zero: the
   // caller states none.
   virtual net::Awaitable<base::Result<void>> remove(base::NodeId leaver, base::Duration limit) = 0;
-  // Returns once the cluster uses leases; refused as long as a member does not know them.
-  virtual net::Awaitable<boost::system::result<void, api::Status>> enable_leases() = 0;
+  // Returns once the cluster may use leases and users. Refused as long as a member does not know them, with a sentence
+  // about `feature`.
+  virtual net::Awaitable<boost::system::result<void, api::Status>> raise_level(std::string_view feature) = 0;
   // What the leader has counted. not_found: there is no such lease any more.
   virtual net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId lease) = 0;
   // Not ready any more, and not the leader: true when that was done within `limit`.
@@ -78,6 +96,8 @@ class Host {
 
 // The header of an answer that is given now.
 [[nodiscard]] api::ResponseHeader make_header(Host& host);
+// For a write while ReplicaAccess::is_space_used_up().
+[[nodiscard]] api::Status refuse_without_space(Host& host);
 // For a call that needs the replica before there is one.
 [[nodiscard]] api::Status refuse_without_replica(Host& host);
 

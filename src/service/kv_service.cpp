@@ -5,6 +5,7 @@
 #include "api/message_size.hpp"
 #include "kv/check.hpp"
 #include "kv/command_codec.hpp"
+#include "service/guard.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -41,13 +42,19 @@ Answer<Response> KvService::reply(Response response) {
   return Reply<Response>{make_header(host_), std::move(response)};
 }
 
-net::Awaitable<Answer<RangeAnswer>> KvService::open_range(kv::RangeRequest request, CallContext* /*context*/) {
+net::Awaitable<Answer<RangeAnswer>> KvService::open_range(kv::RangeRequest request, CallContext* context) {
   if (auto refused = refusal_of(request)) co_return std::move(*refused);
   ++calls_;
   ReplicaAccess& replica = *host_.replica();
   if (!request.serializable) {
     const auto barrier = co_await replica.read_barrier();
     if (!barrier) co_return api::to_status(barrier.error());
+  }
+  if (!host_.guard().is_idle_for(context->caller)) {
+    const auto may_read = [&](const kv::Rights& rights) { return rights.allows(request); };
+    if (auto refused = co_await host_.guard().admit(&context->caller, {"Range", may_read})) {
+      co_return std::move(*refused);
+    }
   }
   auto pairs = std::make_unique<PairReader>(replica, answers_, std::move(request), options_.pairs);
   if (auto refused = co_await pairs->begin()) co_return std::move(*refused);
@@ -95,27 +102,27 @@ net::Awaitable<StreamEnd> KvService::range_stream(RangeStream* stream, CallConte
 
 net::Awaitable<Answer<kv::PutResponse>> KvService::put(kv::PutRequest request, CallContext* context) {
   if (auto refused = refusal_of(request)) co_return std::move(*refused);
-  const Needs needs{.space = true, .answer_memory = request.prev_kv};
+  const Needs needs{.call = "Put", .space = true, .answer_memory = request.prev_kv};
   co_return co_await write<kv::PutResponse>(std::move(request), needs, context);
 }
 
 net::Awaitable<Answer<kv::DeleteRangeResponse>> KvService::delete_range(kv::DeleteRangeRequest request,
                                                                         CallContext* context) {
   if (auto refused = refusal_of(request)) co_return std::move(*refused);
-  const Needs needs{.space = false, .answer_memory = request.prev_kv};
+  const Needs needs{.call = "DeleteRange", .space = false, .answer_memory = request.prev_kv};
   co_return co_await write<kv::DeleteRangeResponse>(std::move(request), needs, context);
 }
 
 net::Awaitable<Answer<kv::TxnResponse>> KvService::txn(kv::TxnRequest request, CallContext* context) {
   if (auto refused = refusal_of(request, options_.max_txn_ops)) co_return std::move(*refused);
-  if (kv::is_read_only(request)) co_return co_await read_txn(std::move(request));
-  const Needs needs{.space = kv::has_puts(request), .answer_memory = true};
+  if (kv::is_read_only(request)) co_return co_await read_txn(std::move(request), context);
+  const Needs needs{.call = "Txn", .space = kv::has_puts(request), .answer_memory = true};
   co_return co_await write<kv::TxnResponse>(std::move(request), needs, context);
 }
 
 net::Awaitable<Answer<kv::CompactionResponse>> KvService::compact(kv::CompactionRequest request, CallContext* context) {
   if (auto refused = refusal_of(request)) co_return std::move(*refused);
-  auto answer = co_await write<kv::CompactionResponse>(request, {}, context);
+  auto answer = co_await write<kv::CompactionResponse>(request, {.call = "Compact"}, context);
   if (answer && request.physical) {
     co_await host_.replica()->physical_compaction(request.revision, physical_compaction_limit);
   }
@@ -127,24 +134,36 @@ net::Awaitable<Answer<Response>> KvService::write(Request request, Needs needs, 
   if (api::proposal_size_bytes(api::message_size_bytes(request)) > options_.max_request_bytes) {
     co_return api::to_status(api::Error::request_too_large);
   }
+  kv::Command command = std::move(request);
+  if (!host_.guard().is_idle_for(context->caller)) {
+    if (auto refused = co_await host_.guard().admit(&context->caller, needs.call, &command)) {
+      co_return std::move(*refused);
+    }
+  }
   ++calls_;
   ReplicaAccess& replica = *host_.replica();
-  if (needs.space && replica.is_space_used_up()) co_return api::to_status(api::Error::no_space);
+  if (needs.space && replica.is_space_used_up()) co_return refuse_without_space(host_);
   if (needs.answer_memory && answers_.is_full()) co_return api::to_status(api::Error::too_many_requests);
-  WriteOutcome outcome = co_await replica.write(context->clock.received, kv::encode_command(std::move(request)));
+  std::string encoded = kv::encode_command(std::exchange(command, {}), context->caller.actor);
+  WriteOutcome outcome = co_await replica.write(context->clock.received, std::move(encoded));
   context->clock.logged = {outcome.times, outcome.applied};
-  if (!outcome.response) co_return api::to_status(outcome.response.error());
-  if (const auto* refused = std::get_if<kv::ErrorCode>(&*outcome.response)) co_return api::to_status(*refused);
+  if (auto refused = refusal_in(outcome)) co_return std::move(*refused);
   co_return reply(std::get<Response>(std::move(*outcome.response)));
 }
 
-net::Awaitable<Answer<kv::TxnResponse>> KvService::read_txn(kv::TxnRequest request) {
+net::Awaitable<Answer<kv::TxnResponse>> KvService::read_txn(kv::TxnRequest request, CallContext* context) {
   ++calls_;
   if (answers_.is_full()) co_return api::to_status(api::Error::too_many_requests);
   ReplicaAccess& replica = *host_.replica();
   if (!kv::is_serializable(request)) {
     const auto barrier = co_await replica.read_barrier();
     if (!barrier) co_return api::to_status(barrier.error());
+  }
+  if (!host_.guard().is_idle_for(context->caller)) {
+    const auto may_read = [&](const kv::Rights& rights) { return rights.allows(request); };
+    if (auto refused = co_await host_.guard().admit(&context->caller, {"Txn", may_read})) {
+      co_return std::move(*refused);
+    }
   }
   kv::ReadTxnResult result = replica.store().read_txn(request);
   if (const auto* refused = std::get_if<kv::ErrorCode>(&result)) co_return api::to_status(*refused);

@@ -51,6 +51,7 @@ class KvService {
  private:
   // What a write may be refused for before it is proposed.
   struct Needs {
+    std::string_view call;       // the rights for it
     bool space = false;          // on the volume
     bool answer_memory = false;  // its answer may hold pairs, and comes after the write has taken effect
   };
@@ -59,7 +60,7 @@ class KvService {
   [[nodiscard]] std::optional<api::Status> refusal_of(const Request& request, Limits... limits);
   template <class Response, class Request>
   net::Awaitable<Answer<Response>> write(Request request, Needs needs, CallContext* context);
-  net::Awaitable<Answer<kv::TxnResponse>> read_txn(kv::TxnRequest request);
+  net::Awaitable<Answer<kv::TxnResponse>> read_txn(kv::TxnRequest request, CallContext* context);
   template <class Response>
   [[nodiscard]] Answer<Response> reply(Response response);
 

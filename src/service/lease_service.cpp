@@ -9,6 +9,7 @@
 #include "kv/command_codec.hpp"
 #include "kv/leases.hpp"
 #include "net/task_group.hpp"
+#include "service/guard.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -39,18 +40,20 @@ net::Awaitable<std::optional<api::Status>> LeaseService::wait_for_store() {
 
 net::Awaitable<Answer<api::LeaseGrantResponse>> LeaseService::grant(api::LeaseGrantRequest request,
                                                                     CallContext* context) {
-  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
+  if (auto refused = co_await host_.guard().admit(&context->caller, any_user("LeaseGrant"))) {
+    co_return std::move(*refused);
+  }
   if (request.ttl_seconds > ttl_seconds_max) co_return api::to_status(api::Error::lease_ttl_too_large);
-  if (host_.replica()->is_space_used_up()) co_return api::to_status(api::Error::no_space);
+  if (host_.replica()->is_space_used_up()) co_return refuse_without_space(host_);
   if (!are_there_leases()) {
-    if (const auto enabled = co_await host_.enable_leases(); !enabled) co_return enabled.error();
+    if (const auto enabled = co_await host_.raise_level("leases"); !enabled) co_return enabled.error();
   }
   const bool is_chosen_here = request.id == 0;
   const std::int64_t ttl_seconds = std::max(request.ttl_seconds, ttl_seconds_min_);
   while (true) {
     while (request.id == 0) request.id = static_cast<kv::LeaseId>(rng_.next() >> 1U);  // never negative
-    WriteOutcome outcome = co_await host_.replica()->write(context->clock.received,
-                                                           kv::encode_command(kv::GrantLease{request.id, ttl_seconds}));
+    WriteOutcome outcome = co_await host_.replica()->write(
+        context->clock.received, kv::encode_command(kv::GrantLease{request.id, ttl_seconds}, context->caller.actor));
     context->clock.logged = {outcome.times, outcome.applied};
     if (!outcome.response) co_return api::to_status(outcome.response.error());
     const auto* refused = std::get_if<kv::ErrorCode>(&*outcome.response);
@@ -62,27 +65,37 @@ net::Awaitable<Answer<api::LeaseGrantResponse>> LeaseService::grant(api::LeaseGr
 
 net::Awaitable<Answer<api::LeaseRevokeResponse>> LeaseService::revoke(api::LeaseRevokeRequest request,
                                                                       CallContext* context) {
-  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
+  const kv::Command command = kv::RevokeLease{request.id, 0};
+  if (auto refused = co_await host_.guard().admit(&context->caller, "LeaseRevoke", &command)) {
+    co_return std::move(*refused);
+  }
   if (!are_there_leases()) {
     if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
     if (!are_there_leases()) co_return api::to_status(api::Error::lease_not_found);
   }
   WriteOutcome outcome =
-      co_await host_.replica()->write(context->clock.received, kv::encode_command(kv::RevokeLease{request.id, 0}));
+      co_await host_.replica()->write(context->clock.received, kv::encode_command(command, context->caller.actor));
   context->clock.logged = {outcome.times, outcome.applied};
-  if (!outcome.response) co_return api::to_status(outcome.response.error());
-  if (const auto* refused = std::get_if<kv::ErrorCode>(&*outcome.response)) co_return api::to_status(*refused);
+  if (auto refused = refusal_in(outcome)) co_return std::move(*refused);
   co_return reply(host_, api::LeaseRevokeResponse{});
 }
 
 net::Awaitable<Answer<api::LeaseTimeToLiveResponse>> LeaseService::time_to_live(api::LeaseTimeToLiveRequest request,
-                                                                                CallContext* /*context*/) {
-  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
+                                                                                CallContext* context) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, any_user("LeaseTimeToLive"))) {
+    co_return std::move(*refused);
+  }
   if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
   const api::LeaseTimeToLiveResponse missing{.id = request.id, .ttl_seconds = -1, .granted_ttl_seconds = 0, .keys = {}};
   if (host_.replica()->store().leases().find(request.id) == nullptr) co_return reply(host_, missing);
   const auto left = co_await host_.remaining_seconds(request.id);
   if (!left && left.error() != base::Errc::not_found) co_return api::to_status(left.error());
+  const auto may_read = [&](const kv::Rights& rights) {
+    return !request.wants_keys || rights.allows_lease(kv::Access::read, request.id);
+  };
+  if (auto refused = co_await host_.guard().admit(&context->caller, {"LeaseTimeToLive", may_read})) {
+    co_return std::move(*refused);
+  }
   const kv::LeaseTable::Entry* entry = host_.replica()->store().leases().find(request.id);
   if (!left || entry == nullptr) co_return reply(host_, missing);
   api::LeaseTimeToLiveResponse response{
@@ -92,9 +105,16 @@ net::Awaitable<Answer<api::LeaseTimeToLiveResponse>> LeaseService::time_to_live(
 }
 
 net::Awaitable<Answer<api::LeaseLeasesResponse>> LeaseService::leases(api::LeaseLeasesRequest /*request*/,
-                                                                      CallContext* /*context*/) {
+                                                                      CallContext* context) {
   if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
   if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
+  const auto may_read = [&](const kv::Rights& rights) {
+    return std::ranges::all_of(host_.replica()->store().leases().all(),
+                               [&](const auto& lease) { return rights.allows_lease(kv::Access::read, lease.first); });
+  };
+  if (auto refused = co_await host_.guard().admit(&context->caller, {"LeaseLeases", may_read, false})) {
+    co_return std::move(*refused);
+  }
   co_return reply(host_, api::LeaseLeasesResponse{host_.replica()->leases_by_expiry()});
 }
 
@@ -113,11 +133,13 @@ struct LeaseService::Renewing {
   std::optional<api::Status> refusal;
 };
 
-net::Awaitable<StreamEnd> LeaseService::keep_alive(KeepAliveStream* stream, CallContext* /*context*/) {
-  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
+net::Awaitable<StreamEnd> LeaseService::keep_alive(KeepAliveStream* stream, CallContext* context) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, any_user("LeaseKeepAlive"))) {
+    co_return std::move(*refused);
+  }
   Renewing renewing(*stream, co_await boost::asio::this_coro::executor);
   renewing.tasks.spawn(read_renewals(&renewing));
-  renewing.tasks.spawn(answer_renewals(&renewing));
+  renewing.tasks.spawn(answer_renewals(&renewing, &context->caller));
   co_await renewing.tasks.join();
   if (renewing.refusal) co_return std::move(*renewing.refusal);
   // The codec has ended the call, as it does for a message that it cannot read.
@@ -141,7 +163,7 @@ net::Awaitable<void> LeaseService::read_renewals(Renewing* renewing) {
   renewing->is_read = true;
 }
 
-net::Awaitable<void> LeaseService::answer_renewals(Renewing* renewing) {
+net::Awaitable<void> LeaseService::answer_renewals(Renewing* renewing, Caller* caller) {
   while (!renewing->is_read || !renewing->waiting.empty()) {
     if (renewing->waiting.empty()) {
       co_await renewing->has_arrived.wait();
@@ -150,9 +172,9 @@ net::Awaitable<void> LeaseService::answer_renewals(Renewing* renewing) {
     const std::vector<kv::LeaseId> ids(renewing->waiting.begin(), renewing->waiting.end());
     renewing->waiting.clear();
     renewing->has_room.notify();
-    const auto ttls = co_await renew(ids);
+    const auto ttls = co_await renew(ids, caller);
     if (!ttls) {
-      renewing->refusal = api::to_status(ttls.error());
+      renewing->refusal = ttls.error();
       renewing->tasks.cancel();
       co_return;
     }
@@ -163,14 +185,19 @@ net::Awaitable<void> LeaseService::answer_renewals(Renewing* renewing) {
 }
 
 // Leases that this member does not know may be new. The log is not asked for those that do not exist.
-net::Awaitable<base::Result<std::vector<std::int64_t>>> LeaseService::renew(std::vector<kv::LeaseId> ids) {
+net::Awaitable<LeaseService::Renewed> LeaseService::renew(std::vector<kv::LeaseId> ids, Caller* caller) {
   const auto is_known = [&](kv::LeaseId id) { return host_.replica()->store().leases().find(id) != nullptr; };
   if (!std::ranges::all_of(ids, is_known)) {
-    const auto barrier = co_await host_.replica()->read_barrier();
-    if (!barrier) co_return barrier.error();
+    if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
   }
+  const auto may_renew = [&](const kv::Rights& rights) {
+    return std::ranges::all_of(ids, [&](kv::LeaseId id) { return rights.allows_lease(kv::Access::write, id); });
+  };
+  if (auto refused = co_await host_.guard().admit(caller, {"LeaseKeepAlive", may_renew})) co_return std::move(*refused);
   if (std::ranges::none_of(ids, is_known)) co_return std::vector<std::int64_t>(ids.size());
-  co_return co_await renewals_.renew(std::move(ids));
+  auto ttls = co_await renewals_.renew(std::move(ids));
+  if (!ttls) co_return api::to_status(ttls.error());
+  co_return std::move(*ttls);
 }
 
 }  // namespace whitewater::service

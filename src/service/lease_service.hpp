@@ -31,14 +31,15 @@ class LeaseService {
   net::Awaitable<StreamEnd> keep_alive(KeepAliveStream* stream, CallContext* context);
 
  private:
-  struct Renewing;  // one stream
+  struct Renewing;                                                                // one stream
+  using Renewed = boost::system::result<std::vector<std::int64_t>, api::Status>;  // the seconds of each lease
 
   [[nodiscard]] bool are_there_leases();
   // Reads the store linearizably.
   net::Awaitable<std::optional<api::Status>> wait_for_store();
-  net::Awaitable<base::Result<std::vector<std::int64_t>>> renew(std::vector<kv::LeaseId> ids);
+  net::Awaitable<Renewed> renew(std::vector<kv::LeaseId> ids, Caller* caller);
   net::Awaitable<void> read_renewals(Renewing* renewing);
-  net::Awaitable<void> answer_renewals(Renewing* renewing);
+  net::Awaitable<void> answer_renewals(Renewing* renewing, Caller* caller);
 
   std::int64_t ttl_seconds_min_;
   Host& host_;

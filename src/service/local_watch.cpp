@@ -4,8 +4,13 @@
 
 namespace whitewater::service {
 
-LocalWatch::LocalWatch(net::Executor executor, WatchService& service, api::WatchCreateRequest request, OnEvent on_event)
-    : service_(service), request_(std::move(request)), on_event_(std::move(on_event)), tasks_(executor) {}
+LocalWatch::LocalWatch(net::Executor executor, WatchService& service, const Caller& caller,
+                       api::WatchCreateRequest request, OnEvent on_event)
+    : service_(service),
+      context_(on_behalf_of(caller)),
+      request_(std::move(request)),
+      on_event_(std::move(on_event)),
+      tasks_(executor) {}
 
 net::Awaitable<StreamEnd> LocalWatch::run() {
   tasks_.spawn(watch());
@@ -14,8 +19,7 @@ net::Awaitable<StreamEnd> LocalWatch::run() {
 }
 
 net::Awaitable<void> LocalWatch::watch() {
-  CallContext context;
-  const StreamEnd end = co_await service_.watch(this, &context);
+  const StreamEnd end = co_await service_.watch(this, &context_);
   if (!end) end_ = end;
 }
 

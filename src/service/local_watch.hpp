@@ -1,4 +1,5 @@
-// LocalWatch: a watch of this process itself, served as those of its clients are. Lives in the coroutine that runs it.
+// LocalWatch: a watch that this process runs on behalf of a caller, served as a client's is. Lives in the coroutine that
+// runs it.
 #pragma once
 
 #include <functional>
@@ -14,7 +15,8 @@ class LocalWatch final : private WatchService::Stream {
   using OnEvent = std::function<net::Awaitable<bool>(const api::ResponseHeader& header, const api::WatchEvent& event)>;
 
   // `service` and what `on_event` refers to outlive it.
-  LocalWatch(net::Executor executor, WatchService& service, api::WatchCreateRequest request, OnEvent on_event);
+  LocalWatch(net::Executor executor, WatchService& service, const Caller& caller, api::WatchCreateRequest request,
+             OnEvent on_event);
 
   // Returns when on_event wants no more, when end() was called, or when the history that the request begins with is
   // compacted; refused when this member has no room for more watches.
@@ -27,6 +29,7 @@ class LocalWatch final : private WatchService::Stream {
   net::Awaitable<void> watch();
 
   WatchService& service_;
+  CallContext context_;
   api::WatchCreateRequest request_;
   OnEvent on_event_;
   net::TaskGroup tasks_;

@@ -4,8 +4,8 @@
 
 namespace whitewater::service {
 
-net::Awaitable<Answer<api::LockResponse>> LockService::lock(api::LockRequest request, CallContext* /*context*/) {
-  auto turn = co_await turns_.wait(std::move(request.name), request.lease, std::nullopt);
+net::Awaitable<Answer<api::LockResponse>> LockService::lock(api::LockRequest request, CallContext* context) {
+  auto turn = co_await turns_.wait(std::move(request.name), request.lease, std::nullopt, context);
   if (!turn) co_return turn.error();
   co_return Reply<api::LockResponse>{turn->header, {std::move(turn->response.key)}};
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/version.hpp"
+#include "service/guard.hpp"
 #include "service/store_hash.hpp"
 
 namespace whitewater::service {
@@ -16,7 +17,8 @@ constexpr base::Duration disarm_poll_interval = base::milliseconds(20);
 std::vector<api::AlarmMember> alarms_of(Host& host, api::AlarmType type) {
   std::vector<api::AlarmMember> alarms;
   const std::uint64_t self = host.node().value;
-  if (host.replica()->is_space_used_up()) alarms.push_back({self, api::AlarmType::no_space});
+  if (host.space_alarm().list(host.replica()->is_space_used_up(), host.replica()->store().current_revision()))
+    alarms.push_back({self, api::AlarmType::no_space});
   const auto failure = host.replica()->store().failure();
   if (failure && failure->is_damage) alarms.push_back({self, api::AlarmType::corrupt});
   std::erase_if(alarms, [&](const api::AlarmMember& row) { return type != api::AlarmType::none && row.alarm != type; });
@@ -44,16 +46,19 @@ bool is_version(std::string_view text) {
 }  // namespace
 
 net::Awaitable<Answer<api::StatusResponse>> MaintenanceService::status(api::StatusRequest /*request*/,
-                                                                       CallContext* /*context*/) {
+                                                                       CallContext* context) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, any_user("Status"))) {
+    co_return std::move(*refused);
+  }
   const ReplicaAccess* replica = host_.replica();
-  if (replica == nullptr) co_return refuse_without_replica(host_);
   const core::Node& node = replica->node();
   const kv::StoreSize size = replica->store().size();
   api::StatusResponse status;
   status.version = api::emulated_etcd_version;
   status.storage_version = api::emulated_storage_version;
   status.db_size_bytes = static_cast<std::int64_t>(size.total_bytes);
-  status.db_size_in_use_bytes = static_cast<std::int64_t>(size.in_use_bytes);
+  // Never zero, which the answer would leave out: tools divide by it.
+  status.db_size_in_use_bytes = std::max<std::int64_t>(static_cast<std::int64_t>(size.in_use_bytes), 1);
   status.leader = node.leader().value;
   status.raft_index = node.committed().value;
   status.raft_term = node.term().value;
@@ -64,10 +69,12 @@ net::Awaitable<Answer<api::StatusResponse>> MaintenanceService::status(api::Stat
   co_return Reply<api::StatusResponse>{make_header(host_), std::move(status)};
 }
 
-net::Awaitable<Answer<api::AlarmResponse>> MaintenanceService::alarm(api::AlarmRequest request,
-                                                                     CallContext* /*context*/) {
+net::Awaitable<Answer<api::AlarmResponse>> MaintenanceService::alarm(api::AlarmRequest request, CallContext* context) {
+  const Need need = request.action == api::AlarmAction::get ? any_user("Alarm") : administrator("Alarm");
+  if (auto refused = co_await host_.guard().admit(&context->caller, need)) {
+    co_return std::move(*refused);
+  }
   const ReplicaAccess* replica = host_.replica();
-  if (replica == nullptr) co_return refuse_without_replica(host_);
   if (request.action == api::AlarmAction::activate) {
     co_return api::Status{
         api::GrpcCode::unimplemented,
@@ -75,36 +82,40 @@ net::Awaitable<Answer<api::AlarmResponse>> MaintenanceService::alarm(api::AlarmR
   }
   api::AlarmResponse response{alarms_of(host_, request.alarm)};
   if (request.action == api::AlarmAction::deactivate) {
+    std::erase_if(response.alarms, [](const api::AlarmMember& row) { return row.alarm != api::AlarmType::no_space; });
     const base::Instant give_up = net::now() + disarm_limit;
-    std::vector<api::AlarmMember> left = response.alarms;
-    while (!left.empty() && is_freeing_space(replica->store()) && net::now() < give_up) {
+    while (replica->is_space_used_up() && is_freeing_space(replica->store()) && net::now() < give_up) {
       co_await net::sleep_for(disarm_poll_interval);
-      left = alarms_of(host_, request.alarm);
     }
-    std::erase_if(response.alarms, [&](const api::AlarmMember& row) { return std::ranges::count(left, row) > 0; });
+    if (!response.alarms.empty()) host_.space_alarm().disarm(replica->store().current_revision());
   }
   co_return Reply<api::AlarmResponse>{make_header(host_), std::move(response)};
 }
 
-net::Awaitable<Answer<api::HashResponse>> MaintenanceService::hash(api::HashRequest /*request*/,
-                                                                   CallContext* /*context*/) {
-  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
+net::Awaitable<Answer<api::HashResponse>> MaintenanceService::hash(api::HashRequest /*request*/, CallContext* context) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Hash"))) {
+    co_return std::move(*refused);
+  }
   const auto found = co_await hash_store(host_.replica(), 0);
   if (!found) co_return found.error();
   co_return Reply<api::HashResponse>{make_header(host_), {found->hash}};
 }
 
 net::Awaitable<Answer<api::HashKvResponse>> MaintenanceService::hash_kv(api::HashKvRequest request,
-                                                                        CallContext* /*context*/) {
-  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
+                                                                        CallContext* context) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("HashKV"))) {
+    co_return std::move(*refused);
+  }
   const auto found = co_await hash_store(host_.replica(), request.revision);
   if (!found) co_return found.error();
   co_return Reply<api::HashKvResponse>{make_header(host_), {found->hash, found->compact_revision, found->revision}};
 }
 
 net::Awaitable<Answer<api::MoveLeaderResponse>> MaintenanceService::move_leader(api::MoveLeaderRequest request,
-                                                                                CallContext* /*context*/) {
-  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
+                                                                                CallContext* context) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("MoveLeader"))) {
+    co_return std::move(*refused);
+  }
   const core::Node& node = host_.replica()->node();
   const base::NodeId target(request.target_id);
   if (node.leader() != node.id()) co_return api::to_status(api::Error::not_leader);
@@ -115,14 +126,18 @@ net::Awaitable<Answer<api::MoveLeaderResponse>> MaintenanceService::move_leader(
 }
 
 net::Awaitable<Answer<api::DefragmentResponse>> MaintenanceService::defragment(api::DefragmentRequest /*request*/,
-                                                                               CallContext* /*context*/) {
-  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
+                                                                               CallContext* context) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Defragment"))) {
+    co_return std::move(*refused);
+  }
   co_return Reply<api::DefragmentResponse>{make_header(host_), {}};
 }
 
 net::Awaitable<Answer<api::DowngradeResponse>> MaintenanceService::downgrade(api::DowngradeRequest request,
-                                                                             CallContext* /*context*/) {
-  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
+                                                                             CallContext* context) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Downgrade"))) {
+    co_return std::move(*refused);
+  }
   if (request.action == api::DowngradeAction::cancel) {
     const std::string_view version = api::emulated_cluster_version;
     co_return Reply<api::DowngradeResponse>{make_header(host_), {std::string(version.substr(0, version.rfind('.')))}};

@@ -13,7 +13,7 @@ class MaintenanceService {
 
   net::Awaitable<Answer<api::StatusResponse>> status(api::StatusRequest request, CallContext* context);
   // The state of the answering member's volume and store. An alarm ends with that state: nobody can raise one by hand.
-  // To disarm one is to wait for the space that a compaction is freeing; what still holds then is not reported as ended.
+  // To disarm one is to wait for the space that a compaction is freeing; damage cannot be disarmed.
   net::Awaitable<Answer<api::AlarmResponse>> alarm(api::AlarmRequest request, CallContext* context);
   // Of what a read sees now.
   net::Awaitable<Answer<api::HashResponse>> hash(api::HashRequest request, CallContext* context);

@@ -12,6 +12,7 @@ namespace {
 constexpr std::size_t piece_bytes = 256UL << 10;  // about
 constexpr std::int64_t keys_first = 16;
 constexpr std::int64_t keys_max = 1000;
+constexpr std::uint32_t hash_of_nothing = 1;  // an answer leaves a zero out, and clients look for the field
 
 // As much of the store as the last piece says that fits into the next one.
 std::int64_t next_limit(const kv::RangeResponse& piece) {
@@ -40,7 +41,7 @@ net::Awaitable<boost::system::result<StoreHash, api::Status>> hash_store(Replica
   request.key = request.range_end = std::string(1, '\0');
   request.revision = revision > 0 ? revision : replica->store().current_revision();
   request.limit = keys_first;
-  StoreHash found{0, request.revision, replica->store().compact_revision()};
+  StoreHash found{hash_of_nothing, request.revision, replica->store().compact_revision()};
   while (true) {
     kv::RangeResult result = replica->store().range(request);
     if (const auto* refused = std::get_if<kv::ErrorCode>(&result)) co_return api::to_status(*refused);

@@ -25,9 +25,10 @@ const api::Status session_expired{api::GrpcCode::unknown, "mutex: session is exp
 // Deletes the key of a client that goes, or is refused, before it has the turn.
 class Turns::Leaver {
  public:
-  Leaver(Turns& turns, std::string key) : turns_(turns), key_(std::move(key)) {}
+  Leaver(Turns& turns, std::string key, Caller caller)
+      : turns_(turns), key_(std::move(key)), caller_(std::move(caller)) {}
   ~Leaver() {
-    if (!has_turn) turns_.tasks_.spawn(turns_.delete_key(std::move(key_)));
+    if (!has_turn) turns_.tasks_.spawn(turns_.delete_key(std::move(key_), std::move(caller_)));
   }
   Leaver(const Leaver&) = delete;
   Leaver& operator=(const Leaver&) = delete;
@@ -37,6 +38,7 @@ class Turns::Leaver {
  private:
   Turns& turns_;
   std::string key_;
+  Caller caller_;
 };
 
 kv::RangeRequest Turns::all(const std::string& name) {
@@ -46,31 +48,31 @@ kv::RangeRequest Turns::all(const std::string& name) {
   return request;
 }
 
-net::Awaitable<Answer<Turn>> Turns::wait(std::string name, kv::LeaseId lease, std::optional<std::string> value) {
+net::Awaitable<Answer<Turn>> Turns::wait(std::string name, kv::LeaseId lease, std::optional<std::string> value,
+                                         CallContext* context) {
   if (lease == 0) {
-    CallContext context;
-    const auto granted = co_await leases_.grant({.ttl_seconds = lone_lease_seconds, .id = 0}, &context);
+    const auto granted = co_await leases_.grant({.ttl_seconds = lone_lease_seconds, .id = 0}, context);
     if (!granted) co_return granted.error();
     lease = granted->response.id;
   }
-  Answer<Turn> entered = co_await enter(&name, lease, std::move(value));
+  Answer<Turn> entered = co_await enter(&name, lease, std::move(value), context);
+  context->clock.logged.reset();  // the wait for a turn is no stage of a write
   if (!entered) co_return entered;
   const Turn turn = entered->response;
-  auto older = co_await read_older(&name, turn.revision);
+  auto older = co_await read_older(&name, turn.revision, context);
   if (older && older->response.kvs.empty()) co_return entered;
-  Leaver leaver(*this, turn.key);
+  Leaver leaver(*this, turn.key, context->caller);
   while (older && !older->response.kvs.empty()) {
     const StreamEnd waited =
-        co_await wait_deleted(std::move(older->response.kvs.front().key), older->response.header_revision);
+        co_await wait_deleted(std::move(older->response.kvs.front().key), older->response.header_revision, context);
     if (!waited) co_return waited.error();
-    older = co_await read_older(&name, turn.revision);
+    older = co_await read_older(&name, turn.revision, context);
   }
   if (!older) co_return older.error();
   // The lease may have ended while its owner waited.
-  CallContext context;
   kv::RangeRequest request;
   request.key = turn.key;
-  const auto own = co_await kv_.range(std::move(request), &context);
+  const auto own = co_await kv_.range(std::move(request), context);
   if (!own) co_return own.error();
   const auto& found = own->response.kvs;
   if (found.empty() || found.front().create_revision != turn.revision) co_return session_expired;
@@ -79,8 +81,8 @@ net::Awaitable<Answer<Turn>> Turns::wait(std::string name, kv::LeaseId lease, st
   co_return entered;
 }
 
-net::Awaitable<Answer<Turn>> Turns::enter(const std::string* name, kv::LeaseId lease,
-                                          std::optional<std::string> value) {
+net::Awaitable<Answer<Turn>> Turns::enter(const std::string* name, kv::LeaseId lease, std::optional<std::string> value,
+                                          CallContext* context) {
   Turn turn{.key = fmt::format("{}/{:x}", *name, lease), .lease = lease};
   kv::TxnRequest txn;
   txn.compare.push_back(is_created_at(turn.key, 0));
@@ -92,9 +94,7 @@ net::Awaitable<Answer<Turn>> Turns::enter(const std::string* name, kv::LeaseId l
   kv::RangeRequest range;
   range.key = turn.key;
   txn.failure.push_back({std::move(range)});
-  CallContext context;
-  context.clock.received = net::now();
-  const auto answer = co_await kv_.txn(std::move(txn), &context);
+  const auto answer = co_await kv_.txn(std::move(txn), context);
   if (!answer) co_return answer.error();
   Reply<Turn> reply{answer->header, {}};
   reply.header.revision = turn.revision = answer->response.header_revision;
@@ -102,7 +102,7 @@ net::Awaitable<Answer<Turn>> Turns::enter(const std::string* name, kv::LeaseId l
     const auto& existing = std::get<kv::RangeResponse>(answer->response.responses.front().op).kvs.front();
     turn.revision = existing.create_revision;
     if (value && existing.value != *value) {
-      const auto changed = co_await set_value(turn, std::move(*value));
+      const auto changed = co_await set_value(turn, std::move(*value), context);
       if (!changed) co_return changed.error();
       if (!changed->response) co_return session_expired;
     }
@@ -113,15 +113,15 @@ net::Awaitable<Answer<Turn>> Turns::enter(const std::string* name, kv::LeaseId l
 
 // The key that was created last before `revision`. This member has applied the entry of that revision, so its own store
 // shows every older key that is left.
-net::Awaitable<Answer<kv::RangeResponse>> Turns::read_older(const std::string* name, kv::Revision revision) {
+net::Awaitable<Answer<kv::RangeResponse>> Turns::read_older(const std::string* name, kv::Revision revision,
+                                                            CallContext* context) {
   kv::RangeRequest request = all(*name);
   request.max_create_revision = revision - 1;
   request.sort_order = kv::SortOrder::descend;
   request.sort_target = kv::SortTarget::create;
   request.limit = 1;
   request.keys_only = request.serializable = true;
-  CallContext context;
-  co_return co_await kv_.range(std::move(request), &context);
+  co_return co_await kv_.range(std::move(request), context);
 }
 
 void Turns::end_waits() {
@@ -129,7 +129,7 @@ void Turns::end_waits() {
   for (LocalWatch* wait : waits_) wait->end();
 }
 
-net::Awaitable<StreamEnd> Turns::wait_deleted(std::string key, kv::Revision seen_at) {
+net::Awaitable<StreamEnd> Turns::wait_deleted(std::string key, kv::Revision seen_at, CallContext* context) {
   api::WatchCreateRequest request;
   request.key = std::move(key);
   request.start_revision = seen_at + 1;
@@ -137,7 +137,7 @@ net::Awaitable<StreamEnd> Turns::wait_deleted(std::string key, kv::Revision seen
   const auto on_event = [](const api::ResponseHeader&, const api::WatchEvent&) -> net::Awaitable<bool> {
     co_return false;
   };
-  LocalWatch watch(co_await boost::asio::this_coro::executor, watches_, std::move(request), on_event);
+  LocalWatch watch(co_await boost::asio::this_coro::executor, watches_, context->caller, std::move(request), on_event);
   struct Listed {
     std::set<LocalWatch*>& waits;
     LocalWatch* watch;
@@ -150,38 +150,35 @@ net::Awaitable<StreamEnd> Turns::wait_deleted(std::string key, kv::Revision seen
   co_return ended;
 }
 
-net::Awaitable<Answer<bool>> Turns::set_value(Turn turn, std::string value) {
+net::Awaitable<Answer<bool>> Turns::set_value(Turn turn, std::string value, CallContext* context) {
   kv::PutRequest put;
   put.key = turn.key;
   put.value = std::move(value);
   put.lease = turn.lease;
-  return write(std::move(turn), {std::move(put)});
+  return write(std::move(turn), {std::move(put)}, context);
 }
 
-net::Awaitable<Answer<bool>> Turns::give_back(Turn turn) {
+net::Awaitable<Answer<bool>> Turns::give_back(Turn turn, CallContext* context) {
   kv::DeleteRangeRequest deletion;
   deletion.key = turn.key;
-  return write(std::move(turn), {std::move(deletion)});
+  return write(std::move(turn), {std::move(deletion)}, context);
 }
 
-net::Awaitable<Answer<bool>> Turns::write(Turn turn, kv::RequestOp operation) {
+net::Awaitable<Answer<bool>> Turns::write(Turn turn, kv::RequestOp operation, CallContext* context) {
   kv::TxnRequest txn;
   txn.compare.push_back(is_created_at(std::move(turn.key), turn.revision));
   txn.success.push_back(std::move(operation));
-  CallContext context;
-  context.clock.received = net::now();
-  const auto answer = co_await kv_.txn(std::move(txn), &context);
+  const auto answer = co_await kv_.txn(std::move(txn), context);
   if (!answer) co_return answer.error();
   Reply<bool> reply{answer->header, answer->response.succeeded};
   reply.header.revision = answer->response.header_revision;
   co_return reply;
 }
 
-net::Awaitable<void> Turns::delete_key(std::string key) {
+net::Awaitable<void> Turns::delete_key(std::string key, Caller caller) {
   kv::DeleteRangeRequest deletion;
   deletion.key = std::move(key);
-  CallContext context;
-  context.clock.received = net::now();
+  CallContext context = on_behalf_of(caller);
   (void)co_await kv_.delete_range(std::move(deletion), &context);  // if this fails, the key goes with its lease
 }
 

@@ -28,11 +28,12 @@ class Turns {
 
   // Takes a place under `name`, and returns when it has the turn. A lease that has a place already keeps it, and its key
   // gets this value if there is one. Lease 0: one is granted that nobody renews.
-  net::Awaitable<Answer<Turn>> wait(std::string name, kv::LeaseId lease, std::optional<std::string> value);
+  net::Awaitable<Answer<Turn>> wait(std::string name, kv::LeaseId lease, std::optional<std::string> value,
+                                    CallContext* context);
   // Gives the key of a turn this value. False: the key is gone.
-  net::Awaitable<Answer<bool>> set_value(Turn turn, std::string value);
+  net::Awaitable<Answer<bool>> set_value(Turn turn, std::string value, CallContext* context);
   // Deletes the key, unless it is another one of the same name by now.
-  net::Awaitable<Answer<bool>> give_back(Turn turn);
+  net::Awaitable<Answer<bool>> give_back(Turn turn, CallContext* context);
   // The server stops: whoever waits is refused, and may wait at another member.
   void end_waits();
 
@@ -42,12 +43,14 @@ class Turns {
  private:
   class Leaver;
 
-  net::Awaitable<Answer<Turn>> enter(const std::string* name, kv::LeaseId lease, std::optional<std::string> value);
-  net::Awaitable<Answer<kv::RangeResponse>> read_older(const std::string* name, kv::Revision revision);
+  net::Awaitable<Answer<Turn>> enter(const std::string* name, kv::LeaseId lease, std::optional<std::string> value,
+                                     CallContext* context);
+  net::Awaitable<Answer<kv::RangeResponse>> read_older(const std::string* name, kv::Revision revision,
+                                                       CallContext* context);
   // Carried out only while the turn's key is there.
-  net::Awaitable<Answer<bool>> write(Turn turn, kv::RequestOp operation);
-  net::Awaitable<StreamEnd> wait_deleted(std::string key, kv::Revision seen_at);
-  net::Awaitable<void> delete_key(std::string key);
+  net::Awaitable<Answer<bool>> write(Turn turn, kv::RequestOp operation, CallContext* context);
+  net::Awaitable<StreamEnd> wait_deleted(std::string key, kv::Revision seen_at, CallContext* context);
+  net::Awaitable<void> delete_key(std::string key, Caller caller);
 
   net::TaskGroup& tasks_;
   KvService& kv_;

@@ -5,6 +5,7 @@
 
 #include "net/event.hpp"
 #include "net/task_group.hpp"
+#include "service/guard.hpp"
 #include "watch/client_watches.hpp"
 
 namespace whitewater::service {
@@ -26,11 +27,21 @@ std::size_t previous_bytes(const api::WatchResponse& response) {
   return bytes;
 }
 
+bool may_watch(const api::WatchCreateRequest& request, const kv::Rights& rights) {
+  return rights.allows_keys(kv::Access::read, request.key, request.range_end);
+}
+
+// As Go prints a gRPC error: etcd's clients compare this text.
+std::string cancel_reason(const api::Status& refusal) {
+  return "rpc error: code = " + std::string(describe(refusal.code)) + " desc = " + refusal.message;
+}
+
 }  // namespace
 
 struct WatchService::Call {
-  Call(net::Executor executor, WatchService& service, Stream& client)
+  Call(net::Executor executor, WatchService& service, Stream& client, Caller& of)
       : stream(client),
+        caller(of),
         news(executor),
         taken(executor),
         memory(service.answers_),
@@ -49,6 +60,8 @@ struct WatchService::Call {
   }
 
   Stream& stream;
+  Caller& caller;
+  kv::RecordId auth_version;  // by which the rights to all watches were checked last
   net::Event news;
   net::Event taken;  // the client has taken a response
   net::MemoryShare::Part memory;
@@ -91,7 +104,8 @@ bool WatchService::has_leader() { return !host_.replica()->node().leader().is_ze
 net::Awaitable<StreamEnd> WatchService::watch(Stream* stream, CallContext* context) {
   if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
   if (context->requires_leader && !has_leader()) co_return api::to_status(api::Error::no_leader);
-  Call call(executor_, *this, *stream);
+  if (host_.guard().waits_for_auth()) co_return refuse_before_auth();
+  Call call(executor_, *this, *stream, context->caller);
   call.tasks.spawn(read_requests(&call));
   call.tasks.spawn(write_responses(&call));
   call.tasks.spawn(tell_progress(&call));
@@ -102,15 +116,38 @@ net::Awaitable<StreamEnd> WatchService::watch(Stream* stream, CallContext* conte
 
 net::Awaitable<void> WatchService::read_requests(Call* call) {
   while (const auto request = co_await call->stream.read()) {
-    call->watches.on_request(host_.replica()->store(), *request);
+    const auto* wanted = std::get_if<api::WatchCreateRequest>(&*request);
+    Guard::Refusal refusal;
+    if (wanted != nullptr && !host_.guard().is_idle_for(call->caller)) {
+      refusal = co_await host_.guard().admit(&call->caller, {"Watch", std::bind_front(may_watch, std::cref(*wanted))});
+    }
+    if (refusal) {
+      call->watches.refuse(host_.replica()->store().current_revision(), cancel_reason(*refusal));
+      call->news.notify();
+    } else {
+      call->watches.on_request(host_.replica()->store(), *request);
+    }
     while (call->watches.waiting_count() > waiting_responses_max) co_await call->taken.wait();
   }
+}
+
+bool WatchService::has_lost_rights(Call& call) {
+  const kv::RecordId version = host_.replica()->store().auth().version();
+  if (std::exchange(call.auth_version, version) == version) return false;
+  const kv::Rights rights = host_.guard().rights_of(call.caller);
+  return !call.watches.all_of([&](const api::WatchCreateRequest& request) { return may_watch(request, rights); });
 }
 
 net::Awaitable<void> WatchService::write_responses(Call* call) {
   for (int count = 1;; ++count) {
     // Clients that do not take what is on its way to them fill the memory; a revision to read on from takes none.
     while (answers_.is_full()) co_await net::sleep_for(memory_look_interval);
+    if (has_lost_rights(*call)) {
+      // On this code clients log in again and resume their watches, each of which is then judged for itself.
+      call->end =
+          api::Status{api::GrpcCode::unavailable, "etcdserver: the rights of this stream have changed; watch again"};
+      co_return call->tasks.cancel();
+    }
     if (auto outgoing = call->watches.take(host_.replica()->store())) {
       Reply<api::WatchResponse> reply{make_header(host_), std::move(outgoing->response)};
       reply.header.revision = outgoing->header_revision;

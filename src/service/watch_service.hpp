@@ -37,7 +37,8 @@ class WatchService {
   WatchService(const WatchService&) = delete;
   WatchService& operator=(const WatchService&) = delete;
 
-  // Goes on when the client sends no more. Ends by itself only for want of a leader, where the caller requires one.
+  // Goes on when the client sends no more. Ends by itself for want of a leader, where the caller requires one, and when
+  // the caller has lost the right to one of its watches.
   net::Awaitable<StreamEnd> watch(Stream* stream, CallContext* context);
 
   [[nodiscard]] const watch::WatchCounts& counts() const;
@@ -50,6 +51,7 @@ class WatchService {
 
   void advance();
   [[nodiscard]] bool has_leader();
+  [[nodiscard]] bool has_lost_rights(Call& call);
   net::Awaitable<void> read_requests(Call* call);
   net::Awaitable<void> write_responses(Call* call);
   net::Awaitable<void> tell_progress(Call* call);

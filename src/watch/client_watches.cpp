@@ -118,6 +118,10 @@ void ClientWatches::refuse(kv::Revision revision, std::string reason) {
           {.watch_id = no_watch, .is_created = true, .is_canceled = true, .cancel_reason = std::move(reason)});
 }
 
+bool ClientWatches::all_of(const std::function<bool(const api::WatchCreateRequest&)>& predicate) const {
+  return std::ranges::all_of(watches_, [&](const auto& entry) { return predicate(entry.second.request); });
+}
+
 void ClientWatches::cancel(const kv::Store& store, std::int64_t id) {
   const auto watch = watches_.find(id);
   if (watch == watches_.end()) return;

@@ -45,6 +45,9 @@ class ClientWatches final : public Follower {
   ClientWatches& operator=(const ClientWatches&) = delete;
 
   void on_request(const kv::Store& store, const api::WatchRequest& request);
+  // Answers a request for a watch that is not created.
+  void refuse(kv::Revision revision, std::string reason);
+  [[nodiscard]] bool all_of(const std::function<bool(const api::WatchCreateRequest&)>& predicate) const;
   // The client is told of the progress of every watch that asked for it and has had no event since the last call.
   void on_progress_time();
 
@@ -105,7 +108,6 @@ class ClientWatches final : public Follower {
   void create(const kv::Store& store, const api::WatchCreateRequest& request);
   void cancel(const kv::Store& store, std::int64_t id);
   [[nodiscard]] std::int64_t choose_id(std::int64_t wanted);
-  void refuse(kv::Revision revision, std::string reason);
   void respond(kv::Revision header_revision, api::WatchResponse response);
   void add(Watch& watch);
   void remove(Watch& watch);

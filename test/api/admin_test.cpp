@@ -22,7 +22,7 @@ TEST_CASE("a list of members has etcd's names and no revision") {
 }
 
 TEST_CASE("a status prints every field in the order of the message") {
-  api::StatusResponse status{.version = "3.6.14",
+  api::StatusResponse status{.version = "3.6.17",
                              .db_size_bytes = 10,
                              .leader = 2,
                              .raft_index = 7,
@@ -35,15 +35,15 @@ TEST_CASE("a status prints every field in the order of the message") {
                              .db_size_quota_bytes = 2147483648};
   CHECK(
       api::encode_status(header, status) ==
-      R"({"header":{"cluster_id":"1","member_id":"2","revision":"3","raft_term":"4"},"version":"3.6.14","dbSize":"10",)"
+      R"({"header":{"cluster_id":"1","member_id":"2","revision":"3","raft_term":"4"},"version":"3.6.17","dbSize":"10",)"
       R"("leader":"2","raftIndex":"7","raftTerm":"4","raftAppliedIndex":"6","errors":["memberID:2 alarm:NOSPACE "],)"
       R"("dbSizeInUse":"9","isLearner":true,"storageVersion":"3.6.0","dbSizeQuota":"2147483648","downgradeInfo":{}})");
 }
 
 TEST_CASE("a status without a leader says so once") {
-  api::StatusResponse status{.version = "3.6.14"};
+  api::StatusResponse status{.version = "3.6.17"};
   const std::string expected =
-      R"({"header":{"cluster_id":"1","member_id":"2","revision":"3","raft_term":"4"},"version":"3.6.14",)"
+      R"({"header":{"cluster_id":"1","member_id":"2","revision":"3","raft_term":"4"},"version":"3.6.17",)"
       R"("errors":["etcdserver: no leader"],"downgradeInfo":{}})";
   CHECK(api::encode_status(header, status) == expected);
   status.errors.push_back("etcdserver: no leader");
@@ -79,10 +79,10 @@ TEST_CASE("the members' table has every key in every row") {
       R"([{"name":"whitewater-0","id":"0000000000000abc","role":"leader","term":2,"commit_index":10,"applied_index":9,)"
       R"("address":"127.8.90.1:8090","log_strategy":"uring","reactor":"io_uring","zone":"a","node_name":"n1","preferred_leader_zone":"b","leader":"0000000000000abc",)"
       R"("healthy":true,"reason":"","unix_ms":1700000000000,"votes":true,"without_vote_since":0,"removed_at":0,"first_ordinal":"0",)"
-      R"("removals":[{"id":"0000000000000def","unix_seconds":1700000600}]},)"
+      R"("removals":[{"id":"0000000000000def","unix_seconds":1700000600}],"peer_tls":""},)"
       R"({"name":"whitewater-\"1\"","id":"0000000000000000","role":"unreachable","term":0,"commit_index":0,)"
       R"("applied_index":0,"address":"","log_strategy":"","reactor":"","zone":"","node_name":"","preferred_leader_zone":"","leader":"","healthy":false,)"
-      R"("reason":"timed out","unix_ms":0,"votes":false,"without_vote_since":1700000000,"removed_at":1700000600,"first_ordinal":"","removals":[]}])"
+      R"("reason":"timed out","unix_ms":0,"votes":false,"without_vote_since":1700000000,"removed_at":1700000600,"first_ordinal":"","removals":[],"peer_tls":""}])"
       "\n");
   CHECK(api::encode_member_table({}) == "[]\n");
 }

@@ -13,7 +13,7 @@ using Call = std::variant<kv::RangeRequest, kv::PutRequest, kv::DeleteRangeReque
                           MemberPromoteRequest, StatusRequest, AlarmRequest, HashKvRequest, MoveLeaderRequest,
                           DefragmentRequest, LeaseGrantRequest, LeaseRevokeRequest, LeaseTimeToLiveRequest,
                           LeaseLeasesRequest, MemberUpdateRequest, HashRequest, DowngradeRequest, LockRequest,
-                          UnlockRequest, CampaignRequest, ProclaimRequest, LeaderRequest, ResignRequest>;
+                          UnlockRequest, CampaignRequest, ProclaimRequest, LeaderRequest, ResignRequest, AuthRequest>;
 using CallOrAnswer = std::variant<Call, HttpAnswer>;
 
 template <class Request>
@@ -81,6 +81,8 @@ inline CallOrAnswer parse_call(std::string_view method, std::string_view target,
       return decode_call<LeaderRequest>(body);
     case Rpc::resign:
       return decode_call<ResignRequest>(body);
+    case Rpc::auth:
+      return decode_call<AuthRequest>(body);
     case Rpc::lease_keep_alive:  // a stream
     case Rpc::observe:
     case Rpc::watch:

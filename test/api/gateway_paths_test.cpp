@@ -97,11 +97,8 @@ TEST_CASE("every path of etcd that is not served answers 501 code 12, as an unim
     const auto answer = answer_to("POST", row.path);
     CHECK(answer.status == 501);
     CHECK(answer.body.find("\"code\":12,") != std::string::npos);
-    if (row.method != "Snapshot") CHECK(answer.body.find(row.service) != std::string::npos);
   }
-  CHECK(not_served == 18);
-  CHECK(answer_to("POST", "/v3/auth/enable").body.find("\"message\":\"unknown service etcdserverpb.Auth\"") !=
-        std::string::npos);
+  CHECK(not_served == 1);
   CHECK(answer_to("POST", "/v3/maintenance/snapshot").body.find("this version makes no snapshots") !=
         std::string::npos);
   CHECK(api::refuse_unserved("/etcdserverpb.KV/Rename").message == "unknown method Rename for service etcdserverpb.KV");
@@ -243,7 +240,7 @@ TEST_CASE("the router tells gateway, probes and pages apart") {
   CHECK(std::get<HttpAnswer>(api::route("POST", "/whitewater/members", "0")).status == 405);
   const auto version = std::get<HttpAnswer>(api::route("GET", "/version", "0.1.0"));
   CHECK(version.status == 200);
-  CHECK(version.body == R"({"etcdserver":"3.6.14","etcdcluster":"3.6.0","storage":"3.6.0","whitewater":"0.1.0"})");
+  CHECK(version.body == R"({"etcdserver":"3.6.17","etcdcluster":"3.6.0","storage":"3.6.0","whitewater":"0.1.0"})");
   const auto post = std::get<HttpAnswer>(api::route("POST", "/version", "0.1.0"));
   CHECK(post.status == 405);
   CHECK(post.body == "Method Not Allowed\n");

@@ -56,7 +56,7 @@ TEST_CASE("the member's exposition is valid, used and unused") {
         "whitewater_request_stage_duration_seconds_count{stage=\"log_write\"} 1\n",
         "whitewater_build_info{version=\"0.1.0\",reactor=\"io_uring\",log_strategy=\"uring\"} 1\n",
         "whitewater_io_backend{backend=\"io_uring\",reason=\"the probe said \\\"yes\\\"\"} 1\n",
-        "etcd_server_version{server_version=\"3.6.14\"} 1\n", "etcd_cluster_version{cluster_version=\"3.6\"} 1\n",
+        "etcd_server_version{server_version=\"3.6.17\"} 1\n", "etcd_cluster_version{cluster_version=\"3.6\"} 1\n",
         "etcd_server_id{server_id=\"00000000000000ab\"} 1\n"}) {
     INFO(line);
     CHECK(text.find(line) != std::string::npos);

@@ -162,7 +162,8 @@ net::Awaitable<void> ApiServer::serve(net::TcpSocket socket) {
                              .headers = std::move(parser.headers),
                              .body = std::move(parser.body),
                              .content_length = std::nullopt,
-                             .received_at = net::now()};
+                             .received_at = net::now(),
+                             .origin = nullptr};
     if (!co_await answer(stream, std::move(request))) co_return;
   }
 }

@@ -113,13 +113,22 @@ TEST_CASE("a switch does not take the next argument for its value") {
   CHECK(translate({"--pre-vote", "true"}, {}).refusal == "'true' is not a valid flag");
 }
 
+TEST_CASE("a guessable token is the secret of the members only while clients are on this machine") {
+  std::vector<std::string> line{"--peer-auto-tls", "--listen-peer-urls=https://a:1"};
+  CHECK(translate(line, {}).refusal.empty());
+  line.emplace_back("--listen-client-urls=http://0.0.0.0:2379");
+  CHECK(translate(line, {}).refusal.starts_with("--peer-auto-tls takes"));
+  line.push_back("--initial-cluster-token=" + std::string(32, 't'));
+  CHECK(translate(line, {}).refusal.empty());
+}
+
 TEST_CASE("what has no effect is told, and what would be missing is refused") {
-  CHECK(translate({"--experimental-x=1", "--listen-metrics-urls=http://a:1"}, {}).warnings.size() == 2);
+  CHECK(translate({"--experimental-x=1", "--wal-dir=a"}, {}).warnings.size() == 2);
   CHECK(translate({"--auto-tls=false"}, {}).refusal.empty());
-  CHECK(translate({"--peer-cert-file=a.pem"}, {}).refusal ==
-        "--peer-cert-file asks for what Whitewater does not have yet");
-  CHECK(translate({"--peer-trusted-ca-file=a.pem"}, {}).refusal.find("--peer-trusted-ca-file") == 0);
-  CHECK(translate({"--listen-peer-urls=https://a:1"}, {}).refusal.find("https://a:1") != std::string::npos);
+  CHECK(translate({"--peer-client-cert-file=a.pem"}, {}).refusal ==
+        "--peer-client-cert-file asks for what Whitewater does not have yet");
+  CHECK(translate({"--config-file=a"}, {}).refusal.find("--config-file") == 0);
+  CHECK(translate({"--listen-peer-urls=https://a:1"}, {}).refusal.find("needs --peer-cert-file") != std::string::npos);
   CHECK(translate({"--listen-client-urls=unix://a:1"}, {}).refusal.find("unix://a:1") != std::string::npos);
   CHECK(translate({"--nonsense"}, {}).refusal == "flag provided but not defined: -nonsense");
   CHECK(translate({"--name"}, {}).refusal == "flag needs an argument: -name");

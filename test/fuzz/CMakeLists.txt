@@ -13,11 +13,13 @@ file(GLOB pure CONFIGURE_DEPENDS "${CMAKE_SOURCE_DIR}/src/api/*.cpp" "${CMAKE_SO
     "${CMAKE_SOURCE_DIR}/src/core/*.cpp" "${CMAKE_SOURCE_DIR}/src/kv/*.cpp")
 list(FILTER pure EXCLUDE REGEX "/rocksdb_")
 set(sources
+  auth/jwt
   cluster/removal_message
   discovery/candidate discovery/dns_answer discovery/kubernetes_objects discovery/kubernetes_request
   discovery/kubernetes_watch_fsm discovery/peers_file discovery/pod_set
   founding/bootstrap_messages founding/founders
   log/batch_index log/format log/recovery
+  net/keys net/member_tls net/sniff net/tls_context
   net/peer/frame net/peer/handshake net/peer/handshake_codec net/peer/message_codec net/peer/run_table
   net/peer/snapshot_message)
 list(TRANSFORM sources PREPEND "${CMAKE_SOURCE_DIR}/src/")
@@ -27,14 +29,14 @@ add_library(fuzz_code STATIC ${pure} ${sources})
 ww_common(fuzz_code)
 target_include_directories(fuzz_code PUBLIC "${CMAKE_SOURCE_DIR}/test")
 target_compile_options(fuzz_code PUBLIC ${fuzz_flags})
-target_link_libraries(fuzz_code PUBLIC fmt::fmt OpenSSL::Crypto)
+target_link_libraries(fuzz_code PUBLIC fmt::fmt OpenSSL::SSL)
 target_precompile_headers(fuzz_code PRIVATE ${WHITEWATER_PCH_STANDARD} <fmt/format.h>)
 
 # What clients send over gRPC, and the server's side of their connections.
 add_subdirectory("${CMAKE_SOURCE_DIR}/src/gateway/proto" "${CMAKE_BINARY_DIR}/gateway")
 set(grpc_sources
   gateway/grpc_call gateway/grpc_messages gateway/long_messages gateway/message_parts
-  net/asio_sources net/asio_ssl_sources net/event net/reactor net/socket_util net/stream net/task_group net/watchdog
+  net/asio_sources net/asio_ssl_sources net/event net/reactor net/socket_util net/stream net/task_group net/tls_engine net/watchdog
   net/http/message net/http2/connection net/http2/server)
 list(TRANSFORM grpc_sources PREPEND "${CMAKE_SOURCE_DIR}/src/")
 list(TRANSFORM grpc_sources APPEND ".cpp")
@@ -47,7 +49,7 @@ target_link_libraries(fuzz_main PRIVATE fuzz_code)
 target_precompile_headers(fuzz_main REUSE_FROM fuzz_code)
 
 add_custom_target(fuzz)
-foreach(name configuration discovery frames log messages requests snapshot_messages snapshot_store)
+foreach(name configuration discovery frames handshake log messages requests snapshot_messages snapshot_store)
   add_executable(fuzz_${name} ${name}_fuzz.cpp)
   target_precompile_headers(fuzz_${name} REUSE_FROM fuzz_code)
   target_link_libraries(fuzz_${name} PRIVATE fuzz_main fuzz_code)

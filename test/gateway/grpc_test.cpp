@@ -28,6 +28,7 @@ std::string frame(std::string_view message) {
 // A process that is ready or not, as a test says.
 class View final : public OperatorView {
  public:
+  net::Awaitable<std::optional<api::Status>> set_peers_closed(bool) override { co_return std::nullopt; }
   api::HealthInput health() override {
     api::HealthInput input;
     input.phase = api::StartupPhase::serving;
@@ -50,7 +51,7 @@ struct Rig {
       : watch(executor, {}, host, answers),
         tasks(executor),
         metrics(registry, {}, [] { return api::ServerSnapshot{}; }),
-        gateway({kv, cluster, maintenance, watch, lease, lock, election}, host, view, metrics, watchdog, bodies),
+        gateway({kv, cluster, maintenance, watch, lease, lock, election, auth}, host, view, metrics, watchdog, bodies),
         http(executor, gateway) {
     host.solo->on_revision = [this](kv::Revision revision) { watch.on_revision(revision); };
   }
@@ -68,6 +69,7 @@ struct Rig {
   service::Turns turns{tasks, kv, lease, watch};
   service::LockService lock{turns, kv};
   service::ElectionService election{turns, kv, watch};
+  service::AuthService auth{4, host};
   api::Registry registry;
   api::ServerMetrics metrics;
   net::Watchdog watchdog;

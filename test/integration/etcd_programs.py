@@ -48,13 +48,14 @@ def run_program(name, *arguments, seconds=120):
 class Etcd:
     """One member of the pinned etcd on loopback, which need not survive a crash."""
 
-    def __init__(self, folder):
+    def __init__(self, folder, *flags):
         client, peer = f"http://{ETCD_ADDRESS}:2379", f"http://{ETCD_ADDRESS}:2380"
         self.address = f"{ETCD_ADDRESS}:2379"
         self.process = Process(
             [str(fetch() / "etcd"), "--name", "one", "--data-dir", str(folder / "etcd"), "--listen-client-urls", client,
              "--advertise-client-urls", client, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
-             "--initial-cluster", f"one={peer}", "--log-level", "error", "--unsafe-no-fsync"], folder / "etcd.log", {"PATH": "/usr/bin:/bin"})
+             "--initial-cluster", f"one={peer}", "--log-level", "error", "--unsafe-no-fsync", *flags], folder / "etcd.log",
+            {"PATH": "/usr/bin:/bin"})
         try:
             wait_for("etcd is healthy", self._healthy, 20)
         except Failure:

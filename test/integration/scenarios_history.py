@@ -47,7 +47,9 @@ def scenario_quota(context):
         check_full(cluster.members)
         state = json.loads(etcdctl.out("endpoint", "status", "-w", "json"))[0]["Status"]
         check(state["dbSizeQuota"] == QUOTA and QUOTA <= state["dbSizeInUse"] <= state["dbSize"], f"sizes: {state}")
-        check(etcdctl.run("alarm", "disarm").stdout == "" and etcdctl.run("put", "a", "1").returncode != 0, "disarmed without any room")
+        first = cluster.members[0]
+        check("NOSPACE" in Etcdctl([first]).out("alarm", "disarm") and alarms(first) == [], "the alarm is not disarmed")
+        check(refusals([first]) == {(429, NO_SPACE)} and alarms(first) != [], "without room, the next write does not raise it again")
 
         old = cluster.leader()
         old.kill()
@@ -69,7 +71,8 @@ def scenario_quota(context):
         etcdctl.out("defrag")
         etcdctl.out("alarm", "disarm")
         for member in cluster.members:
-            wait_for(f"{member.name} has room again", lambda m=member: alarms(m) == [], 10)
+            cluster.put("a", "0", via=member, seconds=10)
+            check(alarms(member) == [], f"{member.name} has room again, and still its alarm")
         check(etcdctl.out("put", "a", "1") == "OK", "writes go on")
 
 

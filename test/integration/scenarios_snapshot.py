@@ -6,6 +6,7 @@ import random
 import time
 
 from harness import FAST, NET, RAFT_PORT, Cluster, b64, check, wait_for
+from scenarios_members_tls import SECRET, make_secret
 
 # The smallest log: a few seconds of writing run over it.
 SMALL_LOG = {**FAST, "WHITEWATER_LOG_SEGMENT_BYTES": "4MiB", "WHITEWATER_LOG_BUDGET_BYTES": "16MiB"}
@@ -127,7 +128,7 @@ def scenario_installed_under_load(context):
     """Members are away for a while in turn under load with the smallest log: every write is there, the history linearizable."""
     from load import Load
     rng = random.Random(3)
-    with Cluster(context, environment=SMALL_LOG) as cluster:
+    with Cluster(context, environment={**SMALL_LOG, SECRET: make_secret(context)}) as cluster:
         cluster.start()
         seen = 0
         with Load(cluster, seed=5) as load:

@@ -288,6 +288,7 @@ std::variant<ErrorCode, TxnResponse> NaiveModel::read_txn(const TxnRequest& requ
 
 namespace {
 
+std::string text(const Done&) { return "done"; }
 std::string text(ErrorCode error) { return "error " + std::to_string(static_cast<int>(error)); }
 std::string text(const KeyValue& kv) {
   return "{" + kv.key + "=" + kv.value + " c" + std::to_string(kv.create_revision) + " m" +

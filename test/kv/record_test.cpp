@@ -111,7 +111,7 @@ TEST_CASE("the meta record keeps its numbers and the configuration, and refuses 
   REQUIRE(decode_meta(bytes).has_value());
   CHECK(*decode_meta(bytes) == meta);
   auto newer = bytes;
-  newer[0] = 3;
+  newer[0] = 4;
   CHECK(decode_meta(newer).error() == base::Errc::unsupported_version);
   CHECK(decode_meta("").error() == base::Errc::malformed);
   CHECK(decode_meta(bytes + "x").error() == base::Errc::malformed);

@@ -154,7 +154,7 @@ TEST_CASE("a peer that reads nothing costs bounded memory, and heartbeats still 
     options.queue.bytes_max = 8UL << 20;
     Dialler dialler(executor, identity(11), 22, {acceptor.local_endpoint()}, options);
     auto socket = co_await acceptor.async_accept(use_awaitable);
-    FrameStream stream(std::move(socket), "", handshake_payload_bytes_max);
+    FrameStream stream(Stream(std::move(socket)), "", handshake_payload_bytes_max);
     CHECK((co_await stream.read_frame()).has_value());
     const HelloReply reply{.version = 1,
                            .cluster = base::ClusterId(500),
@@ -178,7 +178,7 @@ TEST_CASE("a silent peer is given up after the idle time-out") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     TcpAcceptor acceptor(executor, fixture::loopback());
     Dialler dialler(executor, identity(11), 22, {acceptor.local_endpoint()});
-    FrameStream stream(co_await acceptor.async_accept(use_awaitable), "", handshake_payload_bytes_max);
+    FrameStream stream(Stream(co_await acceptor.async_accept(use_awaitable)), "", handshake_payload_bytes_max);
     CHECK((co_await stream.read_frame()).has_value());
     const HelloReply reply{.version = 1,
                            .cluster = base::ClusterId(500),

@@ -1,6 +1,8 @@
 // TLS on the port of everybody: what the files must be, and who gets through.
 #include "net/server_tls.hpp"
 
+#include <boost/asio/ssl.hpp>
+
 #include <chrono>
 
 #include "discovery/test_certificates.hpp"
@@ -12,7 +14,7 @@ using fixture::run_on_reactor;
 
 namespace {
 
-ServerTlsTexts texts_of(const discovery::TestAuthority& authority, const std::string& name, long seconds = 3600) {
+TlsTexts texts_of(const discovery::TestAuthority& authority, const std::string& name, long seconds = 3600) {
   auto issued = authority.issue("DNS:" + name + ",IP:127.0.0.1", seconds);
   return {std::move(issued.certificate_pem), std::move(issued.key_pem), {}, {}};
 }
@@ -41,29 +43,29 @@ struct TlsPort {
 
 TEST_CASE("files that make no TLS server are refused with what is wrong") {
   const discovery::TestAuthority authority("authority");
-  const ServerTlsTexts one = texts_of(authority, "one");
-  const ServerTlsTexts other = texts_of(authority, "other");
-  const ServerTls good = make_server_tls({one.certificates, one.key, authority.certificate_pem(), {}});
+  const TlsTexts one = texts_of(authority, "one");
+  const TlsTexts other = texts_of(authority, "other");
+  const TlsContext good = make_server_tls({one.certificates, one.key, authority.certificate_pem(), {}});
   REQUIRE(good.context != nullptr);
   const auto now_s =
       std::chrono::duration_cast<std::chrono::seconds>(std::chrono::system_clock::now().time_since_epoch()).count();
   CHECK(good.expires_unix_s > now_s + 3500);
   CHECK(good.expires_unix_s < now_s + 3700);
-  const auto problem_of = [](const ServerTlsTexts& texts) {
-    const ServerTls refused = make_server_tls(texts);
+  const auto problem_of = [](const TlsTexts& texts) {
+    const TlsContext refused = make_server_tls(texts);
     CHECK(refused.context == nullptr);
     return refused.problem;
   };
   CHECK(problem_of({"", one.key, {}, {}}).starts_with("the certificate: "));
   CHECK(problem_of({one.certificates, "", {}, {}}).starts_with("the private key: "));
   CHECK(problem_of({one.certificates, other.key, {}, {}}).starts_with("the private key: "));
-  CHECK(problem_of({one.certificates, one.key, "no authority", {}}).starts_with("the authorities of the clients: "));
+  CHECK(problem_of({one.certificates, one.key, "no authority", {}}).starts_with("the authorities: "));
   CHECK(problem_of({one.certificates, one.key, one.certificates, "no list"}).starts_with("the revocation list: "));
 }
 
 TEST_CASE("cipher suites have their standard names, and Go's") {
   const discovery::TestAuthority authority("authority");
-  const ServerTlsTexts texts = texts_of(authority, "server");
+  const TlsTexts texts = texts_of(authority, "server");
   const auto problem_with = [&](std::vector<std::string> suites) {
     return make_server_tls(texts, {"TLS1.2", "TLS1.2", std::move(suites)}).problem;
   };

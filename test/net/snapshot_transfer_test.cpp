@@ -175,8 +175,8 @@ std::string chunk_frame(std::uint64_t sequence, std::string_view bytes) {
 
 // A member that shakes hands by hand; what it does next is the test's.
 Awaitable<std::unique_ptr<FrameStream>> accept_by_hand(TcpAcceptor* acceptor) {
-  auto stream =
-      std::make_unique<FrameStream>(co_await acceptor->async_accept(use_awaitable), "", snapshot_payload_bytes_max);
+  auto stream = std::make_unique<FrameStream>(Stream(co_await acceptor->async_accept(use_awaitable)), "",
+                                              snapshot_payload_bytes_max);
   CHECK((co_await stream->read_frame()).has_value());
   const HelloReply reply{.version = 1,
                          .cluster = base::ClusterId(500),

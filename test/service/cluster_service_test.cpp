@@ -150,6 +150,15 @@ TEST_CASE("the status is the replica's") {
   });
 }
 
+TEST_CASE("a learner that has never answered is not in sync, however short the log is") {
+  run_on_reactor([](net::Executor) -> net::Awaitable<void> {
+    Cluster cluster;
+    REQUIRE(co_await cluster.host.solo->change({{{core::ChangeKind::add_learner, {base::NodeId(2), "m2"}}}, ""}));
+    CHECK((co_await cluster.service.member_promote({2}, &cluster.context)).error() ==
+          api::to_status(api::Error::learner_not_ready));
+  });
+}
+
 TEST_CASE("0013: the status tells the quota, and names the alarm as etcd does") {
   run_on_reactor([](net::Executor) -> net::Awaitable<void> {
     Cluster cluster;
@@ -178,12 +187,13 @@ TEST_CASE("0013: who disarms an alarm waits for the space that a compaction free
     }(&solo));
     const auto ended = co_await maintenance.alarm({.action = api::AlarmAction::deactivate}, &cluster.context);
     CHECK(ended->response.alarms == full);
+    CHECK_FALSE(solo.is_full);
     CHECK((co_await maintenance.alarm({}, &cluster.context))->response.alarms.empty());
     co_await compaction.join();
   });
 }
 
-TEST_CASE("an alarm tells of a full volume as long as it is full, and cannot be raised by hand") {
+TEST_CASE("an alarm tells of a full volume again after it was disarmed, and cannot be raised by hand") {
   run_on_reactor([](net::Executor) -> net::Awaitable<void> {
     Cluster cluster;
     MaintenanceService maintenance(cluster.host);
@@ -194,7 +204,10 @@ TEST_CASE("an alarm tells of a full volume as long as it is full, and cannot be 
     const auto others = co_await maintenance.alarm({.alarm = api::AlarmType::corrupt}, &cluster.context);
     CHECK(others->response.alarms.empty());
     const auto ended = co_await maintenance.alarm({.action = api::AlarmAction::deactivate}, &cluster.context);
-    CHECK(ended->response.alarms.empty());
+    CHECK(ended->response.alarms == full);
+    CHECK((co_await maintenance.alarm({}, &cluster.context))->response.alarms.empty());
+    CHECK(refuse_without_space(cluster.host) == api::to_status(api::Error::no_space));
+    CHECK((co_await maintenance.alarm({}, &cluster.context))->response.alarms == full);
     const auto raised = co_await maintenance.alarm({.action = api::AlarmAction::activate}, &cluster.context);
     CHECK(raised.error().code == api::GrpcCode::unimplemented);
   });

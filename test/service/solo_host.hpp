@@ -11,6 +11,7 @@
 #include "kv/command_codec.hpp"
 #include "kv/leases.hpp"
 #include "replica/replica_env.hpp"
+#include "service/guard.hpp"
 #include "service/host.hpp"
 
 namespace whitewater::service::test {
@@ -26,6 +27,7 @@ class SoloReplica final : public ReplicaAccess {
   }
 
   net::Awaitable<WriteOutcome> write(base::Instant accepted, std::string command) override {
+    proposed += command;
     const auto ticket = env_.replica->on_propose(env_.now, accepted, base::SharedBytes(std::move(command)));
     if (!ticket) co_return WriteOutcome{ticket.error(), {}, env_.now};
     settle();
@@ -42,6 +44,7 @@ class SoloReplica final : public ReplicaAccess {
   }
   net::Awaitable<base::Result<void>> read_barrier() override {
     ++barriers;
+    if (on_barrier) on_barrier();
     co_return barrier_outcome;
   }
   net::Awaitable<void> physical_compaction(kv::Revision revision, base::Duration) override {
@@ -60,6 +63,8 @@ class SoloReplica final : public ReplicaAccess {
   }
 
   std::function<void(kv::Revision)> on_revision;
+  std::function<void()> on_barrier;
+  std::string proposed;  // the bytes of all commands
   int barriers = 0;
   base::Result<void> barrier_outcome;
   kv::Revision awaited_compaction = 0;
@@ -90,6 +95,10 @@ class SoloHost final : public Host {
  public:
   ReplicaAccess* replica() override { return solo.get(); }
   std::string reason_without_replica() override { return "waits for peers"; }
+  Guard& guard() override { return *own_guard; }
+  SpaceAlarm& space_alarm() override { return alarm; }
+  std::int64_t unix_seconds() const override { return unix_s; }
+  bool is_steady_for_change(base::NodeId) override { return true; }
   base::ClusterId cluster() const override { return base::ClusterId(0xc1); }
   base::NodeId node() const override { return base::NodeId(1); }
   std::string name_of(const core::Member& member) override { return member.name; }
@@ -97,12 +106,13 @@ class SoloHost final : public Host {
     invited = std::move(address);
     co_return invited_node;
   }
+  net::Awaitable<base::Result<void>> move_place(base::NodeId, std::string) override { co_return base::Errc::not_found; }
   net::Awaitable<base::Result<void>> remove(base::NodeId leaver, base::Duration limit) override {
     removed = leaver;
     removal_limit = limit;
     co_return base::Result<void>{};
   }
-  net::Awaitable<boost::system::result<void, api::Status>> enable_leases() override {
+  net::Awaitable<boost::system::result<void, api::Status>> raise_level(std::string_view) override {
     if (lease_refusal) co_return *lease_refusal;
     (void)co_await solo->write({}, kv::encode_command(kv::RaiseLevel{kv::level_leases}));
     co_return boost::system::result<void, api::Status>();
@@ -114,6 +124,18 @@ class SoloHost final : public Host {
   }
 
   std::unique_ptr<SoloReplica> solo = std::make_unique<SoloReplica>();
+  struct Lines final : base::LogSink {
+    bool is_enabled(base::LogLevel) const override { return true; }
+    void write(base::LogLine line) override {
+      text += std::string(line.component) + " " + line.message;
+      for (const base::LogField& field : line.fields) text += " " + field.key + "=" + field.value;
+      text += "\n";
+    }
+    std::string text;
+  } lines;
+  std::optional<Guard> own_guard{std::in_place, GuardOptions{}, *this, lines};
+  std::int64_t unix_s = 1'700'000'000;
+  SpaceAlarm alarm;
   std::string invited;
   base::Result<base::NodeId> invited_node = base::NodeId(1);
   base::NodeId removed;

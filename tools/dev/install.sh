@@ -37,7 +37,8 @@ libprotobuf-dev: the messages of etcd's API
 protobuf-compiler: makes code of them
 librocksdb-dev: the key-value store on disk
 libjemalloc-dev: the members' allocator
-libssl-dev: hashes for the cluster's identity, TLS to the Kubernetes API
+libssl-dev: TLS, tokens, hashes for the cluster's identity
+libcrypt-dev: bcrypt, for passwords
 libcli11-dev: command lines
 libfmt-dev: formatting
 libspdlog-dev: log lines

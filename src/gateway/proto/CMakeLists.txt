@@ -1,5 +1,5 @@
 # etcd's messages in protobuf: the generated code. A folder of its own, because the fuzz targets have a build of theirs.
-set(proto_files gateway/proto/descriptor_names.proto gateway/proto/election.proto gateway/proto/health.proto
+set(proto_files gateway/proto/auth.proto gateway/proto/descriptor_names.proto gateway/proto/election.proto gateway/proto/health.proto
   gateway/proto/kv.proto gateway/proto/lock.proto gateway/proto/reflection.proto gateway/proto/rpc.proto)
 set(proto_dir "${CMAKE_BINARY_DIR}/proto")
 foreach(file ${proto_files})

@@ -28,7 +28,8 @@ Awaitable<base::Result<HttpReply>> HttpClient::attempt(HttpCall request) {
 
 Awaitable<base::Result<HttpReply>> HttpClient::exchange(HttpCall request) {
   if (!is_connected()) {
-    const auto connected = co_await with_timeout(connection_.connect(endpoint_), options_.connect_timeout);
+    const auto connected =
+        co_await with_timeout(connection_.connect(endpoint_, options_.tls), options_.connect_timeout);
     if (!connected) co_return connected.error();
   }
   const auto asked = co_await connection_.ask(std::move(request), options_.body_bytes_max);

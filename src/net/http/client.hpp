@@ -1,6 +1,6 @@
 // HttpClient: calls to one server over one connection that is kept. One request at a time. Reconnects when the server
 // closed the connection between requests. Does not resolve names and does not follow redirects. Its connection can do
-// more: see HttpClientConnection for TLS, and for answers that come line by line.
+// more: see HttpClientConnection for answers that come line by line.
 #pragma once
 
 #include <cstddef>
@@ -17,6 +17,7 @@ struct HttpClientOptions {
   base::Duration request_timeout = base::seconds(10);  // from the first byte sent to the last received
   std::size_t body_bytes_max = 64UL << 20;
   std::uint32_t header_bytes_max = 64U << 10;
+  std::optional<TlsServer> tls{};
 };
 
 class HttpClient {

@@ -29,9 +29,12 @@ bool is_address(const std::string& host) {
 bool is_safe_to_repeat(const HttpCall& call) { return call.method == "GET" || call.method == "HEAD"; }
 
 struct HttpClientConnection::Tls {
-  explicit Tls(TcpSocket& socket) : stream(socket, context) {}
+  explicit Tls(TcpSocket& socket) : context(ssl::context::tls_client), stream(socket, *context) {}
+  Tls(TcpSocket& socket, SharedContext shared)
+      : of_members(std::move(shared)), stream(socket, SSL_new(of_members.get())) {}
 
-  ssl::context context{ssl::context::tls_client};
+  std::optional<ssl::context> context;
+  SharedContext of_members;
   ssl::stream<TcpSocket&> stream;
 };
 
@@ -60,7 +63,7 @@ error_code HttpClientConnection::fail(Stage stage, const std::string& what, cons
 
 base::Result<void> HttpClientConnection::prepare_tls(const TlsServer& server) {
   tls_ = std::make_unique<Tls>(socket_);
-  ssl::context& context = tls_->context;
+  ssl::context& context = *tls_->context;
   error_code error;
   SSL_CTX_set_min_proto_version(context.native_handle(), TLS1_2_VERSION);
   context.add_certificate_authority(asio::buffer(server.authorities), error);
@@ -86,7 +89,9 @@ base::Result<void> HttpClientConnection::prepare_tls(const TlsServer& server) {
 Awaitable<base::Result<void>> HttpClientConnection::connect(Endpoint endpoint, std::optional<TlsServer> tls) {
   close();
   failure_ = {};
-  if (tls) {
+  if (tls && tls->of_members) {
+    tls_ = std::make_unique<Tls>(socket_, tls->of_members);
+  } else if (tls) {
     if (const auto prepared = prepare_tls(*tls); !prepared) co_return prepared.error();
   }
   const std::string place = describe(endpoint);

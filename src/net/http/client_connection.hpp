@@ -15,6 +15,7 @@
 #include "net/http/parser.hpp"
 #include "net/reactor.hpp"
 #include "net/read_buffer.hpp"
+#include "net/tls_context.hpp"
 
 namespace whitewater::net {
 
@@ -36,8 +37,9 @@ struct HttpReply {
 
 // Whom a TLS connection expects to reach.
 struct TlsServer {
-  std::string name;         // or address, without brackets; the server's certificate must have it
-  std::string authorities;  // PEM; each is trusted by itself
+  std::string name;            // or address, without brackets; the server's certificate must have it
+  std::string authorities;     // PEM; each is trusted by itself
+  SharedContext of_members{};  // in place of both: the server is a member
 };
 
 struct HttpConnectionFailure {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "net/origin.hpp"
 
 namespace whitewater::net {
 
@@ -48,7 +49,8 @@ struct HttpRequest {
   base::Instant received_at;  // when its last byte was read
   // From a process of this machine or this pod, through no proxy: the request came by the LocalDoor.
   bool is_local = false;
-  int connection = -1;  // the request's socket, open until the answer is written; for inspection only
+  std::shared_ptr<const Origin> origin;  // null: by the LocalDoor
+  int connection = -1;                   // the request's socket, open until the answer is written; for inspection only
 
   [[nodiscard]] std::string_view path() const;   // the target up to '?'
   [[nodiscard]] std::string_view query() const;  // after '?', empty when there is none

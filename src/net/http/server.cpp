@@ -247,6 +247,7 @@ HttpRequest HttpServer::Session::take_request(bool is_too_large) {
   if (!is_too_large) request.body = std::move(parser_->body);
   request.received_at = now();
   request.is_local = is_local_;
+  request.origin = stream_.origin();
   request.connection = stream_.socket().native_handle();
   return request;
 }

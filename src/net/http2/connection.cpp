@@ -381,6 +381,8 @@ Http2Stream::Http2Stream(Http2Connection& connection, std::int32_t id)
       out_memory_(connection.server_.answers_),
       has_room_(connection.stream_.get_executor()) {}
 
+const std::shared_ptr<const Origin>& Http2Stream::origin() const { return connection_.stream_.origin(); }
+
 void Http2Stream::consume(std::size_t size_bytes) {
   WW_ASSERT(size_bytes <= unread().size());
   body_begin_ += size_bytes;

@@ -36,6 +36,7 @@ class Http2Stream {
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] const HttpHeaders& headers() const { return headers_; }
   [[nodiscard]] base::Instant received_at() const { return received_at_; }  // of its newest bytes
+  [[nodiscard]] const std::shared_ptr<const Origin>& origin() const;
 
   // The bytes of the request's body that have arrived and were not consumed.
   [[nodiscard]] std::string_view unread() const { return std::string_view(body_).substr(body_begin_); }

@@ -21,9 +21,9 @@ struct BufferList {
 
 }  // namespace
 
-FrameStream::FrameStream(TcpSocket socket, std::string_view head, std::size_t payload_bytes_max)
-    : socket_(std::move(socket)), decoder_(payload_bytes_max) {
-  set_stream_options(socket_);
+FrameStream::FrameStream(Stream stream, std::string_view head, std::size_t payload_bytes_max)
+    : stream_(std::move(stream)), decoder_(payload_bytes_max) {
+  set_stream_options(socket());
   if (!head.empty()) decoder_.feed(head);
 }
 
@@ -33,7 +33,7 @@ Awaitable<base::Result<Frame>> FrameStream::read_frame() {
     if (frame.has_error()) co_return frame.error();
     if (frame->has_value()) co_return std::move(**frame);
     const auto room = decoder_.prepare();
-    const auto [error, size] = co_await socket_.async_read_some(asio::buffer(room.data(), room.size()), as_result);
+    const auto [error, size] = co_await stream_.async_read_some(asio::buffer(room.data(), room.size()), as_result);
     if (error == asio::error::eof) co_return base::Errc::connection_lost;
     if (error) co_return error;
     decoder_.commit(size);
@@ -43,7 +43,7 @@ Awaitable<base::Result<Frame>> FrameStream::read_frame() {
 }
 
 Awaitable<base::Result<void>> FrameStream::write(std::string bytes) {
-  const auto [error, size] = co_await asio::async_write(socket_, asio::buffer(bytes), as_result);
+  const auto [error, size] = co_await asio::async_write(stream_, asio::buffer(bytes), as_result);
   counters_.sent_bytes += size;
   ++counters_.writes;
   if (error) co_return error;
@@ -55,7 +55,7 @@ Awaitable<base::Result<void>> FrameStream::write(const FrameBatch* batch) {
   buffers_.clear();
   for (const auto piece : batch->buffers()) buffers_.emplace_back(piece.data(), piece.size());
   const BufferList list{buffers_.data(), buffers_.data() + buffers_.size()};
-  const auto [error, size] = co_await asio::async_write(socket_, list, as_result);
+  const auto [error, size] = co_await asio::async_write(stream_, list, as_result);
   counters_.sent_bytes += size;
   ++counters_.writes;
   if (error) co_return error;

@@ -10,7 +10,7 @@
 
 #include "net/peer/frame.hpp"
 #include "net/peer/frame_batch.hpp"
-#include "net/reactor.hpp"
+#include "net/stream.hpp"
 
 namespace whitewater::net {
 
@@ -31,7 +31,7 @@ struct StreamCounters {
 class FrameStream {
  public:
   // `head` are bytes that were read from the socket already.
-  FrameStream(TcpSocket socket, std::string_view head, std::size_t payload_bytes_max);
+  FrameStream(Stream stream, std::string_view head, std::size_t payload_bytes_max);
 
   // The next frame; connection_lost at a clean end, malformed / checksum_mismatch / limit_exceeded for bad bytes, or
   // the socket's error.
@@ -43,12 +43,13 @@ class FrameStream {
   // `batch` is sealed and stays untouched until this returns.
   Awaitable<base::Result<void>> write(const FrameBatch* batch);
 
-  [[nodiscard]] TcpSocket& socket() { return socket_; }
+  [[nodiscard]] TcpSocket& socket() { return stream_.socket(); }
+  [[nodiscard]] const Stream& stream() const { return stream_; }
   [[nodiscard]] FrameDecoder& decoder() { return decoder_; }
   [[nodiscard]] const StreamCounters& counters() const { return counters_; }
 
  private:
-  TcpSocket socket_;
+  Stream stream_;
   FrameDecoder decoder_;
   StreamCounters counters_;
   std::vector<asio::const_buffer> buffers_;

@@ -64,7 +64,8 @@ PeerInfo describe_dialler(const Hello& hello) {
           .address = hello.sender_address,
           .run = run_of(hello),
           .takes_part = hello.takes_part,
-          .testimony = hello.testimony};
+          .testimony = hello.testimony,
+          .closure = hello.closure};
 }
 
 }  // namespace
@@ -160,6 +161,17 @@ AcceptDecision on_first_frame(const Frame& frame, const LocalIdentity& self, con
   return decision;
 }
 
+Refused refuse_plain_text(const Frame& first) {
+  const auto hello = decode_hello(first.payload);
+  const bool knows_tls = hello && hello->version_max >= protocol_version_tls;
+  Refused refused;
+  refused.refusal.reason = knows_tls ? RefusalReason::plain_text : RefusalReason::unsupported_version;
+  refused.refusal.text =
+      "members of this cluster must use TLS: give the refused one their secret or a certificate (peer_secret_file, "
+      "peer_cert_file), or run `whitewater peers open`";
+  return refused;
+}
+
 base::Result<DialDecision> decide_reply(const Frame& frame, const Hello& sent) {
   if (frame.type == FrameType::refused) {
     auto refusal = decode_refusal(frame.payload);
@@ -183,7 +195,8 @@ base::Result<DialDecision> decide_reply(const Frame& frame, const Hello& sent) {
                                .run = run_or(reply->run, reply->incarnation),
                                .takes_part = reply->takes_part,
                                .testimony = reply->testimony,
-                               .known_incarnation = reply->known_incarnation});
+                               .known_incarnation = reply->known_incarnation,
+                               .closure = reply->closure});
 }
 
 }  // namespace whitewater::net

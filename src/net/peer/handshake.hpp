@@ -31,6 +31,8 @@ inline constexpr std::uint16_t protocol_version_testimony = 2;
 inline constexpr std::uint16_t protocol_version_removal = 2;
 // From this version on a member knows leases, and with them the entries of type later_command. It gets none before.
 inline constexpr std::uint16_t protocol_version_leases = 3;
+// From this version on a member may have TLS.
+inline constexpr std::uint16_t protocol_version_tls = 3;
 // host:port, as the configuration will hold it.
 inline constexpr std::size_t advertised_address_bytes_max = core::member_name_bytes_max;
 inline constexpr std::size_t refusal_text_bytes_max = 512;
@@ -42,6 +44,13 @@ enum class Channel : std::uint8_t {
   control = 2,    // core messages that must not wait: heartbeats, votes, read rounds
   discovery = 3,  // one bootstrap exchange; open to members without a cluster
   snapshot = 4,   // bulk transfer
+};
+
+// Whether the members of a cluster refuse each other's plain text. It counts only when it is told within TLS.
+struct Closure {
+  bool is_closed = false;
+  base::Index as_of{};  // the entry up to which the teller knows it; zero: not known
+  bool operator==(const Closure&) const = default;
 };
 
 struct Hello {
@@ -58,6 +67,7 @@ struct Hello {
   base::RunId run{};            // zero: not told
   bool takes_part = false;      // false while the sender still asks the others about itself
   core::Testimony testimony{};  // about the receiver
+  Closure closure{};            // since version 3
   bool operator==(const Hello&) const = default;
 };
 
@@ -73,6 +83,7 @@ struct HelloReply {
   bool takes_part = false;
   core::Testimony testimony{};            // about the dialler
   base::Incarnation known_incarnation{};  // the newest of the dialler's earlier runs that was heard
+  Closure closure{};                      // since version 3
   bool operator==(const HelloReply&) const = default;
 };
 
@@ -88,6 +99,8 @@ enum class RefusalReason : std::uint8_t {
   // Only told to diallers of version 2.
   undecided = 9,  // another process with the dialler's identity may be alive
   copied = 10,    // it is alive: the dialler runs on a copy of its disk
+  // Only told to diallers of version 3.
+  plain_text = 11,  // the cluster is closed
 };
 
 struct Refusal {
@@ -125,6 +138,8 @@ struct PeerInfo {
   bool takes_part = false;
   core::Testimony testimony{};            // about this member
   base::Incarnation known_incarnation{};  // the newest of this member's earlier runs that an acceptor has heard
+  Closure closure{};
+  bool is_encrypted = false;  // and so it has proved that it is a member
 };
 
 [[nodiscard]] std::string encode(const Hello& hello);
@@ -169,6 +184,9 @@ struct KnownRuns {
 [[nodiscard]] AcceptDecision decide_hello(const Hello& hello, const LocalIdentity& self, const KnownRuns& known);
 // The same, from the undecoded frame; also refuses malformed ones.
 [[nodiscard]] AcceptDecision on_first_frame(const Frame& frame, const LocalIdentity& self, const KnownRuns& known);
+
+// For a dialler without TLS where that is needed. It learns nothing about the cluster.
+[[nodiscard]] Refused refuse_plain_text(const Frame& first);
 
 // The dialler's decision on the acceptor's first frame.
 using DialDecision = std::variant<PeerInfo, Refusal>;

@@ -41,6 +41,21 @@ void read_run(ByteReader& reader, base::RunId& run, bool& takes_part, core::Test
   testimony.acknowledged = read_entry_id(reader);
 }
 
+constexpr std::uint8_t closure_tag = 1;
+
+void write_closure(ByteWriter& writer, const Closure& closure) {
+  if (closure == Closure()) return;
+  writer.u8(closure_tag);
+  writer.u8(closure.is_closed ? 1 : 0);
+  writer.u64(closure.as_of.value);
+}
+
+Closure read_closure(ByteReader& reader) {
+  if (reader.at_end() || reader.u8() != closure_tag) return {};
+  const bool is_closed = reader.u8() != 0;
+  return {is_closed, base::Index(reader.u64())};
+}
+
 std::string_view cut(std::string_view text, std::size_t bytes_max) { return text.substr(0, bytes_max); }
 
 }  // namespace
@@ -60,6 +75,7 @@ std::string encode(const Hello& hello) {
   writer.blob(cut(hello.sender_name, core::member_name_bytes_max));
   writer.blob(cut(hello.sender_address, advertised_address_bytes_max));
   write_run(writer, hello.run, hello.takes_part, hello.testimony);
+  write_closure(writer, hello.closure);
   WW_ASSERT(out.size() <= handshake_payload_bytes_max);
   return out;
 }
@@ -79,6 +95,7 @@ base::Result<Hello> decode_hello(std::string_view bytes) {
   hello.sender_name = reader.blob(core::member_name_bytes_max);
   hello.sender_address = reader.blob(advertised_address_bytes_max);
   if (reader.ok() && !reader.at_end()) read_run(reader, hello.run, hello.takes_part, hello.testimony);
+  hello.closure = read_closure(reader);
   if (!reader.ok()) return Errc::malformed;
   if (channel < static_cast<std::uint8_t>(Channel::raft)) return Errc::malformed;
   if (channel > static_cast<std::uint8_t>(Channel::snapshot)) return Errc::malformed;
@@ -101,6 +118,7 @@ std::string encode(const HelloReply& reply) {
   writer.blob(cut(reply.address, advertised_address_bytes_max));
   write_run(writer, reply.run, reply.takes_part, reply.testimony);
   writer.u64(reply.known_incarnation.value);
+  write_closure(writer, reply.closure);
   WW_ASSERT(out.size() <= handshake_payload_bytes_max);
   return out;
 }
@@ -119,6 +137,7 @@ base::Result<HelloReply> decode_hello_reply(std::string_view bytes) {
   if (reader.ok() && !reader.at_end()) {
     read_run(reader, reply.run, reply.takes_part, reply.testimony);
     reply.known_incarnation = base::Incarnation(reader.u64());
+    reply.closure = read_closure(reader);
   }
   if (!reader.ok()) return Errc::malformed;
   if (reply.node.is_zero()) return Errc::malformed;
@@ -151,7 +170,7 @@ base::Result<Refusal> decode_refusal(std::string_view bytes) {
   refusal.text = reader.blob(refusal_text_bytes_max);
   if (!reader.ok()) return Errc::malformed;
   if (reason < static_cast<std::uint8_t>(RefusalReason::malformed)) return Errc::malformed;
-  if (reason > static_cast<std::uint8_t>(RefusalReason::copied)) return Errc::malformed;
+  if (reason > static_cast<std::uint8_t>(RefusalReason::plain_text)) return Errc::malformed;
   refusal.reason = static_cast<RefusalReason>(reason);
   return refusal;
 }
@@ -178,6 +197,8 @@ std::string_view to_string(RefusalReason reason) {
       return "undecided";
     case RefusalReason::copied:
       return "copied";
+    case RefusalReason::plain_text:
+      return "plain text";
   }
   return "unknown";
 }
@@ -216,6 +237,8 @@ base::Errc to_errc(RefusalReason reason) {
       return Errc::too_many_requests;
     case RefusalReason::copied:
       return Errc::stale_incarnation;
+    case RefusalReason::plain_text:
+      return Errc::not_trusted;
   }
   return Errc::malformed;
 }

@@ -16,9 +16,9 @@ constexpr base::Duration refusal_line_interval = base::seconds(600);  // of one 
 // One connection. After the handshake it registers itself as its sender's current one, and it leaves the register when
 // it ends.
 struct PeerAcceptor::Session {
-  Session(PeerAcceptor& acceptor, TcpSocket socket, std::string_view head)
+  Session(PeerAcceptor& acceptor, Stream accepted, std::string_view head)
       : owner(acceptor),
-        stream(std::move(socket), head, handshake_payload_bytes_max),
+        stream(std::move(accepted), head, handshake_payload_bytes_max),
         deadline(acceptor.watchdog_, [this] { abort_connection(stream.socket()); }) {
     owner.sessions_.insert(this);
   }
@@ -58,7 +58,7 @@ PeerAcceptor::~PeerAcceptor() { WW_ASSERT_MSG(sessions_.empty(), "the acceptor o
 
 Awaitable<void> PeerAcceptor::serve(Stream stream, std::string head) {
   if (is_closed_) co_return;
-  Session session(*this, std::move(stream.socket()), head);
+  Session session(*this, std::move(stream), head);
   session.deadline.arm(options_.handshake_timeout);
   {
     const SilentConnections::Entry stranger(strangers_, session.stream.socket());
@@ -79,6 +79,12 @@ Awaitable<bool> PeerAcceptor::shake_hands(Session* session) {
     ++counters_.bad_frames;
     co_return false;
   }
+  // Before anything that the hello says is noted anywhere.
+  const bool is_encrypted = session->stream.stream().is_encrypted();
+  if (!is_encrypted && !options_.gate->accepts_plain()) {
+    co_await refuse(session, refuse_plain_text(*frame));
+    co_return false;
+  }
   const auto self = handler_.identity();
   const LastHeard last_heard = [this](base::NodeId member, base::RunId run) { return this->last_heard(member, run); };
   auto decision = on_first_frame(*frame, self, {now(), runs_, last_heard});
@@ -96,12 +102,15 @@ Awaitable<bool> PeerAcceptor::shake_hands(Session* session) {
   auto& accepted = std::get<Accepted>(decision);
   session->peer = std::move(accepted.peer);
   session->peer.source = remote_address(session->stream.socket());
+  session->peer.is_encrypted = is_encrypted;
   session->self = self.node;
   session->has_shaken_hands = true;
   ++session_count_;
   ++counters_.accepted;
   take_over(*session);
   session->heard_at = now();
+  options_.gate->on_met(session->peer);
+  if (is_encrypted) accepted.reply.closure = options_.gate->closure();
   handler_.on_hello(session->peer);
   accepted.reply.testimony = handler_.testimony_for(session->peer.node);
   const auto sent = co_await session->stream.write(encode_frame(FrameType::hello_reply, encode(accepted.reply)));
@@ -161,6 +170,12 @@ void PeerAcceptor::end(Session& session) {
 void PeerAcceptor::close_sessions(base::NodeId sender) {
   for (auto* session : sessions_) {
     if (session->peer.node == sender) end(*session);
+  }
+}
+
+void PeerAcceptor::close_plain_sessions() {
+  for (auto* session : sessions_) {
+    if (session->has_shaken_hands && !session->peer.is_encrypted) end(*session);
   }
 }
 

@@ -16,6 +16,7 @@
 #include "core/messages.hpp"
 #include "net/peer/frame_stream.hpp"
 #include "net/peer/handshake.hpp"
+#include "net/peer/peer_gate.hpp"
 #include "net/peer/run_table.hpp"
 #include "net/peer/snapshot_receiver.hpp"
 #include "net/silent_connections.hpp"
@@ -57,6 +58,7 @@ struct PeerAcceptorOptions {
   base::Duration idle_timeout = base::seconds(10);      // the dialler pings each second
   base::Duration exchange_timeout = base::seconds(10);  // on_bootstrap and writing its answer
   SnapshotReceiverOptions snapshot;
+  PeerGate* gate = plain_gate();
 };
 
 struct PeerAcceptorCounters {
@@ -90,6 +92,8 @@ class PeerAcceptor final : public StreamHandler {
   [[nodiscard]] std::set<base::NodeId> senders() const;
   // Ends the connection of a member that was removed.
   void close_sessions(base::NodeId sender);
+  // The gate accepts plain text no more.
+  void close_plain_sessions();
 
  private:
   struct Session;

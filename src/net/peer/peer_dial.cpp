@@ -1,5 +1,8 @@
 #include "net/peer/peer_dial.hpp"
 
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -11,25 +14,59 @@ namespace {
 // If a name has more addresses, the next attempt may try others.
 constexpr std::size_t addresses_per_dial_max = 8;
 
-Awaitable<base::Result<DialOutcome>> connect_and_shake_hands(Endpoint endpoint, Hello hello) {
-  const auto executor = co_await asio::this_coro::executor;
-  TcpSocket socket(executor);
+Awaitable<base::Result<Stream>> connect_plain(Endpoint endpoint) {
+  TcpSocket socket(co_await asio::this_coro::executor);
   const auto [error] = co_await socket.async_connect(endpoint, as_result);
   if (error) co_return error;
-  auto stream = std::make_unique<FrameStream>(std::move(socket), std::string_view(), handshake_payload_bytes_max);
-  const auto sent = co_await stream->write(encode_frame(FrameType::hello, encode(hello)));
-  if (sent.has_error()) co_return sent.error();
-  const auto frame = co_await stream->read_frame();
-  if (frame.has_error()) co_return frame.error();
-  auto decision = decide_reply(*frame, hello);
-  if (decision.has_error()) co_return decision.error();
-  if (auto* refusal = std::get_if<Refusal>(&*decision)) co_return DialOutcome(std::move(*refusal));
-  co_return DialOutcome(DialedPeer{.peer = std::move(std::get<PeerInfo>(*decision)), .stream = std::move(stream)});
+  co_return Stream(std::move(socket));
 }
 
-Awaitable<base::Result<std::string>> ask(Endpoint endpoint, Hello hello, std::string payload,
+error_code report_failure(error_code error, const Stream& stream, const Endpoint& endpoint, PeerGate* gate) {
+  if (error == asio::error::eof) return base::Errc::connection_lost;
+  if (openssl_code_of(error) == 0) return error;
+  gate->on_distrust(describe(endpoint), stream.member_problem(error));
+  return base::Errc::not_trusted;
+}
+
+Awaitable<base::Result<Stream>> connect_to_peer(Endpoint endpoint, PeerGate* gate) {
+  auto stream = co_await connect_plain(endpoint);
+  if (!stream || !gate->tls()) co_return stream;
+  const auto opened = co_await stream->connect_tls(gate->tls());
+  if (opened) co_return stream;
+  // A member without credentials, of any version, answers in HTTP. One with the wrong credentials gets no second try.
+  const error_code error = opened.error();
+  const bool lacks_tls = ERR_GET_REASON(openssl_code_of(error)) == SSL_R_WRONG_VERSION_NUMBER;
+  if (lacks_tls && gate->may_dial_plain()) co_return co_await connect_plain(endpoint);
+  co_return report_failure(error, *stream, endpoint, gate);
+}
+
+Awaitable<base::Result<DialOutcome>> connect_and_shake_hands(Endpoint endpoint, Hello hello, PeerGate* gate) {
+  auto connected = co_await connect_to_peer(endpoint, gate);
+  if (!connected) co_return connected.error();
+  const bool is_encrypted = connected->is_encrypted();
+  if (is_encrypted) hello.closure = gate->closure();
+  auto stream = std::make_unique<FrameStream>(std::move(*connected), std::string_view(), handshake_payload_bytes_max);
+  const auto sent = co_await stream->write(encode_frame(FrameType::hello, encode(hello)));
+  if (sent.has_error()) co_return sent.error();
+  // In TLS 1.3 a dialler hears only now that its certificate was refused.
+  const auto frame = co_await stream->read_frame();
+  if (frame.has_error()) co_return report_failure(frame.error(), stream->stream(), endpoint, gate);
+  if (!is_encrypted && !gate->may_dial_plain()) co_return base::Errc::not_trusted;  // closed meanwhile
+  auto decision = decide_reply(*frame, hello);
+  if (decision.has_error()) co_return decision.error();
+  if (auto* refusal = std::get_if<Refusal>(&*decision)) {
+    if (refusal->reason == RefusalReason::plain_text) gate->on_distrust(describe(endpoint), refusal->text);
+    co_return DialOutcome(std::move(*refusal));
+  }
+  PeerInfo& peer = std::get<PeerInfo>(*decision);
+  peer.is_encrypted = is_encrypted;
+  gate->on_met(peer);
+  co_return DialOutcome(DialedPeer{.peer = std::move(peer), .stream = std::move(stream)});
+}
+
+Awaitable<base::Result<std::string>> ask(Endpoint endpoint, Hello hello, std::string payload, PeerGate* gate,
                                          std::function<void(const PeerInfo&)> on_met) {
-  auto outcome = co_await connect_and_shake_hands(endpoint, std::move(hello));
+  auto outcome = co_await connect_and_shake_hands(endpoint, std::move(hello), gate);
   if (outcome.has_error()) co_return outcome.error();
   if (const auto* refusal = std::get_if<Refusal>(&*outcome)) co_return to_errc(refusal->reason);
   if (on_met) on_met(std::get<DialedPeer>(*outcome).peer);
@@ -45,15 +82,15 @@ Awaitable<base::Result<std::string>> ask(Endpoint endpoint, Hello hello, std::st
 
 }  // namespace
 
-Awaitable<base::Result<DialOutcome>> dial_peer(Endpoint endpoint, Hello hello, base::Duration timeout) {
-  co_return co_await with_timeout(connect_and_shake_hands(endpoint, std::move(hello)), timeout);
+Awaitable<base::Result<DialOutcome>> dial_peer(Endpoint endpoint, Hello hello, base::Duration timeout, PeerGate* gate) {
+  co_return co_await with_timeout(connect_and_shake_hands(endpoint, std::move(hello), gate), timeout);
 }
 
 Awaitable<base::Result<DialedPeer>> dial_any(std::vector<Endpoint> endpoints, Hello hello, base::Duration timeout,
-                                             std::function<void(const Refusal&)> on_refused) {
+                                             PeerGate* gate, std::function<void(const Refusal&)> on_refused) {
   error_code last = base::Errc::not_found;
   for (std::size_t i = 0; i < std::min(endpoints.size(), addresses_per_dial_max); ++i) {
-    auto outcome = co_await dial_peer(endpoints[i], hello, timeout);
+    auto outcome = co_await dial_peer(endpoints[i], hello, timeout, gate);
     if (outcome.has_error()) {
       last = outcome.error();
     } else if (const auto* refusal = std::get_if<Refusal>(&*outcome)) {
@@ -67,10 +104,12 @@ Awaitable<base::Result<DialedPeer>> dial_any(std::vector<Endpoint> endpoints, He
 }
 
 Awaitable<base::Result<std::string>> exchange(Endpoint endpoint, Hello hello, std::string payload,
-                                              base::Duration timeout, std::function<void(const PeerInfo&)> on_met) {
+                                              base::Duration timeout, PeerGate* gate,
+                                              std::function<void(const PeerInfo&)> on_met) {
   if (payload.size() > bootstrap_payload_bytes_max) co_return base::Errc::limit_exceeded;
   hello.channel = Channel::discovery;
-  co_return co_await with_timeout(ask(endpoint, std::move(hello), std::move(payload), std::move(on_met)), timeout);
+  co_return co_await with_timeout(ask(endpoint, std::move(hello), std::move(payload), gate, std::move(on_met)),
+                                  timeout);
 }
 
 }  // namespace whitewater::net

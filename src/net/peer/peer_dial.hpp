@@ -1,4 +1,4 @@
-// Dialling a peer: connect, send the hello, read the answer. Used by PeerLink for its lasting connections and by
+// Dialling a peer: connect, TLS if `gate` has it, the hello, the answer. Used by PeerLink for its lasting connections and by
 // discovery for its one-question exchanges. Every wait is bounded by `timeout`.
 #pragma once
 
@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "net/peer/frame_stream.hpp"
-#include "net/peer/handshake.hpp"
+#include "net/peer/peer_gate.hpp"
 
 namespace whitewater::net {
 
@@ -20,18 +20,20 @@ struct DialedPeer {
 // Connected, or refused by the peer with a reason. Failures of the network are the Result's error.
 using DialOutcome = std::variant<DialedPeer, Refusal>;
 
-Awaitable<base::Result<DialOutcome>> dial_peer(Endpoint endpoint, Hello hello, base::Duration timeout);
+Awaitable<base::Result<DialOutcome>> dial_peer(Endpoint endpoint, Hello hello, base::Duration timeout,
+                                               PeerGate* gate = plain_gate());
 
 // Tries each address in turn, at most 8, until one shakes hands, because a name may still lead to where the peer was
 // before. Otherwise returns the last one's error, or its refusal as an Errc; not_found without addresses. `on_refused`
 // is called with every refusal.
 Awaitable<base::Result<DialedPeer>> dial_any(std::vector<Endpoint> endpoints, Hello hello, base::Duration timeout,
-                                             std::function<void(const Refusal&)> on_refused = {});
+                                             PeerGate* gate, std::function<void(const Refusal&)> on_refused = {});
 
 // Discovery's question: dial, send `payload` in one bootstrap frame, await the answering frame, close. `hello.channel`
 // is set to discovery. A refusal comes back as its Errc (wrong_cluster, wrong_receiver, self_connection, ...). `on_met`
 // is called as soon as the peer has shaken hands.
 Awaitable<base::Result<std::string>> exchange(Endpoint endpoint, Hello hello, std::string payload,
-                                              base::Duration timeout, std::function<void(const PeerInfo&)> on_met = {});
+                                              base::Duration timeout, PeerGate* gate = plain_gate(),
+                                              std::function<void(const PeerInfo&)> on_met = {});
 
 }  // namespace whitewater::net

@@ -85,10 +85,11 @@ Awaitable<base::Result<DialedPeer>> PeerLink::dial() {
   auto addresses = co_await with_timeout(owner_.resolve(peer_), options_.resolve_timeout);
   if (addresses.has_error()) co_return addresses.error();
   const auto hello = make_hello(owner_.identity(), options_.channel, peer_.id, owner_.testimony_for(peer_.id));
-  co_return co_await dial_any(std::move(*addresses), hello, options_.dial_timeout, [this](const Refusal& refusal) {
-    ++counters_.refusals;
-    owner_.on_link_refused(peer_.id, refusal);
-  });
+  co_return co_await dial_any(std::move(*addresses), hello, options_.dial_timeout, options_.gate,
+                              [this](const Refusal& refusal) {
+                                ++counters_.refusals;
+                                owner_.on_link_refused(peer_.id, refusal);
+                              });
 }
 
 Awaitable<void> PeerLink::serve(DialedPeer dialed) {
@@ -125,6 +126,7 @@ void PeerLink::on_connected(const DialedPeer& dialed) {
              {{"peer", base::to_hex(peer_.id)},
               {"name", dialed.peer.name},
               {"channel", to_string(options_.channel)},
+              {"tls", is_encrypted() ? "yes" : "no"},
               {"peer_incarnation", dialed.peer.incarnation.value}});
   owner_.on_link_up(dialed.peer);
 }
@@ -149,6 +151,7 @@ Awaitable<void> PeerLink::write_loop(FrameStream* stream) {
   stream->decoder().set_payload_bytes_max(handshake_payload_bytes_max);
   for (;;) {
     while (queue_.empty() && !is_ping_due_) co_await wake_writer_.wait();
+    if (!is_encrypted() && !options_.gate->may_dial_plain()) fail(base::Errc::not_trusted);
     fill_batch();
     const auto written = co_await stream->write(&batch_);
     if (written.has_error()) fail(written.error());

@@ -15,6 +15,7 @@
 #include "core/messages.hpp"
 #include "net/event.hpp"
 #include "net/peer/peer_dial.hpp"
+#include "net/peer/peer_gate.hpp"
 #include "net/peer/send_queue.hpp"
 #include "net/task_group.hpp"
 
@@ -32,6 +33,7 @@ struct PeerLinkOptions {
   base::Duration idle_timeout = base::seconds(5);        // nothing heard for so long: the connection is dead
   base::Duration stale_after = base::milliseconds(500);  // a message that waited longer for a connection is not sent
   std::size_t write_bytes_max = 1UL << 20;               // one gathered write
+  PeerGate* gate = plain_gate();
 };
 
 struct PeerLinkCounters {
@@ -82,6 +84,9 @@ class PeerLink {
   void redial_soon();
 
   [[nodiscard]] bool is_connected() const { return is_connected_; }
+  // Only while it is connected.
+  [[nodiscard]] bool is_encrypted() const { return stream_->stream().is_encrypted(); }
+  [[nodiscard]] base::Instant connected_at() const { return connected_at_; }
   [[nodiscard]] base::NodeId peer() const { return peer_.id; }
   [[nodiscard]] PeerLinkCounters counters() const;
 

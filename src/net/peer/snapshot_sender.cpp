@@ -164,7 +164,7 @@ Awaitable<base::Result<base::Index>> send_snapshot(std::vector<Endpoint> endpoin
   WW_ASSERT(options.window_chunks <= window_chunks_max);
   *progress = {};
   hello.channel = Channel::snapshot;
-  auto dialed = co_await dial_any(std::move(endpoints), std::move(hello), options.dial_timeout);
+  auto dialed = co_await dial_any(std::move(endpoints), std::move(hello), options.dial_timeout, options.gate);
   if (dialed.has_error()) co_return dialed.error();
   // The handshake's bound stays: the receiver sends nothing larger.
   Sending sending(std::move(dialed->stream), *source, *progress, options);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "net/peer/handshake.hpp"
+#include "net/peer/peer_gate.hpp"
 #include "net/peer/snapshot_message.hpp"
 #include "net/reactor.hpp"
 
@@ -41,6 +42,7 @@ struct SnapshotSendOptions {
   base::Duration offer_timeout = base::seconds(30);     // until the offer is answered
   base::Duration idle_timeout = base::seconds(20);      // for writing a frame, and for the next acknowledgement
   base::Duration install_timeout = base::seconds(120);  // from the last acknowledgement to the outcome
+  PeerGate* gate = plain_gate();
 };
 
 // Readable while send_snapshot runs.

@@ -1,0 +1,39 @@
+#include "cluster/closure_fsm.hpp"
+
+#include <algorithm>
+
+namespace whitewater::cluster {
+
+ClosureFsm::ClosureFsm(base::ClusterId cluster, runtime::ClosureNote note)
+    : note_(note.cluster == cluster ? note : runtime::ClosureNote()), is_known_open_(!cluster.is_zero()) {}
+
+void ClosureFsm::on_store(base::ClusterId cluster, const StoredClosure& store, std::int64_t unix_s) {
+  if (note_.cluster != cluster) note_ = {};
+  applied_ = store.applied;
+  if (store.applied <= note_.as_of) return;
+  if (store.is_closed) {
+    if (!note_.is_closed) note_ = {cluster, true, store.applied, 0};
+  } else if (note_.is_closed || store.changed_at > note_.as_of) {
+    note_ = {cluster, false, store.applied, unix_s + stays_open_seconds};
+    is_known_open_ = true;
+  }
+}
+
+void ClosureFsm::on_met(base::ClusterId cluster, const net::PeerInfo& peer) {
+  if (!cluster.is_zero() && !peer.cluster.is_zero() && peer.cluster != cluster) return;
+  // Unless this member accepts plain text already, it has dialled this peer itself.
+  if (!peer.is_encrypted) is_known_open_ = true;
+  if (!peer.is_encrypted || peer.cluster.is_zero() || peer.closure.as_of.is_zero()) return;
+  if (!peer.closure.is_closed) {
+    is_known_open_ = true;
+  } else if (!note_.is_closed && peer.closure.as_of > std::max(note_.as_of, applied_)) {
+    note_ = {peer.cluster, true, peer.closure.as_of, 0};
+  }
+}
+
+net::Closure ClosureFsm::closure() const {
+  if (!is_closed() && !is_known_open_) return {};
+  return {is_closed(), std::max(note_.as_of, applied_)};
+}
+
+}  // namespace whitewater::cluster

@@ -1,0 +1,15 @@
+// Origin: what a connection has proved about its other end. A value, shared by the connection's requests.
+#pragma once
+
+#include <string>
+
+namespace whitewater::net {
+
+struct Origin {
+  std::string address{};      // IP address
+  std::string common_name{};  // of a client's verified certificate
+  bool is_encrypted = false;
+  bool is_member = false;  // holds the members' secret, or a member's certificate
+};
+
+}  // namespace whitewater::net

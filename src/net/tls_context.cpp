@@ -1,0 +1,159 @@
+#include "net/tls_context.hpp"
+
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "net/keys.hpp"
+
+namespace whitewater::net {
+namespace {
+
+using RevocationList = std::unique_ptr<X509_CRL, Freed<X509_CRL_free>>;
+
+struct ContextOwner {
+  std::unique_ptr<SSL_CTX, Freed<SSL_CTX_free>> context;
+  std::function<bool(X509_STORE_CTX*)> verify;
+};
+
+// A list counts for the authority that signed it, also when it is old: what it names stays withdrawn. An authority
+// without a list has withdrawn nothing.
+int accept_missing_list(int is_trusted, X509_STORE_CTX* chain) {
+  if (is_trusted != 0) return 1;
+  const int error = X509_STORE_CTX_get_error(chain);
+  if (error != X509_V_ERR_UNABLE_TO_GET_CRL && error != X509_V_ERR_CRL_HAS_EXPIRED) return 0;
+  X509_STORE_CTX_set_error(chain, X509_V_OK);
+  return 1;
+}
+
+std::int64_t expiry_of(const Certificate& certificate) {
+  const std::unique_ptr<ASN1_TIME, Freed<ASN1_TIME_free>> epoch(ASN1_TIME_set(nullptr, 0));
+  int days = 0;
+  int seconds = 0;
+  ASN1_TIME_diff(&days, &seconds, epoch.get(), X509_get0_notAfter(certificate.get()));
+  return std::int64_t{days} * 86'400 + seconds;
+}
+
+// A certificate is worth no more than the authority that issued it.
+std::int64_t first_expiry(const TlsTexts& texts) {
+  const auto chain = certificates_in(texts.certificates);
+  if (chain.empty()) return 0;
+  const std::int64_t own = expiry_of(*std::ranges::min_element(chain, {}, expiry_of));
+  std::int64_t of_issuer = 0;
+  for (const Certificate& authority : certificates_in(texts.authorities)) {
+    if (X509_check_issued(authority.get(), chain.back().get()) != X509_V_OK) continue;
+    of_issuer = std::max(of_issuer, expiry_of(authority));
+  }
+  return of_issuer == 0 ? own : std::min(own, of_issuer);
+}
+
+// Each of these three returns what is wrong, or nothing.
+std::string use_certificate(SSL_CTX* context, const TlsTexts& texts) {
+  const auto chain = certificates_in(texts.certificates);
+  if (chain.empty()) return "the certificate: the file holds none in PEM form, or a damaged one";
+  const Key key = private_key_in(texts.key);
+  if (!key) return "the private key: the file holds none in PEM form and without a password";
+  if (X509_check_private_key(chain.front().get(), key.get()) != 1)
+    return "the private key: it is another certificate's";
+  bool is_used = SSL_CTX_use_cert_and_key(context, chain.front().get(), key.get(), nullptr, 1) == 1;
+  for (std::size_t i = 1; is_used && i < chain.size(); ++i)
+    is_used = SSL_CTX_add1_chain_cert(context, chain[i].get()) == 1;
+  return is_used ? std::string() : "the certificate: " + last_reason();
+}
+
+std::string use_authorities(X509_STORE* store, const std::string& pem) {
+  const auto authorities = certificates_in(pem);
+  if (authorities.empty()) return "the authorities: the files hold none in PEM form, or a damaged one";
+  for (const Certificate& authority : authorities) X509_STORE_add_cert(store, authority.get());
+  // An intermediate authority may stand there without its root. Beside a root it is checked like any other.
+  const auto is_root = [](const Certificate& one) { return X509_self_signed(one.get(), 0) == 1; };
+  if (std::ranges::none_of(authorities, is_root)) X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
+  return {};
+}
+
+std::string use_revocations(X509_STORE* store, const std::string& text) {
+  X509_STORE_set_flags(store, X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL);
+  if (const RevocationList der{d2i_X509_CRL_bio(bio_of(text).get(), nullptr)}) {
+    X509_STORE_add_crl(store, der.get());
+    return {};
+  }
+  const Bio reader = bio_of(text);
+  std::size_t lists = 0;
+  while (const auto list = RevocationList(PEM_read_bio_X509_CRL(reader.get(), nullptr, no_password, nullptr))) {
+    if (X509_STORE_add_crl(store, list.get()) == 1) ++lists;
+  }
+  const bool is_whole = lists > 0 && ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
+  return is_whole ? "" : "the revocation list: the file holds none, or a damaged one";
+}
+
+}  // namespace
+
+TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX*)> verify) {
+  const auto owner = std::make_shared<ContextOwner>();
+  owner->context.reset(SSL_CTX_new(TLS_method()));
+  owner->verify = std::move(verify);
+  SSL_CTX* context = owner->context.get();
+  WW_ASSERT(context != nullptr);
+  // A resumed session would skip the check of the other side's certificate, which may be withdrawn by now.
+  SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+  SSL_CTX_set_options(context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE);
+  SSL_CTX_set_num_tickets(context, 0);
+  SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN);
+  if (!texts.authorities.empty() || !texts.secrets.empty()) {
+    SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, accept_missing_list);
+  }
+  const auto on_chain = [](X509_STORE_CTX* chain, void* of) {
+    return static_cast<ContextOwner*>(of)->verify(chain) ? 1 : 0;
+  };
+  SSL_CTX_set_cert_verify_callback(context, on_chain, owner.get());
+
+  X509_STORE* store = SSL_CTX_get_cert_store(context);
+  std::string problem;
+  if (texts.secrets.empty() || !texts.certificates.empty()) problem = use_certificate(context, texts);
+  if (problem.empty() && !texts.authorities.empty()) problem = use_authorities(store, texts.authorities);
+  if (problem.empty() && !texts.revocations.empty()) problem = use_revocations(store, texts.revocations);
+  ERR_clear_error();
+  if (!problem.empty()) return {.problem = std::move(problem)};
+  return {.context = SharedContext(owner, context), .expires_unix_s = first_expiry(texts)};
+}
+
+bool verify_chain(X509_STORE_CTX* chain, const std::function<bool(X509*)>& is_named) {
+  if (X509_verify_cert(chain) != 1) return false;
+  if (is_named(X509_STORE_CTX_get0_cert(chain))) return true;
+  X509_STORE_CTX_set_error(chain, X509_V_ERR_HOSTNAME_MISMATCH);
+  return false;
+}
+
+bool is_valid_for(X509* certificate, const std::vector<std::string>& hosts) {
+  constexpr unsigned flags = X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS;
+  return std::ranges::any_of(hosts, [&](std::string host) {
+    if (host.ends_with('.')) host.pop_back();
+    if (host.empty() || host.starts_with('.')) return false;  // OpenSSL would take it for a whole domain
+    return X509_check_ip_asc(certificate, host.c_str(), 0) == 1 ||
+           X509_check_host(certificate, host.data(), host.size(), flags, nullptr) == 1;
+  });
+}
+
+std::string common_name_of(const X509* certificate) {
+  const X509_NAME* subject = X509_get_subject_name(certificate);
+  const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
+  if (at < 0 || X509_NAME_get_index_by_NID(subject, NID_commonName, at) >= 0) return {};
+  unsigned char* text = nullptr;
+  const int size = ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
+  std::string name(text, text + std::max(size, 0));
+  OPENSSL_free(text);
+  return name;
+}
+
+int choose_protocol(const std::string& own, const unsigned char* offered, unsigned int offered_size,
+                    const unsigned char** chosen, unsigned char* chosen_size) {
+  unsigned char* found = nullptr;
+  const int result = SSL_select_next_proto(&found, chosen_size, bytes_of(own), static_cast<unsigned>(own.size()),
+                                           offered, offered_size);
+  *chosen = found;
+  return result == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
+}
+
+}  // namespace whitewater::net

@@ -1,0 +1,48 @@
+// What the TLS of clients (server_tls.hpp) and that of members (member_tls.hpp) share: from the texts of their files to
+// OpenSSL's context, and the checks of the other side's certificate. Reads no file and opens no socket. Any thread.
+#pragma once
+
+#include <openssl/types.h>
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace whitewater::net {
+
+// PEM texts, but for the last.
+struct TlsTexts {
+  std::string certificates{};  // the own one first, then the authorities between it and the root
+  std::string key{};
+  std::string authorities{};  // the other side needs a certificate of one of them; empty: none is asked for
+  std::string revocations{};  // certificates that the authorities have withdrawn, also in DER; empty: none
+  std::string secrets{};      // of members, one on each line
+  friend bool operator==(const TlsTexts&, const TlsTexts&) = default;
+};
+
+// Also owns what its callbacks use, so a connection keeps it until its handshake is over.
+using SharedContext = std::shared_ptr<SSL_CTX>;
+
+struct TlsContext {
+  SharedContext context{};          // null: the texts are not usable
+  std::string problem{};            // then why
+  std::int64_t expires_unix_s = 0;  // when the own certificate stops being valid; 0: there is none
+};
+
+// With the own certificate and the authorities, as far as the texts have them. `verify` judges the other side's
+// certificate where one is asked for.
+[[nodiscard]] TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX*)> verify);
+// Whether the chain leads to an authority, nothing in it has expired or is withdrawn, and `is_named` accepts its first.
+[[nodiscard]] bool verify_chain(X509_STORE_CTX* chain, const std::function<bool(X509*)>& is_named);
+// By its alternative names, for one of these DNS names or IP addresses.
+[[nodiscard]] bool is_valid_for(X509* certificate, const std::vector<std::string>& hosts);
+// Empty unless it has exactly one.
+[[nodiscard]] std::string common_name_of(const X509* certificate);
+
+// For ALPN's callback: the first of `own` that is offered. Both are lists as ALPN writes them.
+[[nodiscard]] int choose_protocol(const std::string& own, const unsigned char* offered, unsigned int offered_size,
+                                  const unsigned char** chosen, unsigned char* chosen_size);
+
+}  // namespace whitewater::net

@@ -1,0 +1,54 @@
+// TlsEngine: one side of a TLS connection without its socket. Unlike Asio's ssl::stream it takes all records that one read
+// has brought, and makes all records of a write at once: a batch costs one turn of the reactor, as it does in plain text.
+// Owned by a Stream.
+#pragma once
+
+#include <openssl/types.h>
+
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "net/reactor.hpp"
+#include "net/tls_context.hpp"
+
+namespace whitewater::net {
+
+class TlsEngine {
+ public:
+  TlsEngine(SharedContext context, bool is_server);
+
+  // Where the socket's next bytes may be read to.
+  [[nodiscard]] asio::mutable_buffer input() { return asio::buffer(input_); }
+  void on_input(std::size_t size) { on_input({input_.data(), size}); }
+  void on_input(std::string_view bytes);
+  // False without an error: more input is needed. Either way there may be output.
+  [[nodiscard]] bool shake_hands(error_code& error);
+  // Zero without an error: more input is needed. eof: the other side has said that no more comes.
+  [[nodiscard]] std::size_t decrypt(asio::mutable_buffer into, error_code& error);
+
+  // Takes as much as fits into the next output; returns how much.
+  std::size_t add(asio::const_buffer bytes);
+  void add_end();
+  // What is to be sent. It lasts until the next call.
+  [[nodiscard]] asio::const_buffer take_output(error_code& error);
+
+  [[nodiscard]] const SSL* native() const { return ssl_.get(); }
+
+ private:
+  // Nothing when the call only lacks input.
+  [[nodiscard]] error_code error_of(int result);
+
+  SharedContext context_;
+  std::unique_ptr<SSL, void (*)(SSL*)> ssl_;
+  std::string input_;
+  std::string unsealed_;
+  std::string output_;
+  error_code read_error_;  // waits until what came before it has been taken
+};
+
+// OpenSSL's code of an error of TLS; 0 for any other error.
+[[nodiscard]] unsigned long openssl_code_of(error_code error);
+
+}  // namespace whitewater::net

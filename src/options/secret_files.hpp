@@ -1,0 +1,37 @@
+// The files of certificates, keys, secrets and passwords that options name, for members and for client commands. Reads
+// them, blocking; does not judge what they hold.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "net/tls_context.hpp"
+
+namespace whitewater::options {
+
+// Paths, for the fields of net::TlsTexts.
+struct TlsFiles {
+  std::string certificates{};
+  std::string key{};
+  std::vector<std::string> authorities{};
+  std::string revocations{};
+  std::vector<std::string> secrets{};
+  [[nodiscard]] bool empty() const { return certificates.empty() && secrets.empty(); }
+};
+
+// The text of a file without a byte order mark and the end of its line.
+[[nodiscard]] std::string password_in(std::string text);
+
+class SecretReader {
+ public:
+  // Each returns nothing for an empty path. An empty file is a problem: it must not switch a check off.
+  [[nodiscard]] std::string read(const std::string& path);
+  [[nodiscard]] net::TlsTexts read(const TlsFiles& files);
+  // Of the first file that could not be read; empty: none.
+  [[nodiscard]] const std::string& problem() const { return problem_; }
+
+ private:
+  std::string problem_;
+};
+
+}  // namespace whitewater::options

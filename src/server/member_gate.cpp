@@ -1,0 +1,174 @@
+#include "server/member_gate.hpp"
+
+#include "kv/command_codec.hpp"
+#include "net/member_tls.hpp"
+#include "server/member_rows.hpp"
+#include "server/parts.hpp"
+
+namespace whitewater::server {
+namespace {
+
+constexpr base::Duration follow_interval = base::milliseconds(50);
+constexpr base::Duration opening_limit = base::seconds(8);
+constexpr base::Duration distrust_line_interval = base::seconds(60);
+constexpr base::Duration distrust_shown = base::seconds(10);
+
+}  // namespace
+
+MemberGate::MemberGate(Parts& parts)
+    : parts_(parts),
+      fsm_(parts.disk.identity->cluster(), parts.disk.notes->closure()),
+      lines_(1, distrust_line_interval) {
+  const options::Options& options = parts.options;
+  const options::TlsFiles files{options.peer_cert_file, options.peer_key_file, options.peer_trusted_ca_file,
+                                options.peer_crl_file, options.peer_secret_file};
+  const net::MemberNames names{options.peer_cert_allowed_cn, options.peer_cert_allowed_hostname,
+                               [this] { return known_hosts(); }};
+  const auto make = [names](const net::TlsTexts& texts) { return net::make_member_tls(texts, names); };
+  if (!files.empty()) files_.emplace("members", files, make, parts.sink);
+  follow(*parts.disk.store);
+  if (files_) return;
+  if (fsm_.is_closed()) {
+    throw base::FatalError(base::ExitCode::usage,
+                           "the members of this cluster must use TLS, and this one has neither peer_secret_file nor "
+                           "peer_cert_file. Start it with one. To do without TLS, run `whitewater peers open` then");
+  }
+  parts.sink.warn("net",
+                  "members do not prove themselves to each other: any process that reaches this port can speak as "
+                  "one. Give all members the same --peer-secret-file");
+}
+
+bool MemberGate::may_dial_plain() const {
+  return !files_ || (!parts_.options.peer_refuse_plain_text && !fsm_.is_closed());
+}
+
+void MemberGate::on_met(const net::PeerInfo& peer) {
+  const bool was_closed = fsm_.is_closed();
+  fsm_.on_met(parts_.host.cluster(), peer);
+  carry_out(was_closed);
+}
+
+void MemberGate::follow(const kv::Store& store) {
+  const bool was_closed = fsm_.is_closed();
+  fsm_.on_store(parts_.host.cluster(), {store.are_peers_closed(), store.applied_index(), store.closure_index()},
+                parts_.host.unix_seconds());
+  carry_out(was_closed);
+}
+
+void MemberGate::carry_out(bool was_closed) {
+  if (!files_) return;
+  parts_.disk.notes->store(fsm_.note());
+  if (was_closed == fsm_.is_closed()) return;
+  if (was_closed) return parts_.sink.warn("net", "the cluster was opened: members accept plain text from each other");
+  parts_.sink.info("net", "the cluster is closed: members must use TLS");
+  if (parts_.acceptor) parts_.acceptor->close_plain_sessions();
+}
+
+void MemberGate::on_distrust(const std::string& address, const std::string& cause) {
+  distrust_ = address + ": " + cause;
+  distrusted_at_ = net::now();
+  if (!lines_.take(distrusted_at_, distrust_)) return;
+  parts_.sink.warn("net", "no trust between this member and a peer", {{"cause", cause}, {"peer", address}});
+}
+
+void MemberGate::on_peers(const discovery::PeerSet& peers) {
+  discovered_.clear();
+  for (const discovery::Candidate& peer : peers.peers) {
+    discovered_.push_back(peer.address.host);
+    discovered_.insert(discovered_.end(), peer.addresses.begin(), peer.addresses.end());
+  }
+}
+
+std::vector<std::string> MemberGate::known_hosts() const {
+  std::vector<core::Member> members;
+  if (parts_.member) members = parts_.member->replica.node().configuration().members();
+  if (members.empty()) members = parts_.bootstrap->known_members();
+  std::set<std::string> addresses = parts_.member ? std::set<std::string>() : introduced_;
+  addresses.insert(parts_.advertise);
+  for (const core::Member& member : members) addresses.insert(member.name);
+  std::vector<std::string> hosts = discovered_;
+  for (const std::string& address : addresses) {
+    if (const auto place = discovery::parse_host_port(address)) hosts.push_back(place->host);
+  }
+  return hosts;
+}
+
+std::string MemberGate::members_without_tls() const {
+  std::string names;
+  for (const core::Member& member : parts_.member->replica.node().configuration().members()) {
+    const net::PeerLink* link = parts_.peers->link_to(member.id);
+    if (member.id == parts_.node() || (link != nullptr && link->is_encrypted())) continue;
+    names += (names.empty() ? "" : ", ") + member.name;
+  }
+  return names;
+}
+
+net::Awaitable<void> MemberGate::run() {
+  const runtime::ReplicaLoop& replica = parts_.member->replica;
+  while (true) {
+    follow(replica.store());
+    // A new leader may not have applied yet that an operator has opened the cluster.
+    const auto wants_to_close = [&] {
+      return replica.replica().is_leader() && !replica.store().are_peers_closed() &&
+             !fsm_.is_held_open(parts_.host.unix_seconds());
+    };
+    if (wants_to_close() && members_without_tls().empty() && co_await parts_.member->replica.read_barrier()) {
+      follow(replica.store());
+      if (wants_to_close()) (void)co_await close();
+    }
+    co_await net::sleep_for(follow_interval);
+  }
+}
+
+net::Awaitable<std::optional<api::Status>> MemberGate::propose(bool is_closed) {
+  const auto outcome = co_await parts_.member->replica.write(net::now(), kv::encode_command(kv::ClosePeers{is_closed}));
+  follow(parts_.member->replica.store());
+  co_return service::refusal_in(outcome);
+}
+
+net::Awaitable<std::optional<api::Status>> MemberGate::close() {
+  const std::string missing = members_without_tls();
+  if (missing.empty()) co_return co_await propose(true);
+  co_return api::Status{api::GrpcCode::failed_precondition,
+                        "the cluster can close once every member uses TLS; still missing: " + missing};
+}
+
+net::Awaitable<std::optional<api::Status>> MemberGate::open() {
+  if (auto refused = co_await propose(false)) co_return refused;
+  const base::Instant give_up = net::now() + opening_limit;
+  std::string missing;
+  do {
+    co_await net::sleep_for(4 * follow_interval);
+    missing.clear();
+    for (const api::MemberRow& row : co_await ask_all_rows(&parts_)) {
+      const bool is_ready = row.role != "unreachable" && row.peer_tls != "closed" && row.peer_tls != "opening";
+      if (!is_ready) missing += (missing.empty() ? "" : ", ") + row.name;
+    }
+    if (missing.empty()) co_return std::nullopt;
+  } while (net::now() < give_up);
+  co_return api::Status{api::GrpcCode::failed_precondition,
+                        "the cluster is open, but not ready for a rollback. These members are away, or have "
+                        "peer_refuse_plain_text: " +
+                            missing + ". Mend that, and run the command again"};
+}
+
+std::string MemberGate::state() const {
+  if (!files_) return "off";
+  if (!may_dial_plain()) return "closed";
+  const kv::Store* store = parts_.member ? &parts_.member->replica.store() : nullptr;
+  return store != nullptr && store->durable_applied_index() < store->closure_index() ? "opening" : "open";
+}
+
+api::DoctorInput::Security MemberGate::facts() const {
+  api::DoctorInput::Security facts;
+  facts.peer_tls = state();
+  if (files_) facts.of_members = files_->state();
+  if (net::now() - distrusted_at_ < distrust_shown) facts.distrust = distrust_;
+  facts.held_open_s = fsm_.note().open_until_unix_s - parts_.host.unix_seconds();
+  if (!parts_.member) return facts;
+  facts.without_tls = members_without_tls();
+  facts.has_auth = parts_.member->replica.store().auth().is_enabled();
+  return facts;
+}
+
+}  // namespace whitewater::server

@@ -1,0 +1,70 @@
+// MemberGate: who may speak to this process as a member. Holds the members' credentials, carries out what
+// cluster::ClosureFsm decides, and closes the cluster once every member has shown its credentials. Owned by Parts;
+// reactor thread.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "api/errors.hpp"
+#include "base/line_limiter.hpp"
+#include "cluster/closure_fsm.hpp"
+#include "discovery/candidate.hpp"
+#include "kv/store.hpp"
+#include "net/peer/peer_gate.hpp"
+#include "net/reactor.hpp"
+#include "server/watched_tls.hpp"
+
+namespace whitewater::server {
+
+struct Parts;
+
+class MemberGate final : public net::PeerGate {
+ public:
+  // After the disk is open. FatalError(usage) for files that are not usable, and for a closed cluster without any.
+  explicit MemberGate(Parts& parts);
+
+  net::SharedContext tls() const override { return files_ ? files_->context() : nullptr; }
+  bool may_dial_plain() const override;
+  bool accepts_plain() const override { return !files_ || (may_dial_plain() && fsm_.accepts_plain()); }
+  net::Closure closure() const override { return fsm_.closure(); }
+  void on_met(const net::PeerInfo& peer) override;
+  void on_distrust(const std::string& address, const std::string& cause) override;
+
+  // A certificate must be for the host of a member. These two tell of such hosts beside the configuration.
+  void on_peers(const discovery::PeerSet& peers);
+  void on_introduction_to(const std::string& address) { introduced_.insert(address); }
+
+  // Once there is a replica: follows its store, and closes the cluster as its leader. Until cancelled.
+  net::Awaitable<void> run();
+  // Refused while a member lacks TLS.
+  net::Awaitable<std::optional<api::Status>> close();
+  // Returns when every member is ready for a rollback.
+  net::Awaitable<std::optional<api::Status>> open();
+
+  // Null without credentials.
+  [[nodiscard]] WatchedTls* files() { return files_ ? &*files_ : nullptr; }
+  // api::MemberRow::peer_tls.
+  [[nodiscard]] std::string state() const;
+  [[nodiscard]] api::DoctorInput::Security facts() const;
+
+ private:
+  void follow(const kv::Store& store);
+  void carry_out(bool was_closed);
+  net::Awaitable<std::optional<api::Status>> propose(bool is_closed);
+  [[nodiscard]] std::string members_without_tls() const;
+  [[nodiscard]] std::vector<std::string> known_hosts() const;
+
+  Parts& parts_;
+  cluster::ClosureFsm fsm_;
+  std::optional<WatchedTls> files_;
+  std::vector<std::string> discovered_;  // hosts
+  std::set<std::string> introduced_;     // addresses; they count until there is a replica
+  base::LineLimiter lines_;
+  std::string distrust_;
+  base::Instant distrusted_at_;
+};
+
+}  // namespace whitewater::server

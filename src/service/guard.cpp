@@ -1,0 +1,127 @@
+#include "service/guard.hpp"
+
+#include <utility>
+
+namespace whitewater::service {
+namespace {
+
+constexpr base::Duration refusal_line_interval = base::seconds(60);  // of one cause, user and address
+
+bool is_member(const Caller& caller) { return caller.origin && caller.origin->is_member; }
+
+std::string source_of(const Caller& caller) { return caller.origin ? caller.origin->address : std::string(); }
+
+std::string name_of(const Caller& caller) {
+  if (!caller.actor.user.empty()) return caller.actor.user.substr(0, kv::auth_name_bytes_max);
+  return caller.actor.is_member || is_member(caller) ? "(member)" : "(anonymous)";
+}
+
+}  // namespace
+
+Need any_user(std::string_view call) {
+  return {call, [](const kv::Rights&) { return true; }, false};
+}
+
+Need administrator(std::string_view call) { return {call, &kv::Rights::is_administrator, false}; }
+
+api::Status refuse_before_auth() {
+  return {api::GrpcCode::unavailable, "etcdserver: authentication is being enabled; try again"};
+}
+
+Guard::Guard(GuardOptions options, Host& host, base::LogSink& sink)
+    : host_(host),
+      sink_(sink),
+      tokens_(std::move(options.tokens)),
+      takes_common_names_(options.takes_common_names),
+      lines_(1, refusal_line_interval) {}
+
+bool Guard::waits_for_auth() { return waits_for_auth_ && !host_.replica()->store().auth().was_ever_enabled(); }
+
+bool Guard::is_idle_for(const Caller& caller) {
+  const bool has_identity = !caller.token.empty() || is_member(caller) || takes_common_names_;
+  return !has_identity && !waits_for_auth_ && !host_.replica()->store().auth().is_enabled();
+}
+
+kv::Rights Guard::rights_of(const Caller& caller) {
+  const kv::Store& store = host_.replica()->store();
+  return {store.auth(), store.leases(), caller.actor};
+}
+
+net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, Need need) {
+  ReplicaAccess* replica = host_.replica();
+  if (replica == nullptr) co_return refuse_without_replica(host_);
+  Refusal refusal = check(*caller, need);
+  // This member may not have applied yet what the caller has seen at another: a new right, or that auth is enabled.
+  const bool may_be_behind = refusal || (!caller->token.empty() && !replica->store().auth().is_enabled());
+  if (may_be_behind && !replica->node().leader().is_zero()) {
+    (void)co_await replica->read_barrier();
+    refusal = check(*caller, need);
+  }
+  if (refusal) note_refusal(*caller, need.call, *refusal);
+  co_return refusal;
+}
+
+net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, std::string_view call, const kv::Command* command) {
+  return admit(caller, {call, [command](const kv::Rights& rights) { return !rights.refusal_of(*command); }});
+}
+
+Guard::Refusal Guard::check(Caller& caller, const Need& need) {
+  if (waits_for_auth() && !is_member(caller)) return refuse_before_auth();
+  if (caller.actor == kv::Actor()) {
+    if (auto refused = identify(caller, need)) return refused;
+  }
+  const kv::Rights rights = rights_of(caller);
+  if (const auto refused = rights.identity_refusal()) return api::to_status(*refused);
+  if (rights.is_administrator() || need.is_met(rights)) return std::nullopt;
+  return api::to_status(api::Error::permission_denied);
+}
+
+// A token comes before a certificate, as in etcd.
+Guard::Refusal Guard::identify(Caller& caller, const Need& need) {
+  const kv::Store& store = host_.replica()->store();
+  if (store.level() < kv::level_users) return std::nullopt;  // no command may carry an actor yet
+  if (caller.token.empty()) {
+    caller.actor.is_member = is_member(caller);
+    const bool is_named =
+        takes_common_names_ && caller.origin && caller.origin->common_name.size() <= kv::auth_name_bytes_max;
+    if (is_named) caller.actor.user = caller.origin->common_name;
+    return std::nullopt;
+  }
+  const kv::AuthSettings& settings = store.auth().settings();
+  if (!settings.is_enabled) return std::nullopt;
+  constexpr std::string_view scheme = "Bearer ";
+  std::string_view token = caller.token;
+  if (token.starts_with(scheme)) token.remove_prefix(scheme.size());
+  const auth::Claims* claims = tokens_.verify(token, settings.token_key, host_.unix_seconds());
+  if (claims == nullptr) return api::to_status(api::Error::invalid_auth_token);
+  if (need.is_for_keys && tokens_.options().jwt && claims->revision < settings.revision) {
+    return api::to_status(api::Error::old_auth_revision);
+  }
+  caller.actor = {claims->user, claims->revision};
+  return std::nullopt;
+}
+
+void Guard::note_refusal(const Caller& caller, std::string_view call, const api::Status& refusal) {
+  ++refusals_;
+  const std::string user = name_of(caller);
+  const std::string from = source_of(caller);
+  const auto left_out = lines_.take(net::now(), refusal.message + " " + user + " " + from);
+  if (!left_out) return;
+  std::vector<base::LogField> fields{{"cause", refusal.message}, {"call", call}, {"user", user}, {"from", from}};
+  if (*left_out != 0) fields.emplace_back("repeated", *left_out);
+  sink_.info("auth", "refused a client", std::move(fields));
+}
+
+Audit::Audit(Guard& guard, const Caller& caller, std::string_view call, std::vector<base::LogField> fields)
+    : sink_(guard.sink_), call_(call), fields_(std::move(fields)) {
+  fields_.emplace_back("by", name_of(caller));
+  fields_.emplace_back("from", source_of(caller));
+  std::erase_if(fields_, [](const base::LogField& field) { return field.value.empty(); });
+}
+
+Audit::~Audit() {
+  fields_.emplace_back("outcome", outcome_);
+  sink_.info(base::audit_component, std::string(call_), std::move(fields_));
+}
+
+}  // namespace whitewater::service

@@ -1,0 +1,95 @@
+// Guard: who a caller is, and whether it may do what it asks. Every method of a service asks it. Writes the log lines of
+// refusals and the audit lines. Owned by the server; reactor thread. The rules themselves are kv::Rights.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "auth/tokens.hpp"
+#include "base/line_limiter.hpp"
+#include "base/log_line.hpp"
+#include "kv/rights.hpp"
+#include "service/call.hpp"
+#include "service/host.hpp"
+
+namespace whitewater::service {
+
+struct GuardOptions {
+  auth::TokenOptions tokens{};
+  bool takes_common_names = false;  // of certificates, as the names of users
+};
+
+// What a call needs beside a known user.
+struct Need {
+  std::string_view call;  // for the log
+  std::function<bool(const kv::Rights&)> is_met;
+  bool is_for_keys = true;  // as in etcd, a JWT must then be as new as the auth revision
+};
+[[nodiscard]] Need any_user(std::string_view call);
+[[nodiscard]] Need administrator(std::string_view call);
+
+class Guard {
+ public:
+  using Refusal = std::optional<api::Status>;
+
+  Guard(GuardOptions options, Host& host, base::LogSink& sink);
+
+  // admit() would have nothing to do, so that the frequent calls may save its coroutine. There is a replica.
+  [[nodiscard]] bool is_idle_for(const Caller& caller);
+  // Sets the caller's actor. Nothing is awaited between the last check and the return. Also refuses without a replica.
+  net::Awaitable<Refusal> admit(Caller* caller, Need need);
+  // The same for a write, which the store checks again when it applies it. `command` outlives the call.
+  net::Awaitable<Refusal> admit(Caller* caller, std::string_view call, const kv::Command* command);
+  // Of a caller that was admitted before, by the store as it is now.
+  [[nodiscard]] kv::Rights rights_of(const Caller& caller);
+
+  // Auth is about to be enabled for the first time: until then only members are admitted.
+  void set_waits_for_auth(bool waits) { waits_for_auth_ = waits; }
+  [[nodiscard]] bool waits_for_auth();
+
+  void note_refusal(const Caller& caller, std::string_view call, const api::Status& refusal);
+  [[nodiscard]] std::uint64_t refusals() const { return refusals_; }
+  [[nodiscard]] auth::Tokens& tokens() { return tokens_; }
+
+ private:
+  friend class Audit;
+  [[nodiscard]] Refusal check(Caller& caller, const Need& need);
+  [[nodiscard]] Refusal identify(Caller& caller, const Need& need);
+
+  Host& host_;
+  base::LogSink& sink_;
+  auth::Tokens tokens_;
+  bool takes_common_names_;
+  bool waits_for_auth_ = false;
+  base::LineLimiter lines_;
+  std::uint64_t refusals_ = 0;
+};
+
+// The audit line of a change that a caller has asked for. It is written however the call ends: a change goes on when its
+// caller hangs up.
+class Audit {
+ public:
+  Audit(Guard& guard, const Caller& caller, std::string_view call, std::vector<base::LogField> fields = {});
+  ~Audit();
+  Audit(const Audit&) = delete;
+  Audit& operator=(const Audit&) = delete;
+
+  void set_outcome(const Guard::Refusal& refusal) { outcome_ = refusal ? refusal->message : "done"; }
+  template <class T>
+  void set_outcome(const base::Result<T>& result) {
+    outcome_ = result ? "done" : result.error().message();
+  }
+
+ private:
+  base::LogSink& sink_;
+  std::string_view call_;
+  std::vector<base::LogField> fields_;
+  std::string outcome_ = "unknown: the caller has gone";
+};
+
+// For a call that comes while Guard::waits_for_auth().
+[[nodiscard]] api::Status refuse_before_auth();
+
+}  // namespace whitewater::service

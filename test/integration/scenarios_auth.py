@@ -1,0 +1,153 @@
+"""Users, roles and rights, by etcdctl, the JSON gateway and our own commands."""
+import concurrent.futures
+import json
+import shutil
+import time
+
+from certificates import Authority, openssl
+from etcd_programs import Etcd, Etcdctl
+from harness import DEFAULTS, FAST, Cluster, b64, check, metric
+from scenarios_members_tls import SECRET, command, count_lines, make_secret, wait_closed, wait_for_line
+
+PASSWORD = "correct horse battery"
+ROOT = ("--user", f"root:{PASSWORD}")
+QUICK = {**FAST, "WHITEWATER_BCRYPT_COST": "4"}
+
+# Each line is run against etcd and against Whitewater. R is root, U a user with few rights.
+SCRIPT = """auth status | auth enable | user add root:r | user add root:r | user add u:p | user add c --no-password | user list | role add a
+role add a | user grant-role u b | user grant-role u a | role grant-permission a read k/ --prefix | role grant-permission a write w
+role grant-permission a readwrite m p | role grant-permission a read x --from-key | role grant-permission a read z y | role get a
+user get u | user get u --detail | user get nobody | role list | auth enable | R auth status | R role get root | put w 1 | U put w 1
+U put w 2 --prev-kv | U get w | U put n 1 | U get m p | U get m q | U get k/ --prefix | U get k --prefix | U del m p | U user get u
+U user get root | U role get a | U role get root | U user list | U auth disable | U compaction 1 | U alarm list | alarm list | lease list
+R user delete root | R user revoke-role root root | R role delete root | R user revoke-role u root | R role revoke-permission a m
+R role revoke-permission a m p | R role revoke-permission a w | R role revoke-permission a x --from-key | U put n 1 | R role delete a
+U user get u | R user delete u | U user get u | R auth disable | auth status | U put w 3"""
+
+
+def script():
+    users = {"R": "--user=root:r", "U": "--user=u:p"}
+    return [[users.get(word, word) for word in line.split()] for line in SCRIPT.replace("\n", "|").split("|")]
+
+
+def outcome(done):
+    return done.returncode, done.stdout, [line for line in done.stderr.splitlines() if line.startswith("Error")]
+
+
+def with_root(context, **more):
+    """The password's file is as Notepad saves it."""
+    (context.folder / "password").write_bytes(b"\xef\xbb\xbf" + PASSWORD.encode() + b"\r\n")
+    return {**QUICK, "WHITEWATER_ROOT_PASSWORD_FILE": str(context.folder / "password"), **more}
+
+
+def log_in(member, name="root", password=PASSWORD):
+    return member.ask("/v3/auth/authenticate", {"name": name, "password": password}).json["token"]
+
+
+def put_with(member, token):
+    return member.client().request("POST", "/v3/kv/put", json.dumps({"key": b64("a")}), {"Authorization": token})
+
+
+def scenario_as_etcd_answers(context):
+    """etcdctl gets the same answers from three members as from etcd, and our user, role and auth print what etcdctl prints."""
+    with Etcd(context.folder, "--bcrypt-cost", "4") as etcd:
+        expected = [outcome(Etcdctl(etcd.address).run(*line)) for line in script()]
+    with Cluster(context, environment=QUICK) as cluster:
+        cluster.start()
+        for line, wanted in zip(script(), expected):
+            found = outcome(Etcdctl(cluster.members).run(*line))
+            check(found == wanted, f"{line}: {found} instead of {wanted}")
+    with Cluster(context, environment=QUICK) as cluster:
+        cluster.start()
+        for line, (code, printed, _) in zip(script(), expected):
+            if {"user", "role", "auth"} & set(line):
+                found = command(context, cluster.members[1], *line, code=min(code, 1))
+                check(code != 0 or found == printed, f"whitewater {line}: {found!r} instead of {printed!r}")
+
+
+def scenario_root_from_a_file(context):
+    """With root's password in a file nobody is ever served without a user. Users survive the loss of a disk and a crash of all, the
+    members' secret is an administrator's, and no password reaches a disk or a log."""
+    beside = {SECRET: make_secret(context)}
+    with Cluster(context, environment=with_root(context, **beside, WHITEWATER_LOG_LEVEL="warn")) as cluster:
+        cluster.start()
+        first, second, third = cluster.members
+        check(first.ask("/v3/auth/user/add", {"name": "early"}).status == 400, "an anonymous client is served")
+        token = log_in(first)
+        wait_closed(cluster.members)
+        for path in ("/whitewater/members", "/whitewater/members?self=1", "/whitewater/doctor", "/whitewater/membership"):
+            check(first.get(path).status == 400, f"{path} without a user")
+        check("--user" in command(context, first, "get", "a", code=4), "the refusal names the flag")
+        check("--password-file" in command(context, first, "get", "a", "--user", "root", code=2), "a user without a password")
+        command(context, first, "user", "add", "app", "--interactive=false", "--user", "root", "--password-file", context.folder / "password",
+                stdin="a secret of app")
+        wait_for_line(first, "audit", "UserAdd", '"app"', '"root"')
+        app = {"WHITEWATER_USER": "app", "WHITEWATER_PASSWORD": "a secret of app"}
+        for line in (["drain"], ["member", "remove", third.name], ["put", "a", "b"]):
+            check("permission denied" in command(context, first, *line, environment=app, code=4), f"{line} without the right")
+        check("permission denied" in command(context, first, "watch", "a", environment=app, code=5), "a watch without the right")
+        command(context, first, "lock", "door", "/bin/true", *ROOT)
+
+        third.kill()
+        shutil.rmtree(third.data_dir)
+        for member in (first, second):
+            member.kill()
+        cluster.start(seconds=60)
+        check(all(put_with(member, token).status == 200 for member in cluster.members), "a token is good at every member")
+        command(context, first, "user", "passwd", "root", "--interactive=false", environment=beside, stdin="another\n")
+        check(all(put_with(member, token).status == 401 for member in cluster.members), "a token outlives its password")
+        command(context, third, "drain", environment=beside)
+        command(context, third, "drain", "--user", "root:another")
+        for path in cluster.folder.rglob("*"):
+            check(not path.is_file() or b"a secret of app" not in path.read_bytes(), f"{path} holds a password")
+
+
+def scenario_common_names_and_jwt(context):
+    """A certificate's common name is its user over gRPC and JSON alike, a token comes before it, and etcd's tokens are ours."""
+    authority, key = Authority(context.folder, "authority"), context.folder / "jwt.key"
+    openssl("genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-521", "-out", key)
+    jwt = f"jwt,sign-method=ES512,priv-key={key}"
+    environment = with_root(context, WHITEWATER_TRUSTED_CA_FILE=str(authority.file), WHITEWATER_CLIENT_CERT_AUTH="true", WHITEWATER_AUTH_TOKEN=jwt)
+    with Cluster(context, environment=environment) as cluster, Etcd(context.folder, "--auth-token", jwt) as etcd:
+        own = authority.sign("members", "serverAuth", [member.address for member in cluster.members])
+        cluster.environment.update(WHITEWATER_CERT_FILE=str(own[0]), WHITEWATER_KEY_FILE=str(own[1]))
+        cluster.start()
+        member, etcdctl = cluster.members[0], Etcdctl(cluster.members)
+        early = log_in(member)
+        for line in (["user", "add", "root:r"], ["auth", "enable"]):
+            Etcdctl(etcd.address).out(*line)
+        theirs = etcd.client().call("/v3/auth/authenticate", {"name": "root", "password": "r"}).json["token"]
+        check(put_with(member, "Bearer " + theirs).status == 200, "etcd's token is refused")
+        for line in ("user add app --no-password", "role add a", "role grant-permission a readwrite a", "user grant-role app a"):
+            etcdctl.out(*ROOT, *line.split())
+        check(put_with(etcd, log_in(member)).status == 200, "etcd refuses our token")
+        check(b"revision of auth store is old" in put_with(member, early).body, "a JWT from before a change")
+        certificate, private = authority.sign("app", "clientAuth")
+        app = ["--cacert", str(authority.file), "--cert", str(certificate), "--key", str(private)]
+        etcdctl.out(*app, "put", "a", "1")
+        check("permission denied" in etcdctl.run(*app, "put", "b", "1").stderr, "gRPC: beyond the rights")
+        etcdctl.out(*app, *ROOT, "put", "b", "1")
+        command(context, member, "put", "a", "2", *app)
+        check("permission denied" in command(context, member, "get", "b", *app, code=4), "JSON: beyond the rights")
+        wait_for_line(member, "refused a client", "permission denied", '"app"', '"from"')
+        check("https://" in etcdctl.out(*app, "member", "list"), "the list of members leads a client out of TLS")
+
+
+def scenario_storm_of_logins(context):
+    """More wrong logins at once than may wait: the rest is refused, the log stays short, and writes go on meanwhile."""
+    with Cluster(context, environment={**with_root(context), **DEFAULTS, "WHITEWATER_BCRYPT_COST": "10"}) as cluster:
+        cluster.start()
+        member = cluster.members[0]
+        token = log_in(member)
+        with concurrent.futures.ThreadPoolExecutor(150) as pool:
+            logins = [pool.submit(member.call, "/v3/auth/authenticate", {"name": "root", "password": "guess"}, 60) for _ in range(150)]
+            seconds = []
+            while not all(login.done() for login in logins):
+                started = time.monotonic()
+                check(put_with(member, token).status == 200, "a write fails during the storm")
+                seconds.append(time.monotonic() - started)
+                time.sleep(0.01)
+        check({login.result().status for login in logins} == {400, 429}, "some are checked, and the rest is refused")
+        check(count_lines(member, "refused a client") <= 4, "a line for each guess")
+        check(metric(member, "whitewater_auth_failures_total") >= 150, "the metric counts them")
+        context.figure("longest write during a storm of logins", f"{max(seconds) * 1000:.0f} ms of {len(seconds)} writes")

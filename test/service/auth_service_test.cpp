@@ -1,0 +1,233 @@
+// The services while auth is enabled: who may call what, and what becomes of a password.
+#include "service/auth_service.hpp"
+
+#include <future>
+
+#include "catch.hpp"
+#include "net/reactor_fixture.hpp"
+#include "service/cluster_service.hpp"
+#include "service/election_service.hpp"
+#include "service/lock_service.hpp"
+#include "service/maintenance_service.hpp"
+#include "service/solo_host.hpp"
+
+namespace whitewater::service {
+namespace {
+
+using api::AuthMethod;
+const std::string denied = "etcdserver: permission denied";
+
+struct Guarded {
+  explicit Guarded(net::Executor executor) : tasks(executor), watch(executor, {}, host, answers) {
+    host.solo->on_revision = [this](kv::Revision revision) { watch.on_revision(revision); };
+  }
+  net::Awaitable<Caller> log_in(std::string name) {
+    CallContext context;
+    const auto answer =
+        co_await auth.call({.method = AuthMethod::authenticate, .name = name, .password = "open sesame"}, &context);
+    REQUIRE(answer.has_value());
+    co_return Caller{.token = answer->response.token};
+  }
+  // The user "app" may read and write a/. Lease 1 holds a key of others.
+  net::Awaitable<void> begin() {
+    REQUIRE_FALSE(co_await auth.enable_with_root("open sesame"));
+    root.caller = co_await log_in("root");
+    co_await change({.method = AuthMethod::user_add, .name = "app", .password = "open sesame"});
+    co_await change({.method = AuthMethod::role_add, .name = "a"});
+    co_await change({.method = AuthMethod::user_grant_role, .user = "app", .role = "a"});
+    co_await change({.method = AuthMethod::role_grant_permission,
+                     .name = "a",
+                     .permission = {{kv::Access::read_write, "a/", "a0"}}});
+    REQUIRE((co_await lease.grant({10, 1}, &root)).has_value());
+    REQUIRE((co_await kv.put({"b", "", 1}, &root)).has_value());
+    app.caller = co_await log_in("app");
+  }
+  net::Awaitable<void> change(api::AuthRequest request) {
+    REQUIRE((co_await auth.call(std::move(request), &root)).has_value());
+  }
+
+  test::SoloHost host;
+  net::TaskGroup tasks;
+  net::MemoryShare answers{1UL << 20};
+  AuthService auth{4, host};
+  KvService kv{{}, host, answers};
+  LeaseService lease{{}, host};
+  WatchService watch;
+  ClusterService cluster{host};
+  MaintenanceService maintenance{host};
+  Turns turns{tasks, kv, lease, watch};
+  LockService lock{turns, kv};
+  ElectionService election{turns, kv, watch};
+  CallContext root, app;
+};
+
+std::string verdict_of(const auto& answer) { return answer ? "ok" : answer.error().message; }
+
+template <class Request, class Response>
+struct OneRequest final : Stream<Request, Response> {
+  explicit OneRequest(Request first) : request(std::move(first)) {}
+  net::Awaitable<std::optional<Request>> read() override { co_return std::exchange(request, std::nullopt); }
+  net::Awaitable<void> write(Reply<Response> reply) override {
+    co_return responses.push_back(std::move(reply.response));
+  }
+  std::optional<Request> request;
+  std::vector<Response> responses;
+};
+using OneWatch = OneRequest<api::WatchRequest, api::WatchResponse>;
+
+net::Awaitable<void> watch_as_app(Guarded* g, OneWatch* stream, StreamEnd* end) {
+  *end = co_await g->watch.watch(stream, &g->app);
+}
+
+TEST_CASE("S66 (CVE-2026-33413): every call needs a user, and what is not its own an administrator") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Guarded g(executor);
+    co_await g.begin();
+    CallContext nobody;
+    CallContext forger = on_behalf_of({.token = auth::JwtKey::of_secret("guess").sign({"root", 99, 4'000'000'000})});
+    kv::RangeRequest others;
+    others.key = "b";
+    for (CallContext* who : {&nobody, &forger, &g.app}) {
+      const std::string of_users = who == &g.app    ? "ok"
+                                   : who == &nobody ? "etcdserver: user name is empty"
+                                                    : "etcdserver: invalid auth token";
+      const std::string refused = who == &g.app ? denied : of_users;
+      CHECK(verdict_of(co_await g.cluster.member_list({}, who)) == of_users);
+      CHECK(verdict_of(co_await g.maintenance.status({}, who)) == of_users);
+      CHECK(verdict_of(co_await g.maintenance.alarm({}, who)) == of_users);
+      CHECK(verdict_of(co_await g.lease.grant({10, 0}, who)) == of_users);
+      CHECK(verdict_of(co_await g.lease.time_to_live({1, false}, who)) == of_users);
+      CHECK(verdict_of(co_await g.lock.lock({"a", 0}, who)) == of_users);
+      OneRequest<api::LeaseKeepAliveRequest, api::LeaseKeepAliveResponse> renewal({1});
+      OneRequest<kv::RangeRequest, api::RangeStreamResponse> parts(others);
+      OneRequest<api::LeaderRequest, api::LeaderResponse> observer({"b"});
+      CHECK(verdict_of(co_await g.kv.range(others, who)) == refused);
+      CHECK(verdict_of(co_await g.kv.range_stream(&parts, who)) == refused);
+      CHECK(verdict_of(co_await g.kv.txn({{}, {{others}}, {}}, who)) == refused);
+      CHECK(verdict_of(co_await g.kv.put({"b", ""}, who)) == refused);
+      CHECK(verdict_of(co_await g.kv.delete_range({"b", ""}, who)) == refused);
+      CHECK(verdict_of(co_await g.kv.compact({1}, who)) == refused);
+      CHECK(verdict_of(co_await g.lease.revoke({1}, who)) == refused);
+      CHECK(verdict_of(co_await g.lease.keep_alive(&renewal, who)) == refused);
+      CHECK(verdict_of(co_await g.lease.time_to_live({1, true}, who)) == refused);
+      CHECK(verdict_of(co_await g.lease.leases({}, who)) == refused);
+      CHECK(verdict_of(co_await g.lock.lock({"b", 0}, who)) == refused);
+      CHECK(verdict_of(co_await g.lock.unlock({"b"}, who)) == refused);
+      CHECK(verdict_of(co_await g.election.campaign({"b", 0, ""}, who)) == refused);
+      CHECK(verdict_of(co_await g.election.leader({"b"}, who)) == refused);
+      CHECK(verdict_of(co_await g.election.observe(&observer, who)) == refused);
+      CHECK(verdict_of(co_await g.cluster.member_add({}, who)) == refused);
+      CHECK(verdict_of(co_await g.cluster.member_remove({}, who)) == refused);
+      CHECK(verdict_of(co_await g.cluster.member_update({}, who)) == refused);
+      CHECK(verdict_of(co_await g.cluster.member_promote({}, who)) == refused);
+      CHECK(verdict_of(co_await g.maintenance.alarm({api::AlarmAction::deactivate}, who)) == refused);
+      CHECK(verdict_of(co_await g.maintenance.hash({}, who)) == refused);
+      CHECK(verdict_of(co_await g.maintenance.hash_kv({}, who)) == refused);
+      CHECK(verdict_of(co_await g.maintenance.move_leader({}, who)) == refused);
+      CHECK(verdict_of(co_await g.maintenance.defragment({}, who)) == refused);
+      CHECK(verdict_of(co_await g.maintenance.downgrade({}, who)) == refused);
+      for (int number = 0; number <= static_cast<int>(AuthMethod::role_revoke_permission); ++number) {
+        const auto method = static_cast<AuthMethod>(number);
+        if (method != AuthMethod::authenticate)
+          CHECK(verdict_of(co_await g.auth.call({method, "root", "app", "root"}, who)) == refused);
+      }
+    }
+  });
+}
+
+TEST_CASE("S66 (GHSA-xg4h-6gfc-h4m8): a watch needs the right to its whole range, and ends when it loses it") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Guarded g(executor);
+    co_await g.begin();
+    OneWatch wide(api::WatchCreateRequest{.key = "a/", .range_end = std::string(1, '\0')});
+    OneWatch own(api::WatchCreateRequest{.key = "a/", .range_end = "a0"});
+    StreamEnd end;
+    g.tasks.spawn(watch_as_app(&g, &wide, &end));
+    g.tasks.spawn(watch_as_app(&g, &own, &end));
+    CHECK(co_await net::fixture::eventually([&] { return own.responses.size() == 1 && wide.responses.size() == 1; }));
+    CHECK(wide.responses.at(0).cancel_reason == "rpc error: code = PermissionDenied desc = " + denied);
+    // Neither the end of its token nor a change for others disturbs it.
+    g.host.unix_s += 1000;
+    co_await g.change({.method = AuthMethod::role_add, .name = "other"});
+    (void)co_await g.kv.put({"a/1", "seen"}, &g.root);
+    CHECK(co_await net::fixture::eventually([&] { return own.responses.size() == 2; }));
+    co_await g.change({.method = AuthMethod::role_delete, .role = "a"});
+    (void)co_await g.kv.put({"a/1", "not seen"}, &g.root);
+    CHECK(co_await net::fixture::eventually([&] { return !end; }));
+    CHECK(own.responses.size() == 2);
+    g.tasks.cancel();
+    co_await g.tasks.join();
+  });
+}
+
+TEST_CASE("S68 (CVE-2021-28235): no password and no token is in the Raft log or in a log line") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Guarded g(executor);
+    co_await g.begin();
+    CHECK(verdict_of(co_await g.auth.call({.method = AuthMethod::user_add, .name = "x", .password = "sesame"},
+                                          &g.app)) == denied);
+    CHECK_FALSE(
+        (co_await g.auth.call({.method = AuthMethod::authenticate, .name = "app", .password = "sesame"}, &g.app))
+            .has_value());
+    const std::string written = g.host.solo->proposed + g.host.lines.text;
+    CHECK(written.find("audit UserAdd user=app by=root outcome=done") != std::string::npos);
+    CHECK(written.find("call=Authenticate user=app") != std::string::npos);
+    CHECK(written.find("sesame") == std::string::npos);
+    CHECK(written.find(g.app.caller.token) == std::string::npos);
+  });
+}
+
+TEST_CASE("a member that is behind catches up before it refuses a caller") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Guarded g(executor);
+    co_await g.begin();
+    const test::SoloReplica behind;
+    g.host.solo->installed = &behind.store();
+    g.host.solo->on_barrier = [&] { g.host.solo->installed = nullptr; };
+    CHECK(verdict_of(co_await g.kv.put({"a/1", ""}, &g.app)) == "ok");
+  });
+}
+
+TEST_CASE("users wait for every member to know them, and a refused change keeps the way back to earlier versions") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Guarded g(executor);
+    CHECK(verdict_of(co_await g.auth.call({AuthMethod::enable}, &g.root)) == "etcdserver: root user does not exist");
+    CHECK(verdict_of(co_await g.auth.call({AuthMethod::disable}, &g.root)) == "ok");
+    g.host.lease_refusal = {api::GrpcCode::failed_precondition, "still missing"};
+    CHECK(verdict_of(co_await g.auth.call({AuthMethod::role_add, "a"}, &g.root)) == "still missing");
+    CHECK(g.host.solo->proposed.empty());
+    CallContext member = on_behalf_of({.origin = std::make_shared<net::Origin>(net::Origin{.is_member = true})});
+    CHECK(verdict_of(co_await g.kv.put({"a", ""}, &member)) == "ok");
+    CHECK(g.host.solo->proposed == kv::encode_command(kv::PutRequest{"a", ""}));
+  });
+}
+
+net::Awaitable<void> work_for(PasswordWorker* worker, std::string client, std::shared_future<void> may_end,
+                              std::string* order) {
+  const auto work = [=] {
+    may_end.wait();
+    return client;
+  };
+  *order += (co_await worker->run(client, work)).value_or("-");
+}
+
+TEST_CASE("a storm of logins stops neither the reactor nor another client, and its excess is refused") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    PasswordWorker worker;
+    net::TaskGroup tasks(executor);
+    std::promise<void> release;
+    const std::shared_future<void> may_end = release.get_future();
+    std::string order;
+    for (std::size_t i = 0; i < PasswordWorker::waiting_of_one_client_max + 1; ++i)
+      tasks.spawn(work_for(&worker, "s", may_end, &order));
+    tasks.spawn(work_for(&worker, "o", may_end, &order));
+    tasks.spawn(work_for(&worker, "s", may_end, &order));
+    CHECK(co_await net::fixture::eventually([&] { return order == "-"; }));
+    release.set_value();
+    co_await tasks.join();
+    CHECK(order == "-so" + std::string(PasswordWorker::waiting_of_one_client_max, 's'));
+  });
+}
+
+}  // namespace
+}  // namespace whitewater::service
