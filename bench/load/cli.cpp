@@ -86,6 +86,7 @@ CLI::App* add_load(CLI::App& app, LoadLine& line, const char* name, const char* 
       ->transform(CLI::Transformer(std::map<std::string, Protocol>{{"json", Protocol::json}, {"grpc", Protocol::grpc}}))
       ->default_str("json")
       ->type_name("json|grpc");
+  load->add_flag("--tls", options.uses_tls, "encrypt, and accept any certificate");
   add("--connections", options.connections, "requests under way at a time, each on a connection of its own")
       ->check(CLI::Range(1, 10'000))
       ->type_name("N");

@@ -46,9 +46,10 @@ void Connection::watch(std::uint32_t events) {
   if (::epoll_ctl(epoll_, EPOLL_CTL_MOD, fd_, &event) != 0) ::epoll_ctl(epoll_, EPOLL_CTL_ADD, fd_, &event);
 }
 
-Connection::Event Connection::connect(const Address& address) {
+Connection::Event Connection::connect(const Address& address, bool uses_tls) {
   WW_ASSERT(state_ == State::closed);
   exchange_ = make_exchange(requests_, address.host, asks_timing_);
+  if (uses_tls) tls_.emplace();
   peer_ = describe(address);
   is_ending_ = awaits_room_ = has_sent_ = false;
   out_.clear();
@@ -74,7 +75,9 @@ Connection::Event Connection::send(std::string body) {
   WW_ASSERT(state_ == State::idle);
   state_ = State::busy;
   has_sent_ = false;
+  const std::size_t sealed = out_.size();
   exchange_->ask(std::move(body), out_);
+  if (tls_) tls_->seal(out_, sealed);
   return flush();
 }
 
@@ -118,7 +121,11 @@ Connection::Event Connection::receive() {
     if (n < 0 && errno == EAGAIN) return Event::none;
     if (n < 0) return break_off(Event::broken, std::strerror(errno));
     if (n == 0) return break_off(Event::broken, "connection closed by the server");
-    const auto state = exchange_->take({buffer, static_cast<std::size_t>(n)}, out_);
+    std::string_view bytes(buffer, static_cast<std::size_t>(n));
+    if (tls_ && !tls_->open(bytes)) return break_off(Event::broken, "TLS has failed");
+    const std::size_t sealed = out_.size();
+    const auto state = bytes.empty() ? Exchange::State::incomplete : exchange_->take(bytes, out_);
+    if (tls_) tls_->seal(out_, sealed);
     if (!out_.empty() && flush() == Event::broken) return Event::broken;
     switch (state) {
       case Exchange::State::malformed:

@@ -4,10 +4,12 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "load/addresses.hpp"
 #include "load/exchange.hpp"
+#include "load/tls.hpp"
 
 namespace whitewater::bench {
 
@@ -23,8 +25,8 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  Event connect(const Address& address);  // from closed
-  Event send(std::string body);           // from idle; broken or none
+  Event connect(const Address& address, bool uses_tls);  // from closed
+  Event send(std::string body);                          // from idle; broken or none
   Event on_event(std::uint32_t events);
   void take_answer() { state_ = State::idle; }  // after `answered`, when it has been read
   void close();
@@ -49,6 +51,7 @@ class Connection {
   const Requests& requests_;
   bool asks_timing_;
   std::unique_ptr<Exchange> exchange_;
+  std::optional<Tls> tls_;
   int fd_ = -1;
   State state_ = State::closed;
   std::string peer_;

@@ -226,7 +226,7 @@ void Load::open(Lane& lane, Instant time) {
   }
   lane.due = time + std::min(options_.timeout, connect_timeout);
   lane.intended = time;
-  react(lane, lane.connection.connect(*address));
+  react(lane, lane.connection.connect(*address, options_.uses_tls));
 }
 
 // At the next address. The answer of DNS is usually there before the pause is over.

@@ -25,6 +25,7 @@ namespace whitewater::bench {
 struct LoadOptions {
   Operation operation = Operation::put;
   Protocol protocol = Protocol::json;
+  bool uses_tls = false;
   std::vector<std::string> endpoints;  // "host:port"; connections go to all of their addresses in turn
   std::size_t connections = 16;
   double rate = 0;  // operations/s over all connections; 0: closed loop
