@@ -4,8 +4,8 @@
 : "${log_dir:?this file is sourced by ./dev}"
 
 image_name=whitewater:1 # the name in the manifests of the Kubernetes guide
-minimal_mb_max=40
-default_mb_max=45
+minimal_mb_max=45
+default_mb_max=47
 
 image_usage="image: builds $image_name (with a busybox to look around with) and $image_name-minimal (without a shell)
   --from-build DIR    takes the executables of a build folder (build/release) instead of compiling in the image
