@@ -56,7 +56,7 @@ constexpr SnapshotRow snapshot_rows[] = {
     {"whitewater_certificate_expires_timestamp_seconds",
      "When the certificate that clients see expires, in seconds since 1970; 0 without TLS.", false,
      read_member<&ServerSnapshot::certificate_expires_unix_s>},
-    {"whitewater_peer_certificate_expiry_timestamp_seconds",
+    {"whitewater_peer_certificate_expires_timestamp_seconds",
      "When the certificate that members see expires, in seconds since 1970; 0 without one.", false,
      read_member<&ServerSnapshot::peer_certificate_expires_unix_s>},
     {"whitewater_peer_tls_enabled", "1 if this member has a secret or a certificate for its peers.", false,

@@ -41,7 +41,7 @@ def cluster(changes):
                "etcd_server_quota_backend_bytes": "2000000000", "etcd_mvcc_db_total_size_in_use_in_bytes": "1000000000",
                "whitewater_history_unattended": "0",
                "process_max_fds": "1024", "whitewater_discovery_stale_seconds": "5", "whitewater_data_volatile": "0", "whitewater_config_invalid": "0",
-               "whitewater_certificate_expires_timestamp_seconds": "0", "whitewater_peer_certificate_expiry_timestamp_seconds": "0",
+               "whitewater_certificate_expires_timestamp_seconds": "0", "whitewater_peer_certificate_expires_timestamp_seconds": "0",
                "whitewater_peer_tls_enabled": "1", "whitewater_peers_closed": "1",
                "process_start_time_seconds": "1700000000"}
     all_series = []
@@ -95,7 +95,7 @@ FIRING = {  # alert: the changes, and when it fires; not a minute earlier where 
     "WhitewaterDataVolatile": ({("whitewater_data_volatile", B): "1"}, 5),
     "WhitewaterConfigInvalid": ({("whitewater_config_invalid", B): "1"}, 5),
     "WhitewaterCertificateExpires": ({("whitewater_certificate_expires_timestamp_seconds", B): "1000000"}, 60),
-    "WhitewaterPeerCertificateExpires": ({("whitewater_peer_certificate_expiry_timestamp_seconds", B): "1000000"}, 60),
+    "WhitewaterPeerCertificateExpires": ({("whitewater_peer_certificate_expires_timestamp_seconds", B): "1000000"}, 60),
     "WhitewaterPeersOpen": ({("whitewater_peers_closed", None): "0"}, 90),
     "WhitewaterRestarts": ({("process_start_time_seconds", B): "1 1 2 2 3 3 4 4 4 4"}, 9),
     "WhitewaterVersionsDiffer": ({("version", B): "0.2.0"}, 60),

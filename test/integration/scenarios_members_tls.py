@@ -204,7 +204,7 @@ def scenario_all_certificates_change(context):
             writer.stopping.set()
             writer.join()
         check("members may use TLS" in command(context, member, "doctor"), "doctor tells of the members' certificate")
-        check(metric(member, "whitewater_peer_certificate_expiry_timestamp_seconds") > time.time(), "the metric tells when it expires")
+        check(metric(member, "whitewater_peer_certificate_expires_timestamp_seconds") > time.time(), "the metric tells when it expires")
         context.figure("writes while all certificates changed, none failed", writer.written)
 
 

@@ -22,7 +22,7 @@ CHART_WITHOUT_TLS = "7c24591"  # a commit
 A, B, OWN = {"generated": "a"}, {"generated": "b"}, {"existingSecret": "own"}
 CLIENTS_A, CLIENTS_B = f"{MEMBERS}-clients-tls-a", f"{MEMBERS}-clients-tls-b"
 WITH_CERTIFICATE = "--cacert /files/ca.crt --cert /files/tls.crt --key /files/tls.key"
-EXPIRY_METRICS = ("whitewater_certificate_expires_timestamp_seconds", "whitewater_peer_certificate_expiry_timestamp_seconds")
+EXPIRY_METRICS = ("whitewater_certificate_expires_timestamp_seconds", "whitewater_peer_certificate_expires_timestamp_seconds")
 
 
 def flags(values):

@@ -155,7 +155,7 @@
   labels: {severity: warning}
   summary: The certificate that clients of {{ $labels.pod }} see expires in {{ $value | humanizeDuration }}
 - alert: WhitewaterPeerCertificateExpires
-  expr: (whitewater_peer_certificate_expiry_timestamp_seconds{SELECTOR} > 0) - time() < 21 * 86400
+  expr: (whitewater_peer_certificate_expires_timestamp_seconds{SELECTOR} > 0) - time() < 21 * 86400
   for: 1h
   labels: {severity: warning}
   summary: The certificate that {{ $labels.pod }} shows to other members expires in {{ $value | humanizeDuration }}

@@ -865,7 +865,7 @@ spec:
       annotations:
         runbook_url: https://example.com/runbooks/WhitewaterPeerCertificateExpires.md
         summary: The certificate that {{ $labels.pod }} shows to other members expires in {{ $value | humanizeDuration }}
-      expr: (whitewater_peer_certificate_expiry_timestamp_seconds{namespace="kv",pod=~"ww-whitewater-[0-9]+"} > 0) - time() < 21 * 86400
+      expr: (whitewater_peer_certificate_expires_timestamp_seconds{namespace="kv",pod=~"ww-whitewater-[0-9]+"} > 0) - time() < 21 * 86400
       for: 1h
       labels:
         namespace: kv
