@@ -6,20 +6,10 @@ import re
 NO_END = "no end within"
 MARKER = "<!-- ./dev compat writes what follows -->"
 
-# What Whitewater lacks as a whole, by what a test prints that needs it. Such a test counts as skipped.
-AUTHENTICATION = "needs authentication"
-MISSING = [
-    (r"etcd: .*(cert|key|ca)-file|etcd: --(peer-)?auto-tls", "needs TLS"),
-    (r"unknown (method \w+ for )?service etcdserverpb\.Auth", AUTHENTICATION),
-    (r"unknown method Snapshot", "needs snapshots for clients"),
-]
-
 LOG_LINES = re.compile(r"\s+(logger|testing|leak|feature_gate)\.go:\d+: ")
 # Why a test fails or is skipped, where its own words do not say it: "suite/test".
 EXPLAINED = [
-    (r"etcd/TestAlarm$", "waits for `alarm disarm` to name the alarm NOSPACE, which has ended by itself with the compaction before"),
-    (r"etcd/TestMember.*/StrictReconfigCheck/NoWaitForQuorum/ThreeMembers$",
-     "expects that members cannot be changed in the first 5 s; Whitewater changes them once a majority answers"),
+    (r"gateway/TestCurlV3MaintenanceSnapshot$", "needs snapshots for clients, which come with backups"),
     (r"etcd/Test(Downgrade|MoveLeader|Snapshot)With\w+Auth", "etcd skips it itself"),
     (r"kubernetes/TestListContinuation$", "counts a read of Kubernetes' compactor, which runs beside the test, when that comes early"),
 ]
@@ -68,11 +58,7 @@ def outcomes(function, events):
             continue
         # What a test does before its subtests, it does for them.
         own = [line for name, part in lines.items() if (test + "/").startswith(name + "/") for line in part]
-        missing = next((what for pattern, what in MISSING if re.search(pattern, "\n".join(own))), None)
-        found[test] = {"outcome": "skipped", "reason": missing} if missing else {**found[test], "reason": reason_of(own)[:300]}
-    # Where a refusal is expected, the lack of users is one.
-    if any(test.get("reason") == AUTHENTICATION for test in found.values()):
-        found = {name: {"outcome": "skipped", "reason": AUTHENTICATION} if test["outcome"] == "passed" else test for name, test in found.items()}
+        found[test]["reason"] = reason_of(own)[:300]
     return found
 
 

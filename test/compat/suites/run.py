@@ -1,14 +1,15 @@
 #!/usr/bin/env python3
-"""Runs tests that others wrote for etcd against Whitewater: etcd's own tests/common, and Kubernetes' tests of its storage layer.
+"""Runs tests that others wrote for etcd against Whitewater: etcd's tests/common and curl tests, and Kubernetes' storage tests.
 Their sources are copied from Go's module cache into build/compat and get one file of testdata each. Every test function runs in a
 process of its own, so that one that hangs or crashes spoils no other. Results go to build/compat/results.json after each test, and
 from there into docs/compatibility.md.
 
-usage: test/compat/suites/run.py [--only REGEX] [--resume] [--build-dir build/release]
+usage: test/compat/suites/run.py [--only REGEX] [--resume] [--jobs N] [--build-dir build/release]
 
 --only runs the tests whose SUITE/NAME matches, and keeps the results of the others. --resume leaves out what has a result."""
 import argparse
 import collections
+import concurrent.futures
 import json
 import os
 import pathlib
@@ -26,9 +27,11 @@ FOLDER = ROOT / "build/compat"
 RESULTS = FOLDER / "results.json"
 TESTDATA = pathlib.Path(__file__).resolve().parent / "testdata"
 ETCDCTL = ROOT / ".deps/compat/etcdctl"
-TEST_SECONDS_MAX = 600
+TEST_SECONDS_MAX = 900
+# etcd's tests all use the same ports.
+OWN_NETWORK = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "-"]
 
-Suite = collections.namedtuple("Suite", "name module version package tags ours arguments")
+Suite = collections.namedtuple("Suite", "name module version package tags ours arguments names")
 
 
 def pinned(module):
@@ -39,9 +42,11 @@ def pinned(module):
 
 SUITES = [
     Suite("etcd", "go.etcd.io/etcd/tests/v3", pinned("go.etcd.io/etcd/server/v3"), "common", "e2e",
-          ("cluster_cases_test.go", "common/whitewater_cases_test.go"), ["-bin-dir", str(FOLDER / "bin")]),
+          ("cluster_cases_test.go", "common/whitewater_cases_test.go"), ["-bin-dir", str(FOLDER / "bin")], "."),
+    Suite("gateway", "go.etcd.io/etcd/tests/v3", pinned("go.etcd.io/etcd/server/v3"), "e2e", "e2e", None,
+          ["-bin-dir", str(FOLDER / "bin")], "^TestCurl|CipherSuites"),
     Suite("kubernetes", "k8s.io/apiserver", "v0.37.0", "pkg/storage/etcd3", "",
-          ("test_server.go", "pkg/storage/etcd3/testserver/test_server.go"), []),
+          ("test_server.go", "pkg/storage/etcd3/testserver/test_server.go"), [], "."),
 ]
 
 
@@ -55,7 +60,7 @@ def go(*arguments, folder=ROOT):
 
 def prepare(suite):
     """A copy of the module with our file in it, and the program of its tests."""
-    copy = FOLDER / f"{suite.name}-{suite.version}"
+    copy = FOLDER / f"{suite.module.replace('/', '-')}-{suite.version}"
     if not copy.exists():
         print(f"Fetching {suite.module} {suite.version}", flush=True)
         source = json.loads(go("mod", "download", "-json", f"{suite.module}@{suite.version}", folder="/"))["Dir"]
@@ -68,17 +73,18 @@ def prepare(suite):
         replaced = [f"-dropreplace={entry['Old']['Path']}" for entry in json.loads(go("mod", "edit", "-json", folder=part))["Replace"] or []]
         go("mod", "edit", "-toolchain=none", *replaced, folder=part)
         part.rename(copy)
-    shutil.copyfile(TESTDATA / suite.ours[0], copy / suite.ours[1])
+    if suite.ours:
+        shutil.copyfile(TESTDATA / suite.ours[0], copy / suite.ours[1])
     print(f"Building the tests of {suite.module}/{suite.package} {suite.version} (some minutes the first time)", flush=True)
     program = FOLDER / f"{suite.name}.test"
     go("test", "-c", "-tags", suite.tags, "-o", str(program), f"./{suite.package}", folder=copy)
     return program, copy / suite.package
 
 
-def run_test(suite, program, folder, name, etcd):
+def run_test(suite, program, folder, name, etcd, launcher):
     """What became of the function and of each of its subtests, with the server `etcd`."""
     started = time.monotonic()
-    process = subprocess.Popen([program, *suite.arguments, "-test.run", f"^{name}$", "-test.v=test2json"], cwd=folder, text=True,
+    process = subprocess.Popen([*launcher, program, *suite.arguments, "-test.run", f"^{name}$", "-test.v=test2json"], cwd=folder, text=True,
                                errors="replace", stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True,
                                env={**os.environ, "WHITEWATER_ETCD": str(etcd)})
     try:
@@ -109,6 +115,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", metavar="REGEX", default="", help="such as etcd/TestWatch or kubernetes/")
     parser.add_argument("--resume", action="store_true")
+    parser.add_argument("--jobs", type=int, default=1, help="tests at the same time, each in a network namespace; needs root")
     parser.add_argument("--build-dir", type=pathlib.Path, default=ROOT / "build/release")
     options = parser.parse_args()
     etcd = options.build_dir.resolve() / "compat/etcd"
@@ -120,17 +127,21 @@ def main():
         link.symlink_to(program)
     keeps = options.only or options.resume
     results = json.loads(RESULTS.read_text()) if keeps and RESULTS.exists() else {}
+    pool = concurrent.futures.ThreadPoolExecutor(options.jobs)
+    signal.signal(signal.SIGINT, lambda *_: pool.shutdown(wait=False, cancel_futures=True) or sys.exit(130))
     for suite in SUITES:
         if options.only and not re.match(options.only.partition("/")[0] or ".", suite.name):
             continue
         program, folder = prepare(suite)
-        listed = subprocess.run([program, *suite.arguments, "-test.list", "."], cwd=folder, stdout=subprocess.PIPE, text=True, check=True)
+        listed = subprocess.run([program, *suite.arguments, "-test.list", suite.names],
+                                cwd=folder, stdout=subprocess.PIPE, text=True, check=True)
         names = [name for name in listed.stdout.split() if name.startswith("Test")]
         of_suite = results.setdefault(suite.name, {"version": suite.version, "functions": {}})["functions"]
-        for name in names:
-            if not re.search(options.only, f"{suite.name}/{name}") or options.resume and name in of_suite:
-                continue
-            of_suite[name] = run_test(suite, program, folder, name, etcd)
+        names = [name for name in names if re.search(options.only, f"{suite.name}/{name}") and not (options.resume and name in of_suite)]
+        running = {pool.submit(run_test, suite, program, folder, name, etcd, OWN_NETWORK if options.jobs > 1 else []): name for name in names}
+        for done in concurrent.futures.as_completed(running):
+            name = running[done]
+            of_suite[name] = done.result()
             counts = collections.Counter(test["outcome"] for test in of_suite[name]["tests"].values())
             print(f"{suite.name}/{name}: {', '.join(f'{count} {outcome}' for outcome, count in sorted(counts.items()))}"
                   f" in {of_suite[name]['seconds']} s", flush=True)
