@@ -1,4 +1,5 @@
 """Bad input from clients, peers and disks: a clear error each, nothing lost, no crash."""
+import ctypes
 import json
 import os
 import pathlib
@@ -405,10 +406,26 @@ def scenario_single_member_start_and_size(context):
         context.figure("a single member, resident", f"{resident // 1024} MB")
 
 
+def are_rings_locked_memory():
+    """Whether this kernel refuses a ring of io_uring to a user without locked memory. Not every version counts it."""
+    child = os.fork()
+    if child == 0:
+        try:
+            resource.setrlimit(resource.RLIMIT_MEMLOCK, (64 * 1024, 64 * 1024))
+            os.setuid(10001)
+            io_uring_setup = 425
+            os._exit(ctypes.CDLL(None).syscall(io_uring_setup, 16384, ctypes.create_string_buffer(120)) < 0)
+        finally:
+            os._exit(1)
+    return os.waitpid(child, 0)[1] != 0
+
+
 def scenario_little_locked_memory(context):
     """Where the locked memory of a user has no room for a ring, a member runs on epoll and says why (pods of one node share it)."""
     if os.getuid() != 0:
         raise Skip("only root can start a member as another user")
+    if not are_rings_locked_memory():
+        raise Skip("this kernel does not count a ring as locked memory")
     user = ["setpriv", "--reuid", "10001", "--regid", "10001", "--clear-groups", "--bounding-set", "-ipc_lock", "--inh-caps", "-ipc_lock"]
     for kib in (64, 2048, 3000):
         with Cluster(context, count=1, environment={"WHITEWATER_BOOTSTRAP_SINGLE": "true"}) as cluster:
