@@ -61,6 +61,7 @@ class ClusterChecker {
 
   // Index 1 first.
   [[nodiscard]] const std::vector<core::Entry>& committed() const { return committed_; }
+  [[nodiscard]] const core::Configuration& configuration() const { return configuration_; }
   [[nodiscard]] std::uint64_t elections() const { return leaders_.size(); }
   [[nodiscard]] std::uint64_t hashes_compared() const { return hashes_compared_; }
 

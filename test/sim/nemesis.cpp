@@ -343,6 +343,11 @@ void Nemesis::replace_disk(std::size_t lost) {
 void Nemesis::end_removed(std::size_t member) {
   world_.scheduler.after(base::Duration(0), [this, member] {
     if (members_[member]->is_lost()) return;
+    // The checker sees a commit at the leader's next step, and a HELLO may tell of it sooner. The member asks again.
+    const bool is_checker_behind = std::ranges::any_of(members_, [&](const auto& other) {
+      return other->is_up() && other->replica().node().committed().value > world_.checker.committed().size();
+    });
+    if (is_checker_behind && world_.checker.configuration().is_voter(SimMember::id_of(member))) return;
     world_.checker.on_removed(member);
     members_[member]->lose_disk();
     if (holder_of(members_[member]->place()) != member) return;

@@ -159,6 +159,12 @@ TEST_CASE("a member with entries that no configuration names begins anew, and it
   }
 }
 
+TEST_CASE("a member may hear of its removal before the leader that committed it takes its next step") {
+  const SimResult result = run_seed(draw_options(5002431));
+  INFO(result.message);
+  CHECK(result.kind == ExitClass::ok);
+}
+
 TEST_CASE("a member that was removed before it held an entry is added again only at its own request") {
   // Intent: runs in which a new leader still knew its old request, and in which it applied its old removal after that.
   for (const std::uint64_t seed : {4101306U, 4100091U, 4100562U, 4102181U}) {
