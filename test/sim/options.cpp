@@ -213,6 +213,8 @@ void draw_later_additions(base::Rng& rng, SimOptions& o) {
   o.disk_return_interval_ms = maybe(rng, 30, 200, 2000);
   o.copy_call_interval_ms = maybe(rng, 30, 10, 500);
   o.lease_holders = maybe(rng, 30, 1, 4);
+  // One entry for each slow round trip: clients and renewals together would ask for more than the cluster can commit.
+  if (o.window_messages == 1 && o.append_bytes == 1 && o.delay_us_max > 10'000) o.lease_holders = 0;
   o.lease_checkpoint_ms = rng.in_range(100, 2000);
 }
 
