@@ -7,7 +7,6 @@ ww_library(ww_kv
     command_codec.cpp
     compaction_walk.cpp
     counted_tree.cpp
-    go_sort.cpp
     history_read.cpp
     index.cpp
     leases.cpp

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "kv/go_sort.hpp"
 
 namespace whitewater::kv {
 namespace {
@@ -55,21 +54,18 @@ int compare_by(SortTarget target, const KeyValue& a, const KeyValue& b) {
   return 0;
 }
 
-// Pairs that tie come in etcd's order.
+// Pairs that tie stay in key order.
 void sort_pairs(const RangeRequest& request, std::vector<KeyValue>& kvs) {
   const bool is_descending = request.sort_order == SortOrder::descend;
   if (request.sort_target == SortTarget::key) {
     if (is_descending) std::reverse(kvs.begin(), kvs.end());
     return;
   }
-  const auto order = go_sort(kvs.size(), [&](std::size_t a, std::size_t b) {
-    const int difference = compare_by(request.sort_target, kvs[a], kvs[b]);
+  std::sort(kvs.begin(), kvs.end(), [&](const KeyValue& a, const KeyValue& b) {
+    const int difference = compare_by(request.sort_target, a, b);
+    if (difference == 0) return a.key < b.key;
     return is_descending ? difference > 0 : difference < 0;
   });
-  std::vector<KeyValue> sorted;
-  sorted.reserve(kvs.size());
-  for (const std::size_t i : order) sorted.push_back(std::move(kvs[i]));
-  kvs = std::move(sorted);
 }
 
 bool is_satisfied(CompareResult wanted, int order) {
@@ -184,8 +180,7 @@ bool RangeRead::read_piece(const ReadView& view) {
   return has_more;
 }
 
-// A large result that has to be sorted keeps only the pairs that can be in the answer. Ties may then come in another order
-// than in etcd, which always sorts the whole result.
+// A large result that has to be sorted keeps only the pairs that can be in the answer.
 void RangeRead::keep_first() {
   auto& kvs = response_.kvs;
   if (request_.sort_target == SortTarget::key) {

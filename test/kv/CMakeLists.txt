@@ -3,7 +3,6 @@ ww_test(test_kv
     check_test.cpp
     command_codec_test.cpp
     counted_tree_test.cpp
-    go_sort_test.cpp
     history_read_test.cpp
     index_test.cpp
     leases_test.cpp

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <deque>
 
-#include "kv/go_sort.hpp"
-
 namespace whitewater::kv::test {
 namespace {
 
@@ -51,12 +49,11 @@ RangeResponse select_range(const State& state, const RangeRequest& request, Revi
            (request.min_create_revision != 0 && kv.create_revision < request.min_create_revision) ||
            (request.max_create_revision != 0 && kv.create_revision > request.max_create_revision);
   });
-  const auto order = go_sort(kvs.size(), [&](std::size_t a, std::size_t b) {
-    return sorts_before(request.sort_target, request.sort_order == SortOrder::descend, kvs[a], kvs[b]);
+  const bool is_descending = request.sort_order == SortOrder::descend;
+  std::sort(kvs.begin(), kvs.end(), [&](const KeyValue& a, const KeyValue& b) {
+    if (sorts_before(request.sort_target, is_descending, b, a)) return false;
+    return sorts_before(request.sort_target, is_descending, a, b) || a.key < b.key;
   });
-  std::vector<KeyValue> sorted;
-  for (const std::size_t i : order) sorted.push_back(kvs[i]);
-  kvs = std::move(sorted);
   if (limit != 0 && kvs.size() > limit) {
     kvs.resize(limit);
     response.more = true;

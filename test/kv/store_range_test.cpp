@@ -119,6 +119,18 @@ TEST_CASE("sorting by each target, both ways, with the limit applied afterwards"
   CHECK(sorted(SortTarget::value, SortOrder::none, 2) == "cb");
 }
 
+TEST_CASE("pairs that tie come in key order, in both directions and at the limit") {
+  StoreHarness h;
+  for (int i = 199; i >= 100; --i) h.put("k" + std::to_string(i), i % 2 == 0 ? "even" : "odd");
+  auto request = everything();
+  request.sort_target = SortTarget::value;
+  request.limit = 3;
+  request.sort_order = SortOrder::ascend;
+  CHECK(h.show(request) == "k100=even k102=even k104=even");
+  request.sort_order = SortOrder::descend;
+  CHECK(h.show(request) == "k101=odd k103=odd k105=odd");
+}
+
 TEST_CASE("values sort even when only keys are asked for") {
   auto h = five_keys();
   auto range = everything();

@@ -1,5 +1,5 @@
 // Sends the same seeded random requests to etcd and to Whitewater over gRPC. Whole answers are compared: every field, or the
-// status code and its text. Only what names a member or a cluster is masked.
+// status code and its text. Only what names a member or a cluster is masked, and the order among ties of a sort.
 //
 // The model is etcd 3.6. Of these requests, etcd 3.7 answers one kind in another way: a range with keys_only leaves out the leases.
 package main
@@ -96,6 +96,7 @@ func (s server) ask(c call) answer {
 	if lease, isLease := response.(*pb.LeaseTimeToLiveResponse); isLease {
 		maskLease(lease)
 	}
+	maskTies(c.request, response)
 	header := response.(interface{ GetHeader() *pb.ResponseHeader }).GetHeader()
 	maskHeader(header)
 	return answer{response.String(), header.GetRevision()}
