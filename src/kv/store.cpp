@@ -152,7 +152,7 @@ CommandResponse Store::execute(const Command& command, const Actor& actor) {
   if (const auto* close = std::get_if<ClosePeers>(&command)) {
     are_peers_closed_ = close->is_closed;
     closure_index_ = applied_.next();
-    return Done{};
+    return Done{current_};
   }
   return execute_later_command(command);
 }
@@ -218,7 +218,7 @@ CommandResponse Store::execute_later_command(const Command& command) {
 
 CommandResponse Store::execute_auth(const ChangeAuth& change) {
   const auto refused = auth_->apply(change, std::bind_front(&Store::replace_record, this));
-  return refused ? CommandResponse(*refused) : Done{};
+  return refused ? CommandResponse(*refused) : Done{current_};
 }
 
 RecordId Store::replace_record(RecordId old, std::string bytes) {

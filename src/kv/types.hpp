@@ -220,7 +220,9 @@ struct ClosePeers {
 };
 
 // The answer to ChangeAuth and ClosePeers.
-struct Done {};
+struct Done {
+  Revision header_revision = 0;
+};
 
 // Everything that goes through the log.
 using Command = std::variant<PutRequest, DeleteRangeRequest, TxnRequest, CompactionRequest, RaiseLevel, GrantLease,

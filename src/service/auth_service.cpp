@@ -96,8 +96,7 @@ net::Awaitable<Answer<api::AuthResponse>> AuthService::call(api::AuthRequest req
   const auto kind = change_of(request.method);
   if (!kind) co_return co_await read(std::move(request), caller);
   if (auto refused = co_await host_.guard().admit(caller, administrator(method))) co_return std::move(*refused);
-  if (auto refused = co_await change(*kind, std::move(request), caller)) co_return std::move(*refused);
-  co_return Reply<api::AuthResponse>{make_header(host_), {}};
+  co_return co_await change(*kind, std::move(request), caller);
 }
 
 net::Awaitable<Answer<api::AuthResponse>> AuthService::log_in(std::string name, std::string password,
@@ -158,7 +157,8 @@ net::Awaitable<AuthService::Hash> AuthService::hash_of(const api::AuthRequest* r
   co_return std::move(*hash);
 }
 
-net::Awaitable<Guard::Refusal> AuthService::change(AuthChange kind, api::AuthRequest request, Caller* caller) {
+net::Awaitable<Answer<api::AuthResponse>> AuthService::change(AuthChange kind, api::AuthRequest request,
+                                                              Caller* caller) {
   kv::ChangeAuth command{.kind = kind, .user = user_of(request), .role = role_of(request)};
   if (kind == AuthChange::grant_permission && !request.permission)
     co_return api::to_status(api::Error::permission_not_given);
@@ -170,7 +170,7 @@ net::Awaitable<Guard::Refusal> AuthService::change(AuthChange kind, api::AuthReq
     kv::AuthTable trial;
     const auto refused = trial.apply(command, [](kv::RecordId, const std::string&) { return kv::RecordId(); });
     if (refused) co_return api::to_status(*refused);
-    if (kind == AuthChange::disable) co_return std::nullopt;
+    if (kind == AuthChange::disable) co_return Reply<api::AuthResponse>{make_header(host_), {}};
     if (const auto raised = co_await host_.raise_level("users and roles"); !raised) co_return raised.error();
   }
   if (kind == AuthChange::add_user || kind == AuthChange::change_password || kind == AuthChange::enable_with_root) {
@@ -179,10 +179,11 @@ net::Awaitable<Guard::Refusal> AuthService::change(AuthChange kind, api::AuthReq
     command.password_hash = std::move(*hash);
   }
   Audit audit(host_.guard(), *caller, describe(request.method), audit_fields(command));
-  const Guard::Refusal refusal =
-      refusal_in(co_await host_.replica()->write(net::now(), kv::encode_command(command, caller->actor)));
+  const WriteOutcome outcome = co_await host_.replica()->write(net::now(), kv::encode_command(command, caller->actor));
+  const Guard::Refusal refusal = refusal_in(outcome);
   audit.set_outcome(refusal);
-  co_return refusal;
+  if (refusal) co_return *refusal;
+  co_return Reply<api::AuthResponse>{make_header(host_, std::get<kv::Done>(*outcome.response).header_revision), {}};
 }
 
 net::Awaitable<Guard::Refusal> AuthService::enable_with_root(std::string password) {
@@ -192,8 +193,9 @@ net::Awaitable<Guard::Refusal> AuthService::enable_with_root(std::string passwor
   Caller self{.actor = {.is_member = true}};
   api::AuthRequest request{
       .method = AuthMethod::enable, .name = std::string(kv::root_name), .password = std::move(password)};
-  const Guard::Refusal refusal = co_await change(AuthChange::enable_with_root, std::move(request), &self);
-  co_return table().was_ever_enabled() ? std::nullopt : refusal;  // another member may have been first
+  const auto changed = co_await change(AuthChange::enable_with_root, std::move(request), &self);
+  if (changed || table().was_ever_enabled()) co_return std::nullopt;  // another member may have been first
+  co_return changed.error();
 }
 
 }  // namespace whitewater::service

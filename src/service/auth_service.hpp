@@ -21,7 +21,7 @@ class AuthService {
 
   net::Awaitable<Answer<api::AuthResponse>> log_in(std::string name, std::string password, const Caller* caller);
   net::Awaitable<Answer<api::AuthResponse>> read(api::AuthRequest request, Caller* caller);
-  net::Awaitable<Guard::Refusal> change(kv::ChangeAuth::Kind kind, api::AuthRequest request, Caller* caller);
+  net::Awaitable<Answer<api::AuthResponse>> change(kv::ChangeAuth::Kind kind, api::AuthRequest request, Caller* caller);
   net::Awaitable<Hash> hash_of(const api::AuthRequest* request);
   [[nodiscard]] const kv::AuthTable& table() { return host_.replica()->store().auth(); }
 

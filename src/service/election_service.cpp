@@ -50,9 +50,7 @@ net::Awaitable<Answer<api::LeaderResponse>> ElectionService::leader(api::LeaderR
   auto found = co_await read_leader(std::move(request.name), context);
   if (!found) co_return found.error();
   if (found->response.kvs.empty()) co_return no_leader;
-  Reply<api::LeaderResponse> reply{found->header, {std::move(found->response.kvs.front())}};
-  reply.header.revision = found->response.header_revision;
-  co_return reply;
+  co_return Reply<api::LeaderResponse>{found->header, {std::move(found->response.kvs.front())}};
 }
 
 net::Awaitable<StreamEnd> ElectionService::observe(ObserveStream* stream, CallContext* context) {
@@ -76,7 +74,6 @@ net::Awaitable<Answer<api::LeaderResponse>> ElectionService::wait_for_leader(std
     if (!found) co_return found.error();
     if (!found->response.kvs.empty()) {
       leader = Reply<api::LeaderResponse>{found->header, {std::move(found->response.kvs.front())}};
-      leader->header.revision = found->response.header_revision;
       break;
     }
     kv::RangeRequest all = Turns::all(name);

@@ -19,6 +19,12 @@ api::ResponseHeader make_header(Host& host) {
   return header;
 }
 
+api::ResponseHeader make_header(Host& host, kv::Revision applied_at) {
+  api::ResponseHeader header = make_header(host);
+  header.revision = applied_at;
+  return header;
+}
+
 api::Status refuse_without_replica(Host& host) {
   api::Status refusal = api::to_status(api::Error::no_leader);
   refusal.reason = host.reason_without_replica();

@@ -96,6 +96,9 @@ class Host {
 
 // The header of an answer that is given now.
 [[nodiscard]] api::ResponseHeader make_header(Host& host);
+// The header of the answer to a write. It has the revision of that write's own apply: the store may have applied later
+// writes before the caller runs again.
+[[nodiscard]] api::ResponseHeader make_header(Host& host, kv::Revision applied_at);
 // For a write while ReplicaAccess::is_space_used_up().
 [[nodiscard]] api::Status refuse_without_space(Host& host);
 // For a call that needs the replica before there is one.

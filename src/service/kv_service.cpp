@@ -39,7 +39,7 @@ std::optional<api::Status> KvService::refusal_of(const Request& request, Limits.
 
 template <class Response>
 Answer<Response> KvService::reply(Response response) {
-  return Reply<Response>{make_header(host_), std::move(response)};
+  return Reply<Response>{make_header(host_, response.header_revision), std::move(response)};
 }
 
 net::Awaitable<Answer<RangeAnswer>> KvService::open_range(kv::RangeRequest request, CallContext* context) {

@@ -10,7 +10,7 @@
 
 namespace whitewater::service {
 
-using Outcome = base::Result<std::vector<std::int64_t>>;
+using Outcome = base::Result<kv::LeaseResponse>;
 
 struct LeaseRenewals::Batch {
   std::vector<kv::LeaseId> ids;
@@ -79,15 +79,18 @@ net::Awaitable<Outcome> LeaseRenewals::renew(std::vector<kv::LeaseId> ids) {
       if (!written.response) {
         batch->outcome = written.response.error();
       } else if (const auto* renewed = std::get_if<kv::LeaseResponse>(&*written.response)) {
-        batch->outcome = renewed->ttl_seconds;
+        batch->outcome = *renewed;
       } else {
-        batch->outcome = std::vector<std::int64_t>(batch->ids.size());  // there are no leases at all
+        // There are no leases at all.
+        batch->outcome = kv::LeaseResponse{host_.replica()->store().current_revision(),
+                                           std::vector<std::int64_t>(batch->ids.size())};
       }
     }
     if (!batch->outcome) continue;
     if (!*batch->outcome) co_return batch->outcome->error();
-    const auto begin = (*batch->outcome)->begin() + first;
-    co_return std::vector<std::int64_t>(begin, begin + static_cast<std::ptrdiff_t>(ids.size()));
+    const auto begin = (*batch->outcome)->ttl_seconds.begin() + first;
+    co_return kv::LeaseResponse{(*batch->outcome)->header_revision,
+                                {begin, begin + static_cast<std::ptrdiff_t>(ids.size())}};
   }
 }
 

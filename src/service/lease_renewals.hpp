@@ -16,7 +16,7 @@ class LeaseRenewals {
 
   // The granted time of each lease, in seconds; 0 where there is none. The host has a replica; at most
   // kv::lease_list_max ids.
-  net::Awaitable<base::Result<std::vector<std::int64_t>>> renew(std::vector<kv::LeaseId> ids);
+  net::Awaitable<base::Result<kv::LeaseResponse>> renew(std::vector<kv::LeaseId> ids);
 
  private:
   struct Batch;

@@ -23,6 +23,12 @@ Answer<Response> reply(Host& host, Response response) {
   return Reply<Response>{make_header(host), std::move(response)};
 }
 
+template <class Response>
+Answer<Response> reply(Host& host, const WriteOutcome& outcome, Response response) {
+  const kv::Revision applied_at = std::get<kv::LeaseResponse>(*outcome.response).header_revision;
+  return Reply<Response>{make_header(host, applied_at), std::move(response)};
+}
+
 }  // namespace
 
 LeaseService::LeaseService(LeaseOptions options, Host& host)
@@ -57,7 +63,7 @@ net::Awaitable<Answer<api::LeaseGrantResponse>> LeaseService::grant(api::LeaseGr
     context->clock.logged = {outcome.times, outcome.applied};
     if (!outcome.response) co_return api::to_status(outcome.response.error());
     const auto* refused = std::get_if<kv::ErrorCode>(&*outcome.response);
-    if (refused == nullptr) co_return reply(host_, api::LeaseGrantResponse{request.id, ttl_seconds});
+    if (refused == nullptr) co_return reply(host_, outcome, api::LeaseGrantResponse{request.id, ttl_seconds});
     if (*refused != kv::ErrorCode::lease_exists || !is_chosen_here) co_return api::to_status(*refused);
     request.id = 0;
   }
@@ -77,7 +83,7 @@ net::Awaitable<Answer<api::LeaseRevokeResponse>> LeaseService::revoke(api::Lease
       co_await host_.replica()->write(context->clock.received, kv::encode_command(command, context->caller.actor));
   context->clock.logged = {outcome.times, outcome.applied};
   if (auto refused = refusal_in(outcome)) co_return std::move(*refused);
-  co_return reply(host_, api::LeaseRevokeResponse{});
+  co_return reply(host_, outcome, api::LeaseRevokeResponse{});
 }
 
 net::Awaitable<Answer<api::LeaseTimeToLiveResponse>> LeaseService::time_to_live(api::LeaseTimeToLiveRequest request,
@@ -172,14 +178,15 @@ net::Awaitable<void> LeaseService::answer_renewals(Renewing* renewing, Caller* c
     const std::vector<kv::LeaseId> ids(renewing->waiting.begin(), renewing->waiting.end());
     renewing->waiting.clear();
     renewing->has_room.notify();
-    const auto ttls = co_await renew(ids, caller);
-    if (!ttls) {
-      renewing->refusal = ttls.error();
+    const auto renewed = co_await renew(ids, caller);
+    if (!renewed) {
+      renewing->refusal = renewed.error();
       renewing->tasks.cancel();
       co_return;
     }
     for (std::size_t i = 0; i < ids.size(); ++i) {
-      co_await renewing->stream.write({make_header(host_), {.id = ids[i], .ttl_seconds = (*ttls)[i]}});
+      co_await renewing->stream.write(
+          {make_header(host_, renewed->header_revision), {.id = ids[i], .ttl_seconds = renewed->ttl_seconds[i]}});
     }
   }
 }
@@ -194,10 +201,12 @@ net::Awaitable<LeaseService::Renewed> LeaseService::renew(std::vector<kv::LeaseI
     return std::ranges::all_of(ids, [&](kv::LeaseId id) { return rights.allows_lease(kv::Access::write, id); });
   };
   if (auto refused = co_await host_.guard().admit(caller, {"LeaseKeepAlive", may_renew})) co_return std::move(*refused);
-  if (std::ranges::none_of(ids, is_known)) co_return std::vector<std::int64_t>(ids.size());
-  auto ttls = co_await renewals_.renew(std::move(ids));
-  if (!ttls) co_return api::to_status(ttls.error());
-  co_return std::move(*ttls);
+  if (std::ranges::none_of(ids, is_known)) {
+    co_return kv::LeaseResponse{host_.replica()->store().current_revision(), std::vector<std::int64_t>(ids.size())};
+  }
+  auto renewed = co_await renewals_.renew(std::move(ids));
+  if (!renewed) co_return api::to_status(renewed.error());
+  co_return std::move(*renewed);
 }
 
 }  // namespace whitewater::service

@@ -31,8 +31,8 @@ class LeaseService {
   net::Awaitable<StreamEnd> keep_alive(KeepAliveStream* stream, CallContext* context);
 
  private:
-  struct Renewing;                                                                // one stream
-  using Renewed = boost::system::result<std::vector<std::int64_t>, api::Status>;  // the seconds of each lease
+  struct Renewing;  // one stream
+  using Renewed = boost::system::result<kv::LeaseResponse, api::Status>;
 
   [[nodiscard]] bool are_there_leases();
   // Reads the store linearizably.

@@ -15,9 +15,7 @@ net::Awaitable<Answer<api::UnlockResponse>> LockService::unlock(api::UnlockReque
   deletion.key = std::move(request.key);
   const auto deleted = co_await kv_.delete_range(std::move(deletion), context);
   if (!deleted) co_return deleted.error();
-  Reply<api::UnlockResponse> reply{deleted->header, {}};
-  reply.header.revision = deleted->response.header_revision;
-  co_return reply;
+  co_return Reply<api::UnlockResponse>{deleted->header, {}};
 }
 
 }  // namespace whitewater::service

@@ -97,7 +97,7 @@ net::Awaitable<Answer<Turn>> Turns::enter(const std::string* name, kv::LeaseId l
   const auto answer = co_await kv_.txn(std::move(txn), context);
   if (!answer) co_return answer.error();
   Reply<Turn> reply{answer->header, {}};
-  reply.header.revision = turn.revision = answer->response.header_revision;
+  turn.revision = answer->response.header_revision;
   if (!answer->response.succeeded) {
     const auto& existing = std::get<kv::RangeResponse>(answer->response.responses.front().op).kvs.front();
     turn.revision = existing.create_revision;
@@ -105,6 +105,7 @@ net::Awaitable<Answer<Turn>> Turns::enter(const std::string* name, kv::LeaseId l
       const auto changed = co_await set_value(turn, std::move(*value), context);
       if (!changed) co_return changed.error();
       if (!changed->response) co_return session_expired;
+      reply.header = changed->header;
     }
   }
   reply.response = std::move(turn);
@@ -170,9 +171,7 @@ net::Awaitable<Answer<bool>> Turns::write(Turn turn, kv::RequestOp operation, Ca
   txn.success.push_back(std::move(operation));
   const auto answer = co_await kv_.txn(std::move(txn), context);
   if (!answer) co_return answer.error();
-  Reply<bool> reply{answer->header, answer->response.succeeded};
-  reply.header.revision = answer->response.header_revision;
-  co_return reply;
+  co_return Reply<bool>{answer->header, answer->response.succeeded};
 }
 
 net::Awaitable<void> Turns::delete_key(std::string key, Caller caller) {

@@ -79,6 +79,27 @@ net::Awaitable<void> watch_as_app(Guarded* g, OneWatch* stream, StreamEnd* end) 
   *end = co_await g->watch.watch(stream, &g->app);
 }
 
+TEST_CASE("every write answers with the revision of its own apply, not with that of a later write") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Guarded all(executor);
+    all.host.solo->next_in_batch = kv::PutRequest{"other", ""};
+    const auto lag = [&](const auto& answer) {
+      return all.host.solo->store().current_revision() - answer->header.revision;
+    };
+    CallContext context;
+    std::vector<kv::Revision> lags;
+    lags.push_back(lag(co_await all.lease.grant({10, 1}, &context)));
+    lags.push_back(lag(co_await all.kv.put({"a", "", 1}, &context)));
+    lags.push_back(lag(co_await all.lock.lock({"lock", 1}, &context)));
+    lags.push_back(lag(co_await all.lock.unlock({"lock/1"}, &context)));
+    lags.push_back(lag(co_await all.lease.revoke({1}, &context)));
+    lags.push_back(lag(co_await all.kv.delete_range({"other", ""}, &context)));
+    lags.push_back(lag(co_await all.kv.compact({2}, &context)));
+    lags.push_back(lag(co_await all.auth.call({.method = AuthMethod::role_add, .name = "a"}, &context)));
+    CHECK(lags == std::vector<kv::Revision>(8, 1));
+  });
+}
+
 TEST_CASE("S66 (CVE-2026-33413): every call needs a user, and what is not its own an administrator") {
   net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     Guarded g(executor);

@@ -30,6 +30,8 @@ class SoloReplica final : public ReplicaAccess {
     proposed += command;
     const auto ticket = env_.replica->on_propose(env_.now, accepted, base::SharedBytes(std::move(command)));
     if (!ticket) co_return WriteOutcome{ticket.error(), {}, env_.now};
+    if (next_in_batch)
+      (void)env_.replica->on_propose(env_.now, accepted, base::SharedBytes(kv::encode_command(*next_in_batch)));
     settle();
     replica::ProposalDone done = std::move(done_.at(*ticket));
     co_return WriteOutcome{std::move(done.outcome), done.times, env_.now};
@@ -64,7 +66,8 @@ class SoloReplica final : public ReplicaAccess {
 
   std::function<void(kv::Revision)> on_revision;
   std::function<void()> on_barrier;
-  std::string proposed;  // the bytes of all commands
+  std::string proposed;                      // the bytes of all commands
+  std::optional<kv::Command> next_in_batch;  // another client's write, applied right after each one
   int barriers = 0;
   base::Result<void> barrier_outcome;
   kv::Revision awaited_compaction = 0;
