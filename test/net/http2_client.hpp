@@ -34,6 +34,7 @@ class Http2Client {
     nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, on_data);
     nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, on_close);
     nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks, on_frame);
+    nghttp2_session_callbacks_set_select_padding_callback(callbacks, padded_size);
     nghttp2_option* options = nullptr;
     nghttp2_option_new(&options);
     nghttp2_option_set_no_auto_window_update(options, 1);
@@ -81,6 +82,9 @@ class Http2Client {
 
   const Answer& answer(std::int32_t id) { return answers_[id]; }
   [[nodiscard]] bool has_goaway() const { return has_goaway_; }
+  // What the server still lets this client send on the connection.
+  [[nodiscard]] std::int32_t window_bytes() const { return nghttp2_session_get_remote_window_size(session_); }
+  void pad_frames() { padding_bytes_ = 255; }
 
   // Reads until `condition` holds; false when the server closes first.
   template <class Condition>
@@ -120,6 +124,9 @@ class Http2Client {
     if (taken == 0 && !request.is_complete) return NGHTTP2_ERR_DEFERRED;
     return static_cast<ssize_t>(taken);
   }
+  static ssize_t padded_size(nghttp2_session*, const nghttp2_frame* frame, std::size_t size_max, void* user) {
+    return static_cast<ssize_t>(std::min(size_max, frame->hd.length + self(user).padding_bytes_));
+  }
   static int on_header(nghttp2_session*, const nghttp2_frame* frame, const std::uint8_t* name, std::size_t name_size,
                        const std::uint8_t* value, std::size_t value_size, std::uint8_t, void* user) {
     Answer& answer = self(user).answers_[frame->hd.stream_id];
@@ -158,6 +165,7 @@ class Http2Client {
   std::map<std::int32_t, Answer> answers_;
   std::map<std::int32_t, std::size_t> unconsumed_;
   bool has_goaway_ = false;
+  std::size_t padding_bytes_ = 0;
 };
 
 // An HTTP/2 server on a loopback port.

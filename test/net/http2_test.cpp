@@ -24,6 +24,14 @@ class PathHandler final : public Http2Handler {
       ~End() { --handler.running; }
     } const end{*this};
     if (stream->path() == "/forget") co_return;
+    if (stream->path() == "/refuse") co_return stream->end(ok);
+    if (stream->path() == "/late") {
+      struct Consume {
+        Http2Stream* stream;
+        ~Consume() { stream->consume(stream->unread().size()); }
+      } const after_the_close{stream};
+      co_await sleep_for(base::seconds(3600));
+    }
     if (stream->path() == "/wait") {
       stream->set_endless();
       co_await sleep_for(base::seconds(3600));
@@ -61,6 +69,35 @@ TEST_CASE("an HTTP/2 request gets its answer, with trailing fields, whatever its
     CHECK((co_await client->finish(second)).body == "world");
     CHECK(rig.server.counters().requests == 2);
     co_await rig.stop();
+  });
+}
+
+TEST_CASE("every received byte returns to the connection's window, whatever becomes of its stream") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    constexpr std::int32_t window_bytes = 65535;
+    for (const std::string fate : {"/echo", "/refuse", "/forget", "/wait", "/late", "no memory", "unread"}) {
+      INFO(fate);
+      PathHandler handler;
+      Http2Rig rig(executor, handler, {.connection_window_bytes = window_bytes});
+      MemoryShare::Part other(rig.bodies);
+      if (fate == "no memory") other.hold(std::numeric_limits<std::size_t>::max() / 4 * 3);
+      auto client = co_await rig.connect();
+      client->pad_frames();
+      // The padding alone is more than the window.
+      for (int i = 0; i < 300; ++i) {
+        const auto id = co_await client->ask(fate.starts_with('/') ? fate : "/wait", std::string(20'000, 'x'));
+        co_await client->finish(co_await client->ask("/refuse"));
+        if (fate == "/wait" || fate == "/late") co_await client->reset(id);
+        if (fate != "unread") co_await client->finish(id);
+      }
+      CHECK(co_await client->until([&] { return client->window_bytes() >= window_bytes / 2; }));
+      if (fate == "unread") client.reset();
+      other.hold(0);
+      CHECK(co_await eventually([&] { return rig.server.counters().open_streams == 0; }));
+      CHECK(rig.bodies.held_bytes() == 0);
+      CHECK(rig.answers.held_bytes() == 0);
+      co_await rig.stop();
+    }
   });
 }
 

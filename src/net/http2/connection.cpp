@@ -15,6 +15,7 @@ constexpr std::size_t read_bytes_max = 64UL << 10;
 constexpr std::size_t write_bytes_max = 64UL << 10;
 constexpr std::uint64_t resets_burst = 10'000;
 constexpr std::uint64_t resets_per_second = 1'000;
+constexpr std::int32_t frame_bytes_max = 16 << 10;  // the default of the protocol, which the settings keep
 
 std::string_view view(const std::uint8_t* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
@@ -104,13 +105,12 @@ struct Http2Connection::Callbacks {
 
   static int on_body(nghttp2_session* session, std::uint8_t, std::int32_t id, const std::uint8_t* bytes,
                      std::size_t size, void* user) {
-    Http2Connection& self = connection_of(user);
+    // Bytes return to the connection's window on arrival, so that no fate of a stream can lose them, and a stream that
+    // is not read stalls no other. The stream's own window and the share of the bodies bound the memory. nghttp2 itself
+    // returns padding and the bytes of closed streams.
+    nghttp2_session_consume_connection(session, size);
     Http2Stream* stream = stream_of(session, id);
-    if (stream == nullptr || stream->is_closed_) {
-      nghttp2_session_consume(session, id, size);
-    } else {
-      self.on_body(*stream, view(bytes, size));
-    }
+    if (stream != nullptr && !stream->is_reset_) connection_of(user).on_body(*stream, view(bytes, size));
     return 0;
   }
 
@@ -249,6 +249,7 @@ Awaitable<void> Http2Connection::write_loop() {
     }
     if (out_.empty()) {
       is_writer_awake_ = false;
+      check_at_rest();
       co_await has_output_.wait();
       continue;
     }
@@ -278,6 +279,15 @@ bool Http2Connection::fill_output() {
          nghttp2_session_want_write(session_.get()) != 0;
 }
 
+// Called when every frame has left. nghttp2 renews the window once half of it was returned, so more than half is missing
+// only if bytes were lost.
+void Http2Connection::check_at_rest() const {
+  const std::int32_t missing_bytes = nghttp2_session_get_effective_recv_data_length(session_.get());
+  WW_ASSERT_MSG(missing_bytes <= server_.options_.connection_window_bytes / 2 + frame_bytes_max,
+                "every received byte returns to the connection's window");
+  if (streams_.empty()) WW_ASSERT(unread_bytes_ == 0);
+}
+
 void Http2Connection::on_request_head(Http2Stream& stream) {
   stream.is_started_ = true;
   stream.received_at_ = now();
@@ -291,10 +301,7 @@ void Http2Connection::on_request_head(Http2Stream& stream) {
 }
 
 void Http2Connection::on_body(Http2Stream& stream, std::string_view bytes) {
-  if (!unread_memory_.try_hold(unread_bytes_ + bytes.size())) {
-    nghttp2_session_consume(session_.get(), stream.id_, bytes.size());
-    return reset(stream, NGHTTP2_ENHANCE_YOUR_CALM);
-  }
+  if (!unread_memory_.try_hold(unread_bytes_ + bytes.size())) return reset(stream, NGHTTP2_ENHANCE_YOUR_CALM);
   unread_bytes_ += bytes.size();
   stream.body_.append(bytes);
   stream.received_at_ = now();
@@ -302,6 +309,7 @@ void Http2Connection::on_body(Http2Stream& stream, std::string_view bytes) {
 }
 
 void Http2Connection::reset(Http2Stream& stream, std::uint32_t error) {
+  if (std::exchange(stream.is_reset_, true)) return;
   nghttp2_submit_rst_stream(session_.get(), NGHTTP2_FLAG_NONE, stream.id_, error);
   wake_writer();
 }
@@ -357,7 +365,7 @@ ssize_t Http2Connection::next_body_bytes(Http2Stream& stream, std::uint8_t* to, 
   std::memcpy(to, stream.out_.data() + stream.out_begin_, taken);
   stream.out_begin_ += taken;
   if (taken == waiting) {
-    stream.out_.clear();
+    std::string().swap(stream.out_);
     stream.out_begin_ = 0;
     if (stream.has_ended_) {
       *flags |= NGHTTP2_DATA_FLAG_EOF | NGHTTP2_DATA_FLAG_NO_END_STREAM;
@@ -386,14 +394,15 @@ const std::shared_ptr<const Origin>& Http2Stream::origin() const { return connec
 void Http2Stream::consume(std::size_t size_bytes) {
   WW_ASSERT(size_bytes <= unread().size());
   body_begin_ += size_bytes;
-  if (body_begin_ == body_.size()) {
-    std::string().swap(body_);
+  // A client that keeps sending may never let the buffer run empty.
+  if (body_begin_ >= unread().size()) {
+    std::string(unread()).swap(body_);
     body_begin_ = 0;
   }
   connection_.unread_bytes_ -= size_bytes;
   connection_.unread_memory_.hold(connection_.unread_bytes_);
   if (is_closed_) return;
-  nghttp2_session_consume(connection_.session_.get(), id_, size_bytes);
+  nghttp2_session_consume_stream(connection_.session_.get(), id_, size_bytes);
   if (nghttp2_session_want_write(connection_.session_.get()) != 0) connection_.wake_writer();
 }
 

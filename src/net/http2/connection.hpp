@@ -43,6 +43,7 @@ class Http2Connection : public Http2Server::Hook {
   [[nodiscard]] bool take(std::string_view bytes);
   void start_handlers();
   [[nodiscard]] bool fill_output();
+  void check_at_rest() const;
   void wake_writer() {
     if (!std::exchange(is_writer_awake_, true)) has_output_.notify();
   }

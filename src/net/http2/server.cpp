@@ -14,7 +14,11 @@ Http2Server::Http2Server(Executor executor, Http2Handler& handler, Watchdog& wat
       options_(options),
       connection_ended_(executor) {}
 
-Http2Server::~Http2Server() { WW_ASSERT_MSG(connections_.empty(), "the server outlives its connections"); }
+Http2Server::~Http2Server() {
+  WW_ASSERT_MSG(connections_.empty(), "the server outlives its connections");
+  WW_ASSERT(counters_.open_connections == 0);
+  WW_ASSERT(counters_.open_streams == 0);
+}
 
 Awaitable<void> Http2Server::serve(Stream stream, std::string head) {
   Http2Connection connection(*this, std::move(stream));

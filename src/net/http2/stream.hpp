@@ -92,6 +92,7 @@ class Http2Stream {
   bool is_running_ = false;                       // its handler
   asio::cancellation_signal* handler_ = nullptr;  // cancels it
   bool is_started_ = false;
+  bool is_reset_ = false;   // by this side: the rest of the request is dropped
   bool is_closed_ = false;  // for the protocol
   bool is_endless_ = false;
   bool is_server_stopping_ = false;
