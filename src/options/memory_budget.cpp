@@ -13,6 +13,8 @@ namespace {
 constexpr std::uint64_t mib = 1UL << 20;
 // The largest answer on a machine with enough memory.
 constexpr std::size_t answer_pairs_bytes_max = 64 * mib;
+// The 16 MiB that a transaction may read, and room for other answers beside it.
+constexpr std::size_t answers_bytes_min = 20 * mib;
 constexpr std::uint64_t plenty_bytes = 8192 * mib;
 
 // A version-1 group without a limit reports almost 2^63, a version-2 group "max", which is not a number.
@@ -59,17 +61,26 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
     return std::min(memory / divisor, bytes_max);
   };
   MemoryBudget budget;
-  budget.bodies_bytes = part(8, 256 * mib);
+  budget.bodies_bytes = part(16, 256 * mib);
   budget.recent_changes_bytes = part(64, 32 * mib);
-  budget.answers_bytes = memory / 4 - budget.recent_changes_bytes;
-  budget.answer_pairs_bytes = std::min(budget.answers_bytes / 5 * 2, answer_pairs_bytes_max);
+  budget.events_bytes = memory / 64;
+  budget.answers_bytes = std::max(memory / 8, answers_bytes_min);
+  budget.answer_pairs_bytes = std::min(memory / 32 * 3, answer_pairs_bytes_max);
+  const std::uint64_t clients_bytes = memory / 8 * 3;
+  budget.connections_bytes =
+      clients_bytes - budget.bodies_bytes - budget.recent_changes_bytes - budget.events_bytes - budget.answers_bytes;
   budget.proposals_bytes = part(32, 64 * mib);
   budget.uncommitted_bytes = part(16, 64 * mib);
-  budget.entry_cache_bytes = part(16, 64 * mib);
-  budget.overlay_bytes = part(16, 64 * mib);
-  budget.write_buffer_bytes = part(64, 8 * mib);
+  budget.entry_cache_bytes = part(32, 64 * mib);
+  budget.overlay_bytes = part(64, 64 * mib);
+  budget.write_buffer_bytes = part(128, 8 * mib);
   budget.write_buffers = 6;
   budget.block_cache_bytes = part(32, 8 * mib);
+  budget.reserve_bytes = memory / (memory < 1024 * mib ? 16 : 8);
+  const std::uint64_t log_bytes = budget.proposals_bytes + budget.uncommitted_bytes + budget.entry_cache_bytes;
+  const std::uint64_t store_bytes = budget.overlay_bytes + budget.block_cache_bytes +
+                                    static_cast<std::uint64_t>(budget.write_buffers) * budget.write_buffer_bytes;
+  budget.index_bytes = memory - clients_bytes - log_bytes - store_bytes - budget.reserve_bytes;
   return budget;
 }
 
@@ -77,10 +88,12 @@ std::string describe(const MemoryBudget& budget) {
   const auto size = [](std::size_t bytes) { return std::to_string(bytes / mib) + "MiB"; };
   return "request bodies " + size(budget.bodies_bytes) + ", answers " + size(budget.answers_bytes) +
          " (one: " + size(budget.answer_pairs_bytes) + " of pairs), changes for watches " +
-         size(budget.recent_changes_bytes) + ", waiting writes " + size(budget.proposals_bytes) + ", uncommitted log " +
+         size(budget.recent_changes_bytes) + " + " + size(budget.events_bytes) + ", connections " +
+         size(budget.connections_bytes) + ", waiting writes " + size(budget.proposals_bytes) + ", uncommitted log " +
          size(budget.uncommitted_bytes) + ", log cache " + size(budget.entry_cache_bytes) + ", store " +
          size(budget.overlay_bytes) + " + " + std::to_string(budget.write_buffers) + " x " +
-         size(budget.write_buffer_bytes) + " + " + size(budget.block_cache_bytes);
+         size(budget.write_buffer_bytes) + " + " + size(budget.block_cache_bytes) + ", index " +
+         size(budget.index_bytes) + ", reserve " + size(budget.reserve_bytes);
 }
 
 std::uint64_t find_memory_limit(const std::string& root) {

@@ -1,5 +1,5 @@
-// How a member divides the memory that it may use: what clients, the log and the store may each hold at most. The sum
-// of the shares leaves a quarter to the process itself, the index of the keys and what the allocator keeps.
+// How a member divides the memory that it may use: what clients, the log, the store and the index of the keys may
+// each hold at most. The shares and a reserve for the process add up to the memory.
 // share_memory is pure; find_memory_limit asks the kernel. Called once, at the start; any thread.
 #pragma once
 
@@ -17,6 +17,8 @@ struct MemoryBudget {
   std::size_t answers_bytes = 0;         // answers that are being made or sent
   std::size_t answer_pairs_bytes = 0;    // the largest answer to a range: its pairs, as they are in memory
   std::size_t recent_changes_bytes = 0;  // of the store, for all watches together
+  std::size_t events_bytes = 0;          // older changes and previous values on their way to watchers
+  std::size_t connections_bytes = 0;     // clients' connections, streams and watches
   std::size_t proposals_bytes = 0;       // own clients' writes that wait for commit
   std::size_t uncommitted_bytes = 0;     // of the log; on a follower, what its disk does not hold yet
   std::size_t entry_cache_bytes = 0;     // of the log, for followers
@@ -24,10 +26,12 @@ struct MemoryBudget {
   std::size_t write_buffer_bytes = 0;    // one of write_buffers
   int write_buffers = 0;
   std::size_t block_cache_bytes = 0;
+  std::size_t reserve_bytes = 0;  // the process itself, and what the allocator keeps
+  std::size_t index_bytes = 0;    // of the keys: all that is left
 };
 
-// Every share is a part of `memory_bytes`. From 2 GiB on only the share of the answers grows, because a busy member
-// cannot use more of the others. 0: not known, treated as plenty.
+// Every share is a part of `memory_bytes`. From 4 GiB on only answers, events, connections, the reserve and the index
+// grow, because a busy member cannot use more of the others. 0: not known, treated as plenty.
 [[nodiscard]] MemoryBudget share_memory(std::uint64_t memory_bytes);
 // "request bodies 32MiB, answers 64MiB, ...": for the log.
 [[nodiscard]] std::string describe(const MemoryBudget& budget);

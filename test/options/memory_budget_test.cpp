@@ -15,8 +15,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::uint64_t mib = 1UL << 20;
-// What a process of an idle member takes.
-constexpr std::uint64_t process_bytes = 32 * mib;
 // The largest request as base64 in JSON, and as a command.
 constexpr std::uint64_t request_body_bytes = 3 * mib;
 constexpr std::uint64_t command_bytes = 2 * mib;
@@ -43,9 +41,13 @@ class Kernel {
   std::string root_;
 };
 
-// Everything that clients can make a member hold at once. A waiting write is there as command and as entry of the log.
+std::uint64_t of_clients(const MemoryBudget& budget) {
+  return budget.bodies_bytes + budget.answers_bytes + budget.recent_changes_bytes + budget.events_bytes +
+         budget.connections_bytes;
+}
+
 std::uint64_t sum(const MemoryBudget& budget) {
-  return budget.bodies_bytes + budget.answers_bytes + budget.recent_changes_bytes + 2 * budget.proposals_bytes +
+  return of_clients(budget) + budget.index_bytes + budget.reserve_bytes + budget.proposals_bytes +
          budget.uncommitted_bytes + budget.entry_cache_bytes + budget.overlay_bytes +
          static_cast<std::uint64_t>(budget.write_buffers) * budget.write_buffer_bytes + budget.block_cache_bytes;
 }
@@ -55,9 +57,15 @@ std::uint64_t sum(const MemoryBudget& budget) {
 TEST_CASE("all shares and the process itself fit into the memory, with room for the index") {
   for (std::uint64_t memory = memory_bytes_min; memory <= 64'000 * mib; memory += memory / 7) {
     INFO(memory / mib << " MiB");
-    CHECK(sum(share_memory(memory)) + process_bytes <= memory);
+    const MemoryBudget budget = share_memory(memory);
+    CHECK(sum(budget) == memory);
+    CHECK(of_clients(budget) == memory / 8 * 3);
+    CHECK(budget.connections_bytes >= memory / 8);
+    CHECK(budget.connections_bytes < memory / 4);
+    CHECK(budget.index_bytes > memory / 4);
+    CHECK(budget.index_bytes < memory / 2);
   }
-  CHECK(sum(share_memory(256 * mib)) + process_bytes <= 230 * mib);
+  CHECK(share_memory(256 * mib).index_bytes == 88 * mib);
 }
 
 TEST_CASE("the smallest container takes the largest request and an answer that holds it") {
@@ -66,7 +74,8 @@ TEST_CASE("the smallest container takes the largest request and an answer that h
   CHECK(budget.proposals_bytes >= command_bytes);
   CHECK(budget.uncommitted_bytes >= command_bytes);
   CHECK(budget.answer_pairs_bytes >= 2 * command_bytes);
-  CHECK(budget.answer_pairs_bytes / 2 * 5 <= budget.answers_bytes);
+  CHECK(budget.answer_pairs_bytes + 2 * command_bytes <= budget.answers_bytes);
+  CHECK(16 * mib + command_bytes <= budget.answers_bytes);
 }
 
 TEST_CASE("with less memory than is supported the shares stay usable") {
@@ -74,7 +83,7 @@ TEST_CASE("with less memory than is supported the shares stay usable") {
 }
 
 TEST_CASE("where there is plenty of memory the shares do not depend on it") {
-  for (const std::uint64_t memory : {2048 * mib, 500'000 * mib, 0 * mib}) {
+  for (const std::uint64_t memory : {4096 * mib, 500'000 * mib, 0 * mib}) {
     const MemoryBudget budget = share_memory(memory);
     CHECK(budget.bodies_bytes == 256 * mib);
     CHECK(budget.answer_pairs_bytes == 64 * mib);
