@@ -17,7 +17,7 @@ ww_library(ww_net_probe SOURCES reactor_probe.cpp LINK PkgConfig::LIBURING)
 # Everything on the reactor, once per backend, together with Asio's and Beast's own sources.
 ww_reactor_library(ww_net_io
   SOURCES asio_sources.cpp asio_ssl_sources.cpp beast_sources.cpp event.cpp launcher.cpp listener.cpp reactor.cpp
-          silent_connections.cpp socket_util.cpp stream.cpp task_group.cpp tls_engine.cpp watchdog.cpp
+          silent_connections.cpp socket_util.cpp stream.cpp task_group.cpp tls_engine.cpp turn_meter.cpp watchdog.cpp
           http/client.cpp http/client_connection.cpp http/local_door.cpp http/parser.cpp http/parted_answer.cpp http/server.cpp
           http2/connection.cpp http2/server.cpp
           peer/frame_stream.cpp peer/peer_acceptor.cpp peer/peer_dial.cpp peer/peer_link.cpp peer/snapshot_receiver.cpp

@@ -7,6 +7,8 @@
 #include <iterator>
 #include <limits>
 
+#include "base/assert.hpp"
+
 namespace whitewater::net {
 
 class MemoryShare {
@@ -19,9 +21,17 @@ class MemoryShare {
   static constexpr std::size_t small_bytes_max = 16UL << 10;
 
   explicit MemoryShare(std::size_t bytes_max = std::numeric_limits<std::size_t>::max() / 2) : bytes_max_(bytes_max) {}
+  ~MemoryShare() { WW_ASSERT_MSG(held_bytes_ == 0, "every part gives its bytes back"); }
+  MemoryShare(const MemoryShare&) = delete;
+  MemoryShare& operator=(const MemoryShare&) = delete;
 
+  [[nodiscard]] std::size_t bytes_max() const { return bytes_max_; }
   [[nodiscard]] std::size_t held_bytes() const { return held_bytes_; }
   [[nodiscard]] bool is_full() const { return held_bytes_ >= bytes_max_; }
+  // A large request may not fit any more, so clients that stand still have to give way.
+  [[nodiscard]] bool is_tight() const { return held_bytes_ > bytes_max_ / 2; }
+  // Not even a small part is sure to fit.
+  [[nodiscard]] bool is_exhausted() const { return !has_room(0, small_bytes_max); }
 
   class Part : public Hook {
    public:
@@ -34,14 +44,14 @@ class MemoryShare {
     // Sets the bytes that this part holds. False when it would grow beyond the bound; then nothing changes.
     [[nodiscard]] bool try_hold(std::size_t bytes) {
       if (!is_linked()) share_.growing_.push_back(*this);
-      const std::size_t bytes_max = share_.bytes_max_ + (bytes <= small_bytes_max ? share_.bytes_max_ / 8 : 0);
-      if (bytes > bytes_ && share_.held_bytes_ - bytes_ + bytes > bytes_max) return false;
+      if (bytes > bytes_ && !share_.has_room(bytes_, bytes)) return false;
       hold(bytes);
       return true;
     }
     // The same for memory that is taken already, whether it fits or not.
     void hold(std::size_t bytes) {
       share_.held_bytes_ += bytes - bytes_;
+      share_.small_bytes_ += if_small(bytes) - if_small(bytes_);
       bytes_ = bytes;
     }
     // Another part began to grow after this one. When memory is short the youngest gives up, so that the older ones can
@@ -56,8 +66,17 @@ class MemoryShare {
   };
 
  private:
+  static std::size_t if_small(std::size_t bytes) { return bytes <= small_bytes_max ? bytes : 0; }
+  [[nodiscard]] bool has_room(std::size_t from_bytes, std::size_t to_bytes) const {
+    const std::size_t more_bytes = to_bytes - from_bytes;
+    if (to_bytes > small_bytes_max) return held_bytes_ + more_bytes <= bytes_max_;
+    // Small parts keep their eighth when large ones hold more than the bound.
+    return held_bytes_ + more_bytes <= bytes_max_ + bytes_max_ / 8 || small_bytes_ + more_bytes <= bytes_max_ / 8;
+  }
+
   std::size_t bytes_max_;
   std::size_t held_bytes_ = 0;
+  std::size_t small_bytes_ = 0;  // of them, in small parts
   boost::intrusive::list<Part, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>> growing_;
 };
 

@@ -100,12 +100,30 @@ void make_peers(Parts& parts) {
   parts.peers->on_superseded_call([&parts](const net::Refusal& refusal) { end_superseded(parts, refusal); });
 }
 
+void add_share_metrics(Parts& parts) {
+  const auto add = [&](std::string name, std::size_t limit_bytes, auto used_bytes) {
+    const api::Labels labels{{"share", std::move(name)}};
+    parts.registry.gauge_callback(
+        "whitewater_memory_share_used_bytes", "What a share of the memory holds now.",
+        [used_bytes] { return static_cast<double>(used_bytes()); }, labels);
+    parts.registry.gauge("whitewater_memory_share_limit_bytes", "The size of a share of the memory.", labels)
+        .set(static_cast<double>(limit_bytes));
+  };
+  add("bodies", parts.budget.bodies_bytes, [&parts] { return parts.http->bodies().held_bytes(); });
+  add("answers", parts.budget.answers_bytes, [&parts] { return parts.answers.held_bytes(); });
+}
+
 void make_metrics(Parts& parts) {
   parts.metrics = std::make_unique<api::ServerMetrics>(
       parts.registry,
       api::ServerFacts{base::to_hex(parts.node()), parts.about.version, std::string(net::reactor_name()),
                        std::string(log::describe(parts.disk.log->stats().strategy)), parts.about.reactor_reason},
       [&parts] { return take_metrics(parts); });
+  add_share_metrics(parts);
+  parts.registry.gauge_callback(
+      "whitewater_reactor_longest_turn_cpu_seconds",
+      "Upper bound of the CPU time between two looks at sockets and timers, since this member began to serve.",
+      [&parts] { return std::chrono::duration<double>(parts.turn_meter.longest()).count(); });
   parts.disk.log->on_write_latency([&parts](base::Duration latency) { parts.metrics->on_log_written(latency); });
 }
 
@@ -142,8 +160,8 @@ void make_client_port(Parts& parts) {
   http.bodies_bytes_max = parts.budget.bodies_bytes;
   parts.http = std::make_unique<net::HttpServer>(parts.executor, *parts.gateway, parts.watchdog, parts.answers, http);
   parts.grpc = std::make_unique<gateway::GrpcGateway>(services, parts.host, parts.pages, *parts.metrics, parts.watchdog,
-                                                      parts.grpc_requests);
-  parts.http2 = std::make_unique<net::Http2Server>(parts.executor, *parts.grpc, parts.watchdog, parts.grpc_requests,
+                                                      parts.http->bodies());
+  parts.http2 = std::make_unique<net::Http2Server>(parts.executor, *parts.grpc, parts.watchdog, parts.http->bodies(),
                                                    parts.answers);
   const auto hosts = discovery::read_small_file(parts.options.hosts_file, discovery::hosts_file_bytes_max);
   net::ListenerOptions listener;
@@ -195,7 +213,6 @@ Parts::Parts(net::Executor io, options::ConfigWatch& watched, About started_as, 
       turns(tasks, kv, lease, watch),
       lock(turns, kv),
       election(turns, kv, watch),
-      grpc_requests(budget.bodies_bytes),
       tasks(io) {
   disk = open_disk(options, store_options(*this),
                    {{"reactor", net::reactor_name()}, {"reactor_reason", about.reactor_reason}}, sink);

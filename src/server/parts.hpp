@@ -18,6 +18,7 @@
 #include "net/http2/server.hpp"
 #include "net/listener.hpp"
 #include "net/peer/peer_acceptor.hpp"
+#include "net/turn_meter.hpp"
 #include "options/config_watch.hpp"
 #include "options/memory_budget.hpp"
 #include "runtime/store_check.hpp"
@@ -112,8 +113,8 @@ struct Parts {
   std::unique_ptr<WatchedTls> client_tls;  // where the options name a certificate
   std::unique_ptr<gateway::HttpGateway> gateway;
   net::Watchdog watchdog;
+  net::TurnMeter turn_meter;
   std::unique_ptr<net::HttpServer> http;
-  net::MemoryShare grpc_requests;  // the memory of long ones
   std::unique_ptr<gateway::GrpcGateway> grpc;
   std::unique_ptr<net::Http2Server> http2;
   std::unique_ptr<net::PeerAcceptor> acceptor;

@@ -90,6 +90,7 @@ net::Awaitable<void> serve_member(Parts* parts) {
   parts->bootstrap->on_goodbye(
       [parts](founding::Goodbye goodbye) { return parts->member->farewell.answer(std::move(goodbye)); });
   net::TaskGroup& tasks = parts->tasks;
+  tasks.spawn(parts->turn_meter.run());
   tasks.spawn(member.snapshots.run());
   tasks.spawn(member.membership.run());
   if (parts->search->kubernetes() != nullptr) tasks.spawn(watch_replicas(parts));

@@ -81,7 +81,8 @@ class HttpServer final : public StreamHandler {
   Awaitable<void> drained(std::size_t staying = 0);
 
   [[nodiscard]] const HttpServerCounters& counters() const { return counters_; }
-  [[nodiscard]] const MemoryShare& bodies() const { return bodies_; }
+  // The requests of other protocols count in it too.
+  [[nodiscard]] MemoryShare& bodies() { return bodies_; }
 
  private:
   class Session;
