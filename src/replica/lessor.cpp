@@ -9,8 +9,10 @@ namespace {
 
 // 30 years. A lease may have 285 of them, which a Duration could not hold together with the rest.
 constexpr std::int64_t counted_seconds_max = 1'000'000'000;
-// Leases looked at in one call.
-constexpr std::size_t looks_max = 10'000;
+// Leases looked at in one call, and so the most that one mark or checkpoint writes to the store.
+constexpr std::size_t looks_max = 2'000;
+// A holder that has not renewed in this many TTLs of a working cluster is gone: further outages give it nothing.
+constexpr int abandoned_after_ttls = 2;
 // Revokes saved up while none were due.
 constexpr base::Duration revoke_credit_max = base::milliseconds(100);
 
@@ -18,16 +20,31 @@ base::Duration duration_of(std::int64_t seconds) { return base::seconds(std::min
 
 }  // namespace
 
-Lessor::Time Lessor::end_of(const kv::Lease& lease, const Count& count) const {
-  const bool was_counted_as_follower = count.since < leading_since_;
-  return count.since + duration_of(count.seconds) + duration_of(lease.ttl_seconds) / 10 +
+Lessor::Time Lessor::Countdown::deadline() const { return since + duration_of(seconds); }
+
+Lessor::Countdown Lessor::countdown_of(const Count& count) const {
+  if (clock_.outage_end() <= count.renewed_at) return count.countdown;
+  const Time abandoned_at =
+      count.renewed_at + abandoned_after_ttls * duration_of(count.ttl_seconds) + clock_.detection_time();
+  const Countdown after_outage{std::min(clock_.outage_end(), abandoned_at), count.ttl_seconds};
+  return after_outage.deadline() > count.countdown.deadline() ? after_outage : count.countdown;
+}
+
+Lessor::Time Lessor::end_of(const Count& count) const {
+  const Countdown countdown = countdown_of(count);
+  const bool was_counted_as_follower = countdown.since <= clock_.term_start();
+  return countdown.deadline() + duration_of(count.ttl_seconds) / 10 +
          (was_counted_as_follower ? options_.election_timeout : Time{0});
+}
+
+Lessor::Time Lessor::mark_time_of(const Count& count) const {
+  return std::min(end_of(count), count.countdown.since + options_.checkpoint_interval);
 }
 
 void Lessor::schedule(kv::LeaseId id, Count& count, Time next) {
   queue_.erase({count.next, id});
   count.next = next;
-  queue_.emplace(next, id);
+  queue_.emplace_hint(queue_.end(), next, id);
 }
 
 void Lessor::forget(kv::LeaseId id) {
@@ -39,29 +56,27 @@ void Lessor::forget(kv::LeaseId id) {
 
 void Lessor::count_anew(const kv::Lease& lease, std::int64_t seconds) {
   Count& count = counts_[lease.id];
-  count.since = time_;
-  count.seconds = seconds;
-  schedule(lease.id, count, std::min(end_of(lease, count), time_ + options_.checkpoint_interval));
+  count.countdown = {clock_.now(), seconds};
+  count.renewed_at = clock_.now();
+  count.ttl_seconds = lease.ttl_seconds;
+  schedule(lease.id, count, mark_time_of(count));
 }
 
 void Lessor::begin(const kv::LeaseTable& leases) {
   counts_.clear();
   queue_.clear();
+  counts_.reserve(leases.all().size());
   for (const auto& [id, entry] : leases.all()) {
     const kv::Lease& lease = entry.lease;
     count_anew(lease, lease.remaining_seconds == 0 ? lease.ttl_seconds : lease.remaining_seconds);
   }
 }
 
-void Lessor::on_time(base::Instant now, bool is_leader) {
-  const base::Duration since = now - last_;
-  const bool is_gap = since < Time{0} || since > options_.election_timeout / 2;
-  const base::Duration passed = is_gap ? Time{0} : since;
-  last_ = now;
-  time_ += passed;
-  revoke_credit_ = std::min(revoke_credit_ + passed, revoke_credit_max);
-  if (is_leader && !is_leader_) leading_since_ = time_;
-  is_leader_ = is_leader;
+void Lessor::on_time(base::Instant now, const RaftState& raft) {
+  const Time before = clock_.now();
+  clock_.on_time(now, raft);
+  revoke_credit_ = std::min(revoke_credit_ + clock_.now() - before, revoke_credit_max);
+  is_leader_ = raft.is_leader;
 }
 
 void Lessor::on_changes(const kv::LeaseTable& leases, std::span<const kv::LeaseChange> changes) {
@@ -77,43 +92,50 @@ void Lessor::on_changes(const kv::LeaseTable& leases, std::span<const kv::LeaseC
       continue;
     }
     Count& count = counts_.at(change.id);
-    if (change.kind == kv::LeaseChange::Kind::marked) schedule(change.id, count, time_);
+    if (change.kind == kv::LeaseChange::Kind::marked) schedule(change.id, count, clock_.now());
     // A leader that has counted for longer than this member knows better.
-    const bool is_shorter = time_ + duration_of(lease.remaining_seconds) < count.since + duration_of(count.seconds);
-    if (change.kind == kv::LeaseChange::Kind::checkpointed && is_shorter) count_anew(lease, lease.remaining_seconds);
+    const Countdown checkpoint{clock_.now(), lease.remaining_seconds};
+    if (change.kind == kv::LeaseChange::Kind::checkpointed && checkpoint.deadline() < count.countdown.deadline()) {
+      count.countdown = checkpoint;
+      // If it is from before an outage, the leader replaces it at once.
+      schedule(change.id, count, clock_.now());
+    }
   }
 }
 
 std::vector<kv::Command> Lessor::take_commands(const kv::LeaseTable& leases) {
   if (!is_leader_) return {};
+  if (!clock_.is_running()) return {};
+  const Time now = clock_.now();
   std::vector<kv::Command> commands;
   kv::MarkLeases marks;
   kv::CheckpointLeases checkpoints;
   const base::Duration revoke_cost = base::Duration(base::seconds(1)) / options_.revokes_per_second;
-  for (std::size_t looks = 0; looks < looks_max && !queue_.empty() && queue_.begin()->first <= time_; ++looks) {
+  for (std::size_t looks = 0; looks < looks_max && !queue_.empty() && queue_.begin()->first <= now; ++looks) {
     const kv::LeaseId id = queue_.begin()->second;
     Count& count = counts_.at(id);
     const kv::LeaseTable::Entry* entry = leases.find(id);
     WW_ASSERT_MSG(entry != nullptr, "the lessor is told when a lease ends");
     const kv::Lease& lease = entry->lease;
-    const Time end = end_of(lease, count);
+    const Time end = end_of(count);
     if (lease.mark == 0) {
       // Nothing may be said of a lease before it is certain that no renewal is on its way: see kv::MarkLeases.
-      const bool is_due = time_ >= end || time_ >= count.since + options_.checkpoint_interval;
+      const Time mark_time = mark_time_of(count);
+      const bool is_due = now >= mark_time;
       if (is_due) marks.ids.push_back(id);
-      schedule(id, count,
-               is_due ? time_ + options_.retry_after : std::min(end, count.since + options_.checkpoint_interval));
-    } else if (time_ < end) {
+      schedule(id, count, is_due ? now + options_.retry_after : mark_time);
+    } else if (now < end) {
+      const Countdown countdown = countdown_of(count);
       kv::Lease checkpoint = lease;
       checkpoint.remaining_seconds =
-          count.seconds - std::chrono::floor<std::chrono::seconds>(time_ - count.since).count();
+          countdown.seconds - std::chrono::floor<std::chrono::seconds>(now - countdown.since).count();
       if (checkpoint.remaining_seconds > 0) checkpoints.leases.push_back(checkpoint);
-      schedule(id, count, std::min(end, time_ + options_.checkpoint_interval));
+      schedule(id, count, std::min(end, now + options_.checkpoint_interval));
     } else {
       if (revoke_credit_ < revoke_cost) break;
       revoke_credit_ -= revoke_cost;
       commands.emplace_back(kv::RevokeLease{id, lease.mark});
-      schedule(id, count, time_ + options_.retry_after);
+      schedule(id, count, now + options_.retry_after);
     }
   }
   if (!marks.ids.empty()) commands.emplace_back(std::move(marks));
@@ -124,15 +146,16 @@ std::vector<kv::Command> Lessor::take_commands(const kv::LeaseTable& leases) {
 std::int64_t Lessor::remaining_seconds(kv::LeaseId id) const {
   const auto found = counts_.find(id);
   if (found == counts_.end()) return 0;
+  const Countdown countdown = countdown_of(found->second);
   // Whole seconds that are certainly left, as in etcd.
-  const std::int64_t passed = std::chrono::ceil<std::chrono::seconds>(time_ - found->second.since).count();
-  return std::max<std::int64_t>(found->second.seconds - passed, 0);
+  const std::int64_t passed = std::chrono::ceil<std::chrono::seconds>(clock_.now() - countdown.since).count();
+  return std::max<std::int64_t>(countdown.seconds - passed, 0);
 }
 
 std::vector<kv::LeaseId> Lessor::by_expiry() const {
   std::vector<std::pair<Time, kv::LeaseId>> ends;
   ends.reserve(counts_.size());
-  for (const auto& [id, count] : counts_) ends.emplace_back(count.since + duration_of(count.seconds), id);
+  for (const auto& [id, count] : counts_) ends.emplace_back(countdown_of(count).deadline(), id);
   std::sort(ends.begin(), ends.end());
   std::vector<kv::LeaseId> out;
   out.reserve(ends.size());

@@ -5,8 +5,8 @@
 // No lease ends early, whichever member leads:
 // - A tenth is added to its time, because clocks may drift apart by that much.
 // - A new leader adds an election time-out to what it counted as a follower.
-// - A gap in the clock of more than half an election time-out does not count. Either the clock has jumped, or the process
-//   stood still and its clients could not renew.
+// - Time in which no holder could renew does not count (LeaseClock).
+// - After an outage a lease has its whole TTL again, as in etcd. Outages prolong a lease that is not renewed only so far.
 // - After a restart, or from a snapshot, a lease counts anew from what was left at its last checkpoint.
 #pragma once
 
@@ -20,6 +20,7 @@
 #include "base/time.hpp"
 #include "kv/leases.hpp"
 #include "kv/store.hpp"
+#include "replica/lease_clock.hpp"
 
 namespace whitewater::replica {
 
@@ -32,11 +33,12 @@ struct LessorOptions {
 
 class Lessor {
  public:
-  Lessor(LessorOptions options, base::Instant now) : options_(options), last_(now) {}
+  Lessor(LessorOptions options, base::Instant now) : options_(options), clock_(options.election_timeout, now) {}
 
   // All leases of a store that this member begins with.
   void begin(const kv::LeaseTable& leases);
-  void on_time(base::Instant now, bool is_leader);
+  void on_time(base::Instant now, const RaftState& raft);
+  void set_log_full(bool is_full) { clock_.set_log_full(is_full); }
   void on_changes(const kv::LeaseTable& leases, std::span<const kv::LeaseChange> changes);
   // What the leader proposes now; nothing on a follower. What is lost is asked for again later.
   [[nodiscard]] std::vector<kv::Command> take_commands(const kv::LeaseTable& leases);
@@ -47,23 +49,30 @@ class Lessor {
   [[nodiscard]] std::vector<kv::LeaseId> by_expiry() const;
 
  private:
-  // On this lessor's own clock, which stands still in gaps.
-  using Time = base::Duration;
-  struct Count {
+  using Time = LeaseClock::Time;
+  struct Countdown {
     Time since{0};
     std::int64_t seconds = 0;  // left then
-    Time next{0};              // when the leader has to do something about it
+
+    [[nodiscard]] Time deadline() const;
+  };
+  struct Count {
+    Countdown countdown;  // from the last renewal or checkpoint
+    Time renewed_at{0};   // or when this member began with the lease
+    std::int64_t ttl_seconds = 0;
+    Time next{0};  // when the leader has to do something about it
   };
 
-  [[nodiscard]] Time end_of(const kv::Lease& lease, const Count& count) const;
+  // With what the last outage adds. Computed on demand, so that the end of an outage visits no lease.
+  [[nodiscard]] Countdown countdown_of(const Count& count) const;
+  [[nodiscard]] Time end_of(const Count& count) const;
+  [[nodiscard]] Time mark_time_of(const Count& count) const;
   void count_anew(const kv::Lease& lease, std::int64_t seconds);
   void schedule(kv::LeaseId id, Count& count, Time next);
   void forget(kv::LeaseId id);
 
   LessorOptions options_;
-  base::Instant last_;
-  Time time_{0};
-  Time leading_since_{0};
+  LeaseClock clock_;
   bool is_leader_ = false;
   base::Duration revoke_credit_{0};  // each revoke costs a second divided by their rate
   std::unordered_map<kv::LeaseId, Count> counts_;

@@ -46,7 +46,7 @@ MemberFsm::MemberFsm(MemberOptions options, core::NodeStart start, std::unique_p
 // Takes note of what was applied since the last call.
 void MemberFsm::count_leases() {
   kv::Store& store = replica_.store();
-  lessor_.on_time(replica_.now(), replica_.is_leader());
+  lessor_.on_time(replica_.now(), raft_state_of(replica_.node(), store.applied_index()));
   const std::vector<kv::LeaseChange> changes = store.take_lease_changes();
   if (std::exchange(counted_store_, &store) == &store) {
     lessor_.on_changes(store.leases(), changes);
@@ -161,6 +161,7 @@ std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const Vol
 
 MemberEffects MemberFsm::take_effects(bool is_log_full) {
   replica_.set_log_full(is_log_full);
+  lessor_.set_log_full(is_log_full);
   MemberEffects effects{replica_.take_effects(), {}, {}};
   count_leases();
   std::erase_if(effects.proposals, [&](const ProposalDone& done) {

@@ -1,4 +1,5 @@
 """Leases of keys over the JSON gateway: they end on time, never early, and the leader's death changes neither."""
+import contextlib
 import json
 import threading
 import time
@@ -80,6 +81,36 @@ def scenario_restart_with_leases(context):
         check(time_to_live(cluster.members[2], lease, keys=True)["keys"] == [b64("k")], "a restart has lost the lease's key")
         wait_for("the lease ends", lambda: cluster.get("k") is None, 30)
         context.figure("a lease of 5 s ended after a restart of all members", f"{time.monotonic() - restarted:.1f} s")
+
+
+def scenario_outage_longer_than_a_lease(context):
+    """No majority for longer than a lease's TTL, and the member that stayed leads again: the holder has its whole TTL to come back."""
+    ttl = 4
+    with Cluster(context, environment=FAST) as cluster:
+        cluster.start()
+        stays = cluster.leader()
+        others = [member for member in cluster.members if member is not stays]
+        held, abandoned = grant(stays, ttl), grant(stays, ttl)
+        put(stays, "held", held)
+        put(stays, "abandoned", abandoned)
+        time.sleep(ttl / 3)
+        for member in others:
+            member.kill()
+        # With the longest log it wins the election. A member that has restarted counts every lease anew anyway.
+        with contextlib.suppress(TimeoutError):
+            stays.call("/v3/kv/put", {"key": b64("under way")}, timeout=0.2)
+        time.sleep(ttl)
+        back = time.monotonic()
+        cluster.start(others[:1])
+        context.figure("the member that stayed leads", cluster.leader() is stays)
+
+        def has_abandoned_ended():
+            check(renew(stays, held) == [ttl], "the outage has ended a lease whose holder renews")
+            return cluster.get("abandoned", via=stays) is None
+        wait_for("the abandoned lease ends", has_abandoned_ended, 40, interval=0.1)
+        lasted = time.monotonic() - back
+        check(lasted >= ttl, f"a lease of {ttl} s ended {lasted:.1f} s after the outage")
+        check(cluster.get("held", via=stays) == "v", "the key of the renewed lease is gone")
 
 
 def scenario_leader_killed_while_leases_are_renewed(context):

@@ -1,6 +1,7 @@
 // The lessor beside a store of its own: time passes in steps, and what it asks for is applied or lost.
 #include "replica/lessor.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <optional>
 
@@ -19,7 +20,7 @@ constexpr base::Duration step = milliseconds(25);
 struct Leases {
   Leases() {
     apply(kv::RaiseLevel{kv::level_leases});
-    pass(step);  // it leads from now on
+    pass(2 * step);  // it leads from now on
   }
 
   kv::CommandResponse apply(const kv::Command& command) {
@@ -33,7 +34,8 @@ struct Leases {
   void pass(base::Duration duration) {
     for (const base::Instant end = now + duration; now < end;) {
       now = now + step;
-      lessor.on_time(now, is_leader);
+      raft.applied = store->applied_index();
+      lessor.on_time(now, raft);
       for (const kv::Command& command : lessor.take_commands(store->leases())) {
         if (std::holds_alternative<kv::RevokeLease>(command)) ++revokes;
         if (const auto* taken = std::get_if<kv::CheckpointLeases>(&command)) checkpoints += taken->leases.size();
@@ -48,6 +50,18 @@ struct Leases {
     while (is_there(id) && now - begin < limit) pass(step);
     return is_there(id) ? std::nullopt : std::optional(now - begin);
   }
+  void win_election(base::Duration without_leader = {}) {
+    raft.has_leader = raft.is_leader = false;
+    pass(without_leader);
+    raft.term = raft.term.next();
+    raft.has_leader = raft.is_leader = true;
+  }
+  void check_end(kv::LeaseId id, base::Duration expected) {
+    const auto end = end_of(id, expected + seconds(1));
+    REQUIRE(end);
+    CHECK(*end >= expected);
+    CHECK(*end <= expected + 4 * step);
+  }
   // Another process on the same store.
   void restart() {
     lessor = Lessor({}, now);
@@ -57,7 +71,7 @@ struct Leases {
   base::Instant now{seconds(50)};
   std::unique_ptr<kv::Store> store = std::make_unique<kv::Store>(std::make_unique<kv::MemoryBackend>());
   Lessor lessor{{}, now};
-  bool is_leader = true;
+  RaftState raft{.term = core::Term(1), .has_leader = true, .is_leader = true};
   bool are_lost = false;
   std::size_t revokes = 0;
   std::size_t checkpoints = 0;
@@ -85,7 +99,7 @@ TEST_CASE("a lease that is renewed in time does not end") {
 
 TEST_CASE("S56: a follower ends no lease") {
   Leases leases;
-  leases.is_leader = false;
+  leases.raft.is_leader = false;
   leases.grant(1, 2);
   leases.pass(seconds(60));
   CHECK(leases.revokes == 0);
@@ -93,10 +107,10 @@ TEST_CASE("S56: a follower ends no lease") {
 
 TEST_CASE("S56: a new leader goes on with what it counted as a follower, and adds an election time-out") {
   Leases leases;
-  leases.is_leader = false;
+  leases.raft.is_leader = false;
   leases.grant(1, 10);
   leases.pass(seconds(9));
-  leases.is_leader = true;
+  leases.win_election();
   const auto end = leases.end_of(1);
   REQUIRE(end);
   CHECK(*end >= seconds(3));
@@ -145,6 +159,123 @@ TEST_CASE("S56: a gap in the clock lengthens leases") {
   CHECK(*end <= seconds(6) + 4 * step);
 }
 
+TEST_CASE("S56: after an outage a lease has its whole TTL and an election time-out") {
+  Leases leases;
+  leases.raft.is_leader = GENERATE(true, false);
+  leases.grant(1, 10);
+  leases.pass(seconds(9));
+  leases.win_election(seconds(GENERATE(1, 60)));
+  leases.pass(seconds(1));
+  CHECK(leases.lessor.remaining_seconds(1) == 9);
+  leases.check_end(1, seconds(11));
+}
+
+TEST_CASE("a holder that renews survives any number of outages") {
+  Leases leases;
+  leases.grant(1, 10);
+  for (int i = 0; i < 10; ++i) {
+    leases.pass(seconds(9));
+    leases.win_election(seconds(20));
+    leases.pass(seconds(11));
+    REQUIRE(leases.is_there(1));
+    leases.renew(1);
+  }
+  leases.check_end(1, seconds(11));
+}
+
+TEST_CASE("S56: a member that was frozen through an outage gives the whole TTL") {
+  Leases leases;
+  leases.grant(1, 10);
+  leases.pass(seconds(8));
+  leases.now = leases.now + seconds(60);
+  leases.pass(milliseconds(1500));  // it still believes in the old term
+  leases.win_election();
+  leases.check_end(1, seconds(12));
+}
+
+TEST_CASE("a follower that alone was cut off has seen no outage") {
+  Leases leases;
+  leases.grant(1, 10);
+  leases.raft.is_leader = leases.raft.has_leader = false;
+  leases.pass(seconds(2));
+  leases.raft.has_leader = true;
+  leases.pass(seconds(9));
+  leases.win_election();
+  leases.check_end(1, seconds(3));
+}
+
+TEST_CASE("a mark and a checkpoint from before an outage take nothing from the time after it") {
+  Leases leases;
+  leases.grant(1, 10);
+  leases.pass(seconds(8));
+  leases.win_election(seconds(20));
+  leases.pass(step);
+  leases.apply(kv::MarkLeases{{1}});
+  leases.apply(kv::CheckpointLeases{{kv::Lease{1, 0, 1, leases.store->leases().find(1)->lease.mark}}});
+  leases.pass(step);
+  CHECK(leases.store->leases().find(1)->lease.remaining_seconds == 10);
+  leases.check_end(1, seconds(12) - step);
+}
+
+TEST_CASE("S56: a member that restarts in an outage counts from the election") {
+  Leases leases;
+  leases.grant(1, 400);
+  leases.pass(seconds(350));
+  leases.grant(2, 10);
+  leases.restart();
+  leases.win_election(seconds(200));
+  leases.pass(step);
+  CHECK(leases.lessor.remaining_seconds(1) == 100);
+  leases.check_end(2, seconds(12));
+}
+
+TEST_CASE("S56: time does not count while renewals cannot be applied") {
+  Leases leases;
+  leases.grant(1, 10);
+  leases.pass(seconds(5));
+  SECTION("the leader hears no majority") { leases.raft.has_leader = false; }
+  SECTION("one entry takes long") { leases.raft.has_unapplied = true; }
+  SECTION("the log is full") { leases.lessor.set_log_full(true); }
+  leases.pass(seconds(60));
+  leases.raft.has_leader = true;
+  leases.raft.has_unapplied = false;
+  leases.lessor.set_log_full(false);
+  leases.pass(seconds(5));
+  CHECK(leases.is_there(1));
+  CHECK(leases.end_of(1, seconds(2)));
+}
+
+TEST_CASE("time counts in a busy member that always has entries to apply") {
+  Leases leases;
+  leases.grant(1, 2);
+  leases.raft.has_unapplied = true;
+  for (int i = 0; i < 23; ++i) {
+    leases.renew(2);
+    leases.pass(milliseconds(100));
+  }
+  CHECK_FALSE(leases.is_there(1));
+}
+
+TEST_CASE("S56: an abandoned lease ends under repeated elections") {
+  const bool are_outages = GENERATE(false, true);
+  Leases leases;
+  leases.grant(1, 10);
+  int leaders = 0;
+  for (; leaders < 100 && leases.is_there(1); ++leaders) {
+    leases.win_election(are_outages ? seconds(5) : milliseconds(100));
+    leases.pass(seconds(1));
+  }
+  CHECK(leaders <= (are_outages ? 38 : 13));
+}
+
+TEST_CASE("one call handles a bounded part of the leases that are due") {
+  Leases leases;
+  for (kv::LeaseId id = 1; id <= 5000; ++id) leases.grant(id, 2);
+  leases.pass(milliseconds(2200));
+  const auto is_marked = [](const auto& lease) { return lease.second.lease.mark != 0; };
+  CHECK(std::ranges::count_if(leases.store->leases().all(), is_marked) == 2000);
+}
+
 TEST_CASE("after a restart a lease counts anew") {
   Leases leases;
   leases.grant(1, 10);
@@ -173,7 +304,7 @@ TEST_CASE("checkpoints bound what a restart gives back") {
 TEST_CASE("a member that has restarted takes a checkpoint of a leader that has counted for longer") {
   Leases leases;
   leases.grant(1, 1000);
-  leases.is_leader = false;
+  leases.raft.is_leader = false;
   leases.restart();
   leases.apply(kv::MarkLeases{{1}});
   const std::uint64_t mark = leases.store->leases().find(1)->lease.mark;

@@ -240,6 +240,7 @@ TEST_CASE("the effects name each new revision of the store, once") {
 TEST_CASE("S56: a leader ends what is not renewed by proposals of its own, which answer nobody") {
   Solo solo;
   solo.propose(kv::RaiseLevel{kv::level_leases});
+  solo.pass(base::milliseconds(100));
   solo.propose(kv::GrantLease{7, 2});
   kv::PutRequest put;
   put.key = "k";

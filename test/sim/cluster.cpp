@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/lease_trial.hpp"
 #include "sim/revision_check.hpp"
 
 namespace whitewater::sim {
@@ -127,6 +128,10 @@ void SimCluster::run_until_live() {
       },
       "every client has its answer");
   lease_holders_.stop();
+  LeaseTrial(world_, members_, [this] {
+    run_until_converged();
+    return *nemesis_.leader();
+  }).run();
   run_until(
       liveness_limit(), [&] { return lease_holders_.are_all_gone(current_members()); },
       "leases that nobody renews have ended");

@@ -336,7 +336,7 @@ void SimMember::crash() {
 }
 
 void SimMember::pause(base::Duration duration) {
-  if (!is_up() || is_healed_) return;
+  if (!is_up()) return;
   trace([&] { return fmt::format("pauses for {} us", duration.count() / 1000); });
   is_paused_ = true;
   world_.scheduler.after(duration, [this, pause = ++pauses_] {

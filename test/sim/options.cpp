@@ -92,6 +92,7 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(compact_weight);
   WW_OPTION(lease_holders);
   WW_OPTION(lease_checkpoint_ms);
+  WW_OPTION(lease_trial);
 #undef WW_OPTION
 }
 
@@ -216,6 +217,7 @@ void draw_later_additions(base::Rng& rng, SimOptions& o) {
   // One entry for each slow round trip: clients and renewals together would ask for more than the cluster can commit.
   if (o.window_messages == 1 && o.append_bytes == 1 && o.delay_us_max > 10'000) o.lease_holders = 0;
   o.lease_checkpoint_ms = rng.in_range(100, 2000);
+  o.lease_trial = maybe(rng, 8, 1, static_cast<std::uint64_t>(LeaseFaults::repeated_outages));
 }
 
 }  // namespace

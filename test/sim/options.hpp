@@ -12,6 +12,9 @@
 
 namespace whitewater::sim {
 
+// What a LeaseTrial does to the healed cluster.
+enum class LeaseFaults : std::uint8_t { none, partition, crashes, repeated_transfers, repeated_outages };
+
 struct SimOptions {
   std::uint64_t seed = 1;
   std::uint64_t members = 3;         // that found the cluster
@@ -110,6 +113,7 @@ struct SimOptions {
   std::uint64_t compact_weight = 1;
   std::uint64_t lease_holders = 0;           // clients that get leases and renew them
   std::uint64_t lease_checkpoint_ms = 1000;  // the interval; the server's is too long for a run
+  std::uint64_t lease_trial = 0;             // a value of LeaseFaults
 };
 
 // The number of places. A member has a place as a pod of a StatefulSet has its ordinal.

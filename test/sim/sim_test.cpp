@@ -15,6 +15,19 @@ SimOptions quiet_options(std::uint64_t seed) {
   return options;
 }
 
+void check_lease_trial(LeaseFaults faults) {
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    SimOptions options = quiet_options(seed);
+    options.duration_ms = 100;
+    options.lease_trial = static_cast<std::uint64_t>(faults);
+    if (seed % 3 != 0) options.lease_checkpoint_ms = 300'000;
+    const SimResult result = run_seed(options);
+    INFO("seed " << seed << ": " << result.message);
+    CHECK(result.kind == ExitClass::ok);
+    CHECK(result.elections >= 2);
+  }
+}
+
 core::Entry entry(std::uint64_t term, std::uint64_t index, std::string payload = {}) {
   return {core::Term(term), core::Index(index), core::EntryType::noop, {}, core::SharedBytes(std::move(payload))};
 }
@@ -54,6 +67,16 @@ TEST_CASE("the same seed twice gives the same history of events") {
     CHECK(first.hash == second.hash);
     CHECK(describe(first) == describe(second));
   }
+}
+
+TEST_CASE("S56: in a cluster a lease survives an outage for as long as in etcd") {
+  check_lease_trial(LeaseFaults::partition);
+  check_lease_trial(LeaseFaults::crashes);
+}
+
+TEST_CASE("S56: in a cluster an abandoned lease ends under repeated elections") {
+  check_lease_trial(LeaseFaults::repeated_transfers);
+  check_lease_trial(LeaseFaults::repeated_outages);
 }
 
 TEST_CASE("a trace does not change what happens") {
