@@ -11,9 +11,9 @@ import time
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 INCLUDE = re.compile(rb'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
-FOLDERS = ("src", "test")
+FOLDERS = ("src", "test", "bench")
 JOBS = 2
-GROUP_FILES = 6
+GROUP_FILES = 12
 
 
 def tracked_files(*patterns):
@@ -76,7 +76,7 @@ class Cache:
 
 def check_all(name, files, cache, command_of, timeout_seconds, groups_of):
     """Runs command_of([file]) for every file that has changed since it passed; two at a time. The lists that
-    groups_of(files) makes are checked together as command_of(files), and one by one where that fails. Returns the exit code."""
+    groups_of(files) makes are checked together as command_of(files), and in halves where that fails. Returns the exit code."""
     keys = {path: cache.key(path) for path in files}
     todo = [path for path in files if keys[path] not in cache.passed]
     passed = {keys[path] for path in files if keys[path] in cache.passed}
@@ -92,7 +92,7 @@ def check_all(name, files, cache, command_of, timeout_seconds, groups_of):
             problem = f"took more than {timeout_seconds} s"
         if not problem or len(paths) == 1:
             return {paths[0]: problem} if problem else {}
-        return {path: text for one in paths for path, text in run([one]).items()}
+        return {**run(paths[:len(paths) // 2]), **run(paths[len(paths) // 2:])}
 
     count = 0
     with concurrent.futures.ThreadPoolExecutor(JOBS) as pool:

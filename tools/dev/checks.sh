@@ -45,7 +45,7 @@ python_files() {
     first=""
     IFS= read -r first <"$file" 2>/dev/null || true
     if [[ $file == *.py ]] || [[ $first == '#!'*python* ]]; then echo "$file"; fi
-  done < <(git ls-files -z --cached --others --exclude-standard) | grep -vxF -f tools/python_exempt.txt
+  done < <(git ls-files -z --cached --others --exclude-standard) | grep -vxF -f tools/lint_exempt.txt
 }
 
 # Tests need no types.

@@ -1,0 +1,88 @@
+"""The linters find planted faults. Each test runs the real script, with the real configuration, in a small repository of its own."""
+import json
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+FAULT = "inline double half(int n) { return 1.0 + n / 2; }\n"
+FINDING = "bugprone-integer-division"
+COROUTINE = """#include <boost/asio/awaitable.hpp>
+struct Text { Text(const Text&); int size() const; };
+Task by_value(Text text) { (void)text.size(); co_return; }
+"""
+# In the place of Asio, which takes clang-tidy many seconds to read.
+AWAITABLE = """#include <coroutine>
+struct Task { struct promise_type {
+  Task get_return_object();
+  std::suspend_never initial_suspend();
+  std::suspend_never final_suspend() noexcept;
+  void return_void();
+  void unhandled_exception();
+}; };
+"""
+
+
+class Linters(unittest.TestCase):
+    def setUp(self):
+        self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        subprocess.run(["git", "init", "-q", self.root], check=True)
+        command = f"clang++ -std=c++20 -I{self.root}/src -isystem {self.root}/build/include -c any.cpp"
+        self.write({".gitignore": "build\n", "tools/lint_exempt.txt": "src/old/old.hpp\nsrc/old/old.cpp\n",
+                    "build/dev/compile_commands.json": json.dumps([{"command": command}]), "build/include/boost/asio/awaitable.hpp": AWAITABLE})
+        for name in (".clang-tidy", "tools/check_tidy", "tools/source_cache.py", "tools/check_go"):
+            shutil.copy(ROOT / name, self.root / name)
+
+    def write(self, files):
+        for name, text in files.items():
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.root / name).write_text(text)
+
+    def lint(self, script, code, *arguments):
+        done = subprocess.run([self.root / "tools" / script, *arguments], cwd=self.root, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        self.assertEqual(done.returncode, code, done.stdout)
+        return done.stdout
+
+    def test_a_fault_is_found_in_every_folder(self):
+        names = ["src/watch/a.cpp", "src/brand_new/deep/a.cpp", "src/kv/not_included.hpp", "test/fuzz/a_fuzz.cpp", "bench/a.cpp"]
+        files = {**dict.fromkeys(names, FAULT), "test/kv/a_test.cpp": FAULT + "void CHECK(bool);\n"}
+        self.write(files)
+        printed = self.lint("check_tidy", 1)
+        for name in files:
+            self.assertRegex(printed, f"{name}:1:.*{FINDING}")
+
+    def test_a_coroutine_may_copy_its_parameters_and_may_not_capture(self):
+        self.write({"src/service/a.cpp": COROUTINE})
+        self.lint("check_tidy", 0)
+        self.write({"src/service/a.cpp": COROUTINE + "void f(int n) { [&n]() -> Task { ++n; co_return; }(); }\n"})
+        self.assertIn("avoid-capturing-lambda-coroutines", self.lint("check_tidy", 1))
+
+    def test_an_exempt_header_fails_no_new_file_until_it_leaves_the_list(self):
+        self.write({"src/old/old.hpp": FAULT, "src/new/a.cpp": '#include "old/old.hpp"\n'})
+        self.lint("check_tidy", 0)
+        self.write({"tools/lint_exempt.txt": ""})
+        self.assertRegex(self.lint("check_tidy", 1), f"old.hpp:1:.*{FINDING}")
+
+    def test_an_exempt_source_is_analysed_when_it_is_named(self):
+        self.write({"src/old/old.cpp": FAULT})
+        self.lint("check_tidy", 0)
+        self.assertIn(FINDING, self.lint("check_tidy", 1, "src/old/old.cpp"))
+
+    def test_a_new_header_of_an_exempt_source_is_analysed(self):
+        self.write({"src/old/new.hpp": FAULT, "src/old/old.cpp": '#include "old/new.hpp"\n'})
+        self.assertRegex(self.lint("check_tidy", 1), f"new.hpp:1:.*{FINDING}")
+
+    def test_names_that_clash_between_files_hide_no_fault_and_are_none(self):
+        self.write({f"src/kv/{name}.cpp": "static int same() { return 1; }\n" + (FAULT if name == "c" else "") for name in "abc"})
+        self.assertRegex(self.lint("check_tidy", 1), f"(?s)c.cpp:2:.*{FINDING}.* 1 failed")
+
+    def test_go_is_formatted_and_vetted(self):
+        good = "package a\n\nfunc F(n int) int {\n\tn = n + 1\n\treturn n\n}\n"
+        self.write({"test/a/go.mod": "module a\n\ngo 1.21\n", "test/a/a.go": good})
+        self.lint("check_go", 0)
+        self.write({"test/a/a.go": good.replace("\t", "  ")})
+        self.assertIn("not formatted", self.lint("check_go", 1))
+        self.write({"test/a/a.go": good.replace(" + 1", "")})
+        self.assertIn("self-assignment", self.lint("check_go", 1))
