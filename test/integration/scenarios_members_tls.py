@@ -12,7 +12,6 @@ import netns
 from certificates import Authority
 from harness import DEFAULTS, FAST, RAFT_PORT, ZONE, Client, Cluster, b64, check, metric, wait_for
 from load import StrictWriters
-from scenarios_upgrade import SMALL, check_filled, earlier, fill
 
 SECRET = "WHITEWATER_PEER_SECRET_FILE"
 BOTH_USES = "serverAuth,clientAuth"
@@ -103,33 +102,6 @@ def scenario_strangers_stay_out(context):
         new.environment[SECRET] = None
         new.start()
         check(new.wait_exit(20) == 2 and "peers open" in new.last_lines(), f"a start without the secret: {new.last_lines()}")
-
-
-def scenario_rollback(context):
-    """From the version without TLS to a closed cluster, and after `whitewater peers open` back."""
-    secret = make_secret(context)
-    with Cluster(context, environment={**SMALL, **DEFAULTS}) as cluster:
-        earlier(cluster)
-        cluster.start()
-        fill(cluster)
-        member = cluster.members[0]
-        with StrictWriters(cluster.members):
-            cluster.binary, cluster.environment[SECRET] = context.binary, secret
-            restart(cluster)
-            wait_closed(cluster.members)
-        member.stop()
-        earlier(cluster)
-        member.start()
-        check(member.wait_exit(20) == 5, "an earlier version starts in a closed cluster")
-        cluster.binary = context.binary
-        cluster.start([member])
-        command(context, member, "peers", "open", "--peer-secret-file", secret)
-        earlier(cluster)
-        for member in cluster.members:
-            member.kill()
-            cluster.start([member])
-            cluster.put(member.name, "back", via=member)
-            check_filled(cluster, member)
 
 
 class TlsWriter(threading.Thread):

@@ -1,13 +1,16 @@
 """From an earlier version to this one: its data opens whole, and members of both versions work together while a cluster is upgraded
-member by member. WHITEWATER_EARLIER_BINARY names an executable of the earlier version; without it only its data is tried."""
+member by member. WHITEWATER_EARLIER_BINARY names an executable of the earlier version; ./dev upgrade-test sets it."""
+import json
 import os
 import pathlib
-import tarfile
+import random
 
-from harness import FAST, Cluster, Skip, b64, check
+import scenarios_snapshot as snapshots
+from earlier_data import FEATURES, Session, environment_for, unpack
+from harness import DEFAULTS, FAST, Cluster, Skip, b64, check, metric, wait_for
+from scenarios_members_tls import SECRET, command, make_secret, restart, wait_closed
+from load import StrictWriters
 
-# Data directories of three members, written by the first version: log 1, metadata 1, store 1. Made by scenario_write_data.
-FIRST_DATA = pathlib.Path(__file__).parent / "data/first-version.tar.xz"
 EARLIER = os.environ.get("WHITEWATER_EARLIER_BINARY", "")
 KEYS = 60
 SMALL = {**FAST, "WHITEWATER_LOG_SEGMENT_BYTES": "4MiB"}
@@ -39,11 +42,45 @@ def earlier(cluster):
     cluster.binary = pathlib.Path(EARLIER)
 
 
+def earlier_features(context):
+    """Which of the features of earlier_data the earlier version has, as one member of it answers."""
+    with Cluster(context, count=1, environment={**SMALL, "WHITEWATER_BOOTSTRAP_SINGLE": "true"}) as cluster:
+        earlier(cluster)
+        cluster.start()
+        member = cluster.members[0]
+        has = {"leases": member.ask("/v3/lease/grant", {"TTL": 60}).status == 200,
+               "users": member.ask("/v3/auth/role/add", {"name": "a"}).status == 200,
+               "peer TLS": metric(member, "whitewater_peers_closed") is not None}
+    features = [feature for feature in has if has[feature]]
+    context.figure("the earlier version has", ", ".join(features) or "keys only")
+    return features
+
+
+def check_contents(cluster, features, expected):
+    for member in cluster.members:
+        found = Session(member, features).contents()
+        for part in expected:
+            check(found[part] == expected[part], f"{part} of {member.name}: {found[part]} instead of {expected[part]}")
+
+
+def scenario_data_of_each_format(context):
+    """Members open stores and logs of each earlier format, answer as the version that wrote them did, and go on writing."""
+    for name, features in FEATURES.items():
+        with Cluster(context, environment=environment_for(context.folder, features)) as cluster:
+            unpack(name, cluster.folder)
+            cluster.start()
+            check_contents(cluster, features, json.loads((cluster.folder / "contents.json").read_text()))
+            session = Session(cluster.members[0], features)
+            session.write("after")
+            expected = session.contents()
+            restart(cluster, cluster.members[:1])
+            check_contents(cluster, features, expected)
+
+
 def scenario_data_of_the_first_version(context):
     """Three members open what the first version has written, with every key, and go on with it."""
     with Cluster(context, environment=SMALL) as cluster:
-        with tarfile.open(FIRST_DATA) as archive:
-            archive.extractall(cluster.folder, filter="data") if hasattr(tarfile, "data_filter") else archive.extractall(cluster.folder)
+        unpack("first-version", cluster.folder)
         cluster.start()
         cluster.check_one_cluster()
         for member in cluster.members:
@@ -56,7 +93,7 @@ def scenario_data_of_the_first_version(context):
         check(cluster.get("after") == "the upgrade", "a write to upgraded members is lost")
 
 
-def scenario_member_by_member(context):
+def scenario_mixed_member_by_member(context):
     """An upgrade and the way back, one member at a time, with writes at every step and a restart under each mixture."""
     with Cluster(context, environment=SMALL) as cluster:
         current = cluster.binary
@@ -95,7 +132,7 @@ def contents(member):
     return member.ask("/v3/kv/range", everything).json["kvs"], [(lease["ID"], lease["grantedTTL"], lease.get("keys")) for lease in details]
 
 
-def scenario_leases_during_an_upgrade(context):
+def check_leases_wait_for_the_last_member(context):
     """Clients ask for leases all the time. They get none until every member knows them, then all do, and the stores are equal."""
     with Cluster(context, environment=SMALL) as cluster:
         current = cluster.binary
@@ -132,16 +169,75 @@ def scenario_leases_during_an_upgrade(context):
         check(contents(cluster.members[0]) == contents(cluster.members[1]), "the stores differ after the try")
 
 
-def scenario_write_data(context):
-    """Writes FIRST_DATA anew where WHITEWATER_WRITE_DATA is set; by itself only that an earlier version can be started."""
-    with Cluster(context, environment=SMALL) as cluster:
+def scenario_mixed_features(context):
+    """Leases, users and peer TLS work through every member under each mixture, up and down. From a version without leases, they wait."""
+    features = earlier_features(context)
+    if "leases" not in features:
+        check_leases_wait_for_the_last_member(context)
+    with Cluster(context, environment=environment_for(context.folder, features)) as cluster:
+        earlier(cluster)
+        cluster.start()
+        steps = [(member, binary) for binary in (context.binary, cluster.binary) for member in cluster.members]
+        for number, (member, cluster.binary) in enumerate(steps):
+            restart(cluster, [member])
+            for asked in cluster.members:
+                session = Session(asked, features)
+                session.write(f"{number}-{asked.name}")
+            if "leases" in features:
+                session.call("kv/put", key=b64("abandoned"), lease=session.call("lease/grant", TTL=2)["ID"])
+                wait_for("an abandoned lease ends", lambda: "kvs" not in session.call("kv/range", key=b64("abandoned")), 30, interval=0.2)
+            check_contents(cluster, features, session.contents())
+
+
+def scenario_mixed_snapshots(context):
+    """A member of each version installs a snapshot from the other, without leases and with them."""
+    has_leases = "leases" in earlier_features(context)
+    for sender, receiver in ((EARLIER, context.binary), (context.binary, EARLIER)):
+        with Cluster(context, environment={**snapshots.SMALL_LOG, **DEFAULTS}) as cluster:
+            cluster.binary = sender
+            cluster.start()
+            leader = cluster.leader()
+            away = next(member for member in cluster.members if member is not leader)
+            cluster.binary = receiver
+            for number, features in enumerate([(), ("leases",)] if has_leases else [()]):
+                away.kill()
+                installed = snapshots.installed(away)
+                Session(leader, features).write(str(number))
+                snapshots.fill(cluster, leader, 32, random.Random(number))
+                cluster.start([away])
+                wait_for(f"{away.name} has installed a snapshot", lambda: snapshots.installed(away) > installed, 20)
+                check(Session(away, features).contents() == Session(leader, features).contents(), "the snapshot has made another store")
+
+
+def scenario_mixed_closing_and_rollback(context):
+    """From an earlier version in plain text to a closed cluster, and after `whitewater peers open` back."""
+    has_tls = "peer TLS" in earlier_features(context)
+    secret = make_secret(context)
+    with Cluster(context, environment={**SMALL, **DEFAULTS}) as cluster:
         earlier(cluster)
         cluster.start()
         fill(cluster)
-        check_filled(cluster, cluster.members[1])
-        for member in reversed(cluster.members):
+        member = cluster.members[0]
+        with StrictWriters(cluster.members):
+            cluster.binary, cluster.environment[SECRET] = context.binary, secret
+            restart(cluster)
+            wait_closed(cluster.members)
+        member.stop()
+        earlier(cluster)
+        member.start()
+        if has_tls:
+            cluster.wait_ready()
+            wait_closed([member])
+            check_filled(cluster, member)
+            member.stop()
+        else:
+            check(member.wait_exit(20) == 5, "a version without TLS starts in a closed cluster")
+        cluster.binary = context.binary
+        cluster.start([member])
+        command(context, member, "peers", "open", "--peer-secret-file", secret)
+        earlier(cluster)
+        for member in cluster.members:
             member.kill()
-        if os.environ.get("WHITEWATER_WRITE_DATA"):
-            with tarfile.open(FIRST_DATA, "w:xz") as archive:
-                for member in cluster.members:
-                    archive.add(member.data_dir, member.name)
+            cluster.start([member])
+            cluster.put(member.name, "back", via=member)
+            check_filled(cluster, member)
