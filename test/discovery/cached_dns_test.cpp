@@ -289,7 +289,7 @@ net::Awaitable<void> compare(net::Executor executor, RealDns* dns) {
 void with_real_dns(std::uint32_t ttl, std::uint32_t negative_ttl,
                    net::Awaitable<void> (*body)(net::Executor, RealDns*)) {
   if (!RealDns::is_installed()) {
-    WARN("nsd and unbound are not installed; nothing was checked");
+    WARN("skipped: nsd and unbound are not installed");
     return;
   }
   RealDns dns(ttl, negative_ttl);

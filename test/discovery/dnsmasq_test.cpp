@@ -89,7 +89,7 @@ net::Awaitable<void> ask_dnsmasq(net::Executor executor, std::uint16_t port, std
 
 TEST_CASE("a real dnsmasq with the guide's records is understood, 3 and 40 pods", "[dns]") {
   if (dnsmasq_path() == nullptr) {
-    WARN("dnsmasq is not installed; nothing was checked");
+    WARN("skipped: dnsmasq is not installed");
     return;
   }
   for (const std::size_t count : {3U, 40U}) {

@@ -44,6 +44,7 @@ FAST = {"WHITEWATER_ELECTION_TIMEOUT_MS": "300", "WHITEWATER_HEARTBEAT_INTERVAL_
 CERTAINLY_REFUSED = ("etcdserver: no leader", "etcdserver: not leader", "etcdserver: too many requests")
 # Answers of a member that an election, a full queue or a slow machine explains.
 PASSING = (429, 503, 504)
+IS_SANITIZED = False  # set by sanitizers.watching
 PR_SET_PDEATHSIG = 1
 LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -59,6 +60,16 @@ class Skip(Exception):
 def check(condition, message):
     if not condition:
         raise Failure(message)
+
+
+def check_memory(condition, message):
+    """A bound on a member's memory. It does not hold under a sanitizer, which keeps freed memory and a shadow of the rest."""
+    check(condition or IS_SANITIZED, message)
+
+
+def skip_under_sanitizer(why):
+    if IS_SANITIZED:
+        raise Skip(f"not under a sanitizer: {why}")
 
 
 def wait_for(what, probe, seconds, interval=0.02):

@@ -23,6 +23,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE))
 import harness  # noqa: E402
 import linearizability  # noqa: E402
+import sanitizers  # noqa: E402
+import skips  # noqa: E402
 import under_profile  # noqa: E402
 import workers  # noqa: E402
 
@@ -82,7 +84,8 @@ def run_one(name, function, context):
     signal.signal(signal.SIGALRM, on_alarm)
     signal.alarm(limit)
     try:
-        function(context)
+        with sanitizers.watching(name) if sanitizers.are_in(context.program.parent.parent) else contextlib.nullcontext():
+            function(context)
         return None
     except harness.Skip:
         raise
@@ -105,7 +108,8 @@ def run_named(name, context):
     try:
         outcome.problem = run_one(name, dict(scenarios())[name], context)
     except harness.Skip as reason:
-        outcome.skipped = str(reason)
+        outcome.problem = skips.problem_with(name, str(reason))
+        outcome.skipped = None if outcome.problem else str(reason)
     outcome.seconds = time.monotonic() - started
     outcome.figures = [(name, what, str(value)) for what, value in context.figures]
     return outcome
@@ -133,9 +137,10 @@ def run_unit_tests():
     """The checker that judges the histories, the lists of mistakes and the launcher that installs seccomp profiles are themselves tested first."""
     suite = unittest.defaultTestLoader.loadTestsFromNames(["test_linearizability", "test_mutation_lists", "test_under_profile"])
     result = unittest.TextTestRunner(verbosity=0, stream=open("/dev/null", "w")).run(suite)
-    for _, text in result.failures + result.errors:
+    refused = [problem for test, reason in result.skipped if (problem := skips.problem_with(test.id(), reason))]
+    for text in [text for _, text in result.failures + result.errors] + refused:
         print(text)
-    return result.wasSuccessful()
+    return result.wasSuccessful() and not refused
 
 
 def main():

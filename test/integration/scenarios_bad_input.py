@@ -11,7 +11,7 @@ import struct
 import subprocess
 import time
 
-from harness import DEFAULTS, RAFT_PORT, Cluster, Process, Skip, b64, check, metric, wait_for
+from harness import DEFAULTS, RAFT_PORT, Cluster, Process, Skip, b64, check, check_memory, metric, wait_for
 
 
 def raw(address, data, seconds=3, half_close=True):
@@ -101,7 +101,7 @@ def scenario_bad_bytes_on_the_port(context):
             raw(address, blob, seconds=1)
         wait_for("the member answers", lambda: cluster.members[0].is_ready(), 20)
         grown = memory_kb(pid) - before
-        check(grown < 64 * 1024, f"memory grew by {grown} KB")
+        check_memory(grown < 64 * 1024, f"memory grew by {grown} KB")
         for name in ("whitewater_http_bad_requests_total", "whitewater_peer_bad_frames_total"):
             check((metric(cluster.members[0], name) or 0) > 0, f"{name} counts nothing")
         check_unharmed(cluster)
@@ -399,7 +399,7 @@ def scenario_single_member_start_and_size(context):
             wait_for("ready", member.is_ready, 20, interval=0.002)
             times.append(time.monotonic() - started)
             resident = memory_kb(member.process.pid)
-            check(resident < 40 * 1024, f"{resident} KB resident")
+            check_memory(resident < 40 * 1024, f"{resident} KB resident")
             member.stop()
             shutil.rmtree(member.data_dir)
         context.figure("a single member from exec to ready", f"{sorted(round(t * 1000) for t in times)} ms")

@@ -6,7 +6,7 @@ import random
 import subprocess
 
 from etcd_programs import ENVIRONMENT, endpoints, fetch
-from harness import DEFAULTS, RAFT_PORT, Cluster, b64, check, unb64, wait_for
+from harness import DEFAULTS, RAFT_PORT, Cluster, b64, check, check_memory, unb64, wait_for
 from scenarios_memory import resident_mib
 
 MEMORY_MIB = 256
@@ -64,7 +64,7 @@ def scenario_beside_a_stalled_watcher(context):
         check(pairs["count"] == str(VALUES), f"count: {pairs['count']}")
         after = resident_mib(member)
         context.figure("memory of its own before, during and after the read", f"{before}, {during} and {after} MiB")
-        check(max(during, after) < before + SHARE_MIB, f"{before} MiB before the read, {during} MiB during it, {after} MiB after it")
+        check_memory(max(during, after) < before + SHARE_MIB, f"{before} MiB before the read, {during} MiB during it, {after} MiB after it")
         reading.close()
         watching.close()
 
@@ -82,5 +82,5 @@ def scenario_over_grpc(context):
         check(hashlib.sha256(done.stdout.replace(b"\n", b"")).hexdigest() == digest, "all values")
         after = resident_mib(member)
         context.figure("memory of its own before and after the read", f"{before} and {after} MiB")
-        check(after < before + SHARE_MIB, f"{before} MiB before the read, {after} MiB after it")
+        check_memory(after < before + SHARE_MIB, f"{before} MiB before the read, {after} MiB after it")
         wait_for("the member is ready", member.is_ready, 5)

@@ -7,7 +7,7 @@ import pathlib
 import socket
 import time
 
-from harness import DEFAULTS, RAFT_PORT, Cluster, Skip, b64, check, metric, wait_for
+from harness import DEFAULTS, RAFT_PORT, Cluster, Skip, b64, check, skip_under_sanitizer, metric, wait_for
 
 LIMIT_MIB = 256  # what the Helm chart asks for
 CLIENTS = 200
@@ -18,6 +18,7 @@ class MemoryGroup:
     """A control group with a limit, version 1 or 2. Removed at the end; who is in it has ended by then."""
 
     def __init__(self, limit_mib):
+        skip_under_sanitizer("its own memory does not fit into the limit")
         is_first = (GROUPS / "memory.limit_in_bytes").exists()
         parent = GROUPS if is_first else GROUPS.parent
         self.names = ("memory.limit_in_bytes", "memory.max_usage_in_bytes") if is_first else ("memory.max", "memory.peak")

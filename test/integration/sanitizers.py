@@ -1,0 +1,47 @@
+"""Scenarios against a build with sanitizers: a report of any process fails the scenario, also of one that was expected to end."""
+import contextlib
+import os
+import pathlib
+import re
+import subprocess
+import tempfile
+from unittest import mock
+
+import harness
+
+NEEDS_EPOLL = "its members fall back to whitewater-epoll, and the sanitizers' presets build one reactor"
+UNFIT_SCENARIOS = {
+    "clock.wall_clock_steps": "libfaketime and tcmalloc cannot be loaded before the sanitizer's runtime",
+    "bad_input.little_locked_memory": NEEDS_EPOLL,
+    "seccomp.io_uring_denied": NEEDS_EPOLL,
+    "seccomp.io_uring_denied_in_part": NEEDS_EPOLL,
+}
+REPORT = re.compile(r"(ERROR|FATAL|WARNING): \w+Sanitizer|runtime error:|Sanitizer: CHECK failed")
+
+
+def are_in(build_dir):
+    cache = build_dir / "CMakeCache.txt"
+    return cache.exists() and re.search(r"^WHITEWATER_SANITIZER:\w+=\w", cache.read_text(), re.MULTILINE) is not None
+
+
+@contextlib.contextmanager
+def watching(scenario):
+    """Scenarios give each process an environment of its own, so the sanitizers' options are added where all of them start."""
+    if scenario in UNFIT_SCENARIOS:
+        raise harness.Skip(f"not under a sanitizer: {UNFIT_SCENARIOS[scenario]}")
+    with tempfile.TemporaryDirectory(prefix="whitewater-reports-") as folder:
+        os.chmod(folder, 0o1777)  # some members run as another user
+        options = {f"{kind}_OPTIONS": f"{os.environ.get(f'{kind}_OPTIONS', '')}:log_path={folder}/report" for kind in ("ASAN", "UBSAN", "TSAN")}
+        options["UBSAN_OPTIONS"] += ":print_stacktrace=1"
+
+        class Watched(subprocess.Popen):
+            def __init__(self, *arguments, env=None, **more):
+                super().__init__(*arguments, env={**(os.environ if env is None else env), **options}, **more)
+
+        try:
+            with mock.patch("subprocess.Popen", Watched), mock.patch("harness.IS_SANITIZED", True):
+                yield
+        finally:
+            reports = list(filter(REPORT.search, (path.read_text(errors="replace") for path in sorted(pathlib.Path(folder).iterdir()))))
+            if reports:
+                raise harness.Failure(f"a sanitizer has reported in {len(reports)} processes; the first:\n{reports[0][:20_000]}")
