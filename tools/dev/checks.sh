@@ -75,39 +75,41 @@ check_with_commands() {
   (configure_preset dev) && cmake --build build/dev --target generated_sources >/dev/null && python3 "$1" --build-dir build/dev
 }
 
+# python_tests ARGUMENT...: runs Python's unittest. With CI=true a skipped test fails.
+python_tests() {
+  mkdir -p "$log_dir"
+  python3 -B "$@" 2>&1 | tee "$log_dir/unittest.log" && test/integration/skips.py "$log_dir/unittest.log"
+}
+
 # What these decide without a cluster.
-check_kind() { python3 test/kind/test_kind.py && python3 bench/kind/test_bench.py; }
+check_kind() { python_tests test/kind/test_kind.py && python_tests bench/kind/test_bench.py; }
 
-# Debian has no helm: it is built with Go, once. The rest of the tests does not depend on it, so a machine without Go goes on.
-check_chart() {
-  if ! [ -x .deps/helm ] || ! [ -x .deps/helm-docs ]; then
-    if ! command -v go >/dev/null; then
-      warn "SKIPPED: the tests of the Helm chart need Go to build helm. Debian: apt-get install golang; then ./dev test --only chart"
-      step_times+=("chart SKIPPED: no Go, so no helm")
-      return 0
-    fi
-  fi
-  tools/fetch_helm .deps && python3 test/chart/run.py
-}
-
-check_seccomp() {
-  if ! command -v go >/dev/null; then
-    warn "SKIPPED: whether docker/seccomp is what its generator writes needs Go. Debian: apt-get install golang; then ./dev test --only seccomp"
-    step_times+=("seccomp SKIPPED: no Go to run its generator with")
-    return 0
-  fi
-  tools/seccomp/generate --check
-}
+# Debian has no helm: it is built with Go, once.
+check_chart() { tools/fetch_helm .deps && python_tests test/chart/run.py; }
 
 # In a shell of its own, since a build that fails ends it.
 run_fuzz() { (build_targets fuzz fuzz && fuzz_tests); }
 
-unit_tests() { ctest --test-dir build/release -j2 --output-on-failure --timeout 300; }
+unit_tests() {
+  ctest --test-dir build/release -j2 --output-on-failure --timeout 300 &&
+    test/integration/skips.py build/release/Testing/Temporary/LastTest.log
+}
 
-# Minutes of compiling, of which the tests need little: they run beside them at the lowest priority.
+# etcd's programs are built first, or two scenarios would both compile them.
+integration_tests() { tools/fetch_compat .deps/compat && python3 test/integration/run.py "$@"; }
+
 compiling_checks() {
   run_step headers check_with_commands tools/check_headers
   [ "$quick" = 1 ] || run_step tidy check_with_commands tools/check_tidy
+  run_step go tools/check_go
+}
+
+# The scenarios mostly wait, so all compiling that they do not need runs beside them at the lowest priority. A build that fails here
+# fails again in its own step.
+compile_beside_tests() {
+  [ "$quick" = 1 ] || (CMAKE_BUILD_PARALLEL_LEVEL=$(nproc) build_targets fuzz fuzz) || true
+  tools/fetch_helm .deps || true
+  compiling_checks
 }
 
 # shellcheck disable=SC2030,SC2031 # what the steps in the background were is read from the file
@@ -158,30 +160,43 @@ run_tests() {
   started=$(now_ms)
   install_packages
   case "$only_step" in
-    "" | unit | integration) build_targets release ;;
-    headers | tidy) ;;
-    fuzz) ;;
-    shellcheck | python | layers | format | kind | chart | seccomp) ;;
+    "" | integration)
+      install_go
+      build_targets release
+      ;;
+    unit) build_targets release ;;
+    go | tools | chart | seccomp) install_go ;;
+    shellcheck | python | layers | format | kind | headers | tidy | fuzz) ;;
     *) die "test: no step \"$only_step\"; ./dev help lists them" ;;
   esac
+  if [ -z "$only_step" ]; then start_beside compile_beside_tests; else compiling_checks; fi
   run_step shellcheck check_scripts
   run_step python check_python
   run_step layers check_layering
   run_step format check_formatting
   run_step kind check_kind
-  run_step chart check_chart
-  run_step seccomp check_seccomp
-  if [ -z "$only_step" ]; then start_beside compiling_checks; else compiling_checks; fi
+  run_step tools python_tests -m unittest discover -s test/tools
+  run_step seccomp tools/seccomp/generate --check
   run_step unit unit_tests
-  [ "$quick" = 1 ] || run_step fuzz run_fuzz
-  run_step integration python3 test/integration/run.py --build-dir build/release --jobs 2
+  run_step integration integration_tests --build-dir build/release --jobs 2
   [ -n "$only_step" ] || await_beside
+  run_step chart check_chart
+  [ "$quick" = 1 ] || run_step fuzz run_fuzz
   say ""
   printf '  %s\n' "${step_times[@]}"
   if [ ${#failed_steps[@]} -gt 0 ]; then
     die "FAILED after $(seconds_since "$started") s: ${failed_steps[*]}. One step alone: ./dev test --only ${failed_steps[0]}"
   fi
   say "OK: every step passed in $(seconds_since "$started") s"
+}
+
+# The arguments are those of test/integration/run.py.
+run_asan_test() {
+  python3 test/integration/run.py --list "$@" >/dev/null # refuses a wrong argument before the long build
+  install_packages
+  install_go
+  build_targets asan whitewater ww_linearizability ww_test_api_server
+  integration_tests --build-dir build/asan "$@"
 }
 
 # Beyond what `test` has time for. The seeds are drawn by the clock, so that every soak sees others; a failure prints its own.

@@ -3,6 +3,7 @@
 
 run_dir=$PWD/.run
 export log_dir=$PWD/build/logs
+export PATH=$PWD/.deps/go/bin:$PATH # see install_go
 
 say() { printf '%s\n' "$*"; }
 step() { printf '==> %s\n' "$*"; }

@@ -66,6 +66,8 @@ shellcheck: check of the scripts
 flake8: check of the Python files
 mypy: check of the types in Python files that are no tests
 procps: ps
+jq: the commands of the runbooks, which the integration tests run
+openssl: certificates for the integration tests
 LIST
 }
 
@@ -154,6 +156,20 @@ check_machine() {
   esac
 }
 
+add_packages() {
+  if [ "$(id -u)" != 0 ] && ! command -v sudo >/dev/null; then
+    die "not root, and sudo is missing. Run as root, then try again:
+  apt-get update && apt-get install -y --no-install-recommends $*"
+  fi
+  keep_services_off "$@"
+  if [ -z "$(apt-cache policy "$@" 2>/dev/null | grep -v '(none)' | grep Candidate || true)" ] || ! apt_install "$@"; then
+    say "  the package lists are missing or old; updating them"
+    as_root apt-get update -qq || die "apt-get update failed. Is there a network? Behind a proxy, set http_proxy. Then try again."
+    apt_install "$@" || die "apt-get could not install the packages; its output is in $log_dir/apt.log.
+  No network: connect, or set http_proxy. Held or broken packages: \`apt-get -f install\` shows them."
+  fi
+}
+
 install_packages() {
   local only_print=0
   case "${1:-}" in
@@ -180,21 +196,27 @@ install_packages() {
     release_packages | while IFS=: read -r package why; do
       is_installed "$package" || printf '  %-20s%s\n' "$package" "$why"
     done
-    if [ "$(id -u)" != 0 ] && ! command -v sudo >/dev/null; then
-      die "not root, and sudo is missing. Run as root, then try again:
-  apt-get update && apt-get install -y --no-install-recommends ${missing[*]}"
-    fi
-    keep_services_off "${missing[@]}"
-    if [ -z "$(apt-cache policy "${missing[@]}" 2>/dev/null | grep -v '(none)' | grep Candidate || true)" ] || ! apt_install "${missing[@]}"; then
-      say "  the package lists are missing or old; updating them"
-      as_root apt-get update -qq || die "apt-get update failed. Is there a network? Behind a proxy, set http_proxy. Then try again."
-      apt_install "${missing[@]}" || die "apt-get could not install the packages; its output is in $log_dir/apt.log.
-  No network: connect, or set http_proxy. Held or broken packages: \`apt-get -f install\` shows them."
-    fi
+    add_packages "${missing[@]}"
   fi
   case "$(debian_version)" in
     12*) [ -f .deps/boost/usr/include/boost/version.hpp ] || fetch_boost ;;
   esac
+}
+
+# Only tests need Go, so it is no part of install_packages. Debian's Go is too old for them, but can download a newer one.
+install_go() {
+  local needed present
+  needed=$(sed -n 's/^go //p' {bench,test,tools}/*/go.mod | sort -V | tail -n 1)
+  if ! command -v go >/dev/null; then
+    [ -n "$(debian_version)" ] || die "the tests need Go. Install any version of it, then try again."
+    step "Installing Debian's Go"
+    add_packages golang-go
+  fi
+  present=$(go env GOVERSION)
+  printf '%s\n' "$needed" "${present#go}" | sort -V -C && return 0
+  step "Fetching Go into .deps/go (the tests need $needed, this machine has ${present#go})"
+  tools/fetch_go .deps/go || die "Go could not be fetched. Or install Go $needed or later yourself."
+  hash -r
 }
 
 fetch_boost() {

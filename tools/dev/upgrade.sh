@@ -1,0 +1,49 @@
+# shellcheck shell=bash
+# ./dev upgrade-test: members of an earlier commit and of this one in one cluster. No part of ./dev test, because it needs a second
+# build. Sourced by ./dev.
+
+: "${log_dir:?this file is sourced by ./dev}"
+
+upgrade_from_default=cf8a4a8
+
+# build_earlier COMMIT FILE. Only the executable for epoll, which runs on every machine. A build that was interrupted goes on.
+build_earlier() {
+  local commit=$1 file=$2 source=$2.source log=$log_dir/configure-earlier.log
+  step "Building $(git log -1 --format='%h (%s)' "$commit"): some minutes, once"
+  mkdir -p "$source" "$log_dir"
+  git archive "$commit" | tar -x -C "$source"
+  cmake -S "$source" --preset release -DWHITEWATER_REACTORS=epoll -DWHITEWATER_TESTS=OFF -DWHITEWATER_BENCH=OFF -DWHITEWATER_WERROR=OFF \
+    "-DWHITEWATER_BOOST_INCLUDE_DIR=$PWD/.deps/boost/usr/include" >"$log" 2>&1 ||
+    die "upgrade-test: CMake failed on $commit; its output is in $log. Choose another commit, or name an executable with --binary"
+  NINJA_STATUS='[%f/%t] ' cmake --build "$source/build/release" --target whitewater-epoll | every_tenth_step ||
+    die "upgrade-test: $commit does not build. Choose another commit, or name an executable with --binary"
+  mv "$source/build/release/bin/whitewater-epoll" "$file"
+  rm -rf "$source"
+}
+
+run_upgrade_test() {
+  local from="" binary="" build_dir="" commit
+  while [ $# -gt 0 ]; do
+    case "$1" in
+      --from) from=${2:-} ;;
+      --binary) binary=${2:-} ;;
+      --build-dir) build_dir=${2:-} ;;
+      *) die "upgrade-test: unknown argument \"$1\" (--from COMMIT, --binary FILE, --build-dir DIR)" ;;
+    esac
+    [ -n "${2:-}" ] || die "upgrade-test: $1 needs a value"
+    shift 2
+  done
+  if [ -n "$binary" ]; then
+    [ -z "$from" ] || die "upgrade-test: give --from or --binary, not both"
+    { [ -f "$binary" ] && [ -x "$binary" ]; } || die "upgrade-test: $binary is no executable; name the earlier version's whitewater"
+  else
+    from=${from:-$upgrade_from_default}
+    commit=$(git rev-parse --quiet --verify --end-of-options "$from^{commit}") ||
+      die "upgrade-test: this clone has no commit \"$from\". A shallow clone needs: git fetch --unshallow"
+    binary=build/earlier/whitewater-$commit
+  fi
+  install_packages
+  [ -x "$binary" ] || build_earlier "$commit" "$binary"
+  [ -n "$build_dir" ] || build_targets release whitewater whitewater-epoll ww_linearizability
+  WHITEWATER_EARLIER_BINARY=$(realpath "$binary") python3 test/integration/run.py --build-dir "${build_dir:-build/release}" --only upgrade.
+}
