@@ -31,7 +31,7 @@ MAY_INCLUDE = {
     "gateway": {"api", "base", "kv", "net", "net/http", "net/http2", "service"},
     "runtime": {"base", "core", "discovery", "founding", "kv", "log", "net", "net/peer", "options", "replica", "service"},
     "cluster": {"api", "base", "core", "discovery", "founding", "net", "net/peer", "options", "replica", "runtime"},
-    "cli": {"api", "base", "discovery", "net", "net/http", "options"},
+    "cli": {"api", "base", "core", "discovery", "kv", "log", "net", "net/http", "options"},
     "etcd": {"api", "net"},
     "server": {"api", "auth", "base", "cli", "cluster", "core", "discovery", "founding", "gateway", "kv", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service"},
 }
@@ -46,6 +46,9 @@ ONLY_HEADERS = {
     ("auth", "net"): re.compile(r"net/keys\.hpp$"),
     ("etcd", "net"): re.compile(r"net/keys\.hpp$"),
     ("options", "log"): re.compile(r"log/strategy\.hpp$"),
+    ("cli", "core"): re.compile(r"core/types\.hpp$"),
+    ("cli", "kv"): re.compile(r"kv/command_codec\.hpp$"),
+    ("cli", "log"): re.compile(r"log/log_reader\.hpp$"),
 }
 
 # What pure code must not see.

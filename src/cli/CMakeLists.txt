@@ -3,7 +3,7 @@ find_package(OpenSSL REQUIRED COMPONENTS SSL)
 # The client commands. Pure: the command line, requests, answers and how they are shown.
 ww_library(ww_cli_core
   # Those that include CLI11 come first, so that the release build compiles it once.
-  SOURCES arguments.cpp common_flags.cpp data_flags.cpp etcdctl_arguments.cpp secret_order.cpp
+  SOURCES arguments.cpp common_flags.cpp data_flags.cpp etcdctl_arguments.cpp log_arguments.cpp secret_order.cpp
           api_json.cpp auth_text.cpp campaign_fsm.cpp doctor_report.cpp election_view.cpp etcdctl_fields.cpp etcdctl_json.cpp
           etcdctl_lines.cpp etcdctl_print.cpp output.cpp print.cpp protocol.cpp quoted_text.cpp scale_plan.cpp txn_text.cpp
           watch_fsm.cpp
@@ -19,3 +19,5 @@ endforeach()
 
 ww_library(ww_discover_core SOURCES discover_report.cpp LINK ww_cli_core ww_discovery)
 ww_reactor_library(ww_discover SOURCES create_secret.cpp discover.cpp LINK ww_discover_core REACTOR_LINK ww_discovery_setup)
+
+ww_library(ww_log_dump SOURCES entry_line.cpp log_dump.cpp LINK ww_cli_core ww_core_types ww_kv ww_log_io)

@@ -173,10 +173,10 @@ std::optional<std::string> read_data(const RawLine& raw, CliCommand& command) {
 
 // The word that was probably meant as a command, when CLI11 cannot parse the line.
 std::optional<std::string> unknown_command(const std::vector<std::string>& arguments) {
-  static const std::vector<std::string> commands{"serve",      "put",     "get",   "del",    "members", "member",
-                                                 "membership", "scale",   "drain", "status", "config",  "discover",
-                                                 "doctor",     "version", "watch", "txn",    "compact", "compaction",
-                                                 "alarm",      "lease",   "lock",  "elect"};
+  static const std::vector<std::string> commands{"serve",      "put",    "get",     "del",    "members", "member",
+                                                 "membership", "scale",  "drain",   "status", "config",  "discover",
+                                                 "log",        "doctor", "version", "watch",  "txn",     "compact",
+                                                 "compaction", "alarm",  "lease",   "lock",   "elect"};
   const auto word = std::find_if(arguments.begin(), arguments.end(), [](const auto& a) { return !a.starts_with('-'); });
   if (word == arguments.end() || std::find(commands.begin(), commands.end(), *word) != commands.end())
     return std::nullopt;
@@ -259,6 +259,7 @@ Member
   serve               run a member (whitewater serve --help lists its options)
   config              the options in force, and where each came from
   discover            what each way of finding peers sees now; --method, --min N, --timeout T, --output FILE
+  log dump            print the Raft log of a stopped member; --data-dir DIR, --from INDEX, --to INDEX
 
   version             version of this executable
   --help              this text; COMMAND --help tells more

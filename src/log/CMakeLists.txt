@@ -5,5 +5,5 @@ ww_library(ww_log
 # What touches the kernel: files, executors, the facade. No Asio: the loop polls an eventfd.
 ww_library(ww_log_io
   SOURCES data_dir.cpp executor.cpp probe.cpp raft_log.cpp raft_log_open.cpp segment_files.cpp segment_grower.cpp
-          thread_executor.cpp uring_executor.cpp volume.cpp filesystem.cpp
+          thread_executor.cpp uring_executor.cpp volume.cpp filesystem.cpp log_reader.cpp
   LINK ww_log PkgConfig::LIBURING Threads::Threads)

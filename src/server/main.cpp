@@ -8,6 +8,7 @@
 #include "cli/client_commands.hpp"
 #include "cli/create_secret.hpp"
 #include "cli/discover.hpp"
+#include "cli/log_dump.hpp"
 #include "net/launcher.hpp"
 #include "options/config.hpp"
 #include "server/log_sink.hpp"
@@ -83,6 +84,7 @@ int main(int argc, char** argv) {
   using namespace whitewater;
   if (const auto exit_code = cli::run_discover_command(argc, argv)) return *exit_code;
   if (const auto exit_code = cli::run_create_secret_command(argc, argv)) return *exit_code;
+  if (const auto exit_code = cli::run_log_command(argc, argv)) return *exit_code;
   if (const auto exit_code = cli::run_client_command(argc, argv)) return *exit_code;
   return server::serve(argc, argv);
 }
