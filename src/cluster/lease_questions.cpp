@@ -94,7 +94,8 @@ net::Awaitable<LeaseAnswer> LeaseQuestions::answer_as_leader(LeaseQuestion quest
   if (!replica_.replica().is_leader()) co_return LeaseAnswer{.refusal = Errc::not_leader};
   if (question.step == LeaseStep::remaining) {
     if (!replica_.has_lease(question.lease)) co_return LeaseAnswer{.refusal = Errc::not_found};
-    co_return LeaseAnswer{.seconds = replica_.fsm().lessor().remaining_seconds(question.lease)};
+    co_return LeaseAnswer{
+        .seconds = replica_.fsm().lessor().remaining_seconds(replica_.replica().store().leases(), question.lease)};
   }
   if (replica_.uses_leases()) co_return LeaseAnswer{};
   if (std::string missing = missing_members(); !missing.empty()) {

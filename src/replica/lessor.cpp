@@ -1,6 +1,7 @@
 #include "replica/lessor.hpp"
 
 #include <algorithm>
+#include <limits>
 
 #include "base/assert.hpp"
 
@@ -30,6 +31,11 @@ Lessor::Countdown Lessor::countdown_of(const Count& count) const {
   return after_outage.deadline() > count.countdown.deadline() ? after_outage : count.countdown;
 }
 
+Lessor::Countdown Lessor::countdown_of(const kv::Lease& lease) const {
+  const auto found = counts_.find(lease.id);
+  return countdown_of(found == counts_.end() ? initial_count(lease) : found->second);
+}
+
 Lessor::Time Lessor::end_of(const Count& count) const {
   const Countdown countdown = countdown_of(count);
   const bool was_counted_as_follower = countdown.since <= clock_.term_start();
@@ -54,22 +60,45 @@ void Lessor::forget(kv::LeaseId id) {
   counts_.erase(found);
 }
 
-void Lessor::count_anew(const kv::Lease& lease, std::int64_t seconds) {
-  Count& count = counts_[lease.id];
-  count.countdown = {clock_.now(), seconds};
-  count.renewed_at = clock_.now();
-  count.ttl_seconds = lease.ttl_seconds;
-  schedule(lease.id, count, mark_time_of(count));
+void Lessor::set_count(kv::LeaseId id, const Count& fresh) {
+  Count& count = counts_[id];
+  const Time queued_at = count.next;
+  count = fresh;
+  count.next = queued_at;
+  schedule(id, count, mark_time_of(count));
+}
+
+Lessor::Count Lessor::initial_count(const kv::Lease& lease) const {
+  const std::int64_t seconds = lease.remaining_seconds == 0 ? lease.ttl_seconds : lease.remaining_seconds;
+  return {{begun_at_, seconds}, begun_at_, lease.ttl_seconds};
 }
 
 void Lessor::begin(const kv::LeaseTable& leases) {
-  counts_.clear();
-  queue_.clear();
+  retired_.emplace_back(std::exchange(counts_, {}), std::exchange(queue_, {}));
   counts_.reserve(leases.all().size());
-  for (const auto& [id, entry] : leases.all()) {
-    const kv::Lease& lease = entry.lease;
-    count_anew(lease, lease.remaining_seconds == 0 ? lease.ttl_seconds : lease.remaining_seconds);
+  begun_at_ = clock_.now();
+  enter_from_ = std::numeric_limits<kv::LeaseId>::min();
+  enter_slice(leases);
+}
+
+void Lessor::enter_slice(const kv::LeaseTable& leases) {
+  if (!enter_from_) return;
+  auto next = leases.all().lower_bound(*enter_from_);
+  for (std::size_t looks = 0; looks < looks_max && next != leases.all().end(); ++looks, ++next) {
+    if (!counts_.contains(next->first)) set_count(next->first, initial_count(next->second.lease));
   }
+  enter_from_ = next == leases.all().end() ? std::nullopt : std::optional(next->first);
+}
+
+void Lessor::free_slice() {
+  if (retired_.empty()) return;
+  auto& [counts, queue] = retired_.back();
+  WW_ASSERT(counts.size() == queue.size());
+  for (std::size_t looks = 0; looks < looks_max && !queue.empty(); ++looks) {
+    counts.erase(counts.begin());
+    queue.erase(queue.begin());
+  }
+  if (queue.empty()) retired_.pop_back();
 }
 
 void Lessor::on_time(base::Instant now, const RaftState& raft) {
@@ -88,7 +117,7 @@ void Lessor::on_changes(const kv::LeaseTable& leases, std::span<const kv::LeaseC
     }
     const kv::Lease& lease = entry->lease;
     if (change.kind == kv::LeaseChange::Kind::renewed || !counts_.contains(change.id)) {
-      count_anew(lease, lease.ttl_seconds);
+      set_count(lease.id, {{clock_.now(), lease.ttl_seconds}, clock_.now(), lease.ttl_seconds});
       continue;
     }
     Count& count = counts_.at(change.id);
@@ -101,6 +130,8 @@ void Lessor::on_changes(const kv::LeaseTable& leases, std::span<const kv::LeaseC
       schedule(change.id, count, clock_.now());
     }
   }
+  enter_slice(leases);
+  free_slice();
 }
 
 std::vector<kv::Command> Lessor::take_commands(const kv::LeaseTable& leases) {
@@ -143,19 +174,23 @@ std::vector<kv::Command> Lessor::take_commands(const kv::LeaseTable& leases) {
   return commands;
 }
 
-std::int64_t Lessor::remaining_seconds(kv::LeaseId id) const {
-  const auto found = counts_.find(id);
-  if (found == counts_.end()) return 0;
-  const Countdown countdown = countdown_of(found->second);
+std::int64_t Lessor::remaining_seconds(const kv::LeaseTable& leases, kv::LeaseId id) const {
+  const kv::LeaseTable::Entry* entry = leases.find(id);
+  if (entry == nullptr) return 0;
+  const Countdown countdown = countdown_of(entry->lease);
   // Whole seconds that are certainly left, as in etcd.
   const std::int64_t passed = std::chrono::ceil<std::chrono::seconds>(clock_.now() - countdown.since).count();
   return std::max<std::int64_t>(countdown.seconds - passed, 0);
 }
 
-std::vector<kv::LeaseId> Lessor::by_expiry() const {
+std::vector<kv::LeaseId> Lessor::by_expiry(const kv::LeaseTable& leases) const {
   std::vector<std::pair<Time, kv::LeaseId>> ends;
-  ends.reserve(counts_.size());
+  ends.reserve(leases.all().size());
   for (const auto& [id, count] : counts_) ends.emplace_back(countdown_of(count).deadline(), id);
+  const auto& all = leases.all();
+  for (auto next = enter_from_ ? all.lower_bound(*enter_from_) : all.end(); next != all.end(); ++next) {
+    if (!counts_.contains(next->first)) ends.emplace_back(countdown_of(next->second.lease).deadline(), next->first);
+  }
   std::sort(ends.begin(), ends.end());
   std::vector<kv::LeaseId> out;
   out.reserve(ends.size());

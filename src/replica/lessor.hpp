@@ -11,6 +11,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <span>
 #include <unordered_map>
@@ -35,7 +36,7 @@ class Lessor {
  public:
   Lessor(LessorOptions options, base::Instant now) : options_(options), clock_(options.election_timeout, now) {}
 
-  // All leases of a store that this member begins with.
+  // All leases of a store that this member begins with. Many are entered in slices, one in each on_changes().
   void begin(const kv::LeaseTable& leases);
   void on_time(base::Instant now, const RaftState& raft);
   void set_log_full(bool is_full) { clock_.set_log_full(is_full); }
@@ -44,9 +45,9 @@ class Lessor {
   [[nodiscard]] std::vector<kv::Command> take_commands(const kv::LeaseTable& leases);
 
   // Of the lease's time; 0 when it is over, or when there is no such lease.
-  [[nodiscard]] std::int64_t remaining_seconds(kv::LeaseId id) const;
+  [[nodiscard]] std::int64_t remaining_seconds(const kv::LeaseTable& leases, kv::LeaseId id) const;
   // The next to expire first.
-  [[nodiscard]] std::vector<kv::LeaseId> by_expiry() const;
+  [[nodiscard]] std::vector<kv::LeaseId> by_expiry(const kv::LeaseTable& leases) const;
 
  private:
   using Time = LeaseClock::Time;
@@ -62,12 +63,19 @@ class Lessor {
     std::int64_t ttl_seconds = 0;
     Time next{0};  // when the leader has to do something about it
   };
+  using Counts = std::unordered_map<kv::LeaseId, Count>;
+  using Queue = std::set<std::pair<Time, kv::LeaseId>>;
 
   // With what the last outage adds. Computed on demand, so that the end of an outage visits no lease.
   [[nodiscard]] Countdown countdown_of(const Count& count) const;
   [[nodiscard]] Time end_of(const Count& count) const;
   [[nodiscard]] Time mark_time_of(const Count& count) const;
-  void count_anew(const kv::Lease& lease, std::int64_t seconds);
+  // Also of a lease that begin() has not entered yet.
+  [[nodiscard]] Countdown countdown_of(const kv::Lease& lease) const;
+  [[nodiscard]] Count initial_count(const kv::Lease& lease) const;
+  void enter_slice(const kv::LeaseTable& leases);
+  void free_slice();
+  void set_count(kv::LeaseId id, const Count& fresh);
   void schedule(kv::LeaseId id, Count& count, Time next);
   void forget(kv::LeaseId id);
 
@@ -75,8 +83,11 @@ class Lessor {
   LeaseClock clock_;
   bool is_leader_ = false;
   base::Duration revoke_credit_{0};  // each revoke costs a second divided by their rate
-  std::unordered_map<kv::LeaseId, Count> counts_;
-  std::set<std::pair<Time, kv::LeaseId>> queue_;  // by Count::next
+  Counts counts_;
+  Queue queue_;  // by Count::next
+  Time begun_at_{0};
+  std::optional<kv::LeaseId> enter_from_;          // the store's leases from this id on may have no count yet
+  std::vector<std::pair<Counts, Queue>> retired_;  // of stores that a snapshot has replaced
 };
 
 }  // namespace whitewater::replica

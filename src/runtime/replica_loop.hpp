@@ -73,7 +73,9 @@ class ReplicaLoop final : public service::ReplicaAccess {
   [[nodiscard]] const kv::Store& store() const override { return fsm_.replica().store(); }
   [[nodiscard]] bool is_space_used_up() const override { return fsm_.is_volume_full() || fsm_.is_quota_used_up(); }
   [[nodiscard]] std::uint64_t quota_bytes() const override { return fsm_.quota_bytes(); }
-  [[nodiscard]] std::vector<kv::LeaseId> leases_by_expiry() const override { return fsm_.lessor().by_expiry(); }
+  [[nodiscard]] std::vector<kv::LeaseId> leases_by_expiry() const override {
+    return fsm_.lessor().by_expiry(fsm_.replica().store().leases());
+  }
 
   // This cluster knows leases: see kv::level_leases.
   [[nodiscard]] bool uses_leases() const { return store().level() >= kv::level_leases; }

@@ -36,6 +36,7 @@ struct Leases {
       now = now + step;
       raft.applied = store->applied_index();
       lessor.on_time(now, raft);
+      lessor.on_changes(store->leases(), {});
       for (const kv::Command& command : lessor.take_commands(store->leases())) {
         if (std::holds_alternative<kv::RevokeLease>(command)) ++revokes;
         if (const auto* taken = std::get_if<kv::CheckpointLeases>(&command)) checkpoints += taken->leases.size();
@@ -43,6 +44,7 @@ struct Leases {
       }
     }
   }
+  std::int64_t remaining_seconds(kv::LeaseId id) const { return lessor.remaining_seconds(store->leases(), id); }
   bool is_there(kv::LeaseId id) const { return store->leases().find(id) != nullptr; }
   // How long until it ends; nothing if it does not within `limit`.
   std::optional<base::Duration> end_of(kv::LeaseId id, base::Duration limit = seconds(100)) {
@@ -166,7 +168,7 @@ TEST_CASE("S56: after an outage a lease has its whole TTL and an election time-o
   leases.pass(seconds(9));
   leases.win_election(seconds(GENERATE(1, 60)));
   leases.pass(seconds(1));
-  CHECK(leases.lessor.remaining_seconds(1) == 9);
+  CHECK(leases.remaining_seconds(1) == 9);
   leases.check_end(1, seconds(11));
 }
 
@@ -225,7 +227,7 @@ TEST_CASE("S56: a member that restarts in an outage counts from the election") {
   leases.restart();
   leases.win_election(seconds(200));
   leases.pass(step);
-  CHECK(leases.lessor.remaining_seconds(1) == 100);
+  CHECK(leases.remaining_seconds(1) == 100);
   leases.check_end(2, seconds(12));
 }
 
@@ -276,6 +278,23 @@ TEST_CASE("one call handles a bounded part of the leases that are due") {
   CHECK(std::ranges::count_if(leases.store->leases().all(), is_marked) == 2000);
 }
 
+TEST_CASE("the leases of a large snapshot are listed, renewed and revoked while they are entered, and all end") {
+  Leases leases;
+  for (kv::LeaseId id = -1; id >= -9000; --id) leases.grant(id, 10);
+  leases.pass(seconds(5));
+  leases.lessor.begin(leases.store->leases());
+  CHECK(leases.lessor.by_expiry(leases.store->leases()).size() == 9000);
+  CHECK(leases.remaining_seconds(-1) == 10);
+  leases.pass(step);
+  leases.renew(-2);
+  leases.apply(kv::RevokeLease{-3, 0});
+  leases.pass(seconds(10));
+  CHECK(leases.store->leases().all().size() == 8999);
+  CHECK(leases.lessor.by_expiry(leases.store->leases()).back() == -2);
+  leases.pass(seconds(11));
+  CHECK(leases.store->leases().all().empty());
+}
+
 TEST_CASE("after a restart a lease counts anew") {
   Leases leases;
   leases.grant(1, 10);
@@ -294,7 +313,7 @@ TEST_CASE("checkpoints bound what a restart gives back") {
   CHECK(leases.checkpoints == 2);
   CHECK(leases.store->leases().find(1)->lease.remaining_seconds == 400);
   leases.restart();
-  CHECK(leases.lessor.remaining_seconds(1) == 400);
+  CHECK(leases.remaining_seconds(1) == 400);
   const auto end = leases.end_of(1, seconds(1000));
   REQUIRE(end);
   CHECK(*end >= seconds(400));
@@ -309,7 +328,7 @@ TEST_CASE("a member that has restarted takes a checkpoint of a leader that has c
   leases.apply(kv::MarkLeases{{1}});
   const std::uint64_t mark = leases.store->leases().find(1)->lease.mark;
   leases.apply(kv::CheckpointLeases{{kv::Lease{1, 0, 300, mark}}});
-  CHECK(leases.lessor.remaining_seconds(1) == 300);
+  CHECK(leases.remaining_seconds(1) == 300);
 }
 
 TEST_CASE("a lease that is renewed is not checkpointed") {
@@ -341,9 +360,9 @@ TEST_CASE("the longest time that etcd grants can be counted") {
   leases.grant(1, 9'000'000'000);
   leases.grant(2, 5);
   leases.pass(seconds(4));
-  CHECK(leases.lessor.remaining_seconds(1) == 9'000'000'000 - 4);
-  CHECK(leases.lessor.by_expiry() == std::vector<kv::LeaseId>{2, 1});
-  CHECK(leases.lessor.remaining_seconds(3) == 0);
+  CHECK(leases.remaining_seconds(1) == 9'000'000'000 - 4);
+  CHECK(leases.lessor.by_expiry(leases.store->leases()) == std::vector<kv::LeaseId>{2, 1});
+  CHECK(leases.remaining_seconds(3) == 0);
 }
 
 }  // namespace

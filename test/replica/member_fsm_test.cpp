@@ -253,7 +253,7 @@ TEST_CASE("S56: a leader ends what is not renewed by proposals of its own, which
   CHECK(solo.fsm.replica().store().leases().all().empty());
   CHECK(solo.revision == 3);
   CHECK(solo.answered == answered);
-  CHECK(solo.fsm.lessor().by_expiry().empty());
+  CHECK(solo.fsm.lessor().by_expiry(solo.fsm.replica().store().leases()).empty());
 }
 
 TEST_CASE("a log that does not hold the end of an installed snapshot begins anew behind it") {
