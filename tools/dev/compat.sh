@@ -3,8 +3,8 @@
 # module proxy. Sourced by ./dev.
 
 run_compat() {
-  command -v go >/dev/null || die "compat: Go is missing. Debian: apt-get install golang"
   install_packages
+  install_go
   build_targets release whitewater whitewater-epoll etcd
   tools/fetch_compat .deps/compat || die "compat: etcd's programs could not be built"
   python3 test/compat/suites/run.py "$@"
