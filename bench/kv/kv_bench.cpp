@@ -186,7 +186,8 @@ void count_in_million_keys(benchmark::State& state) {
   for (auto _ : state) {
     const auto begin = key_at(rng.in_range(0, million / 2));
     const auto end = key_at(rng.in_range(million / 2, million - 1));
-    benchmark::DoNotOptimize(index.count(KeyRange(begin, end), at));
+    WorkBudget budget;
+    benchmark::DoNotOptimize(index.count(KeyRange(begin, end), at, budget));
   }
 }
 BENCHMARK(count_in_million_keys)->ArgName("revisions_back")->Arg(0)->Arg(100)->Arg(10000);

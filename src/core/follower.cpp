@@ -28,10 +28,11 @@ bool Node::is_leader_recent() const {
   return heard_leader_ && now_ - leader_contact_ < options_.election_timeout;
 }
 
-// Entries that are not durable cannot be evicted from memory, and a stalled disk must not let them grow for ever.
+// Entries that are not durable or not applied cannot be evicted from memory. A stalled disk or a long apply must not let
+// them grow for ever.
 // Durable, uncommitted entries do not count: the entry that commits them may be the next one.
 bool Node::is_memory_full() const {
-  return log_.durable_index() < log_.last_index() &&
+  return (log_.durable_index() < log_.last_index() || (is_apply_busy_ && applied_ < committed_)) &&
          log_.cached_bytes() >= options_.cache_bytes_max + options_.uncommitted_bytes_max;
 }
 

@@ -394,7 +394,7 @@ void Node::flush_forwards() {
   if (!batch.proposals.empty()) send(leader_, std::move(batch));
 }
 
-Output Node::take_output() {
+Output Node::take_output(bool can_apply) {
   if (!forwards_.empty()) flush_forwards();
   if (role_ == Role::leader) {
     advance_configuration();
@@ -405,7 +405,8 @@ Output Node::take_output() {
   note_recovered_entries();
   Output output = std::exchange(output_, {});
   fill_persist(output);
-  fill_committed(output);
+  is_apply_busy_ = !can_apply;
+  if (can_apply) fill_committed(output);
   Invariants::check_basic(*this);
   return output;
 }

@@ -177,7 +177,8 @@ class Node {
   // Leader: the configuration that this change would lead to, or why it would be refused. Changes nothing.
   [[nodiscard]] base::Result<Configuration> check_change(const ConfigurationChange& change) const;
 
-  [[nodiscard]] Output take_output();
+  // Without `can_apply` committed entries stay for a later output.
+  [[nodiscard]] Output take_output(bool can_apply = true);
   // When on_tick has to be called at the latest.
   [[nodiscard]] base::Instant next_deadline() const;
 
@@ -317,7 +318,8 @@ class Node {
   LogView log_;
   Index committed_;
   Index known_committed_;
-  Index applied_;  // handed out in Output::committed
+  Index applied_;               // handed out in Output::committed
+  bool is_apply_busy_ = false;  // with entries that were handed out before the last output
   std::vector<ConfigurationAt>
       configurations_;  // the base, then one per configuration entry that may still be truncated
 

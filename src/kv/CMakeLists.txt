@@ -9,21 +9,27 @@ ww_library(ww_kv
     counted_tree.cpp
     history_read.cpp
     index.cpp
+    index_entry.cpp
+    kept_tombstones.cpp
     leases.cpp
     memory_backend.cpp
     overlay.cpp
+    range_read.cpp
+    ranking.cpp
     read_view.cpp
     record.cpp
     rights.cpp
     snapshot.cpp
     store.cpp
     txn.cpp
+    write_reads.cpp
     write_txn.cpp
   LINK ww_base)
 
 ww_library(ww_kv_rocksdb
   SOURCES
     rocksdb_backend.cpp
+    rocksdb_bulk.cpp
     rocksdb_errors.cpp
     rocksdb_folder.cpp
     rocksdb_listener.cpp

@@ -13,6 +13,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "kv/record.hpp"
 
@@ -28,6 +29,12 @@ struct WriteGroup {
   std::span<const RecordWrite> puts;  // ascending, newer than every record so far
   std::span<const RecordId> erases;
   StoreMeta meta;
+};
+
+// A group ends soon after these, so that writing it is short.
+struct GroupLimits {
+  std::size_t records = 8192;
+  std::size_t bytes = 4UL << 20;
 };
 
 enum class WriteMode : std::uint8_t {
@@ -60,6 +67,21 @@ class BackendView {
   virtual void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const = 0;
 };
 
+enum class BackgroundWork : std::uint8_t { running, done, no_room };
+
+// One atomic group that is too large to be in memory, or to be written in one turn. Until finish() says `done` the
+// backend shows nothing of it, and takes no other write. After a crash it is there as a whole or not at all. Used on the
+// backend's thread. It is destroyed before the backend: after `done` or `no_room`, or because the backend closes.
+class BulkWrite {
+ public:
+  virtual ~BulkWrite() = default;
+
+  // Ascending, and all of the revision that the group's meta record has reached.
+  virtual void add(RecordWrite put) = 0;
+  // After the last add(); call it again while it says `running`. After `no_room` nothing has changed.
+  [[nodiscard]] virtual BackgroundWork finish() = 0;
+};
+
 class Backend {
  public:
   virtual ~Backend() = default;
@@ -78,6 +100,8 @@ class Backend {
                     const std::function<void(std::size_t, std::string_view)>& visit) const = 0;
   // False: refused, nothing changed, try again later.
   [[nodiscard]] virtual bool write(const WriteGroup& group, WriteMode mode) = 0;
+  // Begins a group of one new revision. `erases` ascend. Null while the disk has no room.
+  [[nodiscard]] virtual std::unique_ptr<BulkWrite> begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) = 0;
 
   // Writes records without a meta record: for a snapshot that is still arriving (kv/snapshot.hpp). Only before the
   // first write(), which turns the records into a store. A backend that is opened again before that is refused as
@@ -93,6 +117,10 @@ class Backend {
   [[nodiscard]] virtual Index flushed_index() const = 0;
   // Taken on disk and in write buffers, garbage included.
   [[nodiscard]] virtual std::uint64_t size_bytes() const = 0;
+  // Starts to give the space of erased records back to the file system, unless that is running already.
+  virtual void start_defragmentation() {}
+  // Of the last start.
+  [[nodiscard]] virtual BackgroundWork defragmentation() { return BackgroundWork::done; }
   // Any thread.
   [[nodiscard]] virtual std::optional<BackendFailure> failure() const { return std::nullopt; }
 };

@@ -26,7 +26,7 @@ inline constexpr std::size_t txn_operations_max = 128;
 // Lease commands come from the members themselves, which have checked them.
 [[nodiscard]] std::optional<ErrorCode> check_request(const Command& command);
 
-// True when neither branch writes, at any level: answered by Store::read_txn instead of through the log.
+// True when neither branch writes, at any level: answered by Store::begin_read instead of through the log.
 [[nodiscard]] bool is_read_only(const TxnRequest& request);
 // True when some branch puts a key, at any level.
 [[nodiscard]] bool has_puts(const TxnRequest& request);

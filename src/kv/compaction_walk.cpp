@@ -3,12 +3,17 @@
 namespace whitewater::kv {
 
 CompactionWalk::Step CompactionWalk::step(KeyIndex& index, Backend& backend, std::size_t records_max) {
+  if (const auto kept = index.kept_tombstones().obsolete(compacted_, records_max); !kept.empty()) {
+    if (!backend.write({{}, kept, backend.meta()}, WriteMode::may_refuse)) return Step::busy;
+    index.kept_tombstones().forget(kept);
+    return Step::more;
+  }
   std::string next = cursor_;
   std::vector<ObsoleteRecords> obsolete;
   const bool has_more = index.collect_obsolete(next, compacted_, records_max, records_max * keys_per_record, obsolete);
   std::vector<RecordId> ids;
   for (const auto& found : obsolete) {
-    for (std::size_t i = 0; i < found.count; ++i) ids.push_back(KeyIndex::mark(*found.entry, i).id());
+    for (std::size_t i = 0; i < found.count; ++i) ids.push_back(found.entry->mark(i).id());
   }
   if (!ids.empty() || !has_more) {
     StoreMeta meta = backend.meta();

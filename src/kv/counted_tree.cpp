@@ -2,25 +2,10 @@
 
 #include <algorithm>
 #include <bit>
-#include <new>
 
 #include "base/assert.hpp"
 
 namespace whitewater::kv {
-
-IndexEntry* IndexEntry::make(std::string_view key) {
-  WW_ASSERT(key.size() <= record_bytes_max);
-  void* memory = ::operator new(sizeof(IndexEntry) + key.size());
-  auto* entry = new (memory) IndexEntry;
-  entry->key_bytes = static_cast<std::uint32_t>(key.size());
-  std::copy(key.begin(), key.end(), reinterpret_cast<char*>(entry + 1));
-  return entry;
-}
-
-void IndexEntry::destroy(IndexEntry* entry) {
-  entry->~IndexEntry();
-  ::operator delete(entry);
-}
 
 struct CountedTree::Node {
   std::uint16_t count = 0;

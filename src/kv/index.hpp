@@ -1,10 +1,9 @@
 // KeyIndex: every key with its revision history since the last compaction, in key order, with counts. Owned by the
 // Store and used on its thread. Holds no values: it says which record (record.hpp) answers a read. Pure, deterministic.
 //
-// Cost: a key in use takes 40 bytes, its own bytes and 8 to 16 in its leaf; each older revision 16; each creation or
-// deletion since the last compaction 16 (the count log). The count of a range now is two descents. The count at an
-// earlier revision is that count less what was created and deleted since, or a walk over the range's keys, whichever is
-// less work.
+// Cost: a key takes 40 bytes, its own bytes and 8 to 16 in its leaf; each older revision 16. The count of a range now is
+// two descents. The count at an earlier revision is that count less what was created and deleted since (the count log,
+// which keeps the newest of these changes), or a walk over the range's keys, whichever is less work.
 #pragma once
 
 #include <cstddef>
@@ -16,6 +15,8 @@
 #include <vector>
 
 #include "kv/counted_tree.hpp"
+#include "kv/kept_tombstones.hpp"
+#include "kv/work_budget.hpp"
 
 namespace whitewater::kv {
 
@@ -42,51 +43,56 @@ class KeyRange {
   bool is_open_;
 };
 
-// What a put makes of its key.
-struct PutOutcome {
-  Revision create_revision = 0;
-  std::int64_t version = 0;
-};
-
 // Records of one key that a compaction has made obsolete: its `count` oldest.
 struct ObsoleteRecords {
   IndexEntry* entry = nullptr;
   std::size_t count = 0;
+  bool keeps_tombstone = false;  // the key leaves the index, and its last record goes to the KeptTombstones
 };
 
 class KeyIndex {
  public:
+  static constexpr std::size_t count_log_max = 1UL << 16;
+
   // Changes; `id` is newer than every record so far.
-  PutOutcome put(std::string_view key, RecordId id, std::size_t value_bytes);
+  const IndexEntry& put(std::string_view key, RecordId id, std::size_t value_bytes);
   // False, and nothing happens, when the key is not alive.
   bool remove(std::string_view key, RecordId id);
   // Rebuilds the index: like put or remove, with the outcome taken from the record (version 0: a tombstone). Changes up
-  // to `compacted` are not entered into the count log.
-  void restore(std::string_view key, RecordId id, PutOutcome outcome, std::size_t value_bytes, Revision compacted);
-
-  // Everything from begin_undo() to commit_undo() can be taken back by rollback(). Not nested.
-  void begin_undo();
-  void commit_undo();
-  void rollback();
+  // to `compacted` are not entered into the count log. Null for a tombstone that needs no entry.
+  const IndexEntry* restore(std::string_view key, RecordId id, PutOutcome outcome, std::size_t value_bytes,
+                            Revision compacted);
 
   // The newest record's entry, when the key is alive now.
   [[nodiscard]] const IndexEntry* find_alive(std::string_view key) const;
-  // The records of the keys of the range that are alive at `at`, in key order, from the key `cursor` on. `at` is not
-  // compacted. Stops after `records_max` records or `keys_max` keys, of which some are not alive; then `cursor` is
-  // where to go on and true is returned.
-  bool collect(std::string& cursor, const KeyRange& range, Revision at, std::size_t records_max, std::size_t keys_max,
-               std::vector<RecordId>& out) const;
-  // The keys alive now.
-  [[nodiscard]] std::vector<const IndexEntry*> collect_alive(const KeyRange& range) const;
+  // Offers the entries of the range to `take`, dead ones too, in key order from the key `cursor` on. True when all were
+  // taken. When `take` refuses one or the budget is spent, `cursor` is where to go on. `take` may remove() its key.
+  template <class Take>
+  bool scan(std::string& cursor, const KeyRange& range, WorkBudget& budget, Take take) const {
+    if (range.is_past(cursor)) return true;
+    const IndexEntry* end = range.is_single() || range.is_open() ? nullptr : first_from(range.end());
+    for (auto place = tree_.lower_bound(cursor); place.is_valid(); place.next()) {
+      const IndexEntry* entry = place.entry();
+      if (entry == end || (range.is_single() && entry->key() != range.begin())) break;
+      if (budget.is_spent() || !take(*entry)) {
+        cursor = entry->key();
+        return false;
+      }
+      budget.spend(1);
+    }
+    return true;
+  }
   // The first revision from `from` on that has changed a key of the range; nothing: there is none. A range of many keys
   // is not looked through: then it is `from`, although that may be too early.
   [[nodiscard]] std::optional<Revision> first_change(const KeyRange& range, Revision from) const;
-  // How many keys of the range are alive at `at`.
-  [[nodiscard]] std::size_t count(const KeyRange& range, Revision at) const;
+  // How many keys of the range are alive at `at`. Nothing when the caller has to scan() for it.
+  [[nodiscard]] std::optional<std::size_t> count(const KeyRange& range, ReadPoint at, WorkBudget& budget) const;
   [[nodiscard]] std::size_t keys_alive() const { return tree_.size().alive; }
   // What all records take, each with its name; see ValueSize for how exact that is. The same on every member whose
   // compaction has come as far.
-  [[nodiscard]] std::uint64_t record_bytes() const { return record_bytes_; }
+  [[nodiscard]] std::uint64_t record_bytes() const { return record_bytes_ + kept_.record_bytes(); }
+  // What the keys and their history take in memory; the same on these members too.
+  [[nodiscard]] std::uint64_t memory_bytes() const;
   [[nodiscard]] CountedTree::Cursor begin() const { return tree_.begin(); }
 
   // Logical compaction: counts at revisions below are no longer asked for.
@@ -99,12 +105,7 @@ class KeyIndex {
                         std::vector<ObsoleteRecords>& out) const;
   // Forgets these records; an entry without records is deleted.
   void drop(const ObsoleteRecords& obsolete);
-
-  // The marks of an entry, oldest first: older ones and the newest.
-  [[nodiscard]] static std::size_t mark_count(const IndexEntry& entry);
-  [[nodiscard]] static RecordMark mark(const IndexEntry& entry, std::size_t position);
-  // How many marks have a revision at or below `at`.
-  [[nodiscard]] static std::size_t marks_upto(const IndexEntry& entry, Revision at);
+  [[nodiscard]] KeptTombstones& kept_tombstones() { return kept_; }
 
   void check_basic() const;
 
@@ -117,23 +118,19 @@ class KeyIndex {
     [[nodiscard]] bool is_creation() const { return main > 0; }
     [[nodiscard]] Revision revision() const { return main > 0 ? main : -main; }
   };
-  struct UndoItem {
-    IndexEntry* entry = nullptr;
-    Revision create_revision = 0;  // before
-    std::int64_t version = 0;
-    bool is_logged = false;  // a count change was entered
-  };
 
-  void record(CountedTree::Path& path, IndexEntry* entry, RecordId id, PutOutcome outcome, std::size_t value_bytes,
-              bool log_count);
+  IndexEntry* insert(CountedTree::Path& path, std::string_view key);
+  void record(CountedTree::Path& path, IndexEntry* entry, RecordId id, PutOutcome outcome, std::size_t value_bytes);
+  [[nodiscard]] const IndexEntry* first_from(std::string_view key) const;
   [[nodiscard]] std::size_t count_now(const KeyRange& range) const;
   [[nodiscard]] std::size_t entries_in(const KeyRange& range) const;
 
   CountedTree tree_;
   std::deque<CountChange> count_log_;  // ascending revisions; creations positive, deletions negative
-  std::vector<UndoItem> undo_;
-  bool is_undo_on_ = false;
-  std::uint64_t record_bytes_ = 0;
+  Revision counts_from_ = 0;           // the count log has every change after this revision
+  KeptTombstones kept_;
+  std::uint64_t record_bytes_ = 0;  // of the entries' records
+  std::uint64_t entry_bytes_ = 0;   // IndexEntry::memory_bytes
 };
 
 }  // namespace whitewater::kv

@@ -7,8 +7,8 @@
 #include <bit>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string_view>
-#include <vector>
 
 #include "kv/record.hpp"
 
@@ -46,25 +46,79 @@ struct RecordMark {
   [[nodiscard]] RecordId id() const { return {main, sub}; }
 };
 
-struct IndexEntry {
-  // The newest record. `main` is 0 only between the insertion and the first record.
-  Revision main = 0;
-  Revision create_revision = 0;  // 0 in a tombstone
-  std::int64_t version = 0;      // 0 in a tombstone
-  std::uint32_t sub = 0;
-  std::uint32_t key_bytes : 32 - ValueSize::bits = 0;  // holds any key: record_bytes_max is less than 2^22
-  std::uint32_t value_size : ValueSize::bits = 0;      // of the newest record
-  std::unique_ptr<std::vector<RecordMark>> older;      // ascending; none for the many keys that are written once
+// A moment in the history of the store: the end of a revision, or between two changes of one transaction.
+struct ReadPoint {
+  ReadPoint(Revision revision) : next{revision + 1, 0} {}
+  explicit ReadPoint(RecordId first_unseen) : next(first_unseen) {}
 
-  [[nodiscard]] std::string_view key() const { return {reinterpret_cast<const char*>(this + 1), key_bytes}; }
-  [[nodiscard]] bool is_alive() const { return version != 0; }
-  [[nodiscard]] RecordId newest() const { return {main, sub}; }
-  [[nodiscard]] RecordMark newest_mark() const {
-    return {main, sub, !is_alive(), static_cast<std::uint16_t>(value_size)};
-  }
+  [[nodiscard]] bool ends_revision() const { return next.sub == 0; }
+  // The newest revision of which it sees a change.
+  [[nodiscard]] Revision revision() const { return ends_revision() ? next.main - 1 : next.main; }
 
+  RecordId next;  // the first record that it does not see
+};
+
+// What a put makes of its key. A tombstone has zeroes.
+struct PutOutcome {
+  Revision create_revision = 0;
+  std::int64_t version = 0;
+};
+
+class IndexEntry {
+ public:
+  // Without a record until the first push().
   [[nodiscard]] static IndexEntry* make(std::string_view key);
   static void destroy(IndexEntry* entry);
+  IndexEntry(const IndexEntry&) = delete;
+  IndexEntry& operator=(const IndexEntry&) = delete;
+
+  [[nodiscard]] std::string_view key() const { return {reinterpret_cast<const char*>(this + 1), key_bytes_}; }
+  [[nodiscard]] bool is_alive() const { return is_alive_ != 0; }
+  [[nodiscard]] RecordId newest() const { return {main_, sub_}; }
+  [[nodiscard]] RecordMark newest_mark() const {
+    return {main_, sub_, !is_alive(), static_cast<std::uint16_t>(value_size_)};
+  }
+  // Of the newest record.
+  [[nodiscard]] PutOutcome outcome() const { return is_alive() ? state_.put : PutOutcome{}; }
+
+  // One mark for each record, oldest first.
+  [[nodiscard]] std::size_t mark_count() const;
+  [[nodiscard]] RecordMark mark(std::size_t position) const;
+  [[nodiscard]] std::size_t marks_upto(ReadPoint at) const;
+  // The record that is the key's state at `at`, if the key is alive there.
+  [[nodiscard]] std::optional<RecordMark> alive_at(ReadPoint at) const {
+    if (newest() >= at.next) return alive_earlier(at);
+    return is_alive() ? std::optional(newest_mark()) : std::nullopt;
+  }
+
+  // Adds the newest record. Deleting a key allocates nothing, so deletes go on when the index has used up its memory.
+  void push(RecordId id, PutOutcome outcome, std::size_t value_bytes);
+  // `count` is less than mark_count().
+  void drop_oldest(std::size_t count);
+  // With the key and the marks. Follows from their number alone, so it is the same on every member.
+  [[nodiscard]] std::size_t memory_bytes() const;
+
+ private:
+  class OlderMarks;
+  union State {
+    PutOutcome put;      // while alive
+    RecordMark deleted;  // while dead: the record before the tombstone; main 0: none
+  };
+
+  explicit IndexEntry(std::size_t key_bytes);
+  ~IndexEntry();
+  [[nodiscard]] std::optional<RecordMark> alive_earlier(ReadPoint at) const;
+  [[nodiscard]] bool has_deleted() const { return !is_alive() && state_.deleted.main != 0; }
+  [[nodiscard]] std::size_t older_count() const;
+  void push_older(const RecordMark& mark);
+
+  Revision main_ = 0;  // of the newest record, like sub_ and value_size_
+  State state_{.deleted = {}};
+  std::uint32_t sub_ : 31 = 0;  // the records of keys are below record_sub_lease
+  std::uint32_t is_alive_ : 1 = 0;
+  std::uint32_t key_bytes_ : 32 - ValueSize::bits;  // holds any key: record_bytes_max is less than 2^22
+  std::uint32_t value_size_ : ValueSize::bits = 0;
+  std::unique_ptr<OlderMarks> older_;  // none for the many keys that are written once
 };
 
 }  // namespace whitewater::kv

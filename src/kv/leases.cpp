@@ -11,6 +11,12 @@ const LeaseTable::Entry* LeaseTable::find(LeaseId id) const {
   return found == leases_.end() ? nullptr : &found->second;
 }
 
+std::uint64_t LeaseTable::memory_bytes() const {
+  constexpr std::uint64_t lease_bytes = 320;
+  constexpr std::uint64_t attachment_bytes = 96;  // a node in Entry::keys and one in attached_
+  return leases_.size() * lease_bytes + attached_.size() * attachment_bytes;
+}
+
 void LeaseTable::set(const Lease& lease, RecordId record) {
   WW_ASSERT(lease.id != 0);
   Entry& entry = leases_[lease.id];
@@ -25,36 +31,32 @@ void LeaseTable::remove(LeaseId id) {
   leases_.erase(found);
 }
 
-void LeaseTable::attach(std::string_view key, LeaseId id) {
-  const auto attached = attached_.empty() ? attached_.end() : attached_.find(key);
+void LeaseTable::attach(const IndexEntry& key, LeaseId id) {
+  const auto attached = attached_.find(&key);
   if (attached != attached_.end()) {
     if (attached->second == id) return;
     detach(attached);
   }
   if (id == 0) return;
-  const auto [place, is_new] = leases_[id].keys.emplace(key);
+  const bool is_new = leases_[id].keys.insert(key.key()).second;
   WW_ASSERT(is_new);
-  attached_.emplace(*place, id);
+  attached_.emplace(&key, id);
 }
 
 void LeaseTable::detach(Attached::iterator attached) {
   const auto old = leases_.find(attached->second);
   WW_ASSERT(old != leases_.end());
-  const auto place = old->second.keys.find(attached->first);
+  const auto place = old->second.keys.find(attached->first->key());
   WW_ASSERT(place != old->second.keys.end());
-  attached_.erase(attached);  // first: it points to the bytes that go next
+  attached_.erase(attached);
   old->second.keys.erase(place);
   if (old->second.keys.empty() && old->second.lease.id == 0) leases_.erase(old);
 }
 
-const char* LeaseTable::restore(const CheckedRecord& checked, RecordId id) {
-  if (!checked.lease) {
-    attach(checked.record.key, checked.record.lease);
-    return nullptr;
-  }
-  const Entry* known = find(checked.lease->id);
+const char* LeaseTable::restore(const Lease& lease, RecordId id) {
+  const Entry* known = find(lease.id);
   if (known != nullptr && known->lease.id != 0) return "a lease twice";
-  set(*checked.lease, id);
+  set(lease, id);
   return nullptr;
 }
 
@@ -77,11 +79,12 @@ void LeaseTable::check_basic() const {
 const char* restore(const CheckedRecord& checked, RecordId id, Revision compacted, KeyIndex& keys, LeaseTable& leases,
                     AuthTable& auth) {
   if (checked.auth) return auth.restore(*checked.auth, id);
-  if (!checked.lease) {
-    const RecordView& record = checked.record;
-    keys.restore(record.key, id, {record.create_revision, record.version}, record.value.size(), compacted);
-  }
-  return leases.restore(checked, id);
+  if (checked.lease) return leases.restore(*checked.lease, id);
+  const RecordView& record = checked.record;
+  const IndexEntry* key =
+      keys.restore(record.key, id, {record.create_revision, record.version}, record.value.size(), compacted);
+  if (key != nullptr) leases.attach(*key, record.lease);
+  return nullptr;
 }
 
 }  // namespace whitewater::kv

@@ -2,12 +2,9 @@
 // deterministic, without a clock: it does not know when a lease expires.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <set>
-#include <string>
 #include <string_view>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -16,11 +13,12 @@
 namespace whitewater::kv {
 
 class AuthTable;
+class IndexEntry;
 class KeyIndex;
 
 class LeaseTable {
  public:
-  using Keys = std::set<std::string, std::less<>>;
+  using Keys = std::set<std::string_view>;  // the bytes are in the index, which keeps a key while it is alive
   struct Entry {
     Lease lease;      // id 0: the record of a lease with these keys has not been restored yet
     RecordId record;  // where it is kept
@@ -30,26 +28,28 @@ class LeaseTable {
   // Null when there is no such lease.
   [[nodiscard]] const Entry* find(LeaseId id) const;
   [[nodiscard]] const std::map<LeaseId, Entry>& all() const { return leases_; }
-  [[nodiscard]] bool is_attached(std::string_view key) const { return !attached_.empty() && attached_.contains(key); }
+  // With what the lessor keeps for each lease.
+  [[nodiscard]] std::uint64_t memory_bytes() const;
   // Adds or changes a lease.
   void set(const Lease& lease, RecordId record);
   // Its keys have been deleted.
   void remove(LeaseId id);
-  // The key was put with this lease; 0: without one, or it was deleted. `key` is not one of the table's own.
-  void attach(std::string_view key, LeaseId id);
+  // The key was put with this lease; 0: without one, or it was deleted.
+  void attach(const IndexEntry& key, LeaseId id);
 
-  // A record of a store that is being opened, in the order of history. Returns what is wrong with it; null: nothing.
-  [[nodiscard]] const char* restore(const CheckedRecord& checked, RecordId id);
+  // A lease of a store that is being opened. Returns what is wrong with it; null: nothing.
+  [[nodiscard]] const char* restore(const Lease& lease, RecordId id);
   // What is wrong with all of them together; null: nothing.
   [[nodiscard]] const char* check_restored() const;
   void check_basic() const;
 
  private:
-  using Attached = std::unordered_map<std::string_view, LeaseId>;
+  // Not a hash table, which would hold the reactor when it grows. Its order reaches no output.
+  using Attached = std::map<const IndexEntry*, LeaseId>;
   void detach(Attached::iterator attached);
 
   std::map<LeaseId, Entry> leases_;
-  Attached attached_;  // the key's bytes are in its lease's entry
+  Attached attached_;
 };
 
 // Enters a record into the indexes. Returns what is wrong with it; null: nothing.

@@ -28,6 +28,32 @@ class MemoryView final : public BackendView {
 
 }  // namespace
 
+class MemoryBackend::Bulk final : public BulkWrite {
+ public:
+  Bulk(MemoryBackend& backend, std::vector<RecordId> erases, StoreMeta meta)
+      : backend_(backend), erases_(std::move(erases)), meta_(std::move(meta)) {}
+
+  void add(RecordWrite put) override { records_.emplace(put.id, put.bytes); }
+  BackgroundWork finish() override {
+    if (backend_.full_) return BackgroundWork::no_room;
+    std::vector<RecordWrite> puts;
+    puts.reserve(records_.size());
+    for (const auto& [id, bytes] : records_) puts.push_back({id, bytes});
+    return backend_.write({puts, erases_, meta_}, WriteMode::may_refuse) ? BackgroundWork::done
+                                                                         : BackgroundWork::running;
+  }
+
+ private:
+  MemoryBackend& backend_;
+  std::vector<RecordId> erases_;
+  StoreMeta meta_;
+  std::map<RecordId, std::string> records_;
+};
+
+std::unique_ptr<BulkWrite> MemoryBackend::begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) {
+  return full_ ? nullptr : std::make_unique<Bulk>(*this, std::move(erases), meta);
+}
+
 MemoryBackend::MemoryBackend(std::shared_ptr<MemoryDisk> disk)
     : disk_(std::move(disk)), records_(disk_->records), meta_(disk_->meta) {
   for (const auto& [id, bytes] : records_) bytes_ += record_name_bytes + bytes.size();

@@ -30,6 +30,7 @@ class MemoryBackend final : public Backend {
   void read(std::span<const RecordId> ids,
             const std::function<void(std::size_t, std::string_view)>& visit) const override;
   [[nodiscard]] bool write(const WriteGroup& group, WriteMode mode) override;
+  [[nodiscard]] std::unique_ptr<BulkWrite> begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) override;
   [[nodiscard]] bool write_without_meta(std::span<const RecordWrite> puts, WriteMode mode) override;
   // Completes at once, unless busy.
   bool flush_async() override;
@@ -44,6 +45,7 @@ class MemoryBackend final : public Backend {
   void set_full(bool full) { full_ = full; }
 
  private:
+  class Bulk;
   // What flush() still has to carry to the disk; erased records are those without bytes.
   struct Unflushed {
     RecordId id;

@@ -1,6 +1,7 @@
 #include "kv/overlay.hpp"
 
 #include <algorithm>
+#include <forward_list>
 #include <utility>
 #include <vector>
 
@@ -8,6 +9,8 @@
 
 namespace whitewater::kv {
 namespace {
+
+constexpr std::size_t run_tombstones_max = 1024;
 
 // Leaves out of both lists what a group would write and erase. What is erased and not older than the first record of the
 // group is in the group itself.
@@ -23,33 +26,51 @@ void drop_short_lived(std::vector<RecordWrite>& writes, std::vector<RecordId>& e
 
 }  // namespace
 
-void RecordOverlay::add(RecordId id, std::string bytes) {
-  WW_ASSERT(records_.empty() || records_.back().id < id);
-  WW_ASSERT(id.sub < record_sub_meta);
-  bytes_ += record_name_bytes + bytes.size();
-  records_.push_back({id, std::move(bytes)});
+RecordWrite RecordOverlay::Run::record(std::uint32_t position, std::string& buffer) const {
+  WW_ASSERT(position < count());
+  if (deleted.empty()) return {id, bytes};
+  buffer = encode_record({.tombstone = true, .key = deleted[position]->key(), .value = {}});
+  return {{id.main, id.sub + position}, buffer};
 }
 
-void RecordOverlay::truncate(std::size_t count) {
-  WW_ASSERT(count >= records_in_entries_);
-  while (records_.size() > count) {
-    bytes_ -= record_name_bytes + records_.back().bytes.size();
-    records_.pop_back();
-  }
+void RecordOverlay::begin_run(RecordId id, std::string bytes) {
+  WW_ASSERT(runs_.empty() || runs_.back().id < id);
+  WW_ASSERT(id.sub < record_sub_meta);
+  runs_.push_back({id, std::move(bytes), {}});
+  ++applying_.run_count;
+}
+
+void RecordOverlay::note_record(RecordId id, std::size_t record_bytes, std::size_t memory_bytes) {
+  ++applying_.record_count;
+  applying_.record_bytes += record_bytes;
+  applying_.memory_bytes += memory_bytes;
+  applying_.changes_keys = id.sub < record_sub_lease;
+}
+
+void RecordOverlay::add(RecordId id, std::string bytes) {
+  note_record(id, record_name_bytes + bytes.size(), bytes.size());
+  begin_run(id, std::move(bytes));
+}
+
+void RecordOverlay::add_tombstone(RecordId id, const IndexEntry& key) {
+  note_record(id, record_size_bytes(true, key.key().size(), 0), sizeof(void*));
+  const std::size_t tombstones = applying_.run_count == 0 ? 0 : runs_.back().deleted.size();
+  if (tombstones == 0 || tombstones == run_tombstones_max) begin_run(id, {});
+  WW_ASSERT(runs_.back().id.sub + runs_.back().deleted.size() == id.sub);
+  runs_.back().deleted.push_back(&key);
 }
 
 void RecordOverlay::end_entry(const StoreMeta& meta) {
   WW_ASSERT(entries_.empty() || entries_.back().meta.applied < meta.applied);
-  entries_.push_back({meta, records_.size() - records_in_entries_, std::exchange(erased_, {})});
-  records_in_entries_ = records_.size();
+  applying_.meta = meta;
+  applying_.memory_bytes += sizeof(PendingEntry) + applying_.run_count * sizeof(Run);
+  bytes_ += applying_.memory_bytes;
+  entries_.push_back(std::exchange(applying_, {}));
 }
 
-const std::string* RecordOverlay::find(RecordId id) const {
-  if (records_.empty() || id < records_.front().id) return nullptr;
-  const auto place = std::lower_bound(records_.begin(), records_.end(), id,
-                                      [](const PendingRecord& record, RecordId wanted) { return record.id < wanted; });
-  WW_ASSERT_MSG(place != records_.end() && place->id == id, "the index names a record that was never written");
-  return &place->bytes;
+std::deque<RecordOverlay::Run>::const_iterator RecordOverlay::run_at(RecordId id) const {
+  const auto after = std::ranges::upper_bound(runs_, id, std::less<>(), &Run::id);
+  return after == runs_.begin() ? after : std::prev(after);
 }
 
 void RecordOverlay::read(std::span<const RecordId> ids,
@@ -57,8 +78,11 @@ void RecordOverlay::read(std::span<const RecordId> ids,
   std::vector<RecordId> older;
   std::vector<std::size_t> positions;
   for (std::size_t i = 0; i < ids.size(); ++i) {
-    if (const std::string* bytes = find(ids[i])) {
-      visit(i, *bytes);
+    if (!runs_.empty() && runs_.front().id <= ids[i]) {
+      const Run& run = *run_at(ids[i]);
+      WW_ASSERT_MSG(run.id.main == ids[i].main, "the index names a record that was never written");
+      std::string buffer;
+      visit(i, run.record(ids[i].sub - run.id.sub, buffer).bytes);
     } else {
       older.push_back(ids[i]);
       positions.push_back(i);
@@ -84,41 +108,88 @@ void RecordOverlay::for_each_after(RecordId after, const std::function<bool(Reco
   if (after < RecordId{backend_.meta().current, record_sub_meta}) {
     backend_.for_each_after(after, [&](RecordId id, std::string_view bytes) { return is_wanted = visit(id, bytes); });
   }
-  auto record = std::upper_bound(records_.begin(), records_.end(), after,
-                                 [](RecordId wanted, const PendingRecord& one) { return wanted < one.id; });
-  for (; is_wanted && record != records_.end(); ++record) is_wanted = visit(record->id, record->bytes);
+  if (is_wanted) visit_after(after, visit);
 }
 
-bool RecordOverlay::persist_upto(Index durable, WriteMode mode, std::size_t group_bytes_max) {
+void RecordOverlay::visit_after(RecordId after, const Visit& visit) const {
+  std::string buffer;
+  for (auto run = run_at(after); run != runs_.end(); ++run) {
+    for (std::uint32_t i = 0; i < run->count(); ++i) {
+      if (RecordId{run->id.main, run->id.sub + i} <= after) continue;
+      const RecordWrite record = run->record(i, buffer);
+      if (!visit(record.id, record.bytes)) return;
+    }
+  }
+}
+
+bool RecordOverlay::persist_some(Index durable, WriteMode mode, GroupLimits limits) {
+  const auto has_more = [&] { return !entries_.empty() && entries_.front().meta.applied <= durable; };
+  if (!has_more()) return false;
+  const bool is_large = bulk_ || entries_.front().needs_bulk_write(limits);
+  return (is_large ? write_bulk(limits) : write_group(durable, mode, limits)) && has_more();
+}
+
+StoreMeta RecordOverlay::meta_of(const PendingEntry& entry) const {
+  StoreMeta meta = entry.meta;
+  meta.compaction_finished = backend_.meta().compaction_finished;
+  return meta;
+}
+
+bool RecordOverlay::write_group(Index durable, WriteMode mode, GroupLimits limits) {
   std::vector<RecordWrite> writes;
   std::vector<RecordId> erases;
-  while (!entries_.empty() && entries_.front().meta.applied <= durable) {
-    writes.clear();
-    erases.clear();
-    std::size_t group_bytes = 0;
-    std::size_t entries = 0;
-    while (entries < entries_.size() && entries_[entries].meta.applied <= durable && group_bytes < group_bytes_max) {
-      const std::size_t end = writes.size() + entries_[entries].record_count;
-      while (writes.size() < end) {
-        const PendingRecord& record = records_[writes.size()];
-        group_bytes += record_name_bytes + record.bytes.size();
-        writes.push_back({record.id, record.bytes});
-      }
-      const std::vector<RecordId>& erased = entries_[entries].erased;
-      erases.insert(erases.end(), erased.begin(), erased.end());
-      ++entries;
+  std::forward_list<std::string> tombstones;
+  std::size_t group_bytes = 0;
+  std::size_t entries = 0;
+  auto run = runs_.begin();
+  for (const PendingEntry& entry : entries_) {
+    if (entry.meta.applied > durable || entry.needs_bulk_write(limits)) break;
+    for (std::size_t runs = 0; runs < entry.run_count; ++runs, ++run) {
+      if (run->deleted.empty()) writes.push_back({run->id, run->bytes});
+      for (std::uint32_t i = 0; i < run->deleted.size(); ++i)
+        writes.push_back(run->record(i, tombstones.emplace_front()));
     }
-    StoreMeta meta = entries_[entries - 1].meta;
-    meta.compaction_finished = backend_.meta().compaction_finished;
-    const std::size_t records = writes.size();
-    drop_short_lived(writes, erases);
-    if (!backend_.write({writes, erases, meta}, mode)) return false;
-    records_.erase(records_.begin(), records_.begin() + static_cast<std::ptrdiff_t>(records));
-    entries_.erase(entries_.begin(), entries_.begin() + static_cast<std::ptrdiff_t>(entries));
-    records_in_entries_ -= records;
-    bytes_ -= group_bytes;
+    erases.insert(erases.end(), entry.erased.begin(), entry.erased.end());
+    group_bytes += entry.record_bytes;
+    ++entries;
+    if (group_bytes >= limits.bytes || writes.size() + erases.size() >= limits.records) break;
   }
+  drop_short_lived(writes, erases);
+  if (!backend_.write({writes, erases, meta_of(entries_[entries - 1])}, mode)) return false;
+  for (; entries > 0; --entries) drop_first_entry();
   return true;
+}
+
+bool RecordOverlay::write_bulk(GroupLimits limits) {
+  const PendingEntry& entry = entries_.front();
+  if (!bulk_) {
+    WW_ASSERT(std::ranges::is_sorted(entry.erased));
+    bulk_ = backend_.begin_bulk(entry.erased, meta_of(entry));
+    bulk_upto_ = {};
+    if (!bulk_) return false;
+  }
+  const RecordId last{entry.meta.current, static_cast<std::uint32_t>(entry.record_count - 1)};
+  if (bulk_upto_ != last) {
+    GroupLimits added{0, 0};
+    visit_after(bulk_upto_, [&](RecordId id, std::string_view bytes) {
+      bulk_->add({id, bytes});
+      bulk_upto_ = id;
+      added = {added.records + 1, added.bytes + bytes.size()};
+      return id != last && added.records < limits.records && added.bytes < limits.bytes;
+    });
+    return true;
+  }
+  const BackgroundWork work = bulk_->finish();
+  if (work != BackgroundWork::running) bulk_.reset();
+  if (work == BackgroundWork::done) drop_first_entry();
+  return work == BackgroundWork::done;
+}
+
+void RecordOverlay::drop_first_entry() {
+  for (std::size_t i = 0; i < entries_.front().run_count; ++i) runs_.pop_front();
+  bytes_ -= entries_.front().memory_bytes;
+  entries_.pop_front();
+  WW_ASSERT_MSG(!entries_.empty() || bytes_ == 0, "an empty overlay holds no memory");
 }
 
 }  // namespace whitewater::kv

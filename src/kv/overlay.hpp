@@ -1,7 +1,6 @@
 // RecordOverlay: records that are applied and not yet in the backend, and reads that see both. Owned by the Store. A
-// record enters when its transaction executes, is taken back when the transaction fails, and moves to the backend when
-// the log entry that made it is durable in this member's own log: otherwise a crash could leave a state machine that is
-// ahead of its log.
+// record enters when its transaction executes, and moves to the backend when the log entry that made it is durable in
+// this member's own log: otherwise a crash could leave a state machine that is ahead of its log.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +12,7 @@
 #include <vector>
 
 #include "kv/backend.hpp"
+#include "kv/index_entry.hpp"
 
 namespace whitewater::kv {
 
@@ -22,11 +22,11 @@ class RecordOverlay {
 
   // `id` is newer than every record so far.
   void add(RecordId id, std::string bytes);
-  [[nodiscard]] std::size_t record_count() const { return records_.size(); }
-  // Takes back the newest records until `count` are left.
-  void truncate(std::size_t count);
+  // The same for a deletion, which takes a pointer here. The index keeps the key until a compaction of this revision is
+  // in the backend.
+  void add_tombstone(RecordId id, const IndexEntry& key);
   // A lease's record, here or in the backend, is not needed any more once the present entry is in the backend.
-  void erase(RecordId id) { erased_.push_back(id); }
+  void erase(RecordId id) { applying_.erased.push_back(id); }
   // The entry `meta.applied` is applied; everything added and erased since the last call is its work.
   void end_entry(const StoreMeta& meta);
 
@@ -36,29 +36,59 @@ class RecordOverlay {
   // The records after `after`, here and in the backend, in ascending order, until `visit` returns false.
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const;
 
-  // Moves whole entries up to `durable` into the backend, in groups of about `group_bytes_max`. False when a group was
-  // refused; it stays here.
-  bool persist_upto(Index durable, WriteMode mode, std::size_t group_bytes_max);
-  [[nodiscard]] std::size_t bytes() const { return bytes_; }
+  // Moves one group of whole entries up to `durable` into the backend, or a part of an entry that is larger than a
+  // group. True when it could go on at once; false when nothing is left, or the backend is not ready.
+  bool persist_some(Index durable, WriteMode mode, GroupLimits limits);
+  // A large entry is on its way. The backend takes no other write meanwhile.
+  [[nodiscard]] bool is_in_bulk_write() const { return bulk_ != nullptr; }
+  // In memory, without such an entry.
+  [[nodiscard]] std::size_t bytes() const { return bytes_ - (bulk_ ? entries_.front().memory_bytes : 0); }
 
  private:
-  struct PendingRecord {
-    RecordId id;
+  // One record, or tombstones with consecutive ids.
+  struct Run {
+    RecordId id;  // of the first
     std::string bytes;
+    std::vector<const IndexEntry*> deleted;
+
+    [[nodiscard]] std::uint32_t count() const {
+      return deleted.empty() ? 1 : static_cast<std::uint32_t>(deleted.size());
+    }
+    // A tombstone is encoded into `buffer`.
+    [[nodiscard]] RecordWrite record(std::uint32_t position, std::string& buffer) const;
   };
   struct PendingEntry {
     StoreMeta meta;
+    std::size_t run_count = 0;
     std::size_t record_count = 0;
+    std::size_t record_bytes = 0;  // as the backend gets them
+    std::size_t memory_bytes = 0;
+    bool changes_keys = false;
     std::vector<RecordId> erased;
+
+    [[nodiscard]] bool needs_bulk_write(GroupLimits limits) const {
+      return changes_keys && (record_count > limits.records || record_bytes > limits.bytes);
+    }
   };
-  [[nodiscard]] const std::string* find(RecordId id) const;
+  using Visit = std::function<bool(RecordId, std::string_view)>;
+
+  void begin_run(RecordId id, std::string bytes);
+  void note_record(RecordId id, std::size_t record_bytes, std::size_t memory_bytes);
+  // The last run that begins at or before `id`, else the first.
+  [[nodiscard]] std::deque<Run>::const_iterator run_at(RecordId id) const;
+  void visit_after(RecordId after, const Visit& visit) const;
+  [[nodiscard]] StoreMeta meta_of(const PendingEntry& entry) const;
+  [[nodiscard]] bool write_group(Index durable, WriteMode mode, GroupLimits limits);
+  [[nodiscard]] bool write_bulk(GroupLimits limits);
+  void drop_first_entry();
 
   Backend& backend_;
-  std::deque<PendingRecord> records_;  // ascending
-  std::vector<RecordId> erased_;       // by the entry that is being applied
-  std::deque<PendingEntry> entries_;   // their records are a prefix of records_
-  std::size_t records_in_entries_ = 0;
-  std::size_t bytes_ = 0;  // of records and their names
+  std::deque<Run> runs_;              // ascending
+  std::deque<PendingEntry> entries_;  // their runs are a prefix of runs_
+  PendingEntry applying_;             // has the other runs
+  std::size_t bytes_ = 0;
+  std::unique_ptr<BulkWrite> bulk_;  // of the first entry
+  RecordId bulk_upto_;               // the last record that it has
 };
 
 }  // namespace whitewater::kv

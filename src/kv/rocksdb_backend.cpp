@@ -2,17 +2,21 @@
 
 #include <rocksdb/db.h>
 #include <rocksdb/options.h>
+#include <rocksdb/snapshot.h>
 #include <rocksdb/write_batch.h>
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <chrono>
 #include <filesystem>
+#include <future>
 #include <system_error>
 #include <utility>
 
 #include "base/assert.hpp"
 #include "base/error.hpp"
+#include "kv/rocksdb_bulk.hpp"
 #include "kv/rocksdb_errors.hpp"
 #include "kv/rocksdb_folder.hpp"
 #include "kv/rocksdb_listener.hpp"
@@ -31,6 +35,19 @@ namespace {
 
 // Keys of one MultiGet: enough to share block look-ups, few enough to stay on the stack.
 constexpr std::size_t multi_get_keys = 64;
+// A bulk write that found no room has to begin anew, which is too dear to try at every turn.
+constexpr auto bulk_retry_pause = std::chrono::seconds(2);
+
+using Job = std::shared_future<rocksdb::Status>;
+using SharedSnapshot = std::shared_ptr<rocksdb::ManagedSnapshot>;
+
+BackgroundWork state_of(const Job& job, const char* failure) {
+  if (!job.valid()) return BackgroundWork::done;
+  if (job.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return BackgroundWork::running;
+  if (is_to_be_tried_again(job.get()) || job.get().IsTryAgain()) return BackgroundWork::no_room;
+  if (!job.get().ok()) fail(failure, job.get());
+  return BackgroundWork::done;
+}
 
 void visit_after(rocksdb::DB& db, const rocksdb::ReadOptions& options, RecordId after,
                  const std::function<bool(RecordId, std::string_view)>& visit) {
@@ -51,14 +68,11 @@ void visit_after(rocksdb::DB& db, const rocksdb::ReadOptions& options, RecordId 
 class RocksdbView final : public BackendView {
  public:
   // `open_views` counts this one while it lives.
-  RocksdbView(rocksdb::DB& db, StoreMeta meta, std::size_t& open_views)
-      : db_(db), snapshot_(db.GetSnapshot()), meta_(std::move(meta)), open_views_(open_views) {
+  RocksdbView(rocksdb::DB& db, SharedSnapshot snapshot, StoreMeta meta, std::size_t& open_views)
+      : db_(db), snapshot_(std::move(snapshot)), meta_(std::move(meta)), open_views_(open_views) {
     ++open_views_;
   }
-  ~RocksdbView() override {
-    db_.ReleaseSnapshot(snapshot_);
-    --open_views_;
-  }
+  ~RocksdbView() override { --open_views_; }
   RocksdbView(const RocksdbView&) = delete;
   RocksdbView& operator=(const RocksdbView&) = delete;
 
@@ -67,14 +81,14 @@ class RocksdbView final : public BackendView {
   // released.
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override {
     rocksdb::ReadOptions options;
-    options.snapshot = snapshot_;
+    options.snapshot = snapshot_->snapshot();
     options.fill_cache = false;
     visit_after(db_, options, after, visit);
   }
 
  private:
   rocksdb::DB& db_;
-  const rocksdb::Snapshot* snapshot_;
+  SharedSnapshot snapshot_;
   StoreMeta meta_;
   std::size_t& open_views_;
 };
@@ -95,6 +109,13 @@ struct RocksdbBackend::State {
   bool has_records_without_meta = false;
   std::size_t open_views = 0;
   std::string damaged_folder;  // what a repair has set aside; empty: nothing
+  // During a bulk write: the state that `meta` speaks of. RocksDB shows the new table before this thread hears of it.
+  SharedSnapshot before_bulk;
+  std::chrono::steady_clock::time_point next_bulk;
+  std::atomic<bool> is_closing = false;
+  Job defragmentation;
+  Job rewrite;
+  std::optional<RecordId> rewrite_from;  // the first record of the tables that wait for it
 
   [[nodiscard]] rocksdb::Status open(const RocksdbOptions& options) {
     rocksdb::Options all = make_options(options);
@@ -121,8 +142,29 @@ struct RocksdbBackend::State {
     return true;
   }
 
+  // Writes every table with such records anew.
+  [[nodiscard]] Job start_compaction(RecordId first, RecordId last) {
+    return std::async(std::launch::async, [this, first_name = encode_name(first), last_name = encode_name(last)] {
+      if (listener->lacks_room()) return rocksdb::Status::NoSpace();
+      rocksdb::CompactRangeOptions options;
+      options.exclusive_manual_compaction = false;
+      options.allow_write_stall = true;  // otherwise it may wait for ever under a steady load
+      options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
+      options.canceled = &is_closing;
+      const rocksdb::Slice begin = slice(first_name);
+      const rocksdb::Slice end = slice(last_name);
+      return db->CompactRange(options, &begin, &end);
+    });
+  }
+
+  // A repair cannot use the table of a bulk write until RocksDB has written it anew.
+  void maybe_rewrite() {
+    if (!rewrite_from || state_of(rewrite, "cannot compact") == BackgroundWork::running) return;
+    rewrite = start_compaction(*std::exchange(rewrite_from, std::nullopt), meta_id(meta));
+  }
+
   void start_flush() {
-    is_flush_due = listener->lacks_room();
+    is_flush_due = listener->lacks_room() || before_bulk;
     if (is_flush_due) return;
     tracker->on_written(db->GetLatestSequenceNumber(), meta.applied, true);
     rocksdb::FlushOptions options;
@@ -132,6 +174,49 @@ struct RocksdbBackend::State {
     is_flush_due = status.IsTryAgain() || is_to_be_tried_again(status);
     if (!status.ok() && !is_flush_due) fail("cannot start a flush", status);
   }
+};
+
+class RocksdbBackend::Bulk final : public BulkWrite {
+ public:
+  Bulk(State& state, std::span<const RecordId> erases, StoreMeta meta)
+      : state_(state), meta_(std::move(meta)), table_(*state.db, erases) {
+    state_.before_bulk = std::make_shared<rocksdb::ManagedSnapshot>(state_.db.get());
+  }
+  ~Bulk() override {
+    if (job_.valid()) job_.wait();
+    state_.before_bulk.reset();
+  }
+  Bulk(const Bulk&) = delete;
+  Bulk& operator=(const Bulk&) = delete;
+
+  void add(RecordWrite put) override { table_.add(put); }
+
+  BackgroundWork finish() override {
+    if (!job_.valid()) {
+      table_.add({meta_id(meta_), encode_meta(meta_)});
+      job_ = std::async(std::launch::async, [this] {
+        rocksdb::Status status = table_.ingest();
+        if (status.ok()) state_.listener->note_inventory(*state_.db);
+        return status;
+      });
+    }
+    const BackgroundWork work = state_of(job_, "cannot write a table");
+    if (work == BackgroundWork::no_room) state_.next_bulk = std::chrono::steady_clock::now() + bulk_retry_pause;
+    if (work != BackgroundWork::done) return work;
+    state_.meta = meta_;
+    state_.has_meta = true;
+    state_.before_bulk.reset();
+    state_.tracker->reset(state_.db->GetLatestSequenceNumber(), meta_.applied);
+    if (!state_.rewrite_from) state_.rewrite_from = {meta_.current, 0};
+    state_.maybe_rewrite();
+    return BackgroundWork::done;
+  }
+
+ private:
+  State& state_;
+  StoreMeta meta_;
+  BulkTable table_;
+  Job job_;
 };
 
 RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make_unique<State>()) {
@@ -166,6 +251,7 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
   } catch (const fs::filesystem_error& error) {
     throw FatalError(ExitCode::data_directory, std::string("store: ") + error.what());
   }
+  BulkTable::remove_leftover(directory);
   state.listener->note_inventory(*state.db);
   // There is no write-ahead log: all that the store holds when it opens is in files, and so is durable.
   state.tracker->reset(state.db->GetLatestSequenceNumber(), state.meta.applied);
@@ -173,6 +259,9 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
 
 RocksdbBackend::~RocksdbBackend() {
   WW_ASSERT_MSG(state_->open_views == 0, "a view outlives its backend");
+  state_->is_closing = true;
+  if (state_->defragmentation.valid()) state_->defragmentation.wait();
+  if (state_->rewrite.valid()) state_->rewrite.wait();
   // The log still holds whatever this flush fails to write. RocksDB calls no listener for a flush while it closes.
   rocksdb::FlushOptions options;
   options.allow_write_stall = true;
@@ -187,7 +276,9 @@ StoreMeta RocksdbBackend::meta() const { return state_->meta; }
 bool RocksdbBackend::is_empty() const { return !state_->has_meta && !state_->has_records_without_meta; }
 
 std::unique_ptr<BackendView> RocksdbBackend::open_view() const {
-  return std::make_unique<RocksdbView>(*state_->db, state_->meta, state_->open_views);
+  SharedSnapshot snapshot = state_->before_bulk;
+  if (!snapshot) snapshot = std::make_shared<rocksdb::ManagedSnapshot>(state_->db.get());
+  return std::make_unique<RocksdbView>(*state_->db, std::move(snapshot), state_->meta, state_->open_views);
 }
 
 void RocksdbBackend::for_each(const std::function<void(RecordId, std::string_view)>& visit) const {
@@ -204,7 +295,9 @@ void RocksdbBackend::for_each(const std::function<void(RecordId, std::string_vie
 
 void RocksdbBackend::for_each_after(RecordId after,
                                     const std::function<bool(RecordId, std::string_view)>& visit) const {
-  visit_after(*state_->db, {}, after, visit);
+  rocksdb::ReadOptions options;
+  if (state_->before_bulk) options.snapshot = state_->before_bulk->snapshot();
+  visit_after(*state_->db, options, after, visit);
 }
 
 void RocksdbBackend::read(std::span<const RecordId> ids,
@@ -240,6 +333,7 @@ void RocksdbBackend::read(std::span<const RecordId> ids,
 
 bool RocksdbBackend::write(const WriteGroup& group, WriteMode mode) {
   State& state = *state_;
+  WW_ASSERT(!state.before_bulk);
   WW_ASSERT(group.meta.applied >= state.meta.applied);
   WW_ASSERT(group.meta.current >= state.meta.current);
   state.batch.Clear();
@@ -260,11 +354,21 @@ bool RocksdbBackend::write(const WriteGroup& group, WriteMode mode) {
   state.has_meta = true;
   state.tracker->on_written(state.db->GetLatestSequenceNumber(), group.meta.applied, false);
   if (state.is_flush_due || (has_garbage && is_room_short(state.db->GetName()))) state.start_flush();
+  state.maybe_rewrite();
   if (!state.damaged_folder.empty()) {
     std::error_code ignored;  // the next start tries again
     fs::remove_all(std::exchange(state.damaged_folder, {}), ignored);
   }
   return true;
+}
+
+std::unique_ptr<BulkWrite> RocksdbBackend::begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) {
+  State& state = *state_;
+  WW_ASSERT(!state.before_bulk);
+  WW_ASSERT(meta.current > state.meta.current);
+  if (state.listener->lacks_room() || std::chrono::steady_clock::now() < state.next_bulk) return nullptr;
+  if (state.has_meta) erases.push_back(meta_id(state.meta));
+  return std::make_unique<Bulk>(state, erases, meta);
 }
 
 bool RocksdbBackend::write_without_meta(std::span<const RecordWrite> puts, WriteMode mode) {
@@ -294,6 +398,13 @@ void RocksdbBackend::flush() {
   state_->listener->note_inventory(*state_->db);
   state_->tracker->on_flushed(sequence);
 }
+
+void RocksdbBackend::start_defragmentation() {
+  if (defragmentation() == BackgroundWork::running) return;
+  state_->defragmentation = state_->start_compaction({1, 0}, meta_id(state_->meta));
+}
+
+BackgroundWork RocksdbBackend::defragmentation() { return state_of(state_->defragmentation, "cannot defragment"); }
 
 Index RocksdbBackend::flushed_index() const { return state_->tracker->flushed(); }
 

@@ -49,14 +49,18 @@ class RocksdbBackend final : public Backend {
   void read(std::span<const RecordId> ids,
             const std::function<void(std::size_t, std::string_view)>& visit) const override;
   [[nodiscard]] bool write(const WriteGroup& group, WriteMode mode) override;
+  [[nodiscard]] std::unique_ptr<BulkWrite> begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) override;
   [[nodiscard]] bool write_without_meta(std::span<const RecordWrite> puts, WriteMode mode) override;
   bool flush_async() override;
   void flush() override;
   [[nodiscard]] Index flushed_index() const override;
   [[nodiscard]] std::uint64_t size_bytes() const override;
+  void start_defragmentation() override;
+  [[nodiscard]] BackgroundWork defragmentation() override;
   [[nodiscard]] std::optional<BackendFailure> failure() const override;
 
  private:
+  class Bulk;
   struct State;
   std::unique_ptr<State> state_;
 };

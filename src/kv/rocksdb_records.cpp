@@ -5,6 +5,7 @@
 
 #include "base/error.hpp"
 #include "kv/auth_table.hpp"
+#include "kv/index.hpp"
 #include "kv/leases.hpp"
 #include "kv/rocksdb_errors.hpp"
 
@@ -45,6 +46,7 @@ StoreMeta check_everything(rocksdb::DB& db) {
   options.fill_cache = false;
   const std::unique_ptr<rocksdb::Iterator> records(db.NewIterator(options));
   RecordId last;
+  KeyIndex keys;
   LeaseTable leases;
   AuthTable auth;
   std::size_t meta_count = 0;
@@ -57,7 +59,7 @@ StoreMeta check_everything(rocksdb::DB& db) {
     }
     const auto checked = check_record(*meta, last, id, view(records->value()));
     const char* problem = checked.problem;
-    if (problem == nullptr) problem = checked.auth ? auth.restore(*checked.auth, id) : leases.restore(checked, id);
+    if (problem == nullptr) problem = restore(checked, id, meta->compacted, keys, leases, auth);
     if (problem != nullptr) throw Damage(std::string("it holds ") + problem);
     last = id;
   }

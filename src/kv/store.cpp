@@ -1,6 +1,7 @@
 #include "kv/store.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <string>
 #include <utility>
 
@@ -13,7 +14,7 @@
 #include "kv/index.hpp"
 #include "kv/leases.hpp"
 #include "kv/overlay.hpp"
-#include "kv/read_view.hpp"
+#include "kv/range_read.hpp"
 #include "kv/rights.hpp"
 #include "kv/snapshot.hpp"
 #include "kv/txn.hpp"
@@ -38,23 +39,16 @@ std::uint64_t mix(std::uint64_t z) {
   return z ^ (z >> 31);
 }
 
-std::uint64_t count_ranges(const TxnResponse& response) {
-  std::uint64_t count = 0;
-  for (const auto& part : response.responses) {
-    if (std::holds_alternative<RangeResponse>(part.op)) ++count;
-    if (const auto* nested = std::get_if<TxnResponse>(&part.op)) count += count_ranges(*nested);
-  }
-  return count;
-}
-
-void count_txn(const std::variant<ErrorCode, TxnResponse>& result, StoreCounters& counters) {
-  const auto* response = std::get_if<TxnResponse>(&result);
-  if (response == nullptr) return;
-  ++counters.txns;
-  counters.ranges += count_ranges(*response);
-}
+constexpr PieceLimits any_size{.total_bytes = std::numeric_limits<std::size_t>::max()};
 
 }  // namespace
+
+// The entry that is applied in part.
+struct Store::Applying {
+  WriteTxn writer;
+  std::shared_ptr<Txn> txn;
+  LeaseId revoked = 0;  // instead of a transaction
+};
 
 Store::Store(std::unique_ptr<Backend> backend)
     : Store(std::move(backend), std::make_unique<KeyIndex>(), std::make_unique<LeaseTable>(),
@@ -103,17 +97,52 @@ Index Store::durable_applied_index() const { return backend_->flushed_index(); }
 Revision Store::current_revision() const { return current_; }
 Revision Store::compact_revision() const { return compacted_; }
 
-CommandResponse Store::apply(Index index, std::string_view encoded_command) {
+std::optional<Applied> Store::apply_some(Index index, std::string_view encoded_command, WorkBudget& budget) {
   WW_ASSERT_MSG(index == applied_.next(), "log entries are applied in order, each once");
-  const Actor actor = take_actor(encoded_command);
-  const auto command = decode_command(encoded_command);
-  CommandResponse response = command ? execute(*command, actor) : CommandResponse(ErrorCode::malformed_command);
-  advance(index);
-  return response;
+  const std::size_t lease_changes_before = lease_changes_.size();
+  std::optional<CommandResponse> response;
+  if (!applying_) {
+    const Actor actor = take_actor(encoded_command);
+    auto command = decode_command(encoded_command);
+    response = command ? execute(std::move(*command), actor, budget) : CommandResponse(ErrorCode::malformed_command);
+    budget.spend(encoded_command.size() / WorkBudget::bytes_per_unit);
+  }
+  std::optional<Applied> applied = response ? Applied{std::move(*response)} : go_on_applying(budget);
+  budget.spend((lease_changes_.size() - lease_changes_before) * WorkBudget::write_units);
+  if (applied) advance(index);
+  return applied;
+}
+
+std::optional<Applied> Store::go_on_applying(WorkBudget& budget) {
+  auto& [writer, txn, revoked] = *applying_;
+  Applied applied;
+  if (txn) {
+    if (!txn->apply_some(writer, budget)) return std::nullopt;
+    applied = txn->is_done() ? Applied{txn->take_response()} : Applied{Done{writer.revision()}, std::move(txn)};
+  } else {
+    const LeaseTable::Entry& lease = *leases_->find(revoked);
+    if (!writer.delete_some(lease, budget)) return std::nullopt;
+    overlay_->erase(lease.record);
+    leases_->remove(revoked);
+    lease_changes_.push_back({revoked, LeaseChange::Kind::ended});
+    applied.response = LeaseResponse{.header_revision = writer.revision(), .ttl_seconds = {}};
+  }
+  commit(writer);
+  applying_.reset();
+  return applied;
+}
+
+CommandResponse Store::apply(Index index, std::string_view encoded_command) {
+  while (true) {
+    WorkBudget budget;
+    auto applied = apply_some(index, encoded_command, budget);
+    if (applied) return applied->unread ? applied->unread->read_all(any_size) : std::move(applied->response);
+  }
 }
 
 void Store::advance(Index index) {
   WW_ASSERT_MSG(index == applied_.next(), "log entries are applied in order, each once");
+  WW_ASSERT(!applying_);
   applied_ = index;
   StoreMeta meta;
   meta.applied = applied_;
@@ -143,11 +172,12 @@ void Store::rename_configuration(std::string_view encoded) {
   backend_->flush();
 }
 
-CommandResponse Store::execute(const Command& command, const Actor& actor) {
+std::optional<CommandResponse> Store::execute(Command command, const Actor& actor, WorkBudget& budget) {
   if (const auto refused = Rights(*auth_, *leases_, actor).refusal_of(command)) return *refused;
-  if (const auto* put = std::get_if<PutRequest>(&command)) return execute_put(*put);
-  if (const auto* erase = std::get_if<DeleteRangeRequest>(&command)) return execute_delete(*erase);
-  if (const auto* txn = std::get_if<TxnRequest>(&command)) return execute_txn_command(*txn);
+  if (auto* put = std::get_if<PutRequest>(&command)) return execute_put(std::move(*put), budget);
+  if (std::holds_alternative<DeleteRangeRequest>(command) || std::holds_alternative<TxnRequest>(command)) {
+    return execute_txn(std::move(command));
+  }
   if (const auto* compaction = std::get_if<CompactionRequest>(&command)) return execute_compaction(*compaction);
   if (const auto* close = std::get_if<ClosePeers>(&command)) {
     are_peers_closed_ = close->is_closed;
@@ -157,33 +187,30 @@ CommandResponse Store::execute(const Command& command, const Actor& actor) {
   return execute_later_command(command);
 }
 
-template <class Response>
-CommandResponse Store::finish(std::variant<ErrorCode, Response> result, WriteTxn& txn) {
-  if (const auto* error = std::get_if<ErrorCode>(&result)) return *error;
-  const Revision before = std::exchange(current_, txn.commit());
-  if (current_ != before) lease_records_ = 0;
-  counters_.puts += txn.counts().puts;
-  counters_.deletes += txn.counts().deletes;
-  counters_.put_bytes += txn.counts().put_bytes;
-  return std::get<Response>(std::move(result));
+ReadView Store::view() const { return {*index_, *overlay_, current_, compacted_}; }
+
+WriteTxn Store::begin_write() { return {*index_, *leases_, *overlay_, counters_, current_}; }
+
+void Store::commit(const WriteTxn& writer) {
+  if (writer.revision() != current_) lease_records_ = 0;
+  current_ = writer.revision();
 }
 
-CommandResponse Store::execute_put(const PutRequest& request) {
-  WriteTxn txn(*index_, *leases_, *overlay_, current_, compacted_);
-  return finish<PutResponse>(txn.put(request), txn);
+// etcd makes these two checks in another order than within a transaction.
+std::optional<CommandResponse> Store::execute_put(PutRequest request, WorkBudget& budget) {
+  WriteTxn writer = begin_write();
+  if (!writer.is_lease_known(request.lease)) return ErrorCode::lease_not_found;
+  if (writer.lacks_key_for(request)) return ErrorCode::key_not_found;
+  if (request.prev_kv) return execute_txn(std::move(request));
+  writer.put(request, budget);
+  commit(writer);
+  return PutResponse{current_, std::nullopt};
 }
 
-CommandResponse Store::execute_delete(const DeleteRangeRequest& request) {
-  WriteTxn txn(*index_, *leases_, *overlay_, current_, compacted_);
-  return finish<DeleteRangeResponse>(txn.delete_range(request), txn);
-}
-
-CommandResponse Store::execute_txn_command(const TxnRequest& request) {
-  WriteTxn txn(*index_, *leases_, *overlay_, current_, compacted_);
-  const ReadView before(*index_, *overlay_, current_, compacted_);
-  auto result = execute_txn(request, before, &txn);
-  count_txn(result, counters_);
-  return finish<TxnResponse>(std::move(result), txn);
+std::optional<CommandResponse> Store::execute_txn(Command command) {
+  auto txn = std::make_shared<Txn>(std::move(command), view(), held_, counters_);
+  applying_ = std::make_unique<Applying>(Applying{begin_write(), std::move(txn)});
+  return std::nullopt;
 }
 
 CommandResponse Store::execute_compaction(const CompactionRequest& request) {
@@ -194,7 +221,7 @@ CommandResponse Store::execute_compaction(const CompactionRequest& request) {
   return CompactionResponse{.header_revision = current_};
 }
 
-CommandResponse Store::execute_later_command(const Command& command) {
+std::optional<CommandResponse> Store::execute_later_command(const Command& command) {
   if (const auto* raise = std::get_if<RaiseLevel>(&command)) {
     if (raise->level > level_max) return ErrorCode::malformed_command;
     level_ = std::max(level_, raise->level);
@@ -242,22 +269,13 @@ CommandResponse Store::execute_grant(const GrantLease& request) {
   return LeaseResponse{.header_revision = current_, .ttl_seconds = {request.ttl_seconds}};
 }
 
-CommandResponse Store::execute_revoke(const RevokeLease& request) {
+std::optional<CommandResponse> Store::execute_revoke(const RevokeLease& request) {
   const LeaseTable::Entry* entry = leases_->find(request.id);
   if (entry == nullptr) return ErrorCode::lease_not_found;
   const bool was_renewed = request.mark != 0 && request.mark != entry->lease.mark;
-  if (!was_renewed) {
-    WriteTxn txn(*index_, *leases_, *overlay_, current_, compacted_);
-    for (const std::string& key : entry->keys) {
-      const DeleteRangeResponse deleted = txn.delete_range({.key = key, .range_end = {}});
-      WW_ASSERT(deleted.deleted == 1);
-    }
-    (void)finish<LeaseResponse>(LeaseResponse{}, txn);
-    overlay_->erase(entry->record);
-    leases_->remove(request.id);
-    lease_changes_.push_back({request.id, LeaseChange::Kind::ended});
-  }
-  return LeaseResponse{.header_revision = current_, .ttl_seconds = {}};
+  if (was_renewed) return LeaseResponse{.header_revision = current_, .ttl_seconds = {}};
+  applying_ = std::make_unique<Applying>(Applying{begin_write(), nullptr, request.id});
+  return std::nullopt;
 }
 
 LeaseResponse Store::execute_renew(const RenewLeases& request) {
@@ -300,12 +318,16 @@ void Store::execute_checkpoint(const CheckpointLeases& request) {
 
 RangeResult Store::range(const RangeRequest& request) const {
   ++counters_.ranges;
-  return ReadView(*index_, *overlay_, current_, compacted_).range(request);
+  RangeRead read(request, any_size);
+  while (!read.is_done()) {
+    if (const auto refusal = read.step(view())) return *refusal;
+  }
+  return read.take_response();
 }
 
 std::optional<ErrorCode> Store::read_on(RangeRead& read) const {
   const bool is_first = read.revision() == 0;
-  const auto refusal = read.step(ReadView(*index_, *overlay_, current_, compacted_));
+  const auto refusal = read.step(view());
   if (is_first && !refusal) ++counters_.ranges;
   if (!refusal && !read.is_done()) read.hold(held_);
   return refusal;
@@ -320,18 +342,27 @@ std::optional<ErrorCode> Store::read_on(HistoryRead& read) const {
 }
 
 std::optional<Revision> Store::first_change(std::string_view key, std::string_view range_end, Revision from) const {
-  return index_->first_change({key, range_end}, from);
+  const auto first = index_->first_change({key, range_end}, from);
+  return first && *first <= current_ ? first : std::nullopt;
 }
 
-ReadTxnResult Store::read_txn(const TxnRequest& request) const {
-  auto result = execute_txn(request, ReadView(*index_, *overlay_, current_, compacted_), nullptr);
-  count_txn(result, counters_);
-  return result;
+std::shared_ptr<Txn> Store::begin_read(TxnRequest request) const {
+  return std::make_shared<Txn>(std::move(request), view(), held_, counters_);
 }
 
-void Store::persist_upto(Index durable, std::size_t overlay_max) {
+bool Store::persist_some(Index durable, std::size_t overlay_max, GroupLimits limits) {
   const auto mode = overlay_->bytes() > overlay_max ? WriteMode::must_accept : WriteMode::may_refuse;
-  overlay_->persist_upto(durable, mode, persist_group_bytes_max);
+  return overlay_->persist_some(durable, mode, limits);
+}
+
+void Store::persist_upto(Index durable) {
+  const std::size_t overlay_max = overlay_->bytes() > overlay_bytes_max ? 0 : overlay_bytes_max;
+  while (persist_some(durable, overlay_max, {})) {
+  }
+}
+
+bool Store::is_backlogged(std::size_t overlay_max) const {
+  return overlay_->is_in_bulk_write() && overlay_->bytes() > overlay_max;
 }
 
 void Store::flush_async() { backend_->flush_async(); }
@@ -348,6 +379,7 @@ Revision Store::physically_compacted_revision() const { return backend_->meta().
 bool Store::compact_step(std::size_t max_records) {
   WW_ASSERT(max_records > 0);
   const auto has_more = [&] { return backend_->meta().compaction_finished < removable_upto(); };
+  if (overlay_->is_in_bulk_write()) return has_more();
   if (!walk_) {
     if (!has_more()) return false;
     walk_ = std::make_unique<CompactionWalk>(removable_upto());
@@ -365,12 +397,12 @@ std::uint64_t Store::hash() const {
   std::vector<RecordId> ids;
   for (auto cursor = index_->begin(); cursor.is_valid(); cursor.next()) {
     const IndexEntry& entry = *cursor.entry();
-    const std::size_t upto = KeyIndex::marks_upto(entry, compacted_);
-    for (std::size_t i = upto == 0 ? 0 : upto - 1; i < KeyIndex::mark_count(entry); ++i) {
-      const RecordMark mark = KeyIndex::mark(entry, i);
+    const std::size_t upto = entry.marks_upto(compacted_);
+    for (std::size_t i = upto == 0 ? 0 : upto - 1; i < entry.mark_count(); ++i) {
+      const RecordMark mark = entry.mark(i);
       // A tombstone at or below the compaction may or may not have been removed yet; no read can tell.
       if (mark.tombstone && mark.main <= compacted_) continue;
-      ids.push_back(mark.id());
+      if (mark.main <= current_) ids.push_back(mark.id());
     }
   }
   std::vector<std::uint32_t> sums(ids.size());
@@ -389,6 +421,8 @@ std::uint64_t Store::hash() const {
 }
 
 std::uint64_t Store::record_bytes() const { return index_->record_bytes(); }
+
+std::uint64_t Store::index_bytes() const { return index_->memory_bytes() + leases_->memory_bytes(); }
 
 // A backend that compresses may take less than its records.
 StoreSize Store::size() const {

@@ -6,7 +6,7 @@
 // Three indexes, each at most the one before:
 //   applied_index()          visible to reads; may run ahead of this member's own log (a leader applies what its
 //                            followers hold durably before its own write has ended)
-//   persisted_index()        in the backend; never past what persist_upto() was told is durable in this member's log
+//   persisted_index()        in the backend; never past what persist_some() was told is durable in this member's log
 //   durable_applied_index()  flushed by the backend: survives a power cut, the log may be released up to here
 // Between the first two a record lives in an overlay in memory that reads see.
 #pragma once
@@ -22,6 +22,7 @@
 
 #include "kv/backend.hpp"
 #include "kv/types.hpp"
+#include "kv/work_budget.hpp"
 
 namespace whitewater::kv {
 
@@ -32,16 +33,21 @@ class HistoryRead;
 class KeyIndex;
 class LeaseTable;
 class RangeRead;
+class ReadView;
 class RecordOverlay;
 class SnapshotReader;
+class Txn;
 class WriteTxn;
 
-using ReadTxnResult = std::variant<ErrorCode, TxnResponse>;
+// What an entry's client is told.
+struct Applied {
+  CommandResponse response;
+  // If the answer has pairs, they are still to be read. Then this gives the response, and `response` is a Done.
+  std::shared_ptr<Txn> unread{};
+};
 
-// While the overlay is larger, persist_upto() waits for a busy backend instead of leaving records in memory.
+// While the overlay is larger, persist_some() waits for a busy backend instead of leaving records in memory.
 inline constexpr std::size_t overlay_bytes_max = 64UL << 20;
-// Bytes of records that persist_upto() writes in one atomic group.
-inline constexpr std::size_t persist_group_bytes_max = 4UL << 20;
 
 // Since this process began; what a transaction does is counted too. As etcd's metrics count.
 struct StoreCounters {
@@ -82,6 +88,11 @@ class Store {
 
   // The next entry of the log, `index` == applied_index() + 1. A command that does not decode is answered with
   // malformed_command on every member alike. A command that fails has no effect but the applied index.
+  // Nothing when the budget was not enough: call it again with the same entry. Reads see the earlier revision meanwhile.
+  [[nodiscard]] std::optional<Applied> apply_some(Index index, std::string_view encoded_command, WorkBudget& budget);
+  // An entry is applied in part. The keys of leases() show that part.
+  [[nodiscard]] bool is_applying() const { return applying_ != nullptr; }
+  // A whole entry and its answer without a break, for callers that have no reactor.
   [[nodiscard]] CommandResponse apply(Index index, std::string_view encoded_command);
   // The same for an entry that is not a command (no-op, configuration).
   void advance(Index index);
@@ -102,7 +113,7 @@ class Store {
   // The configuration as last applied; empty before the first one.
   [[nodiscard]] std::string_view configuration() const { return configuration_.view(); }
 
-  // Reads at applied_index(). The request has passed check_request; errors: compacted, future_revision.
+  // Reads at applied_index(), without a break. The request has passed check_request; errors: compacted, future_revision.
   [[nodiscard]] RangeResult range(const RangeRequest& request) const;
   // The same in pieces: the next one of `read`, which stays with this store.
   [[nodiscard]] std::optional<ErrorCode> read_on(RangeRead& read) const;
@@ -116,12 +127,17 @@ class Store {
   // Where a reader of the history that wants this range alone may begin; see KeyIndex::first_change.
   [[nodiscard]] std::optional<Revision> first_change(std::string_view key, std::string_view range_end,
                                                      Revision from) const;
-  // `request` is_read_only(). Errors: compacted, future_revision, response_too_large.
-  [[nodiscard]] ReadTxnResult read_txn(const TxnRequest& request) const;
+  // A transaction that is_read_only(), at applied_index(). Call Txn::read_some before anything else happens to the store.
+  [[nodiscard]] std::shared_ptr<Txn> begin_read(TxnRequest request) const;
 
   // Everything up to `durable` is durable in this member's own log: moves what is applied up to there into the backend.
   // Leaves it for the next call while the backend is busy, as long as no more than `overlay_max` bytes wait.
-  void persist_upto(Index durable, std::size_t overlay_max = overlay_bytes_max);
+  // Does the work of one group; true when it could go on at once.
+  bool persist_some(Index durable, std::size_t overlay_max, GroupLimits limits);
+  // The same without a break.
+  void persist_upto(Index durable);
+  // More than `overlay_max` bytes wait behind a large entry that is on its way to the backend: apply nothing more.
+  [[nodiscard]] bool is_backlogged(std::size_t overlay_max) const;
   // Starts a flush; durable_applied_index() reaches the present persisted_index() when it is done.
   void flush_async();
   // Flushes and waits: for shutdown.
@@ -136,6 +152,9 @@ class Store {
   bool compact_step(std::size_t max_records);
   // Compactions up to this revision have removed their records (what `physical` waits for); -1: none.
   [[nodiscard]] Revision physically_compacted_revision() const;
+  // See Backend.
+  void start_defragmentation() { backend_->start_defragmentation(); }
+  [[nodiscard]] BackgroundWork defragmentation() { return backend_->defragmentation(); }
 
   // A hash of the logical content: revisions, and every record that a read can reach. Independent of physical
   // compaction, of the overlay and of the backend. Reads every record: for checks, not for the hot path.
@@ -144,6 +163,8 @@ class Store {
   // What the keys and their history take. Follows from the log alone, but for how far a compaction has got: so all
   // members agree on it, whatever their backends do. A look at a number, unlike size().
   [[nodiscard]] std::uint64_t record_bytes() const;
+  // What the index of the keys, their history and the leases takes in memory. Members agree on it in the same way.
+  [[nodiscard]] std::uint64_t index_bytes() const;
   [[nodiscard]] std::optional<BackendFailure> failure() const { return backend_->failure(); }
   [[nodiscard]] const StoreCounters& counters() const { return counters_; }
   // Test hook: the index's own invariants; aborts when one is broken.
@@ -155,17 +176,21 @@ class Store {
   Store(std::unique_ptr<Backend> backend, std::unique_ptr<KeyIndex> index, std::unique_ptr<LeaseTable> leases,
         std::unique_ptr<AuthTable> auth);
 
-  CommandResponse execute(const Command& command, const Actor& actor);
-  // The response of the command if it succeeded, with its transaction committed.
-  template <class Response>
-  CommandResponse finish(std::variant<ErrorCode, Response> result, WriteTxn& txn);
-  CommandResponse execute_later_command(const Command& command);
-  CommandResponse execute_put(const PutRequest& request);
-  CommandResponse execute_delete(const DeleteRangeRequest& request);
-  CommandResponse execute_txn_command(const TxnRequest& request);
+  struct Applying;
+
+  [[nodiscard]] ReadView view() const;
+  [[nodiscard]] WriteTxn begin_write();
+  // Makes its changes visible.
+  void commit(const WriteTxn& writer);
+  // These return nothing for a command that may be long. They leave it in applying_, for go_on_applying().
+  std::optional<CommandResponse> execute(Command command, const Actor& actor, WorkBudget& budget);
+  std::optional<CommandResponse> execute_later_command(const Command& command);
+  std::optional<CommandResponse> execute_put(PutRequest request, WorkBudget& budget);
+  std::optional<CommandResponse> execute_txn(Command command);
+  std::optional<CommandResponse> execute_revoke(const RevokeLease& request);
+  std::optional<Applied> go_on_applying(WorkBudget& budget);
   CommandResponse execute_compaction(const CompactionRequest& request);
   CommandResponse execute_grant(const GrantLease& request);
-  CommandResponse execute_revoke(const RevokeLease& request);
   LeaseResponse execute_renew(const RenewLeases& request);
   void execute_mark(const MarkLeases& request);
   void execute_checkpoint(const CheckpointLeases& request);
@@ -193,7 +218,8 @@ class Store {
   Index closure_index_;
   std::uint32_t lease_records_ = 0;  // StoreMeta::lease_changes
   std::vector<LeaseChange> lease_changes_;
-  mutable StoreCounters counters_;        // reads count, too
+  mutable StoreCounters counters_;  // reads count, too
+  std::unique_ptr<Applying> applying_;
   std::unique_ptr<CompactionWalk> walk_;  // while records of a compaction are being removed
 };
 

@@ -1,38 +1,17 @@
 #include "kv/txn.hpp"
 
 #include <algorithm>
-#include <memory>
+#include <ranges>
+#include <utility>
 
 #include "base/assert.hpp"
+#include "kv/store.hpp"
 
 namespace whitewater::kv {
 namespace {
 
-// A transaction's reads run in one piece and hold up other work, so they may hold less than those of a range.
-constexpr std::size_t txn_read_bytes_max = 16UL << 20;
-
-// Which branch each transaction on the chosen path takes, outermost first, in the order in which operations are walked.
-class Path {
- public:
-  Path(const TxnRequest& request, const ReadView& view) { choose(request, view); }
-  void rewind() { next_ = 0; }
-  [[nodiscard]] bool take_next() {
-    WW_ASSERT(next_ < choices_.size());
-    return choices_[next_++];
-  }
-
- private:
-  void choose(const TxnRequest& request, const ReadView& view) {
-    const bool succeeded = std::all_of(request.compare.begin(), request.compare.end(),
-                                       [&](const Compare& compare) { return view.holds(compare); });
-    choices_.push_back(succeeded);
-    for (const auto& operation : succeeded ? request.success : request.failure) {
-      if (const auto* nested = std::get_if<TxnRequest>(&operation.op)) choose(*nested, view);
-    }
-  }
-  std::vector<bool> choices_;
-  std::size_t next_ = 0;
-};
+// A compare or an operation begins with a descent of the index.
+constexpr std::size_t operation_units = 8;
 
 // A revision inside a transaction is held to the letter: unlike in a plain range, a negative one is not "current".
 std::optional<ErrorCode> check_range(const RangeRequest& range, const ReadView& view) {
@@ -42,91 +21,228 @@ std::optional<ErrorCode> check_range(const RangeRequest& range, const ReadView& 
   return std::nullopt;
 }
 
-std::optional<ErrorCode> check_put(const PutRequest& put, const ReadView& view, const WriteTxn* writer) {
-  if (put.ignore_value || put.ignore_lease) {
-    Compare exists;  // its version is greater than 0
-    exists.result = CompareResult::greater;
-    exists.key = put.key;
-    if (!view.holds(exists)) return ErrorCode::key_not_found;
-  }
-  WW_ASSERT_MSG(writer != nullptr, "a write in a read-only transaction");
-  if (!writer->is_lease_known(put.lease)) return ErrorCode::lease_not_found;
-  return std::nullopt;
+bool wants_pairs(const RequestOp& operation) {
+  if (const auto* put = std::get_if<PutRequest>(&operation.op)) return put->prev_kv;
+  if (const auto* erase = std::get_if<DeleteRangeRequest>(&operation.op)) return erase->prev_kv;
+  return true;
 }
 
-std::optional<ErrorCode> check_path(const TxnRequest& request, const ReadView& view, const WriteTxn* writer,
-                                    Path& path) {
-  for (const auto& operation : path.take_next() ? request.success : request.failure) {
-    std::optional<ErrorCode> refusal;
-    if (const auto* range = std::get_if<RangeRequest>(&operation.op)) refusal = check_range(*range, view);
-    if (const auto* put = std::get_if<PutRequest>(&operation.op)) refusal = check_put(*put, view, writer);
-    if (const auto* nested = std::get_if<TxnRequest>(&operation.op)) refusal = check_path(*nested, view, writer, path);
-    if (refusal) return refusal;
+// The oldest revision that either branch may read.
+Revision oldest_revision(const TxnRequest& request, const ReadView& view) {
+  Revision oldest = view.current();
+  for (const auto* branch : {&request.success, &request.failure}) {
+    for (const RequestOp& operation : *branch) {
+      const auto* range = std::get_if<RangeRequest>(&operation.op);
+      const auto* nested = std::get_if<TxnRequest>(&operation.op);
+      if (range != nullptr && range->revision > 0) oldest = std::min(oldest, range->revision);
+      if (nested != nullptr) oldest = std::min(oldest, oldest_revision(*nested, view));
+    }
   }
-  return std::nullopt;
+  return std::max(oldest, view.compacted());
 }
-
-class Executor {
- public:
-  Executor(const ReadView& view, WriteTxn* writer, Path& path) : view_(view), writer_(writer), path_(path) {}
-
-  std::variant<ErrorCode, TxnResponse> run(const TxnRequest& request) {
-    TxnResponse response;
-    response.succeeded = path_.take_next();
-    const auto& operations = response.succeeded ? request.success : request.failure;
-    response.responses.reserve(operations.size());
-    for (const auto& operation : operations) {
-      if (const auto refusal = run_operation(operation, response)) return *refusal;
-    }
-    return response;
-  }
-
- private:
-  std::optional<ErrorCode> run_operation(const RequestOp& operation, TxnResponse& out) {
-    if (const auto* range = std::get_if<RangeRequest>(&operation.op)) {
-      return keep(writer_ != nullptr ? writer_->view().range(*range) : read(*range), out);
-    }
-    if (const auto* nested = std::get_if<TxnRequest>(&operation.op)) return keep(run(*nested), out);
-    WW_ASSERT_MSG(writer_ != nullptr, "a write in a read-only transaction");
-    if (const auto* put = std::get_if<PutRequest>(&operation.op)) return keep(writer_->put(*put), out);
-    const auto* erase = std::get_if<DeleteRangeRequest>(&operation.op);
-    WW_ASSERT_MSG(erase != nullptr, "an empty operation passed the checks");
-    out.responses.push_back({writer_->delete_range(*erase)});
-    return std::nullopt;
-  }
-  // For a read-only transaction. It is not in the log, so this member alone may refuse it for its size.
-  RangeResult read(const RangeRequest& request) {
-    RangeRead read(request, {.total_bytes = bytes_left_});
-    while (!read.is_done()) {
-      if (const auto refusal = read.step(view_)) return *refusal;
-    }
-    bytes_left_ -= read.held_bytes();
-    return read.take_response();
-  }
-  template <class Response>
-  static std::optional<ErrorCode> keep(std::variant<ErrorCode, Response> result, TxnResponse& out) {
-    if (const auto* error = std::get_if<ErrorCode>(&result)) return *error;
-    out.responses.push_back({std::get<Response>(std::move(result))});
-    return std::nullopt;
-  }
-
-  const ReadView& view_;
-  WriteTxn* writer_;
-  Path& path_;
-  std::size_t bytes_left_ = txn_read_bytes_max;
-};
 
 }  // namespace
 
-std::variant<ErrorCode, TxnResponse> execute_txn(const TxnRequest& request, const ReadView& view, WriteTxn* writer) {
-  Path path(request, view);
-  if (const auto refusal = check_path(request, view, writer, path)) return *refusal;
-  path.rewind();
-  auto result = Executor(view, writer, path).run(request);
-  if (auto* response = std::get_if<TxnResponse>(&result)) {
-    response->header_revision = writer != nullptr ? writer->revision() : view.current();
+Txn::Txn(Command command, const ReadView& before, std::shared_ptr<HeldRevisions> held, StoreCounters& counters)
+    : is_single_operation_(!std::holds_alternative<TxnRequest>(command)),
+      before_(before),
+      held_(std::move(held)),
+      counters_(counters) {
+  if (auto* put = std::get_if<PutRequest>(&command)) {
+    request_.success.push_back({std::move(*put)});
+  } else if (auto* erase = std::get_if<DeleteRangeRequest>(&command)) {
+    request_.success.push_back({std::move(*erase)});
+  } else {
+    request_ = std::get<TxnRequest>(std::move(command));
   }
-  return result;
+  response_.header_revision = before_.current();
+  branches_.push_back({&request_, &response_});
+}
+
+bool Txn::decide_some(const WriteTxn* writer, WorkBudget& budget) {
+  if (branches_.empty()) return true;
+  while (!branches_.empty() && !refusal_) {
+    Branch& branch = branches_.back();
+    if (branch.operations != nullptr && branch.response->responses.size() == branch.operations->size()) {
+      branches_.pop_back();
+      continue;
+    }
+    if (budget.is_spent()) return false;
+    if (branch.operations == nullptr) {
+      compare_some(branch, budget);
+    } else {
+      add_operation(branch, writer, budget);
+    }
+    budget.spend(operation_units);
+  }
+  // Every other refusal comes first: etcd meets this one only while it writes.
+  if (!refusal_ && keeps_deleted_key_) refusal_ = ErrorCode::key_not_found;
+  if (refusal_) steps_.clear();
+  if (!refusal_ && !is_single_operation_) ++counters_.txns;
+  for (const Step& step : steps_) counters_.ranges += std::holds_alternative<RangeRequest>(step.request->op) ? 1 : 0;
+  return true;
+}
+
+void Txn::compare_some(Branch& branch, WorkBudget& budget) {
+  const std::vector<Compare>& compares = branch.request->compare;
+  if (!compares.empty()) {
+    const Compare& compare = compares[branch.compares_held];
+    if (!comparing_) comparing_ = {.cursor = compare.key};
+    const std::optional<bool> holds = before_.holds(compare, *comparing_, budget);
+    if (!holds.has_value()) return;
+    comparing_.reset();
+    if (*holds) ++branch.compares_held;
+    if (*holds && branch.compares_held < compares.size()) return;
+  }
+  branch.response->succeeded = branch.compares_held == compares.size();
+  branch.operations = branch.response->succeeded ? &branch.request->success : &branch.request->failure;
+  // Steps and branches point into the responses, which therefore must not move.
+  branch.response->responses.reserve(branch.operations->size());
+}
+
+void Txn::add_operation(Branch& branch, const WriteTxn* writer, WorkBudget& budget) {
+  const RequestOp& operation = (*branch.operations)[branch.response->responses.size()];
+  ResponseOp& response = branch.response->responses.emplace_back();
+  if (const auto* nested = std::get_if<TxnRequest>(&operation.op)) {
+    branches_.push_back({nested, &response.op.emplace<TxnResponse>()});
+    return;
+  }
+  if (const auto* range = std::get_if<RangeRequest>(&operation.op)) {
+    refusal_ = check_range(*range, before_);
+  } else {
+    WW_ASSERT_MSG(writer != nullptr, "a write in a read-only transaction");
+  }
+  if (const auto* put = std::get_if<PutRequest>(&operation.op)) {
+    if (writer->lacks_key_for(*put)) {
+      refusal_ = ErrorCode::key_not_found;
+    } else if (!writer->is_lease_known(put->lease)) {
+      refusal_ = ErrorCode::lease_not_found;
+    } else if ((put->ignore_value || put->ignore_lease) && has_deleted(put->key, budget)) {
+      keeps_deleted_key_ = true;
+    }
+  }
+  steps_.push_back({&operation, &response, before_.point()});
+}
+
+// Whether the last of the steps so far that writes this key deletes it.
+bool Txn::has_deleted(std::string_view key, WorkBudget& budget) const {
+  budget.spend(steps_.size());
+  for (const Step& step : std::views::reverse(steps_)) {
+    const auto* put = std::get_if<PutRequest>(&step.request->op);
+    const auto* erase = std::get_if<DeleteRangeRequest>(&step.request->op);
+    if (put != nullptr && put->key == key) return false;
+    if (erase != nullptr && KeyRange(erase->key, erase->range_end).contains(key)) return true;
+  }
+  return false;
+}
+
+bool Txn::apply_some(WriteTxn& writer, WorkBudget& budget) {
+  if (!decide_some(&writer, budget)) return false;
+  for (; next_write_ < steps_.size(); ++next_write_) {
+    if (budget.is_spent() || !write_some(steps_[next_write_], writer, budget)) return false;
+  }
+  response_.header_revision = writer.revision();
+  // The index counts faster at the end of a revision than within one.
+  for (Step& step : steps_) {
+    if (step.point.next == writer.point().next) step.point = writer.revision();
+  }
+  skip_to_read();
+  hold_revisions();
+  return true;
+}
+
+bool Txn::write_some(Step& step, WriteTxn& writer, WorkBudget& budget) {
+  if (!delete_cursor_) step.point = writer.point();
+  if (const auto* put = std::get_if<PutRequest>(&step.request->op)) {
+    writer.put(*put, budget);
+    step.response->op = PutResponse{writer.revision(), std::nullopt};
+  } else if (const auto* erase = std::get_if<DeleteRangeRequest>(&step.request->op)) {
+    if (!delete_cursor_) delete_cursor_ = erase->key;
+    if (!writer.delete_some(*delete_cursor_, {erase->key, erase->range_end}, budget)) return false;
+    delete_cursor_.reset();
+    budget.spend(operation_units);
+    step.response->op = DeleteRangeResponse{writer.revision(), writer.point().next.sub - step.point.next.sub, {}};
+  }
+  return true;
+}
+
+void Txn::hold_revisions() {
+  if (is_done()) {
+    hold_.reset();
+  } else if (!hold_) {
+    hold_.emplace(held_, oldest_revision(request_, before_));
+  }
+}
+
+void Txn::skip_to_read() {
+  while (next_read_ < steps_.size() && !wants_pairs(*steps_[next_read_].request)) ++next_read_;
+}
+
+void Txn::read_some(PieceLimits limits) {
+  WW_ASSERT(!is_done());
+  WorkBudget budget(limits.keys * WorkBudget::read_units);
+  const std::size_t bytes_before = held_bytes();
+  const bool is_decided = decide_some(nullptr, budget);
+  while (is_decided && !is_done() && !budget.is_spent() && held_bytes() < bytes_before + limits.bytes) {
+    const Step& step = steps_[next_read_];
+    if (!read_) begin_read(step, limits);
+    refusal_ = read_->step(before_.at(step.point), budget);
+    if (!refusal_ && read_->is_done()) finish_read(step);
+    budget.spend(operation_units);
+  }
+  hold_revisions();
+}
+
+void Txn::rewind() {
+  WW_ASSERT(!refusal_);
+  for (const Step& step : steps_) {
+    if (auto* put = std::get_if<PutResponse>(&step.response->op)) put->prev_kv.reset();
+    if (auto* erase = std::get_if<DeleteRangeResponse>(&step.response->op)) erase->prev_kvs = std::vector<KeyValue>();
+    if (auto* range = std::get_if<RangeResponse>(&step.response->op)) *range = RangeResponse();
+  }
+  read_.reset();
+  read_bytes_ = next_read_ = 0;
+  skip_to_read();
+  hold_revisions();
+}
+
+void Txn::begin_read(const Step& step, PieceLimits limits) {
+  limits.total_bytes -= std::min(read_bytes_, limits.total_bytes);
+  const auto* range = std::get_if<RangeRequest>(&step.request->op);
+  if (const auto* put = std::get_if<PutRequest>(&step.request->op)) previous_ = {put->key, {}};
+  if (const auto* erase = std::get_if<DeleteRangeRequest>(&step.request->op))
+    previous_ = {erase->key, erase->range_end};
+  read_.emplace(range != nullptr ? *range : previous_, limits);
+}
+
+void Txn::finish_read(const Step& step) {
+  read_bytes_ += read_->held_bytes();
+  RangeResponse found = read_->take_response();
+  read_.reset();
+  if (auto* put = std::get_if<PutResponse>(&step.response->op)) {
+    if (!found.kvs.empty()) put->prev_kv = std::move(found.kvs.front());
+  } else if (auto* erase = std::get_if<DeleteRangeResponse>(&step.response->op)) {
+    WW_ASSERT(found.count == erase->deleted);
+    erase->prev_kvs = std::move(found.kvs);
+  } else {
+    step.response->op = std::move(found);
+  }
+  ++next_read_;
+  skip_to_read();
+}
+
+CommandResponse Txn::take_response() {
+  WW_ASSERT(is_done());
+  if (refusal_) return *refusal_;
+  if (!is_single_operation_) return std::move(response_);
+  auto& only = response_.responses.front().op;
+  if (auto* put = std::get_if<PutResponse>(&only)) return std::move(*put);
+  return std::get<DeleteRangeResponse>(std::move(only));
+}
+
+CommandResponse Txn::read_all(PieceLimits limits) {
+  while (!is_done()) read_some(limits);
+  return take_response();
 }
 
 }  // namespace whitewater::kv

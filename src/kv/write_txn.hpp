@@ -1,61 +1,46 @@
-// WriteTxn: one write transaction while it executes: it gives every change the next revision and its running number,
-// and either commit()s (one new revision, or none when nothing changed) or rolls everything back. Lives within one
-// Store::apply. Does not evaluate compares or order operations; txn.hpp does.
+// WriteTxn: the changes of one log entry while it is applied. It gives every change the next revision and its running
+// number. Reads do not see them until the Store moves on to revision(). Nothing is ever taken back: the caller makes
+// every check before the first change. Does not evaluate compares or order operations; txn.hpp does.
 #pragma once
 
+#include <optional>
 #include <string>
-#include <variant>
-#include <vector>
 
 #include "kv/leases.hpp"
 #include "kv/read_view.hpp"
 
 namespace whitewater::kv {
 
+struct StoreCounters;
+
 class WriteTxn {
  public:
-  WriteTxn(KeyIndex& index, LeaseTable& leases, RecordOverlay& records, Revision current, Revision compacted);
-  // Rolls back what was not committed.
-  ~WriteTxn();
-  WriteTxn(const WriteTxn&) = delete;
-  WriteTxn& operator=(const WriteTxn&) = delete;
+  WriteTxn(KeyIndex& index, LeaseTable& leases, RecordOverlay& records, StoreCounters& counters, Revision current);
 
-  // Errors: key_not_found (an ignore flag without the key), lease_not_found.
-  [[nodiscard]] std::variant<ErrorCode, PutResponse> put(const PutRequest& request);
-  [[nodiscard]] DeleteRangeResponse delete_range(const DeleteRangeRequest& request);
   [[nodiscard]] bool is_lease_known(LeaseId lease) const { return lease == 0 || leases_.find(lease) != nullptr; }
-  // What reads see now, the changes so far included.
-  [[nodiscard]] ReadView view() const { return {index_, records_, revision(), compacted_}; }
+  // The request ignores the value or the lease of a key that does not exist.
+  [[nodiscard]] bool lacks_key_for(const PutRequest& request) const;
+  // The request has passed both checks above.
+  void put(const PutRequest& request, WorkBudget& budget);
+  // Deletes the keys of the range from `cursor` on. False when the budget was not enough.
+  [[nodiscard]] bool delete_some(std::string& cursor, const KeyRange& range, WorkBudget& budget);
+  // The same for the keys of a lease.
+  [[nodiscard]] bool delete_some(const LeaseTable::Entry& lease, WorkBudget& budget);
+
+  // Behind the changes so far.
+  [[nodiscard]] ReadPoint point() const { return ReadPoint(next_); }
   // The store's revision if it ended now.
-  [[nodiscard]] Revision revision() const { return changes_ == 0 ? begin_ : begin_ + 1; }
-  struct Counts {
-    std::uint64_t puts = 0;
-    std::uint64_t deletes = 0;
-    std::uint64_t put_bytes = 0;
-  };
-  [[nodiscard]] const Counts& counts() const { return counts_; }
-  // Returns the store's new revision.
-  [[nodiscard]] Revision commit();
+  [[nodiscard]] Revision revision() const { return point().revision(); }
 
  private:
   [[nodiscard]] RecordId next_id();
-  void attach(std::string_view key, LeaseId lease);
-
-  struct Attachment {
-    std::string key;
-    LeaseId lease = 0;
-  };
+  void remove(const IndexEntry& entry, WorkBudget& budget);
 
   KeyIndex& index_;
   LeaseTable& leases_;
   RecordOverlay& records_;
-  Revision begin_;
-  Revision compacted_;
-  std::uint32_t changes_ = 0;
-  std::size_t records_before_;
-  Counts counts_;
-  std::vector<Attachment> attachments_;  // take effect with commit(), in this order
-  bool is_committed_ = false;
+  StoreCounters& counters_;
+  RecordId next_;
 };
 
 }  // namespace whitewater::kv

@@ -38,7 +38,8 @@ MemberFsm::MemberFsm(MemberOptions options, core::NodeStart start, std::unique_p
       auto_compactor_(options.auto_compaction, replica_.now(), replica_.store().current_revision()),
       seen_compaction_(replica_.store().compact_revision()),
       compacted_at_(replica_.now()),
-      quota_bytes_(options.quota_bytes) {
+      quota_bytes_(options.quota_bytes),
+      index_bytes_max_(options.index_bytes_max) {
   seen_configuration_ = replica_.node().configuration();
   count_leases();
 }
@@ -142,9 +143,27 @@ void MemberFsm::watch_quota() {
   }
 }
 
+void MemberFsm::watch_index() {
+  const std::uint64_t bytes = replica_.store().index_bytes();
+  // The warning ends lower than it begins, so that a size near the threshold does not fill the log.
+  const std::uint64_t warning_bytes = index_bytes_max_ / 10 * (told_index_use_ == IndexUse::roomy ? 8 : 7);
+  const IndexUse use = is_index_full() ? IndexUse::full : bytes >= warning_bytes ? IndexUse::filling : IndexUse::roomy;
+  if (use == std::exchange(told_index_use_, use)) return;
+  const std::vector<base::LogField> sizes{{"index_mib", bytes >> 20}, {"share_mib", index_bytes_max_ >> 20}};
+  if (use == IndexUse::roomy) {
+    tell(base::LogLevel::info, "store", "the index of the keys has room again", sizes);
+    return;
+  }
+  const std::string state = use == IndexUse::full ? "has used up its memory, and writes that need space are refused"
+                                                  : "will soon have used up its memory";
+  tell(base::LogLevel::warn, "store",
+       "the index of the keys " + state + ": compact the history, or give the members more memory", sizes);
+}
+
 std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const VolumeStatus& volume) {
   watch_volume(volume);
   watch_quota();
+  watch_index();
   const LogPressure pressure = pressure_of(log);
   const bool is_behind = replica_.store().durable_applied_index() < replica_.store().applied_index();
   const bool is_log_long = log.segments - log.segments_free > flush_above_segments || pressure != LogPressure::low;

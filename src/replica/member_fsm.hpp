@@ -40,6 +40,7 @@ struct MemberOptions {
   base::Duration lease_checkpoint_interval = base::seconds(300);
   std::uint64_t quota_bytes = 0;  // of the store; 0: what its volume holds
   AutoCompactorOptions auto_compaction = {};
+  std::uint64_t index_bytes_max = UINT64_MAX;  // the index's share of the memory
 };
 
 struct MemberEffects : Effects {
@@ -70,7 +71,7 @@ class MemberFsm {
 
   // What follows from all inputs since the last call, in the order of its fields. Call it again while has_more().
   [[nodiscard]] MemberEffects take_effects(bool is_log_full);
-  [[nodiscard]] bool has_more() const { return replica_.node().committed() > replica_.node().handed_to_apply(); }
+  [[nodiscard]] bool has_more() const { return replica_.has_more(); }
 
   [[nodiscard]] const CatchUp& catch_up() const { return catch_up_; }
   [[nodiscard]] const Lessor& lessor() const { return lessor_; }
@@ -85,6 +86,8 @@ class MemberFsm {
   [[nodiscard]] bool is_quota_used_up() const {
     return quota_bytes_ != 0 && replica_.store().record_bytes() >= quota_bytes_;
   }
+  // The index of the keys has grown to its share of the memory.
+  [[nodiscard]] bool is_index_full() const { return replica_.store().index_bytes() >= index_bytes_max_; }
   // What the store may take: its quota, or else its volume.
   [[nodiscard]] std::uint64_t quota_bytes() const { return quota_bytes_ != 0 ? quota_bytes_ : volume_bytes_; }
 
@@ -98,6 +101,7 @@ class MemberFsm {
   void watch_disk(base::Duration write_age);
   void watch_volume(const VolumeStatus& volume);
   void watch_quota();
+  void watch_index();
   void note_role(MemberEffects& effects);
   void tell(base::LogLevel level, std::string_view component, std::string message,
             std::vector<base::LogField> fields = {});
@@ -119,6 +123,8 @@ class MemberFsm {
   std::uint64_t volume_bytes_ = 0;
   std::uint64_t quota_bytes_;
   bool is_quota_told_ = false;  // that it is used up
+  std::uint64_t index_bytes_max_;
+  enum class IndexUse : std::uint8_t { roomy, filling, full } told_index_use_ = IndexUse::roomy;
   core::Index released_;
   core::Configuration seen_configuration_;
   core::Role seen_role_ = core::Role::follower;

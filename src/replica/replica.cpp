@@ -1,6 +1,7 @@
 #include "replica/replica.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -58,7 +59,7 @@ base::Result<Ticket> Replica::on_propose(base::Instant now, base::Instant accept
   if (command.size_bytes() > core::entry_payload_bytes_max) {
     return base::make_error_code(base::Errc::request_too_large);
   }
-  const std::uint64_t backlog = node_.committed() - node_.handed_to_apply();
+  const std::uint64_t backlog = node_.committed() - store_->applied_index();
   if (pending_.count() >= options_.pending_proposals_max || backlog > options_.apply_backlog_entries_max ||
       pending_.payload_bytes() + command.size_bytes() > options_.pending_bytes_max) {
     return base::make_error_code(base::Errc::too_many_requests);
@@ -141,7 +142,7 @@ void Replica::on_persisted(base::Instant now, std::uint64_t token) {
 // The store may only become durable as far as the own log is (hazard S12).
 void Replica::persist_store() {
   const core::Index upto = std::min(node_.log().durable_index(), store_->applied_index());
-  if (store_->persisted_index() < upto) store_->persist_upto(upto, options_.overlay_bytes_max);
+  is_persisting_ = store_->persist_some(upto, options_.overlay_bytes_max, options_.store_group);
 }
 
 void Replica::on_log_read(base::Instant now, core::NodeId peer, std::vector<core::Entry> entries) {
@@ -166,6 +167,7 @@ std::unique_ptr<kv::Store> Replica::install_snapshot(base::Instant now, core::Sn
   // unknown, so it must not be proposed again.
   pending_.for_each([](Ticket, PendingProposal& proposal) { proposal.proposed_term = core::term_max; });
   just_proposed_.clear();
+  unapplied_.clear();
   node_.install_snapshot(now, std::move(point));
   return std::exchange(store_, std::move(store));
 }
@@ -340,29 +342,44 @@ void Replica::fail_reads(std::vector<WaitingRead>& reads, base::Errc reason) {
   reads.clear();
 }
 
-void Replica::apply(const std::vector<core::Entry>& committed) {
-  for (const core::Entry& entry : committed) {
-    switch (entry.type) {
-      case core::EntryType::noop:
-        store_->advance(entry.index);
-        break;
-      case core::EntryType::configuration:
-        store_->set_configuration(entry.index, entry.payload.view());
-        note_configuration(entry);
-        answer_applied(entry, {});
-        break;
-      case core::EntryType::command:
-      case core::EntryType::later_command:
-        answer_applied(entry, store_->apply(entry.index, entry.payload.view()));
-        break;
-    }
+bool Replica::has_more() const {
+  if (is_persisting_) return true;
+  return store_->applied_index() < node_.committed() && !store_->is_backlogged(options_.overlay_bytes_max);
+}
+
+void Replica::apply_slice() {
+  if (unapplied_.empty() && !is_persisting_) return;
+  kv::WorkBudget budget(store_->is_backlogged(options_.overlay_bytes_max) ? 0 : options_.slice_units);
+  while (!unapplied_.empty() && !budget.is_spent() && apply(unapplied_.back(), budget)) {
+    const core::Entry& entry = unapplied_.back();
     WW_ASSERT(store_->applied_index() == entry.index);
     if (entry.term > applied_term_) {
       applied_term_ = entry.term;
       propose_lost_again(entry.term);
     }
+    unapplied_.pop_back();
   }
-  if (!committed.empty()) persist_store();
+  persist_store();
+}
+
+bool Replica::apply(const core::Entry& entry, kv::WorkBudget& budget) {
+  switch (entry.type) {
+    case core::EntryType::noop:
+      store_->advance(entry.index);
+      break;
+    case core::EntryType::configuration:
+      store_->set_configuration(entry.index, entry.payload.view());
+      note_configuration(entry);
+      answer_applied(entry, {});
+      break;
+    case core::EntryType::command:
+    case core::EntryType::later_command:
+      auto applied = store_->apply_some(entry.index, entry.payload.view(), budget);
+      if (!applied) return false;
+      answer_applied(entry, std::move(*applied));
+      break;
+  }
+  return true;
 }
 
 void Replica::note_configuration(const core::Entry& entry) {
@@ -371,12 +388,13 @@ void Replica::note_configuration(const core::Entry& entry) {
   effects_.configurations.push_back({entry.index, entry.term, std::move(*configuration)});
 }
 
-void Replica::answer_applied(const core::Entry& entry, kv::CommandResponse response) {
+void Replica::answer_applied(const core::Entry& entry, kv::Applied applied) {
   if (entry.request.node != node_.id()) return;
   PendingProposal* proposal = pending_.find(entry.request.sequence);
   if (proposal == nullptr) return;  // of an earlier run, or given up
   proposal->times.committed = now_;
-  effects_.proposals.push_back({proposal->client, std::move(response), proposal->times});
+  effects_.proposals.push_back(
+      {proposal->client, std::move(applied.response), proposal->times, std::move(applied.unread)});
   pending_.finish(entry.request.sequence);
 }
 
@@ -390,7 +408,7 @@ void Replica::release_deferred(std::uint64_t token) {
 Effects Replica::take_effects() {
   propose_held();
   start_read_batch();
-  core::Output output = node_.take_output();
+  core::Output output = node_.take_output(unapplied_.empty());
   for (const Ticket ticket : std::exchange(just_proposed_, {})) {
     if (PendingProposal* proposal = pending_.find(ticket)) proposal->proposed_term = node_.term();
   }
@@ -412,7 +430,9 @@ Effects Replica::take_effects() {
     }
   }
   // 3. Apply, then 4. reply.
-  apply(output.committed);
+  unapplied_.insert(unapplied_.begin(), std::move_iterator(output.committed.rbegin()),
+                    std::move_iterator(output.committed.rend()));
+  apply_slice();
   for (const core::ReadResult& read : output.reads) on_read_result(read);
   finish_reads();
   for (const core::RejectedProposal& rejected : output.rejected) on_rejected(rejected);

@@ -31,6 +31,8 @@ struct ReplicaOptions {
   std::size_t pending_reads_max = 65536;
   std::size_t overlay_bytes_max = kv::overlay_bytes_max;  // applied and not in the store's backend before writes wait
   std::uint64_t apply_backlog_entries_max = 5000;         // committed and not applied: etcd's limit before it refuses
+  std::size_t slice_units = kv::WorkBudget::slice_units;  // applied by one take_effects()
+  kv::GroupLimits store_group = {};                       // written to the store's backend at once
 };
 
 using Ticket = std::uint64_t;
@@ -49,6 +51,7 @@ struct ProposalDone {
   // response.
   base::Result<kv::CommandResponse> outcome;
   StageTimes times;
+  std::shared_ptr<kv::Txn> unread{};  // see kv::Applied
 };
 
 struct ReadDone {
@@ -132,7 +135,10 @@ class Replica {
   // Ends every request with `stopped`.
   void stop();
 
+  // Applies one slice at most.
   [[nodiscard]] Effects take_effects();
+  // The store has work left that waits for no input: call take_effects() again, after others have had a turn.
+  [[nodiscard]] bool has_more() const;
   // The newest entry that the log need not keep: applied durably here and, as far as the pressure allows to wait for
   // it, held by the other members. A member that comes too late gets a snapshot. The result is one entry earlier, so
   // that the first retained entry always has a known predecessor.
@@ -184,9 +190,11 @@ class Replica {
   void note_stage(std::deque<AwaitedEntry>& awaiting, core::Index reached, StageTime stage);
   void try_propose(Ticket ticket, PendingProposal& proposal);
   void fail(Ticket ticket, base::Errc reason);
-  void apply(const std::vector<core::Entry>& committed);
+  void apply_slice();
+  // False when the budget was not enough.
+  [[nodiscard]] bool apply(const core::Entry& entry, kv::WorkBudget& budget);
   void note_configuration(const core::Entry& entry);
-  void answer_applied(const core::Entry& entry, kv::CommandResponse response);
+  void answer_applied(const core::Entry& entry, kv::Applied applied);
   void persist_store();
   void start_read_batch();
   void on_read_result(const core::ReadResult& result);
@@ -200,6 +208,8 @@ class Replica {
   base::Instant last_tick_;  // or the end of the last stall
   core::Node node_;
   std::unique_ptr<kv::Store> store_;
+  std::vector<core::Entry> unapplied_;  // committed; the next one is the last
+  bool is_persisting_ = false;          // the store has another group for its backend
   StallCounters stalls_;
   kv::Revision told_revision_ = 0;  // by the last Effects
 

@@ -16,6 +16,9 @@ namespace {
 constexpr base::Duration tick_interval_max = base::milliseconds(25);
 constexpr base::Duration housekeeping_interval = base::milliseconds(200);
 constexpr base::Duration leader_poll_interval = base::milliseconds(5);
+constexpr base::Duration defragment_poll_interval = base::milliseconds(20);
+// A slow reader may hold compacted records for minutes. Their space then comes back later.
+constexpr base::Duration defragment_compaction_limit = base::seconds(60);
 constexpr base::Duration pressed_interval = base::milliseconds(5);  // while half of the log's budget is in use
 
 // The clients' requests in a message, for the case that it cannot be sent.
@@ -50,13 +53,15 @@ ReplicaLoop::ReplicaLoop(net::Executor executor, replica::MemberOptions options,
       writes_(executor),
       reads_(executor),
       log_descriptor_(executor, ::dup(log.completion_fd())),
-      log_pressed_(executor) {}
+      log_pressed_(executor),
+      has_more_(executor) {}
 
 net::Awaitable<void> ReplicaLoop::run() {
   if (observers_.on_configuration) observers_.on_configuration(node().configuration());
   net::TaskGroup tasks(executor_);
   tasks.spawn(tick_loop());
   tasks.spawn(log_loop());
+  tasks.spawn(slice_loop());
   tasks.spawn(housekeeping_loop());
   drive();
   co_await tasks.join();
@@ -76,6 +81,15 @@ net::Awaitable<void> ReplicaLoop::log_loop() {
   while (true) {
     co_await log_descriptor_.async_wait(LogDescriptor::wait_read, net::use_awaitable);
     poll_log();
+    drive();
+  }
+}
+
+// Heartbeats and clients get a turn between two slices.
+net::Awaitable<void> ReplicaLoop::slice_loop() {
+  while (true) {
+    co_await has_more_.wait();
+    co_await boost::asio::post(net::use_awaitable);
     drive();
   }
 }
@@ -138,9 +152,8 @@ void ReplicaLoop::drive_soon() {
 void ReplicaLoop::drive() {
   WW_ASSERT(!is_driving_);
   is_driving_ = true;
-  do {
-    perform(fsm_.take_effects(log_.is_full()));
-  } while (fsm_.has_more());
+  perform(fsm_.take_effects(log_.is_full()));
+  if (fsm_.has_more()) has_more_.notify();
   is_driving_ = false;
 }
 
@@ -162,7 +175,7 @@ void ReplicaLoop::perform(replica::MemberEffects effects) {
       if (done.times.committed && observers_.on_apply_latency) {
         observers_.on_apply_latency(applied - *done.times.committed);
       }
-      writes_.finish(done.ticket, {std::move(done.outcome), done.times, applied});
+      writes_.finish(done.ticket, {std::move(done.outcome), done.times, applied, std::move(done.unread)});
     }
   }
   for (const replica::ReadDone& done : effects.reads) reads_.finish(done.ticket, done.outcome);
@@ -242,6 +255,18 @@ net::Awaitable<void> ReplicaLoop::physical_compaction(kv::Revision revision, bas
   while (store().physically_compacted_revision() < revision && net::now() < give_up) {
     co_await net::sleep_for(base::milliseconds(5));
   }
+}
+
+net::Awaitable<bool> ReplicaLoop::defragment() {
+  // The compaction before it may have gone through another member. Without a leader, this member's own state has to do.
+  if (!node().leader().is_zero()) (void)co_await read_barrier();
+  co_await physical_compaction(store().compact_revision(), defragment_compaction_limit);
+  const auto state = [this] { return fsm_.replica().store().defragmentation(); };
+  // A run that began earlier does not see the latest removals.
+  while (state() == kv::BackgroundWork::running) co_await net::sleep_for(defragment_poll_interval);
+  fsm_.replica().store().start_defragmentation();
+  while (state() == kv::BackgroundWork::running) co_await net::sleep_for(defragment_poll_interval);
+  co_return state() == kv::BackgroundWork::done;
 }
 
 void ReplicaLoop::on_peer_connected(base::NodeId peer) {

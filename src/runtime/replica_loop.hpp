@@ -68,10 +68,13 @@ class ReplicaLoop final : public service::ReplicaAccess {
   net::Awaitable<base::Result<void>> change(core::ConfigurationChange change) override;
   net::Awaitable<base::Result<void>> read_barrier() override;
   net::Awaitable<void> physical_compaction(kv::Revision revision, base::Duration limit) override;
+  net::Awaitable<bool> defragment() override;
   net::Awaitable<bool> move_leadership(base::NodeId target, base::Duration limit) override;
   [[nodiscard]] const core::Node& node() const override { return fsm_.replica().node(); }
   [[nodiscard]] const kv::Store& store() const override { return fsm_.replica().store(); }
-  [[nodiscard]] bool is_space_used_up() const override { return fsm_.is_volume_full() || fsm_.is_quota_used_up(); }
+  [[nodiscard]] bool is_space_used_up() const override {
+    return fsm_.is_volume_full() || fsm_.is_quota_used_up() || fsm_.is_index_full();
+  }
   [[nodiscard]] std::uint64_t quota_bytes() const override { return fsm_.quota_bytes(); }
   [[nodiscard]] std::vector<kv::LeaseId> leases_by_expiry() const override {
     return fsm_.lessor().by_expiry(fsm_.replica().store().leases());
@@ -119,6 +122,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
 
   net::Awaitable<void> tick_loop();
   net::Awaitable<void> log_loop();
+  net::Awaitable<void> slice_loop();
   net::Awaitable<void> housekeeping_loop();
   net::Awaitable<base::Result<void>> wait_until_pressed();
   [[nodiscard]] replica::LogStatus log_status() const;
@@ -143,6 +147,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   std::uint64_t next_log_read_ = 1;
   LogDescriptor log_descriptor_;
   net::Event log_pressed_;  // half of its budget is in use
+  net::Event has_more_;     // the store has another slice of work
   log::LogEvents log_events_;
   bool is_drive_posted_ = false;
   bool is_driving_ = false;

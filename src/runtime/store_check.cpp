@@ -1,9 +1,9 @@
 #include "runtime/store_check.hpp"
 
 #include <utility>
-#include <variant>
 
 #include "base/error.hpp"
+#include "kv/range_read.hpp"
 
 namespace whitewater::runtime {
 namespace {
@@ -21,10 +21,10 @@ void StoreCheck::look(const kv::Store& store, base::LogSink& sink) {
   request.limit = 1;
   request.serializable = true;
   try {
-    const kv::RangeResult result = store.range(request);
-    const auto* response = std::get_if<kv::RangeResponse>(&result);
-    const bool is_end = response == nullptr || response->kvs.empty();
-    cursor_ = is_end ? std::string() : response->kvs.front().key + '\0';
+    // One piece only: a million deleted keys may lie before the next one that is alive.
+    kv::RangeRead read(request);
+    const bool is_end = store.read_on(read).has_value() || (read.is_done() && read.pairs().empty());
+    cursor_ = is_end ? std::string() : read.pairs().empty() ? read.cursor() : read.pairs().front().key + '\0';
     if (!std::exchange(error_, {}).empty()) sink.info("store", "the store can be read again");
   } catch (const base::FatalError& failure) {
     // Do not end the process: a member that cannot answer reads still votes and holds the log.

@@ -33,6 +33,7 @@ replica::MemberOptions member_options(const Parts& parts) {
   member.replica = replica;
   member.disk_stall_limit = base::milliseconds(options.disk_stall_ms);
   member.quota_bytes = options.quota_backend_bytes;
+  member.index_bytes_max = parts.budget.index_bytes;
   member.auto_compaction = {.period = retention->time, .revisions = retention->revisions};
   return member;
 }

@@ -25,6 +25,7 @@ struct WriteOutcome {
   base::Result<kv::CommandResponse> response;
   replica::StageTimes times;
   base::Instant applied;
+  std::shared_ptr<kv::Txn> unread{};  // see kv::Applied
 };
 
 // Why a write has failed, or why its outcome is not known.
@@ -42,6 +43,8 @@ class ReplicaAccess {
   virtual net::Awaitable<base::Result<void>> read_barrier() = 0;
   // Returns when a compaction up to `revision` has removed its records here, or after `limit`.
   virtual net::Awaitable<void> physical_compaction(kv::Revision revision, base::Duration limit) = 0;
+  // Returns when the file system has got back the space of all that is compacted. False: the volume is too full for it.
+  virtual net::Awaitable<bool> defragment() = 0;
 
   // Hands leadership to this voter; true when it leads within `limit`.
   virtual net::Awaitable<bool> move_leadership(base::NodeId target, base::Duration limit) = 0;
@@ -49,8 +52,8 @@ class ReplicaAccess {
   [[nodiscard]] virtual const core::Node& node() const = 0;
   // Another object after a snapshot was installed: ask for it anew after each wait.
   [[nodiscard]] virtual const kv::Store& store() const = 0;
-  // The volume is almost full, or the store has grown to its quota: what needs more space is refused, what gives some
-  // back is not.
+  // The volume is almost full, the store has grown to its quota, or its index to its share of the memory: what needs more
+  // space is refused, what gives some back is not.
   [[nodiscard]] virtual bool is_space_used_up() const = 0;
   // What the store may take.
   [[nodiscard]] virtual std::uint64_t quota_bytes() const = 0;

@@ -102,21 +102,21 @@ net::Awaitable<StreamEnd> KvService::range_stream(RangeStream* stream, CallConte
 
 net::Awaitable<Answer<kv::PutResponse>> KvService::put(kv::PutRequest request, CallContext* context) {
   if (auto refused = refusal_of(request)) co_return std::move(*refused);
-  const Needs needs{.call = "Put", .space = true, .answer_memory = request.prev_kv};
+  const Needs needs{.call = "Put", .space = true};
   co_return co_await write<kv::PutResponse>(std::move(request), needs, context);
 }
 
 net::Awaitable<Answer<kv::DeleteRangeResponse>> KvService::delete_range(kv::DeleteRangeRequest request,
                                                                         CallContext* context) {
   if (auto refused = refusal_of(request)) co_return std::move(*refused);
-  const Needs needs{.call = "DeleteRange", .space = false, .answer_memory = request.prev_kv};
+  const Needs needs{.call = "DeleteRange", .space = false};
   co_return co_await write<kv::DeleteRangeResponse>(std::move(request), needs, context);
 }
 
 net::Awaitable<Answer<kv::TxnResponse>> KvService::txn(kv::TxnRequest request, CallContext* context) {
   if (auto refused = refusal_of(request, options_.max_txn_ops)) co_return std::move(*refused);
   if (kv::is_read_only(request)) co_return co_await read_txn(std::move(request), context);
-  const Needs needs{.call = "Txn", .space = kv::has_puts(request), .answer_memory = true};
+  const Needs needs{.call = "Txn", .space = kv::has_puts(request)};
   co_return co_await write<kv::TxnResponse>(std::move(request), needs, context);
 }
 
@@ -143,17 +143,25 @@ net::Awaitable<Answer<Response>> KvService::write(Request request, Needs needs, 
   ++calls_;
   ReplicaAccess& replica = *host_.replica();
   if (needs.space && replica.is_space_used_up()) co_return refuse_without_space(host_);
-  if (needs.answer_memory && answers_.is_full()) co_return api::to_status(api::Error::too_many_requests);
+  const kv::ReadExtent extent = kv::extent_of_reads(command);
+  if (extent.reads > 0 && answers_.is_exhausted()) co_return api::to_status(api::Error::too_many_requests);
+  if (txns_.may_be_too_large(extent)) {
+    if (auto refused = co_await txns_.check_write(&replica, &command)) co_return std::move(*refused);
+  }
   std::string encoded = kv::encode_command(std::exchange(command, {}), context->caller.actor);
   WriteOutcome outcome = co_await replica.write(context->clock.received, std::move(encoded));
   context->clock.logged = {outcome.times, outcome.applied};
   if (auto refused = refusal_in(outcome)) co_return std::move(*refused);
-  co_return reply(std::get<Response>(std::move(*outcome.response)));
+  if (!outcome.unread) co_return reply(std::get<Response>(std::move(*outcome.response)));
+  auto read =
+      co_await txns_.finish_write(std::move(outcome.unread), std::get<kv::Done>(*outcome.response).header_revision);
+  if (!read) co_return read.error();
+  co_return reply(std::get<Response>(std::move(*read)));
 }
 
 net::Awaitable<Answer<kv::TxnResponse>> KvService::read_txn(kv::TxnRequest request, CallContext* context) {
   ++calls_;
-  if (answers_.is_full()) co_return api::to_status(api::Error::too_many_requests);
+  if (answers_.is_exhausted()) co_return api::to_status(api::Error::too_many_requests);
   ReplicaAccess& replica = *host_.replica();
   if (!kv::is_serializable(request)) {
     const auto barrier = co_await replica.read_barrier();
@@ -165,9 +173,9 @@ net::Awaitable<Answer<kv::TxnResponse>> KvService::read_txn(kv::TxnRequest reque
       co_return std::move(*refused);
     }
   }
-  kv::ReadTxnResult result = replica.store().read_txn(request);
-  if (const auto* refused = std::get_if<kv::ErrorCode>(&result)) co_return api::to_status(*refused);
-  co_return reply(std::get<kv::TxnResponse>(std::move(result)));
+  auto read = co_await txns_.read(&replica.store(), std::move(request));
+  if (!read) co_return read.error();
+  co_return reply(std::get<kv::TxnResponse>(std::move(*read)));
 }
 
 }  // namespace whitewater::service

@@ -12,6 +12,7 @@
 #include "service/host.hpp"
 #include "service/pair_reader.hpp"
 #include "service/stream.hpp"
+#include "service/txn_reader.hpp"
 
 namespace whitewater::service {
 
@@ -32,7 +33,7 @@ class KvService {
 
   // `answers` counts what answers hold while they are made.
   KvService(KvOptions options, Host& host, net::MemoryShare& answers)
-      : options_(options), host_(host), answers_(answers) {}
+      : options_(options), host_(host), answers_(answers), txns_(answers) {}
 
   net::Awaitable<Answer<RangeAnswer>> open_range(kv::RangeRequest request, CallContext* context);
   // All of it in memory: for callers in this process, which ask for a few keys.
@@ -51,9 +52,8 @@ class KvService {
  private:
   // What a write may be refused for before it is proposed.
   struct Needs {
-    std::string_view call;       // the rights for it
-    bool space = false;          // on the volume
-    bool answer_memory = false;  // its answer may hold pairs, and comes after the write has taken effect
+    std::string_view call;  // the rights for it
+    bool space = false;     // on the volume
   };
   // In etcd's order, so that the first error reported is the same.
   template <class Request, class... Limits>
@@ -67,6 +67,7 @@ class KvService {
   KvOptions options_;
   Host& host_;
   net::MemoryShare& answers_;
+  TxnReader txns_;
   std::uint64_t calls_ = 0;
 };
 

@@ -1,6 +1,7 @@
 #include "service/lease_service.hpp"
 
 #include <algorithm>
+#include <boost/asio/post.hpp>
 #include <boost/system/system_error.hpp>
 #include <deque>
 #include <limits>
@@ -29,10 +30,16 @@ Answer<Response> reply(Host& host, const WriteOutcome& outcome, Response respons
   return Reply<Response>{make_header(host, applied_at), std::move(response)};
 }
 
+bool fit_into(const kv::LeaseTable::Keys& keys, std::size_t bytes_max) {
+  std::size_t bytes = keys.size() * sizeof(kv::KeyValue);  // as the answer to a range is counted
+  return std::ranges::all_of(keys, [&](std::string_view key) { return (bytes += key.size()) <= bytes_max; });
+}
+
 }  // namespace
 
 LeaseService::LeaseService(LeaseOptions options, Host& host)
     : ttl_seconds_min_(std::chrono::ceil<std::chrono::seconds>(options.election_timeout * 3 / 2).count()),
+      keys_bytes_max_(options.keys_bytes_max),
       host_(host),
       rng_(options.seed),
       renewals_(host) {}
@@ -96,6 +103,8 @@ net::Awaitable<Answer<api::LeaseTimeToLiveResponse>> LeaseService::time_to_live(
   if (host_.replica()->store().leases().find(request.id) == nullptr) co_return reply(host_, missing);
   const auto left = co_await host_.remaining_seconds(request.id);
   if (!left && left.error() != base::Errc::not_found) co_return api::to_status(left.error());
+  // An entry that is applied in part has changed the keys of its leases already.
+  while (request.wants_keys && host_.replica()->store().is_applying()) co_await boost::asio::post(net::use_awaitable);
   const auto may_read = [&](const kv::Rights& rights) {
     return !request.wants_keys || rights.allows_lease(kv::Access::read, request.id);
   };
@@ -106,6 +115,10 @@ net::Awaitable<Answer<api::LeaseTimeToLiveResponse>> LeaseService::time_to_live(
   if (!left || entry == nullptr) co_return reply(host_, missing);
   api::LeaseTimeToLiveResponse response{
       .id = request.id, .ttl_seconds = *left, .granted_ttl_seconds = entry->lease.ttl_seconds, .keys = {}};
+  if (request.wants_keys && !fit_into(entry->keys, keys_bytes_max_)) {
+    co_return api::Status{api::GrpcCode::resource_exhausted,
+                          "etcdserver: the answer is too large; ask for this lease without its keys"};
+  }
   if (request.wants_keys) response.keys.assign(entry->keys.begin(), entry->keys.end());
   co_return reply(host_, std::move(response));
 }

@@ -14,6 +14,7 @@ namespace whitewater::service {
 struct LeaseOptions {
   base::Duration election_timeout = base::seconds(1);  // a lease lasts for half as long again at least
   std::uint64_t seed = 0;                              // of the ids that this member chooses
+  std::size_t keys_bytes_max = 64UL << 20;             // of the keys that LeaseTimeToLive lists
 };
 
 class LeaseService {
@@ -42,6 +43,7 @@ class LeaseService {
   net::Awaitable<void> answer_renewals(Renewing* renewing, Caller* caller);
 
   std::int64_t ttl_seconds_min_;
+  std::size_t keys_bytes_max_;
   Host& host_;
   base::Rng rng_;
   LeaseRenewals renewals_;

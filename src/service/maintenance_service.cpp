@@ -130,6 +130,10 @@ net::Awaitable<Answer<api::DefragmentResponse>> MaintenanceService::defragment(a
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Defragment"))) {
     co_return std::move(*refused);
   }
+  if (!co_await host_.replica()->defragment()) {
+    co_return api::Status{api::GrpcCode::resource_exhausted,
+                          "etcdserver: the volume is too full to defragment; free 64 MiB on it, or enlarge it"};
+  }
   co_return Reply<api::DefragmentResponse>{make_header(host_), {}};
 }
 

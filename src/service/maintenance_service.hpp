@@ -20,7 +20,7 @@ class MaintenanceService {
   // Of what a read at this revision sees: equal on all members that have it.
   net::Awaitable<Answer<api::HashKvResponse>> hash_kv(api::HashKvRequest request, CallContext* context);
   net::Awaitable<Answer<api::MoveLeaderResponse>> move_leader(api::MoveLeaderRequest request, CallContext* context);
-  // The store gives space back by itself, so there is nothing left to do.
+  // Of this member. Reads and writes go on meanwhile, and so does the work when its caller gives up.
   net::Awaitable<Answer<api::DefragmentResponse>> defragment(api::DefragmentRequest request, CallContext* context);
   // Refused as etcd refuses what it cannot go back to: there is no older etcd here.
   net::Awaitable<Answer<api::DowngradeResponse>> downgrade(api::DowngradeRequest request, CallContext* context);

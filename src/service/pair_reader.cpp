@@ -7,11 +7,6 @@
 namespace whitewater::service {
 namespace {
 
-// What is read or encoded without a break. The writes of other clients wait for it at each of their steps.
-constexpr std::size_t keys_per_turn = 200;
-constexpr std::size_t bytes_per_turn = 64UL << 10;
-constexpr base::Duration memory_pause = base::milliseconds(20);
-
 std::size_t bytes_max_of(const kv::RangeRequest& request, const PairLimits& limits) {
   return kv::is_read_in_order(request) ? std::numeric_limits<std::size_t>::max() : limits.sorted_bytes;
 }
@@ -35,7 +30,7 @@ net::Awaitable<PairReader::Refusal> PairReader::begin() {
       if (!memory_.has_younger()) co_return api::to_status(api::Error::too_many_requests);
       co_await net::sleep_for(memory_pause);
     }
-    if (read_.is_done() || kv::is_read_in_order(request_)) co_return std::nullopt;
+    if (read_.is_done() || (read_.is_counted() && kv::is_read_in_order(request_))) co_return std::nullopt;
     // A leader that reads for a second without a break loses its leadership.
     co_await boost::asio::post(net::use_awaitable);
   }

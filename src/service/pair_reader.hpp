@@ -9,11 +9,16 @@
 #include <span>
 
 #include "api/errors.hpp"
-#include "kv/read_view.hpp"
+#include "kv/range_read.hpp"
 #include "net/memory_share.hpp"
 #include "service/host.hpp"
 
 namespace whitewater::service {
+
+// What is read or encoded without a break. The writes of other clients wait for it at each of their steps.
+inline constexpr std::size_t keys_per_turn = 200;
+inline constexpr std::size_t bytes_per_turn = 64UL << 10;
+inline constexpr base::Duration memory_pause = base::milliseconds(20);
 
 struct PairLimits {
   std::size_t sorted_bytes = 64UL << 20;  // as they are in memory, of pairs that have to be sorted

@@ -23,3 +23,5 @@ ww_test(test_kv_rocksdb SOURCES rocksdb_backend_test.cpp rocksdb_log_test.cpp st
 ww_test(test_kv_volume SOURCES full_volume_test.cpp LINK ww_kv_rocksdb)
 
 ww_test(test_kv_snapshot SOURCES snapshot_test.cpp snapshot_formats_test.cpp LINK ww_kv_rocksdb)
+
+ww_test(test_kv_large SOURCES large_entries_test.cpp LINK ww_kv_rocksdb)

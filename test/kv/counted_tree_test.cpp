@@ -20,7 +20,7 @@ class TreePair {
     REQUIRE((entry != nullptr) == keys_.contains(key));
     if (entry == nullptr) entry = tree_.insert(path, key);
     REQUIRE(CountedTree::entry_at(path, key) == entry);
-    entry->version = alive ? 1 : 0;
+    entry->push({entry->newest().main + 1, 0}, alive ? PutOutcome{1, 1} : PutOutcome{}, 0);
     tree_.set_alive(path, alive);
     keys_[key] = alive;
   }

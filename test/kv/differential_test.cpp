@@ -3,7 +3,7 @@
 
 #include "kv/check.hpp"
 #include "kv/leases.hpp"
-#include "kv/read_view.hpp"
+#include "kv/range_read.hpp"
 #include "kv/rocksdb_backend.hpp"
 #include "kv/snapshot.hpp"
 #include "naive_model.hpp"
@@ -33,6 +33,7 @@ class Differential {
       write();
       read();
       upkeep();
+      read_answers();
       copy();
       if (round % 500 == 250) restart();
       if (round % 500 == 0) store().check_invariants();
@@ -50,10 +51,23 @@ class Differential {
     const auto command = random_command(rng_, shape_);
     if (check_request(command)) return;
     log_.push_back(encode_command(command));
+    // The model has not applied the entry yet, and reads between its slices must agree with the model.
+    std::optional<Applied> applied;
+    while (true) {
+      WorkBudget budget(rng_.in_range(1, 100));
+      applied = store().apply_some(Index(log_.size()), log_.back(), budget);
+      if (applied) break;
+      if (rng_.chance(1, 2)) read();
+      upkeep();
+    }
     const auto expected = model_.apply(command);
     if (std::holds_alternative<ErrorCode>(expected)) ++writes_refused_;
     responses_.push_back(to_text(expected));
-    REQUIRE(to_text(store().apply(Index(log_.size()), log_.back())) == responses_.back());
+    if (applied->unread) {
+      unread_.emplace_back(std::move(applied->unread), responses_.back());
+    } else {
+      REQUIRE(to_text(applied->response) == responses_.back());
+    }
     REQUIRE(store().current_revision() == model_.current());
     REQUIRE(store().compact_revision() == model_.compacted());
     REQUIRE(leases_of(store()) == model_.leases());
@@ -73,7 +87,22 @@ class Differential {
       REQUIRE(to_text(range_in_pieces(range)) == to_text(model_.range(range)));
     }
     const auto txn = random_read_txn(rng_, shape_);
-    if (!check_request(txn)) REQUIRE(to_text(store().read_txn(txn)) == to_text(model_.read_txn(txn)));
+    if (check_request(txn)) return;
+    unread_.emplace_back(store().begin_read(txn), to_text(model_.read_txn(txn)));
+    unread_.back().first->read_some({.keys = 1});
+  }
+
+  // Answers are read over later writes and compactions.
+  void read_answers() {
+    std::erase_if(unread_, [&](const auto& answer) {
+      Txn& txn = *answer.first;
+      if (!txn.is_done() && rng_.chance(1, 2)) {
+        txn.read_some({.keys = rng_.in_range(1, 5), .bytes = rng_.in_range(1, 500)});
+        if (!txn.is_refused() && rng_.chance(1, 50)) txn.rewind();
+      }
+      if (txn.is_done()) REQUIRE(to_text(txn.take_response()) == answer.second);
+      return txn.is_done();
+    });
   }
 
   RangeResult range_in_pieces(const RangeRequest& request) {
@@ -86,8 +115,10 @@ class Differential {
 
   void upkeep() {
     const auto applied = store().applied_index().value;
-    if (rng_.chance(1, 3))
-      store().persist_upto(Index(rng_.in_range(applied - std::min<std::uint64_t>(applied, 20), applied)));
+    const Index durable(rng_.in_range(applied - std::min<std::uint64_t>(applied, 20), applied));
+    // Small groups make bulk writes of ordinary entries.
+    if (rng_.chance(1, 10)) store().persist_some(durable, overlay_bytes_max, {.records = 2});
+    if (rng_.chance(1, 3)) store().persist_upto(durable);
     if (rng_.chance(1, 3)) store().compact_step(rng_.in_range(1, 10));
     if (rng_.chance(1, 100)) store().flush_async();
     if (rng_.chance(1, 200)) store().flush();
@@ -137,7 +168,9 @@ class Differential {
   // Back to what the backend kept, then the same answers from the same log.
   void restart() {
     const auto hash = store().hash();
-    const auto persisted = store().persisted_index();
+    // A bulk write may reach the disk before the store has heard of it.
+    const auto persisted = store().persisted_index() + (store().is_backlogged(0) ? 1 : 0);
+    unread_.clear();
     const auto durable = store().durable_applied_index();
     reader_.reset();
     writer_.reset();
@@ -157,6 +190,7 @@ class Differential {
   std::unique_ptr<StoreHarness> harness_;
   std::unique_ptr<SnapshotReader> reader_;  // of the store that harness_ holds
   std::unique_ptr<SnapshotWriter> writer_;
+  std::vector<std::pair<std::shared_ptr<Txn>, std::string>> unread_;  // each with the model's answer
   NaiveModel model_;
   std::vector<std::string> log_;
   std::vector<std::string> responses_;

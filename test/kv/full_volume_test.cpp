@@ -166,3 +166,27 @@ TEST_CASE("0004: a store that ends on a full volume opens with what was durable"
   CHECK(h->store().applied_index() >= durable);
   CHECK(h->get("early").value == "v");
 }
+
+TEST_CASE("0004: a bulk write that finds no room is made when there is some") {
+  const SmallVolume volume(320);
+  if (!volume.obstacle().empty()) {
+    WARN("skipped: " << volume.obstacle());
+    return;
+  }
+  auto h = open(volume);
+  base::Rng rng(3);
+  for (int i = 0; i < 10'000; ++i) (void)h->apply(put_of(key_of(i) + noise(rng, 200), ""));
+  REQUIRE(becomes_durable(*h));
+  const std::string foreign = fill_up(volume);
+  h->erase(key_of(1), from_key_end);
+  for (int i = 0; i < 25; ++i) {
+    persist(*h);
+    rest();
+  }
+  CHECK(h->store().persisted_index() < h->store().applied_index());
+  CHECK(h->range(everything()).count == 1);
+  std::filesystem::remove(foreign);
+  REQUIRE(becomes_durable(*h));
+  h.reset();
+  CHECK(open(volume)->range(everything()).count == 1);
+}

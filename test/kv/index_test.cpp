@@ -18,9 +18,21 @@ std::vector<RecordId> records_of(const KeyIndex& index, const KeyRange& range, R
                                  std::size_t records_max = 1'000'000) {
   std::vector<RecordId> out;
   std::string cursor(range.begin());
-  while (index.collect(cursor, range, at, records_max, 3, out) && out.size() < records_max) {
+  for (bool is_scanned = false; !is_scanned && out.size() < records_max;) {
+    WorkBudget budget(3);
+    is_scanned = index.scan(cursor, range, budget, [&](const IndexEntry& entry) {
+      if (out.size() == records_max) return false;
+      if (const auto mark = entry.alive_at(at)) out.push_back(mark->id());
+      return true;
+    });
   }
   return out;
+}
+
+std::size_t count_of(const KeyIndex& index, const KeyRange& range, Revision at) {
+  WorkBudget budget;
+  const auto count = index.count(range, at, budget);
+  return count ? *count : records_of(index, range, at).size();
 }
 
 // Different ones, most of which ValueSize shortens.
@@ -90,6 +102,7 @@ class ModelIndex {
     for (const auto& [key, records] : keys_) {
       for (const auto& record : records) out.push_back(record.id);
     }
+    std::ranges::sort(out);
     return out;
   }
 
@@ -97,13 +110,14 @@ class ModelIndex {
   std::map<std::string, std::vector<ModelRecord>> keys_;
 };
 
-std::vector<RecordId> all_of(const KeyIndex& index) {
-  std::vector<RecordId> out;
+std::vector<RecordId> all_of(KeyIndex& index) {
+  std::vector<RecordId> out = index.kept_tombstones().obsolete(INT64_MAX, SIZE_MAX);
   for (auto cursor = index.begin(); cursor.is_valid(); cursor.next()) {
-    for (std::size_t i = 0; i < KeyIndex::mark_count(*cursor.entry()); ++i) {
-      out.push_back(KeyIndex::mark(*cursor.entry(), i).id());
+    for (std::size_t i = 0; i < cursor.entry()->mark_count(); ++i) {
+      out.push_back(cursor.entry()->mark(i).id());
     }
   }
+  std::ranges::sort(out);
   return out;
 }
 
@@ -131,6 +145,7 @@ RandomRange random_range(base::Rng& rng, std::uint64_t keys) {
 // Whole compaction in steps of a few records.
 void compact(KeyIndex& index, Revision at, base::Rng& rng) {
   index.forget_counts(at);
+  index.kept_tombstones().forget(index.kept_tombstones().obsolete(at, SIZE_MAX));
   std::string cursor;
   for (bool has_more = true; has_more;) {
     std::vector<ObsoleteRecords> obsolete;
@@ -167,11 +182,11 @@ TEST_CASE("the index agrees with a map of all records, at every revision and thr
                                                          static_cast<std::uint64_t>(current)));
       const auto expected = model.collect(range, at);
       REQUIRE(records_of(index, range, at) == expected);
-      REQUIRE(index.count(range, at) == expected.size());
-      REQUIRE(index.count(range, current) == model.collect(range, current).size());
+      REQUIRE(count_of(index, range, at) == expected.size());
+      REQUIRE(count_of(index, range, current) == model.collect(range, current).size());
       const auto changed = index.first_change(range, at);
       const bool is_first = changed == model.first_change(range, at);
-      const bool may_be_early = keys > 100 && changed == at;
+      const bool may_be_early = (keys > 100 || at == compacted) && changed == at;
       REQUIRE((is_first || may_be_early));
       if (expected.size() > 2) {
         REQUIRE(records_of(index, range, at, 2) == std::vector<RecordId>(expected.begin(), expected.begin() + 2));
@@ -190,38 +205,33 @@ TEST_CASE("the index agrees with a map of all records, at every revision and thr
   }
 }
 
-TEST_CASE("a rolled back change leaves no trace in order, history, counts or count log") {
-  base::Rng rng(5);
+TEST_CASE("counts stay right when more keys come and go than the count log keeps") {
   KeyIndex index;
-  ModelIndex model;
-  constexpr std::uint64_t keys = 100;
-  Revision current = 1;
-  for (int round = 0; round < 3000; ++round) {
-    const bool is_kept = rng.chance(1, 2);
-    index.begin_undo();
-    auto after = model;
-    for (std::uint32_t sub = 0, subs = static_cast<std::uint32_t>(rng.in_range(1, 6)); sub < subs; ++sub) {
-      const auto key = random_key(rng, keys);
-      if (rng.chance(1, 2)) {
-        index.put(key, {current + 1, sub}, value_bytes_of({current + 1, sub}));
-        after.add(key, {current + 1, sub}, false);
-      } else if (index.remove(key, {current + 1, sub})) {
-        after.add(key, {current + 1, sub}, true);
-      }
-    }
-    if (is_kept) {
-      index.commit_undo();
-      model = after;
-      ++current;
-    } else {
-      index.rollback();
-    }
-    REQUIRE(all_of(index) == model.all());
-    REQUIRE(index.record_bytes() == model.record_bytes());
-    const auto at = static_cast<Revision>(rng.in_range(1, static_cast<std::uint64_t>(current)));
-    REQUIRE(index.count(KeyRange::everything(), at) == model.collect(KeyRange::everything(), at).size());
-    if (round % 100 == 0) index.check_basic();
+  const auto keys = static_cast<std::uint32_t>(KeyIndex::count_log_max + 100);
+  for (std::uint32_t i = 0; i < keys; ++i) index.put(std::to_string(i), {2 + i / 10, i % 10}, 0);
+  const Revision filled = 2 + keys / 10;
+  for (const Revision at : {1, 5, 10, 11, 12, 500})
+    CHECK(count_of(index, KeyRange::everything(), at) == static_cast<std::size_t>(at - 1) * 10);
+  for (std::uint32_t i = 1; i < keys; ++i) index.remove(std::to_string(i), {filled + 1, i});
+  CHECK(count_of(index, KeyRange::everything(), filled) == keys);
+  WorkBudget budget;
+  CHECK(index.count(KeyRange::everything(), filled + 1, budget) == 1);
+}
+
+TEST_CASE("a history of thousands of revisions is read and compacted like a short one") {
+  KeyIndex index;
+  index.put("k", {2, 0}, 0);
+  const auto at_rest = index.memory_bytes();
+  for (Revision revision = 3; revision <= 5000; ++revision) index.put("k", {revision, 0}, 0);
+  CHECK(index.memory_bytes() > 5000 * sizeof(RecordMark));
+  base::Rng rng(1);
+  for (const Revision at : {2, 1025, 1026, 3900, 4100, 5000}) {
+    CHECK(records_of(index, {"k", ""}, at) == std::vector<RecordId>{{at, 0}});
+    compact(index, at, rng);
+    CHECK(all_of(index).size() == static_cast<std::size_t>(5001 - at));
+    index.check_basic();
   }
+  CHECK(index.memory_bytes() == at_rest);
 }
 
 TEST_CASE("ten bits tell the size of any value, at most a sixty-fourth too small") {
@@ -240,13 +250,13 @@ TEST_CASE("ten bits tell the size of any value, at most a sixty-fourth too small
 
 TEST_CASE("a put counts versions and remembers the creation until the key is removed") {
   KeyIndex index;
-  CHECK(index.put("a", {2, 0}, 0).version == 1);
-  CHECK(index.put("a", {3, 0}, 0).version == 2);
-  CHECK(index.put("a", {4, 0}, 0).create_revision == 2);
+  CHECK(index.put("a", {2, 0}, 0).outcome().version == 1);
+  CHECK(index.put("a", {3, 0}, 0).outcome().version == 2);
+  CHECK(index.put("a", {4, 0}, 0).outcome().create_revision == 2);
   CHECK(index.remove("a", {5, 0}));
   CHECK_FALSE(index.remove("a", {6, 0}));
   CHECK(index.find_alive("a") == nullptr);
-  const auto again = index.put("a", {7, 0}, 0);
+  const auto again = index.put("a", {7, 0}, 0).outcome();
   CHECK(again.version == 1);
   CHECK(again.create_revision == 7);
 }
@@ -263,7 +273,7 @@ TEST_CASE("an index restored from its records answers like the original") {
   for (Revision revision = 2; revision < 2000; ++revision) {
     const auto key = random_key(rng, 60);
     if (rng.chance(2, 3)) {
-      log.push_back({key, {revision, 0}, index.put(key, {revision, 0}, value_bytes_of({revision, 0}))});
+      log.push_back({key, {revision, 0}, index.put(key, {revision, 0}, value_bytes_of({revision, 0})).outcome()});
     } else if (index.remove(key, {revision, 0})) {
       log.push_back({key, {revision, 0}, {}});
     }
@@ -276,7 +286,7 @@ TEST_CASE("an index restored from its records answers like the original") {
   CHECK(restored.record_bytes() == index.record_bytes());
   for (Revision at = 1; at < 2000; at += 13) {
     REQUIRE(records_of(restored, KeyRange::everything(), at) == records_of(index, KeyRange::everything(), at));
-    REQUIRE(restored.count(KeyRange::everything(), at) == index.count(KeyRange::everything(), at));
+    REQUIRE(count_of(restored, KeyRange::everything(), at) == count_of(index, KeyRange::everything(), at));
   }
 }
 

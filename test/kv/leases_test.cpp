@@ -32,7 +32,8 @@ struct LeaseStore {
   }
   std::vector<std::string> keys(LeaseId id) {
     const LeaseTable::Entry* entry = h->store().leases().find(id);
-    return entry == nullptr ? std::vector<std::string>{} : std::vector(entry->keys.begin(), entry->keys.end());
+    return entry == nullptr ? std::vector<std::string>{}
+                            : std::vector<std::string>(entry->keys.begin(), entry->keys.end());
   }
   void persist() {
     h->store().persist_upto(h->store().applied_index());
@@ -167,9 +168,12 @@ TEST_CASE("S56: a checkpoint keeps what is left of a lease until the next renewa
 TEST_CASE("a renewal writes no record unless the lease was marked") {
   LeaseStore s;
   s.grant(7);
-  const std::size_t before = s.h->store().size().overlay_bytes;
+  Store& store = s.h->store();
+  store.persist_upto(store.applied_index());
+  store.advance(store.applied_index().next());
+  const std::size_t entry_without_record_bytes = store.size().overlay_bytes;
   for (int i = 0; i < 100; ++i) s.renew(7);
-  CHECK(s.h->store().size().overlay_bytes == before);
+  CHECK(store.size().overlay_bytes == 101 * entry_without_record_bytes);
 }
 
 TEST_CASE("the lessor is told what happened to each lease") {

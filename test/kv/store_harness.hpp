@@ -12,6 +12,7 @@
 #include "kv/command_codec.hpp"
 #include "kv/memory_backend.hpp"
 #include "kv/store.hpp"
+#include "kv/txn.hpp"
 
 namespace whitewater::kv::test {
 
@@ -81,6 +82,7 @@ class StoreHarness {
     return ok<DeleteRangeResponse>(delete_of(std::move(key), std::move(range_end)));
   }
   TxnResponse txn(const TxnRequest& request) { return ok<TxnResponse>(request); }
+  CommandResponse read_txn(const TxnRequest& request) { return store_->begin_read(request)->read_all({}); }
   void compact(Revision revision) {
     ok<CompactionResponse>(CompactionRequest{.revision = revision, .physical = false});
   }

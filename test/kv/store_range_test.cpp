@@ -1,5 +1,5 @@
 #include <utility>
-#include "kv/read_view.hpp"
+#include "kv/range_read.hpp"
 
 #include "store_harness.hpp"
 

@@ -14,7 +14,7 @@ TxnRequest txn_of(std::vector<Compare> compare, std::vector<RequestOp> success, 
   return txn;
 }
 bool holds(StoreHarness& h, const Compare& compare) {
-  const auto result = h.store().read_txn(txn_of({compare}, {}));
+  const auto result = h.read_txn(txn_of({compare}, {}));
   return std::get<TxnResponse>(result).succeeded;
 }
 Compare over(Compare compare, std::string range_end) {
@@ -225,12 +225,12 @@ TEST_CASE("a read-only transaction answers like one through the log and changes 
   future.revision = 3;
   const auto txn = txn_of({value_compare_of("a", CompareResult::equal, "1")},
                           {{range_of("a")}, {txn_of({}, {{everything()}})}}, {{future}});
-  const auto read = std::get<TxnResponse>(h.store().read_txn(txn));
+  const auto read = std::get<TxnResponse>(h.read_txn(txn));
   CHECK(read.succeeded);
   CHECK(read.header_revision == 2);
   CHECK(std::get<RangeResponse>(read.responses[0].op).kvs.at(0).value == "1");
   CHECK(std::get<RangeResponse>(std::get<TxnResponse>(read.responses[1].op).responses[0].op).count == 1);
-  CHECK(std::get<ErrorCode>(h.store().read_txn(txn_of({}, {{future}}))) == ErrorCode::future_revision);
+  CHECK(std::get<ErrorCode>(h.read_txn(txn_of({}, {{future}}))) == ErrorCode::future_revision);
   CHECK(h.txn(txn).header_revision == 2);
 }
 
@@ -243,7 +243,7 @@ TEST_CASE("the store counts what succeeded, in transactions and outside, and not
   CHECK(h.error(refused) == ErrorCode::key_not_found);
   h.erase("a", "c");
   CHECK(std::holds_alternative<RangeResponse>(h.store().range(everything())));
-  CHECK(std::holds_alternative<TxnResponse>(h.store().read_txn(txn_of({}, {{range_of("c")}}))));
+  CHECK(std::holds_alternative<TxnResponse>(h.read_txn(txn_of({}, {{range_of("c")}}))));
   const StoreCounters& counters = h.store().counters();
   CHECK(counters.puts == 3);
   CHECK(counters.put_bytes == 8);

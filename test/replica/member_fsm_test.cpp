@@ -15,11 +15,13 @@ constexpr VolumeStatus roomy_volume{1UL << 40, 64UL << 20};
 
 // A member that is its own majority, on a disk that is always done.
 struct Solo {
-  explicit Solo(std::uint64_t quota_bytes = 0, AutoCompactorOptions auto_compaction = {})
+  explicit Solo(std::uint64_t quota_bytes = 0, AutoCompactorOptions auto_compaction = {},
+                std::uint64_t index_bytes_max = UINT64_MAX)
       : fsm({.replica = options(),
              .disk_stall_limit = base::seconds(5),
              .quota_bytes = quota_bytes,
-             .auto_compaction = auto_compaction},
+             .auto_compaction = auto_compaction,
+             .index_bytes_max = index_bytes_max},
             test::founded(1, base::Instant{base::seconds(100)}), store()) {
     while (!fsm.replica().is_leader()) pass(base::milliseconds(100));
   }
@@ -199,6 +201,58 @@ TEST_CASE("0013: a store at its quota says so until a compaction has freed what 
   keep_house();
   CHECK(solo.take_told() == "the store is below its quota again\n");
   CHECK_FALSE(solo.fsm.is_volume_full());
+}
+
+TEST_CASE("0013: keys that come and go end in a warning, then fill the index, and a compaction empties it") {
+  Solo solo(0, {}, 5000);
+  (void)solo.take_told();
+  std::string warned;
+  for (int i = 0; i < 200 && !solo.fsm.is_index_full(); ++i) {
+    warned += solo.take_told();
+    solo.propose(kv::PutRequest{std::to_string(i), ""});
+    (void)solo.fsm.keep_house(roomy_log, roomy_volume);
+    solo.propose(kv::DeleteRangeRequest{std::to_string(i), ""});
+  }
+  CHECK(solo.fsm.is_index_full());
+  CHECK(
+      warned ==
+      "the index of the keys will soon have used up its memory: compact the history, or give the members more memory\n");
+  CHECK_THAT(solo.take_told(), contains_text("writes that need space are refused"));
+  solo.propose(kv::CompactionRequest{.revision = solo.revision, .physical = false});
+  while (solo.fsm.compact_some()) {
+  }
+  CHECK_FALSE(solo.fsm.is_index_full());
+}
+
+TEST_CASE("0015: a long entry takes several turns, and what follows it waits within the memory of the log") {
+  ReplicaOptions options = Solo::options();
+  options.slice_units = 1;
+  options.node.cache_bytes_max = options.node.uncommitted_bytes_max = 5000;
+  base::Instant now{base::seconds(100)};
+  Replica replica(options, test::founded(1, now), std::make_unique<kv::Store>(std::make_unique<kv::MemoryBackend>()));
+  std::size_t refused = 0;
+  std::size_t answered = 0;
+  const auto turn = [&] {
+    replica.on_tick(now = now + base::milliseconds(1));
+    const Effects effects = replica.take_effects();
+    if (effects.persist) replica.on_persisted(now, effects.persist->token);
+    for (const ProposalDone& done : effects.proposals) ++(done.outcome ? answered : refused);
+  };
+  const auto propose = [&](const kv::Command& command) {
+    REQUIRE(replica.on_propose(now, now, base::SharedBytes(kv::encode_command(command))).has_value());
+    turn();
+  };
+  for (int i = 0; i < 5000 && !replica.is_leader(); ++i) turn();
+  kv::TxnRequest txn;
+  for (int i = 0; i < 100; ++i) txn.success.push_back({kv::PutRequest{std::to_string(i), ""}});
+  propose(txn);
+  for (int i = 0; i < 50; ++i) propose(kv::PutRequest{"later", std::string(1000, 'v')});
+  CHECK(answered == 0);
+  CHECK(refused >= 40);
+  CHECK(replica.store().current_revision() == 1);
+  for (int i = 0; i < 1000 && replica.has_more(); ++i) turn();
+  CHECK(answered + refused == 51);
+  CHECK(replica.store().size().keys == 101);
 }
 
 TEST_CASE("0013: without a quota the store may take its volume") {

@@ -82,7 +82,7 @@ std::string ReplicaEnv::take() {
     for (const core::LogRead& read : effects.log_reads) {
       text += fmt::format("read the log from {} for member {}\n", read.first.value, read.peer.value);
     }
-  } while (replica->node().committed() > replica->node().handed_to_apply());
+  } while (replica->has_more());
   return text;
 }
 

@@ -36,6 +36,10 @@ class FailingBackend final : public kv::Backend {
   [[nodiscard]] bool write_without_meta(std::span<const kv::RecordWrite> puts, kv::WriteMode mode) override {
     return memory_.write_without_meta(puts, mode);
   }
+  [[nodiscard]] std::unique_ptr<kv::BulkWrite> begin_bulk(std::vector<kv::RecordId> erases,
+                                                          const kv::StoreMeta& meta) override {
+    return memory_.begin_bulk(std::move(erases), meta);
+  }
   bool flush_async() override { return memory_.flush_async(); }
   void flush() override { memory_.flush(); }
   [[nodiscard]] kv::Index flushed_index() const override { return memory_.flushed_index(); }

@@ -170,8 +170,8 @@ TEST_CASE("a long answer is counted while it lives, and refused where it does no
     CHECK(refused.error().message == "etcdserver: too many requests");
     kv::PutRequest with_answer = put_of(1);
     with_answer.prev_kv = true;
-    CHECK_FALSE((co_await kv.service.put(with_answer, &kv.context)).has_value());
     CHECK((co_await kv.service.put(put_of(1), &kv.context)).has_value());
+    CHECK((co_await kv.service.put(with_answer, &kv.context))->response.prev_kv->value == "x");
   });
 }
 

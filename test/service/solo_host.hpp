@@ -34,7 +34,7 @@ class SoloReplica final : public ReplicaAccess {
       (void)env_.replica->on_propose(env_.now, accepted, base::SharedBytes(kv::encode_command(*next_in_batch)));
     settle();
     replica::ProposalDone done = std::move(done_.at(*ticket));
-    co_return WriteOutcome{std::move(done.outcome), done.times, env_.now};
+    co_return WriteOutcome{std::move(done.outcome), done.times, env_.now, std::move(done.unread)};
   }
   net::Awaitable<base::Result<void>> change(core::ConfigurationChange change) override {
     const auto ticket = env_.replica->on_propose_change(env_.now, std::move(change));
@@ -53,6 +53,7 @@ class SoloReplica final : public ReplicaAccess {
     awaited_compaction = revision;
     co_return;
   }
+  net::Awaitable<bool> defragment() override { co_return true; }
   net::Awaitable<bool> move_leadership(base::NodeId, base::Duration) override { co_return false; }
   const core::Node& node() const override { return env_.replica->node(); }
   const kv::Store& store() const override { return installed != nullptr ? *installed : env_.replica->store(); }
@@ -82,7 +83,7 @@ class SoloReplica final : public ReplicaAccess {
 
  private:
   void settle() {
-    for (replica::Effects effects = env_.replica->take_effects(); !effects.empty();
+    for (replica::Effects effects = env_.replica->take_effects(); !effects.empty() || env_.replica->has_more();
          effects = env_.replica->take_effects()) {
       for (replica::ProposalDone& done : effects.proposals) done_.emplace(done.ticket, std::move(done));
       if (effects.revision && on_revision) on_revision(*effects.revision);

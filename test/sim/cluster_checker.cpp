@@ -371,9 +371,9 @@ bool ClusterChecker::can_go_on(const std::function<bool(core::NodeId)>& stays) c
 
 void ClusterChecker::check_store(std::size_t member, const replica::Replica& replica, bool should_hash) {
   const kv::Store& store = replica.store();
-  require(store.applied_index() == replica.node().handed_to_apply(), [&] {
-    return fmt::format("member {} has applied {} of {}", member + 1, store.applied_index().value,
-                       replica.node().handed_to_apply().value);
+  const core::Index handed = replica.node().handed_to_apply();
+  require(store.applied_index() == handed || (store.applied_index() < handed && replica.has_more()), [&] {
+    return fmt::format("member {} has applied {} of {}", member + 1, store.applied_index().value, handed.value);
   });
   require(store.persisted_index().value <=
               std::max<std::uint64_t>(shadows_[member].durable.entries.size(), shadows_[member].installed.value),

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "kv/txn.hpp"
 #include "replica/log_start.hpp"
 #include "sim/failure.hpp"
 
@@ -272,6 +273,10 @@ void SimMember::run(Starting starting) {
   options.read_retry_interval = base::milliseconds(o.read_retry_ms);
   options.pending_proposals_max = o.pending_proposals;
   options.pending_reads_max = o.pending_reads;
+  if (o.slice_units != 0) {
+    options.slice_units = o.slice_units;
+    options.store_group.records = o.group_records;
+  }
   core::NodeStart node_start;
   node_start.hard_state = recovered.hard_state;
   node_start.log = replica::take_log_start(recovered);
@@ -406,7 +411,13 @@ void SimMember::step() {
     replica::MemberEffects effects = process_->fsm->take_effects(process_->planner.is_full());
     missing_ = process_->replica->node().missing();
     perform(std::move(effects));
-  } while (process_->fsm->has_more());
+  } while (process_->fsm->has_more() && world_.options.slice_units == 0);
+  if (process_->fsm->has_more() && !std::exchange(process_->is_slice_due, true)) {
+    give_after(base::microseconds(rng_.in_range(1, 200)), [this] {
+      process_->is_slice_due = false;
+      step();
+    });
+  }
   require(process_->revision == process_->replica->store().current_revision(),
           [&] { return fmt::format("member {}: whoever follows the store misses its last revision", position_ + 1); });
   world_.checker.on_step(position_, incarnation_, *process_->replica, rng_.chance(1, 200));
@@ -448,6 +459,7 @@ void SimMember::perform(replica::MemberEffects effects) {
     WW_ASSERT_MSG(waiting != process_->writes.end(), "a proposal is answered twice, or was never made");
     const auto callback = std::move(waiting->second);
     process_->writes.erase(waiting);
+    if (done.unread) done.outcome = done.unread->read_all({});
     callback(std::move(done.outcome));
   }
   for (replica::ReadDone& done : effects.reads) {

@@ -28,6 +28,7 @@ struct SimMember::Process {
   replica::Replica* replica = nullptr;  // inside fsm
   std::unique_ptr<cluster::AutopilotFsm> autopilot;
   cluster::RemovalFsm removal;
+  bool is_slice_due = false;
   bool has_applied_removal = false;  // its log has told it, not another member
   bool is_leaving = false;
   net::RunTable runs;

@@ -29,6 +29,8 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(append_bytes);
   WW_OPTION(cache_bytes);
   WW_OPTION(apply_entries);
+  WW_OPTION(slice_units);
+  WW_OPTION(group_records);
   WW_OPTION(uncommitted_bytes);
   WW_OPTION(request_timeout_ms);
   WW_OPTION(read_retry_ms);
@@ -218,6 +220,8 @@ void draw_later_additions(base::Rng& rng, SimOptions& o) {
   if (o.window_messages == 1 && o.append_bytes == 1 && o.delay_us_max > 10'000) o.lease_holders = 0;
   o.lease_checkpoint_ms = rng.in_range(100, 2000);
   o.lease_trial = maybe(rng, 8, 1, static_cast<std::uint64_t>(LeaseFaults::repeated_outages));
+  o.slice_units = maybe(rng, 25, 1, 100);
+  o.group_records = one_of(rng, {0, 1, 8192});
 }
 
 }  // namespace

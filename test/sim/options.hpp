@@ -36,6 +36,8 @@ struct SimOptions {
   std::uint64_t append_bytes = 64 << 10;
   std::uint64_t cache_bytes = 64 << 20;
   std::uint64_t apply_entries = 1024;
+  std::uint64_t slice_units = 0;       // of an apply, with other events between two slices; 0: no events there
+  std::uint64_t group_records = 8192;  // with slices: an entry with more records is a bulk write
   std::uint64_t uncommitted_bytes = 64 << 20;
   std::uint64_t request_timeout_ms = 2000;
   std::uint64_t read_retry_ms = 200;

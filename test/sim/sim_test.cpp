@@ -8,6 +8,13 @@ using namespace whitewater::sim;
 
 namespace {
 
+// A seed that has shown a fault keeps its order of events, which slices would change.
+SimOptions options_as_found(std::uint64_t seed) {
+  SimOptions options = draw_options(seed);
+  options.slice_units = 0;
+  return options;
+}
+
 SimOptions quiet_options(std::uint64_t seed) {
   SimOptions options;
   options.seed = seed;
@@ -119,7 +126,7 @@ TEST_CASE("with leases no client reads stale data when clocks jump while the lea
   };
   for (const auto [seed, interval_ms, jump_ms_max] :
        {Scenario{80, 60, 1}, Scenario{129, 150, 1000}, Scenario{131, 150, 1000}}) {
-    SimOptions options = draw_options(seed);
+    SimOptions options = options_as_found(seed);
     options.lease_reads = 1;
     options.election_timeout_ms = 400;
     options.heartbeat_ms = 40;
@@ -155,20 +162,20 @@ TEST_CASE("a member whose disk rots stays down or has everything, and the others
 
 TEST_CASE("a member whose disk returns to before its first entry asks the others before it votes") {
   for (const std::uint64_t seed : {2012637U, 2015163U}) {
-    const SimResult result = run_seed(draw_options(seed));
+    const SimResult result = run_seed(options_as_found(seed));
     INFO("seed " << seed << ": " << result.message);
     CHECK(result.kind == ExitClass::ok);
   }
 }
 
 TEST_CASE("disks go back one after the other while another disk holds every committed entry") {
-  const SimResult result = run_seed(draw_options(2011745));
+  const SimResult result = run_seed(options_as_found(2011745));
   INFO(result.message);
   CHECK(result.kind == ExitClass::ok);
 }
 
 TEST_CASE("a member does not count on a vote that an old copy of its disk holds and that a crash had taken back") {
-  const SimResult result = run_seed(draw_options(3000346));
+  const SimResult result = run_seed(options_as_found(3000346));
   INFO(result.message);
   CHECK(result.kind == ExitClass::ok);
 }
@@ -176,14 +183,14 @@ TEST_CASE("a member does not count on a vote that an old copy of its disk holds 
 TEST_CASE("a member with entries that no configuration names begins anew, and its cluster takes it in") {
   // Intent: the entry that added it was lost with its leader, before it reached the member (the first) and after that.
   for (const std::uint64_t seed : {2007523U, 2012119U}) {
-    const SimResult result = run_seed(draw_options(seed));
+    const SimResult result = run_seed(options_as_found(seed));
     INFO("seed " << seed << ": " << result.message);
     CHECK(result.kind == ExitClass::ok);
   }
 }
 
 TEST_CASE("a member may hear of its removal before the leader that committed it takes its next step") {
-  const SimResult result = run_seed(draw_options(5002431));
+  const SimResult result = run_seed(options_as_found(5002431));
   INFO(result.message);
   CHECK(result.kind == ExitClass::ok);
 }
@@ -191,7 +198,7 @@ TEST_CASE("a member may hear of its removal before the leader that committed it 
 TEST_CASE("a member that was removed before it held an entry is added again only at its own request") {
   // Intent: runs in which a new leader still knew its old request, and in which it applied its old removal after that.
   for (const std::uint64_t seed : {4101306U, 4100091U, 4100562U, 4102181U}) {
-    SimOptions options = draw_options(seed);
+    SimOptions options = options_as_found(seed);
     options.autopilot = 3;
     const SimResult result = run_seed(options);
     INFO("seed " << seed << ": " << result.message);

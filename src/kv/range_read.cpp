@@ -1,0 +1,215 @@
+#include "kv/range_read.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "base/assert.hpp"
+
+namespace whitewater::kv {
+namespace {
+
+constexpr std::size_t no_limit = std::numeric_limits<std::size_t>::max();
+
+bool has_filters(const RangeRequest& request) {
+  return request.min_mod_revision != 0 || request.max_mod_revision != 0 || request.min_create_revision != 0 ||
+         request.max_create_revision != 0;
+}
+
+// As in etcd, a sort target without an order sorts only the first limit + 1 pairs in key order.
+bool is_cut_before_sort(const RangeRequest& request) {
+  return request.limit > 0 && request.sort_order == SortOrder::none && !has_filters(request);
+}
+
+bool is_within(std::int64_t revision, Revision min, Revision max) {
+  return (min == 0 || revision >= min) && (max == 0 || revision <= max);
+}
+
+std::uint32_t estimate_pair_bytes(const IndexEntry& entry, const RecordMark& mark, bool has_value) {
+  const std::size_t value_bytes = has_value ? ValueSize::decode(mark.value_size) : 0;
+  return static_cast<std::uint32_t>(sizeof(KeyValue) + entry.key().size() + value_bytes);
+}
+
+}  // namespace
+
+bool is_read_in_order(const RangeRequest& request) {
+  return request.sort_target == SortTarget::key && request.sort_order != SortOrder::descend;
+}
+
+RangeRead::RangeRead(const RangeRequest& request, PieceLimits limits)
+    : request_(request),
+      limits_(limits),
+      pairs_max_(request.limit > 0 ? static_cast<std::size_t>(request.limit) : no_limit) {}
+
+std::optional<ErrorCode> RangeRead::step(const ReadView& view) {
+  WorkBudget budget(limits_.keys * WorkBudget::read_units);
+  return step(view, budget);
+}
+
+std::optional<ErrorCode> RangeRead::step(const ReadView& view, WorkBudget& budget) {
+  WW_ASSERT(!is_done());
+  if (phase_ == Phase::new_read) {
+    if (const auto refusal = begin(view, budget)) return refusal;
+  }
+  if (phase_ == Phase::counting) count_some(view, budget);
+  if (phase_ == Phase::ranking) rank_some(view, budget);
+  if (phase_ == Phase::reading && ranking_) read_ranked(view, budget);
+  if (phase_ == Phase::reading && !ranking_) read_in_order(view, budget);
+  if (held_bytes() > limits_.total_bytes) return ErrorCode::response_too_large;
+  return std::nullopt;
+}
+
+std::optional<ErrorCode> RangeRead::begin(const ReadView& view, WorkBudget& budget) {
+  if (request_.revision > view.current()) return ErrorCode::future_revision;
+  if (request_.revision > 0 && request_.revision < view.compacted()) return ErrorCode::compacted;
+  at_ = request_.revision > 0 ? ReadPoint(request_.revision) : view.point();
+  cursor_ = request_.key;
+  response_.header_revision = view.current();
+  // One key and a sorted range are counted by the scan that they need anyway.
+  if (!request_.count_only && range().is_single()) {
+    phase_ = Phase::reading;
+  } else if (!request_.count_only && !is_read_in_order(request_)) {
+    ranking_.emplace(request_.sort_order == SortOrder::descend, pairs_max_);
+    phase_ = Phase::ranking;
+  } else if (const auto count = view.index().count(range(), at_, budget)) {
+    response_.count = static_cast<std::int64_t>(*count);
+    on_counted();
+  } else {
+    phase_ = Phase::counting;
+  }
+  return std::nullopt;
+}
+
+void RangeRead::count_some(const ReadView& view, WorkBudget& budget) {
+  const bool is_scanned = view.index().scan(cursor_, range(), budget, [&](const IndexEntry& entry) {
+    if (entry.alive_at(at_)) ++response_.count;
+    return true;
+  });
+  if (is_scanned) on_counted();
+}
+
+void RangeRead::on_counted() {
+  cursor_ = request_.key;
+  phase_ = request_.count_only || response_.count == 0 ? Phase::done : Phase::reading;
+  // An answer that is kept whole gets its room at once, because moving a million pairs would hold the reactor.
+  if (is_done() || limits_.total_bytes == no_limit || has_filters(request_)) return;
+  response_.kvs.reserve(
+      std::min({static_cast<std::size_t>(response_.count), pairs_max_, limits_.total_bytes / sizeof(KeyValue)}));
+}
+
+bool RangeRead::passes_filters(const ReadView& view, const IndexEntry& entry, RecordId id, WorkBudget& budget) const {
+  if (!is_within(id.main, request_.min_mod_revision, request_.max_mod_revision)) return false;
+  if (request_.min_create_revision == 0 && request_.max_create_revision == 0) return true;
+  const Revision created = view.outcome_of(entry, id, budget).create_revision;
+  return is_within(created, request_.min_create_revision, request_.max_create_revision);
+}
+
+void RangeRead::rank_some(const ReadView& view, WorkBudget& budget) {
+  const SortTarget target = request_.sort_target;
+  const std::size_t found_max = is_cut_before_sort(request_) ? pairs_max_ + 1 : no_limit;
+  const bool is_scanned = view.index().scan(cursor_, range(), budget, [&](const IndexEntry& entry) {
+    const auto mark = entry.alive_at(at_);
+    if (!mark) return true;
+    ++response_.count;
+    const RecordId id = mark->id();
+    if (found_ == found_max || !passes_filters(view, entry, id, budget)) return true;
+    ++found_;
+    Ranking::Candidate candidate;
+    candidate.key_position = response_.count;
+    candidate.record = id;
+    candidate.record_bytes = estimate_pair_bytes(entry, *mark, true);
+    candidate.pair_bytes = estimate_pair_bytes(entry, *mark, !request_.keys_only || target == SortTarget::value);
+    if (target == SortTarget::key) candidate.number = candidate.key_position;
+    if (target == SortTarget::version) candidate.number = view.outcome_of(entry, id, budget).version;
+    if (target == SortTarget::create) candidate.number = view.outcome_of(entry, id, budget).create_revision;
+    if (target == SortTarget::mod) candidate.number = id.main;
+    if (target == SortTarget::value) candidate.value = view.read(id, budget).value;
+    ranking_->offer(std::move(candidate), budget);
+    return true;
+  });
+  if (!is_scanned) return;
+  response_.more = found_ > pairs_max_;
+  response_.kvs.reserve(ranking_->count());
+  phase_ = Phase::reading;
+}
+
+void RangeRead::read_ranked(const ReadView& view, WorkBudget& budget) {
+  if (!ranking_->sort_some(budget)) return;
+  std::vector<RecordId> ids;
+  for (std::size_t bytes = 0; ranking_->count() > 0 && bytes < limits_.bytes && !budget.is_spent();) {
+    const Ranking::Candidate next = ranking_->take_first();
+    ids.push_back(next.record);
+    bytes += next.pair_bytes;
+    budget.on_record_read(next.record_bytes);
+  }
+  append(view, ids);
+  if (ranking_->count() == 0) phase_ = Phase::done;
+}
+
+void RangeRead::read_in_order(const ReadView& view, WorkBudget& budget) {
+  const KeyRange keys = range();
+  std::vector<RecordId> ids;
+  std::size_t bytes = 0;
+  const bool is_scanned = view.index().scan(cursor_, keys, budget, [&](const IndexEntry& entry) {
+    const auto mark = entry.alive_at(at_);
+    if (mark && keys.is_single()) response_.count = 1;
+    if (!mark || !passes_filters(view, entry, mark->id(), budget)) return true;
+    response_.more = found_ == pairs_max_;
+    if (response_.more || bytes >= limits_.bytes) return false;
+    ++found_;
+    ids.push_back(mark->id());
+    bytes += estimate_pair_bytes(entry, *mark, !request_.keys_only);
+    budget.on_record_read(estimate_pair_bytes(entry, *mark, true));
+    return true;
+  });
+  append(view, ids);
+  if (is_scanned || response_.more) phase_ = Phase::done;
+}
+
+void RangeRead::append(const ReadView& view, std::span<const RecordId> ids) {
+  auto& kvs = response_.kvs;
+  const std::size_t first = kvs.size();
+  kvs.resize(first + ids.size());
+  view.records().read(ids, [&](std::size_t i, std::string_view bytes) {
+    auto record = decode_record(bytes);
+    if (!record) throw base::FatalError(base::ExitCode::corrupt, "a record of the store does not decode");
+    if (request_.keys_only) record->value = {};
+    kvs[first + i] = to_key_value(ids[i], *record);
+    held_bytes_ += size_bytes(kvs[first + i]);
+  });
+}
+
+RangeResponse RangeRead::take_response() {
+  WW_ASSERT(is_done());
+  hold_.reset();
+  return std::move(response_);
+}
+
+void RangeRead::hold(const std::shared_ptr<HeldRevisions>& all) {
+  WW_ASSERT(revision() != 0);
+  if (!hold_) hold_.emplace(all, revision());
+}
+
+std::vector<KeyValue> RangeRead::take_pairs() {
+  WW_ASSERT(is_done() || is_read_in_order(request_));
+  if (is_done()) hold_.reset();
+  held_bytes_ = 0;
+  return std::exchange(response_.kvs, {});
+}
+
+RangeResponse RangeRead::summary() const {
+  return {.header_revision = response_.header_revision, .kvs = {}, .more = response_.more, .count = response_.count};
+}
+
+void RangeRead::rewind() {
+  WW_ASSERT(is_read_in_order(request_));
+  WW_ASSERT(hold_.has_value());
+  WW_ASSERT(is_counted());
+  cursor_ = request_.key;
+  response_.kvs.clear();
+  response_.more = false;
+  held_bytes_ = found_ = 0;
+  phase_ = Phase::reading;
+}
+
+}  // namespace whitewater::kv

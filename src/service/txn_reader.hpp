@@ -1,0 +1,46 @@
+// TxnReader: reads the pairs that answer transactions and writes with `prev_kv`, in slices and within the share of the
+// answers. Such an answer is in memory as a whole. Large ones are made one after the other, and hold nothing while they
+// wait. Small ones never wait. Owned by the KvService; reactor thread.
+#pragma once
+
+#include <list>
+#include <memory>
+#include <optional>
+
+#include "api/errors.hpp"
+#include "kv/write_reads.hpp"
+#include "net/event.hpp"
+#include "net/memory_share.hpp"
+#include "service/host.hpp"
+
+namespace whitewater::service {
+
+class TxnReader {
+ public:
+  using Outcome = boost::system::result<kv::CommandResponse, api::Status>;
+
+  explicit TxnReader(net::MemoryShare& answers) : answers_(answers) {}
+
+  // A transaction that only reads, on the store as it is now.
+  net::Awaitable<Outcome> read(const kv::Store* store, kv::TxnRequest request);
+
+  // False for most writes: they cannot read too much, whatever the store holds.
+  [[nodiscard]] bool may_be_too_large(const kv::ReadExtent& extent) const;
+  // Before it is proposed: why a write that would read too much is refused.
+  net::Awaitable<std::optional<api::Status>> check_write(ReplicaAccess* replica, const kv::Command* write);
+  // The answer to a write that was applied at `revision`.
+  net::Awaitable<Outcome> finish_write(std::shared_ptr<kv::Txn> unread, kv::Revision revision);
+
+ private:
+  class Place;
+
+  // Nothing when too many wait already, unless it `must_finish`.
+  net::Awaitable<std::optional<kv::CommandResponse>> run(std::shared_ptr<kv::Txn> txn, std::size_t bytes_max,
+                                                         bool must_finish);
+  [[nodiscard]] std::size_t write_bytes_max() const;
+
+  net::MemoryShare& answers_;
+  std::list<net::Event> queue_;  // of the large answers; the first is being made
+};
+
+}  // namespace whitewater::service
