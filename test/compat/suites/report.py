@@ -5,6 +5,11 @@ import re
 
 NO_END = "no end within"
 MARKER = "<!-- ./dev compat writes what follows -->"
+# The heading of each part of the page, and how a row of it names its suite.
+SECTIONS = [("| Tests of | Version | Passed | Failed | Skipped |\n|---|---|---|---|---|", r"\| (\w+) \| v"),
+            ("## Failed\n\n| Test | Reason |\n|---|---|", r"\| (\w+): `"),
+            ("## Skipped\n\n| Reason | Tests |\n|---|---|", r"\|.* \| (\w+): `"),
+            ("## Passed\n\nThe number of subtests stands in brackets.\n", r"- (\w+): ")]
 
 LOG_LINES = re.compile(r"\s+(logger|testing|leak|feature_gate)\.go:\d+: ")
 # Why a test fails or is skipped, where its own words do not say it: "suite/test".
@@ -86,31 +91,30 @@ def explain(suite, name, reason):
     return next((text for pattern, text in EXPLAINED if re.match(pattern, f"{suite}/{name}")), reason)
 
 
-def tables(results):
-    yield "| Tests of | Version | Passed | Failed | Skipped |"
-    yield "|---|---|---|---|---|"
-    for suite, part in results.items():
-        numbers = " | ".join(str(count(results, suite, outcome)) for outcome in ("passed", "failed", "skipped"))
-        yield f"| {suite} | {part['version']} | {numbers} |"
-    yield "\n## Failed\n"
-    yield "| Test | Reason |"
-    yield "|---|---|"
-    for suite, name, reason in tests_with(results, "failed"):
-        yield f"| {suite}: `{name}` | {cell(reason)} |"
-    yield "\n## Skipped\n"
-    yield "| Reason | Tests |"
-    yield "|---|---|"
+def rows(suite, part):
+    """The lines of one suite in each of SECTIONS."""
+    results = {suite: part}
+    numbers = " | ".join(str(count(results, suite, outcome)) for outcome in ("passed", "failed", "skipped"))
     skipped = tests_with(results, "skipped")
-    for suite, reason in sorted({(suite, reason) for suite, _, reason in skipped}):
-        yield f"| {cell(reason)} | {suite}: {functions_of([test for test in skipped if (test[0], test[2]) == (suite, reason)])} |"
-    yield "\n## Passed\n"
-    yield "The number of subtests stands in brackets.\n"
-    for suite in results:
-        yield f"- {suite}: {functions_of([test for test in tests_with(results, 'passed') if test[0] == suite])}"
+    return ([f"| {suite} | {part['version']} | {numbers} |"],
+            [f"| {suite}: `{name}` | {cell(reason)} |" for _, name, reason in tests_with(results, "failed")],
+            [f"| {cell(reason)} | {suite}: {functions_of([test for test in skipped if test[2] == reason])} |"
+             for reason in sorted({reason for _, _, reason in skipped})],
+            [f"- {suite}: {functions_of(tests_with(results, 'passed'))}"])
+
+
+def recorded_rows(text):
+    """The same by suite, as the page has them."""
+    found = collections.defaultdict(lambda: [[] for _ in SECTIONS])
+    for number, ((_, row), section) in enumerate(zip(SECTIONS, text.split("\n## "))):
+        for line in re.finditer(f"^{row}.*", section, re.MULTILINE):
+            found[line[1]][number].append(line[0])
+    return found
 
 
 def write(results, page):
-    """Puts the tables behind the page's marker. What stands before it is written by hand."""
-    text = page.read_text()
-    head = text[:text.index(MARKER) + len(MARKER)]
-    page.write_text(head + "\n\n" + "\n".join(tables(results)) + "\n")
+    """Puts the tables behind the page's marker. What stands before it is written by hand. A suite without results keeps its rows."""
+    head, recorded = page.read_text().split(MARKER)
+    suites = {**recorded_rows(recorded), **{suite: rows(suite, part) for suite, part in results.items() if part["functions"]}}
+    sections = ["\n".join([heading, *(line for lines in suites.values() for line in lines[number])]) for number, (heading, _) in enumerate(SECTIONS)]
+    page.write_text("\n\n".join([head + MARKER, *sections]) + "\n")

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Runs tests that others wrote for etcd against Whitewater: etcd's tests/common and curl tests, and Kubernetes' storage tests.
-Their sources are copied from Go's module cache into build/compat and get one file of testdata each. Every test function runs in a
-process of its own, so that one that hangs or crashes spoils no other. Results go to build/compat/results.json after each test, and
-from there into docs/compatibility.md.
+Their sources are copied from Go's module cache into build/compat and get one file of testdata each. test/compat/robustness, which
+imports etcd's traffic and model, is built in place. Every test function runs in a process of its own, so that one that hangs or
+crashes spoils no other. Results go to build/compat/results.json after each test, and from there into docs/compatibility.md.
 
 usage: test/compat/suites/run.py [--only REGEX] [--resume] [--jobs N] [--build-dir build/release]
 
@@ -47,6 +47,7 @@ SUITES = [
           ["-bin-dir", str(FOLDER / "bin")], "^TestCurl|CipherSuites"),
     Suite("kubernetes", "k8s.io/apiserver", "v0.37.0", "pkg/storage/etcd3", "",
           ("test_server.go", "pkg/storage/etcd3/testserver/test_server.go"), [], "."),
+    Suite("robustness", None, pinned("go.etcd.io/etcd/tests/v3"), "robustness", "", None, [], "."),
 ]
 
 
@@ -58,8 +59,8 @@ def go(*arguments, folder=ROOT):
     return done.stdout
 
 
-def prepare(suite):
-    """A copy of the module with our file in it, and the program of its tests."""
+def copy_module(suite):
+    """A copy of the module with our file in it."""
     copy = FOLDER / f"{suite.module.replace('/', '-')}-{suite.version}"
     if not copy.exists():
         print(f"Fetching {suite.module} {suite.version}", flush=True)
@@ -75,7 +76,13 @@ def prepare(suite):
         part.rename(copy)
     if suite.ours:
         shutil.copyfile(TESTDATA / suite.ours[0], copy / suite.ours[1])
-    print(f"Building the tests of {suite.module}/{suite.package} {suite.version} (some minutes the first time)", flush=True)
+    return copy
+
+
+def prepare(suite):
+    """The program of the suite's tests, and the folder that it runs in."""
+    copy = copy_module(suite) if suite.module else ROOT / "test/compat"
+    print(f"Building the tests of {suite.module or 'test/compat'}/{suite.package} {suite.version} (some minutes the first time)", flush=True)
     program = FOLDER / f"{suite.name}.test"
     go("test", "-c", "-tags", suite.tags, "-o", str(program), f"./{suite.package}", folder=copy)
     return program, copy / suite.package
@@ -86,7 +93,7 @@ def run_test(suite, program, folder, name, etcd, launcher):
     started = time.monotonic()
     process = subprocess.Popen([*launcher, program, *suite.arguments, "-test.run", f"^{name}$", "-test.v=test2json"], cwd=folder, text=True,
                                errors="replace", stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True,
-                               env={**os.environ, "WHITEWATER_ETCD": str(etcd)})
+                               env={**os.environ, "WHITEWATER_ETCD": str(etcd), "RESULTS_DIR": str(FOLDER / "logs")})
     try:
         output, _ = process.communicate(timeout=TEST_SECONDS_MAX)
     except subprocess.TimeoutExpired:
