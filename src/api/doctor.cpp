@@ -23,6 +23,10 @@ constexpr std::string_view options_subject = "options";
 constexpr std::string_view placement_subject = "placement";
 constexpr std::string_view addresses_subject = "addresses";
 constexpr std::string_view history_subject = "history";
+constexpr std::string_view clients_subject = "clients";
+constexpr std::string_view crowd_step =
+    "look for watches, streams or connections that this client opens and never closes; if it needs them all, give the "
+    "members more memory";
 
 std::string joined(const std::vector<std::string>& names) {
   std::string text;
@@ -142,6 +146,10 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
     } else if (in.health.phase == StartupPhase::serving && !in.health.outranked.empty()) {
       finding.about = bootstrap_subject;
       finding.next_step = "`whitewater members` at both shows who belongs to which";
+    } else if (result.error == in.health.overload) {
+      finding.about = clients_subject;
+      finding.text += "; the largest client is " + in.clients.largest;
+      finding.next_step = crowd_step;
     } else if (is_waiting_for_cluster(in)) {
       finding.about = bootstrap_subject;
       finding.next_step = bootstrap_step(in);
@@ -152,6 +160,21 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
     if (result.name == "leader") explain_lost_majority(in, finding);
     findings.push_back(std::move(finding));
   }
+}
+
+void add_clients(const DoctorInput& in, Findings& findings) {
+  if (in.clients.is_crowded && in.health.overload.empty()) {  // else a check says it
+    findings.push_back(
+        {Severity::warning, clients_subject,
+         "the memory for connections, streams and watches runs out, and large clients get no more; the largest is " +
+             in.clients.largest,
+         std::string(crowd_step)});
+  }
+  if (in.clients.evicted.empty()) return;
+  findings.push_back(
+      {Severity::warning, clients_subject,
+       "a call of " + in.clients.evicted + " was cut off: that client took nothing while others needed the memory",
+       "look whether that client is paused, short of CPU, or behind a slow network", true});
 }
 
 void add_bootstrap(const DoctorInput& in, Findings& findings) {
@@ -454,6 +477,7 @@ std::vector<Finding> diagnose(const DoctorInput& input) {
   add_config(input, findings);
   add_disk(input, findings);
   add_history(input, findings);
+  add_clients(input, findings);
   if (!is_first) findings.insert(findings.end(), discovery.begin(), discovery.end());
   add_placement(input, findings);
   add_reactor(input, findings);

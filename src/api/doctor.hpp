@@ -99,6 +99,11 @@ struct DoctorInput {
     std::int64_t held_open_s = 0;  // how long the cluster does not close by itself
     bool has_auth = false;
   };
+  struct Clients {
+    bool is_crowded = false;  // large clients are refused, or will be soon
+    std::string largest;      // the client that holds most, and what for
+    std::string evicted;      // the last client that was cut off for standing still; empty: none lately
+  };
   struct Config {
     std::string path;     // of the options file; empty: there is none
     std::string problem;  // why the next start would fail with it
@@ -116,6 +121,7 @@ struct DoctorInput {
   Disk disk;
   Reactor reactor;
   Config config;
+  Clients clients;
   History history;
   EtcdPort etcd_port;
   Certificate certificate;  // that clients see

@@ -48,7 +48,10 @@ Text check_started(const HealthInput& in) {
 Text check_data_corruption(const HealthInput& in) { return in.has_corrupt_alarm ? "alarm activated: CORRUPT" : Text(); }
 
 // When two clusters are behind one service only one of them may serve clients.
-Text check_serving(const HealthInput& in) { return in.phase == StartupPhase::serving ? in.outranked : starting(in); }
+Text check_serving(const HealthInput& in) {
+  if (in.phase != StartupPhase::serving) return starting(in);
+  return in.outranked.empty() ? in.overload : in.outranked;
+}
 
 Text check_member(const HealthInput& in) {
   return in.member == Standing::none ? "not a member of the cluster" : Text();

@@ -17,8 +17,9 @@
 #include "api/json_writer.hpp"
 #include "api/lease.hpp"
 #include "api/lock.hpp"
+#include "api/outline.hpp"
 #include "api/response_header.hpp"
-#include "api/watch.hpp"
+#include "api/watch_encoder.hpp"
 #include "kv/types.hpp"
 
 namespace whitewater::api {
@@ -79,6 +80,11 @@ template <class Request>
 [[nodiscard]] std::string encode_response(const ResponseHeader& header, const ResignResponse& response);
 [[nodiscard]] std::string encode_response(const ResponseHeader& header, const AuthResponse& response);
 
+// The same bytes for a large response.
+[[nodiscard]] Outline json_outline(const ResponseHeader& header, const kv::DeleteRangeResponse& response);
+[[nodiscard]] Outline json_outline(const ResponseHeader& header, const kv::TxnResponse& response);
+[[nodiscard]] Outline json_outline(const ResponseHeader& header, const LeaseTimeToLiveResponse& response);
+
 // The body of a range response that may be long, in parts: its pairs are added one by one.
 class RangeEncoder {
  public:
@@ -99,25 +105,9 @@ class RangeEncoder {
   bool has_pairs_ = false;
 };
 
-// A response of a watch, which may have very many events.
-class WatchEncoder {
- public:
-  // `response` outlives it.
-  WatchEncoder(const ResponseHeader& header, const WatchResponse& response);
-  WatchEncoder(const WatchEncoder&) = delete;
-  WatchEncoder& operator=(const WatchEncoder&) = delete;
-
-  // Encodes until take() has a piece; true while more events are left.
-  bool encode_some();
-  // What was encoded since the last call.
-  [[nodiscard]] std::string take() { return std::exchange(out_, {}); }
-
- private:
-  const WatchResponse& response_;
-  std::string out_;
-  JsonWriter json_{out_};
-  std::size_t encoded_ = 0;
-};
+// A response of a watch, or a part of one, between `before` and `after`, which stand around the whole message.
+[[nodiscard]] WatchEncoder json_watch_encoder(const ResponseHeader& header, const WatchResponse& response,
+                                              std::string_view before, std::string_view after);
 
 // A 200 with this body, e.g. of encode_status.
 [[nodiscard]] HttpAnswer to_answer(std::string body);

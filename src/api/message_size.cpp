@@ -83,4 +83,18 @@ std::size_t proposal_size_bytes(std::size_t message_bytes) {
   return header_bytes + delimited(tag_bytes, message_bytes);
 }
 
+std::size_t message_size_bytes(const kv::KeyValue& pair) {
+  return bytes_field(pair.key) + integer_field(pair.create_revision) + integer_field(pair.mod_revision) +
+         integer_field(pair.version) + bytes_field(pair.value) + integer_field(pair.lease);
+}
+
+std::size_t message_size_bytes(const kv::Change& event, const kv::Change* previous) {
+  return bool_field(event.is_delete) + delimited(tag_bytes, message_size_bytes(event.kv)) +
+         (previous != nullptr ? delimited(tag_bytes, message_size_bytes(previous->kv)) : 0);
+}
+
+std::size_t event_size_bytes(const kv::Change& event, const kv::Change* previous) {
+  return delimited(tag_bytes, message_size_bytes(event, previous));
+}
+
 }  // namespace whitewater::api

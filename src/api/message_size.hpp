@@ -18,4 +18,10 @@ namespace whitewater::api {
 // bytes, the field's tag and its length.
 [[nodiscard]] std::size_t proposal_size_bytes(std::size_t message_bytes);
 
+// The content of a KeyValue, and of an Event; `previous` may be null.
+[[nodiscard]] std::size_t message_size_bytes(const kv::KeyValue& pair);
+[[nodiscard]] std::size_t message_size_bytes(const kv::Change& event, const kv::Change* previous);
+// An event as a field of a WatchResponse.
+[[nodiscard]] std::size_t event_size_bytes(const kv::Change& event, const kv::Change* previous);
+
 }  // namespace whitewater::api

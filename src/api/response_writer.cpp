@@ -1,4 +1,6 @@
 // The responses of json_gateway.hpp in etcd's JSON: fields in the order of the messages, zero values left out.
+#include <span>
+
 #include "api/json_gateway.hpp"
 #include "api/json_writer.hpp"
 #include "api/response_header_json.hpp"
@@ -10,8 +12,6 @@ namespace {
 // Room for names, quotes and numbers around one key-value pair, and around a whole response.
 constexpr std::size_t pair_overhead_bytes = 160;
 constexpr std::size_t response_overhead_bytes = 192;
-// How much of a long response is encoded in one piece.
-constexpr std::size_t piece_bytes = 512UL << 10;
 
 std::size_t estimate_bytes(const kv::KeyValue& pair) {
   return pair_overhead_bytes + base64_size_bytes(pair.key.size()) + base64_size_bytes(pair.value.size());
@@ -34,37 +34,61 @@ void write_pair(JsonWriter& json, const kv::KeyValue& pair) {
   json.end_object();
 }
 
-void write_pairs(JsonWriter& json, std::string_view name, const std::vector<kv::KeyValue>& pairs) {
+// With an outline, the items of lists are left to that.
+class ListWriter : public JsonWriter {
+ public:
+  explicit ListWriter(std::string& out, Outline* outline = nullptr) : JsonWriter(out), text_(out), outline_(outline) {}
+
+  template <class Item>
+  void items(std::span<const Item> list, void (*write)(JsonWriter&, const Item&)) {
+    if (outline_ == nullptr) {
+      for (const Item& item : list) write(*this, item);
+      return;
+    }
+    outline_->add_text(std::exchange(text_, {}));
+    outline_->add_list(list.size(), [list, write](std::size_t item, std::string& out) {
+      if (item > 0) out += ',';
+      JsonWriter json(out);
+      write(json, list[item]);
+    });
+  }
+
+ private:
+  std::string& text_;
+  Outline* outline_;
+};
+
+void write_pairs(ListWriter& json, std::string_view name, const std::vector<kv::KeyValue>& pairs) {
   if (pairs.empty()) return;
   json.key(name).begin_array();
-  for (const kv::KeyValue& pair : pairs) write_pair(json, pair);
+  json.items(std::span(pairs), write_pair);
   json.end_array();
 }
 
-void write_fields(JsonWriter& json, const kv::RangeResponse& response) {
+void write_fields(ListWriter& json, const kv::RangeResponse& response) {
   write_pairs(json, "kvs", response.kvs);
   json.bool_field("more", response.more);
   json.int64_field("count", response.count);
 }
 
-void write_fields(JsonWriter& json, const kv::PutResponse& response) {
+void write_fields(ListWriter& json, const kv::PutResponse& response) {
   if (!response.prev_kv) return;
   json.key("prev_kv");
-  write_pair(json, *response.prev_kv);
+  json.items(std::span(&*response.prev_kv, 1), write_pair);
 }
 
-void write_fields(JsonWriter& json, const kv::DeleteRangeResponse& response) {
+void write_fields(ListWriter& json, const kv::DeleteRangeResponse& response) {
   json.int64_field("deleted", response.deleted);
   write_pairs(json, "prev_kvs", response.prev_kvs);
 }
 
-void write_fields(JsonWriter&, const kv::CompactionResponse&) {}
+void write_fields(ListWriter&, const kv::CompactionResponse&) {}
 
-void write_fields(JsonWriter& json, const kv::TxnResponse& response);
+void write_fields(ListWriter& json, const kv::TxnResponse& response);
 
 // A response within a transaction: its header holds the revision alone, and is there even when that is 0.
 template <class Response>
-void write_nested(JsonWriter& json, std::string_view name, const Response& response) {
+void write_nested(ListWriter& json, std::string_view name, const Response& response) {
   json.key(name).begin_object();
   write_header(json, ResponseHeader{.revision = response.header_revision});
   write_fields(json, response);
@@ -72,7 +96,7 @@ void write_nested(JsonWriter& json, std::string_view name, const Response& respo
 }
 
 struct NestedWriter {
-  JsonWriter& json;
+  ListWriter& json;
   void operator()(const kv::RangeResponse& response) const { write_nested(json, "response_range", response); }
   void operator()(const kv::PutResponse& response) const { write_nested(json, "response_put", response); }
   void operator()(const kv::DeleteRangeResponse& response) const {
@@ -81,7 +105,7 @@ struct NestedWriter {
   void operator()(const kv::TxnResponse& response) const { write_nested(json, "response_txn", response); }
 };
 
-void write_fields(JsonWriter& json, const kv::TxnResponse& response) {
+void write_fields(ListWriter& json, const kv::TxnResponse& response) {
   json.bool_field("succeeded", response.succeeded);
   if (response.responses.empty()) return;
   json.key("responses").begin_array();
@@ -93,24 +117,50 @@ void write_fields(JsonWriter& json, const kv::TxnResponse& response) {
   json.end_array();
 }
 
-void write_event(JsonWriter& json, const WatchEvent& event, const kv::KeyValue* previous) {
-  json.begin_object();
-  if (event.is_delete) json.key("type").string("DELETE");
-  json.key("kv");
-  write_pair(json, event.kv);
-  if (previous != nullptr) {
-    json.key("prev_kv");
-    write_pair(json, *previous);
-  }
-  json.end_object();
+void write_lease(JsonWriter& json, LeaseId id, std::int64_t ttl_seconds) {
+  json.int64_field("ID", id);
+  json.int64_field("TTL", ttl_seconds);
 }
 
+void write_key(JsonWriter& json, const std::string& key) {
+  std::string text;
+  append_base64(text, key);
+  json.string(text);
+}
+
+void write_fields(ListWriter& json, const LeaseTimeToLiveResponse& response) {
+  write_lease(json, response.id, response.ttl_seconds);
+  json.int64_field("grantedTTL", response.granted_ttl_seconds);
+  if (response.keys.empty()) return;
+  json.key("keys").begin_array();
+  json.items(std::span(response.keys), write_key);
+  json.end_array();
+}
+
+std::string encode_pair(const kv::KeyValue& pair) {
+  std::string out;
+  out.reserve(estimate_bytes(pair));
+  JsonWriter json(out);
+  write_pair(json, pair);
+  return out;
+}
+
+// Also closes the event before it.
+void begin_event(const WatchResponse& response, std::size_t event, std::string& out) {
+  if (event > 0 || response.is_continuation) out += "},";
+  out += response.events[event]->is_delete ? R"({"type":"DELETE","kv":)" : R"({"kv":)";
+}
+
+constexpr WatchEncoder::Syntax json_syntax{HeldEvent::Codec::json, encode_pair, begin_event, R"(,"prev_kv":)"};
+
+// With an outline, returns what stands behind the last list.
 template <class Response>
-std::string encode(ResponseHeader header, const Response& response, std::size_t content_bytes) {
-  header.revision = response.header_revision;
+std::string encode(ResponseHeader header, const Response& response, std::size_t content_bytes,
+                   Outline* outline = nullptr) {
+  if constexpr (requires { response.header_revision; }) header.revision = response.header_revision;
   std::string out;
   out.reserve(response_overhead_bytes + content_bytes);
-  JsonWriter json(out);
+  ListWriter json(out, outline);
   json.begin_object();
   write_header(json, header);
   write_fields(json, response);
@@ -118,13 +168,15 @@ std::string encode(ResponseHeader header, const Response& response, std::size_t 
   return out;
 }
 
-std::string encode_empty(const ResponseHeader& header) {
-  return encode_short(header, [](JsonWriter&) {});
+template <class Response>
+Outline outline_of(const ResponseHeader& header, const Response& response) {
+  Outline outline;
+  outline.add_text(encode(header, response, 0, &outline));
+  return outline;
 }
 
-void write_lease(JsonWriter& json, LeaseId id, std::int64_t ttl_seconds) {
-  json.int64_field("ID", id);
-  json.int64_field("TTL", ttl_seconds);
+std::string encode_empty(const ResponseHeader& header) {
+  return encode_short(header, [](JsonWriter&) {});
 }
 
 }  // namespace
@@ -183,10 +235,10 @@ std::string encode_response(const ResponseHeader&, const MoveLeaderResponse&) { 
 std::string encode_response(const ResponseHeader&, const DefragmentResponse&) { return "{}"; }
 
 std::string encode_response(const ResponseHeader& header, const WatchResponse& response) {
-  WatchEncoder encoder(header, response);
-  while (encoder.encode_some()) {
-  }
-  return encoder.take();
+  WatchEncoder encoder = json_watch_encoder(header, response, {}, {});
+  std::string out;
+  for (std::string_view bytes = encoder.next(); !bytes.empty(); bytes = encoder.next()) out += bytes;
+  return out;
 }
 
 std::string encode_response(const ResponseHeader& header, const LeaseGrantResponse& response) {
@@ -199,18 +251,7 @@ std::string encode_response(const ResponseHeader& header, const LeaseKeepAliveRe
   return encode_short(header, [&](JsonWriter& json) { write_lease(json, response.id, response.ttl_seconds); });
 }
 std::string encode_response(const ResponseHeader& header, const LeaseTimeToLiveResponse& response) {
-  return encode_short(header, [&](JsonWriter& json) {
-    write_lease(json, response.id, response.ttl_seconds);
-    json.int64_field("grantedTTL", response.granted_ttl_seconds);
-    if (response.keys.empty()) return;
-    json.key("keys").begin_array();
-    for (const std::string& key : response.keys) {
-      std::string text;
-      append_base64(text, key);
-      json.string(text);
-    }
-    json.end_array();
-  });
+  return encode(header, response, 0);
 }
 std::string encode_response(const ResponseHeader& header, const LeaseLeasesResponse& response) {
   return encode_short(header, [&](JsonWriter& json) {
@@ -274,26 +315,35 @@ void RangeEncoder::end(const kv::RangeResponse& response) {
   json_.end_object();
 }
 
-WatchEncoder::WatchEncoder(const ResponseHeader& header, const WatchResponse& response) : response_(response) {
-  json_.begin_object();
-  write_header(json_, header);
-  json_.int64_field("watch_id", response.watch_id);
-  json_.bool_field("created", response.is_created);
-  json_.bool_field("canceled", response.is_canceled);
-  json_.int64_field("compact_revision", response.compact_revision);
-  json_.string_field("cancel_reason", response.cancel_reason);
-  json_.bool_field("fragment", response.is_fragment);
-  if (!response.events.empty()) json_.key("events").begin_array();
+Outline json_outline(const ResponseHeader& header, const kv::DeleteRangeResponse& response) {
+  return outline_of(header, response);
+}
+Outline json_outline(const ResponseHeader& header, const kv::TxnResponse& response) {
+  return outline_of(header, response);
+}
+Outline json_outline(const ResponseHeader& header, const LeaseTimeToLiveResponse& response) {
+  return outline_of(header, response);
 }
 
-bool WatchEncoder::encode_some() {
-  for (; encoded_ < response_.events.size() && out_.size() < piece_bytes; ++encoded_) {
-    write_event(json_, *response_.events[encoded_], response_.previous_of(encoded_));
+WatchEncoder json_watch_encoder(const ResponseHeader& header, const WatchResponse& response, std::string_view before,
+                                std::string_view after) {
+  std::string head;
+  if (!response.is_continuation) {
+    head = before;
+    JsonWriter json(head);
+    json.begin_object();
+    write_header(json, header);
+    json.int64_field("watch_id", response.watch_id);
+    json.bool_field("created", response.is_created);
+    json.bool_field("canceled", response.is_canceled);
+    json.int64_field("compact_revision", response.compact_revision);
+    json.string_field("cancel_reason", response.cancel_reason);
+    json.bool_field("fragment", response.is_fragment);
+    if (!response.events.empty()) json.key("events").begin_array();
   }
-  if (encoded_ < response_.events.size()) return true;
-  if (!response_.events.empty()) json_.end_array();
-  json_.end_object();
-  return false;
+  std::string tail;
+  if (response.later_bytes == 0) tail.append(response.events.empty() ? "}" : "}]}").append(after);
+  return {json_syntax, response, std::move(head), std::move(tail)};
 }
 
 HttpAnswer to_answer(std::string body) {

@@ -1,9 +1,10 @@
 // Watch: the messages of etcd's service Watch. Plain data; a service makes the answers, a codec writes them.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -36,6 +37,43 @@ using WatchRequest = std::variant<std::monostate, WatchCreateRequest, WatchCance
 
 using WatchEvent = kv::Change;
 
+// A change as all its watchers hold it. Each codec encodes its pair once, for all of them.
+class HeldEvent : public WatchEvent {
+ public:
+  enum class Codec : std::uint8_t { protobuf, json };
+
+  explicit HeldEvent(WatchEvent event) : WatchEvent(std::move(event)) {}
+  ~HeldEvent() { count_in(nullptr); }
+  HeldEvent(const HeldEvent&) = delete;
+  HeldEvent& operator=(const HeldEvent&) = delete;
+
+  // Valid as long as the event. `encode` returns at least one byte.
+  [[nodiscard]] std::string_view encoded(Codec codec, std::string (*encode)(const kv::KeyValue&)) const {
+    std::string& bytes = encoded_[static_cast<std::size_t>(codec)];
+    if (bytes.empty()) {
+      bytes = encode(kv);
+      count_in(total_bytes_);
+    }
+    return bytes;
+  }
+  // From now on its memory is a part of this sum, which outlives it; null: of none. One encoding is counted in advance.
+  void count_in(std::size_t* total_bytes) const {
+    if (total_bytes_ != nullptr) *total_bytes_ -= bytes_;
+    const std::size_t content_bytes = kv.key.size() + kv.value.size();
+    bytes_ = overhead_bytes + content_bytes + std::max(content_bytes, encoded_[0].capacity() + encoded_[1].capacity());
+    total_bytes_ = total_bytes;
+    if (total_bytes_ != nullptr) *total_bytes_ += bytes_;
+  }
+
+ private:
+  static constexpr std::size_t overhead_bytes = 288;  // the object, and what its owners keep of it
+
+  mutable std::array<std::string, 2> encoded_;
+  mutable std::size_t* total_bytes_ = nullptr;
+  mutable std::size_t bytes_ = 0;
+};
+using SharedEvent = std::shared_ptr<const HeldEvent>;
+
 struct WatchResponse {
   std::int64_t watch_id = 0;
   bool is_created = false;
@@ -43,14 +81,16 @@ struct WatchResponse {
   kv::Revision compact_revision = 0;  // of a watch that was cancelled because its history is gone
   std::string cancel_reason = {};
   bool is_fragment = false;  // more events of the same revision follow
-  // Shared by all watches that see the same change.
-  std::vector<std::shared_ptr<const WatchEvent>> events = {};
+  std::vector<SharedEvent> events = {};
   // One for each event, or empty when the client has not asked for them.
-  std::vector<std::optional<kv::KeyValue>> previous = {};
+  std::vector<SharedEvent> previous = {};
+  // A long message comes to the codec in parts, with nothing between them. The client sees one message.
+  bool is_continuation = false;  // its events follow those of the last part
+  std::size_t later_bytes = 0;   // event_size_bytes() of the events in the parts to come
 
   // What the event has replaced; null: nothing, or the client has not asked.
-  [[nodiscard]] const kv::KeyValue* previous_of(std::size_t event) const {
-    return event < previous.size() && previous[event] ? &*previous[event] : nullptr;
+  [[nodiscard]] const HeldEvent* previous_of(std::size_t event) const {
+    return event < previous.size() ? previous[event].get() : nullptr;
   }
 };
 

@@ -14,6 +14,7 @@ namespace {
 using api::GrpcCode;
 
 constexpr std::size_t status_text_bytes_max = 4096;
+constexpr base::Duration rest_of_message_timeout = base::seconds(60);
 constexpr std::array<net::Http2Field, 2> head{{{":status", "200"}, {"content-type", "application/grpc"}}};
 
 void set_size(std::string& message, std::size_t size_bytes) {
@@ -39,7 +40,7 @@ std::string encode_grpc_text(std::string_view text) {
 }
 
 GrpcCall::GrpcCall(net::Http2Stream& stream, net::Watchdog& watchdog, net::MemoryShare& bodies)
-    : stream_(stream), watchdog_(watchdog), memory_(bodies) {
+    : stream_(stream), watchdog_(watchdog), bodies_(bodies), memory_(bodies) {
   const base::Duration timeout = api::parse_grpc_timeout(stream.headers().get("grpc-timeout"));
   if (timeout <= base::Duration{0}) return;
   deadline_at_ = net::now() + timeout;
@@ -95,11 +96,13 @@ net::Awaitable<GrpcCall::Message> GrpcCall::read() {
   if (!memory_.try_hold(size_bytes)) co_return api::to_status(api::Error::too_many_requests);
   stream_.consume(prefix_bytes);
   long_message_.reserve(size_bytes);
+  net::Deadline stalled(watchdog_, [this] { stream_.abort(); });
   while (true) {
     const std::string_view part = stream_.unread().substr(0, size_bytes - long_message_.size());
     long_message_.append(part);
     stream_.consume(part.size());
     if (long_message_.size() == size_bytes) co_return long_message_;
+    stalled.arm(rest_of_message_timeout, &bodies_);
     if (!co_await stream_.read_more()) {
       co_return api::Status{GrpcCode::internal, "the request ends within a message"};
     }
@@ -113,10 +116,8 @@ void GrpcCall::begin_long_message(std::size_t size_bytes) {
   stream_.write(std::move(prefix));
 }
 
-net::Awaitable<void> GrpcCall::write_part(std::string part, base::Duration limit) {
+net::Awaitable<void> GrpcCall::write_part(std::string part) {
   stream_.write(std::move(part));
-  net::Deadline stalled(watchdog_, [this] { stream_.cancel_handler(); });
-  if (limit.count() > 0) stalled.arm(limit);
   co_await stream_.wait_for_room(0);
 }
 

@@ -40,9 +40,8 @@ class GrpcCall {
   void write(std::string message);
   // The same for a message that is written in parts: its size first.
   void begin_long_message(std::size_t size_bytes);
-  // Returns when the client has taken the part. A client that does not within `limit` loses its call; zero: it may take
-  // for ever.
-  net::Awaitable<void> write_part(std::string part, base::Duration limit);
+  // Returns when the client has taken the part. The connection ends the call of a client that takes nothing.
+  net::Awaitable<void> write_part(std::string part);
   // The answer's head without a message yet: some clients wait for it.
   void accept();
   void end(const api::Status& status = {});
@@ -60,6 +59,7 @@ class GrpcCall {
   net::Watchdog& watchdog_;
   std::optional<base::Instant> deadline_at_;
   std::optional<net::Deadline> deadline_;
+  net::MemoryShare& bodies_;
   net::MemoryShare::Part memory_;
   std::string long_message_;    // one that the stream's window cannot hold at once
   std::size_t last_bytes_ = 0;  // of the last message, in the stream's buffer

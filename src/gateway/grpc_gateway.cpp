@@ -3,6 +3,7 @@
 #include <array>
 #include <unordered_map>
 
+#include "gateway/counted_outline.hpp"
 #include "gateway/grpc_call.hpp"
 #include "gateway/grpc_messages.hpp"
 #include "gateway/grpc_range.hpp"
@@ -56,6 +57,16 @@ struct GrpcMethods {
     return {};
   }
 
+  template <class Response>
+  static net::Awaitable<api::Status> respond_by_outline(GrpcCall* call, const service::Reply<Response>* reply) {
+    Sized<api::Outline> message = protobuf_outline(reply->header, reply->response);
+    CountedOutline source(std::move(message.encoder), api::memory_bytes(reply->response), call->stream().answers());
+    call->begin_long_message(message.size_bytes);
+    call->stream().set_urgency(net::Http2Urgency::bulk);
+    co_await call->stream().write_from(&source);
+    co_return api::Status{};
+  }
+
   // Whatever needs no wait is in functions of their own: the frame of this coroutine has to stay below 1032 bytes. The
   // C library keeps no freed block at hand that is larger, and a request would take three times as long to allocate.
   template <class Service, class Request, class Response,
@@ -77,15 +88,21 @@ struct GrpcMethods {
     if constexpr (std::is_same_v<Response, service::RangeAnswer>) {
       if (answer && answer->response.pairs) co_return co_await write_long_range(call, std::move(*answer));
     }
+    if constexpr (api::HasOutline<Response>) {
+      if (answer && api::memory_bytes(answer->response) > api::plain_response_bytes_max) {
+        co_return co_await respond_by_outline(call, &*answer);
+      }
+    }
     co_return respond(*call, answer);
   }
 
   template <class Service, class Request, class Response, service::StreamMethod<Service, Request, Response> method>
   static net::Awaitable<api::Status> serve_stream(GrpcGateway* gateway, GrpcCall* call, std::string_view /*rpc*/) {
+    call->stream().set_endless();
+    if (!call->stream().is_admitted()) co_return api::to_status(api::Error::too_many_requests);
     // Some clients wait for the answer's head before they send their first message.
     call->accept();
     call->stream().set_urgency(net::Http2Urgency::event);
-    call->stream().set_endless();
     GrpcStream<Request, Response> stream(*call);
     service::CallContext context;
     context.clock.received = context.clock.parsed = net::now();
@@ -185,6 +202,7 @@ net::Awaitable<void> GrpcGateway::serve(net::Http2Stream* stream) {
   const std::string_view rpc = stream->path();
   const GrpcMethods::Serve method = GrpcMethods::find(rpc);
   if (method == nullptr) {
+    if (!stream->is_admitted()) co_return call.end(api::to_status(api::Error::too_many_requests));
     if (GrpcHealth::serves(rpc)) co_return call.end(co_await health_.serve(&call));
     if (GrpcReflection::serves(rpc)) co_return call.end(co_await GrpcReflection::serve(&call));
     co_return call.end(api::refuse_unserved(rpc));
@@ -196,8 +214,14 @@ net::Awaitable<void> GrpcGateway::serve(net::Http2Stream* stream) {
     ~Handled() { metrics.on_handled(rpc, code); }
   } handled{metrics_, rpc};
   metrics_.on_started(rpc);
-  const api::Status status =
-      lacks_wanted_leader(*stream, host_) ? api::to_status(api::Error::no_leader) : co_await method(this, &call, rpc);
+  api::Status status;
+  if (!stream->is_admitted()) {
+    status = api::to_status(api::Error::too_many_requests);
+  } else if (lacks_wanted_leader(*stream, host_)) {
+    status = api::to_status(api::Error::no_leader);
+  } else {
+    status = co_await method(this, &call, rpc);
+  }
   handled.code = status.code;
   if (!stream->has_ended()) call.end(status);
 }

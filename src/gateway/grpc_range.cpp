@@ -9,8 +9,6 @@ namespace {
 
 // The size has 32 bits, and the fields around the pairs take some bytes.
 constexpr std::uint64_t pairs_bytes_max = std::numeric_limits<std::uint32_t>::max() - 1024;
-// A client that takes nothing for so long gives its memory back, and what its revision keeps on the disk.
-constexpr base::Duration part_timeout = base::seconds(30);
 
 }  // namespace
 
@@ -31,9 +29,9 @@ net::Awaitable<api::Status> write_long_range(GrpcCall* call, service::Reply<serv
     }
     if (taken->empty()) break;
     for (const kv::KeyValue& pair : *taken) append_range_pair(pair, part);
-    co_await call->write_part(std::exchange(part, {}), part_timeout);
+    co_await call->write_part(std::exchange(part, {}));
   }
-  co_await call->write_part(part + frame.tail, part_timeout);
+  co_await call->write_part(part + frame.tail);
   co_return api::Status{};
 }
 

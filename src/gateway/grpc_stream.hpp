@@ -44,6 +44,9 @@ class GrpcStream final : public service::Stream<Request, Response> {
     }
   }
 
+  [[nodiscard]] base::Duration stalled_for() const override { return call_.stream().stalled_for(); }
+  void abort() override { call_.stream().abort(); }
+
  private:
   [[noreturn]] static void throw_cancelled() {
     throw boost::system::system_error(boost::asio::error::operation_aborted);

@@ -1,36 +1,29 @@
 #include "gateway/grpc_watch.hpp"
 
-#include <boost/asio/post.hpp>
-
 #include "gateway/long_messages.hpp"
 
 namespace whitewater::gateway {
 namespace {
 
-constexpr std::size_t part_bytes = 64UL << 10;
-// Events that are measured without a break.
-constexpr std::size_t events_per_turn = 5000;
-// A watcher may stand still for as long as it likes.
-constexpr base::Duration no_limit{0};
+// Messages up to here are copied, so that several of them leave in one write.
+constexpr std::size_t copied_bytes_max = 1UL << 10;
 
 }  // namespace
 
 net::Awaitable<void> write_watch_response(GrpcCall* call, service::Reply<api::WatchResponse> reply) {
-  api::WatchResponse& response = reply.response;
-  std::string part = watch_head(reply.header, response);
-  std::size_t size_bytes = part.size();
-  for (std::size_t i = 0; i < response.events.size(); ++i) {
-    size_bytes += watch_event_bytes(*response.events[i], response.previous_of(i));
-    if (i % events_per_turn == events_per_turn - 1) co_await boost::asio::post(net::use_awaitable);
+  Sized<api::WatchEncoder> message = protobuf_watch_encoder(reply.header, reply.response);
+  net::ByteSource source([&message] { return message.encoder.next(); });
+  if (!reply.response.is_continuation) {
+    if (reply.response.later_bytes == 0 && message.size_bytes <= copied_bytes_max) {
+      std::string bytes = GrpcCall::begin_message();
+      bytes.reserve(bytes.size() + message.size_bytes);
+      source.fill(bytes, bytes.size() + message.size_bytes);
+      call->write(std::move(bytes));
+      co_return co_await call->stream().wait_for_room(copied_bytes_max);
+    }
+    call->begin_long_message(message.size_bytes);
   }
-  call->begin_long_message(size_bytes);
-  for (std::size_t i = 0; i < response.events.size(); ++i) {
-    if (part.size() >= part_bytes) co_await call->write_part(std::exchange(part, {}), no_limit);
-    append_watch_event(*response.events[i], response.previous_of(i), part);
-    response.events[i].reset();
-    if (i < response.previous.size()) response.previous[i].reset();
-  }
-  co_await call->write_part(std::move(part), no_limit);
+  co_await call->stream().write_from(&source);
 }
 
 }  // namespace whitewater::gateway

@@ -60,18 +60,13 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
   context.clock.received = request.received_at;
   context.caller = caller_of(request.headers, request.origin);
   api::Route route = api::route(request.method, request.target, version_);
-  api::HttpAnswer answer;
+  JsonAnswer answer;
   if (const auto* method = std::get_if<const api::GatewayPath*>(&route)) {
     if (auto stream = calls_.open_stream(**method, request)) {
       allow_other_origins(*stream);
       co_return std::move(*stream);
     }
-    JsonAnswer answered = co_await calls_.answer(*method, &request, &context);
-    if (auto* parted = std::get_if<net::HttpResponse>(&answered)) {
-      allow_other_origins(*parted);
-      co_return std::move(*parted);
-    }
-    answer = std::get<api::HttpAnswer>(std::move(answered));
+    answer = co_await calls_.answer(*method, &request, &context);
   } else if (auto* wanted_probe = std::get_if<api::Probe>(&route)) {
     answer = co_await probe(std::move(*wanted_probe));
   } else if (std::holds_alternative<api::MetricsPage>(route)) {
@@ -81,7 +76,9 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
   } else {
     answer = co_await operator_page(std::move(route), &request, &context.caller);
   }
-  net::HttpResponse response = to_response(std::move(answer));
+  auto* parted = std::get_if<net::HttpResponse>(&answer);
+  net::HttpResponse response =
+      parted != nullptr ? std::move(*parted) : to_response(std::get<api::HttpAnswer>(std::move(answer)));
   allow_other_origins(response);
   if (context.clock.logged) {
     const base::Instant answered = net::now();

@@ -3,10 +3,33 @@
 #include "api/grpc_timeout.hpp"
 #include "base/assert.hpp"
 #include "gateway/client_presence.hpp"
+#include "gateway/counted_outline.hpp"
 #include "gateway/json_range.hpp"
 #include "gateway/json_stream.hpp"
 
 namespace whitewater::gateway {
+namespace {
+
+constexpr std::size_t outline_chunk_bytes_max = 64UL << 10;
+
+template <class Response>
+class OutlinedBody final : public net::HttpBody {
+ public:
+  explicit OutlinedBody(service::Reply<Response> reply) : reply_(std::move(reply)) {}
+
+  net::Awaitable<void> write_to(net::HttpBodyWriter* writer) override {
+    writer->on_request_released();
+    const service::Reply<Response> reply = std::move(reply_);  // freed when it is counted no more
+    CountedOutline source(api::json_outline(reply.header, reply.response), api::memory_bytes(reply.response),
+                          writer->answers());
+    co_await write_in_chunks(writer, &source, outline_chunk_bytes_max);
+  }
+
+ private:
+  service::Reply<Response> reply_;
+};
+
+}  // namespace
 
 service::Caller caller_of(const net::HttpHeaders& headers, std::shared_ptr<const net::Origin> origin) {
   const std::string_view token = headers.get("token");
@@ -28,6 +51,11 @@ net::Awaitable<JsonAnswer> JsonCalls::call(Service* service, Method<Service, Req
   if (!answer) co_return api::to_answer(answer.error());
   if constexpr (std::is_same_v<Response, service::RangeAnswer>) {
     if (answer->response.pairs) co_return to_stream_response(std::make_shared<JsonRange>(std::move(*answer)));
+  }
+  if constexpr (api::HasOutline<Response>) {
+    if (api::memory_bytes(answer->response) > api::plain_response_bytes_max) {
+      co_return to_stream_response(std::make_shared<OutlinedBody<Response>>(std::move(*answer)));
+    }
   }
   co_return api::to_answer(api::encode_response(answer->header, answer->response));
 }

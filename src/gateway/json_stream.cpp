@@ -6,6 +6,7 @@ namespace whitewater::gateway {
 namespace {
 
 constexpr std::string_view white_space = " \t\r\n";
+constexpr std::size_t chunk_bytes_min = 4UL << 10;
 
 // Where the object at the beginning of `text` ends. Its reader checks what is between the braces.
 std::size_t object_size_bytes(std::string_view text) {
@@ -58,6 +59,17 @@ void refuse_stream(net::HttpBodyWriter* writer, const api::Status& status) {
     head->status = static_cast<unsigned>(api::http_status(status.code));
   }
   writer->end(encode_stream_error(status));
+}
+
+net::Awaitable<void> write_in_chunks(net::HttpBodyWriter* writer, net::ByteSource* source,
+                                     std::size_t chunk_bytes_max) {
+  const net::MemoryShare& answers = writer->answers();
+  while (source->has_more()) {
+    const std::size_t spare_bytes = answers.bytes_max() / 4 - std::min(answers.bytes_max() / 4, answers.held_bytes());
+    std::string chunk;
+    source->fill(chunk, std::clamp(spare_bytes / 4, chunk_bytes_min, chunk_bytes_max));
+    co_await writer->write(std::move(chunk));
+  }
 }
 
 net::HttpResponse to_stream_response(std::shared_ptr<net::HttpBody> call) {

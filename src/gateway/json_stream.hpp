@@ -15,6 +15,7 @@
 #include "api/json_gateway.hpp"
 #include "api/request_reader.hpp"
 #include "api/server_metrics.hpp"
+#include "net/byte_source.hpp"
 #include "net/http/body.hpp"
 #include "service/stream.hpp"
 
@@ -29,6 +30,9 @@ namespace whitewater::gateway {
 
 // Ends the answer with a refusal.
 void refuse_stream(net::HttpBodyWriter* writer, const api::Status& status);
+
+// Writes all of `source`, in chunks that are the smaller the more other answers hold.
+net::Awaitable<void> write_in_chunks(net::HttpBodyWriter* writer, net::ByteSource* source, std::size_t chunk_bytes_max);
 
 template <class Request, class Response>
 class JsonStream final : public service::Stream<Request, Response> {
@@ -57,19 +61,22 @@ class JsonStream final : public service::Stream<Request, Response> {
   }
 
   net::Awaitable<void> write(service::Reply<Response> reply) override {
-    std::string line = "{\"result\":";
     if constexpr (std::is_same_v<Response, api::WatchResponse>) {
-      api::WatchEncoder encoder(reply.header, reply.response);
-      while (encoder.encode_some()) co_await writer_->write(std::exchange(line, {}) + encoder.take());
-      line += encoder.take();
+      api::WatchEncoder encoder = api::json_watch_encoder(reply.header, reply.response, "{\"result\":", "}\n");
+      net::ByteSource source([&encoder] { return encoder.next(); });
+      co_await write_in_chunks(writer_, &source, watch_chunk_bytes_max);
     } else {
-      line += api::encode_response(reply.header, reply.response);
+      co_await writer_->write("{\"result\":" + api::encode_response(reply.header, reply.response) + "}\n");
     }
-    co_await writer_->write(line + "}\n");
   }
+
+  [[nodiscard]] base::Duration stalled_for() const override { return writer_->stalled_for(); }
+  void abort() override { writer_->abort(); }
 
  private:
   static constexpr std::size_t messages_per_turn = 256;
+  // Some clients take each chunk for a message, so the largest event fits into one.
+  static constexpr std::size_t watch_chunk_bytes_max = 6UL << 20;
 
   void release() {
     rest_ = {};

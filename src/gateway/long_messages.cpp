@@ -3,13 +3,13 @@
 #include <google/protobuf/io/coded_stream.h>
 
 #include <array>
+#include <span>
 
-#include "gateway/message_parts.hpp"
+#include "api/message_size.hpp"
 
 namespace whitewater::gateway {
 namespace {
 
-namespace pb = ::etcdserverpb;
 using google::protobuf::io::CodedOutputStream;
 
 // Wire types of protobuf. Every field number here is below 16, so that a tag is one byte.
@@ -18,7 +18,6 @@ enum class Wire : std::uint8_t { number = 0, bytes = 2 };
 std::size_t field_bytes(std::size_t content_bytes) {
   return 1 + CodedOutputStream::VarintSize64(content_bytes) + content_bytes;
 }
-std::size_t text_bytes(std::string_view text) { return text.empty() ? 0 : field_bytes(text.size()); }
 std::size_t number_bytes(std::int64_t number) {
   return number == 0 ? 0 : 1 + CodedOutputStream::VarintSize64(static_cast<std::uint64_t>(number));
 }
@@ -39,12 +38,8 @@ void append_number(int field, std::int64_t number, std::string& out) {
 }
 
 // mvccpb.KeyValue
-std::size_t pair_bytes(const kv::KeyValue& pair) {
-  return text_bytes(pair.key) + number_bytes(pair.create_revision) + number_bytes(pair.mod_revision) +
-         number_bytes(pair.version) + text_bytes(pair.value) + number_bytes(pair.lease);
-}
 void append_pair(int field, const kv::KeyValue& pair, std::string& out) {
-  append_tag(field, Wire::bytes, pair_bytes(pair), out);
+  append_tag(field, Wire::bytes, api::message_size_bytes(pair), out);
   append_text(1, pair.key, out);
   append_number(2, pair.create_revision, out);
   append_number(3, pair.mod_revision, out);
@@ -67,11 +62,91 @@ std::string encode_head(const api::ResponseHeader& header, std::int64_t revision
   return out;
 }
 
-// mvccpb.Event
-std::size_t event_bytes(const api::WatchEvent& event, const kv::KeyValue* previous) {
-  return number_bytes(event.is_delete ? 1 : 0) + field_bytes(pair_bytes(event.kv)) +
-         (previous != nullptr ? field_bytes(pair_bytes(*previous)) : 0);
+// With its size and without a tag, which depends on where it stands.
+std::string encode_pair(const kv::KeyValue& pair) {
+  std::string out;
+  out.reserve(range_pair_bytes(pair));
+  append_pair(0, pair, out);
+  out.erase(0, 1);
+  return out;
 }
+
+// mvccpb.Event, whose pairs are the fields 2 and 3.
+constexpr std::string_view pair_tag = "\x12";
+constexpr std::string_view previous_tag = "\x1a";
+void begin_event(const api::WatchResponse& response, std::size_t event, std::string& out) {
+  append_tag(11, Wire::bytes, api::message_size_bytes(*response.events[event], response.previous_of(event)), out);
+  append_number(1, response.events[event]->is_delete ? 1 : 0, out);
+  out += pair_tag;
+}
+constexpr api::WatchEncoder::Syntax protobuf_syntax{api::HeldEvent::Codec::protobuf, encode_pair, begin_event,
+                                                    previous_tag};
+
+// A response, field by field.
+class Outliner {
+ public:
+  template <class Response>
+  Outliner(const api::ResponseHeader& header, std::int64_t revision, const Response& response) {
+    add_text(encode_head(header, revision));
+    add_fields(response);
+  }
+  Sized<api::Outline> take() { return std::move(message_); }
+
+ private:
+  void add_text(std::string text) {
+    message_.size_bytes += text.size();
+    message_.encoder.add_text(std::move(text));
+  }
+  void add_number(int field, std::int64_t number) {
+    std::string text;
+    append_number(field, number, text);
+    add_text(std::move(text));
+  }
+  void add_pairs(int field, std::span<const kv::KeyValue> pairs) {
+    for (const kv::KeyValue& pair : pairs) message_.size_bytes += range_pair_bytes(pair);
+    message_.encoder.add_list(pairs.size(),
+                              [field, pairs](std::size_t i, std::string& out) { append_pair(field, pairs[i], out); });
+  }
+
+  void add_fields(const kv::RangeResponse& response) {
+    add_pairs(2, response.kvs);
+    add_number(3, response.more ? 1 : 0);
+    add_number(4, response.count);
+  }
+  void add_fields(const kv::PutResponse& response) {
+    if (response.prev_kv) add_pairs(2, {&*response.prev_kv, 1});
+  }
+  void add_fields(const kv::DeleteRangeResponse& response) {
+    add_number(2, response.deleted);
+    add_pairs(3, response.prev_kvs);
+  }
+  void add_fields(const kv::TxnResponse& response) {
+    add_number(2, response.succeeded ? 1 : 0);
+    for (const kv::ResponseOp& operation : response.responses) {
+      Sized<api::Outline> nested =
+          std::visit([](const auto& one) { return Outliner({}, one.header_revision, one).take(); }, operation.op);
+      std::string tags;
+      append_tag(3, Wire::bytes, field_bytes(nested.size_bytes), tags);
+      // The alternatives are in the order of the fields of ResponseOp.
+      append_tag(static_cast<int>(operation.op.index()) + 1, Wire::bytes, nested.size_bytes, tags);
+      add_text(std::move(tags));
+      message_.size_bytes += nested.size_bytes;
+      message_.encoder.add(std::move(nested.encoder));
+    }
+  }
+  void add_fields(const api::LeaseTimeToLiveResponse& response) {
+    add_number(2, response.id);
+    add_number(3, response.ttl_seconds);
+    add_number(4, response.granted_ttl_seconds);
+    for (const std::string& key : response.keys) message_.size_bytes += field_bytes(key.size());
+    message_.encoder.add_list(response.keys.size(), [&keys = response.keys](std::size_t i, std::string& out) {
+      append_tag(5, Wire::bytes, keys[i].size(), out);
+      out += keys[i];
+    });
+  }
+
+  Sized<api::Outline> message_;
+};
 
 }  // namespace
 
@@ -102,29 +177,33 @@ void append_message(const api::ResponseHeader& header, const api::RangeStreamRes
   append_text(1, range, out);
 }
 
-std::size_t range_pair_bytes(const kv::KeyValue& pair) { return field_bytes(pair_bytes(pair)); }
+std::size_t range_pair_bytes(const kv::KeyValue& pair) { return field_bytes(api::message_size_bytes(pair)); }
 void append_range_pair(const kv::KeyValue& pair, std::string& out) { append_pair(2, pair, out); }
 
-std::string watch_head(const api::ResponseHeader& header, const api::WatchResponse& response) {
-  pb::WatchResponse message;
-  set_header(header, header.revision, *message.mutable_header());
-  message.set_watch_id(response.watch_id);
-  message.set_created(response.is_created);
-  message.set_canceled(response.is_canceled);
-  message.set_compact_revision(response.compact_revision);
-  message.set_cancel_reason(response.cancel_reason);
-  message.set_fragment(response.is_fragment);
-  return message.SerializeAsString();
+Sized<api::WatchEncoder> protobuf_watch_encoder(const api::ResponseHeader& header, const api::WatchResponse& response) {
+  if (response.is_continuation) return {{protobuf_syntax, response, {}, {}}};
+  std::string head = encode_head(header, header.revision);
+  append_number(2, response.watch_id, head);
+  append_number(3, response.is_created ? 1 : 0, head);
+  append_number(4, response.is_canceled ? 1 : 0, head);
+  append_number(5, response.compact_revision, head);
+  append_text(6, response.cancel_reason, head);
+  append_number(7, response.is_fragment ? 1 : 0, head);
+  std::size_t size_bytes = head.size() + response.later_bytes;
+  for (std::size_t i = 0; i < response.events.size(); ++i) {
+    size_bytes += api::event_size_bytes(*response.events[i], response.previous_of(i));
+  }
+  return {{protobuf_syntax, response, std::move(head), {}}, size_bytes};
 }
 
-std::size_t watch_event_bytes(const api::WatchEvent& event, const kv::KeyValue* previous) {
-  return field_bytes(event_bytes(event, previous));
+Sized<api::Outline> protobuf_outline(const api::ResponseHeader& header, const kv::DeleteRangeResponse& response) {
+  return Outliner(header, response.header_revision, response).take();
 }
-void append_watch_event(const api::WatchEvent& event, const kv::KeyValue* previous, std::string& out) {
-  append_tag(11, Wire::bytes, event_bytes(event, previous), out);
-  append_number(1, event.is_delete ? 1 : 0, out);
-  append_pair(2, event.kv, out);
-  if (previous != nullptr) append_pair(3, *previous, out);
+Sized<api::Outline> protobuf_outline(const api::ResponseHeader& header, const kv::TxnResponse& response) {
+  return Outliner(header, response.header_revision, response).take();
+}
+Sized<api::Outline> protobuf_outline(const api::ResponseHeader& header, const api::LeaseTimeToLiveResponse& response) {
+  return Outliner(header, header.revision, response).take();
 }
 
 }  // namespace whitewater::gateway

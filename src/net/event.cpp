@@ -43,6 +43,10 @@ void Event::notify() {
   }
 }
 
+void Event::resume_now() {
+  if (waiter_) std::exchange(waiter_, Handler())(error_code());
+}
+
 // A deferred operation is awaited without a coroutine of its own, which use_awaitable would make.
 Awaitable<void> Event::wait() {
   if (std::exchange(is_notified_, false)) co_return;

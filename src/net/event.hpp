@@ -19,6 +19,8 @@ class Event {
 
   // Wakes the waiter at the reactor's next turn, or lets the next wait() return at once.
   void notify();
+  // Runs the waiter, if there is one, up to its next wait. Only for a caller that is in the middle of nothing.
+  void resume_now();
   // At most one waiter at a time. Throws operation_aborted when the waiting coroutine is cancelled.
   Awaitable<void> wait();
   // The same without the exception: false when it was cancelled. Needs this_coro::throw_if_cancelled(false).

@@ -17,6 +17,14 @@ namespace {
 
 constexpr base::Duration tls_line_interval = base::seconds(60);  // of one cause at one address
 
+// What an idle connection takes beside the buffers that its handler counts.
+std::size_t connection_bytes(Protocol protocol, bool is_encrypted) {
+  constexpr std::size_t http1_bytes = 6UL << 10;
+  constexpr std::size_t http2_bytes = 36UL << 10;
+  constexpr std::size_t tls_bytes = 24UL << 10;
+  return (protocol == Protocol::http2 ? http2_bytes : http1_bytes) + (is_encrypted ? tls_bytes : 0);
+}
+
 bool is_text(std::string_view bytes) {
   return std::ranges::all_of(bytes,
                              [](char c) { return (c >= ' ' && c <= '~') || c == '\r' || c == '\n' || c == '\t'; });
@@ -304,9 +312,11 @@ Awaitable<void> Listener::serve(TcpSocket socket, const ListenAddress* address) 
     co_await handlers_.peer->serve(std::move(stream), std::move(head->bytes));
     co_return;
   }
-  if (counters_.client_connections >= options_.client_connections_max || must_encrypt(stream) ||
-      address->is_for_monitoring) {
-    co_return co_await serve_once(std::move(stream), std::move(*head), address->is_for_monitoring);
+  ClientShare::Part memory(options_.clients, stream.origin(), ClientShare::Use::connection);
+  const bool is_full = counters_.client_connections >= options_.client_connections_max ||
+                       !memory.try_hold(connection_bytes(head->protocol, stream.is_encrypted()));
+  if (is_full || must_encrypt(stream) || address->is_for_monitoring) {
+    co_return co_await serve_once(std::move(stream), std::move(*head), address->is_for_monitoring, is_full);
   }
   const Counted clients(counters_.client_connections);
   co_await serve_client(std::move(stream), std::move(*head));
@@ -323,11 +333,10 @@ bool Listener::must_encrypt(Stream& stream) const {
 
 // For a client beyond the limit, without the TLS that it needs, or at an address for monitoring: one request, if it is of
 // those that are allowed all the same.
-Awaitable<void> Listener::serve_once(Stream stream, Head head, bool is_for_monitoring) {
+Awaitable<void> Listener::serve_once(Stream stream, Head head, bool is_for_monitoring, bool is_full) {
   const RequestLine line = request_line_of(head.bytes);
   const bool is_http1 = head.protocol == Protocol::http1;
   const auto is_among = [&](const auto& allows) { return is_http1 && allows && allows(line.method, line.target); };
-  const bool is_full = counters_.client_connections >= options_.client_connections_max;
   const bool has_reserve = (is_for_monitoring || is_among(options_.is_probe)) &&
                            counters_.probe_connections < options_.probe_connections_max;
   std::string answer;

@@ -12,6 +12,7 @@
 
 #include "base/line_limiter.hpp"
 #include "base/log_line.hpp"
+#include "net/client_share.hpp"
 #include "net/silent_connections.hpp"
 #include "net/sniff.hpp"
 #include "net/stream_handler.hpp"
@@ -21,6 +22,7 @@ namespace whitewater::net {
 
 struct ListenerOptions {
   std::size_t client_connections_max = 8192;
+  ClientShare* clients = nullptr;  // a connection that does not fit is treated like one beyond the limit
   // Probes, told by method and target as sent, are served beyond the clients' limit, a few at once: a process with many
   // clients must not be taken for dead.
   std::function<bool(std::string_view method, std::string_view target)> is_probe;
@@ -123,7 +125,7 @@ class Listener {
   Awaitable<base::Result<Head>> open_tls(Stream* stream, Head head);
   void note_failed_tls(bool is_of_member, const std::string& cause, const std::string& from);
   Awaitable<void> serve(TcpSocket socket, const ListenAddress* address);
-  Awaitable<void> serve_once(Stream stream, Head head, bool is_for_monitoring);
+  Awaitable<void> serve_once(Stream stream, Head head, bool is_for_monitoring, bool is_full);
   Awaitable<void> serve_client(Stream stream, Head head);
   Awaitable<void> refuse(Stream stream, std::string text);
   [[nodiscard]] bool must_encrypt(Stream& stream) const;

@@ -22,6 +22,7 @@ class ReadBuffer {
 
   [[nodiscard]] std::string_view view() const { return {block_.get() + begin_, end_ - begin_}; }
   [[nodiscard]] bool empty() const { return begin_ == end_; }
+  [[nodiscard]] std::size_t capacity() const { return capacity_; }
   // Nothing more fits: the parser needs more at once than it may have.
   [[nodiscard]] bool is_full() const { return end_ - begin_ == bytes_max_; }
 

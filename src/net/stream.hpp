@@ -38,6 +38,8 @@ class Stream {
   Awaitable<void> end_tls(base::Duration timeout);
 
   [[nodiscard]] bool is_encrypted() const { return connection_->tls.has_value(); }
+  // Null without TLS.
+  [[nodiscard]] TlsEngine* tls() { return connection_->tls ? &*connection_->tls : nullptr; }
   // The listener has let the client in for its first request alone: its handler ends the connection after the answer.
   void allow_one_request() { connection_->allows_one_request = true; }
   [[nodiscard]] bool allows_one_request() const { return connection_->allows_one_request; }

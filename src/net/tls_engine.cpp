@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::size_t tls_input_bytes_min = 2UL << 10;   // it grows while reads fill it
 constexpr std::size_t tls_piece_bytes_max = 32UL << 10;  // of a read, and of a write
+constexpr std::size_t tls_kept_bytes_max = 8UL << 10;
 
 }  // namespace
 
@@ -27,7 +28,7 @@ TlsEngine::TlsEngine(SharedContext context, bool is_server)
 
 void TlsEngine::on_input(std::string_view bytes) {
   BIO_write(SSL_get_rbio(ssl_.get()), bytes.data(), static_cast<int>(bytes.size()));
-  if (bytes.size() == input_.size()) input_.resize(std::min(2 * input_.size(), tls_piece_bytes_max));
+  if (may_grow_ && bytes.size() == input_.size()) input_.resize(std::min(2 * input_.size(), tls_piece_bytes_max));
 }
 
 // Not by SSL_get_error: that needs an empty queue of errors before each call, and emptying it is slow.
@@ -80,6 +81,13 @@ asio::const_buffer TlsEngine::take_output(error_code& error) {
   output_.resize(BIO_ctrl_pending(sealed));
   BIO_read(sealed, output_.data(), static_cast<int>(output_.size()));
   return asio::buffer(output_);
+}
+
+void TlsEngine::trim() {
+  if (output_.capacity() <= tls_kept_bytes_max || BIO_ctrl_pending(SSL_get_wbio(ssl_.get())) > 0) return;
+  unsealed_.shrink_to_fit();
+  std::string().swap(output_);
+  SSL_set0_wbio(ssl_.get(), BIO_new(BIO_s_mem()));
 }
 
 unsigned long openssl_code_of(error_code error) {

@@ -34,6 +34,14 @@ class TlsEngine {
   // What is to be sent. It lasts until the next call.
   [[nodiscard]] asio::const_buffer take_output(error_code& error);
 
+  // Frees the buffers that a burst has grown. Not while a write is under way.
+  void trim();
+  // Whether the buffer for input may become larger.
+  void set_may_grow(bool may_grow) { may_grow_ = may_grow; }
+  [[nodiscard]] std::size_t buffer_bytes() const {
+    return 2 * input_.capacity() + unsealed_.capacity() + 2 * output_.capacity();  // OpenSSL has a copy of each
+  }
+
   [[nodiscard]] const SSL* native() const { return ssl_.get(); }
 
  private:
@@ -45,6 +53,7 @@ class TlsEngine {
   std::string input_;
   std::string unsealed_;
   std::string output_;
+  bool may_grow_ = true;
   error_code read_error_;  // waits until what came before it has been taken
 };
 

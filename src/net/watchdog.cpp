@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "net/memory_share.hpp"
 
 namespace whitewater::net {
 
@@ -20,7 +21,9 @@ void Watchdog::on_tick(base::Instant time) {
   decltype(armed_) expired;
   for (auto deadline = armed_.begin(); deadline != armed_.end();) {
     auto& current = *deadline++;
-    if (current.at_ > time) continue;
+    current.is_early_ =
+        current.held_in_ != nullptr && current.held_in_->is_tight() && time - current.armed_at_ >= stall_limit;
+    if (current.at_ > time && !current.is_early_) continue;
     current.unlink();
     expired.push_back(current);
   }
@@ -35,8 +38,10 @@ void Watchdog::on_tick(base::Instant time) {
 Deadline::Deadline(Watchdog& watchdog, std::function<void()> on_expired)
     : watchdog_(watchdog), on_expired_(std::move(on_expired)) {}
 
-void Deadline::arm(base::Duration limit) {
-  at_ = now() + limit;
+void Deadline::arm(base::Duration limit, const MemoryShare* held_in) {
+  armed_at_ = now();
+  at_ = armed_at_ + limit;
+  held_in_ = held_in;
   if (!is_linked()) watchdog_.armed_.push_back(*this);
 }
 

@@ -11,8 +11,11 @@
 namespace whitewater::net {
 
 inline constexpr base::Duration watchdog_tick = base::milliseconds(100);
+// How long a client may take nothing while others need the memory that it holds.
+inline constexpr base::Duration stall_limit = base::seconds(2);
 
 class Deadline;
+class MemoryShare;
 
 class Watchdog {
  public:
@@ -41,16 +44,21 @@ class Deadline : public Watchdog::Hook {
   Deadline(const Deadline&) = delete;
   Deadline& operator=(const Deadline&) = delete;
 
-  // Replaces an earlier limit. Does not forget that it expired.
-  void arm(base::Duration limit);
+  // Replaces an earlier limit. Does not forget that it expired. `held_in`: the share in which this wait holds memory; while
+  // that is tight, the limit is stall_limit.
+  void arm(base::Duration limit, const MemoryShare* held_in = nullptr);
   void disarm();
   [[nodiscard]] bool has_expired() const { return has_expired_; }
+  [[nodiscard]] bool has_expired_early() const { return has_expired_ && is_early_; }
 
  private:
   friend class Watchdog;
   Watchdog& watchdog_;
   std::function<void()> on_expired_;
   base::Instant at_;
+  base::Instant armed_at_;
+  const MemoryShare* held_in_ = nullptr;
+  bool is_early_ = false;
   bool has_expired_ = false;
 };
 

@@ -35,6 +35,7 @@ api::HealthInput health_of(const Facts& facts) {
   api::HealthInput input;
   input.phase = facts.phase;
   input.is_draining = facts.is_draining;
+  input.overload = facts.overload;
   input.disk_stalled_ms = milliseconds_of(facts.log.oldest_write_age);
   if (!facts.replica) {
     input.phase_text = facts.foreign_data.empty() ? facts.bootstrap.reason : facts.foreign_data;

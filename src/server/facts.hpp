@@ -42,6 +42,7 @@ struct Facts {
   std::int64_t unix_ms = 0;
   api::StartupPhase phase = api::StartupPhase::reading_metadata;
   bool is_draining = false;
+  std::string overload;      // api::HealthInput
   std::string foreign_data;  // why this member does not begin: its data belongs elsewhere
   founding::BootstrapStatus bootstrap;
   std::string discovery_error;  // of the newest question

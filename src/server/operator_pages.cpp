@@ -1,6 +1,7 @@
 #include "server/operator_pages.hpp"
 
 #include "server/calling_command.hpp"
+#include "server/client_memory.hpp"
 #include "server/member_rows.hpp"
 #include "server/own_facts.hpp"
 #include "server/parts.hpp"
@@ -99,6 +100,7 @@ net::Awaitable<api::DoctorInput> OperatorPages::doctor() {
     const Facts own = facts_of(parts_);
     facts.history = history_of(*own.replica, parts_.member->replica.store().size());
   }
+  facts.clients = client_facts(parts_);
   facts.etcd_port = parts_.etcd_port;
   if (parts_.client_tls) facts.certificate = parts_.client_tls->state();
   facts.security = parts_.gate->facts();

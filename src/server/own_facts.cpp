@@ -79,6 +79,7 @@ Facts facts_of(const Parts& parts) {
   facts.unix_ms = unix_ms_now();
   facts.phase = parts.member ? api::StartupPhase::serving : api::StartupPhase::waiting_for_peers;
   facts.is_draining = parts.condition.is_draining;
+  facts.overload = parts.condition.overload;
   facts.foreign_data = parts.condition.foreign_data;
   facts.bootstrap = parts.bootstrap->status();
   facts.discovery_error = parts.search->source().last_known().last_error;

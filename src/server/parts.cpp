@@ -16,6 +16,7 @@ namespace whitewater::server {
 namespace {
 
 constexpr base::Duration wait_for_replicas = base::seconds(5);  // the account may not be allowed to read them
+constexpr std::size_t silent_connection_bytes = 16UL << 10;
 
 // From the kernel's randomness, not from the clock: two copies of one disk may start in the same nanosecond.
 base::RunId random_run() {
@@ -111,6 +112,12 @@ void add_share_metrics(Parts& parts) {
   };
   add("bodies", parts.budget.bodies_bytes, [&parts] { return parts.http->bodies().held_bytes(); });
   add("answers", parts.budget.answers_bytes, [&parts] { return parts.answers.held_bytes(); });
+  add("connections", parts.budget.connections_bytes, [&parts] { return parts.clients.held_bytes(); });
+  add("events", parts.budget.events_bytes, [&parts] { return parts.watch.events_bytes(); });
+  add("recent_changes", parts.budget.recent_changes_bytes, [&parts] { return parts.watch.recent_bytes(); });
+  parts.registry.counter_callback("whitewater_calls_evicted_total",
+                                  "Calls cut off because their client took nothing while others needed the memory.",
+                                  [&parts] { return static_cast<double>(parts.clients.evictions().count); });
 }
 
 void make_metrics(Parts& parts) {
@@ -158,19 +165,25 @@ void make_client_port(Parts& parts) {
   net::HttpServerOptions http;
   http.body_bytes_max = api::http_body_bytes_max;
   http.bodies_bytes_max = parts.budget.bodies_bytes;
+  http.clients = &parts.clients;
   parts.http = std::make_unique<net::HttpServer>(parts.executor, *parts.gateway, parts.watchdog, parts.answers, http);
   parts.grpc = std::make_unique<gateway::GrpcGateway>(services, parts.host, parts.pages, *parts.metrics, parts.watchdog,
                                                       parts.http->bodies());
   parts.http2 = std::make_unique<net::Http2Server>(parts.executor, *parts.grpc, parts.watchdog, parts.http->bodies(),
-                                                   parts.answers);
+                                                   parts.answers, net::Http2ServerOptions{.clients = &parts.clients});
   const auto hosts = discovery::read_small_file(parts.options.hosts_file, discovery::hosts_file_bytes_max);
   net::ListenerOptions listener;
   listener.client_connections_max = parts.options.max_connections;
+  listener.clients = &parts.clients;
   // When a member has ended, its clients come to another one at once, and their first bytes a little later.
-  listener.unsniffed_connections_max =
-      std::max<std::size_t>(listener.unsniffed_connections_max, parts.options.max_connections / 4);
+  listener.unsniffed_connections_max = std::max<std::size_t>(
+      listener.unsniffed_connections_max,
+      std::min(parts.options.max_connections / 4, parts.budget.reserve_bytes / silent_connection_bytes));
   listener.is_probe = [](std::string_view method, std::string_view target) {
-    return api::parse_probe(method, target).has_value();
+    // An operator needs the metrics and `doctor` most when clients have taken every connection.
+    const api::Route route = api::route(method, target, {});
+    return api::parse_probe(method, target).has_value() || std::holds_alternative<api::MetricsPage>(route) ||
+           std::holds_alternative<api::DoctorPage>(route) || target == api::own_row_target;
   };
   set_access(parts, listener);
   parts.listener = std::make_unique<net::Listener>(
@@ -196,6 +209,7 @@ Parts::Parts(net::Executor io, options::ConfigWatch& watched, About started_as, 
       peer_calls(*this),
       pages(*this),
       ending(*this),
+      clients(budget.connections_bytes),
       answers(budget.answers_bytes),
       guard(guard_options(options), host, sink),
       auth(static_cast<unsigned>(options.bcrypt_cost), host),
@@ -206,9 +220,11 @@ Parts::Parts(net::Executor io, options::ConfigWatch& watched, About started_as, 
             {.max_request_bytes = options.max_request_bytes,
              .whole_bytes_max = budget.answer_pairs_bytes,
              .recent_bytes_max = budget.recent_changes_bytes,
+             .events_bytes_max = budget.events_bytes,
              .progress_interval = base::milliseconds(options.watch_progress_interval_ms),
-             .seed = run.value},
-            host, answers),
+             .seed = run.value,
+             .clients = &clients},
+            host),
       lease({base::milliseconds(options.election_timeout_ms), run.value, budget.answers_bytes / 4 * 3}, host),
       turns(tasks, kv, lease, watch),
       lock(turns, kv),

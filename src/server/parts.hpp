@@ -53,6 +53,7 @@ struct Condition {
   std::size_t waiting_for_own_removal = 0;  // requests that are answered when this member is removed
   bool is_orphaned = false;                 // the cluster that it waited to be added to is gone
   std::string foreign_data;                 // why this member does not begin: its data belongs elsewhere
+  std::string overload;                     // api::HealthInput
   std::string returned_disk;                // what happened to it, for the rest of this run
 };
 
@@ -98,6 +99,7 @@ struct Parts {
   runtime::StoreCheck store_check;
   std::unique_ptr<runtime::SnapshotInstaller> snapshot_installer;
 
+  net::ClientShare clients;
   net::MemoryShare answers;  // the memory of answers that are being made or sent
   service::Guard guard;
   std::string root_password;  // until auth has been enabled with it

@@ -1,6 +1,7 @@
 #include "server/startup.hpp"
 
 #include "replica/log_start.hpp"
+#include "server/client_memory.hpp"
 #include "server/introduce.hpp"
 #include "server/log_beginning.hpp"
 #include "server/parts.hpp"
@@ -97,6 +98,7 @@ net::Awaitable<void> serve_member(Parts* parts) {
   tasks.spawn(watch_member(parts));
   if (parts->gate->tls()) tasks.spawn(parts->gate->run());
   if (!parts->root_password.empty()) tasks.spawn(enable_auth(parts));
+  tasks.spawn(watch_overload(parts));
   tasks.spawn(watch_store(parts));
   tasks.spawn(watch_placement(parts));
   co_await member.replica.run();

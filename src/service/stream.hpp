@@ -24,6 +24,11 @@ class Stream {
   // the memory.
   virtual net::Awaitable<void> write(Reply<Response> reply) = 0;
   // One read and one write may wait at the same time, in two tasks of the method.
+
+  // How long the client has taken nothing of the message that is being written.
+  [[nodiscard]] virtual base::Duration stalled_for() const { return base::Duration(0); }
+  // Cuts the client off, also in the middle of a message. A client in this process needs no such thing.
+  virtual void abort() {}
 };
 
 // A method returns when there is nothing more to say; a refusal is what the client is told last.

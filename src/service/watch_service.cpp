@@ -5,6 +5,7 @@
 
 #include "net/event.hpp"
 #include "net/task_group.hpp"
+#include "net/watchdog.hpp"
 #include "service/guard.hpp"
 #include "watch/client_watches.hpp"
 
@@ -15,17 +16,34 @@ namespace {
 constexpr std::size_t message_overhead_bytes = 512UL << 10;
 // Responses that wait for the client before its next request is read.
 constexpr std::size_t waiting_responses_max = 128;
-// A codec that has room takes a response without a break, and other work has to go on.
-constexpr int responses_per_turn = 64;
-constexpr base::Duration memory_look_interval = base::milliseconds(100);
+constexpr int requests_per_turn = 32;
 constexpr base::Duration leader_look_interval = base::milliseconds(500);
+// A stream's own state and coroutines. It includes the first watch, so that a stream that is admitted is of use.
+constexpr std::size_t call_bytes = 5UL << 10;
+constexpr std::size_t included_watch_bytes = 1UL << 10;
+// The more calls wait for room, the less often each of them looks.
+constexpr base::Duration room_look_interval = base::milliseconds(1);
+constexpr base::Duration room_look_interval_per_call = base::microseconds(50);
+constexpr base::Duration stall_look_interval = base::milliseconds(20);
+constexpr std::size_t evictions_per_look = 32;
+// A client that takes a byte now and then does not keep others waiting for longer.
+constexpr base::Duration slow_write_limit = base::seconds(10);
+// New changes never wait for room, and stalled clients may hold on to them. Beyond the bound and the largest event with
+// its previous value, these clients get less patience.
+constexpr std::size_t overdraft_bytes = 8UL << 20;
+constexpr base::Duration overdraft_stall_limit = base::milliseconds(200);
 
-// The changes themselves are shared by all watches.
-std::size_t previous_bytes(const api::WatchResponse& response) {
-  std::size_t bytes = 0;
-  for (const auto& previous : response.previous) bytes += previous ? size_bytes(*previous) : 0;
-  return bytes;
-}
+class Tally {
+ public:
+  Tally(std::size_t& count, std::size_t by) : count_(count), by_(by) { count_ += by_; }
+  ~Tally() { count_ -= by_; }
+  Tally(const Tally&) = delete;
+  Tally& operator=(const Tally&) = delete;
+
+ private:
+  std::size_t& count_;
+  std::size_t by_;
+};
 
 bool may_watch(const api::WatchCreateRequest& request, const kv::Rights& rights) {
   return rights.allows_keys(kv::Access::read, request.key, request.range_end);
@@ -42,47 +60,61 @@ struct WatchService::Call {
   Call(net::Executor executor, WatchService& service, Stream& client, Caller& of)
       : stream(client),
         caller(of),
-        news(executor),
+        news(service.pacer_),
         taken(executor),
-        memory(service.answers_),
+        memory(service.options_.clients, of.origin, net::ClientShare::Use::watches),
         watches(*service.hub_,
                 {.fragment_bytes = service.options_.max_request_bytes + message_overhead_bytes,
                  .whole_bytes = service.options_.whole_bytes_max,
-                 .hold = [this, &service](std::size_t bytes) { return hold(service.answers_, bytes); }},
+                 .hold = [this](std::size_t bytes) { return hold(bytes); }},
                 [this] { news.notify(); }),
         tasks(executor) {}
 
-  bool hold(const net::MemoryShare& answers, std::size_t bytes) {
-    if (bytes > held_bytes && answers.is_full()) return false;
-    memory.hold(bytes);
-    held_bytes = bytes;
-    return true;
+  bool hold(std::size_t watches_bytes) {
+    return memory.try_hold(call_bytes + std::max(watches_bytes, included_watch_bytes));
+  }
+  void cut_off(std::string reason) {
+    end = api::Status{api::GrpcCode::unavailable, std::move(reason)};
+    tasks.cancel();
+    stream.abort();
   }
 
   Stream& stream;
   Caller& caller;
   kv::RecordId auth_version;  // by which the rights to all watches were checked last
-  net::Event news;
+  net::Pacer::Signal news;
   net::Event taken;  // the client has taken a response
-  net::MemoryShare::Part memory;
-  std::size_t held_bytes = 0;  // by the watches
+  net::ClientShare::Part memory;
+  bool is_within_message = false;
   watch::ClientWatches watches;
   StreamEnd end;
   net::TaskGroup tasks;
 };
 
-WatchService::WatchService(net::Executor executor, WatchOptions options, Host& host, net::MemoryShare& answers)
+// A response that its client has yet to take.
+struct WatchService::Write : Hook {
+  explicit Write(Call& of) : call(of) {}
+  Call& call;
+  base::Instant began = net::now();
+};
+
+WatchService::WatchService(net::Executor executor, WatchOptions options, Host& host)
     : executor_(executor),
       options_(options),
       host_(host),
-      answers_(answers),
       rng_(options.seed),
       hub_(std::make_unique<watch::Hub>(
-          watch::HubOptions{.recent_bytes_max = options.recent_bytes_max, .seed = options.seed})) {}
+          watch::HubOptions{.recent_bytes_max = options.recent_bytes_max, .seed = options.seed})),
+      pacer_(executor) {}
 
-WatchService::~WatchService() = default;
+WatchService::~WatchService() {
+  WW_ASSERT(long_writes_ == 0);
+  WW_ASSERT(calls_without_room_ == 0);
+}
 
 const watch::WatchCounts& WatchService::counts() const { return hub_->counts(); }
+std::size_t WatchService::recent_bytes() const { return hub_->recent_bytes(); }
+std::size_t WatchService::events_bytes() const { return hub_->pool().lent_bytes(); }
 
 void WatchService::on_revision(kv::Revision revision) {
   hub_->on_revision(revision);
@@ -91,12 +123,40 @@ void WatchService::on_revision(kv::Revision revision) {
 
 void WatchService::advance() {
   hub_->advance(host_.replica()->store());
+  if (events_bytes() > options_.events_bytes_max + overdraft_bytes) evict(overdraft_stall_limit);
   if (!hub_->has_news()) return;
   is_advance_posted_ = true;
   boost::asio::post(executor_, [this] {
     is_advance_posted_ = false;
     advance();
   });
+}
+
+// Calls that wait with a part hold pieces themselves. So one part at a time is always allowed, or none might ever finish.
+watch::Room WatchService::room() const {
+  const bool has_room = events_bytes() < options_.events_bytes_max;
+  return {.for_piece = has_room, .for_part = has_room || long_writes_ == 0};
+}
+
+void WatchService::evict(base::Duration patience) {
+  const base::Instant now = net::now();
+  if (now - looked_for_stalls_at_ < stall_look_interval) return;
+  looked_for_stalls_at_ = now;
+  std::size_t evicted = 0;
+  for (auto next = writes_.begin(); next != writes_.end() && evicted < evictions_per_look;) {
+    Write& write = *next++;
+    if (write.call.stream.stalled_for() < patience && now - write.began < slow_write_limit) continue;
+    write.unlink();
+    ++evicted;
+    if (options_.clients != nullptr) options_.clients->on_evicted(write.call.caller.origin.get(), now);
+    write.call.cut_off("etcdserver: this stream takes its events too slowly; watch again");
+  }
+}
+
+net::Awaitable<void> WatchService::wait_for_room() {
+  evict(net::stall_limit);
+  const Tally waiting(calls_without_room_, 1);
+  co_await net::sleep_for(room_look_interval + room_look_interval_per_call * static_cast<int>(calls_without_room_));
 }
 
 bool WatchService::has_leader() { return !host_.replica()->node().leader().is_zero(); }
@@ -106,15 +166,26 @@ net::Awaitable<StreamEnd> WatchService::watch(Stream* stream, CallContext* conte
   if (context->requires_leader && !has_leader()) co_return api::to_status(api::Error::no_leader);
   if (host_.guard().waits_for_auth()) co_return refuse_before_auth();
   Call call(executor_, *this, *stream, context->caller);
+  if (!call.hold(0)) co_return api::to_status(api::Error::too_many_requests);
   call.tasks.spawn(read_requests(&call));
   call.tasks.spawn(write_responses(&call));
   call.tasks.spawn(tell_progress(&call));
   if (context->requires_leader) call.tasks.spawn(watch_leader(&call));
-  co_await call.tasks.join();
+  std::exception_ptr failure;
+  try {
+    co_await call.tasks.join();
+  } catch (...) {
+    failure = std::current_exception();
+  }
+  if (call.is_within_message) stream->abort();
+  // This may wait after a cancellation too, because join() has reset it.
+  while (call.watches.remove_some()) co_await boost::asio::post(net::use_awaitable);
+  if (failure) std::rethrow_exception(failure);
   co_return call.end;
 }
 
 net::Awaitable<void> WatchService::read_requests(Call* call) {
+  std::uint64_t count = 0;
   while (const auto request = co_await call->stream.read()) {
     const auto* wanted = std::get_if<api::WatchCreateRequest>(&*request);
     Guard::Refusal refusal;
@@ -128,6 +199,7 @@ net::Awaitable<void> WatchService::read_requests(Call* call) {
       call->watches.on_request(host_.replica()->store(), *request);
     }
     while (call->watches.waiting_count() > waiting_responses_max) co_await call->taken.wait();
+    if (++count % requests_per_turn == 0) co_await boost::asio::post(net::use_awaitable);
   }
 }
 
@@ -139,29 +211,41 @@ bool WatchService::has_lost_rights(Call& call) {
 }
 
 net::Awaitable<void> WatchService::write_responses(Call* call) {
-  for (int count = 1;; ++count) {
-    // Clients that do not take what is on its way to them fill the memory; a revision to read on from takes none.
-    while (answers_.is_full()) co_await net::sleep_for(memory_look_interval);
+  while (true) {
+    co_await call->news.wait();
     if (has_lost_rights(*call)) {
       // On this code clients log in again and resume their watches, each of which is then judged for itself.
       call->end =
           api::Status{api::GrpcCode::unavailable, "etcdserver: the rights of this stream have changed; watch again"};
       co_return call->tasks.cancel();
     }
-    if (auto outgoing = call->watches.take(host_.replica()->store())) {
-      Reply<api::WatchResponse> reply{make_header(host_), std::move(outgoing->response)};
-      reply.header.revision = outgoing->header_revision;
-      net::MemoryShare::Part previous(answers_);
-      previous.hold(previous_bytes(reply.response));
-      co_await call->stream.write(std::move(reply));
-      if (call->taken.has_waiter()) call->taken.notify();
-      if (count % responses_per_turn == 0) co_await boost::asio::post(net::use_awaitable);
-    } else if (call->watches.has_work()) {
-      co_await boost::asio::post(net::use_awaitable);
-    } else {
-      co_await call->news.wait();
+    if (auto outgoing = call->watches.take(host_.replica()->store(), room())) {
+      co_await write(call, std::move(*outgoing));
+    } else if (call->watches.is_broken()) {
+      co_return call->cut_off("etcdserver: a compaction has removed the rest of a response; watch again");
+    } else if (call->watches.lacks_room()) {
+      co_await wait_for_room();
     }
+    if (call->taken.has_waiter()) call->taken.notify();
+    if (call->watches.has_work()) call->news.notify();
   }
+}
+
+net::Awaitable<void> WatchService::write(Call* call, watch::Outgoing outgoing) {
+  Reply<api::WatchResponse> reply{make_header(host_), std::move(outgoing.response)};
+  reply.header.revision = outgoing.header_revision;
+  const bool is_continued = reply.response.later_bytes > 0;
+  {
+    Write write(*call);
+    writes_.push_back(write);
+    const Tally is_long(long_writes_, outgoing.has_taken_room ? 1 : 0);
+    call->is_within_message |= is_continued;
+    co_await call->stream.write(std::move(reply));
+    call->is_within_message = is_continued;
+  }
+  call->watches.on_written();
+  // The room that this write has freed goes to those who wait for it.
+  if (outgoing.has_taken_room && calls_without_room_ > 0) co_await net::sleep_for(room_look_interval);
 }
 
 net::Awaitable<void> WatchService::tell_progress(Call* call) {

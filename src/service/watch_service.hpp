@@ -2,18 +2,22 @@
 // between them and the store going. Owned by the server; reactor thread.
 #pragma once
 
+#include <boost/intrusive/list.hpp>
 #include <cstdint>
 #include <memory>
 
 #include "api/watch.hpp"
 #include "base/rng.hpp"
-#include "net/memory_share.hpp"
+#include "net/client_share.hpp"
+#include "net/pacer.hpp"
 #include "service/host.hpp"
 #include "service/stream.hpp"
 #include "watch/watch_counts.hpp"
 
 namespace whitewater::watch {
 class Hub;
+struct Outgoing;
+struct Room;
 }  // namespace whitewater::watch
 
 namespace whitewater::service {
@@ -22,34 +26,46 @@ struct WatchOptions {
   std::size_t max_request_bytes = 1'572'864;              // KvOptions: responses are cut into fragments by it
   std::size_t whole_bytes_max = 64UL << 20;               // of a response whose client has not asked for fragments
   std::size_t recent_bytes_max = 32UL << 20;              // of recent changes, kept for all watches together
+  std::size_t events_bytes_max = 32UL << 20;              // of other events and previous values on their way to clients
   base::Duration progress_interval = base::seconds(600);  // and up to a tenth more
   base::Duration leader_timeout = base::seconds(3);       // how long a call that requires a leader does without
   std::uint64_t seed = 0;                                 // not to be known by clients
+  net::ClientShare* clients = nullptr;                    // counts streams and watches; outlives the service
 };
 
 class WatchService {
  public:
   using Stream = service::Stream<api::WatchRequest, api::WatchResponse>;
 
-  // `executor` runs no longer than the service lives. `answers` counts what watches hold, beside other answers.
-  WatchService(net::Executor executor, WatchOptions options, Host& host, net::MemoryShare& answers);
+  // `executor` runs no longer than the service lives.
+  WatchService(net::Executor executor, WatchOptions options, Host& host);
   ~WatchService();
   WatchService(const WatchService&) = delete;
   WatchService& operator=(const WatchService&) = delete;
 
   // Goes on when the client sends no more. Ends by itself for want of a leader, where the caller requires one, and when
-  // the caller has lost the right to one of its watches.
+  // the caller has lost the right to one of its watches. A client that stands still is cut off when others need the
+  // memory of its events.
   net::Awaitable<StreamEnd> watch(Stream* stream, CallContext* context);
 
   [[nodiscard]] const watch::WatchCounts& counts() const;
+  [[nodiscard]] std::size_t recent_bytes() const;
+  [[nodiscard]] std::size_t events_bytes() const;
 
   // The replica's store has reached this revision (replica::Effects::revision).
   void on_revision(kv::Revision revision);
 
  private:
   struct Call;
+  struct Write;
+  using Hook = boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
 
   void advance();
+  [[nodiscard]] watch::Room room() const;
+  // Ends the calls whose clients have taken none of their events for `patience`.
+  void evict(base::Duration patience);
+  net::Awaitable<void> wait_for_room();
+  net::Awaitable<void> write(Call* call, watch::Outgoing outgoing);
   [[nodiscard]] bool has_leader();
   [[nodiscard]] bool has_lost_rights(Call& call);
   net::Awaitable<void> read_requests(Call* call);
@@ -60,9 +76,14 @@ class WatchService {
   net::Executor executor_;
   WatchOptions options_;
   Host& host_;
-  net::MemoryShare& answers_;
   base::Rng rng_;
   std::unique_ptr<watch::Hub> hub_;
+  net::Pacer pacer_;
+  boost::intrusive::list<Write, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>>
+      writes_;                   // the oldest first
+  std::size_t long_writes_ = 0;  // of them, those with more than a short message
+  std::size_t calls_without_room_ = 0;
+  base::Instant looked_for_stalls_at_;
   bool is_advance_posted_ = false;
 };
 

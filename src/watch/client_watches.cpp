@@ -10,37 +10,17 @@ namespace whitewater::watch {
 namespace {
 
 constexpr std::int64_t no_watch = -1;  // the id in a refusal, and in the progress of all watches together
-// Events that one piece of work makes of changes: many watches may want the same change.
-constexpr std::size_t piece_events = 10'000;
-// Previous values read for one response without a break.
-constexpr std::size_t lookups_per_take = 500;
-// About what an event takes in protobuf beside its keys and values.
-constexpr std::size_t event_overhead_bytes = 32;
+// A revision is given to the watches one after the other when it has more events for each of them, beyond a piece.
+constexpr std::size_t events_per_watch = 2;
+constexpr std::size_t removals_per_turn = 500;
+// Protobuf's libraries take no message of 2 GiB.
+constexpr std::size_t message_bytes_max = 1UL << 30;
 
 constexpr std::string_view id_taken = "mvcc: duplicate watch ID provided on the WatchStream";
 constexpr std::string_view empty_range = "mvcc: watcher range is empty";
 
 bool is_empty(const kv::KeyRange& range) {
   return !range.is_single() && !range.is_open() && range.end() <= range.begin();
-}
-
-// The pair that the change has replaced or deleted, unless that revision is compacted.
-std::optional<kv::KeyValue> previous_of(const kv::Store& store, const kv::Change& change) {
-  if (!change.is_delete && change.kv.create_revision == change.kv.mod_revision) return std::nullopt;
-  kv::RangeRequest request;
-  request.key = change.kv.key;
-  request.revision = change.kv.mod_revision - 1;
-  kv::RangeResult found = store.range(request);
-  auto* response = std::get_if<kv::RangeResponse>(&found);
-  if (response == nullptr || response->kvs.empty()) return std::nullopt;
-  return std::move(response->kvs.front());
-}
-
-std::size_t event_bytes(const kv::Change& change, const std::optional<kv::KeyValue>& previous) {
-  const auto content_bytes = [](const kv::KeyValue& kv) {
-    return event_overhead_bytes + kv.key.size() + kv.value.size();
-  };
-  return content_bytes(change.kv) + (previous ? content_bytes(*previous) : 0);
 }
 
 }  // namespace
@@ -55,8 +35,18 @@ ClientWatches::ClientWatches(Hub& hub, ClientOptions options, std::function<void
 }
 
 ClientWatches::~ClientWatches() {
-  while (!watches_.empty()) remove(watches_.begin()->second);
+  while (remove_some()) {
+  }
+  WW_ASSERT(watches_bytes_ == 0);
+  hub_.pool().lent_bytes() -= lists_bytes_;
   --hub_.counts().clients;
+}
+
+bool ClientWatches::remove_some() {
+  look_again(in_step_);
+  look_again(in_past_);
+  for (std::size_t i = 0; i < removals_per_turn && !watches_.empty(); ++i) remove(watches_.begin()->second);
+  return !watches_.empty();
 }
 
 void ClientWatches::on_change(kv::Revision revision) {
@@ -91,6 +81,7 @@ void ClientWatches::create(const kv::Store& store, const api::WatchCreateRequest
   }
 
   watch.id = choose_id(request.watch_id);
+  watch.serial = ++last_serial_;
   watch.next = request.start_revision == 0 ? current + 1 : request.start_revision;
   respond(current, {.watch_id = watch.id, .is_created = true});
   if (watch.next < store.compact_revision()) {
@@ -151,7 +142,6 @@ void ClientWatches::add(Watch& watch) {
     }
   }
   in_past_.position = watch.next;
-  in_past_.unfinished.reset();
 }
 
 void ClientWatches::remove(Watch& watch) {
@@ -168,30 +158,42 @@ void ClientWatches::remove(Watch& watch) {
   if (group.look) std::erase(group.look->concerned, &watch);
   if (group.watches.count() == 0) {
     group.position.reset();
-    group.unfinished.reset();
     group.look.reset();
   }
   watches_.erase(watch.id);
 }
 
-void ClientWatches::read_on(const kv::Store& store, Group& group) {
-  if (group.look) return look_on(group);
-  auto read = hub_.read(store, *group.position, &group.unfinished);
-  if (std::holds_alternative<kv::ErrorCode>(read)) {
-    cancel_compacted(store, group);
-  } else if (auto& piece = std::get<std::optional<Piece>>(read)) {
-    group.look.emplace(std::move(*piece));
-    look_on(group);
+bool ClientWatches::read_on(const kv::Store& store, Group& group, bool has_room) {
+  if (!group.look) {
+    auto read = hub_.read(store, *group.position, has_room);
+    auto* piece = std::get_if<std::optional<Piece>>(&read);
+    if (piece == nullptr) {
+      cancel_compacted(store, group);
+    } else if (!*piece) {
+      return false;
+    } else if ((*piece)->is_long) {
+      select_from_long(group, (*piece)->upto);
+    } else {
+      group.look.emplace(std::move(**piece));
+    }
   }
+  if (group.look) look_on(group);
+  return true;
 }
 
 void ClientWatches::look_on(Group& group) {
   Look& look = *group.look;
+  const std::size_t piece_events = options_.piece_events;
   const std::size_t turn_end = look.next + options_.changes_per_turn;
   const std::size_t turn_events = look.events + piece_events;
   for (; look.next < look.piece.changes.size(); ++look.next) {
-    const kv::SharedChange& change = look.piece.changes[look.next];
+    const api::SharedEvent& change = look.piece.changes[look.next];
     if (look.events >= piece_events && change->kv.mod_revision > look.upto) break;
+    if (look.events >= piece_events + events_per_watch * group.watches.count()) {
+      const kv::Revision revision = change->kv.mod_revision;
+      end_look(group, revision - 1);
+      return select_from_long(group, revision);
+    }
     if (look.next == turn_end || look.events >= turn_events) return;
     group.watches.for_each(change->kv.key, [&](Watch& watch) {
       if (!watch.wants(*change)) return;
@@ -201,18 +203,40 @@ void ClientWatches::look_on(Group& group) {
     });
     if (look.events >= piece_events) look.upto = change->kv.mod_revision;
   }
-  std::vector<Watch*> concerned = std::move(look.concerned);
-  const kv::Revision upto = look.upto;
+  end_look(group, look.upto);
+}
+
+void ClientWatches::end_look(Group& group, kv::Revision upto) {
+  std::vector<Watch*> concerned = std::move(group.look->concerned);
   group.look.reset();
   std::sort(concerned.begin(), concerned.end(), [](const Watch* a, const Watch* b) { return a->id < b->id; });
   for (Watch* watch : concerned) {
+    Events events = std::exchange(watch->changes, {});
+    while (!events.empty() && events.back()->kv.mod_revision > upto) events.pop_back();
+    if (events.empty()) continue;
     watch->has_had_events = true;
-    hub_.counts().events += watch->changes.size();
-    respond(upto, {.watch_id = watch->id, .events = std::exchange(watch->changes, {})});
-    waiting_.back().wants_previous = watch->request.prev_kv;
-    waiting_.back().wants_fragments = watch->request.fragment;
+    respond_with_events(*watch, upto, std::move(events));
   }
   group.position = upto + 1;
+}
+
+void ClientWatches::select_from_long(Group& group, kv::Revision revision) {
+  const std::shared_ptr<LongRevision> slices = hub_.long_revision(revision);
+  for (const auto& [id, watch] : watches_) {
+    if (watch.is_in_step != (&group == &in_step_) || watch.next > revision) continue;
+    respond_with_events(watch, revision, {});
+    waiting_.back().selection = std::make_unique<Selection>(Selection{slices, watch.request});
+  }
+  group.position = revision + 1;
+}
+
+void ClientWatches::respond_with_events(const Watch& watch, kv::Revision upto, Events events) {
+  hub_.counts().events += events.size();
+  waiting_events_ += events.size();
+  waiting_.push_back({.outgoing = {upto, {.watch_id = watch.id, .events = std::move(events)}},
+                      .wants_previous = watch.request.prev_kv,
+                      .wants_fragments = watch.request.fragment,
+                      .serial = watch.serial});
 }
 
 // A new watch may want a change that was looked at already.
@@ -274,53 +298,89 @@ void ClientWatches::on_progress_time() {
 
 bool ClientWatches::has_work() const { return !waiting_.empty() || in_step_.position || in_past_.position; }
 
-std::optional<Outgoing> ClientWatches::take(const kv::Store& store) {
+std::optional<Outgoing> ClientWatches::take(const kv::Store& store, Room room) {
+  WW_ASSERT(!is_broken_);
+  lacks_room_ = false;
   if (waiting_.empty()) {
+    WW_ASSERT(waiting_events_ == 0);
     hub_.catch_up(store);
-    if (in_step_.position) read_on(store, in_step_);
+    bool has_read = in_step_.position && read_on(store, in_step_, room.for_piece);
     if (in_step_.position && *in_step_.position > hub_.revision()) in_step_.position.reset();
-    if (in_past_.position) read_on(store, in_past_);
+    has_read |= in_past_.position && read_on(store, in_past_, room.for_piece);
     if (in_past_.position && *in_past_.position > hub_.revision()) join_those_in_step();
     maybe_tell_progress();
+    lacks_room_ = !has_read && waiting_.empty() && has_work();
   }
-  return waiting_.empty() ? std::nullopt : take_waiting(store);
+  std::optional<Outgoing> outgoing = waiting_.empty() ? std::nullopt : take_waiting(store, room.for_part);
+  count_lists(outgoing ? outgoing->response.events.capacity() + outgoing->response.previous.capacity() : 0);
+  return outgoing;
 }
 
-std::optional<Outgoing> ClientWatches::take_waiting(const kv::Store& store) {
+void ClientWatches::count_lists(std::size_t handed_out) {
+  std::size_t count = handed_out + waiting_events_;
+  for (const Group* group : {&in_step_, &in_past_}) {
+    if (group->look) count += group->look->piece.changes.size() + group->look->events;
+  }
+  hub_.pool().lent_bytes() -= std::exchange(lists_bytes_, count * sizeof(api::SharedEvent));
+  hub_.pool().lent_bytes() += lists_bytes_;
+}
+
+std::optional<Outgoing> ClientWatches::take_waiting(const kv::Store& store, bool has_room) {
   Waiting& first = waiting_.front();
-  api::WatchResponse& response = first.outgoing.response;
-  const auto& events = response.events;
-  const std::size_t bytes_max = first.wants_fragments ? options_.fragment_bytes : options_.whole_bytes;
-  for (std::size_t lookups = 0;
-       (first.wants_previous || first.wants_fragments) && first.taken + first.ready < events.size();) {
-    if (lookups == lookups_per_take) return std::nullopt;
-    const kv::Change& change = *events[first.taken + first.ready];
-    std::optional<kv::KeyValue> previous;
-    if (first.wants_previous) {
-      previous = previous_of(store, change);
-      ++lookups;
+  if (!first.wants_previous && !first.wants_fragments && !first.selection) return pop_waiting();
+  if (!delivery_) {
+    const std::size_t whole_bytes = first.wants_previous ? options_.whole_bytes : message_bytes_max;
+    const std::size_t bytes_max = first.wants_fragments ? options_.fragment_bytes : whole_bytes;
+    delivery_.emplace(hub_.pool(), first.outgoing.response.events, first.selection.get(),
+                      DeliveryOptions{first.wants_previous, bytes_max, options_.part_bytes});
+  }
+  Delivery::Step step = delivery_->step(store, has_room);
+  std::optional<Outgoing> outgoing;
+  if (auto* part = std::get_if<api::WatchResponse>(&step)) {
+    if (first.selection) {
+      hub_.counts().events += part->events.size();
+      if (Watch* watch = watch_of(first)) watch->has_had_events = true;
     }
-    const std::size_t bytes = event_bytes(change, previous);
-    if (first.ready > 0 && first.ready_bytes + bytes >= bytes_max) break;
-    if (first.wants_previous) response.previous.push_back(std::move(previous));
-    ++first.ready;
-    first.ready_bytes += bytes;
+    part->watch_id = first.outgoing.response.watch_id;
+    outgoing = {first.outgoing.header_revision, std::move(*part), delivery_->has_taken_room()};
+  } else {
+    const Delivery::Pause pause = std::get<Delivery::Pause>(step);
+    if (pause == Delivery::Pause::compacted) return cancel_waiting(store);
+    lacks_room_ = pause == Delivery::Pause::lacks_room;
+    is_broken_ = pause == Delivery::Pause::broken;
   }
-  const bool is_whole = first.taken == 0 && (first.ready == 0 || first.ready == events.size());
-  if (is_whole) {
-    Outgoing whole = std::move(first.outgoing);
-    waiting_.pop_front();
-    return whole;
+  if (delivery_->is_done()) (void)pop_waiting();
+  return outgoing;
+}
+
+Outgoing ClientWatches::pop_waiting() {
+  delivery_.reset();
+  Outgoing outgoing = std::move(waiting_.front().outgoing);
+  waiting_.pop_front();
+  waiting_events_ -= outgoing.response.events.size();
+  return outgoing;
+}
+
+ClientWatches::Watch* ClientWatches::watch_of(const Waiting& waiting) {
+  const auto found = watches_.find(waiting.outgoing.response.watch_id);
+  return found != watches_.end() && found->second.serial == waiting.serial ? &found->second : nullptr;
+}
+
+// The watch ends in the place of its lost events, before any progress that waits behind them.
+Outgoing ClientWatches::cancel_waiting(const kv::Store& store) {
+  Watch* watch = watch_of(waiting_.front());
+  const std::int64_t id = pop_waiting().response.watch_id;
+  if (watch != nullptr) {
+    remove(*watch);
+  } else {
+    // The client has cancelled it meanwhile, and is told of its end once.
+    const auto answer = std::ranges::find_if(waiting_, [&](const Waiting& one) {
+      return one.outgoing.response.watch_id == id && one.outgoing.response.is_canceled;
+    });
+    WW_ASSERT(answer != waiting_.end());
+    waiting_.erase(answer);
   }
-  Outgoing fragment{first.outgoing.header_revision, {.watch_id = response.watch_id}};
-  const auto begin = events.begin() + static_cast<std::ptrdiff_t>(first.taken);
-  fragment.response.events.assign(begin, begin + static_cast<std::ptrdiff_t>(first.ready));
-  fragment.response.previous = std::exchange(response.previous, {});
-  first.taken += std::exchange(first.ready, 0);
-  first.ready_bytes = 0;
-  fragment.response.is_fragment = first.taken < events.size();
-  if (!fragment.response.is_fragment) waiting_.pop_front();
-  return fragment;
+  return {0, {.watch_id = id, .is_canceled = true, .compact_revision = store.compact_revision()}};
 }
 
 }  // namespace whitewater::watch

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "api/watch.hpp"
+#include "watch/delivery.hpp"
 #include "watch/hub.hpp"
 
 namespace whitewater::watch {
@@ -24,16 +25,25 @@ namespace whitewater::watch {
 struct ClientOptions {
   // A response of a watch that asks for fragments is cut soon after this; etcd's largest request and 512 KiB.
   std::size_t fragment_bytes = 1'572'864 + 512 * 1024;
-  // One of any other watch is cut, too, when it needs so many previous values that they would fill the memory.
+  // One of any other watch is cut, too, when it has previous values and grows beyond this.
   std::size_t whole_bytes = 64UL << 20;
   std::size_t changes_per_turn = 2000;  // that are looked at without a break
+  std::size_t piece_events = 10'000;  // that one piece of work makes of changes: many watches may want the same change
+  std::size_t part_bytes = 256UL << 10;  // of previous values and long revisions, handed to the codec at once
   // Told what the watches take in memory together. False: there is no room for more, and the new watch is refused.
   std::function<bool(std::size_t bytes)> hold = [](std::size_t) { return true; };
+};
+
+// What the memory for events allows now. Short responses of recent changes need no room.
+struct Room {
+  bool for_piece = true;  // of history
+  bool for_part = true;   // of a long message
 };
 
 struct Outgoing {
   kv::Revision header_revision = 0;
   api::WatchResponse response;
+  bool has_taken_room = false;  // Room::for_part
 };
 
 class ClientWatches final : public Follower {
@@ -52,7 +62,15 @@ class ClientWatches final : public Follower {
   void on_progress_time();
 
   // Does a bounded amount of work. Returns a response when there is one.
-  [[nodiscard]] std::optional<Outgoing> take(const kv::Store& store);
+  [[nodiscard]] std::optional<Outgoing> take(const kv::Store& store, Room room = {});
+  // The response of the last take() is in memory no more.
+  void on_written() { count_lists(0); }
+  // The last take() could do nothing for want of room.
+  [[nodiscard]] bool lacks_room() const { return lacks_room_; }
+  // A compaction has removed the rest of a message that has begun. The stream has to be cut off; the client resumes.
+  [[nodiscard]] bool is_broken() const { return is_broken_; }
+  // Before the end of a stream with many watches: removes some without a response. False when none is left.
+  bool remove_some();
   // take() has more to do, although it may have returned nothing.
   [[nodiscard]] bool has_work() const;
   // Responses that wait to be taken. A client that asks for more than it takes is to be read more slowly.
@@ -63,15 +81,16 @@ class ClientWatches final : public Follower {
  private:
   struct Watch {
     std::int64_t id = 0;
+    std::uint64_t serial = 0;         // an id may be used again
     api::WatchCreateRequest request;  // key and range_end as they count
     kv::Revision next = 0;            // wants the changes from here on
     bool is_in_step = false;
-    bool has_had_events = false;            // since the last on_progress_time()
-    std::vector<kv::SharedChange> changes;  // of the piece that is looked at
+    bool has_had_events = false;  // since the last on_progress_time()
+    Events changes;               // of the piece that is looked at
 
-    // The keys are here, in the group and in the hub.
+    // The keys are here, in the group, in the hub and in a response that waits.
     [[nodiscard]] std::size_t size_bytes() const {
-      return 3 * (sizeof(Watch) + request.key.size() + request.range_end.size());
+      return 4 * (sizeof(Watch) + request.key.size() + request.range_end.size());
     }
     [[nodiscard]] kv::KeyRange range() const { return {request.key, request.range_end}; }
     [[nodiscard]] bool wants(const kv::Change& change) const {
@@ -92,7 +111,6 @@ class ClientWatches final : public Follower {
     explicit Group(std::uint64_t seed) : watches(seed) {}
     WatchedRanges<Watch> watches;
     std::optional<kv::Revision> position;  // the next revision to read; none: there is nothing to read
-    std::optional<kv::HistoryRead> unfinished;
     std::optional<Look> look;
   };
   // A response that is made when the client takes it, because a previous value is read from the store.
@@ -100,9 +118,8 @@ class ClientWatches final : public Follower {
     Outgoing outgoing;
     bool wants_previous = false;
     bool wants_fragments = false;
-    std::size_t taken = 0;  // events that went into earlier fragments
-    std::size_t ready = 0;  // events of the next one so far
-    std::size_t ready_bytes = 0;
+    std::unique_ptr<Selection> selection = nullptr;  // takes the place of the events
+    std::uint64_t serial = 0;                        // of its watch
   };
 
   void create(const kv::Store& store, const api::WatchCreateRequest& request);
@@ -112,7 +129,11 @@ class ClientWatches final : public Follower {
   void add(Watch& watch);
   void remove(Watch& watch);
 
-  void read_on(const kv::Store& store, Group& group);
+  // False for want of room.
+  bool read_on(const kv::Store& store, Group& group, bool has_room);
+  void end_look(Group& group, kv::Revision upto);
+  void select_from_long(Group& group, kv::Revision revision);
+  void respond_with_events(const Watch& watch, kv::Revision upto, Events events);
   void look_on(Group& group);
   void look_again(Group& group);
   void cancel_compacted(const kv::Store& store, Group& group);
@@ -121,7 +142,12 @@ class ClientWatches final : public Follower {
   [[nodiscard]] bool is_in_step(const Watch& watch) const;
   [[nodiscard]] bool are_in_step() const;  // all, and there are some
   void maybe_tell_progress();
-  [[nodiscard]] std::optional<Outgoing> take_waiting(const kv::Store& store);
+  [[nodiscard]] std::optional<Outgoing> take_waiting(const kv::Store& store, bool has_room);
+  [[nodiscard]] Outgoing pop_waiting();
+  [[nodiscard]] Outgoing cancel_waiting(const kv::Store& store);
+  // Null when it was cancelled.
+  [[nodiscard]] Watch* watch_of(const Waiting& waiting);
+  void count_lists(std::size_t handed_out);
 
   Hub& hub_;
   ClientOptions options_;
@@ -132,6 +158,12 @@ class ClientWatches final : public Follower {
   Group in_step_;
   Group in_past_;
   std::deque<Waiting> waiting_;
+  std::optional<Delivery> delivery_;  // of the first that waits
+  std::size_t waiting_events_ = 0;
+  std::size_t lists_bytes_ = 0;  // of the pointers to events; counted in the pool
+  std::uint64_t last_serial_ = 0;
+  bool lacks_room_ = false;
+  bool is_broken_ = false;
   bool is_progress_wanted_ = false;
 };
 

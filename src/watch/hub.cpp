@@ -8,15 +8,29 @@
 namespace whitewater::watch {
 namespace {
 
-std::size_t cost_bytes(const kv::SharedChange& change) { return 32 + kv::size_bytes(change->kv); }
+// One revision may have the bytes of so many pieces, so that the largest transaction is not long.
+constexpr int pieces_per_revision_max = 16;
+// What a follower gets at once while memory is short.
+constexpr std::size_t few_changes = 128;
 
 }  // namespace
 
+Hub::~Hub() {
+  forget_all(revision_);
+  WW_ASSERT(counts_.clients == 0);
+  WW_ASSERT(counts_.watches == 0);
+  WW_ASSERT(counts_.behind == 0);
+}
+
+void Hub::forget_oldest() {
+  recent_.front()->count_in(&pool_.lent_bytes());
+  recent_.pop_front();
+}
+
 void Hub::forget_all(kv::Revision upto) {
   WW_ASSERT(upto >= revision_);
-  recent_.clear();
-  recent_bytes_ = 0;
-  reading_.reset();
+  while (!recent_.empty()) forget_oldest();
+  WW_ASSERT(recent_bytes_ == 0);
   revision_ = upto;
   recent_start_ = upto + 1;
 }
@@ -27,49 +41,55 @@ void Hub::catch_up(const kv::Store& store) {
 
 void Hub::advance(const kv::Store& store) {
   if (!has_news()) return;
-  if (!reading_) reading_.emplace(revision_ + 1, told_, options_.piece);
-  if (store.read_on(*reading_)) {
-    // An installed snapshot has skipped more than the history of its store holds. Whoever follows finds out when it
-    // reads on.
+  std::optional<Piece> piece = read_store(store, revision_ + 1, told_);
+  if (!piece || piece->is_long) {
+    // An installed snapshot has skipped more than the history of its store holds, or the revision is too long to keep.
+    // Whoever follows finds out when it reads on.
     const kv::Revision lost = revision_ + 1;
-    forget_all(told_);
+    if (piece) newest_long_ = piece->upto;
+    forget_all(piece ? piece->upto : told_);
     followers_.for_all([&](Follower& follower) { follower.on_change(lost); });
     return;
   }
-  if (!reading_->is_done()) return;
-  const kv::Revision upto = reading_->upto();
-  std::vector<kv::SharedChange> changes = reading_->take_changes();
-  reading_.reset();
-  revision_ = upto;
-  for (const kv::SharedChange& change : changes) {
-    followers_.for_each(change->kv.key, [&](Follower& follower) { follower.on_change(change->kv.mod_revision); });
+  revision_ = piece->upto;
+  for (const api::SharedEvent& change : piece->changes) {
+    followers_.for_each_once(change->kv.key, static_cast<std::uint64_t>(revision_),
+                             [&](Follower& follower) { follower.on_change(change->kv.mod_revision); });
   }
-  keep(std::move(changes));
+  keep(std::move(piece->changes));
 }
 
-void Hub::keep(std::vector<kv::SharedChange> changes) {
-  for (kv::SharedChange& change : changes) {
-    recent_bytes_ += cost_bytes(change);
+std::optional<Piece> Hub::read_store(const kv::Store& store, kv::Revision first, kv::Revision last) {
+  kv::HistoryRead history(first, last, options_.piece);
+  for (int pieces = 0; pieces < pieces_per_revision_max && history.change_count() < options_.piece.changes; ++pieces) {
+    if (store.read_on(history)) return std::nullopt;
+    if (history.is_done()) return Piece{pool_.take_events(history), history.upto()};
+  }
+  return Piece{{}, history.position().main, true};
+}
+
+// The newest revision stays whatever it takes: its followers have not had their turn yet.
+void Hub::keep(Events changes) {
+  for (api::SharedEvent& change : changes) {
+    change->count_in(&recent_bytes_);
     recent_.push_back(std::move(change));
   }
-  while (recent_bytes_ > options_.recent_bytes_max) {
+  while (recent_bytes_ > options_.recent_bytes_max && recent_.front()->kv.mod_revision < revision_) {
     const kv::Revision oldest = recent_.front()->kv.mod_revision;
-    for (; !recent_.empty() && recent_.front()->kv.mod_revision == oldest; recent_.pop_front()) {
-      recent_bytes_ -= cost_bytes(recent_.front());
-    }
+    while (!recent_.empty() && recent_.front()->kv.mod_revision == oldest) forget_oldest();
     recent_start_ = oldest + 1;
   }
 }
 
-Piece Hub::recent_from(kv::Revision first) const {
+Piece Hub::recent_from(kv::Revision first, std::size_t changes_max) const {
   Piece piece;
   std::size_t bytes = 0;
   auto change =
       std::lower_bound(recent_.begin(), recent_.end(), first,
-                       [](const kv::SharedChange& one, kv::Revision wanted) { return one->kv.mod_revision < wanted; });
+                       [](const api::SharedEvent& one, kv::Revision wanted) { return one->kv.mod_revision < wanted; });
   for (; change != recent_.end(); ++change) {
     const kv::Revision revision = (*change)->kv.mod_revision;
-    const bool is_enough = piece.changes.size() >= options_.piece.changes || bytes >= options_.piece.bytes;
+    const bool is_enough = piece.changes.size() >= changes_max || bytes >= options_.piece.bytes;
     if (is_enough && revision != piece.changes.back()->kv.mod_revision) {
       piece.upto = revision - 1;
       return piece;
@@ -81,22 +101,27 @@ Piece Hub::recent_from(kv::Revision first) const {
   return piece;
 }
 
-std::variant<kv::ErrorCode, std::optional<Piece>> Hub::read(const kv::Store& store, kv::Revision first,
-                                                            std::optional<kv::HistoryRead>* unfinished) const {
+std::variant<kv::ErrorCode, std::optional<Piece>> Hub::read(const kv::Store& store, kv::Revision first, bool has_room) {
   WW_ASSERT(first <= revision_);
-  if (!*unfinished) {
-    if (first >= recent_start_) return recent_from(first);
-    unfinished->emplace(first, revision_, options_.piece);
+  if (first >= recent_start_) {
+    Piece piece = recent_from(first, has_room ? options_.piece.changes : 1);
+    if (!has_room && piece.changes.size() > few_changes) return std::nullopt;
+    return piece;
   }
-  kv::HistoryRead& history = **unfinished;
-  if (const auto refusal = store.read_on(history)) {
-    unfinished->reset();
-    return *refusal;
-  }
-  if (!history.is_done()) return std::nullopt;
-  Piece piece{history.take_changes(), history.upto()};
-  unfinished->reset();
+  if (first == newest_long_ && first >= store.history_start()) return Piece{{}, first, true};
+  if (!has_room) return std::nullopt;
+  std::optional<Piece> piece = read_store(store, first, revision_);
+  if (!piece) return kv::ErrorCode::compacted;
   return piece;
+}
+
+std::shared_ptr<LongRevision> Hub::long_revision(kv::Revision revision) {
+  std::erase_if(long_revisions_, [](const auto& one) { return one.second.expired(); });
+  std::weak_ptr<LongRevision>& known = long_revisions_[revision];
+  if (auto held = known.lock()) return held;
+  auto made = std::make_shared<LongRevision>(pool_, revision, options_.piece);
+  known = made;
+  return made;
 }
 
 }  // namespace whitewater::watch

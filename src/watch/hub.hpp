@@ -8,11 +8,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <vector>
 
 #include "kv/history_read.hpp"
 #include "kv/store.hpp"
+#include "watch/long_revision.hpp"
 #include "watch/watch_counts.hpp"
 #include "watch/watched_ranges.hpp"
 
@@ -21,8 +23,8 @@ namespace whitewater::watch {
 class Follower {
  public:
   virtual ~Follower() = default;
-  // A change of this revision is in a range that the follower has asked for; or the changes from here on are gone, as
-  // Hub::read() will say. Called many times for the same revision.
+  // The follower has to read on from this revision: it has a change in a range that the follower has asked for, or is
+  // long, or the changes from here on are gone. Not called for every later change.
   virtual void on_change(kv::Revision revision) = 0;
 };
 
@@ -35,23 +37,22 @@ struct HubOptions {
 
 // The changes of some whole revisions.
 struct Piece {
-  std::vector<kv::SharedChange> changes;
+  Events changes;
   kv::Revision upto = 0;
+  bool is_long = false;  // the revision `upto` has too many changes for a piece; see Hub::long_revision()
 };
 
 class Hub {
  public:
   explicit Hub(HubOptions options) : options_(options), followers_(options.seed) {}
+  ~Hub();
   Hub(const Hub&) = delete;
   Hub& operator=(const Hub&) = delete;
 
   [[nodiscard]] const HubOptions& options() const { return options_; }
 
   // The store has reached `revision`. Nothing is read, and nothing happens while nobody follows.
-  void on_revision(kv::Revision revision) {
-    told_ = revision;
-    if (followers_.count() == 0 && !recent_.empty()) forget_all(revision);
-  }
+  void on_revision(kv::Revision revision) { told_ = revision; }
   [[nodiscard]] bool has_news() const { return followers_.count() > 0 && told_ > revision_; }
   // Reads a piece of what is new, and tells those who want it.
   void advance(const kv::Store& store);
@@ -66,26 +67,39 @@ class Hub {
 
   // From the revision after revision() on. `follower` may follow many ranges, and one range many times.
   void follow(const kv::KeyRange& range, Follower* follower) { followers_.add(range, follower); }
-  void unfollow(const kv::KeyRange& range, Follower* follower) { followers_.remove(range, follower); }
+  void unfollow(const kv::KeyRange& range, Follower* follower) {
+    followers_.remove(range, follower);
+    if (followers_.count() == 0) forget_all(revision_);
+  }
 
-  // The changes from revision `first` on, which is at most revision(). Nothing when one call was not enough: `unfinished`
-  // keeps what was read, for the next one. Errors: compacted.
-  [[nodiscard]] std::variant<kv::ErrorCode, std::optional<Piece>> read(
-      const kv::Store& store, kv::Revision first, std::optional<kv::HistoryRead>* unfinished) const;
+  // The changes from revision `first` on, which is at most revision(). Without room only a few recent changes
+  // are given out, and otherwise nothing. Errors: compacted.
+  [[nodiscard]] std::variant<kv::ErrorCode, std::optional<Piece>> read(const kv::Store& store, kv::Revision first,
+                                                                       bool has_room = true);
+  // The same object for all who ask while somebody holds it.
+  [[nodiscard]] std::shared_ptr<LongRevision> long_revision(kv::Revision revision);
+
+  [[nodiscard]] EventPool& pool() { return pool_; }
+  [[nodiscard]] std::size_t recent_bytes() const { return recent_bytes_; }
 
  private:
-  void keep(std::vector<kv::SharedChange> changes);
+  // Nothing: compacted.
+  [[nodiscard]] std::optional<Piece> read_store(const kv::Store& store, kv::Revision first, kv::Revision last);
+  void keep(Events changes);
+  void forget_oldest();
   void forget_all(kv::Revision upto);
-  [[nodiscard]] Piece recent_from(kv::Revision first) const;
+  [[nodiscard]] Piece recent_from(kv::Revision first, std::size_t changes_max) const;
 
   HubOptions options_;
+  EventPool pool_;
+  std::map<kv::Revision, std::weak_ptr<LongRevision>> long_revisions_;
   WatchedRanges<Follower> followers_;
   WatchCounts counts_;
   kv::Revision told_ = 0;
   kv::Revision revision_ = 0;
-  std::optional<kv::HistoryRead> reading_;  // of what is new
+  kv::Revision newest_long_ = 0;  // spares each follower the read that tells it
   // Every change from recent_start_ to revision_, in order.
-  std::deque<kv::SharedChange> recent_;
+  std::deque<api::SharedEvent> recent_;
   kv::Revision recent_start_ = 1;
   std::size_t recent_bytes_ = 0;
 };

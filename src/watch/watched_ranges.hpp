@@ -55,10 +55,17 @@ class WatchedRanges {
   // Calls visit(Member&) for each time that a member was added with a range that holds `key`.
   template <class Visit>
   void for_each(std::string_view key, const Visit& visit) const {
-    if (const auto place = keys_.find(key); place != keys_.end()) {
-      for (Member* member : place->second) visit(*member);
-    }
-    for_each_below(root_.get(), key, visit);
+    for_each_list(key, [&](const Members& members) {
+      for (Member* member : members) visit(*member);
+    });
+  }
+  // The same, but leaves out the ranges that a call with the same `round` has visited. Rounds count from 1.
+  template <class Visit>
+  void for_each_once(std::string_view key, std::uint64_t round, const Visit& visit) const {
+    for_each_list(key, [&](const Members& members) {
+      if (std::exchange(members.round, round) == round) return;
+      for (Member* member : members) visit(*member);
+    });
   }
   template <class Visit>
   void for_all(const Visit& visit) const {
@@ -69,7 +76,9 @@ class WatchedRanges {
   }
 
  private:
-  using Members = std::vector<Member*>;
+  struct Members : std::vector<Member*> {
+    mutable std::uint64_t round = 0;
+  };
   // Where a range ends. No key is at or behind an open end.
   struct End {
     std::string_view key;
@@ -129,14 +138,8 @@ class WatchedRanges {
   void insert(Tree& tree, const kv::KeyRange& range, Member* member) {
     if (!tree) {
       const End end = end_of(range);
-      tree = std::make_unique<Node>(Node{std::string(range.begin()),
-                                         std::string(end.key),
-                                         end.is_open,
-                                         rng_.next(),
-                                         {member},
-                                         nullptr,
-                                         nullptr,
-                                         nullptr});
+      tree = std::make_unique<Node>(Node{std::string(range.begin()), std::string(end.key), end.is_open, rng_.next(),
+                                         Members{{member}}, nullptr, nullptr, nullptr});
       tree->find_furthest();
       return;
     }
@@ -177,13 +180,17 @@ class WatchedRanges {
   }
 
   template <class Visit>
+  void for_each_list(std::string_view key, const Visit& visit) const {
+    if (const auto place = keys_.find(key); place != keys_.end()) visit(place->second);
+    for_each_below(root_.get(), key, visit);
+  }
+
+  template <class Visit>
   static void for_each_below(const Node* node, std::string_view key, const Visit& visit) {
     if (node == nullptr || !node->furthest->end().is_behind(key)) return;
     for_each_below(node->left.get(), key, visit);
     if (key < node->begin) return;
-    if (node->end().is_behind(key)) {
-      for (Member* member : node->members) visit(*member);
-    }
+    if (node->end().is_behind(key)) visit(node->members);
     for_each_below(node->right.get(), key, visit);
   }
 

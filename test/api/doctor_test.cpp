@@ -496,3 +496,19 @@ TEST_CASE("0013: a history that nobody compacts is told, with the option that me
   nightly.uncompacted_ms = 2 * day_ms;
   CHECK(is_told(nightly));
 }
+
+TEST_CASE("the client that holds most is named, and a member without room for a new client is not ready") {
+  DoctorInput in = ready_member();
+  in.clients.largest = "10.0.0.7 (app)";
+  CHECK(api::diagnose(in).front().severity == Severity::ok);
+  in.clients.evicted = "10.0.0.8";
+  CHECK(api::diagnose(in).front().text.starts_with("a call of 10.0.0.8 was cut off"));
+  in.clients.is_crowded = true;
+  CHECK(api::diagnose(in).front().severity == Severity::warning);
+  CHECK(api::diagnose(in).front().text.ends_with("10.0.0.7 (app)"));
+  CHECK(api::is_ready(in.health));
+  in.health.overload = "clients hold all the memory for connections";
+  CHECK_FALSE(api::is_ready(in.health));
+  CHECK(api::diagnose(in).front().severity == Severity::problem);
+  CHECK(api::diagnose(in).front().text == in.health.overload + "; the largest client is 10.0.0.7 (app)");
+}

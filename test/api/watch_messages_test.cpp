@@ -21,8 +21,8 @@ std::string refused(std::string_view json) {
   return error == nullptr ? "accepted" : error->message;
 }
 
-std::shared_ptr<const api::WatchEvent> event(bool is_delete, kv::KeyValue kv) {
-  return std::make_shared<const api::WatchEvent>(api::WatchEvent{is_delete, std::move(kv)});
+api::SharedEvent event(bool is_delete, kv::KeyValue kv) {
+  return std::make_shared<const api::HeldEvent>(api::WatchEvent{is_delete, std::move(kv)});
 }
 
 }  // namespace
@@ -81,7 +81,7 @@ TEST_CASE("a watch's response prints what is not zero, and a put without its typ
         R"({"kv":{"key":"YQ==","create_revision":"4","mod_revision":"4","version":"1","value":"eA=="}},)"
         R"({"type":"DELETE","kv":{"key":"Yg==","mod_revision":"5"}}]})");
   events.is_fragment = false;
-  events.previous = {std::nullopt, kv::KeyValue{.key = "b", .create_revision = 2, .mod_revision = 2, .version = 1}};
+  events.previous = {nullptr, event(false, {.key = "b", .create_revision = 2, .mod_revision = 2, .version = 1})};
   CHECK(api::encode_response(header, events) ==
         R"({"header":{"revision":"5"},"watch_id":"1","events":[)"
         R"({"kv":{"key":"YQ==","create_revision":"4","mod_revision":"4","version":"1","value":"eA=="}},)"

@@ -307,17 +307,17 @@ void check_events(Choices& choices) {
   api::WatchResponse response;
   response.watch_id = choices.u8();
   response.is_fragment = choices.chance(2);
-  std::string bytes = gateway::watch_head({}, response);
   int count = 0;
   for (; !choices.empty(); ++count) {
     const bool has_previous = choices.chance(2);
-    const api::WatchEvent event{choices.chance(2), draw_pair(choices)};
-    const kv::KeyValue previous = draw_pair(choices);
-    const std::size_t before = bytes.size();
-    gateway::append_watch_event(event, has_previous ? &previous : nullptr, bytes);
-    const std::size_t stated = gateway::watch_event_bytes(event, has_previous ? &previous : nullptr);
-    WW_ASSERT_MSG(bytes.size() - before == stated, "an event has the size that was stated");
+    response.events.push_back(std::make_shared<api::HeldEvent>(api::WatchEvent{choices.chance(2), draw_pair(choices)}));
+    const auto previous = std::make_shared<api::HeldEvent>(api::WatchEvent{false, draw_pair(choices)});
+    response.previous.push_back(has_previous ? previous : nullptr);
   }
+  auto encoded = gateway::protobuf_watch_encoder({}, response);
+  std::string bytes;
+  for (auto more = encoded.encoder.next(); !more.empty(); more = encoded.encoder.next()) bytes += more;
+  WW_ASSERT_MSG(bytes.size() == encoded.size_bytes, "a response has the size that was stated");
   etcdserverpb::WatchResponse message;
   WW_ASSERT(message.ParseFromString(bytes));
   WW_ASSERT(message.events_size() == count);

@@ -48,7 +48,7 @@ class View final : public OperatorView {
 
 struct Rig {
   explicit Rig(net::Executor executor)
-      : watch(executor, {}, host, answers),
+      : watch(executor, {}, host),
         tasks(executor),
         metrics(registry, {}, [] { return api::ServerSnapshot{}; }),
         gateway({kv, cluster, maintenance, watch, lease, lock, election, auth}, host, view, metrics, watchdog, bodies),

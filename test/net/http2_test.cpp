@@ -72,7 +72,7 @@ TEST_CASE("an HTTP/2 request gets its answer, with trailing fields, whatever its
   });
 }
 
-TEST_CASE("every received byte returns to the connection's window, whatever becomes of its stream") {
+TEST_CASE("S80: every received byte returns to the connection's window, whatever becomes of its stream") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     constexpr std::int32_t window_bytes = 65535;
     for (const std::string fate : {"/echo", "/refuse", "/forget", "/wait", "/late", "no memory", "unread"}) {

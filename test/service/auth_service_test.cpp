@@ -18,7 +18,7 @@ using api::AuthMethod;
 const std::string denied = "etcdserver: permission denied";
 
 struct Guarded {
-  explicit Guarded(net::Executor executor) : tasks(executor), watch(executor, {}, host, answers) {
+  explicit Guarded(net::Executor executor) : tasks(executor), watch(executor, {}, host) {
     host.solo->on_revision = [this](kv::Revision revision) { watch.on_revision(revision); };
   }
   net::Awaitable<Caller> log_in(std::string name) {

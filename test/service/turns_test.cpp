@@ -12,7 +12,7 @@ using net::fixture::eventually;
 using net::fixture::run_on_reactor;
 
 struct Queue {
-  explicit Queue(net::Executor executor) : watch(executor, {}, host, answers), tasks(executor), clients(executor) {
+  explicit Queue(net::Executor executor) : watch(executor, {}, host), tasks(executor), clients(executor) {
     host.solo->on_revision = [this](kv::Revision revision) { watch.on_revision(revision); };
   }
 

@@ -7,6 +7,7 @@
 #include "kv/command_codec.hpp"
 #include "net/reactor_fixture.hpp"
 #include "service/solo_host.hpp"
+#include "watch/joined_parts.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -34,7 +35,7 @@ std::string show(const Reply<api::WatchResponse>& reply) {
     out += i == 0 ? ": " : ", ";
     const api::WatchEvent& event = *response.events[i];
     out += event.is_delete ? event.kv.key + " deleted" : show(event.kv);
-    if (i < response.previous.size() && response.previous[i]) out += " before " + show(*response.previous[i]);
+    if (i < response.previous.size() && response.previous[i]) out += " before " + show(response.previous[i]->kv);
   }
   return out;
 }
@@ -84,12 +85,14 @@ class FakeStream final : public WatchService::Stream {
     while (is_slow_) co_await taking_.wait();
     CHECK(reply.header.cluster_id == 0xc1);
     CHECK(reply.header.member_id == 1);
-    lines_.push_back(show(reply));
+    if (parts_.add(reply.response)) lines_.push_back(show(reply));
   }
+  [[nodiscard]] base::Duration stalled_for() const override { return base::seconds(is_slow_ ? 60 : 0); }
 
  private:
   std::deque<api::WatchRequest> requests_;
   std::deque<std::string> lines_;
+  watch::test::JoinedParts parts_;
   net::Event sent_;
   net::Event taking_;
   bool is_half_closed_ = false;
@@ -99,7 +102,7 @@ class FakeStream final : public WatchService::Stream {
 class Watching {
  public:
   explicit Watching(net::Executor executor, WatchOptions options = {})
-      : service(executor, options, host, answers), client(executor), tasks_(executor) {
+      : service(executor, counted(options), host), client(executor), tasks_(executor) {
     host.solo->on_revision = [this](kv::Revision revision) { service.on_revision(revision); };
   }
   void begin() { tasks_.spawn(call(&client)); }
@@ -129,7 +132,7 @@ class Watching {
   net::Awaitable<void> compact(kv::Revision revision) { co_await apply(kv::CompactionRequest{.revision = revision}); }
 
   test::SoloHost host;
-  net::MemoryShare answers{1UL << 20};
+  net::ClientShare clients{1UL << 20};
   WatchService service;
   FakeStream client;
   StreamEnd end;
@@ -137,6 +140,11 @@ class Watching {
   bool requires_leader = false;
 
  private:
+  WatchOptions counted(WatchOptions options) {
+    options.clients = &clients;
+    return options;
+  }
+
   net::TaskGroup tasks_;
 };
 
@@ -327,7 +335,7 @@ TEST_CASE("S64: previous values that would fill the memory are cut into fragment
           "0 fragment @5: a deleted before a=" + large + ", b deleted before b=" + large);
     CHECK(co_await watching.client.line() == "0 @5: c deleted before c=" + large);
     CHECK(co_await watching.client.line() == "1 @5: a deleted, b deleted, c deleted");
-    CHECK(watching.answers.held_bytes() < large.size());
+    CHECK(watching.service.events_bytes() == 0);
     co_await watching.stop();
   });
 }
@@ -453,22 +461,51 @@ TEST_CASE("a stream that requires a leader ends when there has been none for a w
   });
 }
 
-TEST_CASE("what watches take is counted, and where memory is short new ones are refused and none is told anything") {
+TEST_CASE("what watches take is counted, and where memory is short new ones are refused and the others go on") {
   run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     Watching watching(executor);
     watching.begin();
     watching.client.send(WatchCreateRequest{.key = std::string(100'000, 'a')});
     CHECK(co_await watching.client.line() == "0 created @1");
-    CHECK(watching.answers.held_bytes() > 300'000);
+    CHECK(watching.clients.held_bytes() > 300'000);
     watching.client.send(WatchCreateRequest{.key = std::string(300'000, 'b')});
     watching.client.send(WatchCreateRequest{.key = "c"});
-    CHECK(co_await watching.client.is_silent());
-    watching.client.send(WatchCancelRequest{1});
-    CHECK(co_await watching.client.lines(3) ==
-          "1 created @1\n-1 created canceled @1 etcdserver: too many requests\n1 canceled @1");
-    CHECK(watching.answers.held_bytes() < 400'000);
+    CHECK(co_await watching.client.lines(2) == "-1 created canceled @1 etcdserver: too many requests\n1 created @1");
+    co_await watching.put("c", "x");
+    CHECK(co_await watching.client.line() == "1 @2: c=x");
+    watching.client.send(WatchCancelRequest{0});
+    CHECK(co_await watching.client.line() == "0 canceled @2");
+    CHECK(watching.clients.held_bytes() < 20'000);
     co_await watching.stop();
-    CHECK(watching.answers.held_bytes() == 0);
+    CHECK(watching.clients.held_bytes() == 0);
+  });
+}
+
+TEST_CASE("S81: a paused watcher is cut off when another needs the memory of its events, and not before") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Watching watching(executor, {.recent_bytes_max = 1000, .events_bytes_max = 100'000});
+    FakeStream paused(executor);
+    watching.begin();
+    watching.spawn(watching.call(&paused));
+    const std::string large(100'000, 'x');
+    for (const char* key : {"a", "b"}) co_await watching.put(key, large);
+    paused.send(WatchCreateRequest{.key = "a", .prev_kv = true});
+    watching.client.send(WatchCreateRequest{.key = "b", .range_end = "z", .prev_kv = true});
+    co_await paused.line();
+    co_await watching.client.line();
+    paused.set_slow(true);
+    co_await watching.erase("a");
+    CHECK(co_await eventually([&] { return watching.service.events_bytes() > large.size(); }));
+    co_await watching.put("c", "small");
+    CHECK(co_await watching.client.line() == "0 @5: c=small");
+    CHECK_FALSE(watching.has_ended);
+    co_await watching.erase("b");
+    CHECK((co_await watching.client.line() == "0 @6: b deleted before b=" + large));
+    CHECK(co_await eventually([&] { return watching.has_ended; }));
+    CHECK(watching.end.error().code == api::GrpcCode::unavailable);
+    CHECK(watching.clients.evictions().count == 1);
+    CHECK(watching.service.events_bytes() == 0);
+    co_await watching.stop();
   });
 }
 

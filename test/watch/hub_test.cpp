@@ -2,6 +2,7 @@
 #include "watch/hub.hpp"
 
 #include "kv/store_harness.hpp"
+#include "watch/client_watches.hpp"
 
 namespace whitewater::watch {
 namespace {
@@ -47,8 +48,7 @@ TEST_CASE("recent changes are shared, and older ones come from the store") {
   for (int i = 0; i < 100; ++i) harness.put("a", std::to_string(i));
   advance(hub, harness.store());
   const auto change_at = [&](kv::Revision revision) {
-    std::optional<kv::HistoryRead> unfinished;
-    auto read = hub.read(harness.store(), revision, &unfinished);
+    auto read = hub.read(harness.store(), revision);
     auto& piece = std::get<std::optional<Piece>>(read);
     REQUIRE(piece);
     CHECK(piece->upto == 101);
@@ -56,8 +56,10 @@ TEST_CASE("recent changes are shared, and older ones come from the store") {
     return piece->changes.front();
   };
   CHECK(change_at(101) == change_at(101));
-  CHECK(change_at(2) != change_at(2));
-  CHECK(*change_at(2) == *change_at(2));
+  CHECK(change_at(101).use_count() == 2);
+  CHECK(change_at(2).use_count() == 1);
+  CHECK(change_at(2) == change_at(2));
+  CHECK(hub.pool().lent_bytes() == 0);
 }
 
 TEST_CASE("followers are told of a gap in the history, which they find when they read") {
@@ -72,8 +74,54 @@ TEST_CASE("followers are told of a gap in the history, which they find when they
   advance(hub, other.store());
   CHECK(hub.revision() == 11);
   REQUIRE(told.revisions == std::vector<kv::Revision>{1});
-  std::optional<kv::HistoryRead> unfinished;
-  CHECK(std::get<kv::ErrorCode>(hub.read(other.store(), 1, &unfinished)) == kv::ErrorCode::compacted);
+  CHECK(std::get<kv::ErrorCode>(hub.read(other.store(), 1)) == kv::ErrorCode::compacted);
+}
+
+TEST_CASE("S81: a long revision is one message for each watch, and only a few slices of it are in memory") {
+  kv::test::StoreHarness harness;
+  constexpr std::size_t key_count = 5000;
+  // Keys that differ only behind what the bounds of a slice keep, and keys that differ before.
+  const auto key_of = [](std::size_t i) { return std::string(i % 2 == 0 ? 1 : 300, 'k') + std::to_string(i); };
+  for (std::size_t i = 0; i < key_count; ++i) harness.put(key_of(i), std::string(1000, 'v'));
+  Hub hub({.piece = {.changes = 50}});
+  ClientWatches watches(hub, {.part_bytes = 20'000}, [] {});
+  watches.on_request(harness.store(), api::WatchCreateRequest{.key = "k", .range_end = "l", .prev_kv = true});
+  for (const std::string& key : {key_of(2000), key_of(2001), std::string("other")}) {
+    watches.on_request(harness.store(), api::WatchCreateRequest{.key = key});
+  }
+  harness.erase("k", "l");
+  advance(hub, harness.store());
+  std::vector<std::size_t> events(4);
+  std::size_t messages = 0;
+  std::size_t peak_bytes = 0;
+  for (int step = 0; step < 10'000 && watches.has_work(); ++step) {
+    const auto outgoing = watches.take(harness.store());
+    peak_bytes = std::max(peak_bytes, hub.pool().lent_bytes() + hub.recent_bytes());
+    if (!outgoing || outgoing->response.is_created) continue;
+    events.at(static_cast<std::size_t>(outgoing->response.watch_id)) += outgoing->response.events.size();
+    messages += outgoing->response.is_continuation ? 0 : 1;
+  }
+  CHECK(events == std::vector<std::size_t>{key_count, 1, 1, 0});
+  CHECK(messages == 3);
+  CHECK(peak_bytes < 300'000);
+  watches.on_written();
+  CHECK(hub.pool().lent_bytes() == 0);
+}
+
+TEST_CASE("S81: many watches of one stream do not each hold a list of a revision's events") {
+  kv::test::StoreHarness harness;
+  for (int i = 0; i < 500; ++i) harness.put("k" + std::to_string(i), "v");
+  Hub hub({});
+  ClientWatches watches(hub, {}, [] {});
+  for (int i = 0; i < 500; ++i)
+    watches.on_request(harness.store(), api::WatchCreateRequest{.key = "k", .range_end = "l"});
+  harness.erase("k", "l");
+  advance(hub, harness.store());
+  for (int step = 0; step < 10'000 && watches.has_work(); ++step) {
+    (void)watches.take(harness.store());
+    REQUIRE(hub.pool().lent_bytes() < 300'000);
+  }
+  CHECK(hub.counts().events == 250'000);
 }
 
 }  // namespace

@@ -120,7 +120,9 @@ void CheckedClient::check_events(Watch& watch, const Outgoing& outgoing, kv::Rev
     if (response.events[i]->kv.mod_revision == last) ++in_last;
     // The value before may be compacted by the time at which the client takes the event.
     const bool is_kept = last - 1 >= compacted && response.events[i]->kv.mod_revision - 1 >= compacted;
-    if (watch.request.prev_kv && (is_kept || response.previous[i])) REQUIRE(response.previous[i] == expected->previous);
+    if (watch.request.prev_kv && (is_kept || response.previous[i])) {
+      REQUIRE((response.previous[i] ? std::optional(response.previous[i]->kv) : std::nullopt) == expected->previous);
+    }
   }
   counts_.events += static_cast<int>(response.events.size());
   if (response.is_fragment) {

@@ -2,6 +2,7 @@
 // the store of another one.
 #include "base/rng.hpp"
 #include "kv/store_harness.hpp"
+#include "watch/joined_parts.hpp"
 #include "watch/model.hpp"
 
 namespace whitewater::watch::test {
@@ -13,19 +14,26 @@ std::string key_of(std::uint64_t number) { return std::string("k") + static_cast
 
 struct Client {
   Client(Hub& hub, const History& history, std::uint64_t speed_of_client)
-      : watches(hub, {.fragment_bytes = 150, .changes_per_turn = 2}, [this] { is_woken = true; }),
+      : watches(hub,
+                {.fragment_bytes = 150,
+                 .changes_per_turn = 2,
+                 .piece_events = speed_of_client == 5 ? 1UL : 10'000UL,
+                 .part_bytes = 200},
+                [this] { is_woken = true; }),
         checked(history),
         speed(speed_of_client) {}
 
   ClientWatches watches;
   CheckedClient checked;
+  JoinedParts parts;
   std::uint64_t speed;  // takes in ten steps
   bool is_woken = false;
 };
 
 class Run {
  public:
-  explicit Run(std::uint64_t seed) : rng_(seed), hub_({.recent_bytes_max = 2000, .piece = {5, 1000}, .seed = seed}) {
+  explicit Run(std::uint64_t seed)
+      : rng_(seed), hub_({.recent_bytes_max = 2000, .piece = {seed % 2 == 0 ? 5UL : 2UL, 1000}, .seed = seed}) {
     for (const std::uint64_t speed : {10, 10, 5, 1, 1}) connect(speed);
   }
 
@@ -54,27 +62,28 @@ class Run {
     }
     if (rng_.chance(1, 200)) compact();
     if (rng_.chance(1, 300)) install_snapshot();
-    if (rng_.chance(1, 200)) reconnect();
+    if (rng_.chance(1, 200)) reconnect(clients_[rng_.in_range(0, clients_.size() - 1)]);
     for (auto& client : clients_) {
-      if (rng_.chance(client->speed, 10)) take(*client);
+      if (rng_.chance(client->speed, 10)) take(client);
     }
   }
   void finish() {
     follow_log(log_.size());
     while (hub_.has_news()) hub_.advance(*store_);
     for (auto& client : clients_) {
-      while (client->watches.has_work()) take(*client);
+      while (client->watches.has_work()) take(client);
       client->checked.check_complete(store_->current_revision());
       add(client->checked.counts());
     }
   }
   CheckedClient::Counts total;
   int snapshots = 0;
+  int continuations = 0;
+  int broken = 0;
 
  private:
   void connect(std::uint64_t speed) { clients_.push_back(std::make_unique<Client>(hub_, history_, speed)); }
-  void reconnect() {
-    auto& client = clients_[rng_.in_range(0, clients_.size() - 1)];
+  void reconnect(std::unique_ptr<Client>& client) {
     add(client->checked.counts());
     client = std::make_unique<Client>(hub_, history_, client->speed);
   }
@@ -162,9 +171,15 @@ class Run {
     return watch;
   }
 
-  void take(Client& client) {
-    const auto outgoing = client.watches.take(*store_);
-    if (outgoing) client.checked.on_response(*outgoing, store_->compact_revision());
+  void take(std::unique_ptr<Client>& client) {
+    auto outgoing = client->watches.take(*store_, {rng_.chance(9, 10), rng_.chance(9, 10)});
+    if (client->watches.is_broken()) {
+      ++broken;
+      return reconnect(client);
+    }
+    if (!outgoing) return;
+    continuations += outgoing->response.is_continuation ? 1 : 0;
+    if (client->parts.add(outgoing->response)) client->checked.on_response(*outgoing, store_->compact_revision());
   }
 
   base::Rng rng_;
@@ -181,7 +196,9 @@ TEST_CASE(
     "random watches see every change once, in order, in whole revisions, over compactions and other stores (S54)") {
   CheckedClient::Counts total;
   int snapshots = 0;
-  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+  int continuations = 0;
+  int broken = 0;
+  for (std::uint64_t seed = 1; seed <= 64; ++seed) {
     INFO("seed " << seed);
     Run run(seed);
     for (int step = 0; step < 4000; ++step) run.step();
@@ -191,6 +208,8 @@ TEST_CASE(
     total.compacted += run.total.compacted;
     total.progress += run.total.progress;
     snapshots += run.snapshots;
+    continuations += run.continuations;
+    broken += run.broken;
   }
   // The histories have reached what they are for.
   CHECK(total.events > 100'000);
@@ -198,6 +217,8 @@ TEST_CASE(
   CHECK(total.compacted > 100);
   CHECK(total.progress > 1000);
   CHECK(snapshots > 100);
+  CHECK(continuations > 1000);
+  CHECK(broken > 0);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "net/http/message.hpp"
+#include "net/memory_share.hpp"
 #include "net/reactor.hpp"
 
 namespace whitewater::net {
@@ -25,6 +26,12 @@ class HttpBodyWriter {
   [[nodiscard]] virtual HttpResponse* unsent_head() = 0;
   // The request's body takes no memory any more. Until then it counts among the requests that are being handled.
   virtual void on_request_released() = 0;
+  // Closes the connection, also in the middle of a part, and cancels write_to().
+  virtual void abort() = 0;
+  // How long the part that is being written has waited for the client.
+  [[nodiscard]] virtual base::Duration stalled_for() const = 0;
+  // Counts the parts, and whatever else the body holds.
+  [[nodiscard]] virtual MemoryShare& answers() = 0;
 };
 
 class HttpBody {

@@ -21,7 +21,8 @@ namespace {
 
 // A part up to here is copied behind its head, so that both leave in one buffer.
 constexpr std::size_t joined_part_bytes_max = 16UL << 10;
-constexpr std::size_t kept_part_bytes_max = 64UL << 10;
+// The coroutines and buffers of an answer in parts.
+constexpr std::size_t parted_answer_bytes = 6UL << 10;
 // Unread bytes up to here are the connection's own buffer, which an idle connection has too.
 constexpr std::size_t free_unread_bytes = 4UL << 10;
 constexpr base::Duration look_interval = base::milliseconds(100);
@@ -162,8 +163,10 @@ Awaitable<bool> PartedAnswer::send(std::string part, bool is_last) {
   const std::array<asio::const_buffer, 4> buffers = {asio::buffer(out_), asio::buffer(part), asio::buffer(tail),
                                                      asio::buffer(end)};
   if (asio::buffer_size(buffers) == 0) co_return true;
-  place_.deadline.arm(is_stopped_ ? std::min(options_.end_timeout, options_.write_timeout) : options_.write_timeout);
+  place_.deadline.arm(is_stopped_ ? std::min(options_.end_timeout, options_.write_timeout) : options_.write_timeout,
+                      &place_.answers);
   is_writing_ = true;
+  write_began_ = now();
   // The body's coroutine may be cancelled while the answer goes on, and a chunk that is cut would make the client take
   // what follows for the rest of it. So the deadline and the connection's end alone end its writes.
   const auto uncancelled = asio::bind_cancellation_slot(asio::cancellation_slot(), as_result);
@@ -172,7 +175,8 @@ Awaitable<bool> PartedAnswer::send(std::string part, bool is_last) {
   is_writing_ = false;
   place_.deadline.disarm();
   place_.sent_bytes += size;
-  if (out_.capacity() > kept_part_bytes_max) std::string().swap(out_);
+  place_.buffers.trim(out_);
+  place_.buffers.count(parted_answer_bytes + place_.unread.capacity() + out_.capacity());
   if (!error && !place_.deadline.has_expired()) co_return true;
   lose_client();
   co_return false;

@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "net/buffer_account.hpp"
 #include "net/http/body.hpp"
 #include "net/memory_share.hpp"
 #include "net/read_buffer.hpp"
@@ -19,6 +20,7 @@ struct PartedAnswerPlace {
   Stream& stream;
   ReadBuffer& unread;  // of the next requests
   Deadline& deadline;
+  BufferAccount& buffers;
   MemoryShare& answers;
   MemoryShare& requests;
   MemoryShare::Part& request;  // the body of the request that is answered
@@ -46,6 +48,11 @@ class PartedAnswer final : public HttpBodyWriter {
   void end(std::string last_part) override;
   [[nodiscard]] HttpResponse* unsent_head() override { return is_head_sent_ ? nullptr : &response_; }
   void on_request_released() override { place_.request.hold(0); }
+  void abort() override { lose_client(); }
+  [[nodiscard]] base::Duration stalled_for() const override {
+    return is_writing_ ? now() - write_began_ : base::Duration(0);
+  }
+  [[nodiscard]] MemoryShare& answers() override { return place_.answers; }
 
  private:
   struct EndGuard;
@@ -66,6 +73,7 @@ class PartedAnswer final : public HttpBodyWriter {
   MemoryShare::Part unread_memory_;
   std::string out_;
   std::string last_part_;
+  base::Instant write_began_;
   bool is_head_sent_ = false;
   bool is_writing_ = false;
   bool is_over_ = false;  // nothing more comes from the body's coroutine

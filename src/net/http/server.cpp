@@ -21,8 +21,6 @@ constexpr std::size_t read_bytes_initial = 4UL << 10;
 constexpr std::size_t read_bytes_slack = 4UL << 10;
 // A body up to here is copied behind its header, so that both leave in one buffer.
 constexpr std::size_t joined_body_bytes_max = 16UL << 10;
-// What a connection keeps between requests; a larger block is given back.
-constexpr std::size_t kept_bytes_max = 64UL << 10;
 constexpr std::string_view continue_line = "HTTP/1.1 100 Continue\r\n\r\n";
 
 HttpResponse plain_response(unsigned status, std::string text) {
@@ -46,12 +44,16 @@ class HttpServer::Session : public HttpServer::Hook {
         is_local_(is_local) {
     set_stream_options(stream_.socket());
     buffer_.append(head);
+    buffers_.count(buffer_.capacity());
     ++server_.counters_.connections;
     ++server_.counters_.open_connections;
   }
   ~Session() {
     --server_.counters_.open_connections;
     if (deadline_.has_expired()) ++server_.counters_.timeouts;
+    if (deadline_.has_expired_early() && server_.options_.clients != nullptr) {
+      server_.options_.clients->on_evicted(stream_.origin().get(), now());
+    }
     unlink();
     server_.session_ended_.notify();
   }
@@ -85,6 +87,7 @@ class HttpServer::Session : public HttpServer::Hook {
   std::optional<HttpRequestParser> parser_;
   std::string out_;
   MemoryShare::Part memory_{server_.bodies_};
+  BufferAccount buffers_{server_.options_.clients, stream_};
   PartedAnswer* parts_ = nullptr;  // the one that is being written
   bool is_idle_ = false;
   bool is_header_seen_ = false;
@@ -101,7 +104,11 @@ HttpServer::HttpServer(Executor executor, HttpHandler& handler, Watchdog& watchd
       answers_(answers),
       session_ended_(executor) {}
 
-HttpServer::~HttpServer() { WW_ASSERT_MSG(sessions_.empty(), "the server outlives its connections"); }
+HttpServer::~HttpServer() {
+  WW_ASSERT_MSG(sessions_.empty(), "the server outlives its connections");
+  WW_ASSERT(counters_.open_connections == 0);
+  WW_ASSERT(counters_.running_requests == 0);
+}
 
 Awaitable<void> HttpServer::serve(Stream stream, std::string head) {
   Session session(*this, std::move(stream), head, false);
@@ -185,6 +192,7 @@ Awaitable<HttpServer::Session::Got> HttpServer::Session::read_request() {
 
 Awaitable<bool> HttpServer::Session::read_more() {
   const auto room = buffer_.prepare();
+  buffers_.count(buffer_.capacity() + out_.capacity());
   const auto [error, size] = co_await stream_.async_read_some(asio::buffer(room.data(), room.size()), as_result);
   if (error || deadline_.has_expired()) co_return false;
   buffer_.commit(size);
@@ -279,7 +287,7 @@ Awaitable<bool> HttpServer::Session::respond(HttpResponse response, bool keep_al
   const bool has_body = !is_head_ && !is_bodiless(response.status);
   const bool is_joined = has_body && response.body.size() <= joined_body_bytes_max;
   if (is_joined) out_.append(response.body);
-  deadline_.arm(server_.options_.write_timeout);
+  deadline_.arm(server_.options_.write_timeout, &server_.answers_);
   error_code failure;
   std::size_t sent_bytes = 0;
   if (!has_body || is_joined) {
@@ -293,7 +301,7 @@ Awaitable<bool> HttpServer::Session::respond(HttpResponse response, bool keep_al
     sent_bytes = size;
   }
   server_.counters_.sent_bytes += sent_bytes;
-  if (out_.capacity() > kept_bytes_max) std::string().swap(out_);
+  buffers_.trim(out_);
   co_return !failure && !deadline_.has_expired();
 }
 
@@ -304,6 +312,7 @@ Awaitable<bool> HttpServer::Session::respond_in_parts(HttpResponse response, boo
   PartedAnswer answer({.stream = stream_,
                        .unread = buffer_,
                        .deadline = deadline_,
+                       .buffers = buffers_,
                        .answers = server_.answers_,
                        .requests = server_.bodies_,
                        .request = memory_,

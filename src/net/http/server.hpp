@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "base/log_line.hpp"
+#include "net/client_share.hpp"
 #include "net/event.hpp"
 #include "net/http/message.hpp"
 #include "net/memory_share.hpp"
@@ -35,6 +36,7 @@ struct HttpServerOptions {
   // A refused body is read and thrown away up to here, so that the client sees the answer instead of a reset.
   std::size_t discard_bytes_max = 16UL << 20;
   base::Duration discard_timeout = base::seconds(2);
+  ClientShare* clients = nullptr;  // counts the buffers of connections
 };
 
 struct HttpServerCounters {

@@ -1,8 +1,8 @@
 #include "net/http2/connection.hpp"
 
 #include <array>
+#include <boost/asio/post.hpp>
 #include <boost/asio/write.hpp>
-#include <cstring>
 
 #include "base/assert.hpp"
 #include "net/socket_util.hpp"
@@ -13,6 +13,16 @@ namespace {
 constexpr std::size_t read_bytes_min = 4UL << 10;
 constexpr std::size_t read_bytes_max = 64UL << 10;
 constexpr std::size_t write_bytes_max = 64UL << 10;
+constexpr std::size_t write_bytes_min = 4UL << 10;  // while memory is short
+// Handlers that one connection starts or cancels without a break. Input is parsed in steps to keep to that.
+constexpr std::size_t handlers_per_turn = 64;
+constexpr std::size_t parse_step_bytes = 2UL << 10;
+// A client that does not take its refusals is not read.
+constexpr std::size_t refused_streams_max = 128;
+constexpr base::Duration refused_pause = base::milliseconds(5);
+// A stream without its head and its buffers: nghttp2's state, ours, and the coroutines of a handler.
+constexpr std::size_t stream_bytes = 8UL << 10;
+constexpr base::Duration stall_look_interval = base::milliseconds(200);
 constexpr std::uint64_t resets_burst = 10'000;
 constexpr std::uint64_t resets_per_second = 1'000;
 constexpr std::int32_t frame_bytes_max = 16 << 10;  // the default of the protocol, which the settings keep
@@ -68,6 +78,7 @@ struct Http2Connection::Callbacks {
     place->place_ = place;
     nghttp2_session_set_stream_user_data(session, id, &*place);
     ++self.server_.counters_.open_streams;
+    ++self.stream_changes_;
     return 0;
   }
 
@@ -140,7 +151,8 @@ Http2Connection::Http2Connection(Http2Server& server, Stream stream)
     : server_(server),
       stream_(std::move(stream)),
       deadline_(server.watchdog_, [this] { abort_connection(stream_.socket()); }),
-      unread_memory_(server.bodies_),
+      stall_look_(server.watchdog_, [this] { look_for_stalls(); }),
+      buffers_(server.options_.clients, stream_),
       has_output_(stream_.get_executor()),
       tasks_(stream_.get_executor()) {
   set_stream_options(stream_.socket());
@@ -178,7 +190,8 @@ Awaitable<void> Http2Connection::run(std::string head) {
   submit_settings();
   if (server_.is_draining_) begin_drain();
   tasks_.spawn(write_loop());
-  tasks_.spawn(read_loop(std::move(head)));
+  in_ = std::move(head);
+  tasks_.spawn(read_loop());
   co_await tasks_.join();
   if (is_over_) co_await close_politely(&stream_, refusal_discard_bytes_max, server_.options_.end_timeout);
 }
@@ -195,22 +208,76 @@ void Http2Connection::submit_settings() {
   nghttp2_session_set_local_window_size(session_.get(), NGHTTP2_FLAG_NONE, 0, options.connection_window_bytes);
 }
 
-Awaitable<void> Http2Connection::read_loop(std::string head) {
-  std::string buffer = std::move(head);
-  std::size_t size = buffer.size();
-  while (take(std::string_view(buffer).substr(0, size))) {
+Awaitable<void> Http2Connection::read_loop() {
+  std::size_t size = in_.size();
+  std::string_view unparsed = in_;
+  while (!is_closing_ && take(unparsed)) {
+    while (refused_streams_ > refused_streams_max) co_await sleep_for(refused_pause);
+    if (!unparsed.empty()) {
+      co_await asio::post(use_awaitable);
+      continue;
+    }
     // More at once for a client that sends much.
-    if (size >= buffer.size()) buffer.resize(std::clamp(2 * buffer.size(), read_bytes_min, read_bytes_max));
-    const auto [error, read] = co_await stream_.async_read_some(asio::buffer(buffer), as_result);
+    if (size >= in_.size() && (size < read_bytes_min || buffers_.may_grow())) {
+      in_.resize(std::clamp(2 * in_.size(), read_bytes_min, read_bytes_max));
+    } else if (in_.size() > read_bytes_min && !buffers_.may_grow()) {
+      std::string(read_bytes_min, '\0').swap(in_);
+    }
+    count_buffers();
+    const auto [error, read] = co_await stream_.async_read_some(asio::buffer(in_), as_result);
     if (error) break;
     server_.counters_.received_bytes += read;
     size = read;
+    unparsed = {in_.data(), size};
+  }
+  stop();
+}
+
+void Http2Connection::stop() {
+  if (std::exchange(is_closing_, true)) return;
+  if (streams_.size() <= handlers_per_turn) return tasks_.cancel();
+  tasks_.spawn(cancel_handlers());
+}
+
+// A cancelled handler unwinds by exceptions, which is too slow for thousands in one turn.
+Awaitable<void> Http2Connection::cancel_handlers() {
+  for (std::size_t left = streams_.size(); left > 0 && !streams_.empty(); --left) {
+    streams_.splice(streams_.end(), streams_, streams_.begin());
+    streams_.back().cancel_handler();
+    if (left % handlers_per_turn == 0) co_await asio::post(use_awaitable);
   }
   tasks_.cancel();
 }
 
-bool Http2Connection::take(std::string_view bytes) {
-  const ssize_t taken = nghttp2_session_mem_recv(session_.get(), to_bytes(bytes), bytes.size());
+void Http2Connection::look_for_stalls_soon() {
+  if (!stall_look_.is_linked()) stall_look_.arm(stall_look_interval);
+}
+
+void Http2Connection::look_for_stalls() {
+  const bool is_tight = server_.answers_.is_tight();
+  std::size_t aborted = 0;
+  for (Http2Stream& stream : streams_) {
+    // A watcher that holds next to nothing here may stand still for as long as it likes.
+    if (!stream.has_output() || (stream.is_endless_ && stream.out_.size() <= write_bytes_min)) continue;
+    look_for_stalls_soon();
+    if (stream.is_endless_ && !is_tight) continue;
+    if (stream.stalled_for() < (is_tight ? stall_limit : server_.options_.write_timeout)) continue;
+    if (is_tight && server_.options_.clients != nullptr)
+      server_.options_.clients->on_evicted(stream_.origin().get(), now());
+    // A stream whose handler has ended is cheap to end.
+    if (stream.is_running_) ++aborted;
+    stream.abort();
+    if (aborted == handlers_per_turn) return;
+  }
+}
+
+bool Http2Connection::take(std::string_view& bytes) {
+  ssize_t taken = 0;
+  for (stream_changes_ = 0; !bytes.empty() && taken >= 0 && stream_changes_ < handlers_per_turn;) {
+    const std::size_t size = std::min(bytes.size(), parse_step_bytes);
+    taken = nghttp2_session_mem_recv(session_.get(), to_bytes(bytes), size);
+    bytes.remove_prefix(size);
+  }
   start_handlers();
   if (nghttp2_session_want_write(session_.get()) != 0) wake_writer();
   // A broken rule is answered with GOAWAY, which the writer sends before it ends the connection.
@@ -241,12 +308,14 @@ Awaitable<void> Http2Connection::serve(Http2Stream* stream) {
 }
 
 Awaitable<void> Http2Connection::write_loop() {
-  while (true) {
+  while (!is_closing_) {
     is_writer_awake_ = true;
     if (!fill_output()) {
       is_over_ = true;
-      co_return tasks_.cancel();
+      co_return stop();
     }
+    if (out_.empty()) buffers_.trim(out_);
+    count_buffers();
     if (out_.empty()) {
       is_writer_awake_ = false;
       check_at_rest();
@@ -260,15 +329,16 @@ Awaitable<void> Http2Connection::write_loop() {
     deadline_.disarm();
     server_.counters_.sent_bytes += size;
     out_.clear();
-    if (error) break;
+    if (!error) continue;
+    abort_connection(stream_.socket());
+    stop();
   }
-  abort_connection(stream_.socket());
-  tasks_.cancel();
 }
 
 // False when the connection is over: nothing is left to be sent, and nothing more may come.
 bool Http2Connection::fill_output() {
-  while (out_.size() < write_bytes_max) {
+  const std::size_t bytes_max = buffers_.may_grow() ? write_bytes_max : write_bytes_min;
+  while (out_.size() < bytes_max) {
     const std::uint8_t* bytes = nullptr;
     const ssize_t size = nghttp2_session_mem_send(session_.get(), &bytes);
     if (size < 0) return false;
@@ -285,7 +355,11 @@ void Http2Connection::check_at_rest() const {
   const std::int32_t missing_bytes = nghttp2_session_get_effective_recv_data_length(session_.get());
   WW_ASSERT_MSG(missing_bytes <= server_.options_.connection_window_bytes / 2 + frame_bytes_max,
                 "every received byte returns to the connection's window");
-  if (streams_.empty()) WW_ASSERT(unread_bytes_ == 0);
+  if (streams_.empty()) {
+    WW_ASSERT(unread_bytes_ == 0);
+    WW_ASSERT(unsent_bytes_ == 0);
+    WW_ASSERT(refused_streams_ == 0);
+  }
 }
 
 void Http2Connection::on_request_head(Http2Stream& stream) {
@@ -296,12 +370,21 @@ void Http2Connection::on_request_head(Http2Stream& stream) {
   } else if (is_stopping_) {
     reset(stream, NGHTTP2_REFUSED_STREAM);  // nothing was done, so the client may ask another member
   } else {
+    // Short answers that this client leaves unread must not take the room of other clients' short answers.
+    const MemoryShare& answers = server_.answers_;
+    const bool is_hoarding =
+        unsent_bytes_ > answers.bytes_max() / 16 && answers.held_bytes() > answers.bytes_max() / 4 * 3;
+    if (is_hoarding || !stream.memory_.try_hold(stream_bytes + stream.head_bytes_)) stream.refuse();
     starting_.push_back(&stream);
   }
 }
 
 void Http2Connection::on_body(Http2Stream& stream, std::string_view bytes) {
-  if (!unread_memory_.try_hold(unread_bytes_ + bytes.size())) return reset(stream, NGHTTP2_ENHANCE_YOUR_CALM);
+  if (stream.is_refused_) return;
+  // The long requests of one connection leave half of the share to other connections.
+  const std::size_t body_bytes = stream.body_.size() + bytes.size();
+  const bool is_greedy = body_bytes > MemoryShare::small_bytes_max && unread_bytes_ > server_.bodies_.bytes_max() / 2;
+  if (is_greedy || !stream.body_memory_.try_hold(body_bytes)) return reset(stream, NGHTTP2_ENHANCE_YOUR_CALM);
   unread_bytes_ += bytes.size();
   stream.body_.append(bytes);
   stream.received_at_ = now();
@@ -310,12 +393,15 @@ void Http2Connection::on_body(Http2Stream& stream, std::string_view bytes) {
 
 void Http2Connection::reset(Http2Stream& stream, std::uint32_t error) {
   if (std::exchange(stream.is_reset_, true)) return;
+  stream.free_output();
+  if (stream.is_closed_) return;
   nghttp2_submit_rst_stream(session_.get(), NGHTTP2_FLAG_NONE, stream.id_, error);
   wake_writer();
 }
 
 void Http2Connection::on_closed(Http2Stream& stream, std::uint32_t) {
   stream.is_closed_ = true;
+  ++stream_changes_;
   std::erase(starting_, &stream);
   // An answer that has left is complete; in every other case nobody waits for it any more.
   stream.cancel_handler();
@@ -332,7 +418,8 @@ void Http2Connection::on_handled(Http2Stream& stream) {
 void Http2Connection::forget_if_over(Http2Stream& stream) {
   if (!stream.is_closed_ || stream.is_running_) return;
   unread_bytes_ -= stream.unread().size();
-  unread_memory_.hold(unread_bytes_);
+  stream.free_output();
+  if (stream.is_refused_) --refused_streams_;
   --server_.counters_.open_streams;
   streams_.erase(stream.place_);
 }
@@ -356,24 +443,24 @@ void Http2Connection::end_streams() {
 
 ssize_t Http2Connection::next_body_bytes(Http2Stream& stream, std::uint8_t* to, std::size_t size,
                                          std::uint32_t* flags) {
-  const std::size_t waiting = stream.out_.size() - stream.out_begin_;
-  const std::size_t taken = std::min(size, waiting);
-  if (taken == 0 && !stream.has_ended_) {
+  if (stream.is_reset_ || (!stream.has_output() && !stream.has_ended_)) {
     stream.is_deferred_ = true;
     return NGHTTP2_ERR_DEFERRED;
   }
-  std::memcpy(to, stream.out_.data() + stream.out_begin_, taken);
+  if (!buffers_.may_grow()) size = std::min(size, write_bytes_min);
+  char* const bytes = reinterpret_cast<char*>(to);
+  std::size_t taken = stream.out_.copy(bytes, size, stream.out_begin_);
   stream.out_begin_ += taken;
-  if (taken == waiting) {
-    std::string().swap(stream.out_);
-    stream.out_begin_ = 0;
+  if (stream.source_ != nullptr) taken += stream.source_->read(bytes + taken, size - taken);
+  progress_at_ = stream.progress_at_ = now();
+  if (stream.out_begin_ == stream.out_.size() && (stream.source_ == nullptr || !stream.source_->has_more())) {
+    stream.free_output();
     if (stream.has_ended_) {
       *flags |= NGHTTP2_DATA_FLAG_EOF | NGHTTP2_DATA_FLAG_NO_END_STREAM;
       submit_trailers(stream);
     }
   }
-  if (stream.out_.empty()) stream.out_memory_.hold(0);
-  stream.has_room_.notify();
+  if (stream.source_ == nullptr) stream.has_room_.notify();
   return static_cast<ssize_t>(taken);
 }
 
@@ -382,91 +469,10 @@ void Http2Connection::submit_trailers(Http2Stream& stream) {
   nghttp2_submit_trailer(session_.get(), stream.id_, list.data(), list.size());
 }
 
-Http2Stream::Http2Stream(Http2Connection& connection, std::int32_t id)
-    : connection_(connection),
-      id_(id),
-      has_more_(connection.stream_.get_executor()),
-      out_memory_(connection.server_.answers_),
-      has_room_(connection.stream_.get_executor()) {}
-
-const std::shared_ptr<const Origin>& Http2Stream::origin() const { return connection_.stream_.origin(); }
-
-void Http2Stream::consume(std::size_t size_bytes) {
-  WW_ASSERT(size_bytes <= unread().size());
-  body_begin_ += size_bytes;
-  // A client that keeps sending may never let the buffer run empty.
-  if (body_begin_ >= unread().size()) {
-    std::string(unread()).swap(body_);
-    body_begin_ = 0;
-  }
-  connection_.unread_bytes_ -= size_bytes;
-  connection_.unread_memory_.hold(connection_.unread_bytes_);
-  if (is_closed_) return;
-  nghttp2_session_consume_stream(connection_.session_.get(), id_, size_bytes);
-  if (nghttp2_session_want_write(connection_.session_.get()) != 0) connection_.wake_writer();
-}
-
-Awaitable<bool> Http2Stream::read_more() {
-  const std::size_t before = unread().size();
-  while (unread().size() == before) {
-    if (is_request_complete_) co_return false;
-    co_await has_more_.wait();
-  }
-  co_return true;
-}
-
-void Http2Stream::respond(std::span<const Http2Field> head) {
-  WW_ASSERT(!has_responded_);
-  has_responded_ = true;
-  if (is_closed_) return;
+void Http2Connection::submit_head(Http2Stream& stream, std::span<const Http2Field> head, bool has_body) {
   const FieldList list(head);
-  const nghttp2_data_provider body{.source = {.ptr = this}, .read_callback = Http2Connection::Callbacks::read_body};
-  nghttp2_submit_response(connection_.session_.get(), id_, list.data(), list.size(), &body);
-  connection_.wake_writer();
-}
-
-void Http2Stream::write(std::string bytes) {
-  WW_ASSERT(has_responded_ && !has_ended_);
-  if (is_closed_) return;
-  if (out_.empty()) {
-    out_ = std::move(bytes);
-  } else {
-    out_.erase(0, std::exchange(out_begin_, 0));
-    out_.append(bytes);
-  }
-  out_memory_.hold(out_.size());
-  if (std::exchange(is_deferred_, false)) nghttp2_session_resume_data(connection_.session_.get(), id_);
-  connection_.wake_writer();
-}
-
-Awaitable<void> Http2Stream::wait_for_room(std::size_t bytes_max) {
-  while (out_.size() - out_begin_ > bytes_max) co_await has_room_.wait();
-}
-
-void Http2Stream::end(std::span<const Http2Field> trailers) {
-  WW_ASSERT(!has_ended_);
-  has_ended_ = true;
-  if (is_closed_) return;
-  if (!std::exchange(has_responded_, true)) {
-    const FieldList list(trailers);
-    nghttp2_submit_response(connection_.session_.get(), id_, list.data(), list.size(), nullptr);
-  } else {
-    trailers_.reserve(trailers.size());
-    for (const Http2Field& field : trailers) trailers_.emplace_back(field.name, field.value);
-    if (std::exchange(is_deferred_, false)) nghttp2_session_resume_data(connection_.session_.get(), id_);
-  }
-  connection_.wake_writer();
-}
-
-void Http2Stream::cancel_handler() {
-  if (handler_ != nullptr) handler_->emit(asio::cancellation_type::terminal);
-}
-
-void Http2Stream::set_urgency(Http2Urgency urgency) {
-  if (is_closed_) return;
-  // Streams of one urgency take turns.
-  const nghttp2_extpri priority{.urgency = static_cast<std::uint32_t>(urgency), .inc = 1};
-  nghttp2_session_change_extpri_stream_priority(connection_.session_.get(), id_, &priority, 1);
+  const nghttp2_data_provider body{.source = {.ptr = &stream}, .read_callback = Callbacks::read_body};
+  nghttp2_submit_response(session_.get(), stream.id_, list.data(), list.size(), has_body ? &body : nullptr);
 }
 
 }  // namespace whitewater::net

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "net/buffer_account.hpp"
 #include "net/http2/server.hpp"
 #include "net/task_group.hpp"
 
@@ -36,11 +37,16 @@ class Http2Connection : public Http2Server::Hook {
   };
 
   void submit_settings();
-  Awaitable<void> read_loop(std::string head);
+  Awaitable<void> read_loop();
   Awaitable<void> write_loop();
   Awaitable<void> serve(Http2Stream* stream);
-  // False: the protocol is broken beyond an answer.
-  [[nodiscard]] bool take(std::string_view bytes);
+  void stop();
+  Awaitable<void> cancel_handlers();
+  void look_for_stalls_soon();
+  void look_for_stalls();
+  void count_buffers() { buffers_.count(in_.capacity() + out_.capacity()); }
+  // Takes as many of the bytes as one turn should. False: the protocol is broken beyond an answer.
+  [[nodiscard]] bool take(std::string_view& bytes);
   void start_handlers();
   [[nodiscard]] bool fill_output();
   void check_at_rest() const;
@@ -54,21 +60,29 @@ class Http2Connection : public Http2Server::Hook {
   void forget_if_over(Http2Stream& stream);
   void reset(Http2Stream& stream, std::uint32_t error);
   [[nodiscard]] ssize_t next_body_bytes(Http2Stream& stream, std::uint8_t* to, std::size_t size, std::uint32_t* flags);
+  void submit_head(Http2Stream& stream, std::span<const Http2Field> head, bool has_body);
   void submit_trailers(Http2Stream& stream);
 
   Http2Server& server_;
   Stream stream_;
   Deadline deadline_;
+  Deadline stall_look_;        // armed while a stream may have output
+  base::Instant progress_at_;  // when the client last took bytes of any answer
+  BufferAccount buffers_;
   std::unique_ptr<nghttp2_session, DeleteSession> session_;
   std::list<Http2Stream> streams_;
   std::vector<Http2Stream*> starting_;  // their heads came with the bytes that are taken just now
-  MemoryShare::Part unread_memory_;
+  std::size_t stream_changes_ = 0;      // streams that those bytes have opened or closed
+  std::size_t refused_streams_ = 0;
   std::size_t unread_bytes_ = 0;
+  std::size_t unsent_bytes_ = 0;  // in the buffers of the streams
+  std::string in_;
   std::string out_;
   Event has_output_;
   bool is_writer_awake_ = false;  // it looks for output before it sleeps again
   bool is_stopping_ = false;
-  bool is_over_ = false;  // the last answer has left
+  bool is_over_ = false;     // the last answer has left
+  bool is_closing_ = false;  // the handlers are being cancelled
   TaskGroup tasks_;
 };
 

@@ -30,6 +30,7 @@ struct Http2ServerOptions {
   std::int32_t connection_window_bytes = 16 << 20;
   base::Duration write_timeout = base::seconds(30);  // until the socket takes something
   base::Duration end_timeout = base::seconds(2);     // for the last answers when the server stops
+  ClientShare* clients = nullptr;                    // counts streams and the buffers of connections
 };
 
 struct Http2ServerCounters {

@@ -9,6 +9,8 @@
 #include <string>
 #include <string_view>
 
+#include "net/byte_source.hpp"
+#include "net/client_share.hpp"
 #include "net/event.hpp"
 #include "net/http/message.hpp"
 #include "net/memory_share.hpp"
@@ -37,6 +39,8 @@ class Http2Stream {
   [[nodiscard]] const HttpHeaders& headers() const { return headers_; }
   [[nodiscard]] base::Instant received_at() const { return received_at_; }  // of its newest bytes
   [[nodiscard]] const std::shared_ptr<const Origin>& origin() const;
+  // False: its client holds too much. The handler is to refuse the request at once, in the words of its protocol.
+  [[nodiscard]] bool is_admitted() const { return !is_refused_; }
 
   // The bytes of the request's body that have arrived and were not consumed.
   [[nodiscard]] std::string_view unread() const { return std::string_view(body_).substr(body_begin_); }
@@ -49,6 +53,14 @@ class Http2Stream {
   void respond(std::span<const Http2Field> head);
   // More of the answer's body.
   void write(std::string bytes);
+  // The same without a copy; returns when the client has taken all. The stream is reset if this is cancelled before.
+  Awaitable<void> write_from(ByteSource* source);
+  // How long the client has taken nothing of what waits for it.
+  [[nodiscard]] base::Duration stalled_for() const;
+  // Counts what waits for the client, and whatever else the handler holds for it.
+  [[nodiscard]] MemoryShare& answers();
+  // Resets the stream, frees its answer and cancels the handler.
+  void abort();
   // Waits until at most `bytes_max` of it wait for the client.
   Awaitable<void> wait_for_room(std::size_t bytes_max);
   // The end, with these trailing fields; without a head before it they are the head.
@@ -56,8 +68,9 @@ class Http2Stream {
   [[nodiscard]] bool has_responded() const { return has_responded_; }
   [[nodiscard]] bool has_ended() const { return has_ended_; }
   void set_urgency(Http2Urgency urgency);
-  // The answer goes on until its client or the server ends it: the handler is cancelled when the server stops.
-  void set_endless() { is_endless_ = true; }
+  // The answer goes on until its client or the server ends it: the handler is cancelled when the server stops. Such a
+  // stream is admitted by stricter rules: ask is_admitted() again.
+  void set_endless();
   // Cancels the handler at its wait, as if the client had gone; its destructors may still end the answer.
   void cancel_handler();
   // The server stops, and the handler was cancelled for that reason if it was.
@@ -65,6 +78,11 @@ class Http2Stream {
 
  private:
   friend class Http2Connection;
+
+  [[nodiscard]] bool has_output() const { return !out_.empty() || source_ != nullptr; }
+  void on_output();
+  void free_output();
+  void refuse();
 
   Http2Connection& connection_;
   std::int32_t id_;
@@ -74,14 +92,19 @@ class Http2Stream {
   HttpHeaders headers_;
   std::size_t head_bytes_ = 0;
   base::Instant received_at_;
+  ClientShare::Part memory_;
+  bool is_refused_ = false;
 
   std::string body_;
   std::size_t body_begin_ = 0;
+  MemoryShare::Part body_memory_;
   bool is_request_complete_ = false;
   Event has_more_;
 
   std::string out_;
   std::size_t out_begin_ = 0;
+  ByteSource* source_ = nullptr;  // follows out_
+  base::Instant progress_at_;     // when output began to wait, or the client took some
   MemoryShare::Part out_memory_;
   std::vector<std::pair<std::string, std::string>> trailers_;
   Event has_room_;

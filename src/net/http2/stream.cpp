@@ -1,0 +1,150 @@
+#include "net/http2/stream.hpp"
+
+#include "base/assert.hpp"
+#include "net/http2/connection.hpp"
+
+namespace whitewater::net {
+
+Http2Stream::Http2Stream(Http2Connection& connection, std::int32_t id)
+    : connection_(connection),
+      id_(id),
+      memory_(connection.server_.options_.clients, connection.stream_.origin(), ClientShare::Use::call),
+      body_memory_(connection.server_.bodies_),
+      has_more_(connection.stream_.get_executor()),
+      out_memory_(connection.server_.answers_),
+      has_room_(connection.stream_.get_executor()) {}
+
+const std::shared_ptr<const Origin>& Http2Stream::origin() const { return connection_.stream_.origin(); }
+
+void Http2Stream::consume(std::size_t size_bytes) {
+  WW_ASSERT(size_bytes <= unread().size());
+  body_begin_ += size_bytes;
+  // A client that keeps sending may never let the buffer run empty.
+  if (body_begin_ >= unread().size()) {
+    std::string(unread()).swap(body_);
+    body_begin_ = 0;
+  }
+  connection_.unread_bytes_ -= size_bytes;
+  body_memory_.hold(body_.size());
+  if (is_closed_) return;
+  nghttp2_session_consume_stream(connection_.session_.get(), id_, size_bytes);
+  if (nghttp2_session_want_write(connection_.session_.get()) != 0) connection_.wake_writer();
+}
+
+Awaitable<bool> Http2Stream::read_more() {
+  const std::size_t before = unread().size();
+  while (unread().size() == before) {
+    if (is_request_complete_) co_return false;
+    co_await has_more_.wait();
+  }
+  co_return true;
+}
+
+void Http2Stream::respond(std::span<const Http2Field> head) {
+  WW_ASSERT(!has_responded_);
+  has_responded_ = true;
+  if (is_closed_) return;
+  connection_.submit_head(*this, head, true);
+  connection_.wake_writer();
+}
+
+void Http2Stream::write(std::string bytes) {
+  WW_ASSERT(has_responded_ && !has_ended_);
+  WW_ASSERT(source_ == nullptr);
+  if (is_closed_ || is_reset_) return;
+  on_output();
+  connection_.unsent_bytes_ += bytes.size() - out_begin_;
+  if (out_.empty()) {
+    out_ = std::move(bytes);
+  } else {
+    out_.erase(0, std::exchange(out_begin_, 0));
+    out_.append(bytes);
+  }
+  out_memory_.hold(out_.size());
+}
+
+Awaitable<void> Http2Stream::write_from(ByteSource* source) {
+  WW_ASSERT(has_responded_ && !has_ended_);
+  WW_ASSERT(source_ == nullptr);
+  if (is_closed_ || is_reset_ || !source->has_more()) co_return;
+  on_output();
+  source_ = source;
+  struct Lent {
+    Http2Stream& stream;
+    ~Lent() {
+      if (stream.source_ != nullptr) stream.connection_.reset(stream, NGHTTP2_INTERNAL_ERROR);
+    }
+  } const lent{*this};
+  while (source_ != nullptr) co_await has_room_.wait();
+}
+
+// A stream whose own window is open only waits for its turn, as long as the client takes the answers of other streams.
+base::Duration Http2Stream::stalled_for() const {
+  if (!has_output()) return base::Duration(0);
+  const bool has_window = nghttp2_session_get_stream_remote_window_size(connection_.session_.get(), id_) > 0;
+  return now() - (has_window ? std::max(progress_at_, connection_.progress_at_) : progress_at_);
+}
+
+MemoryShare& Http2Stream::answers() { return connection_.server_.answers_; }
+
+// gRPC's clients report this error as Internal, after which etcd's resume their watches.
+void Http2Stream::abort() {
+  connection_.reset(*this, NGHTTP2_INTERNAL_ERROR);
+  cancel_handler();
+}
+
+void Http2Stream::set_endless() {
+  is_endless_ = true;
+  if (!memory_.change_use(ClientShare::Use::stream)) refuse();
+}
+
+void Http2Stream::refuse() {
+  if (!std::exchange(is_refused_, true)) ++connection_.refused_streams_;
+}
+
+void Http2Stream::free_output() {
+  connection_.unsent_bytes_ -= out_.size();
+  std::string().swap(out_);
+  out_begin_ = 0;
+  out_memory_.hold(0);
+  source_ = nullptr;
+}
+
+// Called before the output is added.
+void Http2Stream::on_output() {
+  if (!has_output()) progress_at_ = now();
+  connection_.look_for_stalls_soon();
+  if (std::exchange(is_deferred_, false)) nghttp2_session_resume_data(connection_.session_.get(), id_);
+  connection_.wake_writer();
+}
+
+Awaitable<void> Http2Stream::wait_for_room(std::size_t bytes_max) {
+  while (out_.size() - out_begin_ > bytes_max) co_await has_room_.wait();
+}
+
+void Http2Stream::end(std::span<const Http2Field> trailers) {
+  WW_ASSERT(!has_ended_);
+  has_ended_ = true;
+  if (is_closed_) return;
+  if (!std::exchange(has_responded_, true)) {
+    connection_.submit_head(*this, trailers, false);
+  } else {
+    trailers_.reserve(trailers.size());
+    for (const Http2Field& field : trailers) trailers_.emplace_back(field.name, field.value);
+    if (std::exchange(is_deferred_, false)) nghttp2_session_resume_data(connection_.session_.get(), id_);
+  }
+  connection_.wake_writer();
+}
+
+void Http2Stream::cancel_handler() {
+  if (handler_ != nullptr) handler_->emit(asio::cancellation_type::terminal);
+}
+
+void Http2Stream::set_urgency(Http2Urgency urgency) {
+  if (is_closed_) return;
+  // Streams of one urgency take turns.
+  const nghttp2_extpri priority{.urgency = static_cast<std::uint32_t>(urgency), .inc = 1};
+  nghttp2_session_change_extpri_stream_priority(connection_.session_.get(), id_, &priority, 1);
+}
+
+}  // namespace whitewater::net

@@ -1,0 +1,44 @@
+// Pacer: runs the steps of many coroutines in the order in which they became ready, for a bounded time in each turn of
+// the reactor. Posting alone does not bound a turn: the reactor runs everything that was posted before it looks at its
+// sockets again. Owned by whoever owns the coroutines; reactor thread. It cannot shorten a step.
+#pragma once
+
+#include <boost/intrusive/list.hpp>
+#include <memory>
+
+#include "net/event.hpp"
+
+namespace whitewater::net {
+
+class Pacer {
+ private:
+  using Hook = boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
+
+ public:
+  explicit Pacer(Executor executor);
+
+  // Like an Event, but wait() always suspends, and returns in the pacer's time.
+  class Signal : public Hook {
+   public:
+    // `pacer` outlives it.
+    explicit Signal(Pacer& pacer);
+    void notify();
+    // To be awaited at once.
+    Awaitable<void> wait();
+
+   private:
+    friend class Pacer;
+    Pacer& pacer_;
+    Event event_;
+    bool is_notified_ = false;
+  };
+
+ private:
+  struct Queue;
+  void add(Signal& signal);
+  static void post_turn(std::shared_ptr<Queue> queue);
+
+  std::shared_ptr<Queue> queue_;  // a posted turn may outlive the pacer
+};
+
+}  // namespace whitewater::net

@@ -1,0 +1,16 @@
+// What a member says of the memory that its clients hold: readiness, and the facts for `doctor`. Functions of the
+// parts; reactor thread. The shares themselves enforce their bounds.
+#pragma once
+
+#include "api/doctor.hpp"
+#include "net/reactor.hpp"
+
+namespace whitewater::server {
+
+struct Parts;
+
+// Keeps Condition::overload up to date, until cancelled.
+net::Awaitable<void> watch_overload(Parts* parts);
+[[nodiscard]] api::DoctorInput::Clients client_facts(const Parts& parts);
+
+}  // namespace whitewater::server

@@ -1,0 +1,47 @@
+#include "watch/event_pool.hpp"
+
+#include <utility>
+
+#include "base/assert.hpp"
+
+namespace whitewater::watch {
+
+EventPool::~EventPool() {
+  WW_ASSERT_MSG(entries_.empty(), "the pool outlives its events");
+  WW_ASSERT(lent_bytes_ == 0);
+}
+
+api::SharedEvent EventPool::share(kv::Change change) {
+  const auto place = entries_.lower_bound(change, Order());
+  // Revision and key are not enough: nested transactions can change a key twice.
+  if (place != entries_.end() && *place == change) return place->shared_from_this();
+  auto entry = std::make_shared<Entry>(std::move(change));
+  entry->count_in(&lent_bytes_);
+  entries_.insert_before(place, *entry);
+  return entry;
+}
+
+Events EventPool::take_events(kv::HistoryRead& read) {
+  Events events;
+  events.reserve(read.change_count());
+  for (const kv::SharedChange& change : read.take_changes()) events.push_back(share(std::move(*change)));
+  return events;
+}
+
+api::SharedEvent EventPool::previous_of(const kv::Store& store, const api::HeldEvent& event) {
+  if (!event.is_delete && event.kv.create_revision == event.kv.mod_revision) return nullptr;
+  if (event.kv.mod_revision <= store.compact_revision()) return nullptr;
+  const auto& entry = static_cast<const Entry&>(event);
+  if (api::SharedEvent known = entry.previous.lock()) return known;
+  kv::RangeRequest request;
+  request.key = event.kv.key;
+  request.revision = event.kv.mod_revision - 1;
+  kv::RangeResult found = store.range(request);
+  auto* response = std::get_if<kv::RangeResponse>(&found);
+  if (response == nullptr || response->kvs.empty()) return nullptr;
+  api::SharedEvent previous = share({false, std::move(response->kvs.front())});
+  entry.previous = previous;
+  return previous;
+}
+
+}  // namespace whitewater::watch

@@ -1,0 +1,50 @@
+// EventPool: finds the events that are in memory, so that a change is held once however many watchers have read it, as an
+// event or as a previous value. It owns none of them: an event lives as long as somebody holds it, and no longer than the
+// pool. Pure; owned by the Hub.
+#pragma once
+
+#include <boost/intrusive/set.hpp>
+#include <vector>
+
+#include "api/watch.hpp"
+#include "kv/history_read.hpp"
+#include "kv/store.hpp"
+
+namespace whitewater::watch {
+
+using Events = std::vector<api::SharedEvent>;
+
+class EventPool {
+ public:
+  EventPool() = default;
+  ~EventPool();
+  EventPool(const EventPool&) = delete;
+  EventPool& operator=(const EventPool&) = delete;
+
+  [[nodiscard]] Events take_events(kv::HistoryRead& read);
+  // The pair that an event of this pool has replaced or deleted; null: none, or that revision is compacted.
+  [[nodiscard]] api::SharedEvent previous_of(const kv::Store& store, const api::HeldEvent& event);
+
+  // What is in memory only because a watcher has yet to take it. New events count here, and so do lists of events.
+  [[nodiscard]] std::size_t& lent_bytes() { return lent_bytes_; }
+
+ private:
+  using Hook = boost::intrusive::set_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
+  struct Entry : api::HeldEvent, Hook, std::enable_shared_from_this<Entry> {
+    using api::HeldEvent::HeldEvent;
+    mutable std::weak_ptr<const api::HeldEvent> previous;
+  };
+  struct Order {
+    bool operator()(const kv::Change& a, const kv::Change& b) const {
+      return a.kv.mod_revision != b.kv.mod_revision ? a.kv.mod_revision < b.kv.mod_revision : a.kv.key < b.kv.key;
+    }
+  };
+
+  [[nodiscard]] api::SharedEvent share(kv::Change change);
+
+  std::size_t lent_bytes_ = 0;
+  boost::intrusive::multiset<Entry, boost::intrusive::compare<Order>, boost::intrusive::constant_time_size<false>>
+      entries_;
+};
+
+}  // namespace whitewater::watch

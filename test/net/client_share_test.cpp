@@ -1,0 +1,65 @@
+// Who is refused when the memory of connections, streams and watches runs out.
+#include "net/client_share.hpp"
+
+#include <list>
+
+#include "catch.hpp"
+#include "net/memory_share.hpp"
+
+namespace whitewater::net {
+namespace {
+
+using Use = ClientShare::Use;
+constexpr std::size_t share_bytes = 16'000'000;
+
+std::shared_ptr<const Origin> connection_from(std::string address) {
+  return std::make_shared<const Origin>(Origin{.address = std::move(address)});
+}
+
+TEST_CASE("S81: a connection that leaks is refused, while its calls and other connections go on") {
+  ClientShare share(share_bytes);
+  const auto leaker = connection_from("10.0.0.1");
+  ClientShare::Part watches(&share, leaker, Use::watches);
+  CHECK(watches.try_hold(share_bytes / 4 * 3));
+  CHECK_FALSE(watches.try_hold(share_bytes / 4 * 3 + 1));
+  ClientShare::Part call(&share, leaker, Use::call);
+  CHECK(call.try_hold(5000));
+  CHECK_FALSE(call.change_use(Use::stream));
+  CHECK(ClientShare::Part(&share, connection_from("10.0.0.1"), Use::watches).try_hold(50'000));
+  CHECK(share.is_crowded());
+  CHECK_FALSE(share.is_exhausted());
+}
+
+TEST_CASE("S81: an address with thousands of connections leaves room for other addresses") {
+  ClientShare share(share_bytes);
+  std::list<ClientShare::Part> parts;
+  const auto connect = [&](const std::string& address) {
+    return parts.emplace_back(&share, connection_from(address), Use::connection).try_hold(10'000);
+  };
+  for (int i = 0; i < 2000; ++i) REQUIRE(connect("10.0.0.2") == (i < 1400));
+  CHECK_FALSE(share.is_exhausted());
+  for (int i = 0; i < 200; ++i) REQUIRE(connect("10.0.0.1") == (i < 100));
+  CHECK(share.is_exhausted());
+  CHECK(share.describe_largest().starts_with("10.0.0.2, with "));
+  parts.clear();
+  CHECK(share.held_bytes() == 0);
+  CHECK(share.describe_largest().empty());
+}
+
+TEST_CASE("S81: large answers beyond their bound leave the room of small ones") {
+  MemoryShare share(share_bytes);
+  MemoryShare::Part large(share);
+  large.hold(share_bytes - 1);
+  CHECK_FALSE(share.is_tight());
+  CHECK_FALSE(MemoryShare::Part(share).try_hold(100'000));
+  CHECK(share.is_tight());
+  large.hold(2 * share_bytes);
+  CHECK(MemoryShare::Part(share).try_hold(MemoryShare::small_bytes_max));
+  CHECK_FALSE(share.is_exhausted());
+  large.hold(0);
+  large.hold(share_bytes - 1);
+  CHECK_FALSE(share.is_tight());
+}
+
+}  // namespace
+}  // namespace whitewater::net
