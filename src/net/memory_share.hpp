@@ -28,8 +28,8 @@ class MemoryShare {
   [[nodiscard]] std::size_t bytes_max() const { return bytes_max_; }
   [[nodiscard]] std::size_t held_bytes() const { return held_bytes_; }
   [[nodiscard]] bool is_full() const { return held_bytes_ >= bytes_max_; }
-  // It is full, or has refused a part and has been more than half full since: clients that stand still must give way.
-  [[nodiscard]] bool is_tight() const { return is_full() || (has_refused_ && held_bytes_ > bytes_max_ / 2); }
+  // It is full, or has refused a part and has had no room for it since: clients that stand still must give way.
+  [[nodiscard]] bool is_tight() const { return is_full() || held_bytes_ + refused_bytes_ > bytes_max_; }
   // Not even a small part is sure to fit.
   [[nodiscard]] bool is_exhausted() const { return !has_room(0, small_bytes_max); }
 
@@ -45,7 +45,7 @@ class MemoryShare {
     [[nodiscard]] bool try_hold(std::size_t bytes) {
       if (!is_linked()) share_.growing_.push_back(*this);
       if (bytes > bytes_ && !share_.has_room(bytes_, bytes)) {
-        share_.has_refused_ = true;
+        if (bytes <= share_.bytes_max_) share_.refused_bytes_ = bytes;
         return false;
       }
       hold(bytes);
@@ -53,7 +53,7 @@ class MemoryShare {
     }
     // The same for memory that is taken already, whether it fits or not.
     void hold(std::size_t bytes) {
-      if (share_.held_bytes_ <= share_.bytes_max_ / 2) share_.has_refused_ = false;
+      if (!share_.is_tight()) share_.refused_bytes_ = 0;
       share_.held_bytes_ += bytes - bytes_;
       share_.small_bytes_ += if_small(bytes) - if_small(bytes_);
       bytes_ = bytes;
@@ -81,7 +81,7 @@ class MemoryShare {
   std::size_t bytes_max_;
   std::size_t held_bytes_ = 0;
   std::size_t small_bytes_ = 0;  // of them, in small parts
-  bool has_refused_ = false;
+  std::size_t refused_bytes_ = 0;
   boost::intrusive::list<Part, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>> growing_;
 };
 

@@ -181,12 +181,10 @@ def scenario_unread_transactions(context):
     with crowded(context) as crowd:
         crowd.fill(8000, 900)
         paused = crowd.keep(RawGrpc(crowd.member, stream_window=1000))
-        for _ in range(20):
-            stream = paused.call("KV/Txn", field(2, field(1, JOBS_FIELDS)))
-            paused.read_until(lambda: stream in paused.received or stream in paused.ended)
-            if len(paused.received) == 1:
-                check(shares(crowd.member)["answers"] > 7_200_000, "the answer is counted")
-        check(paused.ended, "those that do not fit are refused")
+        for _ in range(3):
+            paused.call("KV/Txn", field(2, field(1, JOBS_FIELDS)))
+        paused.read_until(lambda: paused.received)
+        check(7_200_000 < shares(crowd.member)["answers"] < 21 << 20, f"the answers are counted: {shares(crowd.member)}")
         crowd.check_others_are_served()
         reply = crowd.member.ask("/v3/kv/txn", {"success": [{"request_range": JOBS}]})
         check(len(reply.json["responses"][0]["response_range"]["kvs"]) == 8000, "a client that reads gets its answer")

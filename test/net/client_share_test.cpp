@@ -59,6 +59,9 @@ TEST_CASE("S81: large answers beyond their bound leave the room of small ones") 
   large.hold(0);
   large.hold(share_bytes - 1);
   CHECK_FALSE(share.is_tight());
+  large.hold(share_bytes / 4);
+  CHECK_FALSE(MemoryShare::Part(share).try_hold(share_bytes));
+  CHECK(share.is_tight());
 }
 
 }  // namespace
