@@ -12,13 +12,13 @@ constexpr base::Duration paced_time_per_turn = base::milliseconds(1);
 }  // namespace
 
 struct Pacer::Queue {
-  explicit Queue(Executor on) : executor(on) {}
+  explicit Queue(Executor on) : executor(std::move(on)) {}
   Executor executor;
   boost::intrusive::list<Signal, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>> ready;
   bool is_posted = false;
 };
 
-Pacer::Pacer(Executor executor) : queue_(std::make_shared<Queue>(executor)) {}
+Pacer::Pacer(Executor executor) : queue_(std::make_shared<Queue>(std::move(executor))) {}
 
 void Pacer::add(Signal& signal) {
   if (!signal.is_linked()) queue_->ready.push_back(signal);
