@@ -99,6 +99,7 @@ TEST_CASE("S81: a long revision is one message for each watch, and only a few sl
     peak_bytes = std::max(peak_bytes, hub.pool().lent_bytes() + hub.recent_bytes());
     if (!outgoing || outgoing->response.is_created) continue;
     events.at(static_cast<std::size_t>(outgoing->response.watch_id)) += outgoing->response.events.size();
+    CHECK(outgoing->response.events.size() <= 20);  // part_bytes of previous values
     messages += outgoing->response.is_continuation ? 0 : 1;
   }
   CHECK(events == std::vector<std::size_t>{key_count, 1, 1, 0});
