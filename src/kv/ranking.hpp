@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <deque>
 #include <string>
+#include <utility>
 
 #include "kv/record.hpp"
 #include "kv/work_budget.hpp"
@@ -24,6 +25,11 @@ class Ranking {
 
   Ranking(bool is_descending, std::size_t count_max) : comes_first_{is_descending}, count_max_(count_max) {}
 
+  // A candidate with this number would not be kept. Cheaper than making one.
+  [[nodiscard]] bool rules_out(std::int64_t number) const {
+    if (std::cmp_less(heap_count_, count_max_)) return false;
+    return comes_first_.is_descending ? number < kept_.front().number : number > kept_.front().number;
+  }
   // Keeps the candidate if it is among the first `count_max` so far.
   void offer(Candidate&& candidate, WorkBudget& budget);
   // After the last offer. True when all are sorted.

@@ -6,6 +6,7 @@
 #include "kv/check.hpp"
 #include "kv/command_codec.hpp"
 #include "service/guard.hpp"
+#include "service/read_pacer.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -50,6 +51,7 @@ net::Awaitable<Answer<RangeAnswer>> KvService::open_range(kv::RangeRequest reque
     const auto barrier = co_await replica.read_barrier();
     if (!barrier) co_return api::to_status(barrier.error());
   }
+  if (!request.range_end.empty()) co_await wait_for_read_slice();
   if (!host_.guard().is_idle_for(context->caller)) {
     const auto may_read = [&](const kv::Rights& rights) { return rights.allows(request); };
     if (auto refused = co_await host_.guard().admit(&context->caller, {"Range", may_read})) {
@@ -167,6 +169,7 @@ net::Awaitable<Answer<kv::TxnResponse>> KvService::read_txn(kv::TxnRequest reque
     const auto barrier = co_await replica.read_barrier();
     if (!barrier) co_return api::to_status(barrier.error());
   }
+  co_await wait_for_read_slice();
   if (!host_.guard().is_idle_for(context->caller)) {
     const auto may_read = [&](const kv::Rights& rights) { return rights.allows(request); };
     if (auto refused = co_await host_.guard().admit(&context->caller, {"Txn", may_read})) {

@@ -1,8 +1,8 @@
 #include "service/pair_reader.hpp"
 
-#include <boost/asio/post.hpp>
 #include <limits>
 #include <utility>
+#include "service/read_pacer.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -32,7 +32,7 @@ net::Awaitable<PairReader::Refusal> PairReader::begin() {
     }
     if (read_.is_done() || (read_.is_counted() && kv::is_read_in_order(request_))) co_return std::nullopt;
     // A leader that reads for a second without a break loses its leadership.
-    co_await boost::asio::post(net::use_awaitable);
+    co_await wait_for_read_slice();
   }
 }
 
@@ -52,7 +52,7 @@ net::Awaitable<boost::system::result<std::uint64_t, api::Status>> PairReader::me
       measured = 0;
       memory_.hold(0);
     }
-    co_await boost::asio::post(net::use_awaitable);
+    co_await wait_for_read_slice();
     if (auto refused = step()) co_return std::move(*refused);
   }
   if (!is_kept) read_.rewind();
@@ -68,7 +68,7 @@ net::Awaitable<boost::system::result<std::span<const kv::KeyValue>, api::Status>
     if (read_.pairs().empty()) {
       memory_.hold(0);
       if (read_.is_done()) co_return std::span<const kv::KeyValue>();
-      co_await boost::asio::post(net::use_awaitable);
+      co_await wait_for_read_slice();
       // Clients that do not take what is on its way to them fill the memory.
       while (answers_.is_full()) co_await net::sleep_for(memory_pause);
       if (auto refused = step()) co_return std::move(*refused);

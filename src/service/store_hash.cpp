@@ -1,10 +1,9 @@
 #include "service/store_hash.hpp"
 
-#include <boost/asio/post.hpp>
-
 #include "base/crc32c.hpp"
 #include "kv/range_read.hpp"
 #include "kv/record.hpp"
+#include "service/read_pacer.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -37,7 +36,7 @@ net::Awaitable<boost::system::result<StoreHash, api::Status>> hash_store(Replica
     for (const kv::KeyValue& pair : read.take_pairs()) found.hash = add(found.hash, pair);
     if (read.is_done()) co_return found;
     // A leader that reads for a second without a break loses its leadership.
-    co_await boost::asio::post(net::use_awaitable);
+    co_await wait_for_read_slice();
   }
 }
 

@@ -55,13 +55,17 @@ net::Awaitable<Answer<Turn>> Turns::wait(std::string name, kv::LeaseId lease, st
     if (!granted) co_return granted.error();
     lease = granted->response.id;
   }
-  Answer<Turn> entered = co_await enter(&name, lease, std::move(value), context);
+  bool is_new = false;
+  Answer<Turn> entered = co_await enter(&name, lease, std::move(value), &is_new, context);
   context->clock.logged.reset();  // the wait for a turn is no stage of a write
   if (!entered) co_return entered;
   const Turn turn = entered->response;
-  auto older = co_await read_older(&name, turn.revision, context);
-  if (older && older->response.kvs.empty()) co_return entered;
   Leaver leaver(*this, turn.key, context->caller);
+  // The client may go during the first read. A key that was there before may hold the lock, and has to stay then.
+  leaver.has_turn = !is_new;
+  auto older = co_await read_older(&name, turn.revision, context);
+  leaver.has_turn = older && older->response.kvs.empty();
+  if (leaver.has_turn) co_return entered;
   while (older && !older->response.kvs.empty()) {
     const StreamEnd waited =
         co_await wait_deleted(std::move(older->response.kvs.front().key), older->response.header_revision, context);
@@ -82,7 +86,7 @@ net::Awaitable<Answer<Turn>> Turns::wait(std::string name, kv::LeaseId lease, st
 }
 
 net::Awaitable<Answer<Turn>> Turns::enter(const std::string* name, kv::LeaseId lease, std::optional<std::string> value,
-                                          CallContext* context) {
+                                          bool* is_new, CallContext* context) {
   Turn turn{.key = fmt::format("{}/{:x}", *name, lease), .lease = lease};
   kv::TxnRequest txn;
   txn.compare.push_back(is_created_at(turn.key, 0));
@@ -98,7 +102,8 @@ net::Awaitable<Answer<Turn>> Turns::enter(const std::string* name, kv::LeaseId l
   if (!answer) co_return answer.error();
   Reply<Turn> reply{answer->header, {}};
   turn.revision = answer->response.header_revision;
-  if (!answer->response.succeeded) {
+  *is_new = answer->response.succeeded;
+  if (!*is_new) {
     const auto& existing = std::get<kv::RangeResponse>(answer->response.responses.front().op).kvs.front();
     turn.revision = existing.create_revision;
     if (value && existing.value != *value) {

@@ -44,7 +44,7 @@ class Turns {
   class Leaver;
 
   net::Awaitable<Answer<Turn>> enter(const std::string* name, kv::LeaseId lease, std::optional<std::string> value,
-                                     CallContext* context);
+                                     bool* is_new, CallContext* context);
   net::Awaitable<Answer<kv::RangeResponse>> read_older(const std::string* name, kv::Revision revision,
                                                        CallContext* context);
   // Carried out only while the turn's key is there.

@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/asio/post.hpp>
 #include <utility>
 
 #include "kv/txn.hpp"
 #include "service/pair_reader.hpp"
+#include "service/read_pacer.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -61,11 +61,11 @@ net::Awaitable<std::optional<kv::CommandResponse>> TxnReader::run(std::shared_pt
       place.emplace(queue_, co_await boost::asio::this_coro::executor);
     }
     if (is_small || (fits && place->is_first())) {
-      co_await boost::asio::post(net::use_awaitable);
+      co_await wait_for_read_slice();
       continue;
     }
     // Asking for twice as much bounds the work that is done again.
-    reserved_bytes = std::min(2 * txn->held_bytes(), bytes_max);
+    reserved_bytes = std::max(txn->held_bytes(), std::min({2 * txn->held_bytes(), bytes_max, write_bytes_max()}));
     txn->rewind();
     memory.reset();
     while (!place->is_first()) co_await place->wait();
@@ -97,6 +97,7 @@ net::Awaitable<std::optional<api::Status>> TxnReader::check_write(ReplicaAccess*
   if (const auto barrier = co_await replica->read_barrier(); !barrier) co_return api::to_status(barrier.error());
   const std::uint64_t all_pairs_bytes = replica->store().record_bytes() * pair_bytes_per_record_byte;
   if (kv::extent_of_reads(*write).reads * all_pairs_bytes <= write_bytes_max()) co_return std::nullopt;
+  co_await wait_for_read_slice();
   const auto trial = co_await run(replica->store().begin_read(kv::reads_of(*write)), write_bytes_max(), false);
   if (!trial) co_return api::to_status(api::Error::too_many_requests);
   if (!is_too_large(*trial)) co_return std::nullopt;
@@ -108,6 +109,7 @@ net::Awaitable<std::optional<api::Status>> TxnReader::check_write(ReplicaAccess*
 }
 
 net::Awaitable<TxnReader::Outcome> TxnReader::finish_write(std::shared_ptr<kv::Txn> unread, kv::Revision revision) {
+  co_await wait_for_read_slice();
   auto response = co_await run(std::move(unread), write_bytes_max() / 3 * 4, true);
   WW_ASSERT(response.has_value());
   if (!is_too_large(*response)) co_return std::move(*response);

@@ -61,6 +61,7 @@ TEST_CASE("a lock goes from one client to the next in the order in which they ca
     Queue queue(executor);
     co_await queue.grant({7, 8, 9});
     for (const kv::LeaseId lease : {8, 7, 9}) queue.clients.spawn(queue.lock(lease));
+    CHECK(co_await queue.waiting("job") == 3);
     CHECK(queue.events == "8 holds ");
     co_await queue.unlock(8);
     CHECK(co_await eventually([&] { return queue.events == "8 holds 7 holds "; }));
@@ -86,6 +87,19 @@ TEST_CASE("a client that goes while it waits gives its place up, and one whose l
     CHECK(co_await eventually([&] { return queue.clients.running_count() == 0; }));
     CHECK(queue.events == "1 holds mutex: session is expired ");
     co_await queue.end();
+  });
+}
+
+TEST_CASE("a client that goes during its first look at the queue leaves no new key, and keeps the lock that it holds") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Queue queue(executor);
+    co_await queue.grant({1, 2});
+    co_await queue.lock(1);
+    for (const kv::LeaseId lease : {1, 2}) queue.clients.spawn(queue.lock(lease));
+    co_await queue.end();
+    const auto left = co_await queue.kv.range(Turns::all("job"), &queue.context);
+    REQUIRE(left->response.kvs.size() == 1);
+    CHECK(left->response.kvs.front().key == "job/1");
   });
 }
 
