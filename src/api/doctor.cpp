@@ -317,6 +317,16 @@ void add_etcd_port(const DoctorInput& in, Findings& findings) {
 }
 
 void add_history(const DoctorInput& in, Findings& findings) {
+  if (in.history.index_bytes >= in.history.index_bytes_max / 10 * 8) {
+    findings.push_back(
+        {Severity::warning, history_subject,
+         "the index takes " + std::to_string(in.history.index_bytes >> 20) + " of its " +
+             std::to_string(in.history.index_bytes_max >> 20) + " MiB of memory, for " +
+             std::to_string(in.history.keys) + " keys and " + std::to_string(in.history.revisions) +
+             " revisions; a full index refuses writes",
+         "compact (`whitewater compaction REVISION`) and set --auto-compaction-retention: deleted keys take memory until "
+         "they are compacted. If the keys are needed, give every member more memory"});
+  }
   if (!is_unattended(in.history)) return;
   findings.push_back(
       {Severity::warning, history_subject,

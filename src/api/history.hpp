@@ -13,6 +13,8 @@ struct History {
   bool was_ever_compacted = false;  // by a client or a member
   std::int64_t uncompacted_ms = 0;  // since the last compaction, or since this member's start
   bool is_automatic = false;        // the members compact
+  std::uint64_t index_bytes = 0;    // what keys and history take in memory
+  std::uint64_t index_bytes_max = UINT64_MAX;
 };
 
 // The history grows, and nobody seems to compact it. Not so while the store is small, or most of it are the keys

@@ -24,6 +24,10 @@ std::string space_error_of(const Facts& facts) {
     return "the store has used up its quota: writes are refused. Delete keys and compact (`whitewater del`, `whitewater "
            "compaction`), or raise --quota-backend-bytes";
   }
+  if (facts.replica->index_bytes >= facts.replica->index_bytes_max) {
+    return "the index of the keys has used up its memory: writes are refused. Delete keys and compact (`whitewater del`, "
+           "`whitewater compaction`), or give the members more memory";
+  }
   if (!facts.log.is_full) return {};
   return "the log's size budget is used up: a member is away or the store cannot flush; bring the member back or raise "
          "--log-budget-bytes";
@@ -130,6 +134,8 @@ api::History history_of(const Facts::Replica& replica, const kv::StoreSize& size
   history.was_ever_compacted = replica.compact_revision > 0;
   history.uncompacted_ms = milliseconds_of(replica.uncompacted_time);
   history.is_automatic = replica.compacts_automatically;
+  history.index_bytes = replica.index_bytes;
+  history.index_bytes_max = replica.index_bytes_max;
   return history;
 }
 

@@ -74,6 +74,8 @@ struct Facts {
     base::Duration event_loop_gap{0};
     bool is_volume_full = false;
     bool is_quota_used_up = false;
+    std::uint64_t index_bytes = 0;
+    std::uint64_t index_bytes_max = UINT64_MAX;
     base::Duration uncompacted_time{0};  // since the last compaction, or since this member began
     bool compacts_automatically = false;
     std::string fatal;        // what will end this process with its next write

@@ -36,6 +36,8 @@ Facts::Replica replica_facts(const Parts& parts) {
   facts.event_loop_gap = net::now() - replica.last_tick();
   facts.is_volume_full = member.replica.fsm().is_volume_full();
   facts.is_quota_used_up = member.replica.fsm().is_quota_used_up();
+  facts.index_bytes = store.index_bytes();
+  facts.index_bytes_max = parts.budget.index_bytes;
   facts.uncompacted_time = member.replica.fsm().uncompacted_time();
   facts.compacts_automatically = member.replica.fsm().compacts_automatically();
   if (const auto failure = store.failure()) {

@@ -113,6 +113,8 @@ void add_share_metrics(Parts& parts) {
   add("bodies", parts.budget.bodies_bytes, [&parts] { return parts.http->bodies().held_bytes(); });
   add("answers", parts.budget.answers_bytes, [&parts] { return parts.answers.held_bytes(); });
   add("connections", parts.budget.connections_bytes, [&parts] { return parts.clients.held_bytes(); });
+  add("index", parts.budget.index_bytes,
+      [&parts] { return parts.member ? parts.member->replica.store().index_bytes() : 0; });
   add("events", parts.budget.events_bytes, [&parts] { return parts.watch.events_bytes(); });
   add("recent_changes", parts.budget.recent_changes_bytes, [&parts] { return parts.watch.recent_bytes(); });
   parts.registry.counter_callback("whitewater_calls_evicted_total",

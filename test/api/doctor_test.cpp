@@ -497,6 +497,14 @@ TEST_CASE("0013: a history that nobody compacts is told, with the option that me
   CHECK(is_told(nightly));
 }
 
+TEST_CASE("0013: an index that fills up is told before it refuses writes") {
+  DoctorInput in = ready_member();
+  in.history = {.index_bytes = 79UL << 20, .index_bytes_max = 100UL << 20};
+  CHECK(api::diagnose(in).front().severity == Severity::ok);
+  in.history.index_bytes = 80UL << 20;
+  CHECK(contains(only(in, "history", Severity::warning).text, "80 of its 100 MiB"));
+}
+
 TEST_CASE("the client that holds most is named, and a member without room for a new client is not ready") {
   DoctorInput in = ready_member();
   in.clients.largest = "10.0.0.7 (app)";

@@ -57,6 +57,8 @@ def cluster(changes):
         for name, labels, normal in (("etcd_disk_wal_fsync_duration_seconds", {}, 0.001), ("etcd_disk_backend_commit_duration_seconds", {}, 0.001),
                                      ("etcd_network_peer_round_trip_time_seconds", {"To": "8f3a00c1d2e4b596"}, 0.001)):
             all_series += buckets(name, pod, labels, changes.get((name, pod), normal))
+        for name, value in (("used", changes.get(("index", pod), 70)), ("limit", 100)):
+            all_series.append(series(f"whitewater_memory_share_{name}_bytes", pod, {"share": "index"}, f"{value}+0x{MINUTES}"))
         version = changes.get(("version", pod), "0.1.0")
         all_series.append(series("whitewater_build_info", pod, {"version": version}, f"1+0x{MINUTES}"))
     return all_series
@@ -88,6 +90,7 @@ FIRING = {  # alert: the changes, and when it fires; not a minute earlier where 
     "WhitewaterLogFull": ({("whitewater_log_segments_used", B): "250"}, 1),
     "WhitewaterDataVolumeFillsUp": ({("whitewater_data_volume_free_bytes", B): "1400000000"}, 15),
     "WhitewaterDataVolumeFull": ({("whitewater_data_volume_free_bytes", B): "400000000"}, 5),
+    "WhitewaterIndexFillsUp": ({("index", B): 85}, 5),
     "WhitewaterQuotaFillsUp": ({("etcd_mvcc_db_total_size_in_use_in_bytes", B): "1900000000"}, 5),
     "WhitewaterHistoryUnattended": ({("whitewater_history_unattended", B): "1"}, 60),
     "WhitewaterFileDescriptorsRunOut": ({("process_open_fds", B): "900"}, 5),

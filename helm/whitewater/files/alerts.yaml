@@ -124,6 +124,11 @@
   for: 5m
   labels: {severity: warning}
   summary: The store of {{ $labels.pod }} has used {{ $value | humanizePercentage }} of its quota; at 100% writes are refused
+- alert: WhitewaterIndexFillsUp
+  expr: whitewater_memory_share_used_bytes{SELECTOR,share="index"} / whitewater_memory_share_limit_bytes{SELECTOR,share="index"} > 0.8
+  for: 5m
+  labels: {severity: warning}
+  summary: The index of {{ $labels.pod }} has used {{ $value | humanizePercentage }} of its memory; at 100% writes are refused
 - alert: WhitewaterHistoryUnattended
   expr: whitewater_history_unattended{SELECTOR} == 1
   for: 1h

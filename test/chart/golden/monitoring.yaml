@@ -806,6 +806,18 @@ spec:
         release: ww
         severity: warning
         team: storage
+    - alert: WhitewaterIndexFillsUp
+      annotations:
+        runbook_url: https://example.com/runbooks/WhitewaterIndexFillsUp.md
+        summary: The index of {{ $labels.pod }} has used {{ $value | humanizePercentage }} of its memory; at 100% writes are refused
+      expr: whitewater_memory_share_used_bytes{namespace="kv",pod=~"ww-whitewater-[0-9]+",share="index"} / whitewater_memory_share_limit_bytes{namespace="kv",pod=~"ww-whitewater-[0-9]+",share="index"}
+        > 0.8
+      for: 5m
+      labels:
+        namespace: kv
+        release: ww
+        severity: warning
+        team: storage
     - alert: WhitewaterHistoryUnattended
       annotations:
         runbook_url: https://example.com/runbooks/WhitewaterHistoryUnattended.md
