@@ -581,6 +581,9 @@ class LaggingBackend final : public Backend {
   [[nodiscard]] bool write_without_meta(std::span<const RecordWrite> puts, WriteMode mode) override {
     return inner_.write_without_meta(puts, mode);
   }
+  [[nodiscard]] std::unique_ptr<BulkWrite> begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) override {
+    return inner_.begin_bulk(std::move(erases), meta);
+  }
   bool flush_async() override { return put_off_-- <= 0; }
   void flush() override { inner_.flush(); }
   [[nodiscard]] Index flushed_index() const override { return inner_.flushed_index(); }
