@@ -38,6 +38,9 @@ struct GrpcMethods {
     if (!message) return message.error();
     if (!*message) return api::Status{GrpcCode::internal, "the request holds no message"};
     if constexpr (std::is_same_v<Request, api::AuthRequest>) request.method = *api::auth_method_of(rpc);
+    if (std::is_same_v<Request, kv::TxnRequest> && has_too_many_operations(**message)) {
+      return api::to_status(api::Error::too_many_operations);
+    }
     if (decode_message(**message, request)) return std::nullopt;
     return api::Status{GrpcCode::internal, "grpc: error unmarshalling request: this is no " + std::string(rpc)};
   }

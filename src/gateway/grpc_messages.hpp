@@ -14,6 +14,9 @@
 
 namespace whitewater::gateway {
 
+// Of an encoded TxnRequest, before it is decoded: an operation of two bytes takes two hundred in memory.
+[[nodiscard]] bool has_too_many_operations(std::string_view txn);
+
 // False for bytes that are no such message. Unknown fields are ignored.
 [[nodiscard]] bool decode_message(std::string_view bytes, kv::RangeRequest& request);
 [[nodiscard]] bool decode_message(std::string_view bytes, kv::PutRequest& request);

@@ -2,6 +2,7 @@
 import os
 
 from harness import DEFAULTS, Cluster, b64, check, metric, wait_for
+from raw_grpc import RawGrpc, field
 from scenarios_memory import MemoryGroup
 
 SMALL = {**DEFAULTS, "WHITEWATER_BOOTSTRAP_SINGLE": "true", "WHITEWATER_MAX_TXN_OPS": "1000"}
@@ -54,6 +55,19 @@ def scenario_answers_larger_than_the_memory(context):
         ask(member, "/v3/maintenance/defragment", {})
         size = int(member.status()["dbSize"])
         check(size < 5_000_000, f"dbSize is {size} after delete, compact and defragment")
+
+
+def scenario_transaction_of_a_million_operations(context):
+    """2 MB of empty operations would take 200 MB once decoded. A member of 128 MiB refuses them, in one list or nested."""
+    with MemoryGroup(LIMIT_MIB) as group, Cluster(context, count=1, environment=SMALL) as cluster:
+        client = RawGrpc(start_limited(cluster, group))
+        empty, read = field(2, b""), field(2, field(1, field(1, b"k")))
+        for txn, is_served in ((empty * 1_000_000, False), (field(2, field(4, empty * 1000)) * 1000, False),
+                               (field(2, field(4, read * 300)) * 100, True)):
+            stream = client.call("KV/Txn", txn)
+            client.read_until(lambda: stream in client.ended)
+            check(bool(client.received[stream]) == is_served, f"{len(txn)} bytes were answered with {client.received[stream]}")
+        client.close()
 
 
 def scenario_keys_until_the_index_is_full(context):
