@@ -110,7 +110,6 @@ net::Awaitable<Answer<Turn>> Turns::enter(const std::string* name, kv::LeaseId l
       const auto changed = co_await set_value(turn, std::move(*value), context);
       if (!changed) co_return changed.error();
       if (!changed->response) co_return session_expired;
-      reply.header = changed->header;
     }
   }
   reply.response = std::move(turn);
