@@ -36,7 +36,7 @@ def rows_of_options():
 def metric_names():
     """What a member exports: each family that is registered, with the suffixes of histograms."""
     names = {"up"}
-    pattern = re.compile(r'(histogram|counter|gauge)\(\s*"([a-z_]+)"|\{"((?:etcd|os|process|whitewater)_[a-z_]+)",\s+"')
+    pattern = re.compile(r'(histogram|counter|gauge)(?:_callback)?\(\s*"([a-z_]+)"|\{"((?:etcd|os|process|whitewater)_[a-z_]+)",\s+"')
     for path in SOURCES.rglob("*.cpp"):
         for kind, called, row in pattern.findall(path.read_text()):
             names.add(called or row)
