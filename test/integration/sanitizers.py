@@ -12,6 +12,7 @@ import harness
 NEEDS_EPOLL = "its members fall back to whitewater-epoll, and the sanitizers' presets build one reactor"
 UNFIT_SCENARIOS = {
     "clock.wall_clock_steps": "libfaketime and tcmalloc cannot be loaded before the sanitizer's runtime",
+    "doctor.doctor_sees_another_clock": "libfaketime cannot be loaded before the sanitizer's runtime",
     "bad_input.little_locked_memory": NEEDS_EPOLL,
     "seccomp.io_uring_denied": NEEDS_EPOLL,
     "seccomp.io_uring_denied_in_part": NEEDS_EPOLL,

@@ -5,7 +5,7 @@ import json
 import re
 import resource
 
-from harness import DEFAULTS, RAFT_PORT, Cluster, b64, check, metric, wait_for
+from harness import DEFAULTS, RAFT_PORT, Cluster, b64, check, check_memory, metric, wait_for
 from raw_grpc import RawGrpc, field
 from scenarios_memory import resident_mib
 
@@ -52,7 +52,7 @@ class Crowd:
             check(reply.status == 200, f"{path} of another client: {reply}")
         check(b'"kv"' in self.events.readline(), "another client's watch gets its event")
         grown = resident_mib(self.member) - self.before
-        check(grown <= CLIENTS_MIB, f"clients take {grown} MiB: {shares(self.member)}")
+        check_memory(grown <= CLIENTS_MIB, f"clients take {grown} MiB: {shares(self.member)}")
 
     def check_doctor_says(self, severity, words):
         findings = [one for one in self.member.get("/whitewater/doctor").json["findings"] if one["about"] == "clients"]
