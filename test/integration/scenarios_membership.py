@@ -142,7 +142,8 @@ def scenario_removed_member_answers_late_requests(context):
                     connected.append((time.monotonic() + 0.7, client))
                 except NotConnected:
                     is_open = False
-            if connected and connected[0][0] <= time.monotonic():
+            # All that are due: with one in each round, slow writes would make the clients later and later.
+            while connected and connected[0][0] <= time.monotonic():
                 answers.append(connected.popleft()[1].call("/v3/kv/put", {"key": b64("late"), "value": b64(str(len(answers)))}).status)
             time.sleep(0.01)
         check(command.wait(20) == 0, "member remove")
