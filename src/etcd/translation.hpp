@@ -1,0 +1,30 @@
+// What etcd's settings become: the arguments of `whitewater serve`, or a refusal. Plain data.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace whitewater::etcd {
+
+struct Translation {
+  std::vector<std::string> arguments;  // of `whitewater`, its name left out
+  std::vector<std::string> warnings;   // flags that have no effect here
+  std::string refusal;                 // why it does not start; empty: it does
+  bool is_version = false;             // only the version is asked for
+  // Files that the arguments name, and that have to be made if they are missing; empty: none.
+  std::string self_signed_file;  // a certificate and its key
+  std::string secret_file;
+  std::string secret_seed;  // what the secret follows from
+
+  void add(std::string_view option, const std::string& value) {
+    arguments.push_back("--" + std::string(option) + "=" + value);
+  }
+  // The first cause is kept: later ones often follow from it.
+  void refuse(std::string why) {
+    if (refusal.empty()) refusal = std::move(why);
+  }
+};
+
+}  // namespace whitewater::etcd
