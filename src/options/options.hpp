@@ -43,6 +43,10 @@ struct Options {
   bool is_listen_derived = false;  // not set by the operator: further addresses may belong to it (listen_addresses.hpp)
   std::vector<std::string> listen_client;   // further addresses for clients only
   std::vector<std::string> listen_metrics;  // further addresses for probes and metrics only
+  std::vector<std::string> listen_peer;
+  bool separate_ports = false;
+  std::vector<std::string> advertise_client_urls;
+  std::vector<std::string> advertise_peer_urls;
   std::string advertise;  // empty: the server chooses (pod host name if it resolves to POD_IP, else POD_IP)
 
   // TLS of its clients; PEM files.
@@ -51,15 +55,18 @@ struct Options {
   std::vector<std::string> trusted_ca_file;  // empty: clients need no certificate
   std::string client_crl_file;               // empty: no certificate was withdrawn
   bool refuse_plain_text = false;            // of clients
-  std::string tls_min_version;               // "TLS1.2" or "TLS1.3"
-  std::string tls_max_version;               // the same; empty: the newest
-  std::vector<std::string> cipher_suites;    // of TLS 1.2; empty: OpenSSL's
+  bool trust_loopback = true;
+  std::string tls_min_version;             // "TLS1.2" or "TLS1.3"
+  std::string tls_max_version;             // the same; empty: the newest
+  std::vector<std::string> cipher_suites;  // of TLS 1.2; empty: OpenSSL's
   std::vector<std::string> client_cert_allowed_hostname;
 
   // TLS between members: secrets, a certificate, or both.
   std::vector<std::string> peer_secret_file;
   std::string peer_cert_file;
   std::string peer_key_file;
+  std::string peer_client_cert_file;
+  std::string peer_client_key_file;
   std::vector<std::string> peer_trusted_ca_file;
   std::string peer_crl_file;
   std::vector<std::string> peer_cert_allowed_cn;
@@ -92,6 +99,7 @@ struct Options {
   std::uint64_t bootstrap_first = 0;   // 0: not stated
   std::string bootstrap_token;
   bool bootstrap_single = false;
+  bool join_only = false;
   std::uint64_t bootstrap_settle_ms = 0;
   std::uint64_t bootstrap_infer_settle_ms = 0;
 
@@ -100,6 +108,7 @@ struct Options {
   std::string copy_as;     // the name of the cluster that a copy becomes; empty: this is no copy
 
   // How the members change automatically.
+  bool manual_membership = false;
   std::uint64_t max_voters = 0;
   std::uint64_t stabilization_ms = 0;
   std::uint64_t replace_after_ms = 0;
@@ -132,12 +141,18 @@ struct Options {
   std::uint64_t max_txn_ops = 0;
   std::uint64_t request_timeout_ms = 0;
   std::uint64_t watch_progress_interval_ms = 0;
+  bool json_gateway = true;
+  std::vector<std::string> cors;
+  std::vector<std::string> host_whitelist;
+  std::uint64_t grpc_keepalive_interval_ms = 0;
+  std::uint64_t grpc_keepalive_timeout_ms = 0;
   std::uint64_t max_connections = 0;
 
   // The process.
   std::uint64_t memory_bytes = 0;  // 0: not known, treated as plenty
   net::ReactorChoice reactor = net::ReactorChoice::automatic;
   LogFormatChoice log_format = LogFormatChoice::automatic;  // json or text after loading
+  std::vector<std::string> log_outputs;
   base::LogLevel log_level = base::LogLevel::info;
   std::uint64_t drain_delay_ms = 0;
   std::uint64_t shutdown_timeout_ms = 0;
