@@ -1,19 +1,16 @@
 // A program that is started like etcd, and becomes `whitewater serve`. Looks for `whitewater` beside itself and in the
 // folder bin beside its own.
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <climits>
 #include <cstdio>
 #include <cstring>
-#include <filesystem>
-#include <fstream>
 #include <map>
 #include <string>
 
 #include "api/version.hpp"
+#include "etcd/auto_tls.hpp"
 #include "etcd/translate.hpp"
-#include "net/keys.hpp"
 
 namespace {
 
@@ -38,26 +35,6 @@ std::string server_program() {
   return ::access(beside.c_str(), X_OK) == 0 ? beside : folder + "/../bin/whitewater";
 }
 
-// For its owner alone. If that fails, the server says which file it cannot read.
-void write_if_missing(const std::filesystem::path& path, const std::string& text) {
-  std::error_code error;
-  if (std::filesystem::file_size(path, error) > 0 && !error) return;
-  const mode_t mask = ::umask(077);
-  std::filesystem::create_directories(path.parent_path(), error);
-  std::ofstream(path) << text;
-  ::umask(mask);
-}
-
-void make_files(const whitewater::etcd::Translation& translation) {
-  using namespace whitewater::net;
-  if (!translation.self_signed_file.empty()) {
-    const Credential own = make_certificate({"whitewater", {"localhost", "127.0.0.1", "::1"}});
-    write_if_missing(translation.self_signed_file, own.certificate_pem() + own.key_pem());
-  }
-  if (!translation.secret_file.empty())
-    write_if_missing(translation.secret_file, hexadecimal(sha256(translation.secret_seed)));
-}
-
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -73,7 +50,7 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "etcd: %s\n", translation.refusal.c_str());
     return 2;
   }
-  make_files(translation);
+  etcd::make_files(translation);
   std::string program = server_program();
   std::vector<char*> arguments{program.data()};
   for (std::string& argument : translation.arguments) arguments.push_back(argument.data());
