@@ -44,6 +44,7 @@ struct BootstrapOptions {
   std::uint32_t expect = 0;                  // founders, 1..founders_max; 0 = not stated: they are inferred (rule 7)
   std::optional<std::uint32_t> first;        // ordinal of the first founder, where it is stated
   bool single = false;                       // the operator's word that expect = 1 is meant
+  bool join_only = false;                    // the operator says that the cluster exists
   bool is_pod = false;                       // Kubernetes runs this member: for advice
   std::string token;                         // per release; equal on all members
   base::Duration settle = base::seconds(1);  // the same set in two rounds this far apart

@@ -151,6 +151,12 @@ void FoundingFsm::evaluate_fresh(base::Instant now, const Round& round, Proposal
     settling_ = {};
     return set_status(BootstrapPhase::looking, waiting_);
   }
+  if (options_.join_only) {
+    return set_status(BootstrapPhase::looking,
+                      "this member only joins a cluster that exists, and no member of one answers",
+                      "start a member that has its data. Only for a new, empty cluster leave out --join-only, or give "
+                      "`etcd` --initial-cluster-state=new");
+  }
   if (!round.mismatch.empty()) {
     settling_ = {};
     return set_status(round.may_mismatch_pass ? BootstrapPhase::looking : BootstrapPhase::refused, round.mismatch);
@@ -228,6 +234,7 @@ void FoundingFsm::evaluate_coordinator(base::Instant now, const Round& round, Pr
   // A member of the set's cluster answers, so this disk is an older copy: with the newer one the set was committed.
   if (round.clusters.contains(cluster_id_of(prepared_))) return commit_own();
   if (maybe_join(round)) return;
+  if (options_.join_only) return drop_preparation("this member only joins a cluster that exists");
   if (prepared_.token != options_.token || !has_right_size(prepared_)) {
     return drop_preparation("the expected number of founders or the token was changed since the set was prepared");
   }

@@ -290,6 +290,7 @@ std::string FoundingFsm::refusal_of_prepare(const Prepare& prepare) const {
   // A promise holds even if this member does not know its count and token any more: the file that stated them may come
   // late after a restart.
   const bool is_promised = set_hash(set) == meta_.set_hash;
+  if (!is_promised && options_.join_only) return options_.name + " only joins a cluster that exists";
   if (!is_promised && set.token != options_.token) return options_.name + " has another bootstrap token";
   if (!is_promised && !has_right_size(set)) {
     return is_inferring() ? options_.name + " founds with no fewer than " + std::to_string(inferred_founders_min)

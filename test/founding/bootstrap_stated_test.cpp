@@ -258,3 +258,11 @@ TEST_CASE("all founders of a cluster, and members that join it later, know when 
 TEST_CASE("a set that an earlier version has prepared does not say when", "[bootstrap]") {
   REQUIRE(founding_time(Bench(0).set()) == 0);
 }
+
+TEST_CASE("nothing is founded with a member that only joins, whether it would coordinate or follow", "[bootstrap]") {
+  BootstrapWorld world({});
+  world.member(GENERATE(0U, 2U)).options.join_only = true;
+  for (std::size_t i = 0; i < world.size(); ++i) world.start(i);
+  world.run_for(seconds(60));
+  for (std::size_t i = 0; i < world.size(); ++i) CHECK(world.member(i).disk.cluster_id.is_zero());
+}
