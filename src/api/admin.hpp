@@ -25,10 +25,10 @@ struct Member {
   bool is_learner = false;
 };
 
-// Asks the process at one of these URLs to join. It becomes a voter by itself once it has caught up.
+// Asks the process at the first of these URLs to join. It has no vote before it has caught up.
 struct MemberAddRequest {
   std::vector<std::string> peer_urls;
-  bool is_learner = false;  // has no effect, because every member joins as a learner
+  bool is_learner = false;  // counts with manual_membership; otherwise the autopilot decides who votes
   bool must_run = false;    // not etcd's: refused while no process answers at the address
   bool operator==(const MemberAddRequest&) const = default;
 };

@@ -1,9 +1,10 @@
 # How the members of a formed cluster go on: who joins, votes and leaves. Pure decisions and messages.
 ww_library(ww_cluster
   SOURCES autopilot_fsm.cpp bootstrap_fsm.cpp closure_fsm.cpp lease_message.cpp leave_fsm.cpp membership_history.cpp removal_fsm.cpp removal_message.cpp
-          roll_call_fsm.cpp
+          member_attributes.cpp member_messages.cpp roll_call_fsm.cpp
   LINK ww_founding ww_replica ww_json)
 
 ww_reactor_library(ww_cluster_io
   SOURCES bootstrap_loop.cpp data_place.cpp farewell.cpp introduction.cpp lease_questions.cpp membership.cpp removals.cpp
+          attribute_exchange.cpp kept_places.cpp
   LINK ww_api ww_cluster REACTOR_LINK ww_runtime)

@@ -166,7 +166,7 @@ AutopilotFsm::Decision AutopilotFsm::decide(base::Instant now, const core::Node&
   if (auto wanted = remove_left(node)) return wanted;
   if (auto wanted = step_aside(node)) return wanted;
   if (auto wanted = replace(now, node)) return wanted;
-  if (auto wanted = promote(now, node)) return wanted;
+  if (auto wanted = options_.is_manual ? promote_added(node) : promote(now, node)) return wanted;
   if (auto wanted = remove_dead(now, node)) {
     last_removal_ = now;
     return wanted;
@@ -191,6 +191,7 @@ AutopilotFsm::Decision AutopilotFsm::remove_left(const core::Node& node) const {
 // Takes the vote from two voters that are away at the same time, in one step, if at least three voters stay. Without
 // this a StatefulSet that shrinks pod by pod would lose its quorum. A single voter that is away keeps its vote.
 AutopilotFsm::Decision AutopilotFsm::step_aside(const core::Node& node) const {
+  if (options_.is_manual) return std::nullopt;
   const Configuration& configuration = node.configuration();
   std::vector<base::NodeId> leaving = leaving_voters(configuration);
   if (leaving.size() < 2 || configuration.voters.size() < options_.voters_min + 2) return std::nullopt;
@@ -227,7 +228,9 @@ AutopilotFsm::Decision AutopilotFsm::replace(base::Instant now, const core::Node
     const std::string reason = fmt::format("{} came back with a new disk: node {} takes the place of {}", learner.name,
                                            base::to_hex(learner.id), base::to_hex(old->id));
     std::vector<MemberChange> changes{{ChangeKind::remove, *old}};
-    if (configuration.is_voter(old->id)) changes.push_back({ChangeKind::promote, learner});
+    if (configuration.is_voter(old->id) || added_as_voters_.contains(old->id)) {
+      changes.push_back({ChangeKind::promote, learner});
+    }
     return decision(MembershipEventKind::replace, std::move(changes), reason);
   }
   return std::nullopt;
@@ -258,6 +261,22 @@ AutopilotFsm::Decision AutopilotFsm::promote(base::Instant now, const core::Node
                   fmt::format("{} caught up for {} s", names, seconds_of(options_.stabilization)));
 }
 
+AutopilotFsm::Decision AutopilotFsm::promote_added(const core::Node& node) const {
+  for (const Member& learner : node.configuration().learners) {
+    if (!added_as_voters_.contains(learner.id) || !in_step_since_.contains(learner.id)) continue;
+    return decision(MembershipEventKind::promote, {{ChangeKind::promote, learner}},
+                    learner.name + " was added as a voter and has caught up");
+  }
+  return std::nullopt;
+}
+
+// Under an operator's rule the autopilot removes only what it has added itself: a replacement that never got its vote.
+bool AutopilotFsm::may_give_up(const Configuration& configuration, const Member& member) const {
+  const auto has_place = [&](const Member& voter) { return slot_of_(voter.name) == slot_of_(member.name); };
+  return !options_.is_manual ||
+         (configuration.is_learner(member.id) && std::ranges::any_of(configuration.voters, has_place));
+}
+
 const Member* AutopilotFsm::find_heir(const core::Node& node, base::Instant now) const {
   const Configuration& configuration = node.configuration();
   const auto heir =
@@ -278,7 +297,9 @@ AutopilotFsm::Decision AutopilotFsm::remove_dead(base::Instant now, const core::
   if (options_.dead_server_timeout <= base::Duration{0}) return std::nullopt;
   if (last_removal_ && now - *last_removal_ < options_.stabilization) return std::nullopt;
   const Configuration& configuration = node.configuration();
-  const auto dead = [&](const Member& member) { return silence(now, node, member.id) >= options_.dead_server_timeout; };
+  const auto dead = [&](const Member& member) {
+    return silence(now, node, member.id) >= options_.dead_server_timeout && may_give_up(configuration, member);
+  };
   const auto reason = [&](const Member& member) {
     return fmt::format("{} has not been heard of for {} s", member.name, seconds_of(silence(now, node, member.id)));
   };
@@ -311,6 +332,7 @@ std::optional<base::Instant> AutopilotFsm::gives_up_at(base::Instant now, const 
   if (!is_given_up || member == nullptr || progress == node.progress().end() || is_alive(now, node, id)) {
     return std::nullopt;
   }
+  if (!may_give_up(node.configuration(), *member)) return std::nullopt;
   if (node.configuration().is_voter(id)) {
     const auto& voters = node.configuration().voters;
     const auto alive =
@@ -333,6 +355,10 @@ AutopilotFsm::Decision AutopilotFsm::join(base::Instant now, const core::Node& n
       for (const Member& other : *list) {
         if (slot_of_(other.name) == slot) holder = &other;
       }
+    }
+    if (holder == nullptr && options_.is_manual) {
+      warning_ = member.name + " asks to join and was not added: `etcdctl member add` with its peer URL takes it in";
+      continue;
     }
     if (holder != nullptr && gone_holder(now, node, member) == nullptr) {
       if (is_alive(now, node, holder->id)) {
@@ -371,6 +397,7 @@ bool AutopilotFsm::waits_for_vote(base::NodeId id, const Configuration& configur
   const std::string slot = slot_of_(self->name);
   const bool takes_place = std::any_of(configuration.voters.begin(), configuration.voters.end(),
                                        [&](const Member& voter) { return slot_of_(voter.name) == slot; });
+  if (options_.is_manual) return takes_place || added_as_voters_.contains(id);
   const std::size_t wanted = configuration.voters.size() % 2 == 0 ? 1 : 2;
   const bool has_room = configuration.voters.size() + wanted <= options_.voters_max;
   return takes_place || (has_room && configuration.learners.size() >= wanted);

@@ -26,6 +26,8 @@ struct AutopilotOptions {
   std::uint64_t in_step_entries_max = 1000;                 // a learner that lacks more is behind
   std::size_t voters_max = 7;                               // further members stay learners
   std::size_t voters_min = 3;  // fewer voters than these only by command, or because the StatefulSet says so
+  // The operator decides which places there are, and which of them vote. Lost disks are still replaced.
+  bool is_manual = false;
 };
 
 // The place that a member has: two members of one place are never voters together for longer than a change takes. The
@@ -58,6 +60,8 @@ class AutopilotFsm {
   // The places that are wanted, from a method of discovery that knows them all. A silent voter is removed only if its
   // place is not among them. Until this is called, no silent voter is removed.
   void on_places(std::set<std::string> wanted) { wanted_ = std::move(wanted); }
+  // Members that the operator has added as voters. They are learners until they are in step.
+  void on_added_as_voters(std::set<base::NodeId> ids) { added_as_voters_ = std::move(ids); }
 
   // What to propose now; nothing while a change is under way or this member does not lead. Call it several times a
   // second: the periods of the options are counted from call to call.
@@ -93,6 +97,9 @@ class AutopilotFsm {
   [[nodiscard]] Decision step_aside(const core::Node& node) const;
   [[nodiscard]] Decision replace(base::Instant now, const core::Node& node) const;
   [[nodiscard]] Decision promote(base::Instant now, const core::Node& node) const;
+  [[nodiscard]] Decision promote_added(const core::Node& node) const;
+  // Whether this member may be removed for its silence at all.
+  [[nodiscard]] bool may_give_up(const core::Configuration& configuration, const core::Member& member) const;
   // A learner that has kept up for long enough and whose place has no voter; null: there is none.
   [[nodiscard]] const core::Member* find_heir(const core::Node& node, base::Instant now) const;
   [[nodiscard]] Decision remove_dead(base::Instant now, const core::Node& node) const;
@@ -106,6 +113,7 @@ class AutopilotFsm {
   std::set<base::NodeId> held_back_;  // of departures_: asked this leader, and have to stay for now
   std::optional<std::set<std::string>> wanted_;
   std::map<base::NodeId, base::Instant> in_step_since_;
+  std::set<base::NodeId> added_as_voters_;
   std::optional<base::Instant> last_removal_;
   std::string warning_;
 };

@@ -12,6 +12,9 @@ constexpr base::Duration look_interval = base::milliseconds(100);
 constexpr std::size_t joiner_protocols_max = 1024;
 constexpr base::Duration leave_poll_interval = base::milliseconds(10);
 
+// An operator may put several members on one host, or on hosts whose names differ only in their domains.
+std::string whole_address(const std::string& address) { return address; }
+
 }  // namespace
 
 std::string slot_of(const std::string& address) {
@@ -21,12 +24,15 @@ std::string slot_of(const std::string& address) {
 }
 
 Membership::Membership(AutopilotOptions options, std::string own_name, runtime::ReplicaLoop& member,
-                       runtime::Peers& peers, const std::string& history_path, api::Registry& registry,
-                       base::LogSink& sink)
-    : autopilot_(options, slot_of),
+                       runtime::Peers& peers, const AttributeExchange& attributes, KeptPlaces& places,
+                       const std::string& history_path, api::Registry& registry, base::LogSink& sink)
+    : autopilot_(options, options.is_manual ? whole_address : slot_of),
       own_name_(std::move(own_name)),
       member_(member),
       peers_(peers),
+      attributes_(attributes),
+      places_(places),
+      knows_own_attributes_(!options.is_manual),
       history_(history_path),
       registry_(registry),
       sink_(sink) {
@@ -56,6 +62,8 @@ net::Awaitable<void> Membership::run() {
     const bool is_in_step = node.configuration().is_learner(node.id()) && member_.fsm().catch_up().has_caught_up();
     if (!is_in_step) in_step_since_.reset();
     if (is_in_step && !in_step_since_) in_step_since_ = net::now();
+    knows_own_attributes_ = knows_own_attributes_ || (is_in_step && attributes_.is_settled());
+    autopilot_.on_added_as_voters(attributes_.table().added_as_voters());
     auto decision = autopilot_.decide(net::now(), node);
     note_leaving();
     if (const std::string& warning = autopilot_.warning(); warning != last_warning_) {
@@ -90,7 +98,15 @@ void Membership::on_peer_seen(const founding::PeerInfo& peer, base::ClusterId cl
   } else if (peer.commit.is_zero() && may_join(peer)) {
     // The peer has committed nothing, so it waits to be added. A peer with a commit index is a former member: do not
     // add it again. It learns of its removal by RemovalFsm.
-    autopilot_.on_joiner(net::now(), {peer.node_id, peer.advertise});
+    const core::Member joiner{peer.node_id, peer.advertise};
+    const auto protocol = joiner_protocols_.find(joiner.id);
+    const bool is_met = protocol != joiner_protocols_.end();  // it says HELLO every second
+    const bool may_take_id = !is_met || protocol->second >= net::protocol_version_attributes;
+    if (!may_take_id || !attributes_.table().place_kept_at(joiner.name, node)) {
+      autopilot_.on_joiner(net::now(), joiner);
+    } else if (is_met) {
+      places_.offer(joiner);
+    }
   }
   removal_.on_told(net::now(), node, {peer.node_id, peer.name, peer.commit, peer.members});
 }
@@ -186,6 +202,7 @@ bool Membership::is_left_alone() const {
 }
 
 bool Membership::waits_for_vote() const {
+  if (!knows_own_attributes_) return member_.node().configuration().is_learner(member_.node().id());
   const base::Duration in_step = in_step_since_ ? net::now() - *in_step_since_ : base::Duration{0};
   return autopilot_.waits_for_vote(member_.node().id(), member_.node().configuration(), in_step);
 }
@@ -207,7 +224,7 @@ void Membership::on_applied(const replica::AppliedConfiguration& applied) {
       sink_.info("membership", event.kind + " " + event.name + ": " + event.reason,
                  {{"member_id", event.id}, {"index", event.index}});
       sink_.info(base::audit_component, "MembersChanged",
-                 {{"kind", event.kind}, {"member", event.name}, {"member_id", event.id}, {"reason", event.reason}});
+                 {{"kind", event.kind}, {"address", event.name}, {"member_id", event.id}, {"reason", event.reason}});
     }
     registry_
         .counter("whitewater_membership_events_total", "Changes of the members, as this member applied them.",

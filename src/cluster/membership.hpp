@@ -11,7 +11,9 @@
 
 #include "api/metrics.hpp"
 #include "base/log_line.hpp"
+#include "cluster/attribute_exchange.hpp"
 #include "cluster/autopilot_fsm.hpp"
+#include "cluster/kept_places.hpp"
 #include "cluster/membership_history.hpp"
 #include "cluster/removal_fsm.hpp"
 #include "discovery/candidate.hpp"
@@ -28,7 +30,8 @@ namespace whitewater::cluster {
 class Membership {
  public:
   Membership(AutopilotOptions options, std::string own_name, runtime::ReplicaLoop& member, runtime::Peers& peers,
-             const std::string& history_path, api::Registry& registry, base::LogSink& sink);
+             const AttributeExchange& attributes, KeptPlaces& places, const std::string& history_path,
+             api::Registry& registry, base::LogSink& sink);
 
   // Several looks a second; ends only by cancellation.
   net::Awaitable<void> run();
@@ -76,6 +79,9 @@ class Membership {
   std::optional<discovery::Replicas> replicas_;
   runtime::ReplicaLoop& member_;
   runtime::Peers& peers_;
+  const AttributeExchange& attributes_;
+  KeptPlaces& places_;
+  bool knows_own_attributes_;  // whether it was added as a voter
   MembershipHistory history_;
   api::Registry& registry_;
   base::LogSink& sink_;

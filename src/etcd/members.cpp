@@ -1,30 +1,83 @@
 #include "etcd/members.hpp"
 
+#include <algorithm>
+
 namespace whitewater::etcd {
+namespace {
+
+struct ListedMember {
+  std::string name;
+  std::string address;
+};
+
+// A member with several peer URLs stands in the list once for each. It is dialled at the first.
+std::vector<ListedMember> listed_members(const std::string& cluster, Translation& out) {
+  std::vector<ListedMember> members;
+  for (const std::string& item : split(cluster)) {
+    const auto equals = item.find('=');
+    const auto address = equals == std::string::npos ? std::nullopt : address_of(item.substr(equals + 1));
+    if (!address) {
+      out.refuse("--initial-cluster: " + item + " is not NAME=http://HOST:PORT");
+      continue;
+    }
+    // `etcdctl member add` prints no name for another member that has not started.
+    const std::string name = equals == 0 ? "unstarted" + std::to_string(members.size()) : item.substr(0, equals);
+    if (std::ranges::count(members, name, &ListedMember::name) == 0) members.push_back({name, *address});
+  }
+  return members;
+}
+
+// Without the flag no address is stated, so that a member that restarts keeps the one that it had.
+std::string add_own_address(const Settings& settings, Translation& out) {
+  const std::string urls = settings.value_of("initial-advertise-peer-urls", "");
+  if (urls.empty()) return "localhost:2380";
+  const auto address = address_of(urls.substr(0, urls.find(',')));
+  if (!address) {
+    out.refuse("--initial-advertise-peer-urls: " + urls + " is not http://HOST:PORT or https://HOST:PORT");
+    return {};
+  }
+  out.add("advertise", *address);
+  out.add("advertise-peer-urls", urls);
+  return *address;
+}
+
+}  // namespace
 
 void add_members(const Settings& settings, Translation& out) {
+  const auto pass_on = [&](const std::string& flag, std::string_view option) {
+    if (const std::string value = settings.value_of(flag, ""); !value.empty()) out.add(option, value);
+  };
+  out.add("manual-membership", "true");
   out.add("strict-reconfig-check", settings.value_of("strict-reconfig-check", "true"));
-  if (settings.is_on("initial-cluster-token"))
-    out.add("bootstrap-token", settings.value_of("initial-cluster-token", ""));
-  const std::string own_url = settings.value_of("initial-advertise-peer-urls", "http://localhost:2380");
-  const auto own_address = address_of(own_url.substr(0, own_url.find(',')));
-  if (!own_address) return out.refuse("--initial-advertise-peer-urls: " + own_url + " is no URL that is served here");
-  out.add("advertise", *own_address);
-  const std::string cluster = settings.value_of("initial-cluster", settings.name() + "=" + own_url);
-  std::string peers;
-  std::size_t count = 0;
-  for (const std::string& member : split(cluster)) {
-    const auto equals = member.find('=');
-    const auto address = equals == std::string::npos ? std::nullopt : address_of(member.substr(equals + 1));
-    if (!address) return out.refuse("--initial-cluster: " + member + " is not NAME=http://HOST:PORT");
-    peers += (peers.empty() ? "" : ",") + member.substr(0, equals + 1) + *address;
-    ++count;
+  pass_on("initial-cluster-token", "bootstrap-token");
+  pass_on("advertise-client-urls", "advertise-client-urls");
+  const std::string own_address = add_own_address(settings, out);
+  const std::string state = settings.value_of("initial-cluster-state", "new");
+  if (state != "new" && state != "existing") {
+    return out.refuse("--initial-cluster-state: \"" + state + "\" is not new or existing");
   }
+  std::vector<ListedMember> members = listed_members(settings.value_of("initial-cluster", ""), out);
+  bool may_found = state == "new";
+  if (std::ranges::count(members, settings.name(), &ListedMember::name) == 0) {
+    // etcd does not read the list at a restart, so it may be older than this member.
+    if (!members.empty()) {
+      may_found = false;
+      out.warnings.push_back("--initial-cluster does not name " + settings.name() +
+                             ", so this member founds no cluster");
+    }
+    std::erase_if(members, [&](const ListedMember& member) { return member.address == own_address; });
+    members.push_back({settings.name(), own_address});
+  }
+  std::string peers;
+  for (const ListedMember& member : members) peers += (peers.empty() ? "" : ",") + member.name + "=" + member.address;
   out.add("peers", peers);
-  if (count > 1) {
-    out.add("bootstrap-expect", std::to_string(count));
+  if (!may_found) {
+    out.add("join-only", "true");
+    out.add("bootstrap-expect", "0");
+  } else if (members.size() > 1) {
+    out.add("bootstrap-expect", std::to_string(members.size()));
   } else {
-    out.add("bootstrap-single", settings.value_of("initial-cluster-state", "new") == "new" ? "true" : "false");
+    out.add("bootstrap-single", "true");
   }
 }
 

@@ -13,6 +13,7 @@
 
 #include "base/assert.hpp"
 #include "base/error.hpp"
+#include "log/etcd_data.hpp"
 #include "log/format.hpp"
 #include "log/segment_files.hpp"
 #include "log/volume.hpp"
@@ -87,6 +88,14 @@ DataDir DataDir::open(const DataDirOptions& options) {
   if (options.pod_name.size() > core::member_name_bytes_max) {
     throw FatalError(ExitCode::usage,
                      "the member's name is over " + std::to_string(core::member_name_bytes_max) + " bytes");
+  }
+  if (const std::string refusal = refusal_of_etcd_data(dir.path_); !refusal.empty()) {
+    throw FatalError(ExitCode::data_directory, refusal);
+  }
+  if (holds_etcd_data(dir.path_)) {
+    dir.warnings_.push_back(dir.path_ +
+                            "/member holds older data of an etcd, which this member does not serve. "
+                            "Move that folder away once its keys are not needed any more");
   }
   dir.make_directory();
   dir.check_filesystems(options);
@@ -292,6 +301,25 @@ void DataDir::become(base::NodeId node, base::ClusterId cluster) {
   record.node = node;
   record.cluster = cluster;
   record.prepared_set_hash = 0;
+  write_record(std::move(record));
+}
+
+// Each step leaves a directory that opens: 1. the record says that no log need exist; 2. the segments, which carry the
+// old id, go from the last to the first; 3. the record gets the new id.
+void DataDir::begin_anew_as(base::NodeId node) {
+  WW_ASSERT(!node.is_zero());
+  MetaRecord record = meta_;
+  record.state = MetaState::fresh;
+  record.cluster = {};
+  write_record(record);
+  const auto path_of = [&](Slot slot) { return log_dir() + "/" + segment_name(slot); };
+  Slot count = 0;
+  while (::access(path_of(count).c_str(), F_OK) == 0) ++count;
+  while (count-- > 0) {
+    if (::unlink(path_of(count).c_str()) != 0) refuse("cannot remove", path_of(count), errno);
+    if (const int error = sync_directory(log_dir()); error != 0) refuse("cannot sync", log_dir(), error);
+  }
+  record.node = node;
   write_record(std::move(record));
 }
 

@@ -57,6 +57,8 @@ class DataDir {
   // Turns the copy of a member's disk into another member, of another cluster. The log must have the new identity
   // already.
   void become(base::NodeId node, base::ClusterId cluster);
+  // Makes a fresh member with this id of one whose log holds no entry. The log must be closed.
+  void begin_anew_as(base::NodeId node);
 
  private:
   void write_record(MetaRecord record);

@@ -133,6 +133,11 @@ Disk open_disk(const options::Options& options, const kv::RocksdbOptions& store_
   }
 }
 
+void take_assigned_id(const options::Options& options, base::NodeId id, base::LogSink& sink) {
+  sink.info("server", "this member takes the id that `member add` has given it", {{"node_id", base::to_hex(id)}});
+  log::DataDir::open({options.data_dir, options.name, options.allow_unsafe_fs, false}).begin_anew_as(id);
+}
+
 bool is_log_behind_snapshot(const Disk& disk) {
   return replica::is_log_behind_snapshot(disk.recovered, disk.store->applied_index(), disk.slots->installed());
 }

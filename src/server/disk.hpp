@@ -30,6 +30,13 @@ struct Disk {
 [[nodiscard]] Disk open_disk(const options::Options& options, const kv::RocksdbOptions& store_options,
                              const std::vector<base::LogField>& about, base::LogSink& sink);
 
+// Thrown to end a run that holds no entry yet: the process goes on under the id that `member add` has given its place.
+struct IdAssigned {
+  base::NodeId id;
+};
+// Between the two runs, while the disk is closed.
+void take_assigned_id(const options::Options& options, base::NodeId id, base::LogSink& sink);
+
 // A stop interrupted the installation of a snapshot: the store is newer than everything in the log.
 [[nodiscard]] bool is_log_behind_snapshot(const Disk& disk);
 

@@ -33,9 +33,9 @@ void make_room_for_connections(const options::Options& options, base::LogSink& s
             {{"open_files", open_files}, {"wanted", wanted}});
 }
 
-int run_server(options::ConfigWatch& config, net::Reactor reactor, StderrLogSink& sink) {
+int run_server(options::ConfigWatch& config, const net::Reactor& reactor, StderrLogSink& sink) {
   net::IoContext& context = *reactor.context;
-  Parts parts(context.get_executor(), config, {version, std::move(reactor.reason), std::move(reactor.next_step)}, sink);
+  Parts parts(context.get_executor(), config, {version, reactor.reason, reactor.next_step}, sink);
   sink.set_member_fields({{"member", config.options().name}});
   std::exception_ptr failure;
   boost::asio::co_spawn(context.get_executor(), run(&parts), [&](const std::exception_ptr& error) { failure = error; });
@@ -57,15 +57,23 @@ int serve(int argc, char** argv) {
   const bool is_json = loaded.options.log_format == options::LogFormatChoice::json;
   StderrLogSink sink(is_json ? LogLineFormat::json : LogLineFormat::text, loaded.options.log_level);
   try {
-    net::Reactor reactor = choose_reactor(loaded.options.reactor, argv);
+    const net::Reactor reactor = choose_reactor(loaded.options.reactor, argv);
     for (const std::string& warning : loaded.warnings) sink.warn("options", warning);
     make_room_for_connections(loaded.options, sink);
-    options::ConfigWatch config(inputs, loaded, sink);
-    config.on_change([&](const options::Options& options) {
-      sink.set_level(options.log_level);
-      make_room_for_connections(options, sink);
-    });
-    return run_server(config, std::move(reactor), sink);
+    while (true) {
+      options::ConfigWatch config(inputs, loaded, sink);
+      config.on_change([&](const options::Options& options) {
+        sink.set_level(options.log_level);
+        make_room_for_connections(options, sink);
+      });
+      try {
+        return run_server(config, reactor, sink);
+      } catch (const IdAssigned& assigned) {
+        end_on_signals();
+        take_assigned_id(loaded.options, assigned.id, sink);
+        reactor.context->restart();
+      }
+    }
   } catch (const base::FatalError& error) {
     sink.error("server", error.what(), {{"exit_code", static_cast<std::uint64_t>(error.code())}});
     sink.flush();

@@ -6,6 +6,7 @@
 #include "options/discovery_setup.hpp"
 #include "server/introduce.hpp"
 #include "server/listeners.hpp"
+#include "server/own_attributes.hpp"
 #include "server/own_facts.hpp"
 #include "server/users.hpp"
 #include "server/watches.hpp"
@@ -43,6 +44,7 @@ founding::BootstrapOptions bootstrap_options(const Parts& parts) {
   bootstrap.expect = static_cast<std::uint32_t>(options.bootstrap_expect);
   if (options.bootstrap_first != 0) bootstrap.first = static_cast<std::uint32_t>(options.bootstrap_first);
   bootstrap.single = options.bootstrap_single;
+  bootstrap.join_only = options.join_only;
   bootstrap.is_pod = !options.kubernetes_api.empty();
   bootstrap.token = options.bootstrap_token;
   bootstrap.settle = base::milliseconds(options.bootstrap_settle_ms);
@@ -54,6 +56,7 @@ founding::BootstrapOptions bootstrap_options(const Parts& parts) {
 
 void make_discovery(Parts& parts) {
   options::Options& options = parts.options;
+  recall_advertised_address(parts.disk, options);
   parts.advertise = advertised_address(options);
   log_search(options, parts.sink);
   adopt_peers_file(options, parts.sink);
@@ -87,6 +90,7 @@ void make_peers(Parts& parts) {
   parts.peers = std::make_unique<runtime::Peers>(
       parts.executor, parts.search->source(), parts.search->refresher(),
       [&parts] { return parts.peer_calls.identity(); }, base::Rng(parts.rng.next()), parts.sink, parts.gate.get());
+  if (parts.options.manual_membership) recall_peer_addresses(parts.disk, *parts.peers);
   parts.peers->on_testimony_call([&parts](base::NodeId peer) { return testimony_for(parts, peer); });
   parts.peers->on_link_up_call([&parts](const net::PeerInfo& peer) {
     if (parts.member && peer.channel == net::Channel::raft) parts.member->replica.on_peer_connected(peer.node);

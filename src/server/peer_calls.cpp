@@ -1,5 +1,6 @@
 #include "server/peer_calls.hpp"
 
+#include "cluster/member_messages.hpp"
 #include "net/peer/peer_dial.hpp"
 #include "server/introduce.hpp"
 #include "server/parts.hpp"
@@ -8,6 +9,18 @@ namespace whitewater::server {
 namespace {
 
 constexpr base::Duration exchange_timeout = base::milliseconds(1500);
+
+net::Awaitable<void> end_run_for(base::NodeId assigned) {
+  throw IdAssigned{assigned};
+  co_return;
+}
+
+void on_assignment(Parts& parts, const net::PeerInfo& from, base::NodeId id) {
+  if (!parts.member || from.cluster != parts.disk.identity->cluster() || parts.condition.is_stopping) return;
+  if (id == parts.node() || !parts.member->replica.node().log().last_index().is_zero()) return;
+  parts.member->replica.stop();
+  parts.tasks.spawn(end_run_for(id));
+}
 
 }  // namespace
 
@@ -31,7 +44,14 @@ void PeerCalls::on_hello(const net::PeerInfo& peer) {
   }
   on_met(parts_, peer);
   if (parts_.member) parts_.member->membership.on_hello(peer);
+  if (!parts_.member && peer.channel == net::Channel::raft && early_hellos_.size() < runtime::links_max) {
+    early_hellos_.insert_or_assign(peer.node, peer);
+  }
   parts_.peers->note_source(peer);
+}
+
+void PeerCalls::repeat_early_hellos() {
+  for (const auto& [node, peer] : std::exchange(early_hellos_, {})) parts_.member->membership.on_hello(peer);
 }
 
 void PeerCalls::on_refused_hello(const net::PeerInfo& dialler) {
@@ -57,6 +77,13 @@ net::Awaitable<std::string> PeerCalls::on_bootstrap(net::PeerInfo from, std::str
     if (!parts_.member) co_return cluster::encode(cluster::LeaseAnswer{.refusal = base::Errc::wrong_cluster});
     co_return cluster::encode(
         co_await parts_.member->lease_questions.answer(std::move(from), parts_.disk.identity->cluster(), *question));
+  }
+  if (const auto told = cluster::decode_attributes(payload)) {
+    co_return parts_.member ? parts_.member->attributes.answer(from, *told) : std::string();
+  }
+  if (const auto id = cluster::decode_assignment(payload)) {
+    on_assignment(parts_, from, *id);
+    co_return std::string();
   }
   auto reply = co_await parts_.bootstrap->answer(std::move(payload));
   co_return reply ? std::move(*reply) : std::string();

@@ -2,6 +2,8 @@
 // go through runtime::Peers.
 #pragma once
 
+#include <map>
+
 #include "cluster/bootstrap_loop.hpp"
 #include "cluster/member_transport.hpp"
 #include "net/peer/peer_acceptor.hpp"
@@ -27,9 +29,13 @@ class PeerCalls final : public net::PeerHandler, public cluster::BootstrapTransp
   net::Awaitable<base::Result<std::string>> exchange(discovery::HostPort address, std::string payload) override;
   net::Awaitable<base::Result<std::string>> exchange_at(std::vector<net::Endpoint> endpoints, base::NodeId receiver,
                                                         std::string payload) override;
+  // Tells the member that has just been made of those that have connected before. They do not say hello again, and a
+  // member without a configuration has no other way to answer its leader.
+  void repeat_early_hellos();
 
  private:
   Parts& parts_;
+  std::map<base::NodeId, net::PeerInfo> early_hellos_;
 };
 
 }  // namespace whitewater::server

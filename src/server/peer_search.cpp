@@ -61,7 +61,8 @@ api::DoctorInput::Discovery PeerSearch::facts(bool is_member) const {
   facts.method = choice_name(method);
   facts.place = describe_place(options_);
   // A peers file need not name all members: the init container of the guide writes only the pods before its own.
-  facts.names_everybody = method != options::DiscoveryMethod::file;
+  // Nor does the list of an operator who adds members by command.
+  facts.names_everybody = method != options::DiscoveryMethod::file && !options_.manual_membership;
   const discovery::PeerSet& set = source_->last_known();
   facts.found = count_found(set);
   const base::Duration settle = is_member ? records_settle_formed : records_settle_looking;

@@ -1,5 +1,7 @@
 #include "server/process_host.hpp"
 
+#include "discovery/url.hpp"
+#include "server/own_attributes.hpp"
 #include "server/own_facts.hpp"
 #include "server/parts.hpp"
 
@@ -31,6 +33,35 @@ founding::PeerInfo self_of(const Parts& parts) {
 bool is_nobody_there(boost::system::error_code error) {
   return error.category() != base::error_category() || error == base::Errc::timed_out ||
          error == base::Errc::connection_lost || error == base::Errc::dns_no_name;
+}
+
+// A member of an earlier version publishes nothing. It serves clients at its peer address.
+cluster::MemberAttributes attributes_of(const Parts& parts, const core::Member& member) {
+  if (const auto* row = parts.member->attributes.table().find(member.id)) return *row;
+  return {.id = member.id,
+          .incarnation = base::Incarnation(1),
+          .name = parts.search->name_at(member.name),
+          .peer_urls = {peer_url_of(parts.options, member.name)},
+          .client_urls = {member.name}};
+}
+
+// Another member has one of the addresses of `row`, or was added at one.
+bool is_taken(const Parts& parts, const cluster::MemberAttributes& row) {
+  const auto is_of_row = [&](const std::string& url) {
+    return discovery::names_address(row.peer_urls, discovery::address_of_url(url).value_or(""));
+  };
+  return std::ranges::any_of(parts.member->replica.node().configuration().members(), [&](const core::Member& other) {
+    return other.id != row.id &&
+           (is_of_row(other.name) || std::ranges::any_of(attributes_of(parts, other).peer_urls, is_of_row));
+  });
+}
+
+// False if the URLs are too long with their schemes.
+bool set_peer_urls(cluster::MemberAttributes& row, const options::Options& options,
+                   const std::vector<std::string>& urls) {
+  row.peer_urls.clear();
+  for (const std::string& url : urls) row.peer_urls.push_back(peer_url_of(options, url));
+  return discovery::fit_url_limits(row.peer_urls);
 }
 
 }  // namespace
@@ -65,19 +96,34 @@ base::ClusterId ProcessHost::cluster() const { return parts_.disk.identity->clus
 
 base::NodeId ProcessHost::node() const { return parts_.node(); }
 
-std::string ProcessHost::name_of(const core::Member& member) {
-  return member.id == node() ? parts_.options.name : parts_.search->name_at(member.name);
+net::Awaitable<std::vector<api::Member>> ProcessHost::members() {
+  co_await parts_.member->attributes.settle();
+  std::vector<api::Member> members;
+  const core::Configuration& configuration = parts_.member->replica.node().configuration();
+  for (const core::Member& member : configuration.members()) {
+    cluster::MemberAttributes row = attributes_of(parts_, member);
+    // etcd's tools would promote a member that is listed as a learner, or wait for ever for somebody to do so.
+    const bool is_to_vote = row.is_to_vote && parts_.options.manual_membership;
+    members.push_back({member.id.value, std::move(row.name), std::move(row.peer_urls), std::move(row.client_urls),
+                       configuration.is_learner(member.id) && !is_to_vote});
+  }
+  co_return members;
 }
 
-net::Awaitable<base::Result<base::NodeId>> ProcessHost::invite(std::string address, bool must_run) {
+net::Awaitable<base::Result<base::NodeId>> ProcessHost::invite(std::string address, api::MemberAddRequest request) {
   const auto place = discovery::parse_host_port(address, discovery::raft_port_default);
   if (!place) co_return place.error();
+  const bool is_manual = parts_.options.manual_membership;
+  cluster::MemberAttributes row{.id = base::NodeId(parts_.rng.next()), .is_to_vote = is_manual && !request.is_learner};
+  if (!set_peer_urls(row, parts_.options, request.peer_urls)) co_return base::Errc::limit_exceeded;
+  // etcd's tools add a member before its host is up, and kubeadm waits only two seconds for the answer.
+  if (is_manual && !request.must_run) co_return co_await keep_place(std::move(row), std::move(address));
   const founding::PeerInfo self = self_of(parts_);
-  const base::Instant give_up = net::now() + base::milliseconds(parts_.options.request_timeout_ms);
   const auto payload =
       co_await parts_.peer_calls.exchange(*place, founding::encode(founding::BootstrapRequest(founding::Hello{self})));
-  if (!payload && !must_run && is_nobody_there(payload.error()))
-    co_return co_await keep_place(base::NodeId(parts_.rng.next()), discovery::describe(*place), give_up);
+  if (!payload && !request.must_run && is_nobody_there(payload.error())) {
+    co_return co_await keep_place(std::move(row), std::move(address));
+  }
   if (!payload) co_return payload.error();
   const auto reply = founding::decode_bootstrap_reply(*payload);
   if (!reply) co_return reply.error();
@@ -87,36 +133,46 @@ net::Awaitable<base::Result<base::NodeId>> ProcessHost::invite(std::string addre
   if (!invited.cluster_id.is_zero() && invited.cluster_id != self.cluster_id) {
     co_return base::make_error_code(base::Errc::wrong_cluster);
   }
-  co_return co_await wait_for_member(invited.node_id, give_up);
+  if (is_manual) co_return co_await keep_place(std::move(row), std::move(address));
+  co_return co_await wait_for_member(invited.node_id);
 }
 
-net::Awaitable<base::Result<base::NodeId>> ProcessHost::keep_place(base::NodeId node, std::string address,
-                                                                   base::Instant give_up) {
-  for (const core::Member& known : parts_.member->replica.node().configuration().members()) {
-    if (known.name == address) co_return base::make_error_code(base::Errc::member_exists);
-  }
+// The attributes go first, so that whichever member leads next knows that the place is kept, and whether it is to vote.
+net::Awaitable<base::Result<base::NodeId>> ProcessHost::keep_place(cluster::MemberAttributes row, std::string address) {
+  co_await parts_.member->attributes.publish(row);
+  if (is_taken(parts_, row)) co_return base::Errc::member_exists;
   const auto added = co_await parts_.member->replica.change(
-      {{{core::ChangeKind::add_learner, {node, std::move(address)}}}, kept_place_reason});
+      {{{core::ChangeKind::add_learner, {row.id, std::move(address)}}}, kept_place_reason});
   if (!added) co_return added.error();
-  co_return co_await wait_for_member(node, give_up);
+  co_return co_await wait_for_member(row.id);
 }
 
-// No process has the id of a kept place, so it may leave the configuration and come back.
-net::Awaitable<base::Result<void>> ProcessHost::move_place(base::NodeId learner, std::string address) {
-  const bool is_kept = std::ranges::any_of(parts_.member->membership.history().events(), [&](const auto& event) {
-    return event.id == base::to_hex(learner) && event.reason == kept_place_reason;
-  });
-  if (!is_kept) co_return base::Errc::not_found;
-  const auto removed = co_await parts_.member->replica.change(
-      {{{core::ChangeKind::remove, {learner, {}}}}, "member update, by command"});
+net::Awaitable<base::Result<void>> ProcessHost::update_member(base::NodeId id, std::string address,
+                                                              std::vector<std::string> peer_urls) {
+  const core::Configuration& configuration = parts_.member->replica.node().configuration();
+  const core::Member* member = configuration.find(id);
+  if (member == nullptr) co_return base::Errc::member_not_found;
+  cluster::MemberAttributes row = attributes_of(parts_, *member);
+  const bool moves = !discovery::names_address(row.peer_urls, address);
+  if (!set_peer_urls(row, parts_.options, peer_urls)) co_return base::Errc::limit_exceeded;
+  if (moves && is_taken(parts_, row)) co_return base::Errc::member_exists;
+  ++row.edit;
+  if (address == member->name || row.has_started() || !configuration.is_learner(id)) {
+    if (moves && !parts_.options.manual_membership) co_return base::Errc::not_found;
+    co_await parts_.member->attributes.publish(std::move(row));
+    co_return base::Result<void>();
+  }
+  // No process has the id of a kept place, so it may leave the configuration and come back.
+  const auto removed =
+      co_await parts_.member->replica.change({{{core::ChangeKind::remove, {id, {}}}}, "member update, by command"});
   if (!removed) co_return removed;
-  const auto kept = co_await keep_place(learner, std::move(address),
-                                        net::now() + base::milliseconds(parts_.options.request_timeout_ms));
+  const auto kept = co_await keep_place(std::move(row), std::move(address));
   if (!kept) co_return kept.error();
   co_return base::Result<void>();
 }
 
-net::Awaitable<base::Result<base::NodeId>> ProcessHost::wait_for_member(base::NodeId node, base::Instant give_up) {
+net::Awaitable<base::Result<base::NodeId>> ProcessHost::wait_for_member(base::NodeId node) {
+  const base::Instant give_up = net::now() + base::milliseconds(parts_.options.request_timeout_ms);
   while (!parts_.member->replica.node().configuration().contains(node)) {
     if (net::now() >= give_up) co_return base::make_error_code(base::Errc::timed_out);
     co_await net::sleep_for(invited_poll_interval);

@@ -1,6 +1,7 @@
 // ProcessHost: what the services ask of the process around the replica.
 #pragma once
 
+#include "cluster/member_attributes.hpp"
 #include "service/host.hpp"
 
 namespace whitewater::server {
@@ -19,20 +20,20 @@ class ProcessHost final : public service::Host {
   bool is_steady_for_change(base::NodeId leaver) override;
   base::ClusterId cluster() const override;
   base::NodeId node() const override;
-  std::string name_of(const core::Member& member) override;
+  net::Awaitable<std::vector<api::Member>> members() override;
   // Says HELLO to the process at `address`. That process learns where the cluster is, and joins it like one that it has
-  // found itself. A learner that keeps a place is replaced by the autopilot when its process comes, and removed if none
-  // does.
-  net::Awaitable<base::Result<base::NodeId>> invite(std::string address, bool must_run) override;
-  net::Awaitable<base::Result<void>> move_place(base::NodeId learner, std::string address) override;
+  // found itself. A process that comes to a kept place takes its id (cluster::KeptPlaces).
+  net::Awaitable<base::Result<base::NodeId>> invite(std::string address, api::MemberAddRequest request) override;
+  net::Awaitable<base::Result<void>> update_member(base::NodeId id, std::string address,
+                                                   std::vector<std::string> peer_urls) override;
   net::Awaitable<base::Result<void>> remove(base::NodeId leaver, base::Duration limit) override;
   net::Awaitable<boost::system::result<void, api::Status>> raise_level(std::string_view feature) override;
   net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId lease) override;
   net::Awaitable<bool> drain(base::Duration limit) override;
 
  private:
-  net::Awaitable<base::Result<base::NodeId>> keep_place(base::NodeId node, std::string address, base::Instant give_up);
-  net::Awaitable<base::Result<base::NodeId>> wait_for_member(base::NodeId node, base::Instant give_up);
+  net::Awaitable<base::Result<base::NodeId>> keep_place(cluster::MemberAttributes row, std::string address);
+  net::Awaitable<base::Result<base::NodeId>> wait_for_member(base::NodeId node);
 
   Parts& parts_;
   service::SpaceAlarm space_alarm_;

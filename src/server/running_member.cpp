@@ -4,6 +4,7 @@
 #include "options/retention.hpp"
 #include "server/introduce.hpp"
 #include "server/log_beginning.hpp"
+#include "server/own_attributes.hpp"
 #include "server/parts.hpp"
 
 namespace whitewater::server {
@@ -44,6 +45,7 @@ cluster::AutopilotOptions autopilot_options(const options::Options& options) {
   autopilot.replace_after = base::milliseconds(options.replace_after_ms);
   autopilot.dead_server_timeout = base::milliseconds(options.dead_server_timeout_ms);
   autopilot.voters_max = options.max_voters;
+  autopilot.is_manual = options.manual_membership;
   return autopilot;
 }
 
@@ -67,7 +69,10 @@ RunningMember::RunningMember(Parts& parts, core::NodeStart start)
               log_tokens_used, parts.disk.identity->directory().path(), *parts.peers, parts.sink),
       snapshots(parts.executor, replica, *parts.peers, parts.options.snapshot_rate_bytes, base::Rng(parts.rng.next()),
                 parts.sink, parts.snapshot_counters),
-      membership(autopilot_options(parts.options), parts.options.name, replica, *parts.peers,
+      attributes(parts.executor, own_attributes(parts.options, parts.advertise, *parts.disk.identity),
+                 *parts.disk.identity, replica, *parts.peers, parts.peer_calls),
+      places(parts.executor, attributes.table(), replica, *parts.peers, parts.peer_calls),
+      membership(autopilot_options(parts.options), parts.options.name, replica, *parts.peers, attributes, places,
                  parts.disk.identity->directory().path() + "/membership.jsonl", parts.registry, parts.sink),
       farewell(parts.executor, parts.options.pod_uid, *parts.disk.identity, replica, membership, *parts.peers,
                parts.peer_calls, parts.sink),

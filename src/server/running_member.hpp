@@ -21,6 +21,8 @@ struct RunningMember {
 
   runtime::ReplicaLoop replica;
   runtime::SnapshotSender snapshots;
+  cluster::AttributeExchange attributes;
+  cluster::KeptPlaces places;
   cluster::Membership membership;
   cluster::Farewell farewell;
   cluster::Removals removals;

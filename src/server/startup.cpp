@@ -83,6 +83,7 @@ net::Awaitable<void> serve_member(Parts* parts) {
   RunningMember& member = *parts->member;
   member.replica.on_told(told);
   parts->introduction.reset();
+  parts->peer_calls.repeat_early_hellos();
   parts->search->refresher().set_formed(true);
   parts->bootstrap->on_peer_seen([parts](const founding::PeerInfo& peer) {
     parts->member->membership.on_peer_seen(peer, parts->disk.identity->cluster());
@@ -93,6 +94,8 @@ net::Awaitable<void> serve_member(Parts* parts) {
   net::TaskGroup& tasks = parts->tasks;
   tasks.spawn(parts->turn_meter.run());
   tasks.spawn(member.snapshots.run());
+  tasks.spawn(member.attributes.run());
+  tasks.spawn(member.places.run());
   tasks.spawn(member.membership.run());
   if (parts->search->kubernetes() != nullptr) tasks.spawn(watch_replicas(parts));
   tasks.spawn(watch_member(parts));

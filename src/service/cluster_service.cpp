@@ -3,39 +3,36 @@
 #include <algorithm>
 #include <utility>
 
-#include "discovery/candidate.hpp"
+#include "discovery/url.hpp"
 #include "service/guard.hpp"
 
 namespace whitewater::service {
 namespace {
 
-// "host:port" of the one peer URL, or nothing when it is no address of a member.
-std::optional<std::string> address_of(std::vector<std::string> peer_urls) {
-  if (peer_urls.size() != 1) return std::nullopt;
-  std::string address = std::move(peer_urls.front());
-  if (address.starts_with("http://")) address.erase(0, 7);
-  if (address.starts_with("https://")) address.erase(0, 8);
-  while (address.ends_with('/')) address.pop_back();
-  if (!discovery::parse_host_port(address, discovery::raft_port_default)) return std::nullopt;
-  return address;
+// "host:port" of the first peer URL, at which the member is dialled. Nothing unless each is an address of a member.
+std::optional<std::string> address_of(const std::vector<std::string>& peer_urls) {
+  const auto is_valid = [](const std::string& url) {
+    const auto address = discovery::address_of_url(url);
+    return address && address->size() <= core::member_name_bytes_max;
+  };
+  if (peer_urls.empty() || !discovery::fit_url_limits(peer_urls) || !std::ranges::all_of(peer_urls, is_valid)) {
+    return std::nullopt;
+  }
+  return discovery::address_of_url(peer_urls.front());
 }
 
 }  // namespace
 
-std::vector<api::Member> ClusterService::members(const Caller& caller) {
+net::Awaitable<std::vector<api::Member>> ClusterService::members(Caller caller) {
   // etcd's clients take their endpoints from this list, and would give up TLS for an http:// one.
   const bool uses_tls = caller.origin && caller.origin->is_encrypted && !caller.origin->is_member;
-  std::vector<api::Member> members;
-  const core::Configuration& configuration = host_.replica()->node().configuration();
-  for (const core::Member& known : configuration.members()) {
-    const std::string url = "http://" + known.name;
-    members.push_back({known.id.value,
-                       host_.name_of(known),
-                       {url},
-                       {uses_tls ? "https://" + known.name : url},
-                       configuration.is_learner(known.id)});
+  std::vector<api::Member> members = co_await host_.members();
+  for (api::Member& member : members) {
+    for (std::string& url : member.client_urls) {
+      if (!discovery::has_scheme(url)) url.insert(0, uses_tls ? "https://" : "http://");
+    }
   }
-  return members;
+  co_return members;
 }
 
 net::Awaitable<Answer<api::MemberListResponse>> ClusterService::member_list(api::MemberListRequest request,
@@ -47,7 +44,7 @@ net::Awaitable<Answer<api::MemberListResponse>> ClusterService::member_list(api:
     const auto barrier = co_await host_.replica()->read_barrier();
     if (!barrier) co_return api::to_status(barrier.error());
   }
-  co_return Reply<api::MemberListResponse>{make_header(host_), {members(context->caller)}};
+  co_return Reply<api::MemberListResponse>{make_header(host_), {co_await members(context->caller)}};
 }
 
 net::Awaitable<Answer<api::MemberAddResponse>> ClusterService::member_add(api::MemberAddRequest request,
@@ -55,18 +52,18 @@ net::Awaitable<Answer<api::MemberAddResponse>> ClusterService::member_add(api::M
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator("MemberAdd"))) {
     co_return std::move(*refused);
   }
-  const auto address = address_of(std::move(request.peer_urls));
+  const auto address = address_of(request.peer_urls);
   if (!address) co_return api::to_status(api::Error::invalid_member_urls);
   if (!host_.is_steady_for_change({})) co_return api::to_status(api::Error::unhealthy_cluster);
   Audit audit(host_.guard(), context->caller, "MemberAdd", {{"address", *address}});
-  const auto added = co_await host_.invite(*address, request.must_run);
+  const auto added = co_await host_.invite(*address, std::move(request));
   audit.set_outcome(added);
   if (!added && added.error() == base::Errc::member_exists) co_return api::to_status(api::Error::peer_urls_exist);
   if (!added) {
     co_return api::Status{api::GrpcCode::failed_precondition,
                           "etcdserver: " + *address + " does not join: " + added.error().message()};
   }
-  api::MemberAddResponse response{{}, members(context->caller)};
+  api::MemberAddResponse response{{}, co_await members(context->caller)};
   const auto row = std::find_if(response.members.begin(), response.members.end(),
                                 [&](const api::Member& member) { return member.id == added->value; });
   if (row == response.members.end()) co_return api::to_status(api::Error::member_not_found);
@@ -87,7 +84,7 @@ net::Awaitable<Answer<api::MemberListResponse>> ClusterService::member_remove(ap
   const auto removed = co_await host_.remove(base::NodeId(request.id), limit);
   audit.set_outcome(removed);
   if (!removed) co_return api::to_status(removed.error());
-  std::vector<api::Member> staying = members(context->caller);
+  std::vector<api::Member> staying = co_await members(context->caller);
   // A member that has removed itself does not get the entry of its removal, so its configuration still names it.
   std::erase_if(staying, [&](const api::Member& member) { return member.id == request.id; });
   co_return Reply<api::MemberListResponse>{make_header(host_), {std::move(staying)}};
@@ -99,28 +96,22 @@ net::Awaitable<Answer<api::MemberListResponse>> ClusterService::member_update(ap
     co_return std::move(*refused);
   }
   const bool has_urls = !request.peer_urls.empty();
-  const auto address = address_of(std::move(request.peer_urls));
+  const auto address = address_of(request.peer_urls);
   if (has_urls && !address) co_return api::to_status(api::Error::invalid_member_urls);
-  const std::vector<core::Member> known = host_.replica()->node().configuration().members();
-  const auto member = std::ranges::find(known, base::NodeId(request.id), &core::Member::id);
-  if (member == known.end()) co_return api::to_status(api::Error::member_not_found);
+  const base::NodeId id(request.id);
+  if (!host_.replica()->node().configuration().contains(id)) co_return api::to_status(api::Error::member_not_found);
   if (!address) co_return api::to_status(api::Error::invalid_member_urls);
-  base::Result<void> moved;
-  if (member->name != *address) {
-    if (std::ranges::count(known, *address, &core::Member::name) != 0)
-      co_return api::to_status(api::Error::peer_urls_exist);
-    Audit audit(host_.guard(), context->caller, "MemberUpdate",
-                {{"member_id", base::to_hex(request.id)}, {"address", *address}});
-    moved = co_await host_.move_place(member->id, *address);
-    audit.set_outcome(moved);
-  }
+  Audit audit(host_.guard(), context->caller, "MemberUpdate", {{"member_id", base::to_hex(id)}, {"address", *address}});
+  const auto moved = co_await host_.update_member(id, *address, std::move(request.peer_urls));
+  audit.set_outcome(moved);
+  if (!moved && moved.error() == base::Errc::member_exists) co_return api::to_status(api::Error::peer_urls_exist);
   if (!moved && moved.error() != base::Errc::not_found) co_return api::to_status(moved.error());
   if (!moved) {
     co_return api::Status{
         api::GrpcCode::failed_precondition,
         "etcdserver: a member tells the others its address itself: start it with --advertise " + *address + " instead"};
   }
-  co_return Reply<api::MemberListResponse>{make_header(host_), {members(context->caller)}};
+  co_return Reply<api::MemberListResponse>{make_header(host_), {co_await members(context->caller)}};
 }
 
 net::Awaitable<Answer<api::MemberListResponse>> ClusterService::member_promote(api::MemberPromoteRequest request,
@@ -136,7 +127,7 @@ net::Awaitable<Answer<api::MemberListResponse>> ClusterService::member_promote(a
   const bool is_voter_already = changed.has_error() && changed.error() == base::Errc::member_exists;
   if (is_voter_already) co_return api::to_status(api::Error::member_not_learner);
   if (!changed) co_return api::to_status(changed.error());
-  co_return Reply<api::MemberListResponse>{make_header(host_), {members(context->caller)}};
+  co_return Reply<api::MemberListResponse>{make_header(host_), {co_await members(context->caller)}};
 }
 
 }  // namespace whitewater::service

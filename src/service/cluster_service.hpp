@@ -23,7 +23,7 @@ class ClusterService {
                                                                  CallContext* context);
 
  private:
-  [[nodiscard]] std::vector<api::Member> members(const Caller& caller);
+  [[nodiscard]] net::Awaitable<std::vector<api::Member>> members(Caller caller);
 
   Host& host_;
 };

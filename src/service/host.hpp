@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "api/admin.hpp"
 #include "api/errors.hpp"
 #include "api/response_header.hpp"
 #include "base/error.hpp"
@@ -78,13 +79,14 @@ class Host {
   [[nodiscard]] virtual bool is_steady_for_change(base::NodeId leaver) = 0;
   [[nodiscard]] virtual base::ClusterId cluster() const = 0;
   [[nodiscard]] virtual base::NodeId node() const = 0;
-  // What the member with this address is called, as far as this process knows.
-  [[nodiscard]] virtual std::string name_of(const core::Member& member) = 0;
+  // The members of the configuration. A client URL without a scheme takes both TLS and plain text.
+  virtual net::Awaitable<std::vector<api::Member>> members() = 0;
   // Asks the process at this address to join, and waits until it is in the configuration: its node id. Where no process
   // answers, a learner keeps the place for one that starts later, unless it `must_run`.
-  virtual net::Awaitable<base::Result<base::NodeId>> invite(std::string address, bool must_run) = 0;
-  // Gives such a kept place another address. not_found: this member is none.
-  virtual net::Awaitable<base::Result<void>> move_place(base::NodeId learner, std::string address) = 0;
+  virtual net::Awaitable<base::Result<base::NodeId>> invite(std::string address, api::MemberAddRequest request) = 0;
+  // `address` is that of the first URL. not_found: this member has started, and tells its address itself.
+  virtual net::Awaitable<base::Result<void>> update_member(base::NodeId id, std::string address,
+                                                           std::vector<std::string> peer_urls) = 0;
   // Takes a member out of the configuration, once it has served its clients if that is done within `limit`; zero: the
   // caller states none.
   virtual net::Awaitable<base::Result<void>> remove(base::NodeId leaver, base::Duration limit) = 0;

@@ -95,6 +95,28 @@ TEST_CASE("a cluster whose members all answer is not changed") {
   CHECK_FALSE(env.run(seconds(30)).has_value());
 }
 
+TEST_CASE("with manual membership nobody joins, gains or loses a vote, or leaves without a command") {
+  AutopilotEnv env(configuration({1, 2, 3, 4, 5}, {6, 7, 8}), {.dead_server_timeout = seconds(15), .is_manual = true});
+  env.joiners = {member(9, "ww-9")};
+  env.silent = {4, 5, 8};
+  env.depart(4);
+  env.depart(5);
+  env.fsm.on_places({"ww-1", "ww-2", "ww-3"});
+  CHECK_FALSE(env.run(seconds(40)).has_value());
+  CHECK_FALSE(env.fsm.gives_up_at(env.solo.now, env.solo.node, base::NodeId(8)).has_value());
+}
+
+TEST_CASE("with manual membership a member that was added as a voter votes once it is in step, also as the second") {
+  AutopilotEnv env(configuration({1}), {.is_manual = true});
+  env.silent = {2};
+  REQUIRE(env.solo.node.on_propose_change(env.solo.now, {}, {{{ChangeKind::add_learner, member(2, "ww-2")}}, "x"}));
+  env.solo.take();
+  env.fsm.on_added_as_voters({base::NodeId(2)});
+  CHECK_FALSE(env.run(seconds(20)).has_value());
+  env.silent = {};
+  check_change(env.run(seconds(2)), MembershipEventKind::promote, {{ChangeKind::promote, 2}});
+}
+
 TEST_CASE("who asks to join becomes a learner, one at a time") {
   AutopilotEnv env(configuration({1, 2, 3}));
   env.joiners = {member(4, "ww-4"), member(5, "ww-5")};

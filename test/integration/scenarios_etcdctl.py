@@ -110,7 +110,7 @@ def scenario_watch_lock_and_elect(context):
 
 
 def scenario_member_add_before_it_runs(context):
-    """etcdctl adds a member that is started afterwards, as etcd's users do. The cluster then has one member at that address."""
+    """etcdctl adds a member that is started afterwards, as etcd's users do. The cluster then has one member at that address, with that id."""
     with Cluster(context, count=4, expect=3, environment={**FAST, "WHITEWATER_REPLACE_AFTER_MS": "1000"}) as cluster:
         cluster.dns.serve(range(3))
         cluster.start(cluster.members[:3])
@@ -130,7 +130,7 @@ def scenario_member_add_before_it_runs(context):
         check("Peer URLs already exists" in again.stderr, f"the same address twice: {again.stderr}")
         cluster.dns.serve(range(4))
         cluster.start([extra])
-        wait_for("the process has taken the place", lambda: len(at_address()) == 1 and at_address()[0]["ID"] != added["ID"], 20)
+        wait_for("the process has taken the place", lambda: [(one["ID"], one.get("name")) for one in at_address()] == [(added["ID"], extra.name)], 20)
 
         gone = json.loads(etcdctl.out("member", "add", "never", f"--peer-urls=http://{NET}.77:{RAFT_PORT}", "-w", "json"))["member"]
         etcdctl.out("member", "remove", f"{gone['ID']:x}")

@@ -28,6 +28,7 @@ TEST_CASE("the list names the members, after a majority was asked where the call
     CHECK(list->response.members.front().id == 1);
     CHECK(list->response.members.front().name == "m1");
     CHECK(list->response.members.front().peer_urls == std::vector<std::string>{"http://m1"});
+    CHECK(list->response.members.front().client_urls == std::vector<std::string>{"http://m1:2379", "https://m1:443"});
     CHECK(cluster.host.solo->barriers == 0);
     CHECK((co_await cluster.service.member_list({true}, &cluster.context)).has_value());
     CHECK(cluster.host.solo->barriers == 1);
@@ -38,7 +39,7 @@ TEST_CASE("a member is invited at one address, and is refused with the reason wh
   run_on_reactor([](net::Executor) -> net::Awaitable<void> {
     Cluster cluster;
     for (const std::vector<std::string>& urls :
-         {std::vector<std::string>{}, {"http://a:1", "http://b:1"}, {"http://a:b:c"}}) {
+         {std::vector<std::string>{}, {"http://a:1", "ftp://b:1"}, {"http://a:b:c"}}) {
       const auto refused = co_await cluster.service.member_add({urls, false}, &cluster.context);
       REQUIRE_FALSE(refused.has_value());
       CHECK(refused.error().message == "etcdserver: given member URLs are invalid");
@@ -50,7 +51,7 @@ TEST_CASE("a member is invited at one address, and is refused with the reason wh
     cluster.host.invited_node = base::make_error_code(base::Errc::wrong_cluster);
     const auto refused = co_await cluster.service.member_add({{"m2"}, false}, &cluster.context);
     REQUIRE_FALSE(refused.has_value());
-    CHECK(refused.error().message.starts_with("etcdserver: m2 does not join: "));
+    CHECK(refused.error().message.starts_with("etcdserver: m2:8090 does not join: "));
     cluster.host.invited_node = base::make_error_code(base::Errc::member_exists);
     const auto known = co_await cluster.service.member_add({{"m2"}, false}, &cluster.context);
     REQUIRE_FALSE(known.has_value());
@@ -113,7 +114,7 @@ TEST_CASE("a member's address can be stated as it is, and is not changed by a co
     CHECK(co_await update(1, {"http://m1"}) == "m1");
     CHECK(co_await update(2, {"http://m1"}) == "etcdserver: member not found");
     CHECK(co_await update(1, {"http://a:b:c"}) == "etcdserver: given member URLs are invalid");
-    CHECK((co_await update(1, {"http://m2"})).find("start it with --advertise m2 instead") != std::string::npos);
+    CHECK((co_await update(1, {"http://m2"})).find("start it with --advertise m2:8090 instead") != std::string::npos);
   });
 }
 

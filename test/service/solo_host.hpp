@@ -105,12 +105,18 @@ class SoloHost final : public Host {
   bool is_steady_for_change(base::NodeId) override { return true; }
   base::ClusterId cluster() const override { return base::ClusterId(0xc1); }
   base::NodeId node() const override { return base::NodeId(1); }
-  std::string name_of(const core::Member& member) override { return member.name; }
-  net::Awaitable<base::Result<base::NodeId>> invite(std::string address, bool /*must_run*/) override {
+  net::Awaitable<std::vector<api::Member>> members() override {
+    co_return std::vector<api::Member>{{1, "m1", {"http://m1"}, {"m1:2379", "https://m1:443"}, false}};
+  }
+  net::Awaitable<base::Result<base::NodeId>> invite(std::string address, api::MemberAddRequest) override {
     invited = std::move(address);
     co_return invited_node;
   }
-  net::Awaitable<base::Result<void>> move_place(base::NodeId, std::string) override { co_return base::Errc::not_found; }
+  net::Awaitable<base::Result<void>> update_member(base::NodeId, std::string address,
+                                                   std::vector<std::string>) override {
+    if (address != "m1:8090") co_return base::Errc::not_found;
+    co_return base::Result<void>();
+  }
   net::Awaitable<base::Result<void>> remove(base::NodeId leaver, base::Duration limit) override {
     removed = leaver;
     removal_limit = limit;

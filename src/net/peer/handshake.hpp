@@ -23,7 +23,7 @@
 namespace whitewater::net {
 
 inline constexpr std::uint16_t protocol_version_min = 1;
-inline constexpr std::uint16_t protocol_version_max = 3;
+inline constexpr std::uint16_t protocol_version_max = 4;
 // From this version on heartbeats tell what each member has acknowledged, and the copy of a member is told that it is
 // one.
 inline constexpr std::uint16_t protocol_version_testimony = 2;
@@ -33,6 +33,8 @@ inline constexpr std::uint16_t protocol_version_removal = 2;
 inline constexpr std::uint16_t protocol_version_leases = 3;
 // From this version on a member may have TLS.
 inline constexpr std::uint16_t protocol_version_tls = 3;
+// From this version on members exchange their names and URLs, and a new one takes the id that `member add` gave it.
+inline constexpr std::uint16_t protocol_version_attributes = 4;
 // host:port, as the configuration will hold it.
 inline constexpr std::size_t advertised_address_bytes_max = core::member_name_bytes_max;
 inline constexpr std::size_t refusal_text_bytes_max = 512;

@@ -1,0 +1,133 @@
+#include "cluster/attribute_exchange.hpp"
+
+#include <algorithm>
+
+#include "cluster/member_messages.hpp"
+#include "runtime/whole_file.hpp"
+
+namespace whitewater::cluster {
+namespace {
+
+constexpr const char* attributes_name = "attributes";
+constexpr base::Duration swap_interval = base::milliseconds(50);
+constexpr base::Duration settle_poll_interval = base::milliseconds(10);
+constexpr base::Duration settle_limit = base::seconds(1);
+constexpr base::Duration publishing_time = base::seconds(10);
+constexpr base::Duration pause_after_failure = base::milliseconds(500);
+
+}  // namespace
+
+std::vector<MemberAttributes> stored_attributes(const runtime::Identity& identity) {
+  const std::string path = identity.directory().path() + "/" + attributes_name;
+  return decode_attributes_file(identity.cluster(), runtime::read_whole(path, attributes_bytes_max));
+}
+
+AttributeExchange::AttributeExchange(net::Executor executor, const MemberAttributes& own,
+                                     const runtime::Identity& identity, runtime::ReplicaLoop& replica,
+                                     runtime::Peers& peers, MemberTransport& transport)
+    : identity_(identity),
+      replica_(replica),
+      peers_(peers),
+      transport_(transport),
+      table_(own, stored_attributes(identity)),
+      tasks_(executor) {
+  merge({});
+}
+
+net::Awaitable<void> AttributeExchange::run() {
+  tasks_.spawn(look());
+  co_await tasks_.join();
+}
+
+net::Awaitable<void> AttributeExchange::look() {
+  while (true) {
+    const core::Configuration& configuration = replica_.node().configuration();
+    std::erase_if(partners_,
+                  [&](const auto& one) { return !one.second.is_busy && !configuration.contains(one.first); });
+    std::erase_if(publishing_, [](const auto& one) { return one.second < net::now(); });
+    for (const core::Member& member : configuration.members()) {
+      const auto stamp = due_with(member.id);
+      if (stamp && !std::exchange(partners_[member.id].is_busy, true)) tasks_.spawn(swap_with(member, *stamp));
+    }
+    store();
+    co_await net::sleep_for(swap_interval);
+  }
+}
+
+std::optional<AttributeExchange::Stamp> AttributeExchange::due_with(base::NodeId member) const {
+  if (peers_.version_of(member) < net::protocol_version_attributes) return std::nullopt;
+  const Stamp stamp{peers_.link_to(member)->connected_at(), generation_};
+  const auto partner = partners_.find(member);
+  if (partner != partners_.end() && partner->second.swapped == stamp) return std::nullopt;
+  return stamp;
+}
+
+net::Awaitable<void> AttributeExchange::swap_with(core::Member member, Stamp stamp) {
+  base::Result<std::vector<MemberAttributes>> told = base::Errc::connection_lost;
+  if (auto endpoints = co_await peers_.resolve(member)) {
+    const auto payload = co_await transport_.exchange_at(std::move(*endpoints), member.id, message());
+    if (payload) told = decode_attributes(*payload);
+  }
+  partners_[member.id].is_silent = !told;
+  if (told) {
+    merge(*told);
+    partners_[member.id].swapped = stamp;
+  } else {
+    co_await net::sleep_for(pause_after_failure);
+  }
+  partners_[member.id].is_busy = false;
+}
+
+// Former members are left out. Two full tables would otherwise hand each other the rows that they have just dropped.
+std::string AttributeExchange::message() const {
+  const core::Configuration& configuration = replica_.node().configuration();
+  std::vector<MemberAttributes> rows = table_.all();
+  std::erase_if(rows, [&](const MemberAttributes& row) {
+    return row.id != identity_.node() && !configuration.contains(row.id) && !publishing_.contains(row.id);
+  });
+  return encode_attributes(rows);
+}
+
+std::string AttributeExchange::answer(const net::PeerInfo& from, const std::vector<MemberAttributes>& told) {
+  // The configuration of a new member does not name the others yet, but it has links to them.
+  if (from.cluster != identity_.cluster() || peers_.last_version_of(from.node) == 0) return {};
+  merge(told);
+  return message();
+}
+
+net::Awaitable<void> AttributeExchange::publish(MemberAttributes row) {
+  publishing_[row.id] = net::now() + publishing_time;
+  merge({std::move(row)});
+  return settle();
+}
+
+net::Awaitable<void> AttributeExchange::settle() {
+  const base::Instant give_up = net::now() + settle_limit;
+  while (!is_settled() && net::now() < give_up) co_await net::sleep_for(settle_poll_interval);
+}
+
+bool AttributeExchange::is_settled() const {
+  return std::ranges::all_of(replica_.node().configuration().members(), [&](const core::Member& member) {
+    const auto partner = partners_.find(member.id);
+    return !due_with(member.id) || (partner != partners_.end() && partner->second.is_silent);
+  });
+}
+
+void AttributeExchange::merge(const std::vector<MemberAttributes>& told) {
+  if (table_.merge(told, replica_.node().configuration())) ++generation_;
+  store();
+}
+
+void AttributeExchange::store() {
+  if (stored_generation_ == generation_ || net::now() < store_again_at_) return;
+  try {
+    runtime::write_whole(identity_.directory().path(), attributes_name,
+                         encode_attributes_file(identity_.cluster(), table_.all()));
+    stored_generation_ = generation_;
+  } catch (const base::FatalError&) {
+    // A full volume must not end the member for this: the others have the same table.
+    store_again_at_ = net::now() + pause_after_failure;
+  }
+}
+
+}  // namespace whitewater::cluster

@@ -1,0 +1,31 @@
+#include "cluster/kept_places.hpp"
+
+#include "cluster/member_messages.hpp"
+
+namespace whitewater::cluster {
+
+void KeptPlaces::offer(const core::Member& joiner) {
+  if (!replica_.replica().is_leader()) return;
+  joiners_.insert_or_assign(joiner.name, joiner.id);
+  offered_.notify();
+}
+
+net::Awaitable<void> KeptPlaces::run() {
+  while (true) {
+    co_await offered_.wait();
+    for (const auto& [address, id] : std::exchange(joiners_, {})) co_await assign({id, address});
+  }
+}
+
+// Nothing is repeated here: a process that was not reached asks again.
+net::Awaitable<void> KeptPlaces::assign(core::Member joiner) {
+  const auto place = attributes_.place_kept_at(joiner.name, replica_.node());
+  if (!place) co_return;
+  auto endpoints = co_await peers_.resolve(*place);
+  // An empty disk must never get the id of a voter. A deposed leader may not know that the place has become one.
+  if (!endpoints || !co_await replica_.read_barrier()) co_return;
+  if (!replica_.replica().is_leader() || attributes_.place_kept_at(joiner.name, replica_.node()) != place) co_return;
+  (void)co_await transport_.exchange_at(std::move(*endpoints), joiner.id, encode_assignment(place->id));
+}
+
+}  // namespace whitewater::cluster

@@ -1,0 +1,82 @@
+#include "cluster/member_attributes.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <tuple>
+
+#include "discovery/url.hpp"
+
+namespace whitewater::cluster {
+namespace {
+
+auto content_of(const MemberAttributes& row) { return std::tie(row.name, row.peer_urls, row.client_urls); }
+
+// The content breaks a tie, so that two updates at the same time end the same on every member.
+bool is_newer(const MemberAttributes& a, const MemberAttributes& b) {
+  return std::tuple(a.incarnation, a.edit, content_of(a)) > std::tuple(b.incarnation, b.edit, content_of(b));
+}
+
+}  // namespace
+
+AttributeTable::AttributeTable(const MemberAttributes& own, const std::vector<MemberAttributes>& stored)
+    : self_(own.id), rows_{own} {
+  for (const MemberAttributes& row : stored) merge_one(row);
+}
+
+bool AttributeTable::merge_one(const MemberAttributes& told) {
+  const auto row = std::ranges::find(rows_, told.id, &MemberAttributes::id);
+  if (row == rows_.end()) {
+    rows_.push_back(told);
+    return true;
+  }
+  const MemberAttributes before = *row;
+  // This member runs on an older copy of its disk. What it says now has to win over what a forgotten run has said.
+  const bool is_of_forgotten_run =
+      told.id == self_ && is_newer(told, before) &&
+      (told.incarnation != before.incarnation || told.edit == 0 || told.client_urls != before.client_urls);
+  if (is_of_forgotten_run) {
+    row->incarnation = told.incarnation.next();
+    row->edit = 0;
+  } else if (is_newer(told, before)) {
+    *row = told;
+  }
+  row->is_to_vote = before.is_to_vote || told.is_to_vote;
+  return is_of_forgotten_run || content_of(*row) != content_of(before) || row->is_to_vote != before.is_to_vote;
+}
+
+bool AttributeTable::merge(const std::vector<MemberAttributes>& told, const core::Configuration& configuration) {
+  bool has_changed = false;
+  for (const MemberAttributes& row : told) has_changed = merge_one(row) || has_changed;
+  // Only a full table drops rows: a member that catches up passes through old configurations.
+  while (rows_.size() > attributes_max) {
+    const auto oldest = std::ranges::find_if(
+        rows_, [&](const MemberAttributes& row) { return row.id != self_ && !configuration.contains(row.id); });
+    rows_.erase(oldest == rows_.end() ? std::prev(oldest) : oldest);
+  }
+  return has_changed;
+}
+
+const MemberAttributes* AttributeTable::find(base::NodeId id) const {
+  const auto row = std::ranges::find(rows_, id, &MemberAttributes::id);
+  return row == rows_.end() ? nullptr : &*row;
+}
+
+std::optional<core::Member> AttributeTable::place_kept_at(const std::string& address, const core::Node& node) const {
+  for (const core::Member& learner : node.configuration().learners) {
+    const MemberAttributes* row = find(learner.id);
+    if (row == nullptr || row->has_started() || !discovery::names_address(row->peer_urls, address)) continue;
+    const auto progress = node.progress().find(learner.id);
+    if (progress == node.progress().end() || progress->second.match().is_zero()) return learner;
+  }
+  return std::nullopt;
+}
+
+std::set<base::NodeId> AttributeTable::added_as_voters() const {
+  std::set<base::NodeId> ids;
+  for (const MemberAttributes& row : rows_) {
+    if (row.is_to_vote) ids.insert(row.id);
+  }
+  return ids;
+}
+
+}  // namespace whitewater::cluster
