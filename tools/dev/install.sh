@@ -135,7 +135,7 @@ keep_services_off() {
   [ -d /run/systemd/system ] || return 0
   for package in "$@"; do
     case "$package" in
-      nsd | unbound | prometheus) as_root systemctl mask "$package.service" >/dev/null 2>&1 || warn "cannot keep the service $package off" ;;
+      nsd | unbound | prometheus | postgresql | patroni) as_root systemctl mask "$package.service" >/dev/null 2>&1 || warn "cannot keep the service $package off" ;;
     esac
   done
 }

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Runs tests that others wrote for etcd against Whitewater: etcd's tests/common and curl tests, and Kubernetes' storage tests.
 Their sources are copied from Go's module cache into build/compat and get one file of testdata each. test/compat/robustness, which
-imports etcd's traffic and model, is built in place. Every test function runs in a process of its own, so that one that hangs or
+imports etcd's traffic and model, is built in place. So is test/compat/deployments, which runs real applications: one that fails is
+run again on the real etcd, as the control. Every test function runs in a process of its own, so that one that hangs or
 crashes spoils no other. Results go to build/compat/results.json after each test, and from there into docs/compatibility.md.
 
 usage: test/compat/suites/run.py [--only REGEX] [--resume] [--jobs N] [--build-dir build/release]
@@ -27,11 +28,13 @@ FOLDER = ROOT / "build/compat"
 RESULTS = FOLDER / "results.json"
 TESTDATA = pathlib.Path(__file__).resolve().parent / "testdata"
 ETCDCTL = ROOT / ".deps/compat/etcdctl"
+REAL_ETCD = ROOT / ".deps/compat/etcd"
+NODE_MODULES = ROOT / ".deps/npm/node_modules"
 TEST_SECONDS_MAX = 900
 # etcd's tests all use the same ports.
 OWN_NETWORK = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "-"]
 
-Suite = collections.namedtuple("Suite", "name module version package tags ours arguments names")
+Suite = collections.namedtuple("Suite", "name module version package tags ours arguments names has_control", defaults=[False])
 
 
 def pinned(module):
@@ -48,6 +51,7 @@ SUITES = [
     Suite("kubernetes", "k8s.io/apiserver", "v0.37.0", "pkg/storage/etcd3", "",
           ("test_server.go", "pkg/storage/etcd3/testserver/test_server.go"), [], "."),
     Suite("robustness", None, pinned("go.etcd.io/etcd/tests/v3"), "robustness", "", None, [], "."),
+    Suite("applications", None, pinned("go.etcd.io/etcd/client/v3"), "deployments", "", None, [], ".", has_control=True),
 ]
 
 
@@ -93,16 +97,30 @@ def run_test(suite, program, folder, name, etcd, launcher):
     started = time.monotonic()
     process = subprocess.Popen([*launcher, program, *suite.arguments, "-test.run", f"^{name}$", "-test.v=test2json"], cwd=folder, text=True,
                                errors="replace", stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True,
-                               env={**os.environ, "WHITEWATER_ETCD": str(etcd), "RESULTS_DIR": str(FOLDER / "logs")})
+                               env={**os.environ, "WHITEWATER_ETCD": str(etcd), "RESULTS_DIR": str(FOLDER / "logs"),
+                                    "REAL_ETCD": str(REAL_ETCD), "NODE_PATH": str(NODE_MODULES)})
     try:
         output, _ = process.communicate(timeout=TEST_SECONDS_MAX)
     except subprocess.TimeoutExpired:
         os.killpg(process.pid, signal.SIGKILL)
         output = process.communicate()[0] + f"\n{report.NO_END} {TEST_SECONDS_MAX} s\n"
     (FOLDER / "logs").mkdir(exist_ok=True)
-    (FOLDER / "logs" / f"{suite.name}.{name}.log").write_text(output.replace("\x16", ""))
+    suffix = "control.log" if etcd == REAL_ETCD else "log"
+    (FOLDER / "logs" / f"{suite.name}.{name}.{suffix}").write_text(output.replace("\x16", ""))
     events = subprocess.run(["go", "tool", "test2json"], input=output, stdout=subprocess.PIPE, text=True, check=True).stdout
     return {"seconds": round(time.monotonic() - started, 1), "tests": report.outcomes(name, map(json.loads, events.splitlines()))}
+
+
+def run_with_control(suite, program, folder, name, etcd, launcher):
+    """As run_test. The reason of a failure also says what became of the same test on the real etcd."""
+    result = run_test(suite, program, folder, name, etcd, launcher)
+    failed = {test: found for test, found in result["tests"].items() if found["outcome"] == "failed"}
+    if failed and suite.has_control:
+        control = run_test(suite, program, folder, name, REAL_ETCD, launcher)["tests"]
+        for test, found in failed.items():
+            found["reason"] += f" (on etcd: {control.get(test, {}).get('outcome', 'no result')})"
+            print(f"{suite.name}/{test}: {found['reason']}", flush=True)
+    return result
 
 
 def save(results):
@@ -145,7 +163,8 @@ def main():
         names = [name for name in listed.stdout.split() if name.startswith("Test")]
         of_suite = results.setdefault(suite.name, {"version": suite.version, "functions": {}})["functions"]
         names = [name for name in names if re.search(options.only, f"{suite.name}/{name}") and not (options.resume and name in of_suite)]
-        running = {pool.submit(run_test, suite, program, folder, name, etcd, OWN_NETWORK if options.jobs > 1 else []): name for name in names}
+        launcher = OWN_NETWORK if options.jobs > 1 else []
+        running = {pool.submit(run_with_control, suite, program, folder, name, etcd, launcher): name for name in names}
         for done in concurrent.futures.as_completed(running):
             name = running[done]
             of_suite[name] = done.result()
