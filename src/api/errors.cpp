@@ -202,6 +202,8 @@ Status to_status(kv::ErrorCode error) {
       return to_status(Error::role_not_granted);
     case kv::ErrorCode::permission_not_granted:
       return to_status(Error::permission_not_granted);
+    case kv::ErrorCode::key_too_large:
+      return {GrpcCode::invalid_argument, "etcdserver: the key is too large; a key has less than 2 MiB"};
     case kv::ErrorCode::auth_too_large:
       return {
           resource_exhausted,

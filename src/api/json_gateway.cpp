@@ -70,10 +70,10 @@ HttpAnswer redirect(std::string_view method, std::string path, const Target& tar
   return answer;
 }
 
-HttpAnswer message_too_large(std::size_t size_bytes) {
+HttpAnswer message_too_large(std::size_t size_bytes, std::size_t bytes_max) {
   return to_answer(Status{GrpcCode::resource_exhausted, "grpc: received message larger than max (" +
                                                             std::to_string(size_bytes) + " vs. " +
-                                                            std::to_string(message_bytes_max) + ")"});
+                                                            std::to_string(bytes_max) + ")"});
 }
 
 // Each text has a tag and a length before it.
@@ -151,49 +151,51 @@ MethodOrAnswer find_method(std::string_view method, std::string_view target) {
 }
 
 template <class Request>
-std::variant<Request, HttpAnswer> decode_body(std::string_view body) {
+std::variant<Request, HttpAnswer> decode_body(std::string_view body, std::size_t bytes_max) {
   auto read = read_request<Request>(body);
   if (const auto* error = std::get_if<JsonError>(&read)) {
     return to_answer(Status{GrpcCode::invalid_argument, error->message});
   }
   auto& request = std::get<Request>(read);
   // A message is at most twice as long as its text, so the size of a short text need not be measured.
-  if (body.size() > message_bytes_max / 2) {
+  if (body.size() > bytes_max / 2) {
     const std::size_t size_bytes = call_size_bytes(request);
-    if (size_bytes > message_bytes_max) return message_too_large(size_bytes);
+    if (size_bytes > bytes_max) return message_too_large(size_bytes, bytes_max);
   }
   return std::move(request);
 }
 
-template std::variant<kv::RangeRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<kv::PutRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<kv::DeleteRangeRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<kv::TxnRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<kv::CompactionRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<MemberListRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<MemberAddRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<MemberRemoveRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<MemberPromoteRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<StatusRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<AlarmRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<MoveLeaderRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<HashKvRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<DefragmentRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<LeaseGrantRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<LeaseRevokeRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<LeaseTimeToLiveRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<LeaseLeasesRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<MemberUpdateRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<HashRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<DowngradeRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<LockRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<UnlockRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<CampaignRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<ProclaimRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<LeaderRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<ResignRequest, HttpAnswer> decode_body(std::string_view body);
-template std::variant<AuthRequest, HttpAnswer> decode_body(std::string_view body);
+template std::variant<kv::RangeRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<kv::PutRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<kv::DeleteRangeRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<kv::TxnRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<kv::CompactionRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<MemberListRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<MemberAddRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<MemberRemoveRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<MemberPromoteRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<StatusRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<AlarmRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<MoveLeaderRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<HashKvRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<DefragmentRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<LeaseGrantRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<LeaseRevokeRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<LeaseTimeToLiveRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<LeaseLeasesRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<MemberUpdateRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<HashRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<DowngradeRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<LockRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<UnlockRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<CampaignRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<ProclaimRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<LeaderRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<ResignRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
+template std::variant<AuthRequest, HttpAnswer> decode_body(std::string_view, std::size_t);
 
-HttpAnswer body_too_large(std::size_t size_bytes) { return message_too_large(size_bytes); }
+HttpAnswer body_too_large(std::size_t size_bytes, std::size_t bytes_max) {
+  return message_too_large(size_bytes, bytes_max);
+}
 
 }  // namespace whitewater::api

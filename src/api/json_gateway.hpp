@@ -3,6 +3,7 @@
 // state, no I/O. Does not judge the meaning of a request: the services do that.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,10 +29,13 @@ namespace whitewater::api {
 // otherwise, and that plus 512 KiB for a gRPC message. Requests come as JSON here, so their protobuf size is computed
 // without making the message.
 inline constexpr std::size_t proposal_bytes_max = 1'572'864;
-inline constexpr std::size_t message_bytes_max = proposal_bytes_max + 512 * 1024;
+[[nodiscard]] constexpr std::size_t message_bytes_for(std::size_t max_request_bytes) {
+  return std::max(max_request_bytes, proposal_bytes_max) + 512 * 1024;
+}
+inline constexpr std::size_t message_bytes_max = message_bytes_for(proposal_bytes_max);
 // Where the HTTP server stops reading a body: room for base64 (4/3) of the largest message, its names and some escapes.
 // A longer one is answered by body_too_large() without being read.
-inline constexpr std::size_t http_body_bytes_max = 4UL << 20;
+[[nodiscard]] constexpr std::size_t http_body_bytes_for(std::size_t message_bytes) { return 2 * message_bytes; }
 // Levels of objects and arrays in a body. 128 nested transactions, more than any valid request, need 386.
 inline constexpr std::size_t json_depth_max = 512;
 
@@ -46,10 +50,11 @@ using MethodOrAnswer = std::variant<const GatewayPath*, HttpAnswer>;
 
 // A request of one of these methods: its body, or the refusal of one that is no such message or too large.
 template <class Request>
-[[nodiscard]] std::variant<Request, HttpAnswer> decode_body(std::string_view body);
+[[nodiscard]] std::variant<Request, HttpAnswer> decode_body(std::string_view body,
+                                                            std::size_t bytes_max = message_bytes_max);
 
 // 429 as for a gRPC message that is too large; `size_bytes` is what the client announced or sent so far.
-[[nodiscard]] HttpAnswer body_too_large(std::size_t size_bytes);
+[[nodiscard]] HttpAnswer body_too_large(std::size_t size_bytes, std::size_t bytes_max = message_bytes_max);
 
 // The body of a 200. The header's revision is the response's own header_revision.
 [[nodiscard]] std::string encode_response(const ResponseHeader& header, const kv::RangeResponse& response);

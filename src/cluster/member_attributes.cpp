@@ -9,7 +9,9 @@
 namespace whitewater::cluster {
 namespace {
 
-auto content_of(const MemberAttributes& row) { return std::tie(row.name, row.peer_urls, row.client_urls); }
+auto content_of(const MemberAttributes& row) {
+  return std::tie(row.name, row.peer_urls, row.client_urls, row.request_bytes_max);
+}
 
 // The content breaks a tie, so that two updates at the same time end the same on every member.
 bool is_newer(const MemberAttributes& a, const MemberAttributes& b) {

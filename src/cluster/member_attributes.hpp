@@ -21,6 +21,7 @@ struct MemberAttributes {
   std::vector<std::string> peer_urls{};
   std::vector<std::string> client_urls{};  // one without a scheme takes both TLS and plain text
   bool is_to_vote = false;                 // added as a voter; stays set for good
+  std::uint32_t request_bytes_max = 0;     // its max_request_bytes
   bool operator==(const MemberAttributes&) const = default;
 
   [[nodiscard]] bool has_started() const { return !incarnation.is_zero(); }

@@ -46,6 +46,7 @@ std::string encode_attributes(const std::vector<MemberAttributes>& rows) {
     writer.u64(row.incarnation.value);
     writer.u32(row.edit);
     writer.u8(row.is_to_vote ? 1 : 0);
+    writer.u32(row.request_bytes_max);
     writer.blob(row.name);
     write_urls(writer, row.peer_urls);
     write_urls(writer, row.client_urls);
@@ -64,6 +65,7 @@ base::Result<std::vector<MemberAttributes>> decode_attributes(std::string_view b
     row.incarnation = base::Incarnation(reader.u64());
     row.edit = reader.u32();
     row.is_to_vote = reader.u8() != 0;
+    row.request_bytes_max = reader.u32();
     row.name = reader.blob(core::member_name_bytes_max);
     const bool has_urls = read_urls(reader, row.peer_urls) && read_urls(reader, row.client_urls);
     if (!has_urls || row.peer_urls.empty() || row.id.is_zero()) return base::Errc::malformed;

@@ -16,7 +16,7 @@ namespace whitewater::core {
 
 // Bounds of one message; the codec refuses more.
 inline constexpr std::size_t message_entries_max = 4096;
-inline constexpr std::size_t message_payload_bytes_max = 4UL << 20;
+inline constexpr std::size_t message_payload_bytes_max = 4UL << 20;  // unless it has only one payload
 // No election reaches a term this large: it is damage. A member that took it over could never campaign again.
 inline constexpr Term term_max{1UL << 62};
 

@@ -385,7 +385,7 @@ void Node::flush_forwards() {
     }
     const std::size_t bytes = proposal.payload.size_bytes();
     if (batch.proposals.size() == message_entries_max || batch_bytes + bytes > message_payload_bytes_max) {
-      send(leader_, std::exchange(batch, {}));
+      if (!batch.proposals.empty()) send(leader_, std::exchange(batch, {}));
       batch_bytes = 0;
     }
     batch.proposals.push_back(std::move(proposal));

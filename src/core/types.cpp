@@ -116,6 +116,8 @@ base::Result<Configuration> decode_configuration(std::string_view bytes) {
 
 EntryType type_of_command(std::string_view command) {
   constexpr char later_format = 2;
+  constexpr char level_format = 4;
+  if (command.starts_with(level_format)) return EntryType::level_command;
   return command.starts_with(later_format) ? EntryType::later_command : EntryType::command;
 }
 
@@ -129,6 +131,8 @@ std::string describe(EntryType type) {
       return "command";
     case EntryType::later_command:
       return "later command";
+    case EntryType::level_command:
+      return "level command";
   }
   return "unknown";
 }

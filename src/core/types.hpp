@@ -21,8 +21,10 @@ using base::NodeId;
 using base::SharedBytes;
 using base::Term;
 
-// Largest payload of one entry: etcd's default request limit (1.5 MiB) and room for its framing.
-inline constexpr std::size_t entry_payload_bytes_max = 2UL << 20;
+// Largest payload of one entry: a request of 10 MiB and room for its framing.
+inline constexpr std::size_t entry_payload_bytes_max = 11UL << 20;
+// The same for etcd's default request limit (1.5 MiB). Every version takes this much.
+inline constexpr std::size_t ordinary_payload_bytes_max = 2UL << 20;
 // Members of one configuration, learners included.
 inline constexpr std::size_t configuration_members_max = 64;
 inline constexpr std::size_t member_name_bytes_max = 253;  // a DNS name
@@ -33,11 +35,12 @@ enum class EntryType : std::uint8_t {
   configuration = 2,  // payload: encode(Configuration)
   command = 3,        // payload: a command of the state machine, opaque to Raft
   later_command = 4,  // the same in a later format: versions that do not know it refuse the entry and its log
+  level_command = 5,  // the same again; it precedes the first payload that is more than ordinary
 };
 // Raft looks at the first byte of a command alone, which is its format.
 [[nodiscard]] EntryType type_of_command(std::string_view command);
 [[nodiscard]] constexpr bool is_command(EntryType type) {
-  return type == EntryType::command || type == EntryType::later_command;
+  return type == EntryType::command || type == EntryType::later_command || type == EntryType::level_command;
 }
 
 // Who proposed an entry: the member that the client talked to, and its running number. When that member applies the

@@ -39,8 +39,9 @@ std::string encode_grpc_text(std::string_view text) {
   return out;
 }
 
-GrpcCall::GrpcCall(net::Http2Stream& stream, net::Watchdog& watchdog, net::MemoryShare& bodies)
-    : stream_(stream), watchdog_(watchdog), bodies_(bodies), memory_(bodies) {
+GrpcCall::GrpcCall(net::Http2Stream& stream, net::Watchdog& watchdog, net::MemoryShare& bodies,
+                   std::size_t message_bytes_max)
+    : stream_(stream), watchdog_(watchdog), bodies_(bodies), memory_(bodies), message_bytes_max_(message_bytes_max) {
   const base::Duration timeout = api::parse_grpc_timeout(stream.headers().get("grpc-timeout"));
   if (timeout <= base::Duration{0}) return;
   deadline_at_ = net::now() + timeout;
@@ -73,9 +74,9 @@ std::optional<GrpcCall::Message> GrpcCall::read_arrived() {
     return api::Status{GrpcCode::unimplemented,
                        fmt::format("grpc: Decompressor is not installed for grpc-encoding \"{}\"", coding)};
   }
-  if (size_bytes > grpc_message_bytes_max) {
+  if (size_bytes > message_bytes_max_) {
     return api::Status{GrpcCode::resource_exhausted, fmt::format("grpc: received message larger than max ({} vs. {})",
-                                                                 size_bytes, grpc_message_bytes_max)};
+                                                                 size_bytes, message_bytes_max_)};
   }
   if (stream_.unread().size() < prefix_bytes + size_bytes) return std::nullopt;
   last_bytes_ = prefix_bytes + size_bytes;

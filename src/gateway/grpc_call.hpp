@@ -13,16 +13,13 @@
 
 namespace whitewater::gateway {
 
-// The largest message that etcd takes: its limit for a request and half a MiB for everything around it.
-inline constexpr std::size_t grpc_message_bytes_max = 2UL << 20;
-
 // The value of grpc-message: bytes that a header field cannot hold are percent-encoded.
 [[nodiscard]] std::string encode_grpc_text(std::string_view text);
 
 class GrpcCall {
  public:
   // `stream` and `watchdog` outlive it. Memory of a long request is counted in `bodies`.
-  GrpcCall(net::Http2Stream& stream, net::Watchdog& watchdog, net::MemoryShare& bodies);
+  GrpcCall(net::Http2Stream& stream, net::Watchdog& watchdog, net::MemoryShare& bodies, std::size_t message_bytes_max);
   // A call that was cancelled is told why, if its client still listens.
   ~GrpcCall();
   GrpcCall(const GrpcCall&) = delete;
@@ -61,6 +58,7 @@ class GrpcCall {
   std::optional<net::Deadline> deadline_;
   net::MemoryShare& bodies_;
   net::MemoryShare::Part memory_;
+  std::size_t message_bytes_max_;
   std::string long_message_;    // one that the stream's window cannot hold at once
   std::size_t last_bytes_ = 0;  // of the last message, in the stream's buffer
 };

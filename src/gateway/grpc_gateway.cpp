@@ -201,7 +201,7 @@ bool lacks_wanted_leader(const net::Http2Stream& stream, service::Host& host) {
 net::Awaitable<void> GrpcGateway::serve(net::Http2Stream* stream) {
   if (stream->method() != "POST") co_return refuse_http(*stream, "405");
   if (!is_grpc(stream->headers().get("content-type"))) co_return refuse_http(*stream, "415");
-  GrpcCall call(*stream, watchdog_, bodies_);
+  GrpcCall call(*stream, watchdog_, bodies_, services_.message_bytes_max);
   const std::string_view rpc = stream->path();
   const GrpcMethods::Serve method = GrpcMethods::find(rpc);
   if (method == nullptr) {

@@ -54,7 +54,8 @@ HttpGateway::HttpGateway(std::string version, Services services, service::Host& 
 
 net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) {
   if (request.is_body_too_large) {
-    co_return to_response(api::body_too_large(request.content_length.value_or(api::http_body_bytes_max)));
+    const std::size_t limit = calls_.message_bytes_max();
+    co_return to_response(api::body_too_large(request.content_length.value_or(api::http_body_bytes_for(limit)), limit));
   }
   service::CallContext context;
   context.clock.received = request.received_at;

@@ -39,7 +39,7 @@ service::Caller caller_of(const net::HttpHeaders& headers, std::shared_ptr<const
 template <class Service, class Request, class Response>
 net::Awaitable<JsonAnswer> JsonCalls::call(Service* service, Method<Service, Request, Response> method,
                                            std::string_view rpc, std::string_view body, service::CallContext* context) {
-  auto decoded = api::decode_body<Request>(body);
+  auto decoded = api::decode_body<Request>(body, message_bytes_max());
   context->clock.parsed = net::now();
   if (auto* refused = std::get_if<api::HttpAnswer>(&decoded)) co_return std::move(*refused);
   if constexpr (std::is_same_v<Request, api::AuthRequest>)

@@ -29,6 +29,7 @@ struct Services {
   service::LockService& lock;
   service::ElectionService& election;
   service::AuthService& auth;
+  std::size_t message_bytes_max = api::message_bytes_max;  // of a request to any of them
 };
 
 // With the token of either field: gRPC's clients send "token", and those of HTTP "Authorization".
@@ -46,6 +47,7 @@ class JsonCalls {
                                     service::CallContext* context);
   // A call in which either side sends many messages: its answer runs it. Nothing when `path` is none.
   [[nodiscard]] std::optional<net::HttpResponse> open_stream(const api::GatewayPath& path, net::HttpRequest& request);
+  [[nodiscard]] std::size_t message_bytes_max() const { return services_.message_bytes_max; }
 
  private:
   template <class Service, class Request, class Response>

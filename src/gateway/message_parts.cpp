@@ -55,7 +55,7 @@ bool holds_its_fields(std::string_view bytes) {
 }
 
 bool has_too_many_operations(std::string_view txn) {
-  constexpr std::size_t elements_max = 32'768;  // more than three lists of the largest --max-txn-ops
+  constexpr std::size_t elements_max = 32'768;  // the largest --max-txn-ops
   return txn.size() > 2 * elements_max && count_txn_elements(txn, 0) > elements_max;
 }
 

@@ -169,6 +169,7 @@ Refusal check_request(const RangeRequest& request) {
 
 Refusal check_request(const PutRequest& request) {
   if (request.key.empty()) return ErrorCode::key_not_provided;
+  if (request.key.size() > key_bytes_max) return ErrorCode::key_too_large;
   if (request.ignore_value && !request.value.empty()) return ErrorCode::value_provided;
   if (request.ignore_lease && request.lease != 0) return ErrorCode::lease_provided;
   return std::nullopt;

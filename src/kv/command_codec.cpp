@@ -32,6 +32,13 @@ std::uint8_t format_of(Kind kind) {
   if (kind == Kind::close_peers) return 3;
   return kind >= Kind::raise_level ? 2 : 1;
 }
+Kind kind_of(const Command& command) {
+  return static_cast<Kind>(command.index() + 1);
+}  // the variant's order is Kind's
+std::uint8_t format_of(const Command& command) {
+  const auto* raise = std::get_if<RaiseLevel>(&command);
+  return raise != nullptr && raise->level >= level_large_entries ? 4 : format_of(kind_of(command));
+}
 enum class OpKind : std::uint8_t { range = 1, put = 2, delete_range = 3, txn = 4 };
 
 // A flag says that a field is true or, where it has a value, that it follows.
@@ -198,9 +205,8 @@ class Decoder {
 
   base::Result<Command> command() {
     const std::uint8_t format = reader_.u8();
-    if (format < 1 || format > 3) return reader_.ok() ? Errc::unsupported_version : Errc::malformed;
+    if (format < 1 || format > 4) return reader_.ok() ? Errc::unsupported_version : Errc::malformed;
     const auto kind = static_cast<Kind>(reader_.u8());
-    if (format_of(kind) != format) return Errc::malformed;
     Command command;
     switch (kind) {
       case Kind::put:
@@ -247,7 +253,7 @@ class Decoder {
         fail(Errc::malformed);
     }
     if (is_failed_) return error_;
-    if (!reader_.at_end()) return Errc::malformed;
+    if (!reader_.at_end() || format_of(command) != format) return Errc::malformed;
     return command;
   }
 
@@ -285,7 +291,7 @@ class Decoder {
     out.prev_kv = (set & PutFlag::prev_kv) != 0;
     out.ignore_value = (set & PutFlag::ignore_value) != 0;
     out.ignore_lease = (set & PutFlag::ignore_lease) != 0;
-    out.key = text();
+    out.key = reader_.blob(key_bytes_max);
     out.value = text();
     if ((set & PutFlag::lease) != 0) out.lease = number();
     return out;
@@ -441,9 +447,8 @@ std::string encode_command(const Command& command, const Actor& actor) {
     writer.u64(actor.login_revision);
     writer.blob(actor.user);
   }
-  const auto kind = static_cast<Kind>(command.index() + 1);  // the variant's order is Kind's
-  writer.u8(format_of(kind));
-  writer.u8(static_cast<std::uint8_t>(kind));
+  writer.u8(format_of(command));
+  writer.u8(static_cast<std::uint8_t>(kind_of(command)));
   if (const auto* put = std::get_if<PutRequest>(&command)) encode(writer, *put);
   if (const auto* erase = std::get_if<DeleteRangeRequest>(&command)) encode(writer, *erase);
   if (const auto* txn = std::get_if<TxnRequest>(&command)) encode(writer, *txn, 1);

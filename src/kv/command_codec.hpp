@@ -10,6 +10,7 @@
 //   u64 mark}), 11 change auth (u8 kind; user, role, hash, token key; u8 access, key, range end), 13 actor (u8 is member,
 //   u64 login revision, user; then a whole command of any other kind).
 // - Format 3, which earlier versions skip: 12 close peers (u8).
+// - Format 4, whose entry earlier versions refuse: 5 raise level (u16), from level 2 on.
 #pragma once
 
 #include <string>
@@ -21,7 +22,11 @@
 namespace whitewater::kv {
 
 // Largest encoded command; the log's entry_payload_bytes_max is the same.
-inline constexpr std::size_t command_bytes_max = 2UL << 20;
+inline constexpr std::size_t command_bytes_max = 11UL << 20;
+inline constexpr std::size_t ordinary_command_bytes_max = 2UL << 20;
+[[nodiscard]] constexpr std::size_t command_bytes_max_at(Level level) {
+  return level >= level_large_entries ? command_bytes_max : ordinary_command_bytes_max;
+}
 // Leases that one command names.
 inline constexpr std::size_t lease_list_max = 65536;
 // Levels of transactions in transactions. The nested budget of 128 operations allows 129 (check.hpp).

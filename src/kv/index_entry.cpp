@@ -65,7 +65,7 @@ IndexEntry::IndexEntry(std::size_t key_bytes) : key_bytes_(static_cast<std::uint
 IndexEntry::~IndexEntry() = default;
 
 IndexEntry* IndexEntry::make(std::string_view key) {
-  WW_ASSERT(key.size() <= record_bytes_max);
+  WW_ASSERT(key.size() <= key_bytes_max);
   void* memory = ::operator new(sizeof(IndexEntry) + key.size());
   auto* entry = new (memory) IndexEntry(key.size());
   std::copy(key.begin(), key.end(), reinterpret_cast<char*>(entry + 1));

@@ -14,14 +14,13 @@
 
 namespace whitewater::kv {
 
-// The size of a value in ten bits, so that it fits beside what the index keeps anyway: the seven leading binary digits,
+// The size of a value in eleven bits, so that it fits beside what the index keeps anyway: the seven leading binary digits,
 // and how many follow them. The others are cut off, at most a sixty-fourth of the size.
 class ValueSize {
  public:
-  static constexpr std::uint32_t bits = 10;
+  static constexpr std::uint32_t bits = 11;
 
   static constexpr std::uint32_t encode(std::size_t bytes) {
-    bytes = std::min(bytes, bytes_max);
     const auto digits = static_cast<std::uint32_t>(std::bit_width(bytes));
     const std::uint32_t cut = digits > leading ? digits - leading : 0;
     return cut * half + static_cast<std::uint32_t>(bytes >> cut);
@@ -34,7 +33,6 @@ class ValueSize {
  private:
   static constexpr std::uint32_t leading = 7;
   static constexpr std::uint32_t half = 1U << (leading - 1);
-  static constexpr std::size_t bytes_max = (2UL << 20) - 1;  // a command has no room for more
 };
 
 struct RecordMark {
@@ -116,7 +114,7 @@ class IndexEntry {
   State state_{.deleted = {}};
   std::uint32_t sub_ : 31 = 0;  // the records of keys are below record_sub_lease
   std::uint32_t is_alive_ : 1 = 0;
-  std::uint32_t key_bytes_ : 32 - ValueSize::bits;  // holds any key: record_bytes_max is less than 2^22
+  std::uint32_t key_bytes_ : 32 - ValueSize::bits;  // holds key_bytes_max
   std::uint32_t value_size_ : ValueSize::bits = 0;
   std::unique_ptr<OlderMarks> older_;  // none for the many keys that are written once
 };

@@ -68,7 +68,7 @@ base::Result<RecordView> decode_record(std::string_view bytes) {
     record.lease = static_cast<std::int64_t>(reader.u64());
     if (record.create_revision <= 0 || record.version <= 0) return base::Errc::malformed;
   }
-  record.key = reader.blob(record_bytes_max);
+  record.key = reader.blob(key_bytes_max);
   if (!record.tombstone) record.value = reader.bytes(reader.remaining_bytes());
   if (!reader.at_end()) return base::Errc::malformed;
   return record;

@@ -37,7 +37,7 @@ inline constexpr std::uint32_t record_sub_meta = 0xffffffffU;
 // Subs from here on belong to leases, users and roles.
 inline constexpr std::uint32_t record_sub_lease = 0x80000000U;
 // A record holds one key and value of a command (command_codec.hpp: command_bytes_max) and its own header.
-inline constexpr std::size_t record_bytes_max = (2UL << 20) + 64;
+inline constexpr std::size_t record_bytes_max = (11UL << 20) + 64;
 // The configuration in the meta record: 64 members with the longest names take 17 KiB.
 inline constexpr std::size_t configuration_bytes_max = 64UL << 10;
 

@@ -130,7 +130,11 @@ struct CompactionResponse {
 using Level = std::uint16_t;
 inline constexpr Level level_leases = 1;
 inline constexpr Level level_users = 1;
-inline constexpr Level level_max = level_leases;
+inline constexpr Level level_large_entries = 2;
+inline constexpr Level level_max = level_large_entries;
+
+// Of a key that is written. The index keeps each key in memory, and its size in 21 bits.
+inline constexpr std::size_t key_bytes_max = (2UL << 20) - 1;
 
 using LeaseId = std::int64_t;
 // Times are in seconds, as in etcd. The store has no clock: the lessor of each member counts (replica/lessor.hpp).
@@ -243,6 +247,7 @@ enum class ErrorCode : std::uint8_t {
   malformed_command,     // a command in the log that this version cannot decode
   response_too_large,    // a read that would have to hold more than PieceLimits::total_bytes
   lease_exists,          // "lease already exists"
+  key_too_large,         // more than key_bytes_max
   // Of users and rights.
   user_name_empty,
   role_name_empty,

@@ -100,6 +100,9 @@ inline constexpr std::size_t small_record_bytes = sizeof(RecordHead) + 16;
 inline constexpr std::size_t batch_bytes_max = (sizeof(BatchHeader) + 4 * small_record_bytes + entry_record_bytes +
                                                 core::entry_payload_bytes_max + block_bytes - 1) /
                                                block_bytes * block_bytes;
+// Only a batch of one large entry is longer. Earlier versions take a longer one for damage.
+inline constexpr std::size_t ordinary_batch_bytes_max =
+    batch_bytes_max - (core::entry_payload_bytes_max - core::ordinary_payload_bytes_max);
 
 [[nodiscard]] constexpr std::size_t round_up_to_block(std::size_t bytes) {
   return (bytes + block_bytes - 1) / block_bytes * block_bytes;

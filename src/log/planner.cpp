@@ -198,10 +198,10 @@ std::size_t LogPlanner::entry_payload_bytes_max() const {
 }
 
 // A careful estimate. A batch that does not fit leaves the end of its segment unused, so each free segment counts
-// without the largest batch (or without its half where segments are small).
+// without the largest ordinary batch (or without its half where segments are small). A larger one may have to wait for a segment.
 std::uint64_t LogPlanner::available_bytes() const {
   const std::uint64_t usable = limits_.segment_bytes - 2 * block_bytes;
-  const std::uint64_t packing = usable - std::min<std::uint64_t>(batch_bytes_max, usable / 2);
+  const std::uint64_t packing = usable - std::min<std::uint64_t>(ordinary_batch_bytes_max, usable / 2);
   const std::uint64_t reserve = limits_.reserve_segments;
   const std::uint64_t whole = free_.size() + (roll_ ? 1U : 0U);
   std::uint64_t bytes = whole > reserve ? (whole - reserve) * packing : 0;

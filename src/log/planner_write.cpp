@@ -84,7 +84,7 @@ LogPlanner::Plan LogPlanner::plan_batch() const {
     if (supersedes && plan.entries > 0) break;
     const bool is_over_group = bytes + item_bytes > limits_.group_bytes_max;
     if (is_over_group && plan.entries > 0) break;
-    if (bytes + item_bytes > batch_bytes_max) break;
+    if (bytes + item_bytes > ordinary_batch_bytes_max && plan.records > 0) break;
     if (round_up_to_block(bytes + item_bytes) > room) {
       plan.is_blocked_by_space = plan.records == 0;
       break;

@@ -40,8 +40,18 @@ void RaftLog::fail(const std::string& what, int error) {
   throw base::FatalError(base::ExitCode::disk, failure_);
 }
 
+void RaftLog::check_room_for(std::size_t payload_bytes) const {
+  if (payload_bytes <= planner_.entry_payload_bytes_max()) return;
+  throw base::FatalError(base::ExitCode::usage,
+                         "the log in " + files_.dir() + " was made with log_segment_bytes of " +
+                             std::to_string(files_.segment_bytes() >> 20) +
+                             "MiB, too small for the requests that max_request_bytes allows. Lower that, or let this "
+                             "member join again with an empty disk and segments of 16MiB");
+}
+
 void RaftLog::append(LogAppend append) {
   check_not_failed();
+  for (const core::Entry& entry : append.entries) check_room_for(entry.payload.size_bytes());
   planner_.on_append(std::move(append));
   run_planner();
 }

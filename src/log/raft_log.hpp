@@ -42,7 +42,7 @@ struct LogOptions {
   UringOptions uring;                      // of the strategy `uring`
 };
 
-inline constexpr std::uint32_t log_segment_bytes_min = 4U << 20;  // holds the largest entry
+inline constexpr std::uint32_t log_segment_bytes_min = 4U << 20;  // holds any ordinary entry
 
 struct LogStats {
   Strategy strategy = Strategy::thread;
@@ -99,6 +99,8 @@ class RaftLog {
   void look_for_space();
   // The member joined or founded a cluster; later segment headers carry its id.
   void set_cluster(ClusterId cluster) { planner_.on_cluster(cluster); }
+  // Throws FatalError(usage) if the segments are too small for an entry with this payload.
+  void check_room_for(std::size_t payload_bytes) const;
 
   // Ask before proposing, and before accepting entries from a leader.
   [[nodiscard]] bool is_full(std::size_t bytes = 0) const { return is_volume_short_ || planner_.is_full(bytes); }

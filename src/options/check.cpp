@@ -6,6 +6,7 @@
 
 #include "core/types.hpp"
 #include "discovery/candidate.hpp"
+#include "discovery/url.hpp"
 #include "options/auth_token.hpp"
 #include "options/choices.hpp"
 #include "options/memory_budget.hpp"
@@ -222,6 +223,32 @@ void check_sizes(const Options& options, std::vector<std::string>& errors) {
   }
 }
 
+void check_request_limit(const Options& options, std::vector<std::string>& errors) {
+  if (options.max_request_bytes <= ordinary_request_bytes_max) return;
+  const std::string needs = "max_request_bytes: " + format_bytes(options.max_request_bytes) + " needs ";
+  const std::uint64_t memory_bytes = options.max_request_bytes * memory_bytes_per_request_byte;
+  const std::uint64_t queue_bytes = options.max_request_bytes / 2 * 3;
+  if (options.memory_bytes != 0 && options.memory_bytes < memory_bytes) {
+    errors.push_back(needs + format_bytes(memory_bytes) + " of memory, and this member has " +
+                     format_bytes(options.memory_bytes) + "; give it more, or lower the limit");
+  } else if (options.proposal_queue_bytes < queue_bytes) {
+    errors.push_back(needs + "a proposal_queue_bytes of " + format_bytes(queue_bytes));
+  }
+}
+
+void check_advertised_urls(const std::string& option, const std::vector<std::string>& urls, bool takes_sockets,
+                           std::vector<std::string>& errors) {
+  if (!discovery::fit_url_limits(urls)) {
+    errors.push_back(option + ": more than " + std::to_string(discovery::urls_max) + " URLs, or more than " +
+                     std::to_string(discovery::urls_bytes_max) + " bytes");
+  }
+  for (const std::string& url : urls) {
+    if (takes_sockets && (url.starts_with("unix://") || url.starts_with("unixs://"))) continue;
+    if (discovery::has_scheme(url) && discovery::address_of_url(url)) continue;
+    errors.push_back(option + ": \"" + url + "\" is not http://HOST:PORT or https://HOST:PORT");
+  }
+}
+
 void check_retention(const Options& options, std::vector<std::string>& errors) {
   if (retention_of(options)) return;
   errors.push_back(
@@ -414,6 +441,9 @@ void check_options(LoadedOptions& loaded) {
   check_label("copy_as", options.copy_as, errors);
   check_times(options, errors);
   check_sizes(options, errors);
+  check_request_limit(options, errors);
+  check_advertised_urls("advertise_client_urls", options.advertise_client_urls, true, errors);
+  check_advertised_urls("advertise_peer_urls", options.advertise_peer_urls, false, errors);
   check_retention(options, errors);
 }
 

@@ -40,4 +40,9 @@ struct MemoryBudget {
 // that is less; whole MiB. `root` is the folder that holds /proc and /sys, for tests.
 [[nodiscard]] std::uint64_t find_memory_limit(const std::string& root = "/");
 
+// The largest max_request_bytes that any member has the memory for, and that fits an entry of any version.
+inline constexpr std::uint64_t ordinary_request_bytes_max = (2UL << 20) - (64UL << 10);
+// For a larger one. The share of waiting writes then holds one such request, and half as much of others.
+inline constexpr std::uint64_t memory_bytes_per_request_byte = 48;
+
 }  // namespace whitewater::options

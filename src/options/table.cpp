@@ -218,9 +218,10 @@ std::vector<OptionRow> make_table() {
        "a number of revisions; 0: nothing is compacted automatically"},
 
       {"max_request_bytes", "WHITEWATER_MAX_REQUEST_BYTES", "Requests", &O::max_request_bytes, "1536KiB",
-       "largest write request, as etcd's --max-request-bytes", kib, 2 * mib - 64 * kib, bytes},
+       "largest write request, as etcd's --max-request-bytes; one over 1984KiB needs 48 times as much memory, and this limit on every member",
+       kib, 10 * mib, bytes},
       {"max_txn_ops", "WHITEWATER_MAX_TXN_OPS", "Requests", &O::max_txn_ops, "128",
-       "operations in one transaction, as etcd's --max-txn-ops", 1, 10'000, none, live},
+       "operations in one transaction, as etcd's --max-txn-ops", 1, 32'768, none, live},
       {"request_timeout_ms", "WHITEWATER_REQUEST_TIMEOUT_MS", "Requests", &O::request_timeout_ms, "7000",
        "time after which a request is answered with \"timed out\"; its outcome is then unknown", 100, 600'000, ms},
       {"watch_progress_interval_ms", "WHITEWATER_WATCH_PROGRESS_INTERVAL_MS", "Requests",

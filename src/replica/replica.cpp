@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "kv/command_codec.hpp"
 
 namespace whitewater::replica {
 namespace {
@@ -56,7 +57,7 @@ void Replica::look_at_clock(base::Instant now) {
 
 base::Result<Ticket> Replica::on_propose(base::Instant now, base::Instant accepted, base::SharedBytes command) {
   look_at_clock(now);
-  if (command.size_bytes() > core::entry_payload_bytes_max) {
+  if (command.size_bytes() > kv::command_bytes_max_at(store_->level())) {
     return base::make_error_code(base::Errc::request_too_large);
   }
   const std::uint64_t backlog = node_.committed() - store_->applied_index();
@@ -374,6 +375,7 @@ bool Replica::apply(const core::Entry& entry, kv::WorkBudget& budget) {
       break;
     case core::EntryType::command:
     case core::EntryType::later_command:
+    case core::EntryType::level_command:
       auto applied = store_->apply_some(entry.index, entry.payload.view(), budget);
       if (!applied) return false;
       answer_applied(entry, std::move(*applied));

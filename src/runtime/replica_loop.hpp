@@ -87,6 +87,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   [[nodiscard]] bool has_lease(kv::LeaseId lease) const { return store().leases().find(lease) != nullptr; }
   // The oldest peer protocol that a member of this cluster may speak.
   [[nodiscard]] std::uint16_t protocol_needed() const {
+    if (store().level() >= kv::level_large_entries) return net::protocol_version_large_entries;
     return uses_leases() ? net::protocol_version_leases : net::protocol_version_min;
   }
 

@@ -13,6 +13,7 @@ using base::ExitCode;
 using base::FatalError;
 
 constexpr std::size_t recovered_entries_bytes_max = 1UL << 30;
+constexpr std::size_t command_framing_bytes = 1UL << 20;  // more than the longest transaction adds to its request
 
 Disk open_identity(const options::Options& options, base::LogSink& sink) {
   log::DataDir directory = runtime::open_data_dir({options.data_dir, options.name, options.allow_unsafe_fs, false},
@@ -124,6 +125,7 @@ Disk open_disk(const options::Options& options, const kv::RocksdbOptions& store_
     auto opened = log::RaftLog::open(log_options(disk, options), sink);
     disk.log = std::move(opened.log);
     disk.recovered = std::move(opened.recovered);
+    disk.log->check_room_for(options.max_request_bytes + command_framing_bytes);
     if (!is_copy_to_be_renamed(disk, options)) {
       check_that_store_fits_log(disk);
       return disk;

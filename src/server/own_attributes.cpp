@@ -68,7 +68,8 @@ cluster::MemberAttributes own_attributes(const options::Options& options, const 
           .incarnation = identity.incarnation(),
           .name = options.name,
           .peer_urls = stated.empty() ? std::vector{peer_url_of(options, advertise)} : stated,
-          .client_urls = client_urls_of(options, advertise)};
+          .client_urls = client_urls_of(options, advertise),
+          .request_bytes_max = static_cast<std::uint32_t>(options.max_request_bytes)};
 }
 
 }  // namespace whitewater::server

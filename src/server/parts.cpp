@@ -138,12 +138,14 @@ void make_metrics(Parts& parts) {
 }
 
 void make_gateways(Parts& parts) {
-  const gateway::Services services{parts.kv,    parts.cluster, parts.maintenance, parts.watch,
-                                   parts.lease, parts.lock,    parts.election,    parts.auth};
+  const gateway::Services services{
+      parts.kv,       parts.cluster, parts.maintenance,
+      parts.watch,    parts.lease,   parts.lock,
+      parts.election, parts.auth,    api::message_bytes_for(parts.options.max_request_bytes)};
   parts.gateway = std::make_unique<gateway::HttpGateway>(parts.about.version, services, parts.host, parts.pages,
                                                          parts.registry, *parts.metrics);
   net::HttpServerOptions http;
-  http.body_bytes_max = api::http_body_bytes_max;
+  http.body_bytes_max = api::http_body_bytes_for(services.message_bytes_max);
   http.bodies_bytes_max = parts.budget.bodies_bytes;
   http.clients = &parts.clients;
   parts.http = std::make_unique<net::HttpServer>(parts.executor, *parts.gateway, parts.watchdog, parts.answers, http);

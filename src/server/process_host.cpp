@@ -1,6 +1,7 @@
 #include "server/process_host.hpp"
 
 #include "discovery/url.hpp"
+#include "server/large_requests.hpp"
 #include "server/own_attributes.hpp"
 #include "server/own_facts.hpp"
 #include "server/parts.hpp"
@@ -192,6 +193,10 @@ net::Awaitable<boost::system::result<void, api::Status>> ProcessHost::raise_leve
 
 net::Awaitable<base::Result<std::int64_t>> ProcessHost::remaining_seconds(kv::LeaseId lease) {
   return parts_.member->lease_questions.remaining_seconds(lease, base::milliseconds(parts_.options.request_timeout_ms));
+}
+
+net::Awaitable<std::optional<api::Status>> ProcessHost::allow_large_request(std::size_t request_bytes) {
+  return server::allow_large_request(&parts_, request_bytes);
 }
 
 net::Awaitable<bool> ProcessHost::drain(base::Duration limit) { return parts_.ending.drain(limit); }

@@ -93,6 +93,8 @@ class Host {
   // Returns once the cluster may use leases and users. Refused as long as a member does not know them, with a sentence
   // about `feature`.
   virtual net::Awaitable<boost::system::result<void, api::Status>> raise_level(std::string_view feature) = 0;
+  // Before a command of more than kv::ordinary_command_bytes_max. Refused unless every member takes such a request.
+  virtual net::Awaitable<std::optional<api::Status>> allow_large_request(std::size_t request_bytes) = 0;
   // What the leader has counted. not_found: there is no such lease any more.
   virtual net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId lease) = 0;
   // Not ready any more, and not the leader: true when that was done within `limit`.

@@ -133,7 +133,8 @@ net::Awaitable<Answer<kv::CompactionResponse>> KvService::compact(kv::Compaction
 
 template <class Response, class Request>
 net::Awaitable<Answer<Response>> KvService::write(Request request, Needs needs, CallContext* context) {
-  if (api::proposal_size_bytes(api::message_size_bytes(request)) > options_.max_request_bytes) {
+  const std::size_t request_bytes = api::proposal_size_bytes(api::message_size_bytes(request));
+  if (request_bytes > options_.max_request_bytes) {
     co_return api::to_status(api::Error::request_too_large);
   }
   kv::Command command = std::move(request);
@@ -147,10 +148,13 @@ net::Awaitable<Answer<Response>> KvService::write(Request request, Needs needs, 
   if (needs.space && replica.is_space_used_up()) co_return refuse_without_space(host_);
   const kv::ReadExtent extent = kv::extent_of_reads(command);
   if (extent.reads > 0 && answers_.is_exhausted()) co_return api::to_status(api::Error::too_many_requests);
-  if (txns_.may_be_too_large(extent)) {
+  if (txns_.may_be_too_large(extent, replica.store().level())) {
     if (auto refused = co_await txns_.check_write(&replica, &command)) co_return std::move(*refused);
   }
   std::string encoded = kv::encode_command(std::exchange(command, {}), context->caller.actor);
+  if (encoded.size() > kv::ordinary_command_bytes_max) {
+    if (auto refused = co_await host_.allow_large_request(request_bytes)) co_return std::move(*refused);
+  }
   WriteOutcome outcome = co_await replica.write(context->clock.received, std::move(encoded));
   context->clock.logged = {outcome.times, outcome.applied};
   if (auto refused = refusal_in(outcome)) co_return std::move(*refused);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "kv/command_codec.hpp"
 #include "kv/txn.hpp"
 #include "service/pair_reader.hpp"
 #include "service/read_pacer.hpp"
@@ -88,8 +89,9 @@ std::size_t TxnReader::write_bytes_max() const {
   return std::min(answers_.bytes_max() / 4 * 3, write_answer_bytes_max);
 }
 
-bool TxnReader::may_be_too_large(const kv::ReadExtent& extent) const {
-  return extent.is_open_ended || extent.pairs_max > write_bytes_max() / kv::record_bytes_max;
+bool TxnReader::may_be_too_large(const kv::ReadExtent& extent, kv::Level level) const {
+  return extent.is_open_ended ||
+         extent.pairs_max > write_bytes_max() / (kv::command_bytes_max_at(level) + sizeof(kv::KeyValue));
 }
 
 net::Awaitable<std::optional<api::Status>> TxnReader::check_write(ReplicaAccess* replica, const kv::Command* write) {

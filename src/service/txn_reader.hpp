@@ -25,7 +25,7 @@ class TxnReader {
   net::Awaitable<Outcome> read(const kv::Store* store, kv::TxnRequest request);
 
   // False for most writes: they cannot read too much, whatever the store holds.
-  [[nodiscard]] bool may_be_too_large(const kv::ReadExtent& extent) const;
+  [[nodiscard]] bool may_be_too_large(const kv::ReadExtent& extent, kv::Level level) const;
   // Before it is proposed: why a write that would read too much is refused.
   net::Awaitable<std::optional<api::Status>> check_write(ReplicaAccess* replica, const kv::Command* write);
   // The answer to a write that was applied at `revision`.

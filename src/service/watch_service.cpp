@@ -30,7 +30,7 @@ constexpr std::size_t evictions_per_look = 32;
 constexpr base::Duration slow_write_limit = base::seconds(10);
 // New changes never wait for room, and stalled clients may hold on to them. Beyond the bound and the largest event with
 // its previous value, these clients get less patience.
-constexpr std::size_t overdraft_bytes = 8UL << 20;
+constexpr std::size_t overdraft_bytes_min = 8UL << 20;
 constexpr base::Duration overdraft_stall_limit = base::milliseconds(200);
 
 class Tally {
@@ -123,6 +123,7 @@ void WatchService::on_revision(kv::Revision revision) {
 
 void WatchService::advance() {
   hub_->advance(host_.replica()->store());
+  const std::size_t overdraft_bytes = std::max(overdraft_bytes_min, 4 * options_.max_request_bytes);
   if (events_bytes() > options_.events_bytes_max + overdraft_bytes) evict(overdraft_stall_limit);
   if (!hub_->has_news()) return;
   is_advance_posted_ = true;

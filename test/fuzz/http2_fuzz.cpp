@@ -76,7 +76,7 @@ class Echo final : public net::Http2Handler {
   Echo(net::Watchdog& watchdog, net::MemoryShare& bodies) : watchdog_(watchdog), bodies_(bodies) {}
 
   net::Awaitable<void> serve(net::Http2Stream* stream) override {
-    gateway::GrpcCall call(*stream, watchdog_, bodies_);
+    gateway::GrpcCall call(*stream, watchdog_, bodies_, 2UL << 20);
     Heard& heard = heard_.emplace_back();
     while (true) {
       const auto message = co_await call.read();

@@ -8,6 +8,7 @@ import random
 import scenarios_snapshot as snapshots
 from earlier_data import FEATURES, Session, environment_for, unpack
 from harness import DEFAULTS, FAST, Cluster, Skip, b64, check, metric, wait_for
+from scenarios_large_values import LARGE, put_large
 from scenarios_members_tls import SECRET, command, make_secret, restart, wait_closed
 from load import StrictWriters
 
@@ -187,6 +188,35 @@ def scenario_mixed_features(context):
                 session.call("kv/put", key=b64("abandoned"), lease=session.call("lease/grant", TTL=2)["ID"])
                 wait_for("an abandoned lease ends", lambda: "kvs" not in session.call("kv/range", key=b64("abandoned")), 30, interval=0.2)
             check_contents(cluster, features, session.contents())
+
+
+def scenario_mixed_large_requests(context):
+    """A request over 2 MiB waits for the last member, also one that went back. Afterwards an earlier version refuses the data."""
+    with Cluster(context, environment=DEFAULTS) as cluster:
+        earlier(cluster)
+        old, (first, _, last) = cluster.binary, cluster.members
+        cluster.start()
+
+        def switch(member, binary):
+            cluster.binary, member.environment = binary, {} if binary == old else LARGE
+            restart(cluster, [member])
+
+        for member in cluster.members:
+            switch(member, context.binary)
+            listed = first.ask("/v3/cluster/member/list", {}).json["members"]
+            check(sorted(one["name"] for one in listed) == [one.name for one in cluster.members], f"{listed}")
+        switch(last, old)
+        refused = put_large(first)
+        check(refused.status == 400 and last.name in refused.json["message"], f"{refused}")
+        switch(last, context.binary)
+        check(put_large(last).status == 200, "every member takes large requests, and one is refused")
+        last.kill()
+        cluster.binary, last.environment = old, {}
+        last.start()
+        check(last.wait_exit(30) == 5, f"an earlier version opens a log with a large entry: {last.last_lines()}")
+        cluster.binary = context.binary
+        cluster.start([last])
+        check(len(cluster.get("large", via=last)) == 3 << 20, "the value is lost")
 
 
 def scenario_mixed_snapshots(context):

@@ -245,7 +245,7 @@ TEST_CASE("ten bits tell the size of any value, at most a sixty-fourth too small
     REQUIRE(told >= last);
     last = told;
   }
-  CHECK(ValueSize::decode(ValueSize::encode(record_bytes_max)) > 2'000'000);
+  CHECK(ValueSize::decode(ValueSize::encode(record_bytes_max)) > 11'000'000);
 }
 
 TEST_CASE("a put counts versions and remembers the creation until the key is removed") {

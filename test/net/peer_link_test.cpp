@@ -74,7 +74,7 @@ TEST_CASE("large appends arrive whole and in order") {
     Dialler dialler(executor, identity(11), 22, {receiver.endpoint()}, options);
     REQUIRE(co_await dialler.connected());
     for (std::uint64_t i = 0; i < 8; ++i) {
-      CHECK(dialler.link.send(dialler.message(samples::append(i, 1, core::entry_payload_bytes_max - 100))));
+      CHECK(dialler.link.send(dialler.message(samples::append(i, 1, core::ordinary_payload_bytes_max - 100))));
     }
     CHECK(co_await eventually([&] { return receiver.handler.messages.size() >= 7; }));
     std::uint64_t last = 0;
@@ -83,7 +83,7 @@ TEST_CASE("large appends arrive whole and in order") {
       CHECK(entries.at(0).index.value > last);
       last = entries.at(0).index.value;
       CHECK(entries.at(0).payload ==
-            samples::append(last - 1, 1, core::entry_payload_bytes_max - 100).entries.at(0).payload);
+            samples::append(last - 1, 1, core::ordinary_payload_bytes_max - 100).entries.at(0).payload);
     }
     co_await dialler.stop();
     co_await receiver.stop();

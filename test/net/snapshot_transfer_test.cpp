@@ -420,7 +420,7 @@ TEST_CASE("a receiver that stalls at any point is given up after its time-out") 
     // One that reads nothing: the socket's buffers fill, and the write ends.
     options.chunk_bytes = snapshot_chunk_bytes_max;
     options.window_chunks = 64;
-    Sending sending(executor, acceptor.local_endpoint(), 60 * snapshot_chunk_bytes_max, options);
+    Sending sending(executor, acceptor.local_endpoint(), 20 * snapshot_chunk_bytes_max, options);
     auto stream = co_await accept_by_hand(&acceptor);
     co_await answer(stream.get(), FrameType::snapshot_offer_reply, accepted);
     co_await sending.join();

@@ -174,7 +174,7 @@ TEST_CASE("proposals are bounded in number, in bytes and in size") {
   }
   SECTION("size") {
     ReplicaEnv env;
-    CHECK(env.put("k", std::string(core::entry_payload_bytes_max, 'x')) == "refused: request is too large");
+    CHECK(env.put("k", std::string(core::ordinary_payload_bytes_max, 'x')) == "refused: request is too large");
     CHECK(env.replica->pending_proposals() == 0);
   }
 }

@@ -122,6 +122,7 @@ class SoloHost final : public Host {
     removal_limit = limit;
     co_return base::Result<void>{};
   }
+  net::Awaitable<std::optional<api::Status>> allow_large_request(std::size_t) override { co_return std::nullopt; }
   net::Awaitable<boost::system::result<void, api::Status>> raise_level(std::string_view) override {
     if (lease_refusal) co_return *lease_refusal;
     (void)co_await solo->write({}, kv::encode_command(kv::RaiseLevel{kv::level_leases}));

@@ -23,7 +23,7 @@ namespace whitewater::net {
 
 inline constexpr std::size_t frame_header_bytes = 20;
 // A core message at its bounds with every entry's own header, and room for the messages coalesced with it.
-inline constexpr std::size_t frame_payload_bytes_max = core::message_payload_bytes_max + (1UL << 20);
+inline constexpr std::size_t frame_payload_bytes_max = core::entry_payload_bytes_max + (1UL << 20);
 // Before the handshake is done no peer may make this member hold more than this.
 inline constexpr std::size_t handshake_payload_bytes_max = 4096;
 // Discovery's exchange: a member list of at most configuration_members_max names with their attributes.

@@ -85,17 +85,20 @@ Hello make_hello(const LocalIdentity& self, Channel channel, base::NodeId receiv
 }
 
 std::uint16_t version_needed(const core::Message& message) {
-  bool has_later_command = false;
+  std::uint16_t needed = protocol_version_min;
+  const auto note = [&](core::EntryType type, const base::SharedBytes& payload) {
+    if (type == core::EntryType::later_command) needed = std::max(needed, protocol_version_leases);
+    if (type == core::EntryType::level_command || payload.size_bytes() > core::ordinary_payload_bytes_max) {
+      needed = std::max(needed, protocol_version_large_entries);
+    }
+  };
   if (const auto* append = std::get_if<core::AppendRequest>(&message.body)) {
-    has_later_command = std::ranges::any_of(
-        append->entries, [](const core::Entry& entry) { return entry.type == core::EntryType::later_command; });
+    for (const core::Entry& entry : append->entries) note(entry.type, entry.payload);
   }
   if (const auto* forwarded = std::get_if<core::ForwardedProposals>(&message.body)) {
-    has_later_command = std::ranges::any_of(forwarded->proposals, [](const core::Proposal& proposal) {
-      return core::type_of_command(proposal.payload.view()) == core::EntryType::later_command;
-    });
+    for (const core::Proposal& one : forwarded->proposals) note(core::type_of_command(one.payload.view()), one.payload);
   }
-  return has_later_command ? protocol_version_leases : protocol_version_min;
+  return needed;
 }
 
 AcceptDecision decide_hello(const Hello& hello, const LocalIdentity& self, const KnownRuns& known) {

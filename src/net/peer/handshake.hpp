@@ -35,6 +35,8 @@ inline constexpr std::uint16_t protocol_version_leases = 3;
 inline constexpr std::uint16_t protocol_version_tls = 3;
 // From this version on members exchange their names and URLs, and a new one takes the id that `member add` gave it.
 inline constexpr std::uint16_t protocol_version_attributes = 4;
+// From this version on a member takes payloads of more than core::ordinary_payload_bytes_max.
+inline constexpr std::uint16_t protocol_version_large_entries = 4;
 // host:port, as the configuration will hold it.
 inline constexpr std::size_t advertised_address_bytes_max = core::member_name_bytes_max;
 inline constexpr std::size_t refusal_text_bytes_max = 512;

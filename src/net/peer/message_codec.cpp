@@ -272,7 +272,7 @@ class Decoder {
       entry.payload = payload();
       if (!reader_.ok() || refusal_) break;
       if (type < static_cast<std::uint8_t>(core::EntryType::noop)) refuse(Errc::malformed);
-      if (type > static_cast<std::uint8_t>(core::EntryType::later_command)) refuse(Errc::malformed);
+      if (type > static_cast<std::uint8_t>(core::EntryType::level_command)) refuse(Errc::malformed);
       entry.type = static_cast<core::EntryType>(type);
       body.entries.push_back(std::move(entry));
     }
@@ -375,7 +375,9 @@ class Decoder {
     const std::size_t size = reader_.u32();
     if (size > core::entry_payload_bytes_max) refuse(Errc::limit_exceeded);
     payload_bytes_ += size;
-    if (payload_bytes_ > core::message_payload_bytes_max) refuse(Errc::limit_exceeded);
+    largest_bytes_ = std::max<std::size_t>(largest_bytes_, size);
+    if (payload_bytes_ > std::max<std::size_t>(core::message_payload_bytes_max, largest_bytes_))
+      refuse(Errc::limit_exceeded);
     if (refusal_) return {};
     const auto part = reader_.bytes(size);
     if (part.empty()) return {};
@@ -394,6 +396,7 @@ class Decoder {
   SliceSource& slices_;
   std::optional<Errc> refusal_;
   std::size_t payload_bytes_ = 0;
+  std::size_t largest_bytes_ = 0;  // of one payload
 };
 
 }  // namespace

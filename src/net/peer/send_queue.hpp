@@ -17,7 +17,7 @@ namespace whitewater::net {
 struct SendQueueLimits {
   std::size_t urgent_messages_max = 1024;
   std::size_t bulk_messages_max = 4096;
-  std::size_t bytes_max = 16UL << 20;  // of both lanes together, as encoded
+  std::size_t bytes_max = 24UL << 20;  // of both lanes together, as encoded
 };
 
 class SendQueue {
