@@ -98,6 +98,12 @@ struct DoctorInput {
     std::string distrust;          // the peer that a dial has failed at a moment ago, and why
     std::int64_t held_open_s = 0;  // how long the cluster does not close by itself
     bool has_auth = false;
+    bool shares_authority = false;  // of clients and members, and no option names the members' certificates
+  };
+  struct Listener {
+    std::string address;
+    std::string admits;
+    bool bypasses_certificates = false;  // clients with TLS need one, and plain text is served too
   };
   struct Clients {
     bool is_crowded = false;  // large clients are refused, or will be soon
@@ -126,6 +132,7 @@ struct DoctorInput {
   EtcdPort etcd_port;
   Certificate certificate;  // that clients see
   Security security;
+  std::vector<Listener> listeners;
   std::int64_t unix_s = 0;           // now
   std::vector<Peer> peers;           // the other members of the configuration
   std::vector<VoterPlace> voters;    // of the configuration, this member included

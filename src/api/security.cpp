@@ -30,6 +30,17 @@ void add_certificate(const std::string& who, const DoctorInput::Certificate& cer
   }
 }
 
+Finding listener_access(const DoctorInput::Listener& listener) {
+  const std::string text = listener.address + ": " + listener.admits;
+  if (!listener.bypasses_certificates) return {Severity::ok, "listener", text, {}};
+  return {
+      Severity::warning, "listener", text + ". Certificates are asked for, but a client in plain text needs none",
+      listener.address.starts_with("http://")
+          ? "name this address with https://, unless all who reach it may use the API"
+          : "set --refuse-plain-text and --trust-loopback=false, or name this address with https:// alone (docs/tls.md)",
+      true};
+}
+
 Finding peer_access(const DoctorInput::Security& security) {
   if (security.peer_tls == "closed")
     return {Severity::ok, access_subject, "members prove themselves to each other by TLS", {}};
@@ -64,6 +75,13 @@ void add_security(const DoctorInput& input, std::vector<Finding>& findings) {
          "both need a secret in common, or valid certificates of authorities that the other trusts (docs/tls.md)"});
   }
   if (!security.peer_tls.empty()) findings.push_back(peer_access(security));
+  if (security.shares_authority) {
+    findings.push_back(
+        {Severity::warning, access_subject,
+         "clients and members share an authority: a certificate of it that names a member's host can pass as a member's",
+         "set --peer-cert-allowed-cn, or give the members an authority of their own (docs/tls.md)", true});
+  }
+  for (const DoctorInput::Listener& listener : input.listeners) findings.push_back(listener_access(listener));
   if (security.has_auth) findings.push_back({Severity::ok, access_subject, "clients need a user with rights", {}});
 }
 

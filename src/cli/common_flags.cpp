@@ -72,6 +72,10 @@ std::optional<MemberSettings> read_member(const CommonValues& values, const Envi
                   options::split_list(text(values.peer_trusted_ca_file, "WHITEWATER_PEER_TRUSTED_CA_FILE")),
                   text("", "WHITEWATER_PEER_CRL_FILE"),
                   options::split_list(text(values.peer_secret_file, "WHITEWATER_PEER_SECRET_FILE"))};
+  if (values.peer_cert_file.empty()) {
+    member.files.dial_certificates = text("", "WHITEWATER_PEER_CLIENT_CERT_FILE");
+    member.files.dial_key = text("", "WHITEWATER_PEER_CLIENT_KEY_FILE");
+  }
   member.allowed_common_names = options::split_list(text("", "WHITEWATER_PEER_CERT_ALLOWED_CN"));
   member.allowed_hosts = options::split_list(text("", "WHITEWATER_PEER_CERT_ALLOWED_HOSTNAME"));
   member.are_optional = values.peer_secret_file.empty() && values.peer_cert_file.empty();

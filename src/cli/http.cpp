@@ -1,6 +1,7 @@
 #include "cli/http.hpp"
 
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <boost/asio/buffer.hpp>
@@ -95,6 +96,10 @@ std::variant<HttpReply, HttpProblem> http_call_beside(const std::string& member_
   if (socket.fd() < 0 || ::connect(socket.fd(), door.data(), static_cast<socklen_t>(door.size())) != 0) {
     return HttpProblem{false, error_text(errno)};
   }
+  ucred member{};
+  socklen_t size = sizeof member;
+  ::getsockopt(socket.fd(), SOL_SOCKET, SO_PEERCRED, &member, &size);
+  if (::geteuid() != 0 && ::geteuid() != member.uid) return HttpProblem{false, "the member runs as another user"};
   return converse(socket, request_text("localhost", request, deadline), deadline);
 }
 

@@ -4,16 +4,27 @@
 
 #include <filesystem>
 #include <fstream>
+#include <iterator>
 
 #include "net/keys.hpp"
 
 namespace whitewater::etcd {
 namespace {
 
-// For its owner alone. If that fails, the server says which file it cannot read.
-void write_if_missing(const std::filesystem::path& path, const std::string& text) {
+std::uintmax_t size_of_file(const std::string& path) {
   std::error_code error;
-  if (std::filesystem::file_size(path, error) > 0 && !error) return;
+  const std::uintmax_t size = std::filesystem::file_size(path, error);
+  return error ? 0 : size;
+}
+
+bool file_holds(const std::string& path, const std::string& text) {
+  std::ifstream file(path);
+  return size_of_file(path) == text.size() && std::string(std::istreambuf_iterator<char>(file), {}) == text;
+}
+
+// If that fails, the server says which file it cannot read.
+void write_for_owner(const std::filesystem::path& path, const std::string& text) {
+  std::error_code error;
   const mode_t mask = ::umask(077);
   std::filesystem::create_directories(path.parent_path(), error);
   std::ofstream(path) << text;
@@ -23,13 +34,18 @@ void write_if_missing(const std::filesystem::path& path, const std::string& text
 }  // namespace
 
 void make_files(const Translation& translation) {
-  using namespace whitewater::net;
-  if (!translation.self_signed_file.empty()) {
-    const Credential own = make_certificate({"whitewater", {"localhost", "127.0.0.1", "::1"}});
-    write_if_missing(translation.self_signed_file, own.certificate_pem() + own.key_pem());
+  if (!translation.self_signed_file.empty() && size_of_file(translation.self_signed_file) == 0) {
+    const net::Credential own = net::make_certificate({.common_name = "whitewater",
+                                                       .names = {"localhost", "127.0.0.1", "::1"},
+                                                       .days = 365 * translation.self_signed_years});
+    write_for_owner(translation.self_signed_file, own.certificate_pem() + own.key_pem());
   }
-  if (!translation.secret_file.empty())
-    write_if_missing(translation.secret_file, hexadecimal(sha256(translation.secret_seed)));
+  const std::string& path = translation.secret_file;
+  if (path.empty() || (!translation.replaces_secret && size_of_file(path) > 0)) return;
+  std::string secrets;
+  for (const std::string& seed : translation.secret_seeds) secrets += net::hexadecimal(net::sha256(seed)) + '\n';
+  // A restart on a full volume must not empty the file.
+  if (!file_holds(path, secrets)) write_for_owner(path, secrets);
 }
 
 }  // namespace whitewater::etcd

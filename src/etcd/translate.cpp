@@ -31,7 +31,7 @@ const Names same = words(
     "auth-token auth-token-ttl auto-compaction-mode auto-compaction-retention bcrypt-cost cert-file cipher-suites "
     "client-cert-allowed-hostname client-cert-auth client-crl-file key-file max-request-bytes max-txn-ops "
     "peer-cert-allowed-cn peer-cert-allowed-hostname peer-cert-file peer-crl-file peer-key-file peer-trusted-ca-file "
-    "tls-max-version tls-min-version trusted-ca-file");
+    "peer-client-cert-file peer-client-key-file tls-max-version tls-min-version trusted-ca-file");
 const std::map<std::string_view, std::string_view> renamed{{"heartbeat-interval", "heartbeat-interval-ms"},
                                                            {"election-timeout", "election-timeout-ms"}};
 
@@ -40,11 +40,12 @@ const Names interpreted = words(
     "auto-tls data-dir initial-advertise-peer-urls initial-cluster initial-cluster-state "
     "initial-cluster-token listen-client-http-urls "
     "listen-client-urls listen-metrics-urls listen-peer-urls log-level name peer-auto-tls quota-backend-bytes "
+    "advertise-client-urls peer-client-cert-auth peer-skip-client-san-verification self-signed-cert-validity "
     "strict-reconfig-check version watch-progress-notify-interval");
 
 // What these ask for is so here in any case, or is about parts of etcd that have no counterpart.
 const Names nothing = words(
-    "advertise-client-urls backend-batch-interval backend-batch-limit "
+    "backend-batch-interval backend-batch-limit "
     "backend-bbolt-freelist-type bootstrap-defrag-threshold-megabytes client-cert-file client-key-file "
     "compaction-batch-limit "
     "compaction-sleep-interval discovery-cacert discovery-cert discovery-dial-timeout discovery-fallback "
@@ -53,8 +54,8 @@ const Names nothing = words(
     "discovery-srv-name discovery-user distributed-tracing-address distributed-tracing-instance-id "
     "distributed-tracing-sampling-rate distributed-tracing-service-name downgrade-check-time enable-grpc-gateway "
     "enable-v2 grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout initial-election-tick-advance "
-    "log-format log-outputs log-rotation-config-json logger max-snapshots max-wals metrics peer-client-cert-auth pre-vote "
-    "raft-read-timeout raft-write-timeout self-signed-cert-validity snapshot-catchup-entries snapshot-count "
+    "log-format log-outputs log-rotation-config-json logger max-snapshots max-wals metrics pre-vote "
+    "raft-read-timeout raft-write-timeout snapshot-catchup-entries snapshot-count "
     "socket-reuse-address txn-mode-write-with-shared-buffer "
     "v2-deprecation warning-apply-duration warning-unary-request-duration");
 
@@ -63,12 +64,11 @@ const Names ineffective = words(
     "compact-hash-check-enabled compact-hash-check-time "
     "corrupt-check-time cors enable-distributed-tracing enable-log-rotation enable-pprof feature-gates "
     "host-whitelist max-concurrent-streams max-learners memory-mlock "
-    "peer-skip-client-san-verification socket-reuse-port unsafe-no-fsync wal-dir");
+    "socket-reuse-port unsafe-no-fsync wal-dir");
 
 // What they ask for is missing, and to start without it would be wrong.
-const Names missing = words(
-    "config-file discovery discovery-endpoints discovery-srv discovery-token force-new-cluster peer-client-cert-file "
-    "peer-client-key-file");
+const Names missing =
+    words("config-file discovery discovery-endpoints discovery-srv discovery-token force-new-cluster");
 
 // May stand without a value, and never take the next argument for one.
 const Names switches = words(

@@ -15,8 +15,10 @@ struct Translation {
   bool is_version = false;             // only the version is asked for
   // Files that the arguments name, and that have to be made if they are missing; empty: none.
   std::string self_signed_file;  // a certificate and its key
+  int self_signed_years = 0;
   std::string secret_file;
-  std::string secret_seed;  // what the secret follows from
+  std::vector<std::string> secret_seeds;  // what the secrets follow from
+  bool replaces_secret = false;           // also if its file exists
 
   void add(std::string_view option, const std::string& value) {
     arguments.push_back("--" + std::string(option) + "=" + value);

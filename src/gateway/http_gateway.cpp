@@ -61,6 +61,10 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
   context.clock.received = request.received_at;
   context.caller = caller_of(request.headers, request.origin);
   api::Route route = api::route(request.method, request.target, version_);
+  const bool is_api = std::holds_alternative<const api::GatewayPath*>(route);
+  if ((request.is_local && is_api) || (request.origin && request.origin->is_grpc_only)) {
+    co_return to_response(api::to_answer(api::Status{api::GrpcCode::not_found, "not served at this address"}));
+  }
   JsonAnswer answer;
   if (const auto* method = std::get_if<const api::GatewayPath*>(&route)) {
     if (auto stream = calls_.open_stream(**method, request)) {

@@ -2,14 +2,14 @@ find_package(OpenSSL REQUIRED COMPONENTS SSL)
 
 # Pure: frames, messages, handshake, protocol sniffing, send queue, snapshot transfer's decisions, HTTP text. No Asio.
 ww_library(ww_net
-  SOURCES client_share.cpp sniff.cpp token_bucket.cpp
+  SOURCES client_share.cpp port_policy.cpp sniff.cpp token_bucket.cpp
           http/message.cpp
           peer/frame.cpp peer/frame_batch.cpp peer/handshake.cpp peer/handshake_codec.cpp peer/message_codec.cpp
           peer/run_table.cpp peer/send_queue.cpp peer/snapshot_fsm.cpp peer/snapshot_message.cpp
   LINK ww_base ww_core_types)
 
 # Contexts of TLS, keys and certificates. OpenSSL, but no Asio.
-ww_library(ww_tls SOURCES keys.cpp member_tls.cpp server_tls.cpp tls_context.cpp LINK ww_base OpenSSL::SSL)
+ww_library(ww_tls SOURCES keys.cpp member_tls.cpp revocations.cpp server_tls.cpp tls_context.cpp tls_review.cpp LINK ww_base OpenSSL::SSL)
 
 # The launcher's question whether io_uring may be used here. No Asio, but system calls.
 ww_library(ww_net_probe SOURCES reactor_probe.cpp LINK PkgConfig::LIBURING)
@@ -17,7 +17,7 @@ ww_library(ww_net_probe SOURCES reactor_probe.cpp LINK PkgConfig::LIBURING)
 # Everything on the reactor, once per backend, together with Asio's and Beast's own sources.
 ww_reactor_library(ww_net_io
   SOURCES asio_sources.cpp asio_ssl_sources.cpp beast_sources.cpp event.cpp launcher.cpp listener.cpp pacer.cpp reactor.cpp
-          silent_connections.cpp socket_util.cpp stream.cpp task_group.cpp tls_engine.cpp turn_meter.cpp watchdog.cpp
+          silent_connections.cpp socket_file.cpp socket_util.cpp stream.cpp task_group.cpp tls_engine.cpp turn_meter.cpp watchdog.cpp
           http/client.cpp http/client_connection.cpp http/local_door.cpp http/parser.cpp http/parted_answer.cpp http/server.cpp
           http2/connection.cpp http2/server.cpp http2/stream.cpp
           peer/frame_stream.cpp peer/peer_acceptor.cpp peer/peer_dial.cpp peer/peer_link.cpp peer/snapshot_receiver.cpp

@@ -1,5 +1,7 @@
 #include "net/listener.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 #include <boost/asio/ip/v6_only.hpp>
@@ -9,6 +11,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "net/socket_file.hpp"
 #include "net/socket_util.hpp"
 #include "net/timeout.hpp"
 
@@ -53,6 +56,13 @@ std::string refusal_text(Protocol protocol, std::string_view head) {
       return {};
   }
   return {};
+}
+
+std::string_view purpose_of(const PortPolicy& policy) {
+  if (policy.audience == Audience::monitoring) return "this port serves /metrics and the probes alone\n";
+  if (policy.audience == Audience::members) return "this port serves members alone: use a port for clients\n";
+  if (policy.api == ClientApi::grpc) return "this port serves gRPC alone: use a port for HTTP\n";
+  return "a member's credential is no administrator here: connect as a client\n";
 }
 
 bool is_resource_shortage(error_code error) {
@@ -149,6 +159,14 @@ Endpoint parse_listen_address(std::string_view address) {
   return {parsed, port};
 }
 
+std::string describe(const ListenAddress& address) {
+  const Transport transport = address.policy.transport;
+  if (transport == Transport::either) return describe(address.endpoint);
+  const std::string separator = transport == Transport::tls ? "s://" : "://";
+  if (!address.socket_file.empty()) return "unix" + separator + address.socket_file;
+  return "http" + separator + describe(address.endpoint);
+}
+
 Listener::Listener(Executor executor, const std::vector<ListenAddress>& addresses, ListenerHandlers handlers,
                    base::LogSink& sink, ListenerOptions options)
     : executor_(executor),
@@ -162,6 +180,10 @@ Listener::Listener(Executor executor, const std::vector<ListenAddress>& addresse
   doors_.reserve(addresses.size());
   for (const ListenAddress& address : addresses) {
     const Endpoint& endpoint = address.endpoint;
+    if (!address.socket_file.empty()) {
+      doors_.push_back({bind_socket_file(executor_, address.socket_file, options_.backlog), address});
+      continue;
+    }
     if (!address.is_optional) {
       doors_.push_back({bind(executor_, endpoint, options_.backlog, sink_), address});
       continue;
@@ -174,15 +196,23 @@ Listener::Listener(Executor executor, const std::vector<ListenAddress>& addresse
       doors_.push_back({std::move(acceptor), address});
     }
   }
+  for (Door& door : doors_) {
+    if (door.address.socket_file.empty()) door.address.endpoint = door.acceptor.local_endpoint();
+  }
 }
 
 std::vector<Endpoint> Listener::endpoints() const {
   std::vector<Endpoint> result;
-  for (const auto& door : doors_) {
-    error_code error;
-    const auto endpoint = door.acceptor.local_endpoint(error);
-    if (!error) result.push_back(endpoint);
+  for (const Door& door : doors_) {
+    if (door.acceptor.is_open() && door.address.socket_file.empty()) result.push_back(door.address.endpoint);
   }
+  return result;
+}
+
+std::vector<ListenAddress> Listener::addresses() const {
+  std::vector<ListenAddress> result;
+  result.reserve(doors_.size());
+  for (const Door& door : doors_) result.push_back(door.address);
   return result;
 }
 
@@ -194,6 +224,7 @@ Awaitable<void> Listener::run() {
 void Listener::stop_accepting() {
   is_stopping_ = true;
   for (auto& door : doors_) {
+    if (door.acceptor.is_open() && !door.address.socket_file.empty()) ::unlink(door.address.socket_file.c_str());
     take_backlog(door);
     error_code ignored;
     door.acceptor.close(ignored);
@@ -253,7 +284,7 @@ Awaitable<base::Result<Listener::Head>> Listener::read_head(Stream* stream) {
 }
 
 // Returns the ClientHello itself when this port lacks the kind of TLS that it asks for.
-Awaitable<base::Result<Listener::Head>> Listener::open_tls(Stream* stream, Head head) {
+Awaitable<base::Result<Listener::Head>> Listener::open_tls(Stream* stream, Head head, PortPolicy policy) {
   const std::string from = remote_address(stream->socket());  // a client that leaves has none any more
   std::array<char, head_bytes_max> buffer;
   while (!has_client_hello(head.bytes)) {
@@ -263,10 +294,11 @@ Awaitable<base::Result<Listener::Head>> Listener::open_tls(Stream* stream, Head 
   }
   const bool is_member = offers_member_tls(head.bytes);
   const auto& context = is_member ? options_.member_tls : options_.tls;
-  if (!context) co_return head;
-  const auto opened = co_await stream->accept_tls(context(), std::move(head.bytes));
+  if (!context || !takes(policy, is_member ? Handshake::of_member : Handshake::of_client)) co_return head;
+  const bool prefers_http1 = policy.api != ClientApi::grpc;  // HTTP/2 serves no pages
+  const auto opened = co_await stream->accept_tls(context(), std::move(head.bytes), prefers_http1);
   if (opened) {
-    stream->note_origin(is_member);
+    stream->note_origin(is_member, !is_member && policy.api == ClientApi::grpc);
     co_return co_await read_head(stream);
   }
   if (is_cancelled(opened.error())) co_return opened.error();
@@ -289,25 +321,25 @@ void Listener::note_failed_tls(bool is_of_member, const std::string& cause, cons
 }
 
 Awaitable<void> Listener::serve(TcpSocket socket, const ListenAddress* address) {
+  const PortPolicy policy = address->policy;
   Stream stream(std::move(socket));
   base::Result<Head> head = base::Errc::timed_out;
   {
     const SilentConnections::Entry silent(silent_, stream.socket());
     head = co_await with_timeout(read_head(&stream), options_.sniff_timeout);
-    if (head && head->protocol == Protocol::tls && (options_.tls || options_.member_tls) &&
-        !address->is_for_monitoring) {
-      head = co_await with_timeout(open_tls(&stream, std::move(*head)), options_.tls_timeout);
+    if (head && head->protocol == Protocol::tls && (options_.tls || options_.member_tls)) {
+      head = co_await with_timeout(open_tls(&stream, std::move(*head), policy), options_.tls_timeout);
     }
   }
   if (head.has_error()) {
     if (head.error() == base::Errc::timed_out) ++counters_.sniff_timeouts;
     co_return;
   }
-  if (!stream.is_encrypted()) stream.note_origin(false);
+  if (!stream.is_encrypted()) stream.note_origin(false, policy.api == ClientApi::grpc);
   // Also where plain text is refused: by this answer a member learns that this one has no credentials yet.
   if (head->protocol == Protocol::tls) co_return co_await serve_client(std::move(stream), std::move(*head));
-  const bool may_be_peer = address->serves_peers && (!stream.is_encrypted() || stream.origin()->is_member);
-  if (head->protocol == Protocol::peer && handlers_.peer != nullptr && may_be_peer) {
+  const Admission admission = admit(policy, arrival_of(stream, *head));
+  if (admission == Admission::peer && handlers_.peer != nullptr) {
     const Counted peers(counters_.peer_connections);
     co_await handlers_.peer->serve(std::move(stream), std::move(head->bytes));
     co_return;
@@ -315,35 +347,40 @@ Awaitable<void> Listener::serve(TcpSocket socket, const ListenAddress* address) 
   ClientShare::Part memory(options_.clients, stream.origin(), ClientShare::Use::connection);
   const bool is_full = counters_.client_connections >= options_.client_connections_max ||
                        !memory.try_hold(connection_bytes(head->protocol, stream.is_encrypted()));
-  if (is_full || must_encrypt(stream) || address->is_for_monitoring) {
-    co_return co_await serve_once(std::move(stream), std::move(*head), address->is_for_monitoring, is_full);
+  if (is_full || admission != Admission::client) {
+    co_return co_await serve_once(std::move(stream), std::move(*head), admission, policy, is_full);
   }
   const Counted clients(counters_.client_connections);
   co_await serve_client(std::move(stream), std::move(*head));
 }
 
-bool Listener::must_encrypt(Stream& stream) const {
-  using PlainText = ListenerOptions::PlainText;
-  if (options_.accepted_plain_text == PlainText::of_all || stream.is_encrypted()) return false;
-  if (options_.accepted_plain_text == PlainText::of_nobody) return true;
+Arrival Listener::arrival_of(const Stream& stream, const Head& head) const {
+  Arrival arrival{head.protocol};
+  const Origin& origin = *stream.origin();
+  if (origin.is_encrypted) arrival.handshake = origin.is_member ? Handshake::of_member : Handshake::of_client;
+  if (head.protocol == Protocol::http1 && options_.page_of) {
+    const RequestLine line = request_line_of(head.bytes);
+    arrival.page = options_.page_of(line.method, line.target);
+  }
   error_code error;
-  const auto from = stream.socket().remote_endpoint(error).address();
-  return error || !in_own_form(from).is_loopback();
+  const auto from = asio::ip::make_address(origin.address, error);
+  arrival.is_loopback = !error && from.is_loopback();
+  return arrival;
 }
 
-// For a client beyond the limit, without the TLS that it needs, or at an address for monitoring: one request, if it is of
-// those that are allowed all the same.
-Awaitable<void> Listener::serve_once(Stream stream, Head head, bool is_for_monitoring, bool is_full) {
+// For a client beyond the limit, or one that the policy does not admit in full: one request, or the reason why not.
+Awaitable<void> Listener::serve_once(Stream stream, Head head, Admission admission, PortPolicy policy, bool is_full) {
   const RequestLine line = request_line_of(head.bytes);
   const bool is_http1 = head.protocol == Protocol::http1;
-  const auto is_among = [&](const auto& allows) { return is_http1 && allows && allows(line.method, line.target); };
-  const bool has_reserve = (is_for_monitoring || is_among(options_.is_probe)) &&
+  const bool is_probe = is_http1 && options_.is_probe && options_.is_probe(line.method, line.target);
+  const bool has_reserve = (policy.audience == Audience::monitoring || is_probe) &&
                            counters_.probe_connections < options_.probe_connections_max;
   std::string answer;
-  if (is_for_monitoring && !is_among(options_.is_monitoring)) {
+  if (admission == Admission::wrong_port ||
+      (admission == Admission::needs_tls && policy.audience == Audience::members)) {
     ++counters_.refused_unknown;
-    answer = plain_answer("404 Not Found", "this port serves /metrics and the probes alone\n", line.method);
-  } else if (must_encrypt(stream) && !is_among(options_.is_open_to_all)) {
+    answer = plain_answer("404 Not Found", purpose_of(policy), line.method);
+  } else if (admission == Admission::needs_tls) {
     ++counters_.refused_unknown;
     answer = plain_answer("403 Forbidden", "clients need TLS here: use https://\n", line.method);
   } else if (is_full && !has_reserve) {

@@ -1,6 +1,6 @@
-// Listener: one port for everybody. Accepts, tells the protocol by the first bytes, and hands the connection to its
-// handler. Clients can use up only their share of the connections: members always get through. Owned by the server;
-// runs on the reactor thread. Does not parse any protocol.
+// Listener: accepts at every address, tells the protocol by the first bytes, and hands the connection to its handler if
+// the address's PortPolicy admits it. Clients can use up only their share of the connections: members always get
+// through. Owned by the server; runs on the reactor thread. Does not parse any protocol.
 #pragma once
 
 #include <cstddef>
@@ -13,6 +13,7 @@
 #include "base/line_limiter.hpp"
 #include "base/log_line.hpp"
 #include "net/client_share.hpp"
+#include "net/port_policy.hpp"
 #include "net/silent_connections.hpp"
 #include "net/sniff.hpp"
 #include "net/stream_handler.hpp"
@@ -30,12 +31,7 @@ struct ListenerOptions {
   // What TLS needs, for each connection anew. Empty: a client that speaks TLS is told that this port does not.
   std::function<SharedContext()> tls;
   std::function<SharedContext()> member_tls;  // the same for members
-  // Which clients may do without TLS. The others get an answer to a request that is open to all, told as probes are.
-  enum class PlainText : std::uint8_t { of_all, of_this_machine, of_nobody };
-  PlainText accepted_plain_text = PlainText::of_all;
-  std::function<bool(std::string_view method, std::string_view target)> is_open_to_all;
-  // What an address for monitoring answers.
-  std::function<bool(std::string_view method, std::string_view target)> is_monitoring;
+  std::function<Page(std::string_view method, std::string_view target)> page_of;
   // Connections whose protocol is not known yet. Above the limit the oldest silent one is closed, so that silent
   // connections never keep a member out.
   std::size_t unsniffed_connections_max = 512;
@@ -61,12 +57,14 @@ struct ListenerCounters {
 
 struct ListenAddress {
   Endpoint endpoint;
-  bool serves_peers = true;  // false: the port may be open to more than the members
+  PortPolicy policy{};
   // Nobody asked for this address by name. If it cannot be bound it is among refused(), and the other addresses serve
   // alone.
   bool is_optional = false;
-  bool is_for_monitoring = false;  // probes and metrics alone, in plain text
+  std::string socket_file{};  // instead of the endpoint
 };
+// As an option would name it.
+[[nodiscard]] std::string describe(const ListenAddress& address);
 
 struct RefusedAddress {
   Endpoint endpoint;
@@ -106,6 +104,7 @@ class Listener {
 
   // As bound: with the port that the kernel chose for port 0.
   [[nodiscard]] std::vector<Endpoint> endpoints() const;
+  [[nodiscard]] std::vector<ListenAddress> addresses() const;
   // Optional addresses that could not be bound.
   [[nodiscard]] const std::vector<RefusedAddress>& refused() const { return refused_; }
   [[nodiscard]] const ListenerCounters& counters() const { return counters_; }
@@ -122,13 +121,13 @@ class Listener {
     std::string bytes;
   };
   static Awaitable<base::Result<Head>> read_head(Stream* stream);
-  Awaitable<base::Result<Head>> open_tls(Stream* stream, Head head);
+  Awaitable<base::Result<Head>> open_tls(Stream* stream, Head head, PortPolicy policy);
   void note_failed_tls(bool is_of_member, const std::string& cause, const std::string& from);
   Awaitable<void> serve(TcpSocket socket, const ListenAddress* address);
-  Awaitable<void> serve_once(Stream stream, Head head, bool is_for_monitoring, bool is_full);
+  Awaitable<void> serve_once(Stream stream, Head head, Admission admission, PortPolicy policy, bool is_full);
   Awaitable<void> serve_client(Stream stream, Head head);
   Awaitable<void> refuse(Stream stream, std::string text);
-  [[nodiscard]] bool must_encrypt(Stream& stream) const;
+  [[nodiscard]] Arrival arrival_of(const Stream& stream, const Head& head) const;
 
   Executor executor_;
   ListenerHandlers handlers_;

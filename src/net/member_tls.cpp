@@ -1,6 +1,7 @@
 #include "net/member_tls.hpp"
 
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 
 #include <algorithm>
 #include <map>
@@ -14,12 +15,7 @@ namespace {
 
 std::string certificate_protocol() { return std::string(member_protocol_prefix) + "x509"; }
 
-std::string chosen_protocol(const SSL* connection) {
-  const unsigned char* name = nullptr;
-  unsigned int size = 0;
-  SSL_get0_alpn_selected(connection, &name, &size);
-  return {name, name + size};
-}
+bool is_for_servers(X509* certificate) { return (X509_get_extended_key_usage(certificate) & XKU_SSL_SERVER) != 0; }
 
 // Without what editors put around them: white space, either kind of line end, a byte order mark.
 std::vector<std::string_view> secrets_in(std::string_view text) {
@@ -39,6 +35,7 @@ std::vector<std::string_view> secrets_in(std::string_view text) {
 struct MemberCredentials {
   std::map<std::string, Credential> of_secrets;  // by their protocols
   Certificate certificate;                       // the own one from an authority; may be null
+  SharedContext dialling;                        // holds the certificate to dial with, if that is another
   MemberNames names;
   std::string protocols;  // as ALPN writes them
 
@@ -56,30 +53,51 @@ struct MemberCredentials {
   // The context holds the certificate from an authority; a connection by a secret takes that secret's instead.
   bool show(SSL* connection) const {
     const auto secret = of_secrets.find(chosen_protocol(connection));
-    if (secret == of_secrets.end()) return uses_certificates(connection);
+    if (secret == of_secrets.end()) return uses_certificates(connection) && show_certificate(connection);
     SSL_certs_clear(connection);
     const Credential& own = secret->second;
     return SSL_use_cert_and_key(connection, own.certificate.get(), own.key.get(), nullptr, 1) == 1;
+  }
+
+  bool show_certificate(SSL* connection) const {
+    if (!dialling || SSL_is_server(connection) == 1) return true;
+    STACK_OF(X509)* chain = nullptr;
+    SSL_CTX_get0_chain_certs(dialling.get(), &chain);
+    SSL_certs_clear(connection);
+    return SSL_use_cert_and_key(connection, dial_certificate(), SSL_CTX_get0_privatekey(dialling.get()), chain, 1) == 1;
+  }
+
+  [[nodiscard]] X509* dial_certificate() const {
+    return dialling ? SSL_CTX_get0_certificate(dialling.get()) : certificate.get();
   }
 
   bool uses_certificates(const SSL* connection) const {
     return certificate != nullptr && chosen_protocol(connection) == certificate_protocol();
   }
 
-  bool is_of_a_member(X509* other) const {
-    if (X509_cmp(other, certificate.get()) == 0) return true;
-    if (names.allowed_common_names.empty() && names.allowed_hosts.empty()) {
-      return names.known_hosts && is_valid_for(other, names.known_hosts());
+  bool is_of_a_member(X509* other, bool is_dialler, X509_STORE_CTX* chain) const {
+    if (X509_cmp(other, certificate.get()) == 0 || X509_cmp(other, dial_certificate()) == 0) return true;
+    if (std::ranges::count(names.allowed_common_names, common_name_of(other)) > 0) return true;
+    // A client on a member's machine may have that host among its names. Only the usage tells the two apart, unless
+    // members dial with certificates for clients themselves.
+    const bool dials_as_client = dialling && !is_for_servers(dial_certificate());
+    if (!is_for_servers(other) && !dials_as_client) {
+      X509_STORE_CTX_set_error(chain, X509_V_ERR_INVALID_PURPOSE);
+      return false;
     }
-    return std::ranges::count(names.allowed_common_names, common_name_of(other)) > 0 ||
-           is_valid_for(other, names.allowed_hosts);
+    if (!names.allowed_common_names.empty() || !names.allowed_hosts.empty())
+      return is_valid_for(other, names.allowed_hosts);
+    return (is_dialler && names.takes_any_dialler) || (names.known_hosts && is_valid_for(other, names.known_hosts()));
   }
 
   // TLS itself checks that the other side holds the key of the certificate that it shows.
   bool verify(X509_STORE_CTX* chain) const {
     const auto* connection =
         static_cast<const SSL*>(X509_STORE_CTX_get_ex_data(chain, SSL_get_ex_data_X509_STORE_CTX_idx()));
-    if (uses_certificates(connection)) return verify_chain(chain, [&](X509* other) { return is_of_a_member(other); });
+    if (uses_certificates(connection)) {
+      return verify_chain(chain,
+                          [&](X509* other) { return is_of_a_member(other, SSL_is_server(connection) == 1, chain); });
+    }
     const auto secret = of_secrets.find(chosen_protocol(connection));
     const EVP_PKEY* shown = X509_get0_pubkey(X509_STORE_CTX_get0_cert(chain));
     if (secret != of_secrets.end() && shown != nullptr && EVP_PKEY_eq(shown, secret->second.key.get()) == 1)
@@ -116,6 +134,12 @@ TlsContext make_member_tls(const TlsTexts& texts, MemberNames names) {
   TlsContext made = make_context(texts, [own](X509_STORE_CTX* chain) { return own->verify(chain); });
   SSL_CTX* context = made.context.get();
   if (context == nullptr) return made;
+  if (!texts.dial_certificates.empty()) {
+    const TlsContext dialling = make_context({texts.dial_certificates, texts.dial_key, texts.authorities}, {});
+    if (!dialling.context) return {.problem = "peer_client_cert_file: " + dialling.problem};
+    own->dialling = dialling.context;
+    made.expires_unix_s = std::min(made.expires_unix_s, dialling.expires_unix_s);
+  }
   SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
   SSL_CTX_set_ciphersuites(context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
   SSL_CTX_set_alpn_protos(context, bytes_of(own->protocols), static_cast<unsigned>(own->protocols.size()));
@@ -130,12 +154,16 @@ std::string explain_member_failure(const SSL* connection, unsigned long error) {
   if (verdict == X509_V_ERR_HOSTNAME_MISMATCH) {
     return "its certificate has no name of a member; see peer_cert_allowed_hostname and peer_cert_allowed_cn";
   }
+  if (verdict == X509_V_ERR_INVALID_PURPOSE) {
+    return "its certificate is not for both servers and clients; see peer_client_cert_file and peer_cert_allowed_cn";
+  }
   if (verdict != X509_V_OK) return std::string("its certificate: ") + X509_verify_cert_error_string(verdict);
   const int reason = ERR_GET_REASON(error);
   if (reason == SSL_R_NO_APPLICATION_PROTOCOL || reason == SSL_AD_REASON_OFFSET + SSL_AD_NO_APPLICATION_PROTOCOL) {
     return "no secret in common, and not both with a certificate";
   }
-  if (reason == SSL_R_WRONG_VERSION_NUMBER) return "it has neither a secret nor a certificate of members";
+  if (reason == SSL_R_WRONG_VERSION_NUMBER)
+    return "it has neither a secret nor a certificate of members, or this port is not for members";
   if (reason > SSL_AD_REASON_OFFSET && reason < SSL_AD_REASON_OFFSET + 256) {
     return std::string("it refuses this side: ") + SSL_alert_desc_string_long(reason - SSL_AD_REASON_OFFSET);
   }

@@ -22,6 +22,7 @@ struct MemberNames {
   std::vector<std::string> allowed_hosts{};
   // Counts when both lists are empty: the hosts of the members as of now. Called during a handshake.
   std::function<std::vector<std::string>()> known_hosts{};
+  bool takes_any_dialler = false;  // known_hosts is only for the members that this one dials
 };
 
 [[nodiscard]] TlsContext make_member_tls(const TlsTexts& texts, MemberNames names = {});

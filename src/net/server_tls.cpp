@@ -9,17 +9,26 @@
 namespace whitewater::net {
 namespace {
 
-// HTTP/1.1 first: who offers both wants the JSON gateway and the pages, which HTTP/2 does not serve here. gRPC's clients
-// offer HTTP/2 alone.
-int choose_http(SSL*, const unsigned char** chosen, unsigned char* chosen_size, const unsigned char* offered,
+int choose_http(SSL* connection, const unsigned char** chosen, unsigned char* chosen_size, const unsigned char* offered,
                 unsigned int offered_size, void*) {
-  static const std::string protocols = "\x08http/1.1\x02h2";
+  const std::string protocols = SSL_get_app_data(connection) != nullptr ? "\x08http/1.1\x02h2" : "\x02h2\x08http/1.1";
   return choose_protocol(protocols, offered, offered_size, chosen, chosen_size);
 }
 
 int version_of(std::string_view text) {
   if (text.empty()) return 0;  // to OpenSSL: no limit
   return text == "TLS1.3" ? TLS1_3_VERSION : TLS1_2_VERSION;
+}
+
+// By these names a client with several certificates chooses one. Without any it sends its first, so a bundle that would
+// not fit into the handshake is left out whole.
+void name_authorities(SSL_CTX* context, const std::string& pem) {
+  constexpr int names_bytes_max = 24 << 10;
+  const auto authorities = certificates_in(pem);
+  int bytes = 0;
+  for (const Certificate& one : authorities) bytes += 2 + i2d_X509_NAME(X509_get_subject_name(one.get()), nullptr);
+  if (bytes > names_bytes_max) return;
+  for (const Certificate& one : authorities) SSL_CTX_add_client_CA(context, one.get());
 }
 
 // Empty on success.
@@ -47,8 +56,11 @@ TlsContext make_server_tls(const TlsTexts& texts, const ServerTlsRules& rules) {
   });
   if (!made.context) return made;
   if (std::string problem = apply_rules(made.context.get(), rules); !problem.empty()) return {.problem = problem};
+  name_authorities(made.context.get(), texts.authorities);
   SSL_CTX_set_alpn_select_cb(made.context.get(), choose_http, nullptr);
   return made;
 }
+
+void prefer_http1(SSL* connection) { SSL_set_app_data(connection, connection); }
 
 }  // namespace whitewater::net

@@ -18,5 +18,7 @@ struct ServerTlsRules {
 
 // HTTP/1.1 and HTTP/2 by ALPN.
 [[nodiscard]] TlsContext make_server_tls(const TlsTexts& texts, const ServerTlsRules& rules = {});
+// Before the handshake: a client that offers both gets HTTP/1.1 on this connection.
+void prefer_http1(SSL* connection);
 
 }  // namespace whitewater::net

@@ -40,6 +40,10 @@ void set_stream_options(TcpSocket& socket, base::Duration user_timeout) {
 
 std::string remote_address(const TcpSocket& socket) {
   error_code error;
+  // The name of a Unix socket need not fit into an endpoint, and Asio would throw.
+  asio::detail::socket_option::integer<SOL_SOCKET, SO_DOMAIN> family;
+  socket.get_option(family, error);
+  if (error || family.value() == AF_UNIX) return {};
   const auto address = socket.remote_endpoint(error).address();
   if (error) return {};
   return in_own_form(address).to_string();

@@ -4,6 +4,7 @@
 #include <openssl/x509_vfy.h>
 
 #include "net/member_tls.hpp"
+#include "net/server_tls.hpp"
 #include "net/socket_util.hpp"
 #include "net/timeout.hpp"
 
@@ -14,8 +15,9 @@ Awaitable<base::Result<void>> Stream::connect_tls(SharedContext context) {
   return shake_hands();
 }
 
-Awaitable<base::Result<void>> Stream::accept_tls(SharedContext context, std::string head) {
+Awaitable<base::Result<void>> Stream::accept_tls(SharedContext context, std::string head, bool prefers_http1) {
   connection_->tls.emplace(std::move(context), true).on_input(head);
+  if (prefers_http1) prefer_http1(connection_->tls->native());
   return shake_hands();
 }
 
@@ -31,15 +33,22 @@ Awaitable<base::Result<void>> Stream::shake_hands() {
       if (!failure) failure = error;
     }
     if (failure) co_return failure;
-    if (is_done) co_return base::Result<void>{};
+    if (is_done) break;
     const auto [error, size] = co_await socket().async_read_some(tls.input(), as_result);
     if (error) co_return error;
     tls.on_input(size);
   }
+  connection_->open.connection = tls.native();
+  connection_->open.end = [socket = &socket()] { abort_connection(*socket); };
+  connections_of(tls.context()).push_back(connection_->open);
+  co_return base::Result<void>{};
 }
 
-void Stream::note_origin(bool is_member) {
-  Origin origin{.address = remote_address(socket()), .is_encrypted = is_encrypted(), .is_member = is_member};
+void Stream::note_origin(bool is_member, bool is_grpc_only) {
+  Origin origin{.address = remote_address(socket()),
+                .is_encrypted = is_encrypted(),
+                .is_member = is_member,
+                .is_grpc_only = is_grpc_only};
   const X509* certificate = is_encrypted() ? SSL_get0_peer_certificate(connection_->tls->native()) : nullptr;
   if (certificate != nullptr && !is_member) origin.common_name = common_name_of(certificate);
   connection_->origin = std::make_shared<const Origin>(std::move(origin));

@@ -14,6 +14,7 @@
 #include "net/origin.hpp"
 #include "net/reactor.hpp"
 #include "net/tls_engine.hpp"
+#include "net/tls_review.hpp"
 
 namespace whitewater::net {
 
@@ -24,12 +25,12 @@ class Stream {
   explicit Stream(TcpSocket socket) : connection_(std::make_unique<Connection>(std::move(socket))) {}
 
   // The server's half of TLS's handshake. `head`: what was read of the client's already.
-  Awaitable<base::Result<void>> accept_tls(SharedContext context, std::string head);
+  Awaitable<base::Result<void>> accept_tls(SharedContext context, std::string head, bool prefers_http1 = false);
   Awaitable<base::Result<void>> connect_tls(SharedContext context);
   // Why a handshake of members has ended with this error.
   [[nodiscard]] std::string member_problem(error_code error) const;
   // After the handshake, if there is one. `is_member`: it was that of members.
-  void note_origin(bool is_member);
+  void note_origin(bool is_member, bool is_grpc_only = false);
   // Null before note_origin().
   [[nodiscard]] const std::shared_ptr<const Origin>& origin() const { return connection_->origin; }
   // What was wrong with the client's certificate; empty: nothing, or it showed none.
@@ -42,7 +43,10 @@ class Stream {
   [[nodiscard]] TlsEngine* tls() { return connection_->tls ? &*connection_->tls : nullptr; }
   // The listener has let the client in for its first request alone: its handler ends the connection after the answer.
   void allow_one_request() { connection_->allows_one_request = true; }
-  [[nodiscard]] bool allows_one_request() const { return connection_->allows_one_request; }
+  [[nodiscard]] bool allows_one_request() const { return connection_->allows_one_request || is_withdrawn(); }
+  // The other side's credential is trusted no more, and TlsReview ends the connection in a moment.
+  [[nodiscard]] bool is_withdrawn() const { return connection_->open.is_withdrawn; }
+  void on_withdrawn_call(std::function<void()> call) { connection_->open.on_withdrawn = std::move(call); }
   // Below TLS: for the connection's options, its addresses and its hard end.
   [[nodiscard]] TcpSocket& socket() { return connection_->socket; }
   [[nodiscard]] executor_type get_executor() { return connection_->socket.get_executor(); }
@@ -66,6 +70,7 @@ class Stream {
     TcpSocket socket;
     std::shared_ptr<const Origin> origin;
     std::optional<TlsEngine> tls;
+    OpenTls open;
     bool allows_one_request = false;
   };
 

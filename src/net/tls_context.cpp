@@ -7,25 +7,34 @@
 #include <utility>
 
 #include "net/keys.hpp"
+#include "net/revocations.hpp"
+#include "net/tls_review.hpp"
 
 namespace whitewater::net {
 namespace {
 
-using RevocationList = std::unique_ptr<X509_CRL, Freed<X509_CRL_free>>;
-
 struct ContextOwner {
   std::unique_ptr<SSL_CTX, Freed<SSL_CTX_free>> context;
   std::function<bool(X509_STORE_CTX*)> verify;
+  Revocations revocations;
+  OpenTlsList connections;
+
+  bool trusts(X509_STORE_CTX* chain) const {
+    if (!verify(chain)) return false;
+    if (!revocations.withdraws(X509_STORE_CTX_get0_chain(chain))) return true;
+    X509_STORE_CTX_set_error(chain, X509_V_ERR_CERT_REVOKED);
+    return false;
+  }
 };
 
-// A list counts for the authority that signed it, also when it is old: what it names stays withdrawn. An authority
-// without a list has withdrawn nothing.
-int accept_missing_list(int is_trusted, X509_STORE_CTX* chain) {
-  if (is_trusted != 0) return 1;
-  const int error = X509_STORE_CTX_get_error(chain);
-  if (error != X509_V_ERR_UNABLE_TO_GET_CRL && error != X509_V_ERR_CRL_HAS_EXPIRED) return 0;
-  X509_STORE_CTX_set_error(chain, X509_V_OK);
-  return 1;
+ContextOwner& owner_of(const SharedContext& context) {
+  auto* owner = static_cast<ContextOwner*>(SSL_CTX_get_app_data(context.get()));
+  WW_ASSERT(owner != nullptr);
+  return *owner;
+}
+
+bool is_review(const X509_STORE_CTX* chain) {
+  return (X509_VERIFY_PARAM_get_flags(X509_STORE_CTX_get0_param(chain)) & X509_V_FLAG_NO_CHECK_TIME) != 0;
 }
 
 std::int64_t expiry_of(const Certificate& certificate) {
@@ -49,7 +58,7 @@ std::int64_t first_expiry(const TlsTexts& texts) {
   return of_issuer == 0 ? own : std::min(own, of_issuer);
 }
 
-// Each of these three returns what is wrong, or nothing.
+// Each of these two returns what is wrong, or nothing.
 std::string use_certificate(SSL_CTX* context, const TlsTexts& texts) {
   const auto chain = certificates_in(texts.certificates);
   if (chain.empty()) return "the certificate: the file holds none in PEM form, or a damaged one";
@@ -67,25 +76,9 @@ std::string use_authorities(X509_STORE* store, const std::string& pem) {
   const auto authorities = certificates_in(pem);
   if (authorities.empty()) return "the authorities: the files hold none in PEM form, or a damaged one";
   for (const Certificate& authority : authorities) X509_STORE_add_cert(store, authority.get());
-  // An intermediate authority may stand there without its root. Beside a root it is checked like any other.
-  const auto is_root = [](const Certificate& one) { return X509_self_signed(one.get(), 0) == 1; };
-  if (std::ranges::none_of(authorities, is_root)) X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
+  // Each is trusted by itself, as in Go: an intermediate authority may stand there without its root.
+  X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
   return {};
-}
-
-std::string use_revocations(X509_STORE* store, const std::string& text) {
-  X509_STORE_set_flags(store, X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL);
-  if (const RevocationList der{d2i_X509_CRL_bio(bio_of(text).get(), nullptr)}) {
-    X509_STORE_add_crl(store, der.get());
-    return {};
-  }
-  const Bio reader = bio_of(text);
-  std::size_t lists = 0;
-  while (const auto list = RevocationList(PEM_read_bio_X509_CRL(reader.get(), nullptr, no_password, nullptr))) {
-    if (X509_STORE_add_crl(store, list.get()) == 1) ++lists;
-  }
-  const bool is_whole = lists > 0 && ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
-  return is_whole ? "" : "the revocation list: the file holds none, or a damaged one";
 }
 
 }  // namespace
@@ -96,16 +89,17 @@ TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX
   owner->verify = std::move(verify);
   SSL_CTX* context = owner->context.get();
   WW_ASSERT(context != nullptr);
+  SSL_CTX_set_app_data(context, owner.get());
   // A resumed session would skip the check of the other side's certificate, which may be withdrawn by now.
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_options(context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE);
   SSL_CTX_set_num_tickets(context, 0);
   SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN);
   if (!texts.authorities.empty() || !texts.secrets.empty()) {
-    SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, accept_missing_list);
+    SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
   }
   const auto on_chain = [](X509_STORE_CTX* chain, void* of) {
-    return static_cast<ContextOwner*>(of)->verify(chain) ? 1 : 0;
+    return static_cast<ContextOwner*>(of)->trusts(chain) ? 1 : 0;
   };
   SSL_CTX_set_cert_verify_callback(context, on_chain, owner.get());
 
@@ -113,16 +107,47 @@ TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX
   std::string problem;
   if (texts.secrets.empty() || !texts.certificates.empty()) problem = use_certificate(context, texts);
   if (problem.empty() && !texts.authorities.empty()) problem = use_authorities(store, texts.authorities);
-  if (problem.empty() && !texts.revocations.empty()) problem = use_revocations(store, texts.revocations);
+  if (problem.empty() && !texts.revocations.empty())
+    problem = owner->revocations.load(texts.revocations, texts.authorities);
   ERR_clear_error();
   if (!problem.empty()) return {.problem = std::move(problem)};
   return {.context = SharedContext(owner, context), .expires_unix_s = first_expiry(texts)};
 }
 
+OpenTlsList& connections_of(const SharedContext& context) { return owner_of(context).connections; }
+
+bool still_trusts(const SharedContext& context, const SSL* connection) {
+  if (SSL_CTX_get_verify_mode(context.get()) == SSL_VERIFY_NONE) return true;
+  X509* shown = SSL_get0_peer_certificate(connection);
+  if (shown == nullptr) return false;
+  const std::unique_ptr<X509_STORE_CTX, Freed<X509_STORE_CTX_free>> chain(X509_STORE_CTX_new());
+  WW_ASSERT(chain != nullptr);
+  X509_STORE_CTX_init(chain.get(), SSL_CTX_get_cert_store(context.get()), shown, SSL_get_peer_cert_chain(connection));
+  X509_STORE_CTX_set_ex_data(chain.get(), SSL_get_ex_data_X509_STORE_CTX_idx(), const_cast<SSL*>(connection));
+  X509_STORE_CTX_set_flags(chain.get(), X509_V_FLAG_NO_CHECK_TIME);
+  const bool is_trusted = owner_of(context).trusts(chain.get());
+  ERR_clear_error();
+  return is_trusted;
+}
+
+bool share_authority(const std::string& some, const std::string& others) {
+  const auto of_others = certificates_in(others);
+  return std::ranges::any_of(certificates_in(some), [&](const Certificate& one) {
+    return std::ranges::any_of(of_others, [&](const Certificate& other) {
+      if (X509_cmp(one.get(), other.get()) == 0) return true;
+      const bool is_issued = X509_check_issued(other.get(), one.get()) == X509_V_OK &&
+                             X509_verify(one.get(), X509_get0_pubkey(other.get())) == 1;
+      ERR_clear_error();
+      return is_issued;
+    });
+  });
+}
+
 bool verify_chain(X509_STORE_CTX* chain, const std::function<bool(X509*)>& is_named) {
   if (X509_verify_cert(chain) != 1) return false;
+  if (is_review(chain)) return true;
   if (is_named(X509_STORE_CTX_get0_cert(chain))) return true;
-  X509_STORE_CTX_set_error(chain, X509_V_ERR_HOSTNAME_MISMATCH);
+  if (X509_STORE_CTX_get_error(chain) == X509_V_OK) X509_STORE_CTX_set_error(chain, X509_V_ERR_HOSTNAME_MISMATCH);
   return false;
 }
 
@@ -145,6 +170,13 @@ std::string common_name_of(const X509* certificate) {
   std::string name(text, text + std::max(size, 0));
   OPENSSL_free(text);
   return name;
+}
+
+std::string chosen_protocol(const SSL* connection) {
+  const unsigned char* name = nullptr;
+  unsigned int size = 0;
+  SSL_get0_alpn_selected(connection, &name, &size);
+  return {name, name + size};
 }
 
 int choose_protocol(const std::string& own, const unsigned char* offered, unsigned int offered_size,

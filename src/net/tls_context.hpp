@@ -12,13 +12,16 @@
 
 namespace whitewater::net {
 
-// PEM texts, but for the last.
+// PEM texts, but for the secrets.
 struct TlsTexts {
   std::string certificates{};  // the own one first, then the authorities between it and the root
   std::string key{};
   std::string authorities{};  // the other side needs a certificate of one of them; empty: none is asked for
   std::string revocations{};  // certificates that the authorities have withdrawn, also in DER; empty: none
   std::string secrets{};      // of members, one on each line
+  // What a member shows when it dials; empty: the same as when it accepts.
+  std::string dial_certificates{};
+  std::string dial_key{};
   friend bool operator==(const TlsTexts&, const TlsTexts&) = default;
 };
 
@@ -34,13 +37,19 @@ struct TlsContext {
 // With the own certificate and the authorities, as far as the texts have them. `verify` judges the other side's
 // certificate where one is asked for.
 [[nodiscard]] TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX*)> verify);
-// Whether the chain leads to an authority, nothing in it has expired or is withdrawn, and `is_named` accepts its first.
+// Whether the other side of an open connection, which an earlier context has let in, is trusted by this one too. Dates
+// and names are not looked at again: a renewed certificate must not cost its holder a connection.
+[[nodiscard]] bool still_trusts(const SharedContext& context, const SSL* connection);
+// Whether an authority of one PEM text is, or was issued by, an authority of the other.
+[[nodiscard]] bool share_authority(const std::string& some, const std::string& others);
+// Whether the chain leads to an authority, nothing in it has expired, and `is_named` accepts its first.
 [[nodiscard]] bool verify_chain(X509_STORE_CTX* chain, const std::function<bool(X509*)>& is_named);
 // By its alternative names, for one of these DNS names or IP addresses.
 [[nodiscard]] bool is_valid_for(X509* certificate, const std::vector<std::string>& hosts);
 // Empty unless it has exactly one.
 [[nodiscard]] std::string common_name_of(const X509* certificate);
 
+[[nodiscard]] std::string chosen_protocol(const SSL* connection);
 // For ALPN's callback: the first of `own` that is offered. Both are lists as ALPN writes them.
 [[nodiscard]] int choose_protocol(const std::string& own, const unsigned char* offered, unsigned int offered_size,
                                   const unsigned char** chosen, unsigned char* chosen_size);

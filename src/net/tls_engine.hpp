@@ -42,6 +42,8 @@ class TlsEngine {
     return 2 * input_.capacity() + unsealed_.capacity() + 2 * output_.capacity();  // OpenSSL has a copy of each
   }
 
+  [[nodiscard]] const SharedContext& context() const { return context_; }
+  [[nodiscard]] SSL* native() { return ssl_.get(); }
   [[nodiscard]] const SSL* native() const { return ssl_.get(); }
 
  private:

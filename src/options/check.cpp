@@ -8,6 +8,7 @@
 #include "discovery/candidate.hpp"
 #include "discovery/url.hpp"
 #include "options/auth_token.hpp"
+#include "options/check_listeners.hpp"
 #include "options/choices.hpp"
 #include "options/memory_budget.hpp"
 #include "options/retention.hpp"
@@ -16,8 +17,7 @@
 namespace whitewater::options {
 namespace {
 
-constexpr std::uint64_t majority_of_one_pair = 2;   // a majority of two is two, so one failure stops the cluster
-constexpr std::string_view every_address = "[::]";  // of IPv4 too
+constexpr std::uint64_t majority_of_one_pair = 2;  // a majority of two is two, so one failure stops the cluster
 
 bool is_given(const LoadedOptions& loaded, std::string_view name) {
   const auto source = loaded.sources.find(name);
@@ -31,37 +31,8 @@ void check_address(const std::string& option, const std::string& value, std::vec
     errors.push_back(option + ": \"" + value + "\" is not host:port (IPv6: [address]:port)");
 }
 
-// Whether one socket would take the connections of both. "[::]" means every address, 0.0.0.0 every IPv4 address.
-bool overlap(const discovery::HostPort& a, const discovery::HostPort& b) {
-  if (a.port != b.port || a.port == 0) return false;
-  const auto covers = [](const std::string& any, const std::string& other) {
-    return any == "::" || (any == "0.0.0.0" && other.find(':') == std::string::npos);
-  };
-  return a.host == b.host || covers(a.host, b.host) || covers(b.host, a.host);
-}
-
-void check_overlaps(const Options& options, std::vector<std::string>& errors) {
-  std::vector<std::pair<std::string, std::string>> taken{{"the listen address", options.listen}};
-  const auto check = [&](const std::string& option, const std::string& address) {
-    const auto place = discovery::parse_host_port(address);
-    for (const auto& [owner, other] : taken) {
-      const auto taken_place = discovery::parse_host_port(other);
-      if (!place || !taken_place || !overlap(*place, *taken_place)) continue;
-      errors.push_back(option + ": " + address + " takes the port of " + owner + ", " + other +
-                       ": give one of them another port, or leave this one out");
-      break;
-    }
-    taken.emplace_back("another of them", address);
-  };
-  for (const auto& address : options.listen_client) check("listen_client", address);
-  for (const auto& address : options.listen_metrics) check("listen_metrics", address);
-}
-
 void check_addresses(const Options& options, std::vector<std::string>& errors) {
-  check_address(options.is_listen_derived && !options.pod_ip.empty() ? "pod_ip, where this member listens" : "listen",
-                options.listen, errors);
-  for (const auto& address : options.listen_client) check_address("listen_client", address, errors);
-  for (const auto& address : options.listen_metrics) check_address("listen_metrics", address, errors);
+  check_listeners(options, errors);
   if (!options.advertise.empty()) check_address("advertise", options.advertise, errors);
   if (options.advertise.size() > core::member_name_bytes_max) {
     errors.push_back("advertise: longer than " + std::to_string(core::member_name_bytes_max) + " bytes with its port");
@@ -71,7 +42,6 @@ void check_addresses(const Options& options, std::vector<std::string>& errors) {
     if (!place || !discovery::is_ip_literal(place->host))
       errors.push_back("dns_servers: \"" + server + "\" is not address:port");
   }
-  check_overlaps(options, errors);
 }
 
 // "name=host:port" each, no name twice, this member among them.
@@ -360,6 +330,10 @@ void check_tls(const Options& options, std::vector<std::string>& errors) {
   };
   needs_certificate("peer_key_file", options.peer_key_file);
   needs_certificate("peer_trusted_ca_file", options.peer_trusted_ca_file);
+  needs_certificate("peer_client_cert_file", options.peer_client_cert_file);
+  if (options.peer_client_cert_file.empty() != options.peer_client_key_file.empty()) {
+    errors.emplace_back("peer_client_cert_file and peer_client_key_file: give both, or neither");
+  }
   needs_certificate("peer_crl_file", options.peer_crl_file);
   needs_certificate("peer_cert_allowed_cn", options.peer_cert_allowed_cn);
   needs_certificate("peer_cert_allowed_hostname", options.peer_cert_allowed_hostname);
@@ -383,16 +357,7 @@ void derive_defaults(const OptionInputs& inputs, LoadedOptions& loaded) {
     options.is_listen_derived = true;
     mark_derived(loaded, "listen");
   }
-  // ":8090", but not "::1".
-  const auto is_port = [](const std::string& address) {
-    return address.starts_with(':') && address.find(':', 1) == std::string::npos;
-  };
-  if (is_port(options.listen)) options.listen.insert(0, every_address);
-  for (auto* list : {&options.listen_client, &options.listen_metrics}) {
-    for (auto& address : *list) {
-      if (is_port(address)) address.insert(0, every_address);
-    }
-  }
+  complete_listen_addresses(options);
   if (options.kubernetes_api.empty()) {
     options.kubernetes_api = in_cluster_api(inputs);
     if (!options.kubernetes_api.empty()) mark_derived(loaded, "kubernetes_api");

@@ -9,6 +9,7 @@
 #include "discovery/kubernetes_source.hpp"
 #include "discovery/resolv_conf.hpp"
 #include "discovery/static_source.hpp"
+#include "net/listen_url.hpp"
 #include "options/check.hpp"
 #include "options/choices.hpp"
 
@@ -22,7 +23,8 @@ constexpr std::uint16_t https_port = 443;
 constexpr base::Duration own_record_delay = base::milliseconds(1500);
 
 std::uint16_t listen_port(const Options& options) {
-  const auto place = discovery::parse_host_port(options.listen, discovery::raft_port_default);
+  const auto place =
+      discovery::parse_host_port(net::split_listen_url(options.listen).place, discovery::raft_port_default);
   return place ? place->port : discovery::raft_port_default;
 }
 
@@ -205,7 +207,7 @@ std::string advertised_address(const Options& options) {
     }
   }
   if (!options.pod_ip.empty()) return place_text(options.pod_ip, port);
-  const auto listen = discovery::parse_host_port(options.listen, port);
+  const auto listen = discovery::parse_host_port(net::split_listen_url(options.listen).place, port);
   const bool is_any = !listen || listen->host.empty() || listen->host == "0.0.0.0" || listen->host == "::";
   if (!is_any) return discovery::describe(*listen);
   const auto own_place = own_entry(options);

@@ -44,6 +44,7 @@ struct Options {
   std::vector<std::string> listen_client;   // further addresses for clients only
   std::vector<std::string> listen_metrics;  // further addresses for probes and metrics only
   std::vector<std::string> listen_peer;
+  std::vector<std::string> listen_client_http;
   bool separate_ports = false;
   std::vector<std::string> advertise_client_urls;
   std::vector<std::string> advertise_peer_urls;
@@ -71,6 +72,8 @@ struct Options {
   std::string peer_crl_file;
   std::vector<std::string> peer_cert_allowed_cn;
   std::vector<std::string> peer_cert_allowed_hostname;
+  bool peer_skip_client_san_verification = false;
+  bool peer_admin = true;
   bool peer_refuse_plain_text = false;
 
   // Users.

@@ -19,8 +19,9 @@ net::TlsTexts SecretReader::read(const TlsFiles& files) {
     for (const std::string& path : paths) text += read(path) + '\n';
     return text;
   };
-  return {read(files.certificates), read(files.key), read_all(files.authorities), read(files.revocations),
-          read_all(files.secrets)};
+  return {read(files.certificates), read(files.key),         read_all(files.authorities),
+          read(files.revocations),  read_all(files.secrets), read(files.dial_certificates),
+          read(files.dial_key)};
 }
 
 std::string password_in(std::string text) {

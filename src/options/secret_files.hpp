@@ -16,6 +16,8 @@ struct TlsFiles {
   std::vector<std::string> authorities{};
   std::string revocations{};
   std::vector<std::string> secrets{};
+  std::string dial_certificates{};
+  std::string dial_key{};
   [[nodiscard]] bool empty() const { return certificates.empty() && secrets.empty(); }
 };
 

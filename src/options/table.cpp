@@ -38,9 +38,12 @@ std::vector<OptionRow> make_table() {
        "host:port for peers and clients; \":8090\" is every address (default: port 8090 of POD_IP and of what belongs "
        "to it, the pod's other addresses and its loopback; without POD_IP of every address)"},
       {"listen_client", "WHITEWATER_LISTEN_CLIENT", "Addresses", &O::listen_client, "",
-       "further host:port list for clients only, for example :2379; members do not reach each other there"},
+       "further host:port list for clients only, for example :2379; each may begin with https:// (TLS only), "
+       "http:// (plain text only), unix:// or unixs:// (a socket file)"},
+      {"listen_client_http", "WHITEWATER_LISTEN_CLIENT_HTTP", "Addresses", &O::listen_client_http, "",
+       "the same for JSON and the pages only; listen_client then serves gRPC only"},
       {"listen_metrics", "WHITEWATER_LISTEN_METRICS", "Addresses", &O::listen_metrics, "",
-       "further host:port list for /metrics and the probes only, in plain text, for example :2381"},
+       "further host:port list for /metrics and the probes only, for example :2381; plain text, or TLS behind https://"},
       {"listen_peer", "WHITEWATER_LISTEN_PEER", "Addresses", &O::listen_peer, "",
        "further host:port list for members only"},
       {"separate_ports", "WHITEWATER_SEPARATE_PORTS", "Addresses", &O::separate_ports, "false",
@@ -94,6 +97,11 @@ std::vector<OptionRow> make_table() {
       {"peer_cert_allowed_hostname", "WHITEWATER_PEER_CERT_ALLOWED_HOSTNAME", "TLS between members",
        &O::peer_cert_allowed_hostname, "",
        "names that a member's certificate may be valid for (default, without either list: the hosts of the members)"},
+      {"peer_skip_client_san_verification", "WHITEWATER_PEER_SKIP_CLIENT_SAN_VERIFICATION", "TLS between members",
+       &O::peer_skip_client_san_verification, "false",
+       "the certificate of a member that dials need not be valid for a member's host"},
+      {"peer_admin", "WHITEWATER_PEER_ADMIN", "TLS between members", &O::peer_admin, "true",
+       "the members' secret or certificate opens the client API, as an administrator"},
       {"peer_refuse_plain_text", "WHITEWATER_PEER_REFUSE_PLAIN_TEXT", "TLS between members", &O::peer_refuse_plain_text,
        "false", "members must use TLS from the start, not only once all of them have"},
 

@@ -50,6 +50,7 @@ std::optional<std::string> socket_of_client(const End& client, const End& server
     std::istringstream fields(line);
     std::string number, local, remote, state, queues, timer, retransmits, user, timeout, inode;
     fields >> number >> local >> remote >> state >> queues >> timer >> retransmits >> user >> timeout >> inode;
+    if (user != "0" && user != std::to_string(::geteuid())) continue;  // as at the Unix socket
     if (local == client.text && remote == server.text) return "socket:[" + inode + "]";
   }
   return std::nullopt;

@@ -32,6 +32,43 @@ std::vector<HostsLine> lines_of(std::string_view hosts_file) {
   return found;
 }
 
+// The option that names an address, or that it follows from.
+enum class Named : std::uint8_t { listen, peer, client, client_http, metrics };
+
+net::PortPolicy policy_of(const options::Options& options, Named named,
+                          net::Transport transport = net::Transport::either) {
+  using net::Audience;
+  net::PortPolicy policy{.transport = transport, .members_administer = options.peer_admin};
+  policy.serves_peers = named == Named::listen || named == Named::peer;
+  if (options.separate_ports) policy.audience = policy.serves_peers ? Audience::members : Audience::clients;
+  if (named == Named::peer) policy.audience = Audience::members;
+  if (named == Named::metrics) policy.audience = Audience::monitoring;
+  if (named == Named::client_http) policy.api = net::ClientApi::http;
+  if (named == Named::client && !options.listen_client_http.empty()) policy.api = net::ClientApi::grpc;
+  if (options.refuse_plain_text) {
+    policy.plain_clients = options.trust_loopback ? net::PlainText::of_this_machine : net::PlainText::of_nobody;
+  }
+  return policy;
+}
+
+std::vector<net::ListenAddress> stated_addresses(const options::Options& options) {
+  std::vector<net::ListenAddress> addresses;
+  const auto add = [&](Named named, const std::vector<std::string>& texts) {
+    for (const std::string& text : texts) {
+      const net::ListenUrl url = net::split_listen_url(text);
+      addresses.push_back({.endpoint = url.is_file ? net::Endpoint() : net::parse_listen_address(url.place),
+                           .policy = policy_of(options, named, url.transport),
+                           .socket_file = std::string(url.is_file ? url.place : "")});
+    }
+  };
+  add(Named::listen, {options.listen});
+  add(Named::peer, options.listen_peer);
+  add(Named::client, options.listen_client);
+  add(Named::client_http, options.listen_client_http);
+  add(Named::metrics, options.listen_metrics);
+  return addresses;
+}
+
 }  // namespace
 
 std::vector<address> addresses_of_pod(std::string_view hosts_file, const address& pod_ip) {
@@ -48,30 +85,31 @@ std::vector<address> addresses_of_pod(std::string_view hosts_file, const address
 }
 
 std::vector<net::ListenAddress> listen_addresses(const options::Options& options, std::string_view hosts_file) {
-  std::vector<net::ListenAddress> addresses{{.endpoint = net::parse_listen_address(options.listen)}};
-  for (const std::string& client : options.listen_client) {
-    addresses.push_back({.endpoint = net::parse_listen_address(client), .serves_peers = false});
-  }
-  for (const std::string& metrics : options.listen_metrics) {
-    addresses.push_back(
-        {.endpoint = net::parse_listen_address(metrics), .serves_peers = false, .is_for_monitoring = true});
-  }
+  std::vector<net::ListenAddress> addresses = stated_addresses(options);
   if (!options.is_listen_derived || options.pod_ip.empty()) return addresses;
 
   const net::Endpoint own = addresses.front().endpoint;
-  const auto add_endpoint = [&](const net::Endpoint& endpoint, bool serves_peers) {
+  const auto add_endpoint = [&](const net::Endpoint& endpoint, const net::PortPolicy& policy) {
     if (std::ranges::find(addresses, endpoint, &net::ListenAddress::endpoint) != addresses.end()) return;
-    addresses.push_back({.endpoint = endpoint, .serves_peers = serves_peers, .is_optional = true});
+    addresses.push_back({.endpoint = endpoint, .policy = policy, .is_optional = true});
   };
-  const auto add = [&](const address& place, bool serves_peers) { add_endpoint({place, own.port()}, serves_peers); };
+  const auto add = [&](const address& place, bool serves_peers) {
+    net::PortPolicy policy = policy_of(options, Named::listen);
+    policy.serves_peers = serves_peers;
+    add_endpoint({place, own.port()}, policy);
+  };
   const std::vector<address> of_pod = addresses_of_pod(hosts_file, own.address());
   for (const address& place : of_pod) add(place, true);
   const bool has_etcd_port =
       std::ranges::any_of(addresses, [](const auto& one) { return one.endpoint.port() == etcd_port; });
-  if (!has_etcd_port) {
+  // It must not be a way around what the operator has stated for clients.
+  const bool is_strict = options.separate_ports || std::ranges::any_of(addresses, [](const auto& one) {
+                           return one.policy.transport == net::Transport::tls;
+                         });
+  if (!has_etcd_port && !is_strict) {
     // Not on a node's own network: there it may be open to more than the clients, and others may want it.
-    for (const address& place : of_pod) add_endpoint({place, etcd_port}, false);
-    if (own.address().is_loopback()) add_endpoint({own.address(), etcd_port}, false);
+    for (const address& place : of_pod) add_endpoint({place, etcd_port}, policy_of(options, Named::client));
+    if (own.address().is_loopback()) add_endpoint({own.address(), etcd_port}, policy_of(options, Named::client));
   }
   const bool is_localhost = own.address() == address_v4::loopback() || own.address() == address_v6::loopback();
   if (of_pod.empty() && !is_localhost) return addresses;

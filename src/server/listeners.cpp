@@ -13,7 +13,18 @@ namespace {
 
 constexpr std::size_t silent_connection_bytes = 16UL << 10;
 
-// Who needs TLS, and what is answered without it.
+net::Page page_of(const Parts& parts, std::string_view method, std::string_view target) {
+  if (target == api::own_row_target && parts.gate->may_dial_plain()) return net::Page::open_row;
+  if (target == "/version") return net::Page::version;
+  const api::Route route = api::route(method, target, {});
+  if (std::holds_alternative<api::Probe>(route) || std::holds_alternative<api::MetricsPage>(route)) {
+    return net::Page::monitoring;
+  }
+  const bool is_of_members =
+      std::holds_alternative<api::MemberTablePage>(route) || std::holds_alternative<api::ClosureRequest>(route);
+  return is_of_members ? net::Page::of_members : net::Page::other;
+}
+
 void set_access(Parts& parts, net::ListenerOptions& listener) {
   const options::Options& options = parts.options;
   const options::TlsFiles files{options.cert_file, options.key_file, options.trusted_ca_file, options.client_crl_file};
@@ -25,14 +36,8 @@ void set_access(Parts& parts, net::ListenerOptions& listener) {
     listener.tls = [&parts] { return parts.client_tls->context(); };
   }
   if (parts.gate->tls()) listener.member_tls = [&parts] { return parts.gate->tls(); };
-  if (options.refuse_plain_text) listener.accepted_plain_text = net::ListenerOptions::PlainText::of_this_machine;
-  listener.is_monitoring = [](std::string_view method, std::string_view target) {
-    const api::Route route = api::route(method, target, {});
-    return std::holds_alternative<api::Probe>(route) || std::holds_alternative<api::MetricsPage>(route);
-  };
-  listener.is_open_to_all = [&parts, is_monitoring = listener.is_monitoring](std::string_view method,
-                                                                             std::string_view target) {
-    return is_monitoring(method, target) || (target == api::own_row_target && parts.gate->may_dial_plain());
+  listener.page_of = [&parts](std::string_view method, std::string_view target) {
+    return page_of(parts, method, target);
   };
 }
 
@@ -58,7 +63,25 @@ void make_listeners(Parts& parts) {
       parts.executor, listen_addresses(parts.options, hosts.text),
       net::ListenerHandlers{parts.acceptor.get(), parts.http.get(), parts.http2.get()}, parts.sink, listener);
   parts.etcd_port = report_listener(*parts.listener, parts.sink);
+  // The finding would send etcd's clients to the members' address.
+  if (parts.options.separate_ports) parts.etcd_port.reason.clear();
   parts.local_door = std::make_unique<net::LocalDoor>(parts.executor, parts.node(), *parts.http, parts.sink);
+}
+
+std::vector<api::DoctorInput::Listener> listener_facts(const Parts& parts) {
+  const net::PortCredentials credentials{.has_client_tls = parts.client_tls != nullptr,
+                                         .asks_client_certificate = !parts.options.trusted_ca_file.empty(),
+                                         .has_member_tls = parts.gate->tls() != nullptr,
+                                         .accepts_plain_peers = parts.gate->may_dial_plain()};
+  std::vector<api::DoctorInput::Listener> facts;
+  for (const net::ListenAddress& address : parts.listener->addresses()) {
+    // A socket file is guarded by its permissions.
+    const bool is_plain =
+        net::plain_clients_of(address.policy) != net::PlainText::of_nobody && address.socket_file.empty();
+    facts.push_back(
+        {describe(address), describe(address.policy, credentials), credentials.asks_client_certificate && is_plain});
+  }
+  return facts;
 }
 
 }  // namespace whitewater::server

@@ -1,6 +1,7 @@
 #include "server/member_gate.hpp"
 
 #include "kv/command_codec.hpp"
+#include "net/http/client.hpp"
 #include "net/member_tls.hpp"
 #include "server/member_rows.hpp"
 #include "server/parts.hpp"
@@ -9,6 +10,7 @@ namespace whitewater::server {
 namespace {
 
 constexpr base::Duration follow_interval = base::milliseconds(50);
+constexpr base::Duration learn_interval = base::seconds(2);
 constexpr base::Duration opening_limit = base::seconds(8);
 constexpr base::Duration distrust_line_interval = base::seconds(60);
 constexpr base::Duration distrust_shown = base::seconds(10);
@@ -20,10 +22,11 @@ MemberGate::MemberGate(Parts& parts)
       fsm_(parts.disk.identity->cluster(), parts.disk.notes->closure()),
       lines_(1, distrust_line_interval) {
   const options::Options& options = parts.options;
-  const options::TlsFiles files{options.peer_cert_file, options.peer_key_file, options.peer_trusted_ca_file,
-                                options.peer_crl_file, options.peer_secret_file};
+  const options::TlsFiles files{options.peer_cert_file,      options.peer_key_file,    options.peer_trusted_ca_file,
+                                options.peer_crl_file,       options.peer_secret_file, options.peer_client_cert_file,
+                                options.peer_client_key_file};
   const net::MemberNames names{options.peer_cert_allowed_cn, options.peer_cert_allowed_hostname,
-                               [this] { return known_hosts(); }};
+                               [this] { return known_hosts(); }, options.peer_skip_client_san_verification};
   const auto make = [names](const net::TlsTexts& texts) { return net::make_member_tls(texts, names); };
   if (!files.empty()) files_.emplace("members", files, make, parts.sink);
   follow(*parts.disk.store);
@@ -83,7 +86,7 @@ std::vector<std::string> MemberGate::known_hosts() const {
   std::vector<core::Member> members;
   if (parts_.member) members = parts_.member->replica.node().configuration().members();
   if (members.empty()) members = parts_.bootstrap->known_members();
-  std::set<std::string> addresses = parts_.member ? std::set<std::string>() : introduced_;
+  std::set<std::string> addresses = parts_.member ? learned_ : introduced_;
   addresses.insert(parts_.advertise);
   for (const core::Member& member : members) addresses.insert(member.name);
   std::vector<std::string> hosts = discovered_;
@@ -91,6 +94,42 @@ std::vector<std::string> MemberGate::known_hosts() const {
     if (const auto place = discovery::parse_host_port(address)) hosts.push_back(place->host);
   }
   return hosts;
+}
+
+bool MemberGate::judges_by_hosts() const {
+  const options::Options& options = parts_.options;
+  return !options.peer_cert_file.empty() && options.peer_cert_allowed_cn.empty() &&
+         options.peer_cert_allowed_hostname.empty();
+}
+
+bool MemberGate::shares_authority_with_clients() const {
+  return files_ && judges_by_hosts() && parts_.client_tls &&
+         net::share_authority(parts_.client_tls->authorities(), files_->authorities());
+}
+
+// The leader may have joined while this member was away. Then only the leader's log would name its host, so a member
+// without a leader asks one of those that it trusts.
+net::Awaitable<void> MemberGate::learn_members() {
+  const core::Node& node = parts_.member->replica.node();
+  if (node.configuration().contains(node.leader())) learned_.clear();
+  if (!node.leader().is_zero()) learn_at_ = net::now() + learn_interval;
+  if (net::now() < learn_at_) co_return;
+  std::vector<core::Member> members = node.configuration().members();
+  std::erase_if(members, [this](const core::Member& one) { return !parts_.peers->is_connected(one.id); });
+  if (members.empty()) co_return;
+  learn_at_ = net::now() + learn_interval;
+  const core::Member asked = members[parts_.rng.next() % members.size()];
+  const auto endpoints = co_await parts_.peers->resolve(asked);
+  if (!endpoints || endpoints->empty()) co_return;
+  net::HttpClientOptions options;
+  options.connect_timeout = options.request_timeout = learn_interval;
+  options.tls = {{}, {}, tls()};
+  net::HttpClient client(parts_.executor, endpoints->front(), asked.name, options);
+  const auto reply = co_await client.call({.method = "GET", .target = "/whitewater/members"});
+  const auto rows = reply && reply->status == 200 ? api::parse_member_table(reply->body) : std::nullopt;
+  if (!rows) co_return;
+  learned_.clear();
+  for (const api::MemberRow& row : *rows) learned_.insert(row.address);
 }
 
 std::string MemberGate::members_without_tls() const {
@@ -116,6 +155,7 @@ net::Awaitable<void> MemberGate::run() {
       follow(replica.store());
       if (wants_to_close()) (void)co_await close();
     }
+    if (judges_by_hosts()) co_await learn_members();
     co_await net::sleep_for(follow_interval);
   }
 }

@@ -49,8 +49,12 @@ class MemberGate final : public net::PeerGate {
   // api::MemberRow::peer_tls.
   [[nodiscard]] std::string state() const;
   [[nodiscard]] api::DoctorInput::Security facts() const;
+  // Whether a client's certificate could pass as a member's by its host names.
+  [[nodiscard]] bool shares_authority_with_clients() const;
 
  private:
+  [[nodiscard]] bool judges_by_hosts() const;
+  net::Awaitable<void> learn_members();
   void follow(const kv::Store& store);
   void carry_out(bool was_closed);
   net::Awaitable<std::optional<api::Status>> propose(bool is_closed);
@@ -62,6 +66,8 @@ class MemberGate final : public net::PeerGate {
   std::optional<WatchedTls> files_;
   std::vector<std::string> discovered_;  // hosts
   std::set<std::string> introduced_;     // addresses; they count until there is a replica
+  std::set<std::string> learned_;        // addresses; they count until the configuration has the leader
+  base::Instant learn_at_;
   base::LineLimiter lines_;
   std::string distrust_;
   base::Instant distrusted_at_;

@@ -2,6 +2,7 @@
 
 #include "server/calling_command.hpp"
 #include "server/client_memory.hpp"
+#include "server/listeners.hpp"
 #include "server/member_rows.hpp"
 #include "server/own_facts.hpp"
 #include "server/parts.hpp"
@@ -104,6 +105,8 @@ net::Awaitable<api::DoctorInput> OperatorPages::doctor() {
   facts.etcd_port = parts_.etcd_port;
   if (parts_.client_tls) facts.certificate = parts_.client_tls->state();
   facts.security = parts_.gate->facts();
+  facts.security.shares_authority = parts_.gate->shares_authority_with_clients();
+  facts.listeners = listener_facts(parts_);
   facts.unix_s = unix_ms_now() / 1000;
   facts.voters = voter_places(parts_, rows);
   for (api::MemberRow& row : rows) {

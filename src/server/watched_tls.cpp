@@ -21,12 +21,19 @@ bool WatchedTls::take() {
   texts_ = std::move(texts);
   net::TlsContext made = reader.problem().empty() ? make_(texts_) : net::TlsContext{.problem = reader.problem()};
   problem_ = made.problem;
+  if (made.context && in_force_.context) review_.on_replaced(in_force_.context);
   if (made.context) in_force_ = std::move(made);
   return true;
 }
 
 void WatchedTls::look() {
-  if (!take()) return;
+  if (take()) log_change();
+  if (const std::size_t count = review_.step(in_force_.context); count > 0) {
+    sink_.info("net", "ending connections of " + who_ + " whose credentials are withdrawn", {{"connections", count}});
+  }
+}
+
+void WatchedTls::log_change() {
   if (problem_.empty()) return sink_.info("net", "new files for the TLS of " + who_ + " are in force");
   sink_.warn("net",
              "the new files for the TLS of " + who_ + " are not usable; the old ones stay in force: " + problem_);

@@ -1,5 +1,5 @@
 // WatchedTls: the TLS of clients or of members, from the files that the options name. Takes over a file that has changed
-// for every connection from then on, and goes on with what it has while the new ones are not usable: a mounted secret
+// for new and open connections, and goes on with what it has while the new ones are not usable: a mounted secret
 // changes file by file. Owned by Parts; reactor thread.
 #pragma once
 
@@ -8,6 +8,7 @@
 
 #include "api/doctor.hpp"
 #include "base/log_line.hpp"
+#include "net/tls_review.hpp"
 #include "options/secret_files.hpp"
 
 namespace whitewater::server {
@@ -19,14 +20,16 @@ class WatchedTls {
   // `who` is "clients" or "members". FatalError(usage) with the cause when the files are not usable.
   WatchedTls(std::string who, options::TlsFiles files, Make make, base::LogSink& sink);
 
-  // Reads them again.
+  // Once a second: reads them again, and ends the connections that they do not trust.
   void look();
   [[nodiscard]] const net::SharedContext& context() const { return in_force_.context; }
   [[nodiscard]] api::DoctorInput::Certificate state() const { return {in_force_.expires_unix_s, problem_}; }
+  [[nodiscard]] const std::string& authorities() const { return texts_.authorities; }
 
  private:
   // False: the files are as they were.
   bool take();
+  void log_change();
 
   std::string who_;
   options::TlsFiles files_;
@@ -34,6 +37,7 @@ class WatchedTls {
   base::LogSink& sink_;
   net::TlsTexts texts_;  // as found last, usable or not
   net::TlsContext in_force_;
+  net::TlsReview review_;
   std::string problem_;
 };
 

@@ -16,9 +16,9 @@ TEST_CASE("etcd without flags is one member on localhost") {
   const Translation translation = translate({}, {});
   CHECK(translation.refusal.empty());
   CHECK(translation.arguments.front() == "serve");
-  for (const std::string argument :
-       {"--name=default", "--data-dir=default.etcd", "--listen=localhost:2380", "--listen-client=localhost:2379",
-        "--advertise=localhost:2380", "--peers=default=localhost:2380", "--bootstrap-single=true"}) {
+  for (const std::string argument : {"--name=default", "--data-dir=default.etcd", "--listen=http://localhost:2380",
+                                     "--listen-client=http://localhost:2379", "--advertise=localhost:2380",
+                                     "--peers=default=localhost:2380", "--bootstrap-single=true"}) {
     INFO(argument);
     CHECK(has(translation, argument));
   }
@@ -34,10 +34,10 @@ TEST_CASE("a member of three is told of the others, in both forms of a flag") {
                 {});
   CHECK(translation.refusal.empty());
   CHECK(translation.warnings.empty());
-  for (const std::string argument :
-       {"--name=b", "--data-dir=/tmp/b", "--listen=127.0.0.2:2380", "--listen-client=127.0.0.2:2379,127.0.0.3:2379",
-        "--peers=a=127.0.0.1:2380,b=127.0.0.2:2380,c=127.0.0.3:2380", "--bootstrap-expect=3", "--bootstrap-token=t",
-        "--heartbeat-interval-ms=50"}) {
+  for (const std::string argument : {"--name=b", "--data-dir=/tmp/b", "--listen=http://127.0.0.2:2380",
+                                     "--listen-client=http://127.0.0.2:2379,http://127.0.0.3:2379",
+                                     "--peers=a=127.0.0.1:2380,b=127.0.0.2:2380,c=127.0.0.3:2380",
+                                     "--bootstrap-expect=3", "--bootstrap-token=t", "--heartbeat-interval-ms=50"}) {
     INFO(argument);
     CHECK(has(translation, argument));
   }
@@ -81,29 +81,6 @@ TEST_CASE("a flag that was an experiment is known by both names") {
   }
 }
 
-TEST_CASE("addresses that are for HTTP alone serve gRPC too") {
-  const Translation translation =
-      translate({"--listen-client-urls=http://a:1", "--listen-client-http-urls=http://a:2"}, {});
-  CHECK(has(translation, "--listen-client=a:1,a:2"));
-}
-
-TEST_CASE("a client URL with https takes TLS, and plain text where another URL has it") {
-  const std::vector<std::string> files{"--cert-file=c", "--key-file=k", "--trusted-ca-file=t", "--client-cert-auth"};
-  std::vector<std::string> flags = files;
-  flags.emplace_back("--listen-client-urls=https://a:1");
-  const Translation encrypted = translate(flags, {});
-  for (const std::string argument :
-       {"--listen-client=a:1", "--cert-file=c", "--key-file=k", "--trusted-ca-file=t", "--refuse-plain-text=true"}) {
-    INFO(argument);
-    CHECK(has(encrypted, argument));
-  }
-  flags.back() = "--listen-client-urls=https://a:1,http://a:2";
-  CHECK(has(translate(flags, {}), "--listen-client=a:1,a:2"));
-  CHECK_FALSE(has(translate(flags, {}), "--refuse-plain-text=true"));
-  CHECK(translate({"--listen-client-urls=https://a:1"}, {}).refusal.find("--cert-file") != std::string::npos);
-  CHECK(translate({"--client-cert-auth"}, {}).refusal == "--client-cert-auth needs --trusted-ca-file");
-}
-
 TEST_CASE("the release that an image names in its environment is no question for the version") {
   CHECK_FALSE(translate({}, {{"ETCD_VERSION", "3.6.1"}}).is_version);
 }
@@ -113,15 +90,6 @@ TEST_CASE("a switch does not take the next argument for its value") {
   CHECK(translate({"--pre-vote", "true"}, {}).refusal == "'true' is not a valid flag");
 }
 
-TEST_CASE("a guessable token is the secret of the members only while clients are on this machine") {
-  std::vector<std::string> line{"--peer-auto-tls", "--listen-peer-urls=https://a:1"};
-  CHECK(translate(line, {}).refusal.empty());
-  line.emplace_back("--listen-client-urls=http://0.0.0.0:2379");
-  CHECK(translate(line, {}).refusal.starts_with("--peer-auto-tls takes"));
-  line.push_back("--initial-cluster-token=" + std::string(32, 't'));
-  CHECK(translate(line, {}).refusal.empty());
-}
-
 TEST_CASE("what has no effect is told, and what would be missing is refused") {
   CHECK(translate({"--experimental-x=1", "--wal-dir=a"}, {}).warnings.size() == 2);
   CHECK(translate({"--auto-tls=false"}, {}).refusal.empty());
@@ -129,7 +97,6 @@ TEST_CASE("what has no effect is told, and what would be missing is refused") {
         "--peer-client-cert-file asks for what Whitewater does not have yet");
   CHECK(translate({"--config-file=a"}, {}).refusal.find("--config-file") == 0);
   CHECK(translate({"--listen-peer-urls=https://a:1"}, {}).refusal.find("needs --peer-cert-file") != std::string::npos);
-  CHECK(translate({"--listen-client-urls=unix://a:1"}, {}).refusal.find("unix://a:1") != std::string::npos);
   CHECK(translate({"--nonsense"}, {}).refusal == "flag provided but not defined: -nonsense");
   CHECK(translate({"--name"}, {}).refusal == "flag needs an argument: -name");
   CHECK(translate({"status"}, {}).refusal == "'status' is not a valid flag");

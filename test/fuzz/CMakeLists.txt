@@ -19,7 +19,7 @@ set(sources
   discovery/kubernetes_watch_fsm discovery/peers_file discovery/pod_set
   founding/bootstrap_messages founding/founders
   log/batch_index log/format log/recovery
-  net/keys net/member_tls net/sniff net/tls_context
+  net/keys net/member_tls net/revocations net/sniff net/tls_context
   net/peer/frame net/peer/handshake net/peer/handshake_codec net/peer/message_codec net/peer/run_table
   net/peer/snapshot_message)
 list(TRANSFORM sources PREPEND "${CMAKE_SOURCE_DIR}/src/")
@@ -37,7 +37,7 @@ add_subdirectory("${CMAKE_SOURCE_DIR}/src/gateway/proto" "${CMAKE_BINARY_DIR}/ga
 set(grpc_sources
   gateway/grpc_call gateway/grpc_messages gateway/long_messages gateway/message_parts
   net/asio_sources net/asio_ssl_sources net/event net/reactor net/socket_util net/stream net/task_group net/tls_engine net/watchdog
-  net/http/message net/client_share net/http2/connection net/http2/server net/http2/stream)
+  net/tls_review net/http/message net/client_share net/http2/connection net/http2/server net/http2/stream)
 list(TRANSFORM grpc_sources PREPEND "${CMAKE_SOURCE_DIR}/src/")
 list(TRANSFORM grpc_sources APPEND ".cpp")
 add_library(fuzz_grpc STATIC ${grpc_sources})

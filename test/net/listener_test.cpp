@@ -178,7 +178,7 @@ TEST_CASE("an address for clients speaks no peer protocol") {
     base::NullLogSink sink;
     NamedHandler peer("peer");
     NamedHandler http1("http1");
-    Listener listener(executor, {{loopback()}, {.endpoint = loopback(), .serves_peers = false}},
+    Listener listener(executor, {{loopback()}, {.endpoint = loopback(), .policy = {.serves_peers = false}}},
                       {.peer = &peer, .http1 = &http1, .http2 = nullptr}, sink);
     TaskGroup tasks(executor);
     tasks.spawn(listener.run());

@@ -1,10 +1,13 @@
 // The handshake of members, without sockets: who is trusted, and why the others are not.
 #include "net/member_tls.hpp"
 
+#include <openssl/x509v3.h>
+
 #include "catch.hpp"
 #include "net/keys.hpp"
 #include "net/server_tls.hpp"
 #include "net/tls_end.hpp"
+#include "net/tls_review.hpp"
 
 namespace whitewater::net {
 namespace {
@@ -34,10 +37,10 @@ struct Issuer {
   }
 };
 
-std::string revocation_of(X509* certificate, const Credential& issuer) {
+std::string revocation_of(X509* certificate, const Credential& issuer, bool is_ahead = false) {
   const std::unique_ptr<X509_CRL, Freed<X509_CRL_free>> list(X509_CRL_new());
   X509_CRL_set_issuer_name(list.get(), X509_get_issuer_name(certificate));
-  X509_CRL_set1_lastUpdate(list.get(), X509_getm_notBefore(certificate));
+  X509_CRL_set1_lastUpdate(list.get(), is_ahead ? X509_getm_notAfter(certificate) : X509_getm_notBefore(certificate));
   X509_REVOKED* entry = X509_REVOKED_new();
   X509_REVOKED_set_serialNumber(entry, X509_get_serialNumber(certificate));
   X509_REVOKED_set_revocationDate(entry, X509_getm_notBefore(certificate));
@@ -122,6 +125,115 @@ TEST_CASE("S70 (GHSA-3wh4-j44w-pg92): a revocation counts for the whole chain, o
           "its certificate: certificate revoked");
     CHECK(verdict(make_server_tls(other), make_server_tls(own)) == "its certificate: certificate revoked");
   }
+}
+
+void set_extension(const Credential& own, const Credential& issuer, int kind, const char* value) {
+  X509* certificate = own.certificate.get();
+  X509_EXTENSION_free(X509_delete_ext(certificate, X509_get_ext_by_NID(certificate, kind, -1)));
+  const std::unique_ptr<X509_EXTENSION, Freed<X509_EXTENSION_free>> extension(
+      X509V3_EXT_conf_nid(nullptr, nullptr, kind, value));
+  X509_add_ext(certificate, extension.get(), -1);
+  X509_sign(certificate, issuer.key.get(), EVP_sha256());
+}
+
+TlsTexts issued_for(const char* usage, const Credential& issuer) {
+  const Credential own = make_certificate({.common_name = "a", .names = {"a"}, .issuer = &issuer});
+  set_extension(own, issuer, NID_ext_key_usage, usage);
+  return {own.certificate_pem(), own.key_pem(), issuer.certificate_pem()};
+}
+
+// At a server with these authorities and lists.
+std::string verdict_on_client(TlsTexts client, const std::string& authorities, const std::string& lists = {}) {
+  client.authorities.clear();
+  TlsTexts own = Issuer().issue("server");
+  own.authorities = authorities;
+  own.revocations = lists;
+  const TlsContext server = make_server_tls(own);
+  return server.context ? verdict(make_server_tls(client), server) : server.problem;
+}
+
+TEST_CASE("S70: a certificate for clients alone is no member's, unless the operator says so") {
+  const Issuer issuer;
+  const MemberNames names{.known_hosts = [] { return std::vector<std::string>{"a"}; }};
+  const TlsContext client = make_member_tls(issued_for("clientAuth", issuer.root), names);
+  CHECK(verdict(client, make_member_tls(issuer.issue("a"), names)).starts_with("its certificate is not for both"));
+  CHECK(verdict(client, make_member_tls(issuer.issue("a"), {.takes_any_dialler = true})) != "trusted");
+  CHECK(verdict(client, make_member_tls(issuer.issue("a"), {{"a"}})) == "trusted");
+  const auto with_two = [&] {
+    TlsTexts texts = issued_for("serverAuth", issuer.root);
+    const TlsTexts dialling = issued_for("clientAuth", issuer.root);
+    texts.dial_certificates = dialling.certificates;
+    texts.dial_key = dialling.key;
+    return make_member_tls(texts, names);
+  };
+  CHECK(verdict(with_two(), with_two()) == "trusted");
+  const TlsContext unnamed = make_member_tls(issuer.issue("b"), names);
+  const TlsContext lenient = make_member_tls(issuer.issue("a"), {.takes_any_dialler = true});
+  CHECK(verdict(unnamed, lenient) == "trusted");
+  CHECK(verdict(lenient, unnamed) != "trusted");
+}
+
+TEST_CASE("an intermediate authority is trusted beside another root, until one above it withdraws it") {
+  const Issuer issuer;
+  const Credential low = make_certificate({.common_name = "low", .is_authority = true, .issuer = &issuer.middle});
+  const TlsTexts client = issued_for("clientAuth", low);
+  CHECK(verdict_on_client(client, low.certificate_pem() + Issuer().root.certificate_pem()) == "trusted");
+  CHECK(verdict_on_client(issuer.issue("a"), low.certificate_pem()) != "trusted");
+  CHECK(verdict_on_client(client, low.certificate_pem() + issuer.middle.certificate_pem(),
+                          revocation_of(issuer.middle.certificate.get(), issuer.root))
+            .ends_with("revoked"));
+}
+
+TEST_CASE("every list withdraws what it names and nothing else, whatever its date and its signer's usage") {
+  const Issuer issuer;
+  const Issuer namesake;
+  set_extension(issuer.root, issuer.root, NID_key_usage, "critical,keyCertSign");
+  const TlsTexts good = issued_for("clientAuth", issuer.root);
+  const TlsTexts lost = issued_for("clientAuth", issuer.root);
+  const TlsTexts stolen = issued_for("clientAuth", issuer.root);
+  const auto list_of = [](const TlsTexts& texts, const Issuer& signer, bool is_ahead) {
+    return revocation_of(certificates_in(texts.certificates).front().get(), signer.root, is_ahead);
+  };
+  const std::string lists =
+      list_of(lost, issuer, true) + list_of(stolen, issuer, false) + list_of(good, namesake, false);
+  const std::string both = good.authorities + namesake.root.certificate_pem();
+  CHECK(verdict_on_client(good, both, lists) == "trusted");
+  CHECK(verdict_on_client(lost, both, lists).ends_with("revoked"));
+  CHECK(verdict_on_client(stolen, both, lists).ends_with("revoked"));
+  CHECK(verdict_on_client(good, good.authorities, lists).starts_with("the revocation list: the authority"));
+  CHECK(verdict_on_client(good, both, lists.substr(0, lists.size() - 9)).ends_with("a damaged one"));
+}
+
+TEST_CASE("the request for a client's certificate names the authorities") {
+  const TlsContext context = make_server_tls(Issuer().issue("a"));
+  TlsEnd client(context, false);
+  TlsEnd server(context, true);
+  shake_hands(client, server);
+  CHECK(sk_X509_NAME_num(SSL_get0_peer_CA_list(client.ssl.get())) == 1);
+}
+
+TEST_CASE("S70: a withdrawn authority ends both sides of a connection, also of one whose handshake was under way") {
+  const Issuer issuer;
+  const bool is_server = GENERATE(false, true);
+  const bool is_withdrawn = GENERATE(false, true);
+  const TlsContext before = make_member_tls(issuer.issue("a"));
+  const TlsContext after = make_member_tls(is_withdrawn ? Issuer().issue("a") : issuer.issue("a"));
+  TlsEnd client(before, false);
+  TlsEnd server(before, true);
+  TlsReview review;
+  review.on_replaced(before.context);
+  review.step(after.context);
+  shake_hands(client, server);
+  bool has_ended = false;
+  OpenTls open;
+  open.connection = (is_server ? server : client).ssl.get();
+  open.end = [&] { has_ended = true; };
+  connections_of(before.context).push_back(open);
+  for (int step = 0; step < TlsReview::grace_steps; ++step) review.step(after.context);
+  CHECK(open.is_withdrawn == is_withdrawn);
+  CHECK_FALSE(has_ended);
+  review.step(after.context);
+  CHECK(has_ended == is_withdrawn);
 }
 
 }  // namespace

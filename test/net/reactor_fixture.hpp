@@ -80,8 +80,9 @@ inline Awaitable<std::string> talk(Endpoint endpoint, std::string bytes, base::D
 
 // A listener with its watchdog, running until stop().
 struct Port {
-  Port(Executor executor, ListenerHandlers handlers, Watchdog& watchdog, ListenerOptions options = {})
-      : listener(executor, {{loopback()}}, handlers, sink, options), tasks(executor) {
+  Port(Executor executor, ListenerHandlers handlers, Watchdog& watchdog, ListenerOptions options = {},
+       PortPolicy policy = {})
+      : listener(executor, {{loopback(), policy}}, handlers, sink, options), tasks(executor) {
     tasks.spawn(listener.run());
     tasks.spawn(watchdog.run());
   }

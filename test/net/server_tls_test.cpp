@@ -28,10 +28,10 @@ ListenerOptions with_tls(const discovery::TestAuthority& authority) {
 
 // An HTTP server behind a listener that takes TLS.
 struct TlsPort {
-  TlsPort(Executor executor, const ListenerOptions& options)
+  TlsPort(Executor executor, const ListenerOptions& options, PortPolicy policy = {})
       : answers(1UL << 30),
         server(executor, handler, watchdog, answers),
-        port(executor, {.peer = nullptr, .http1 = &server, .http2 = nullptr}, watchdog, options) {}
+        port(executor, {.peer = nullptr, .http1 = &server, .http2 = nullptr}, watchdog, options, policy) {}
   Watchdog watchdog;
   fixture::TellingHandler handler;
   MemoryShare answers;
@@ -110,17 +110,14 @@ TEST_CASE("a client that expects another name does not connect, and a silent one
 
 TEST_CASE("without TLS a client gets one answer at most, whatever it says of its connection") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
-    using PlainText = ListenerOptions::PlainText;
     const std::string requests = "GET /livez HTTP/1.0\r\nConnection: keep-alive\r\n\r\nGET /data HTTP/1.0\r\n\r\n";
     ListenerOptions options = with_tls(discovery::TestAuthority("authority"));
-    options.is_open_to_all = [](std::string_view method, std::string_view target) {
-      return method == "GET" && target == "/livez";
+    options.page_of = [](std::string_view method, std::string_view target) {
+      return method == "GET" && target == "/livez" ? Page::monitoring : Page::other;
     };
-    options.accepted_plain_text = PlainText::of_this_machine;
-    TlsPort own(executor, options);
+    TlsPort own(executor, options, {.plain_clients = PlainText::of_this_machine});
     CHECK((co_await fixture::talk(own.port.endpoint(), requests)).find("GET /data") != std::string::npos);
-    options.accepted_plain_text = PlainText::of_nobody;
-    TlsPort tls(executor, options);
+    TlsPort tls(executor, options, {.plain_clients = PlainText::of_nobody});
     const std::string answers = co_await fixture::talk(tls.port.endpoint(), requests);
     CHECK(answers.find("GET /livez") != std::string::npos);
     CHECK(answers.find("GET /data") == std::string::npos);

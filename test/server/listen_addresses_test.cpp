@@ -31,8 +31,8 @@ Options with_pod_ip(std::string address) {
 // "address", followed by "?" where it is optional and by "c" where it is for clients alone.
 std::vector<std::string> places(const Options& options, std::string_view hosts_file) {
   std::vector<std::string> texts;
-  for (const auto& [endpoint, serves_peers, is_optional, is_for_monitoring] : listen_addresses(options, hosts_file)) {
-    texts.push_back(net::describe(endpoint) + (is_optional ? "?" : "") + (serves_peers ? "" : "c"));
+  for (const auto& [endpoint, policy, is_optional, socket_file] : listen_addresses(options, hosts_file)) {
+    texts.push_back(net::describe(endpoint) + (is_optional ? "?" : "") + (policy.serves_peers ? "" : "c"));
   }
   return texts;
 }

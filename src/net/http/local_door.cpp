@@ -1,5 +1,6 @@
 #include "net/http/local_door.hpp"
 
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <utility>
@@ -10,6 +11,13 @@ namespace {
 // More connections than this are closed at once: no machine or pod needs as many.
 constexpr std::size_t connections_max = 32;
 constexpr base::Duration accept_pause = base::milliseconds(100);  // after a shortage, which must not spin
+
+bool is_own_user_or_root(int connection) {
+  ucred caller{};
+  socklen_t size = sizeof caller;
+  if (::getsockopt(connection, SOL_SOCKET, SO_PEERCRED, &caller, &size) != 0) return false;
+  return caller.uid == 0 || caller.uid == ::geteuid();
+}
 
 }  // namespace
 
@@ -45,7 +53,7 @@ Awaitable<void> LocalDoor::accept_loop() {
       co_await sleep_for(accept_pause);
       continue;
     }
-    if (connections_.running_count() > connections_max) continue;
+    if (connections_.running_count() > connections_max || !is_own_user_or_root(accepted.native_handle())) continue;
     // The HTTP server reads and writes a TcpSocket, whatever kind of stream the descriptor is.
     TcpSocket socket(acceptor_.get_executor());
     const int descriptor = accepted.release(error);

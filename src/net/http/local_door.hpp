@@ -2,7 +2,8 @@
 // behind a sidecar proxy or a port-forward every client seems to come from the loopback. This door is a Unix socket in
 // the kernel's abstract namespace, which belongs to the network namespace: processes that share this one's loopback
 // find it, and no proxy forwards to it. It is not a file, so a crash leaves nothing behind, the folder's path cannot be
-// too long, and no copy of the data holds one. Owned by the server; reactor thread.
+// too long, and no copy of the data holds one. It has no permissions either, so the door asks the kernel who calls,
+// and serves this process's user and root. Owned by the server; reactor thread.
 #pragma once
 
 #include <boost/asio/local/stream_protocol.hpp>

@@ -21,7 +21,10 @@ Http2Server::~Http2Server() {
 }
 
 Awaitable<void> Http2Server::serve(Stream stream, std::string head) {
+  Http2Connection* served = nullptr;
+  stream.on_withdrawn_call([&served] { served->begin_drain(); });
   Http2Connection connection(*this, std::move(stream));
+  served = &connection;
   connections_.push_back(connection);
   co_await connection.run(std::move(head));
 }

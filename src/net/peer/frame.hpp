@@ -106,4 +106,7 @@ class FrameDecoder {
   std::optional<base::Errc> failure_;
 };
 
+// As the payload of a pong: the acceptor is about to end this connection, and asks for a new one.
+inline constexpr std::string_view pong_renew = "renew";
+
 }  // namespace whitewater::net

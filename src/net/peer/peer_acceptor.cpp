@@ -222,7 +222,7 @@ bool PeerAcceptor::on_frame(Session& session, const Frame& frame) {
     case FrameType::messages:
       return deliver(session, frame);
     case FrameType::ping:
-      session.pong = encode_frame(FrameType::pong, frame.payload);
+      session.pong = encode_frame(FrameType::pong, session.stream.stream().is_withdrawn() ? pong_renew : frame.payload);
       return frame.payload.size() <= handshake_payload_bytes_max;
     case FrameType::hello:
     case FrameType::hello_reply:

@@ -92,30 +92,48 @@ Awaitable<base::Result<DialedPeer>> PeerLink::dial() {
                               });
 }
 
+// A renewal loses no message: 1. The writer stops between two batches and closes its half. 2. The peer reads all of it and
+// closes too. 3. The link dials at once. It counts as connected meanwhile, so new messages wait in the queue.
 Awaitable<void> PeerLink::serve(DialedPeer dialed) {
-  on_connected(dialed);
-  std::string why = "the loops have ended";
+  queue_.drop_older_than(now() - options_.stale_after);
+  error_code why;
+  try {
+    for (;;) {
+      on_connected(dialed);
+      why = co_await run_loops(dialed.stream.get());
+      if (!is_renewing_) break;
+      auto next = co_await dial();
+      if (!next || next->peer.version != version_) break;
+      counters_.stream += stream_->counters();
+      dialed = std::move(*next);
+    }
+  } catch (const boost::system::system_error&) {
+    on_disconnected("cancelled");
+    throw;
+  }
+  on_disconnected(why.message());
+}
+
+Awaitable<error_code> PeerLink::run_loops(FrameStream* stream) {
   TaskGroup tasks(executor_);
-  tasks.spawn(write_loop(dialed.stream.get()));
-  tasks.spawn(read_loop(dialed.stream.get()));
+  tasks.spawn(write_loop(stream));
+  tasks.spawn(read_loop(stream));
   tasks.spawn(ping_loop());
+  error_code why;
   try {
     co_await tasks.join();
   } catch (const boost::system::system_error& failure) {
-    why = failure.code().message();
-    if (is_cancelled(failure.code())) {
-      on_disconnected("cancelled");
-      throw;
-    }
+    why = failure.code();
+    if (is_cancelled(why)) throw;
   }
-  on_disconnected(why);
+  co_return why;
 }
 
 void PeerLink::on_connected(const DialedPeer& dialed) {
   ++counters_.connects;
   failures_in_a_row_ = 0;
   connected_at_ = now();
-  queue_.drop_older_than(now() - options_.stale_after);
+  is_renewing_ = false;
   last_heard_ = now();
   ping_sent_.reset();
   is_ping_due_ = true;  // the first one at once: it measures the round trip
@@ -150,7 +168,13 @@ Awaitable<void> PeerLink::write_loop(FrameStream* stream) {
   // The peer sends nothing larger than a pong on this connection.
   stream->decoder().set_payload_bytes_max(handshake_payload_bytes_max);
   for (;;) {
-    while (queue_.empty() && !is_ping_due_) co_await wake_writer_.wait();
+    while (queue_.empty() && !is_ping_due_ && !is_renewing_) co_await wake_writer_.wait();
+    is_renewing_ = is_renewing_ || stream->stream().is_withdrawn();
+    if (is_renewing_) {
+      error_code ignored;
+      stream->socket().shutdown(TcpSocket::shutdown_send, ignored);
+      co_return;
+    }
     if (!is_encrypted() && !options_.gate->may_dial_plain()) fail(base::Errc::not_trusted);
     fill_batch();
     const auto written = co_await stream->write(&batch_);
@@ -183,6 +207,10 @@ Awaitable<void> PeerLink::read_loop(FrameStream* stream) {
     if (frame.has_error()) fail(frame.error());
     if (frame->type != FrameType::pong) fail(base::Errc::malformed);
     last_heard_ = now();
+    if (frame->payload == pong_renew && is_encrypted()) {
+      is_renewing_ = true;
+      wake_writer_.notify();
+    }
     if (ping_sent_ && frame->payload == encode_ping(*ping_sent_)) {
       owner_.on_round_trip(peer_.id, last_heard_ - *ping_sent_);
       ping_sent_.reset();

@@ -94,6 +94,7 @@ class PeerLink {
   Awaitable<void> link_loop();
   Awaitable<base::Result<DialedPeer>> dial();
   Awaitable<void> serve(DialedPeer dialed);
+  Awaitable<error_code> run_loops(FrameStream* stream);
   Awaitable<void> write_loop(FrameStream* stream);
   Awaitable<void> read_loop(FrameStream* stream);
   Awaitable<void> ping_loop();
@@ -119,6 +120,7 @@ class PeerLink {
   FrameStream* stream_ = nullptr;           // of the current connection
   std::optional<base::Instant> ping_sent_;  // the unanswered ping
   bool is_ping_due_ = false;
+  bool is_renewing_ = false;  // a credential of the current connection is withdrawn
   base::Instant last_heard_;
   base::Instant connected_at_;
   std::uint16_t version_ = protocol_version_min;  // of the current connection
