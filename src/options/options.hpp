@@ -144,18 +144,12 @@ struct Options {
   std::uint64_t max_txn_ops = 0;
   std::uint64_t request_timeout_ms = 0;
   std::uint64_t watch_progress_interval_ms = 0;
-  bool json_gateway = true;
-  std::vector<std::string> cors;
-  std::vector<std::string> host_whitelist;
-  std::uint64_t grpc_keepalive_interval_ms = 0;
-  std::uint64_t grpc_keepalive_timeout_ms = 0;
   std::uint64_t max_connections = 0;
 
   // The process.
   std::uint64_t memory_bytes = 0;  // 0: not known, treated as plenty
   net::ReactorChoice reactor = net::ReactorChoice::automatic;
   LogFormatChoice log_format = LogFormatChoice::automatic;  // json or text after loading
-  std::vector<std::string> log_outputs;
   base::LogLevel log_level = base::LogLevel::info;
   std::uint64_t drain_delay_ms = 0;
   std::uint64_t shutdown_timeout_ms = 0;
