@@ -32,7 +32,7 @@ MAY_INCLUDE = {
     "runtime": {"base", "core", "discovery", "founding", "kv", "log", "net", "net/peer", "options", "replica", "service"},
     "cluster": {"api", "base", "core", "discovery", "founding", "net", "net/peer", "options", "replica", "runtime"},
     "cli": {"api", "base", "core", "discovery", "kv", "log", "net", "net/http", "options"},
-    "etcd": {"api", "net"},
+    "etcd": {"api", "log", "net"},
     "server": {"api", "auth", "base", "cli", "cluster", "core", "discovery", "founding", "gateway", "kv", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service"},
 }
 
@@ -44,6 +44,7 @@ ONLY_HEADERS = {
     ("founding", "core"): re.compile(r"core/types\.hpp$"),
     ("options", "core"): re.compile(r"core/types\.hpp$"),
     ("auth", "net"): re.compile(r"net/keys\.hpp$"),
+    ("etcd", "log"): re.compile(r"log/etcd_data\.hpp$"),
     ("etcd", "net"): re.compile(r"net/keys\.hpp$"),
     ("options", "log"): re.compile(r"log/strategy\.hpp$"),
     ("cli", "core"): re.compile(r"core/types\.hpp$"),

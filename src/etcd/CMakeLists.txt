@@ -2,5 +2,5 @@
 ww_library(ww_etcd SOURCES listeners.cpp members.cpp settings.cpp translate.cpp)
 add_executable(etcd auto_tls.cpp main.cpp)
 ww_common(etcd)
-target_link_libraries(etcd PRIVATE ww_api ww_etcd ww_tls)
+target_link_libraries(etcd PRIVATE ww_api ww_etcd ww_etcd_data ww_tls)
 set_target_properties(etcd PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/compat")

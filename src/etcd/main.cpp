@@ -11,6 +11,7 @@
 #include "api/version.hpp"
 #include "etcd/auto_tls.hpp"
 #include "etcd/translate.hpp"
+#include "log/etcd_data.hpp"
 
 namespace {
 
@@ -49,6 +50,11 @@ int main(int argc, char** argv) {
   if (!translation.refusal.empty()) {
     std::fprintf(stderr, "etcd: %s\n", translation.refusal.c_str());
     return 2;
+  }
+  // The server refuses too, but only after make_files() has written into that directory.
+  if (const std::string refusal = log::refusal_of_etcd_data(translation.data_dir); !refusal.empty()) {
+    std::fprintf(stderr, "etcd: %s\n", refusal.c_str());
+    return 3;
   }
   etcd::make_files(translation);
   std::string program = server_program();

@@ -158,7 +158,8 @@ class Translator {
     result_.arguments = {"serve"};
     for (const auto& [name, value] : settings_.values) apply(name, value);
     result_.add("name", settings_.name());
-    result_.add("data-dir", settings_.data_dir());
+    result_.data_dir = settings_.data_dir();
+    result_.add("data-dir", result_.data_dir);
     add_listeners(settings_, result_);
     add_members(settings_, result_);
     // Without a quota the volume is the limit. To etcd 0 is the default, and a negative number no quota.

@@ -54,7 +54,7 @@ std::string refusal_of_etcd_data(const std::string& data_dir) {
   return data_dir + "/member holds the data of an etcd" +
          (of_member ? ", which is newer than Whitewater's beside it" : ", which Whitewater does not read") +
          ". Nothing was changed. To keep those keys, start etcd here again, start Whitewater with another --data-dir, and "
-         "copy them with `etcdctl make-mirror` (docs/etcd.md). To do without them, move that folder away";
+         "copy them with `etcdctl make-mirror` (README, Moving from etcd). To do without them, move that folder away";
 }
 
 }  // namespace whitewater::log
