@@ -84,6 +84,11 @@ tls:
     crlSecret: ""
     # -- Refuse clients without TLS. Probes and metrics stay open
     refusePlainText: false
+    # -- With `refusePlainText`, sidecars and port-forwards may still use plain text, without a certificate ([more](#strict-ports))
+    trustLoopback: true
+
+# -- Port 8090 of a pod serves only members, and port 2379 accepts no member's credential ([more](#strict-ports))
+separatePorts: false
 
 auth:
   # -- Create the user root and require users, if that was never on in this cluster ([more](#users-and-rights))
@@ -110,7 +115,7 @@ config: {}
 service:
   # -- Type of the client service. It sends clients to ready members only
   type: ClusterIP
-  # -- Port of the client service
+  # -- Port of the client service. A service of the type ClusterIP also has etcd's port 2379
   port: 8090
   # -- Port on the nodes, for the types NodePort and LoadBalancer
   nodePort:
@@ -197,6 +202,8 @@ scaleIn:
   # -- Confirms a shrink after an upgrade that added members and failed: the number of that revision. The refusal names it
   # ([why](#change-the-number-of-members))
   despiteFailedRevision:
+  # -- Confirms that a shrink with Helm 4 after `kubectl scale` runs with `--force-conflicts`: the number of its revision. The refusal names it
+  forcedRevision:
   # -- Resources of the Job's pod, and of the Job that generates secrets
   resources:
     requests: {cpu: 10m, memory: 32Mi}

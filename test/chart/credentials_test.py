@@ -55,6 +55,7 @@ class GeneratedSecrets(unittest.TestCase):
             path = shutil.copytree(helm.CHART, pathlib.Path(folder, "chart")) / "values.yaml"
             values = yaml.safe_load(path.read_text())
             del values["tls"], values["auth"], values["metrics"]["port"], values["patches"]["secretsJob"], values["patches"]["certificates"]
+            del values["separatePorts"], values["scaleIn"]["forcedRevision"]
             path.write_text(yaml.safe_dump(values))
             for more in ((), EXAMPLE):
                 self.assertEqual(helm.helm("template", str(helm.CHART), *more), helm.helm("template", str(path.parent), *more))

@@ -89,7 +89,7 @@ class Cluster:
     chart that told the number of founders by the environment. `remembered`: what the chart has written at the StatefulSet, `made`: since when that exists."""
 
     def __init__(self, replicas=None, expect="3", claims=(), size="10Gi", log_size=None, is_old=False, ready=None, remembered=None, pods=(),
-                 revisions=("deployed",), options=None, claim=None, spec=None, generation=None, budget=None, made=MADE):
+                 revisions=("deployed",), options=None, claim=None, spec=None, generation=None, budget=None, made=MADE, managers=()):
         core = [("configmaps", "ConfigMap"), ("persistentvolumeclaims", "PersistentVolumeClaim"), ("pods", "Pod"), ("secrets", "Secret"),
                 ("serviceaccounts", "ServiceAccount"), ("services", "Service")]
         others = {"apps/v1": [("statefulsets", "StatefulSet")], "batch/v1": [("jobs", "Job")], "policy/v1": [("poddisruptionbudgets", "PodDisruptionBudget")],
@@ -129,6 +129,7 @@ class Cluster:
         self.add("statefulsets", {
             "apiVersion": "apps/v1", "kind": "StatefulSet",
             "metadata": {"name": "ww-whitewater", "namespace": NAMESPACE, "creationTimestamp": made, "generation": generation or 1,
+                         "managedFields": list(managers),
                          "annotations": {"whitewater.io/scale": json.dumps(remembered)} if remembered else {}},
             "spec": {"replicas": replicas, "template": template, "selector": {"matchLabels": SELECTOR}, "serviceName": "ww-whitewater-headless",
                      "podManagementPolicy": "Parallel",

@@ -37,7 +37,7 @@ GUARDS = [
 
 # Five reasons are given in two ways: a budget, the grace period, a label of the selectors, two times.
 GUARDS_TRIED_HERE = len(GUARDS) - 5
-GUARDS_TRIED_ELSEWHERE = 18  # those that need a cluster, and those of names and texts
+GUARDS_TRIED_ELSEWHERE = 21  # those that need a cluster, and those of names, texts and ports
 
 SCHEMA = [
     ({"replicas": 3}, "replicas"),

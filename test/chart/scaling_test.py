@@ -47,6 +47,25 @@ class ScaledByOthers(unittest.TestCase):
             self.assertIn("exec ww-whitewater-0 -- whitewater scale --to 3", server.notes())
 
 
+class ServerSideApply(unittest.TestCase):
+    REPLICAS = {"f:spec": {"f:replicas": {}}}
+    HELM = {"manager": "helm4", "operation": "Apply", "fieldsV1": {"f:metadata": {"f:annotations": {"f:whitewater.io/scale": {}}}, **REPLICAS}}
+    SCALE = {"manager": "kubectl", "operation": "Update", "subresource": "scale", "fieldsV1": REPLICAS}
+    RESTART = {"manager": "kubectl-rollout", "operation": "Update", "fieldsV1": {"f:spec": {"f:template": {}}}}
+
+    def test_a_shrink_that_would_end_in_a_conflict_is_refused_until_its_revision_is_confirmed(self):
+        with helm.Cluster(5, managers=(self.HELM, self.SCALE)) as server:
+            with self.assertRaisesRegex(helm.Refused, "kubectl has set .* `--force-conflicts --set scaleIn.forcedRevision=2`"):
+                server.helm("upgrade", "--set", "scaleIn.forcedRevision=1")
+            self.assertEqual(["scale", "--to", "3"], job_of(server, "--set", "scaleIn.forcedRevision=2"))
+            self.assertIsNone(job_of(server, "--set", "replicaCount=5"))
+
+    def test_a_shrink_without_a_conflict_needs_no_confirmation(self):
+        for managers in ((self.HELM, self.RESTART), ({**self.HELM, "operation": "Update"}, self.SCALE)):
+            with self.subTest(managers), helm.Cluster(5, managers=managers) as server:
+                self.assertEqual(["scale", "--to", "3"], job_of(server))
+
+
 class FailedGrowth(unittest.TestCase):
     GROWN = {"replicas": 5, "remembered": {"replicas": 5, "revision": 2, "grownIn": 2}}
 

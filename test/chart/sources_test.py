@@ -14,7 +14,10 @@ SET_BY_CHART = {"name", "pod_ip", "pod_uid", "zone", "node_name", "data_dir", "l
                 "kubernetes_folder", "service_name", "service_port_name", "namespace", "bootstrap_expect", "bootstrap_first", "bootstrap_token",
                 "bootstrap_single", "drain_delay_ms", "rejoin_removed", "listen_metrics", "refuse_plain_text", "root_password_file",
                 "peer_secret_file", "peer_cert_file", "peer_key_file", "peer_trusted_ca_file", "peer_crl_file", "peer_cert_allowed_hostname",
-                "peer_refuse_plain_text"}
+                "peer_refuse_plain_text", "separate_ports", "trust_loopback"}
+# The chart has one port and one certificate for members, lets them join by themselves, and its hooks are administrators by the members' secret.
+NOT_FOR_THE_CHART = {"listen_peer", "advertise_peer_urls", "peer_client_cert_file", "peer_client_key_file", "manual_membership",
+                     "listen_client_http", "peer_admin", "peer_skip_client_san_verification"}
 
 
 def read(path):
@@ -97,8 +100,8 @@ class Sources(unittest.TestCase):
         self.assertGreater(len(used), 12)
 
     def test_options_of_the_configuration_file(self):
-        self.assertEqual(set(options()) - SET_BY_CHART, set(self.schema["properties"]["config"]["properties"]))
-        self.assertLessEqual(SET_BY_CHART, set(options()))
+        self.assertEqual(set(options()) - SET_BY_CHART - NOT_FOR_THE_CHART, set(self.schema["properties"]["config"]["properties"]))
+        self.assertLessEqual(SET_BY_CHART | NOT_FOR_THE_CHART, set(options()))
         for name in self.schema["properties"]["config"]["properties"]:
             self.assertEqual(f"WHITEWATER_{name.upper()}", options()[name], "by this name it stands in the pod template")
 

@@ -14,6 +14,8 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "tools/kind")]
+import chart_clients  # noqa: E402
+import chart_helm4  # noqa: E402
 import chart_repairs  # noqa: E402
 import chart_sizes  # noqa: E402
 import chart_volumes  # noqa: E402
@@ -23,11 +25,13 @@ from release import Chart, clear, make_namespace  # noqa: E402
 
 RUN_FOLDER = docker_images.ROOT / ".run/kind"
 STEPS = {"dry-run": (chart_sizes.dry_run, 400), "install": (chart_sizes.install, 240), "test": (chart_sizes.helm_test, 200),
+         "auto-sync": (chart_clients.auto_sync, 900),
          "grow": (chart_sizes.grow, 400), "shrink": (chart_sizes.shrink, 400), "grow-again": (chart_sizes.grow_again, 400),
          "refuse-to-shrink": (chart_sizes.refuse_to_shrink, 400), "enlarge": (chart_sizes.enlarge, 300), "uninstall": (chart_sizes.uninstall, 200),
          "follow-the-leader": (chart_sizes.follow_the_leader, 600),
          "lose-the-first-volume": (chart_volumes.lose_the_first_volume, 700), "two-clusters": (chart_volumes.two_clusters, 1200),
-         "copy-the-volumes": (chart_volumes.copy_the_volumes, 900), **chart_repairs.STEPS}
+         "copy-the-volumes": (chart_volumes.copy_the_volumes, 900), **chart_repairs.STEPS,
+         "shrink-with-helm-4": (chart_helm4.shrink_after_kubectl_scale, 900)}
 
 
 class TimeLimit(BaseException):
@@ -44,11 +48,11 @@ def prepare(chart):
     make_namespace(chart)
 
 
-def run_step(chart, function, limit):
+def run_step(subject, function, limit):
     """None, or what went wrong."""
     signal.alarm(limit)
     try:
-        function(chart)
+        function(subject)
         return None
     except (Failure, subprocess.TimeoutExpired) as failure:
         return str(failure)
@@ -56,6 +60,27 @@ def run_step(chart, function, limit):
         return f"not finished within {limit} s"
     finally:
         signal.alarm(0)
+
+
+def run_in_order(suite, steps, subject, diagnose):
+    """Gives `subject` to each step, until one fails. Returns the exit code."""
+    signal.signal(signal.SIGALRM, on_alarm)
+    for name in steps:
+        say(f"==> {name}")
+        started = time.monotonic()
+        try:
+            problem = run_step(subject, *steps[name])
+        except Skip as reason:
+            say(f"skipped {name}: {reason}")
+            continue
+        if problem:
+            folder = f"failed-{time.strftime('%H%M%S')}-{suite}-{name}"
+            say(f"FAILED  {name} after {time.monotonic() - started:.1f} s: {problem}")
+            say(f"        logs, descriptions and events: {diagnose(RUN_FOLDER / folder)}")
+            return 1
+        say(f"ok      {name} {time.monotonic() - started:.1f} s")
+    say(f"{suite}: all steps passed")
+    return 0
 
 
 def run_steps(suite, description, steps, without_install):
@@ -67,7 +92,6 @@ def run_steps(suite, description, steps, without_install):
     if arguments.list:
         print("\n".join(steps))
         return 0
-    signal.signal(signal.SIGALRM, on_alarm)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     only = set(arguments.only or steps)
     wanted = [name for name in steps if name in only or (name == "install" and only != {without_install})]
@@ -76,25 +100,10 @@ def run_steps(suite, description, steps, without_install):
     say(f"cluster {chart.kube.context}, namespace {chart.kube.namespace}, Pod Security restricted")
     prepare(chart)
     try:
-        for name in wanted:
-            say(f"==> {name}")
-            started = time.monotonic()
-            try:
-                problem = run_step(chart, *steps[name])
-            except Skip as reason:
-                say(f"skipped {name}: {reason}")
-                continue
-            if problem:
-                folder = f"failed-{time.strftime('%H%M%S')}-{suite}-{name}"
-                say(f"FAILED  {name} after {time.monotonic() - started:.1f} s: {problem}")
-                say(f"        logs, descriptions and events: {chart.kube.diagnose(RUN_FOLDER / folder)}")
-                return 1
-            say(f"ok      {name} {time.monotonic() - started:.1f} s")
+        return run_in_order(suite, {name: steps[name] for name in wanted}, chart, chart.kube.diagnose)
     finally:
         if not arguments.keep:
             clear(chart)
-    say(f"{suite}: all steps passed")
-    return 0
 
 
 def main(suite, description, steps, without_install):

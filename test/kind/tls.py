@@ -69,6 +69,14 @@ def may_write(chart, key, options):
     return chart.kube.exec(WRITER, *put, check=False).returncode == 0
 
 
+def delete_the_leader(chart):
+    wait_for("the pods of removed members are gone", lambda: len(chart.kube.pods()) == 3, 90)
+    chart.kubectl("delete", "events", "--field-selector", "reason=FailedPreStopHook")
+    chart.kubectl("delete", "pod", next(name for name, role in chart.roles().items() if role == "leader"), seconds=90)
+    wait_rollout(chart)
+    check(not chart.kube.json("get", "events", "--field-selector", "reason=FailedPreStopHook")["items"], "preStop has failed")
+
+
 def install(chart):
     tag = os.environ.get("WHITEWATER_KIND_EARLIER_TAG", "1")
     docker_images.load_into(chart.kube, [f"whitewater:{tag}"])
@@ -164,11 +172,7 @@ def users(chart):
         for count in (5, 3):
             chart.upgrade("--set", f"replicaCount={count}")
             chart.wait_voters(count, 120)
-        wait_for("the pods of removed members are gone", lambda: len(chart.kube.pods()) == 3, 90)
-        chart.kubectl("delete", "events", "--field-selector", "reason=FailedPreStopHook")
-        chart.kubectl("delete", "pod", next(name for name, role in chart.roles().items() if role == "leader"), seconds=90)
-        wait_rollout(chart)
-        check(not chart.kube.json("get", "events", "--field-selector", "reason=FailedPreStopHook")["items"], "preStop has failed")
+        delete_the_leader(chart)
         chart.kubectl("exec", "-i", f"{MEMBERS}-0", "--", "whitewater", "user", "passwd", "root", "--interactive=false", stdin=passwords["next"])
         check(may_write(chart, "other", as_root + "next"), "root's new password is refused")
         check(not may_write(chart, "other", as_root + "password"), "root's old password still works")
@@ -186,6 +190,46 @@ def turn_off(chart):
         change(chart, {"tls.clients.certificates": [], "tls.clients.caSecrets": [], "config.client_cert_auth": False})
     wait_peers(chart, "open")
     helm_test(chart)
+
+
+def strict_ports(chart):
+    """A new release gets the strict values by an upgrade that also shrinks it. Probes, preStop, the Job and the tests go on working."""
+    def ways_in():
+        """From a member's own pod, where no NetworkPolicy stands in the way."""
+        pod = f"{MEMBERS}-0"
+        folder = f"/etc/whitewater-credentials/{CLIENTS_A}"
+        as_client = f"--insecure-skip-tls-verify --cert {folder}/tls.crt --key {folder}/tls.key"
+        commands = {"plain text from loopback": "env -i /usr/bin/whitewater get k --endpoints http://127.0.0.1:2379",
+                    "a client on 2379": f"whitewater get k --endpoints $POD_NAME:2379 {as_client}",
+                    "a client on 8090": f"whitewater get k --endpoints $POD_NAME:8090 {as_client}",
+                    "a member on 2379": "whitewater get k --endpoints $POD_NAME:2379",
+                    "a member on 8090": "whitewater get k --endpoints $POD_NAME:8090"}
+        return {way for way, command in commands.items() if chart.kube.exec(pod, "sh", "-c", command, check=False).returncode == 0}
+
+    chart.install_anew(*flags({"replicaCount": 4, "tls.members.secrets": [], "tls.members.certificates": [A],
+                               "tls.clients": {"certificates": [A], "caSecrets": [CLIENTS_A], "refusePlainText": True}}))
+    chart.exec(0, "put", "k", "v")
+    check(len(ways := ways_in()) == 5, f"before the strict values only these get in: {ways}")
+    with no_write_fails(chart, "strict ports", tls_secrets.of_client(chart, CLIENTS_A)):
+        change(chart, {"replicaCount": 3, "separatePorts": True, "tls.clients.trustLoopback": False})
+        check((ways := ways_in()) == {"a client on 2379", "a member on 8090"}, f"these get in: {ways}")
+        helm_test(chart)
+        for count in (4, 3):
+            chart.upgrade("--set", f"replicaCount={count}")
+            check(len(chart.roles()) == count, f"not {count} members: {chart.roles()}")
+        delete_the_leader(chart)
+
+
+def withdraw(chart):
+    """Revocation lists of the authorities that helm generates, which lack the usage cRLSign."""
+    good, bad = (tls_secrets.of_client(chart, CLIENTS_A) for _ in range(2))
+    tls_secrets.write(chart, "clients-crl", tls_secrets.revocation_list(tls_secrets.read(chart, CLIENTS_A), bad["tls.crt"]))
+    tls_secrets.write(chart, "members-crl", tls_secrets.revocation_list(tls_secrets.read(chart, f"{MEMBERS}-members-tls-a")))
+    with_bad = WITH_CERTIFICATE.replace("tls.", "bad.")
+    with no_write_fails(chart, "revocation lists", {**good, "bad.crt": bad["tls.crt"], "bad.key": bad["tls.key"]}):
+        check(may_write(chart, "bad", with_bad), "the certificate is refused too early")
+        change(chart, {"tls.clients.crlSecret": "clients-crl", "tls.members.crlSecret": "members-crl"})
+        check(not may_write(chart, "bad", with_bad), "a withdrawn certificate still gets in")
 
 
 def render_without_a_cluster(chart):
@@ -210,8 +254,9 @@ def render_without_a_cluster(chart):
         check(answer.stdout.strip() == "no", f"{account} may {verb} secrets")
 
 
-STEPS = {step.__name__.replace("_", "-"): (step, 600) for step in (
-    install, close, roll_back, next_secret, certificates, next_authority, renew, users, turn_off, render_without_a_cluster)}
+STEPS = {step.__name__.replace("_", "-"): (step, 900) for step in (
+    install, close, roll_back, next_secret, certificates, next_authority, renew, users, turn_off,
+    strict_ports, withdraw, render_without_a_cluster)}
 
 if __name__ == "__main__":
     runner.main("tls", __doc__, STEPS, without_install="render-without-a-cluster")

@@ -40,3 +40,15 @@ def renew(chart, name):
     old = read(chart, name)
     hosts = run(["openssl", "x509", "-noout", "-ext", "subjectAltName"], 30, stdin=old["tls.crt"]).stdout.splitlines()[1]
     write(chart, name, issue(old, name, "subjectAltName=" + hosts.strip().replace("IP Address", "IP"), "extendedKeyUsage=serverAuth,clientAuth"))
+
+
+def revocation_list(authority, certificate=None):
+    """The files of a Secret for `crlSecret`."""
+    with tempfile.TemporaryDirectory() as folder:
+        config = f"[ca]\ndefault_ca = own\n[own]\ndatabase = {folder}/index\ndefault_md = sha256\ndefault_crl_days = 30\n"
+        for name, text in {**authority, "index": "", "config": config, "withdrawn": certificate or ""}.items():
+            pathlib.Path(folder, name).write_text(text)
+        command = ["openssl", "ca", "-config", f"{folder}/config", "-cert", f"{folder}/ca.crt", "-keyfile", f"{folder}/ca.key"]
+        if certificate:
+            run([*command, "-revoke", f"{folder}/withdrawn"], 30)
+        return {"ca.crl": run([*command, "-gencrl"], 30).stdout}

@@ -1,4 +1,4 @@
-# Every source of secrets and certificates, client certificates, users, and a port for metrics.
+# Every source of secrets and certificates, client certificates, users, strict ports, and a port for metrics.
 tls:
   members:
     secrets: [{existingSecret: own, key: members}]
@@ -12,6 +12,8 @@ tls:
     caSecrets: [applications]
     crlSecret: applications
     refusePlainText: true
+    trustLoopback: false
+separatePorts: true
 auth:
   enabled: true
   rootPassword: {existingSecret: root}

@@ -66,7 +66,8 @@
 - {name: WHITEWATER_CONFIG, value: /etc/whitewater/config.json}
 - {name: WHITEWATER_DATA_DIR, value: /var/lib/whitewater}
 - {name: WHITEWATER_LISTEN_CLIENT, value: ":2379"}
-- {name: WHITEWATER_ENDPOINTS, value: "127.0.0.1:2379"}
+{{- /* Port 8090 is the default of an endpoint. Without a port, an IPv6 address needs no brackets. */}}
+- {name: WHITEWATER_ENDPOINTS, value: {{ empty .Values.separatePorts | ternary "127.0.0.1:2379" "$(POD_IP)" | quote }}}
 - {name: WHITEWATER_DRAIN_DELAY_MS, value: {{ mul .Values.drain.delaySeconds 1000 | toString | quote }}}
 - {name: WHITEWATER_REJOIN_REMOVED, value: {{ .Values.rejoinRemoved | toString | quote }}}
 {{- include "whitewater.firstFounderEnv" . }}
@@ -129,7 +130,7 @@ envFrom:
   {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- if not .Values.diagnosticMode.enabled }}
-{{- $port := empty .Values.metrics.port | ternary "raft" "metrics" }}
+{{- $port := empty .Values.metrics.port | ternary (empty .Values.separatePorts | ternary "raft" "client") "metrics" }}
 {{- include "whitewater.probe" (list "startupProbe" "/startupz" .Values.probes.startup $port) }}
 {{- include "whitewater.probe" (list "livenessProbe" "/livez" .Values.probes.liveness $port) }}
 {{- include "whitewater.probe" (list "readinessProbe" "/readyz" .Values.probes.readiness $port) }}

@@ -5,6 +5,7 @@
 {{- $tls := default dict .Values.tls | deepCopy -}}
 {{- $members := dig "members" "enabled" true $tls | ternary (default dict $tls.members) (dict "secrets" list) -}}
 {{- $clients := default dict $tls.clients -}}
+{{- $_ := dig "trustLoopback" true $clients | set $clients "trustLoopback" -}}
 {{- $_ := dig "secrets" (list (dict "generated" "a")) $members | default list | set $members "secrets" -}}
 {{- range $members.secrets }}{{ $_ := default (printf "%s-members-%s" $full .generated) .existingSecret | set . "name" }}{{ end -}}
 {{- range $side, $values := dict "members" $members "clients" $clients -}}
@@ -62,6 +63,8 @@
 {{- if eq (index . 1) "member" -}}
 {{- if $all.members.refusePlainText }}{{ $_ := set $options "peer_refuse_plain_text" "true" }}{{ end -}}
 {{- if $all.clients.refusePlainText }}{{ $_ := set $options "refuse_plain_text" "true" }}{{ end -}}
+{{- if not $all.clients.trustLoopback }}{{ $_ := set $options "trust_loopback" "false" }}{{ end -}}
+{{- if (index . 0).Values.separatePorts }}{{ $_ := set $options "separate_ports" "true" }}{{ end -}}
 {{- with $options.auth_token -}}
 {{- $_ := printf "jwt,priv-key=%s,sign-method=%s,ttl=%s" . (default "RS256" $all.auth.jwt.signMethod) (default "5m" $all.auth.jwt.ttl) | set $options "auth_token" -}}
 {{- end -}}

@@ -18,6 +18,12 @@
 {{- if and (or $all.auth $all.clients.refusePlainText) (not $all.members.enabled) -}}
 {{- fail "auth.enabled, tls.clients.refusePlainText: the chart's hooks and tests then need the members' secret or certificate. Set tls.members.enabled: true" -}}
 {{- end -}}
+{{- if and .Values.separatePorts (not $all.members.enabled) -}}
+{{- fail "separatePorts: port 8090 tells members from clients by their secret or certificate. Set tls.members.enabled: true" -}}
+{{- end -}}
+{{- if not (or $all.clients.trustLoopback $all.clients.refusePlainText) -}}
+{{- fail "tls.clients.trustLoopback: false has no effect while every client may use plain text. Set tls.clients.refusePlainText: true" -}}
+{{- end -}}
 {{- if and $all.auth (not ($all.auth.rootPassword).existingSecret) -}}
 {{- fail "auth.enabled: root needs a first password. Run `kubectl create secret generic NAME --from-file=password=FILE`, and set auth.rootPassword.existingSecret: NAME" -}}
 {{- end -}}
@@ -52,8 +58,8 @@
 {{- $old := dig "metadata" "annotations" "whitewater.io/credentials" "{}" $pod | fromJson -}}
 {{- range dig "status" "conditions" list $pod -}}
 {{- if and (eq .type "Ready") (eq .status "True") -}}
-{{- if and (not $old) (or $new.refusePlainText ($.Values.auth).enabled) -}}
-{{- fail (printf "tls.members.refusePlainText, auth.enabled: %s has no secret or certificate yet. Upgrade without these values first, and set them when all pods are replaced" $name) -}}
+{{- if and (not $old) (or $new.refusePlainText ($.Values.auth).enabled $.Values.separatePorts) -}}
+{{- fail (printf "separatePorts, tls.members.refusePlainText, auth.enabled: %s has no secret or certificate yet. Upgrade without these values first, and set them when all pods are replaced" $name) -}}
 {{- else if and $old.refusePlainText (not $new) -}}
 {{- fail (printf "tls.members.enabled: %s would refuse members without TLS. First upgrade with TLS and tls.members.refusePlainText: false" $name) -}}
 {{- else if and $old (not $new) -}}

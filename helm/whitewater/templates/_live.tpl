@@ -60,3 +60,15 @@
 {{- int .Values.podDisruptionBudget.maxUnavailable -}}
 {{- end -}}
 {{- end -}}
+
+{{/* Who else owns spec.replicas, if helm has applied the StatefulSet on the server's side, as Helm 4 does. Helm's field manager has the name of its
+     executable, so it is recognised by the annotation that each upgrade writes. */}}
+{{- define "whitewater.otherOwnersOfReplicas" -}}
+{{- $isServerSide := false -}}
+{{- $others := list -}}
+{{- range lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) | dig "metadata" "managedFields" list -}}
+{{- if hasKey (dig "fieldsV1" "f:metadata" "f:annotations" dict .) "f:whitewater.io/scale" }}{{ $isServerSide = or $isServerSide (eq .operation "Apply") -}}
+{{- else if hasKey (dig "fieldsV1" "f:spec" dict .) "f:replicas" }}{{ $others = append $others .manager }}{{ end -}}
+{{- end -}}
+{{- if $isServerSide }}{{ uniq $others | join ", " }}{{ end -}}
+{{- end -}}

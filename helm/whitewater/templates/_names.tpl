@@ -108,12 +108,18 @@ imagePullSecrets:
 {{- end }}
 {{- end -}}
 
-{{/* Host names of the members' client ports, for the Jobs: arguments as for the names. */}}
+{{/* Where the Job and the tests reach the members with the members' credentials: arguments as for the names. The Job runs before the upgrade, so its
+     port is that of the StatefulSet as it is. */}}
 {{- define "whitewater.endpoints" -}}
 {{- $root := index . 0 -}}
+{{- $areSeparate := $root.Values.separatePorts -}}
+{{- if gt (len .) 2 -}}
+{{- $areSeparate = false -}}
+{{- range (index . 2).spec.template.spec.containers }}{{ if has (dict "name" "WHITEWATER_SEPARATE_PORTS" "value" "true") .env }}{{ $areSeparate = true }}{{ end }}{{ end -}}
+{{- end -}}
 {{- $all := list -}}
 {{- range include "whitewater.podNames" . | fromYamlArray -}}
-{{- $all = append $all (printf "%s.%s.%s.svc:2379" . (include "whitewater.headless" $root) $root.Release.Namespace) -}}
+{{- $all = append $all (printf "%s.%s.%s.svc:%d" . (include "whitewater.headless" $root) $root.Release.Namespace (empty $areSeparate | ternary 2379 8090)) -}}
 {{- end -}}
 {{- join "," $all -}}
 {{- end -}}

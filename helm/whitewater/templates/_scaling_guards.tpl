@@ -12,11 +12,21 @@
 {{- fail (printf "replicaCount: revision %s of this release asked for %d members and did not succeed, and none has since. --reuse-values and --reset-then-reuse-values bring back the values before it, so perhaps nobody means %d. To keep the members: --set replicaCount=%d. To remove %d of them: --set scaleIn.despiteFailedRevision=%s" . (int $remembered.replicas) $n $live (sub $live $n) .) -}}
 {{- end -}}
 {{- end -}}
+{{- include "whitewater.conflictGuards" . -}}
 {{- end -}}
 {{- include "whitewater.firstOrdinalGuards" . -}}
 {{- $volumes := int (include "whitewater.membersWithOldVolumes" .) -}}
 {{- if lt $n (add (div $volumes 2) 1 | int) | and $volumes -}}
 {{- fail (printf "replicaCount: volumes of %d members exist, and %d is less than their majority. Install with replicaCount=%d and shrink then. If the cluster had been shrunk before it was uninstalled: --set bootstrap.expect=%d. If nobody needs the data: kubectl -n %s delete pvc -l app.kubernetes.io/instance=%s" $volumes $n $volumes $volumes .Release.Namespace .Release.Name) -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The API server would report the conflict only after the Job has removed the members. A template cannot see --force-conflicts. */}}
+{{- define "whitewater.conflictGuards" -}}
+{{- $others := include "whitewater.otherOwnersOfReplicas" . -}}
+{{- /* `helm template` and `helm diff` say revision 1, and change nothing. */ -}}
+{{- if and $others .Values.scaleIn.enabled (not (has (int .Release.Revision) (list 1 (int .Values.scaleIn.forcedRevision)))) -}}
+{{- fail (printf "replicaCount: %s has set the number of pods, and Helm 4 changes it only by force. No member was removed. Repeat this upgrade with `--force-conflicts --set scaleIn.forcedRevision=%d`. Helm 3 and --server-side=false need only the value" $others (int .Release.Revision)) -}}
 {{- end -}}
 {{- end -}}
 

@@ -35,6 +35,7 @@ spec:
 {{ include "whitewater.certManagerObject" (list $ "Certificate" (print .name "-ca")) }}
 spec:
   isCA: true
+  usages: [digital signature, cert sign, crl sign]
   secretName: {{ .name }}-ca
   commonName: {{ print .name "-ca" | trunc -64 | quote }}
   duration: 87600h0m0s

@@ -14,6 +14,13 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "whitewater.selector" (list . "member") | nindent 14 }}
+        {{- if .Values.separatePorts }}
+        {{- range list "scale-in" "test" }}
+        - podSelector:
+            matchLabels:
+              {{- include "whitewater.selector" (list $ .) | nindent 14 }}
+        {{- end }}
+        {{- end }}
       ports:
         - {port: 8090, protocol: TCP}
         - {port: 2379, protocol: TCP}

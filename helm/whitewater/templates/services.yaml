@@ -11,6 +11,15 @@
 {{- or $all.clients.certificates $all.clients.refusePlainText $all.auth | empty | ternary "http" "tcp" -}}
 {{- end -}}
 
+{{/* (list root type key-of-patches): etcd's port beside service.port. Not on a service that is reached from outside, whose firewall knows one port. */}}
+{{- define "whitewater.etcdPort" -}}
+{{- $root := index . 0 -}}
+{{- $patch := index $root.Values.patches (index . 2) | default dict | dig "spec" dict -}}
+{{- if and (eq (default (index . 1) $patch.type) "ClusterIP") (not $patch.externalIPs) (ne (int $root.Values.service.port) 2379) }}
+    - {name: etcd-client, port: 2379, targetPort: client, protocol: TCP, appProtocol: {{ include "whitewater.clientProtocol" $root }}}
+{{- end }}
+{{- end -}}
+
 {{- define "whitewater.headlessService" -}}
 apiVersion: v1
 kind: Service
@@ -58,6 +67,7 @@ spec:
       {{- with $service.nodePort }}
       nodePort: {{ . }}
       {{- end }}
+    {{- include "whitewater.etcdPort" (list . $service.type "service") }}
 {{- end -}}
 
 {{- define "whitewater.leaderService" -}}
@@ -73,6 +83,7 @@ spec:
     whitewater.io/role: leader
   ports:
     - {name: client, port: {{ .Values.service.port }}, targetPort: client, protocol: TCP, appProtocol: {{ include "whitewater.clientProtocol" . }}}
+    {{- include "whitewater.etcdPort" (list . "ClusterIP" "leaderService") }}
 {{- end -}}
 
 {{/* The service of one member: (list root name-of-pod). */}}
@@ -91,6 +102,7 @@ spec:
     statefulset.kubernetes.io/pod-name: {{ index . 1 }}
   ports:
     - {name: client, port: {{ $service.port }}, targetPort: client, protocol: TCP, appProtocol: {{ include "whitewater.clientProtocol" $root }}}
+    {{- include "whitewater.etcdPort" (list $root $service.perPod.type "podServices") }}
 {{- end -}}
 
 {{ include "whitewater.patched" (list . "headlessService" (include "whitewater.headlessService" .)) }}

@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -79,7 +79,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -102,7 +102,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-secrets
   namespace: kv
 ---
@@ -119,7 +119,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -135,7 +135,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-live
   namespace: kv
 ---
@@ -149,7 +149,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 rules:
@@ -203,7 +203,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-secrets
   namespace: kv
 rules:
@@ -224,7 +224,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 roleRef:
@@ -246,7 +246,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-secrets
   namespace: kv
 roleRef:
@@ -268,7 +268,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -302,7 +302,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -312,6 +312,11 @@ spec:
   - appProtocol: http
     name: client
     port: 8090
+    protocol: TCP
+    targetPort: client
+  - appProtocol: http
+    name: etcd-client
+    port: 2379
     protocol: TCP
     targetPort: client
   selector:
@@ -330,7 +335,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
     whitewater.io/service: leader
   name: ww-whitewater-leader
   namespace: kv
@@ -340,6 +345,11 @@ spec:
   - appProtocol: http
     name: client
     port: 8090
+    protocol: TCP
+    targetPort: client
+  - appProtocol: http
+    name: etcd-client
+    port: 2379
     protocol: TCP
     targetPort: client
   selector:
@@ -361,7 +371,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -585,7 +595,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-secrets-f1458238
   namespace: kv
 spec:
@@ -641,7 +651,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -761,7 +771,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -826,7 +836,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:

@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -63,7 +63,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -86,7 +86,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-secrets
   namespace: kv
 ---
@@ -101,7 +101,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -117,7 +117,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-live
   namespace: kv
 ---
@@ -136,7 +136,7 @@ metadata:
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
     grafana_dashboard: '1'
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-dashboard
   namespace: kv
 ---
@@ -150,7 +150,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-secrets
   namespace: kv
 rules:
@@ -171,7 +171,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-secrets
   namespace: kv
 roleRef:
@@ -193,7 +193,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -227,7 +227,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -237,6 +237,11 @@ spec:
   - appProtocol: http
     name: client
     port: 8090
+    protocol: TCP
+    targetPort: client
+  - appProtocol: http
+    name: etcd-client
+    port: 2379
     protocol: TCP
     targetPort: client
   selector:
@@ -257,7 +262,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -463,7 +468,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-secrets-f1458238
   namespace: kv
 spec:
@@ -515,7 +520,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
     release: prometheus
   name: ww-whitewater
   namespace: kv
@@ -930,7 +935,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
     release: prometheus
   name: ww-whitewater
   namespace: kv
@@ -964,7 +969,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -1084,7 +1089,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -1149,7 +1154,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:

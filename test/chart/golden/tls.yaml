@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -34,6 +34,16 @@ spec:
     - podSelector:
         matchLabels:
           app.kubernetes.io/component: member
+          app.kubernetes.io/instance: ww
+          app.kubernetes.io/name: whitewater
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: scale-in
+          app.kubernetes.io/instance: ww
+          app.kubernetes.io/name: whitewater
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: test
           app.kubernetes.io/instance: ww
           app.kubernetes.io/name: whitewater
     ports:
@@ -78,7 +88,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -101,7 +111,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-secrets
   namespace: kv
 ---
@@ -116,7 +126,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -132,7 +142,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-live
   namespace: kv
 ---
@@ -146,7 +156,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-secrets
   namespace: kv
 rules:
@@ -167,7 +177,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-secrets
   namespace: kv
 roleRef:
@@ -189,7 +199,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -228,7 +238,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -238,6 +248,11 @@ spec:
   - appProtocol: tcp
     name: client
     port: 8090
+    protocol: TCP
+    targetPort: client
+  - appProtocol: tcp
+    name: etcd-client
+    port: 2379
     protocol: TCP
     targetPort: client
   selector:
@@ -258,7 +273,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -334,7 +349,7 @@ spec:
         - name: WHITEWATER_LISTEN_CLIENT
           value: :2379
         - name: WHITEWATER_ENDPOINTS
-          value: 127.0.0.1:2379
+          value: $(POD_IP)
         - name: WHITEWATER_DRAIN_DELAY_MS
           value: '3000'
         - name: WHITEWATER_REJOIN_REMOVED
@@ -367,6 +382,10 @@ spec:
           value: 'true'
         - name: WHITEWATER_ROOT_PASSWORD_FILE
           value: /etc/whitewater-credentials/root/password
+        - name: WHITEWATER_SEPARATE_PORTS
+          value: 'true'
+        - name: WHITEWATER_TRUST_LOOPBACK
+          value: 'false'
         - name: WHITEWATER_TRUSTED_CA_FILE
           value: /etc/whitewater-credentials/applications/ca.crt
         - name: WHITEWATER_CLIENT_CERT_AUTH
@@ -552,7 +571,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-secrets-724b3766
   namespace: kv
 spec:
@@ -621,7 +640,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-members-issued-a
   namespace: kv
 spec:
@@ -658,7 +677,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-members-issued-a-ca
   namespace: kv
 spec:
@@ -673,6 +692,10 @@ spec:
     rotationPolicy: Never
     size: 256
   secretName: ww-whitewater-members-issued-a-ca
+  usages:
+  - digital signature
+  - cert sign
+  - crl sign
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
@@ -684,7 +707,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-clients-issued-b
   namespace: kv
 spec:
@@ -729,7 +752,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-members-issued-a-self-signed
   namespace: kv
 spec:
@@ -745,7 +768,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-members-issued-a-ca
   namespace: kv
 spec:
@@ -762,7 +785,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -794,7 +817,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -805,7 +828,7 @@ spec:
     - helm-test/ww/1
     env:
     - name: WHITEWATER_ENDPOINTS
-      value: ww-whitewater.kv.svc:8090
+      value: ww-whitewater-0.ww-whitewater-headless.kv.svc:8090,ww-whitewater-1.ww-whitewater-headless.kv.svc:8090,ww-whitewater-2.ww-whitewater-headless.kv.svc:8090
     - name: WHITEWATER_PEER_CERT_ALLOWED_HOSTNAME
       value: ww-whitewater-headless.kv.svc.cluster.local
     - name: WHITEWATER_PEER_CERT_FILE
@@ -842,7 +865,7 @@ spec:
     - written by helm test of revision 1
     env:
     - name: WHITEWATER_ENDPOINTS
-      value: ww-whitewater.kv.svc:8090
+      value: ww-whitewater-0.ww-whitewater-headless.kv.svc:8090,ww-whitewater-1.ww-whitewater-headless.kv.svc:8090,ww-whitewater-2.ww-whitewater-headless.kv.svc:8090
     - name: WHITEWATER_PEER_CERT_ALLOWED_HOSTNAME
       value: ww-whitewater-headless.kv.svc.cluster.local
     - name: WHITEWATER_PEER_CERT_FILE
@@ -878,7 +901,7 @@ spec:
     - written by helm test of revision 1
     env:
     - name: WHITEWATER_ENDPOINTS
-      value: ww-whitewater.kv.svc:8090
+      value: ww-whitewater-0.ww-whitewater-headless.kv.svc:8090,ww-whitewater-1.ww-whitewater-headless.kv.svc:8090,ww-whitewater-2.ww-whitewater-headless.kv.svc:8090
     - name: WHITEWATER_PEER_CERT_ALLOWED_HOSTNAME
       value: ww-whitewater-headless.kv.svc.cluster.local
     - name: WHITEWATER_PEER_CERT_FILE
@@ -958,7 +981,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -970,7 +993,7 @@ spec:
     - --timeout=30s
     env:
     - name: WHITEWATER_ENDPOINTS
-      value: ww-whitewater-0.ww-whitewater-headless.kv.svc:2379,ww-whitewater-1.ww-whitewater-headless.kv.svc:2379,ww-whitewater-2.ww-whitewater-headless.kv.svc:2379
+      value: ww-whitewater-0.ww-whitewater-headless.kv.svc:8090,ww-whitewater-1.ww-whitewater-headless.kv.svc:8090,ww-whitewater-2.ww-whitewater-headless.kv.svc:8090
     - name: WHITEWATER_PEER_CERT_ALLOWED_HOSTNAME
       value: ww-whitewater-headless.kv.svc.cluster.local
     - name: WHITEWATER_PEER_CERT_FILE
@@ -1051,7 +1074,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.2.0
+    helm.sh/chart: whitewater-0.3.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:

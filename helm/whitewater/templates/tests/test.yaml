@@ -55,6 +55,8 @@ spec:
 {{- $service := printf "%s.%s.svc:%d" (include "whitewater.fullname" .) .Release.Namespace (int .Values.service.port) -}}
 {{- $through := list (dict "name" "WHITEWATER_ENDPOINTS" "value" $service) -}}
 {{- $members := list (dict "name" "WHITEWATER_ENDPOINTS" "value" (include "whitewater.endpoints" (list . .Values.replicaCount))) -}}
+{{- /* The service leads to the clients' port, for which these pods then have no credential. */ -}}
+{{- if .Values.separatePorts }}{{ $through = $members }}{{ end -}}
 {{- $key := printf "helm-test/%s/%d" .Release.Name (int .Release.Revision) -}}
 {{- $value := printf "written by helm test of revision %d" (int .Release.Revision) -}}
 {{- $write := include "whitewater.testContainer" (list . "write" (list "put" $key $value) $through) -}}
