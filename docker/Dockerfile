@@ -1,6 +1,7 @@
 # The images of a member. `./dev image` builds them; by hand, from the repository's root, with BuildKit or with the classic builder:
 #   docker build -f docker/Dockerfile -t whitewater:1 .
 #   docker build -f docker/Dockerfile -t whitewater:1-minimal --target minimal .
+#   docker build -f docker/Dockerfile -t whitewater:1-etcd --target etcd .
 # The base image is a Debian 12 or 13; nothing of it stays in the result but the libraries that the executables load.
 ARG BASE_IMAGE=debian:bookworm-slim
 
@@ -17,26 +18,16 @@ FROM tools AS build
 ARG PREBUILT=
 COPY . .
 RUN if [ -n "$PREBUILT" ]; then mv collected /collected; else \
-      cmake --preset release -DWHITEWATER_TESTS=OFF -DWHITEWATER_BENCH=OFF && ./dev build release whitewater whitewater-epoll && \
-      docker/collect_root build/release/bin /collected; fi
+      cmake --preset release -DWHITEWATER_TESTS=OFF -DWHITEWATER_BENCH=OFF && ./dev build release whitewater whitewater-epoll etcd && \
+      docker/collect_root build/release/bin /collected build/release/compat/etcd; fi
 
-# No shell, no tool: the executables, their libraries, CA certificates and a user.
-FROM scratch AS minimal
+# The executables, their libraries, CA certificates and a user.
+FROM scratch AS common
 COPY --from=build /collected/root /
-# Group 0 may write the data folder: OpenShift starts containers as a user of its own choice in that group.
-COPY --from=build --chown=10001:0 /collected/data /var/lib
-# Peers and clients meet on POD_IP:8090. Clients inside the pod (kubectl exec POD -- whitewater members) take 2379 of every address.
 ENV PATH=/usr/bin:/bin \
-    WHITEWATER_DATA_DIR=/var/lib/whitewater \
-    WHITEWATER_LISTEN_CLIENT=:2379 \
     WHITEWATER_ENDPOINTS=127.0.0.1:2379 \
     SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt
-EXPOSE 8090 2379
 STOPSIGNAL SIGTERM
-USER 10001:10001
-WORKDIR /var/lib/whitewater
-ENTRYPOINT ["whitewater"]
-CMD ["serve"]
 ARG VERSION=unknown
 ARG REVISION=unknown
 ARG SOURCE=unknown
@@ -46,6 +37,27 @@ LABEL org.opencontainers.image.title="whitewater" \
       org.opencontainers.image.version=$VERSION \
       org.opencontainers.image.revision=$REVISION \
       org.opencontainers.image.source=$SOURCE
+
+# In the place of etcd's image. It runs as root, because only root may read kubeadm's keys and write its data folder.
+# It sets no option of the server: etcd's flags alone decide which ports are open.
+FROM common AS etcd
+COPY --from=build /collected/busybox /bin
+COPY --from=build /collected/etcd /
+EXPOSE 2379 2380
+CMD ["etcd"]
+
+# No shell, no tool.
+FROM common AS minimal
+# Group 0 may write the data folder: OpenShift starts containers as a user of its own choice in that group.
+COPY --from=build --chown=10001:0 /collected/data /var/lib
+# Peers and clients meet on POD_IP:8090. Clients inside the pod (kubectl exec POD -- whitewater members) take 2379 of every address.
+ENV WHITEWATER_DATA_DIR=/var/lib/whitewater \
+    WHITEWATER_LISTEN_CLIENT=:2379
+EXPOSE 8090 2379
+USER 10001:10001
+WORKDIR /var/lib/whitewater
+ENTRYPOINT ["whitewater"]
+CMD ["serve"]
 
 # With a busybox, so that a pod can be looked into: kubectl exec POD -- nslookup, cat, sh.
 FROM minimal AS default

@@ -3,7 +3,7 @@
 
 usage: test/image/run.py [--tag whitewater:1] [TEST]...
 
-Needs Docker and both images (./dev image). Containers, volumes and networks that it makes are removed."""
+Needs Docker and the images (./dev image). Containers, volumes and networks that it makes are removed."""
 import argparse
 import io
 import json
@@ -167,12 +167,42 @@ class Images(unittest.TestCase):
             docker("network", "rm", name, code=None)
 
 
+class EtcdContainer(Container):
+    """As kubeadm starts it: the command replaces the entry point, and the data folder is root's."""
+
+    def __init__(self, program, *flags):
+        image = f"{images['default']}-etcd"
+        super().__init__(image)
+        self.command = ["run", "--detach", "--name", self.name, "--network=none", "--volume=/var/lib/etcd", "--entrypoint", program, image,
+                        "--data-dir=/var/lib/etcd", *flags]
+
+
+class EtcdImage(unittest.TestCase):
+    def test_etcd_serves_etcdctl_and_keeps_its_data(self):
+        for folder in ("", "/usr/local/bin/"):
+            with self.subTest(folder), EtcdContainer(f"{folder}etcd", "--name=first") as member:
+                member.wait_ready()
+                self.assertEqual("0\n", member.execute("id", "-u"))
+                self.assertIn("started, first, ", member.execute(f"{folder}etcdctl", "member", "list"))
+                member.execute("etcdctl", "put", "k", "v")
+                docker("restart", member.name)
+                member.wait_ready()
+                self.assertEqual("k\nv\n", member.execute("sh", "-c", "ETCDCTL_API=3 etcdctl get k"))
+
+    def test_only_the_addresses_of_the_flags_are_open(self):
+        with EtcdContainer("etcd", "--listen-client-urls=http://127.0.0.1:2379", "--advertise-client-urls=http://127.0.0.1:2379",
+                           "--listen-peer-urls=http://127.0.0.1:2380") as member:
+            member.wait_ready()
+            addresses = {line.split()[3] for line in member.execute("netstat", "-ltn").splitlines() if "LISTEN" in line}
+            self.assertEqual({"127.0.0.1:2379", "127.0.0.1:2380"}, addresses)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--tag", default="whitewater:1")
     arguments, rest = parser.parse_known_args()
     images.update(minimal=f"{arguments.tag}-minimal", default=arguments.tag)
-    for image in images.values():
+    for image in (*images.values(), f"{arguments.tag}-etcd"):
         if docker("image", "inspect", image, code=None).returncode != 0:
             sys.exit(f"there is no image {image}: ./dev image builds it")
     unittest.main(argv=[sys.argv[0], "--verbose", *rest])

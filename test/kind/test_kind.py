@@ -8,6 +8,7 @@ import unittest
 sys.dont_write_bytecode = True
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE / "load"), str(HERE.parent / "integration"), str(HERE.parents[1] / "tools/kind")]
+import apiserver_load  # noqa: E402
 import guide  # noqa: E402
 import images  # noqa: E402
 import options  # noqa: E402
@@ -123,6 +124,18 @@ class Samples(unittest.TestCase):
     def test_two_clusters_are_shown(self):
         sample = {"pods": 2, "silent": [], "clusters": ["1", "2"], "outside": 1, "voters": ["whitewater-0"], "learners": [], "voting": 0, "leader": ""}
         self.assertEqual(short(sample), "2 pods, voters 0 (0 of them answer), no leader, 1 in no cluster, CLUSTERS ['1', '2']")
+
+
+class AcknowledgedWrites(unittest.TestCase):
+    def test_a_lost_or_changed_write_fails_and_an_unanswered_one_does_not(self):
+        def stored(name, revision, value):
+            return {"metadata": {"name": name, "resourceVersion": revision}, "data": {"value": value}}
+        written = stored("a", "7", "x")
+        acknowledged = {"a": apiserver_load.fingerprint(written["metadata"], "x")}
+        apiserver_load.check_stored(acknowledged, [written, stored("b", "8", "y")])
+        for objects in ([], [stored("a", "7", "y")], [stored("a", "8", "x")], [written, stored("b", "7", "y")]):
+            with self.subTest(objects), self.assertRaises(Failure):
+                apiserver_load.check_stored(acknowledged, objects)
 
 
 if __name__ == "__main__":

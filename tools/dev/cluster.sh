@@ -243,10 +243,10 @@ cluster_up() {
 }
 
 build_executables() {
-  if [ -f build/release/build.ninja ] && ninja -C build/release -n whitewater whitewater-epoll 2>/dev/null | grep -q 'no work to do'; then
+  if [ -f build/release/build.ninja ] && ninja -C build/release -n whitewater whitewater-epoll etcd 2>/dev/null | grep -q 'no work to do'; then
     return 0
   fi
-  build_targets release whitewater whitewater-epoll
+  build_targets release whitewater whitewater-epoll etcd
 }
 
 cluster_status() {

@@ -4,15 +4,17 @@
 : "${log_dir:?this file is sourced by ./dev}"
 
 image_name=whitewater:1 # the name in the manifests of the Kubernetes guide
-minimal_mb_max=45
-default_mb_max=47
+# kubeadm 1.34.3 asks for this name with `imageRepository: localhost/whitewater`. A node that lacks it pulls no stranger's image.
+kubeadm_image_name=localhost/whitewater/etcd:3.6.5-0
+declare -A image_mb_max=([minimal]=45 [default]=47 [etcd]=65)
 
-image_usage="image: builds $image_name (with a busybox to look around with) and $image_name-minimal (without a shell)
+image_usage="image: builds $image_name (with a busybox to look around with), $image_name-minimal (without a shell)
+  and $image_name-etcd (in the place of etcd's image; for kubeadm also named $kubeadm_image_name)
   --from-build DIR    takes the executables of a build folder (build/release) instead of compiling in the image
   --base IMAGE        another Debian 12 or 13 to compile in (debian:bookworm-slim)
-  --tag NAME          another name ($image_name); the minimal image is NAME-minimal
-  --target TARGET     only one of them: default or minimal
-  --check             builds nothing and tries the two images in containers (test/image)"
+  --tag NAME          another name ($image_name); the others are NAME-minimal and NAME-etcd
+  --target TARGET     only one of them: default, minimal or etcd
+  --check             builds nothing and tries the images in containers (test/image)"
 
 require_docker() {
   command -v docker >/dev/null || die "docker is missing. On Debian: apt-get install docker.io; elsewhere: https://docs.docker.com/engine/install/"
@@ -48,21 +50,22 @@ image_arguments() {
   echo "--build-arg=SOURCE=$(source_url)"
 }
 
-# make_context BUILD FOLDER: what the build in the image would have made, and no sources.
+# make_context BUILD FOLDER TARGET...: what the build in the image would have made, and no sources.
 make_context() {
-  docker/collect_root "$1/bin" "$2/collected"
+  local etcd=""
+  [[ " ${*:3} " != *" etcd "* ]] || etcd=$1/compat/etcd
+  docker/collect_root "$1/bin" "$2/collected" "$etcd"
   cp -r dev tools docker "$2"
 }
 
 tag_of() { # TAG TARGET
-  if [ "$2" = minimal ]; then echo "$1-minimal"; else echo "$1"; fi
+  if [ "$2" = default ]; then echo "$1"; else echo "$1-$2"; fi
 }
 
 # The bar holds by failing: an image grows one library at a time.
 check_image_size() { # TAG TARGET
-  local tag max mb
+  local tag max=${image_mb_max[$2]} mb
   tag=$(tag_of "$1" "$2")
-  if [ "$2" = minimal ]; then max=$minimal_mb_max; else max=$default_mb_max; fi
   docker image inspect "$tag" >/dev/null 2>&1 || die "there is no image $tag: ./dev image builds it"
   mb=$(docker image inspect --format '{{.Size}}' "$tag" | awk '{printf "%.1f", $1 / 1000000}')
   say "$tag: $mb MB of at most $max"
@@ -77,6 +80,7 @@ build_image() { # TAG TARGET BUILD BASE
   started=$(now_ms)
   mapfile -t arguments < <(image_arguments)
   [ -z "$4" ] || arguments+=(--build-arg "BASE_IMAGE=$4")
+  [ "$tag" != "$image_name-etcd" ] || arguments+=(--tag "$kubeadm_image_name")
   if [ -n "$build" ]; then
     step "Image $tag from the executables of $build"
     context=$image_context
@@ -91,7 +95,7 @@ build_image() { # TAG TARGET BUILD BASE
 
 image_command() {
   local build="" base="" tag=$image_name check=0 target
-  local -a targets=(minimal default)
+  local -a targets=(minimal default etcd)
   while [ $# -gt 0 ]; do
     case "$1" in
       --check) check=1 ;;
@@ -110,19 +114,23 @@ $image_usage" ;;
     esac
     shift
   done
-  case "${targets[*]}" in minimal | default | "minimal default") ;; *) die "no target \"${targets[*]}\"
+  case "${targets[*]}" in minimal | default | etcd | "minimal default etcd") ;; *) die "no target \"${targets[*]}\"
 $image_usage" ;; esac
   require_docker
   if [ "$check" = 1 ]; then
-    [ ${#targets[@]} = 2 ] || die "image: --check tries both images; leave --target out"
+    [ ${#targets[@]} -gt 1 ] || die "image: --check tries all images; leave --target out"
     for target in "${targets[@]}"; do check_image_size "$tag" "$target"; done
     python3 test/image/run.py --tag "$tag"
     return
   fi
   if [ -n "$build" ]; then
+    if [ ${#targets[@]} -gt 1 ] && [ ! -x "$build/compat/etcd" ]; then
+      say "$tag-etcd is left out, because $build/compat/etcd is missing: ./dev build release etcd"
+      targets=(minimal default)
+    fi
     image_context=$(mktemp -d)
     trap 'rm -rf "$image_context"' EXIT
-    make_context "$build" "$image_context"
+    make_context "$build" "$image_context" "${targets[@]}"
   fi
   for target in "${targets[@]}"; do build_image "$tag" "$target" "$build" "$base"; done
 }
