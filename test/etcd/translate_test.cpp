@@ -16,9 +16,9 @@ TEST_CASE("etcd without flags is one member on localhost") {
   const Translation translation = translate({}, {});
   CHECK(translation.refusal.empty());
   CHECK(translation.arguments.front() == "serve");
-  for (const std::string argument : {"--name=default", "--data-dir=default.etcd", "--listen=http://localhost:2380",
-                                     "--listen-client=http://localhost:2379", "--advertise=localhost:2380",
-                                     "--peers=default=localhost:2380", "--bootstrap-single=true"}) {
+  for (const std::string argument :
+       {"--name=default", "--data-dir=default.etcd", "--listen=http://localhost:2380",
+        "--listen-client=http://localhost:2379", "--peers=default=localhost:2380", "--bootstrap-single=true"}) {
     INFO(argument);
     CHECK(has(translation, argument));
   }

@@ -146,9 +146,11 @@ def scenario_certificates_as_kubeadm_makes_them(context):
         wait_for("the newest member leads", lambda: etcdctl("move-leader", newest).returncode == 0, 20, interval=0.2)
         processes[2] = start(2)
         doctor = [context.binary, "doctor", f"--endpoints={HOSTS[2]}:2379", *client]
-        report = wait_for("doctor finds no problem", lambda: (done := run(context, *doctor, text=True)).returncode == 0 and done.stdout, 20, interval=0.2)
+        report = wait_for("doctor finds no problem",
+                          lambda: (done := run(context, *doctor, text=True)).returncode == 0 and done.stdout, 20, interval=0.2)
         (context.folder / "doctor.txt").write_text(report)
-        for line in (":2379: clients by TLS with a certificate\n", ":2380: members by TLS\n", ":2381: probes and /metrics in plain text\n", "share an authority"):
+        for line in (":2379: clients by TLS with a certificate\n", ":2380: members by TLS\n",
+                     ":2381: probes and /metrics in plain text\n", "share an authority"):
             check(line in report, f"doctor lacks {line}: {report}")
         wait_for("all rows", lambda: run(context, context.binary, "members", *doctor[2:]).stdout.count(b"follower") == 3, 20, interval=0.2)
 
@@ -173,7 +175,8 @@ def scenario_strict_options(context):
             check(Client(member.address, port).get("/metrics").status == 200, f"/metrics at {port}")
             check(Client(member.address, port).call("/v3/kv/put", json.loads(PUT)).status == refusal, f"plain text at {port}")
             put = [context.binary, "put", "a", "b", f"--endpoints={member.address}:{port}"]
-            for own_port, flags in ((RAFT_PORT, ["--peer-secret-file", secret[SECRET]]), (2379, ["--cacert", authority.file, "--cert", certificate, "--key", key])):
+            for own_port, flags in ((RAFT_PORT, ["--peer-secret-file", secret[SECRET]]),
+                                    (2379, ["--cacert", authority.file, "--cert", certificate, "--key", key])):
                 check((run(context, *put, *flags).returncode == 0) == (port == own_port), f"{flags[0]} at {port}")
         wait_for("all rows", lambda: "unreachable" not in command(context, member, "members", environment=secret), 20)
         for one in (member, trusting):
