@@ -89,7 +89,7 @@ TEST_CASE("the log and doctor say whether etcd's port is open, and why not") {
   net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     base::NullLogSink sink;
     const auto place = boost::asio::ip::make_address("127.8.99.1");
-    const std::vector<net::ListenAddress> addresses{{{place, 0}}, {{place, 2379}, false, true}};
+    const std::vector<net::ListenAddress> addresses{{{place, 0}}, {{place, 2379}, {}, true}};
     const net::Listener first(executor, addresses, {}, sink);
     CHECK(server::report_listener(first, sink).open_at == "127.8.99.1:2379");
     const net::Listener second(executor, addresses, {}, sink);
