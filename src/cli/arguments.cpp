@@ -8,6 +8,7 @@
 #include "cli/common_flags.hpp"
 #include "cli/data_flags.hpp"
 #include "cli/etcdctl_arguments.hpp"
+#include "options/command_line.hpp"
 #include "options/value.hpp"
 
 namespace whitewater::cli {
@@ -200,8 +201,7 @@ std::variant<CliCommand, CliText> parse_cli(const std::vector<std::string>& argu
   CLI::App* chosen = nullptr;
   const auto chosen_verb = [&] { return app.get_subcommands().empty() ? nullptr : app.get_subcommands().front(); };
   try {
-    std::vector<std::string> reversed(arguments.rbegin(), arguments.rend());  // CLI11 takes them from the back
-    app.parse(reversed);
+    options::parse_command_line(app, arguments);
     chosen = chosen_verb();
   } catch (const CLI::CallForHelp&) {
     return CliText{false, chosen_verb() != nullptr ? chosen_verb()->help("whitewater") : cli_help()};

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cli/common_flags.hpp"
+#include "options/command_line.hpp"
 #include "options/value.hpp"
 
 namespace whitewater::cli {
@@ -151,7 +152,7 @@ std::variant<CliCommand, std::string> parse_data_words(const std::vector<std::st
     return "a request is put, get or del";
   }
   try {
-    app.parse(std::vector<std::string>(words.rbegin(), words.rend() - 1));  // CLI11 takes them from the back
+    options::parse_command_line(app, std::span(words).subspan(1));
   } catch (const CLI::ParseError& problem) {
     return std::string(problem.what());
   }

@@ -8,6 +8,7 @@
 
 #include "cli/auth_text.hpp"
 #include "cli/common_flags.hpp"
+#include "options/command_line.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -308,7 +309,7 @@ std::optional<Wrong> read_etcdctl_values(const EtcdctlValues& values, const Envi
 }
 
 // `line`: the arguments without the command's name, up to "--". `tail`: those behind it; nullopt without "--".
-std::variant<CliCommand, CliText> parse_etcdctl_line(const EtcdctlVerb& verb, std::vector<std::string> line,
+std::variant<CliCommand, CliText> parse_etcdctl_line(const EtcdctlVerb& verb, const std::vector<std::string>& line,
                                                      const std::optional<std::vector<std::string>>& tail,
                                                      const Environment& environment) {
   const std::string name = full_name(verb);
@@ -328,8 +329,7 @@ std::variant<CliCommand, CliText> parse_etcdctl_line(const EtcdctlVerb& verb, st
   add_own_flags(app, values, command);
   app.allow_extras();
   try {
-    std::reverse(line.begin(), line.end());  // CLI11 takes them from the back
-    app.parse(std::move(line));
+    options::parse_command_line(app, line);
   } catch (const CLI::CallForHelp&) {
     return CliText{false, help_with_arguments(verb, app.help())};
   } catch (const CLI::ParseError& problem) {

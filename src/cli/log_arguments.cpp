@@ -1,4 +1,5 @@
 #include "cli/log_arguments.hpp"
+#include "options/command_line.hpp"
 
 #include <CLI/CLI.hpp>
 
@@ -46,7 +47,7 @@ std::variant<LogDumpCommand, CliText> parse_log_command(const std::vector<std::s
   if (verb == "--help" || verb == "-h") return CliText{false, app.help()};
   if (verb != "dump") return wrong_log_command("log has one command: dump");
   try {
-    app.parse(std::vector(arguments.rbegin(), arguments.rend() - 1));  // CLI11 takes them from the back
+    options::parse_command_line(app, std::span(arguments).subspan(1));
   } catch (const CLI::CallForHelp&) {
     return CliText{false, app.help()};
   } catch (const CLI::ParseError& problem) {

@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/common_flags.hpp"
+#include "options/command_line.hpp"
 
 namespace whitewater::cli {
 
@@ -19,7 +20,7 @@ std::variant<SecretOrder, CliText> parse_secret_order(const std::vector<std::str
       ->type_name("HOST")
       ->allow_extra_args(false);
   try {
-    app.parse(std::vector(arguments.rbegin(), arguments.rend()));  // CLI11 takes them from the back
+    options::parse_command_line(app, arguments);
   } catch (const CLI::CallForHelp&) {
     return CliText{false, app.help()};
   } catch (const CLI::ParseError& problem) {

@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "options/check.hpp"
 #include "options/choices.hpp"
+#include "options/command_line.hpp"
 #include "options/options.hpp"
 #include "options/value.hpp"
 
@@ -124,9 +125,7 @@ FlagTexts parse_flags(const OptionInputs& inputs, LoadedOptions& loaded) {
     }
   }
   try {
-    std::vector<std::string> reversed(inputs.arguments.rbegin(),
-                                      inputs.arguments.rend());  // CLI11 takes them from the back
-    app.parse(reversed);
+    parse_command_line(app, inputs.arguments);
   } catch (const CLI::ParseError& problem) {
     loaded.errors.emplace_back(problem.what());
     return flags;

@@ -30,6 +30,13 @@ std::vector<HostPort> addresses_of(const CliCommand& command) {
 
 }  // namespace
 
+TEST_CASE("no flag of a command swallows the next one") {
+  CHECK(command_of({"get", "a", "--user=", "--prefix"}).prefix);
+  CHECK(command_of({"put", "--", "--user=", "--prefix"}).key == "--user=");
+  CHECK(text_of({"get", "a", "--limit", "--prefix"}).text.find("--limit: needs a value") != std::string::npos);
+  CHECK(text_of({"watch", "a", "--user", "--prefix"}).text.find("--user: needs a value") != std::string::npos);
+}
+
 TEST_CASE("each command is taken apart") {
   auto command = command_of({"put", "greeting", "hello"});
   CHECK(command.verb == CliVerb::put);

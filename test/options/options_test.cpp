@@ -4,6 +4,7 @@
 #include "catch.hpp"
 #include "options/config.hpp"
 #include "options/options_env.hpp"
+#include "options/value.hpp"
 
 using namespace whitewater::options;
 using whitewater::options::test::mentions;
@@ -103,6 +104,25 @@ TEST_CASE("an unknown flag is an error that names the nearest one") {
 
   setting.arguments = {"stray"};
   CHECK(mentions(setting.load().errors, "\"stray\": unexpected argument"));
+}
+
+TEST_CASE("no flag swallows the next one") {
+  Setting setting;
+  setting.environment["WHITEWATER_ZONE"] = "a";
+  setting.arguments = {"--zone=", "--node-name=n", "--listen-metrics=", "--max-txn-ops=5"};
+  const auto loaded = setting.load();
+  CHECK(loaded.errors.empty());
+  CHECK(loaded.options.zone.empty());
+  CHECK(loaded.options.listen_metrics.empty());
+  CHECK(loaded.options.node_name == "n");
+  CHECK(loaded.options.max_txn_ops == 5);
+  setting.arguments = {"--zone", "--node-name=n"};
+  CHECK(mentions(setting.load().errors, "--zone: needs a value"));
+  setting.arguments = {"--refuse-plain-text=", "--node-name=n"};
+  CHECK(mentions(setting.load().errors, "--refuse-plain-text: write true or false"));
+  setting.arguments = {"--zone=--a", "--node-name", "b="};
+  CHECK(setting.load().options.zone == "--a");
+  CHECK(setting.load().options.node_name == "b=");
 }
 
 TEST_CASE("a flag without its value, or given twice, is an error") {
