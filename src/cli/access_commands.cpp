@@ -39,7 +39,9 @@ std::optional<std::string> read_new_password(CliCommand& command) {
     if (typed != ask_hidden("The same again: ")) return "the two passwords differ";
     request.password = *typed;
   } else {
-    request.password = options::password_in(read_standard_input().value_or(""));
+    const auto password = options::password_in(read_standard_input().value_or(""));
+    if (!password) return "standard input: " + std::string(options::one_line_rule);
+    request.password = *password;
   }
   if (request.password.empty()) return "the password is empty";
   return std::nullopt;

@@ -28,7 +28,7 @@ std::optional<std::string> read_password(CliCommand& command) {
   if (!login || login->password) return std::nullopt;
   options::SecretReader reader;
   login->password =
-      login->password_file.empty() ? ask_hidden("Password: ") : options::password_in(reader.read(login->password_file));
+      login->password_file.empty() ? ask_hidden("Password: ") : reader.read_password(login->password_file);
   if (!reader.problem().empty()) return "--password-file: " + reader.problem();
   if (!login->password)
     return "--user needs a password, and there is no terminal to ask: --password-file or WHITEWATER_PASSWORD";

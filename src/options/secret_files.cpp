@@ -1,5 +1,7 @@
 #include "options/secret_files.hpp"
 
+#include "base/json_text.hpp"
+#include "base/text.hpp"
 #include "discovery/small_file.hpp"
 
 namespace whitewater::options {
@@ -24,11 +26,17 @@ net::TlsTexts SecretReader::read(const TlsFiles& files) {
           read(files.dial_key)};
 }
 
-std::string password_in(std::string text) {
-  constexpr std::string_view mark = "\xef\xbb\xbf";
-  if (text.starts_with(mark)) text.erase(0, mark.size());
-  text.erase(text.find_last_not_of("\r\n") + 1);
-  return text;
+std::string SecretReader::read_password(const std::string& path) {
+  const auto password = password_in(read(path));
+  if (problem_.empty() && !password) problem_ = path + ": " + std::string(one_line_rule);
+  return password.value_or("");
+}
+
+std::optional<std::string> password_in(std::string_view text) {
+  const std::string lines = base::to_utf8(text);
+  const std::size_t end = std::min(lines.find_first_of("\r\n"), lines.size());
+  if (!base::trimmed(std::string_view(lines).substr(end)).empty()) return std::nullopt;
+  return lines.substr(0, end);
 }
 
 }  // namespace whitewater::options

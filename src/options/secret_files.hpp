@@ -2,7 +2,9 @@
 // them, blocking; does not judge what they hold.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "net/tls_context.hpp"
@@ -21,14 +23,17 @@ struct TlsFiles {
   [[nodiscard]] bool empty() const { return certificates.empty() && secrets.empty(); }
 };
 
-// The text of a file without a byte order mark and the end of its line.
-[[nodiscard]] std::string password_in(std::string text);
+// The password in a file or on standard input: its one line, blanks included, in any encoding that editors save. Blank
+// lines may follow. Nothing if there is more.
+[[nodiscard]] std::optional<std::string> password_in(std::string_view text);
+inline constexpr std::string_view one_line_rule = "it has more than one line; put the password alone into the first";
 
 class SecretReader {
  public:
   // Each returns nothing for an empty path. An empty file is a problem: it must not switch a check off.
   [[nodiscard]] std::string read(const std::string& path);
   [[nodiscard]] net::TlsTexts read(const TlsFiles& files);
+  [[nodiscard]] std::string read_password(const std::string& path);
   // Of the first file that could not be read; empty: none.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 

@@ -38,7 +38,7 @@ service::GuardOptions guard_options(const options::Options& options) {
 std::string read_root_password(const options::Options& options) {
   if (options.root_password_file.empty()) return {};
   options::SecretReader reader;
-  std::string password = options::password_in(reader.read(options.root_password_file));
+  std::string password = reader.read_password(options.root_password_file);
   if (!password.empty() && auth::is_usable_password(password)) return password;
   const std::string problem =
       reader.problem().empty() ? "a password has 1 to 72 bytes, and no zero byte" : reader.problem();
