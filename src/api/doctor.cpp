@@ -116,6 +116,7 @@ void explain_lost_majority(const DoctorInput& in, Finding& finding) {
       "volumes of a majority are gone for good: read all keys from this member (`whitewater get --prefix \"\" "
       "--serializable --output json`) and write them into a new cluster; the runbook WhitewaterInsufficientMembers has "
       "the commands, for any amount of data";
+  if (!in.health.has_caught_up) finding.next_step += ". This member serves that read only with --serve-before-catch-up";
 }
 
 const CheckRow* row_of(std::string_view check) {

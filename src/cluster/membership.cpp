@@ -59,7 +59,7 @@ net::Awaitable<void> Membership::run() {
     if (!removal_.how().empty()) {
       if (auto observer = std::exchange(removed_, nullptr)) observer(removal_.how());
     }
-    const bool is_in_step = node.configuration().is_learner(node.id()) && member_.fsm().catch_up().has_caught_up();
+    const bool is_in_step = node.configuration().is_learner(node.id()) && member_.has_caught_up();
     if (!is_in_step) in_step_since_.reset();
     if (is_in_step && !in_step_since_) in_step_since_ = net::now();
     knows_own_attributes_ = knows_own_attributes_ || (is_in_step && attributes_.is_settled());
@@ -220,7 +220,7 @@ net::Awaitable<bool> Membership::wait_until_may_leave(base::NodeId leaver, base:
 void Membership::on_applied(const replica::AppliedConfiguration& applied) {
   for (const MembershipEvent& event : history_.on_configuration(applied, std::time(nullptr))) {
     // A new member applies old changes while it catches up: do not log these.
-    if (member_.fsm().catch_up().has_caught_up()) {
+    if (member_.has_caught_up()) {
       sink_.info("membership", event.kind + " " + event.name + ": " + event.reason,
                  {{"member_id", event.id}, {"index", event.index}});
       sink_.info(base::audit_component, "MembersChanged",

@@ -19,7 +19,10 @@ bool is_gone(int connection) {
 }  // namespace
 
 net::Awaitable<void> wait_until_gone(int connection) {
-  while (!is_gone(connection)) co_await net::sleep_for(look_interval);
+  // The first look comes late, so that a short call also answers a client that has closed its own half.
+  do {
+    co_await net::sleep_for(look_interval);
+  } while (connection < 0 || !is_gone(connection));
 }
 
 }  // namespace whitewater::gateway

@@ -9,7 +9,7 @@
 
 namespace whitewater::gateway {
 
-// Returns when the client of this socket has ended its connection.
+// Returns when the client of this socket has ended its connection. Never without a socket: HTTP/2 cancels its calls itself.
 net::Awaitable<void> wait_until_gone(int connection);
 
 // Runs `call`, and cancels it when the client has gone; then this throws operation_aborted.

@@ -219,7 +219,8 @@ net::Awaitable<void> GrpcGateway::serve(net::Http2Stream* stream) {
   metrics_.on_started(rpc);
   api::Status status;
   if (!stream->is_admitted()) {
-    status = api::to_status(api::Error::too_many_requests);
+    status =
+        rpc == service::login_rpc ? service::refuse_waiting_logins() : api::to_status(api::Error::too_many_requests);
   } else if (lacks_wanted_leader(*stream, host_)) {
     status = api::to_status(api::Error::no_leader);
   } else {

@@ -98,16 +98,19 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
 net::Awaitable<std::optional<api::Status>> HttpGateway::admit(const api::Route* route, const net::HttpRequest* request,
                                                               service::Caller* caller) {
   if (std::holds_alternative<api::ClosureRequest>(*route))
-    co_return co_await host_.guard().admit(caller, service::administrator("Peers"));
-  if (host_.replica() == nullptr || !host_.replica()->store().auth().is_enabled()) co_return std::nullopt;
+    co_return co_await host_.guard().admit(caller, service::administrator("Peers", service::Reach::cluster));
+  // The other pages are about this process, and tell why it has not caught up. A member's credential needs no store.
+  const service::ReplicaAccess* replica = host_.replica();
+  const bool is_member = request->origin && request->origin->is_member && caller->token.empty();
+  if (is_member || replica == nullptr || !replica->store().auth().is_enabled()) co_return std::nullopt;
   if (std::holds_alternative<api::DrainRequest>(*route))
     co_return co_await host_.guard().admit(caller, service::administrator("Drain"));
   // Members ask each other for this, and have nothing to prove themselves with before the cluster is closed.
   const bool is_own_row = std::holds_alternative<api::MemberTablePage>(*route) && request->query() == "self=1";
   if (is_own_row && view_.own_row().peer_tls != "closed") co_return std::nullopt;
-  // A login needs a leader, and `doctor` is needed most when there is none.
-  if (host_.replica()->node().leader().is_zero() && view_.is_command_beside(request->connection))
-    co_return std::nullopt;
+  // `doctor` is needed most when no login is possible.
+  const bool takes_logins = replica->has_caught_up() && !replica->node().leader().is_zero();
+  if (!takes_logins && view_.is_command_beside(request->connection)) co_return std::nullopt;
   co_return co_await host_.guard().admit(caller, service::any_user(request->path()));
 }
 

@@ -130,8 +130,12 @@ net::Awaitable<JsonAnswer> JsonCalls::answer(const api::GatewayPath* path, const
       return call(&services_.election, &ElectionService::leader, path->name, body, context);
     case api::Rpc::resign:
       return call(&services_.election, &ElectionService::resign, path->name, body, context);
-    case api::Rpc::auth:
-      return call(&services_.auth, &service::AuthService::call, path->name, body, context);
+    case api::Rpc::auth: {
+      auto answer = call(&services_.auth, &service::AuthService::call, path->name, body, context);
+      // A login may wait long, and one whose client has given up must not delay the others.
+      return path->name == service::login_rpc ? while_connected(request->connection, std::move(answer))
+                                              : std::move(answer);
+    }
     case api::Rpc::lease_keep_alive:
     case api::Rpc::observe:
     case api::Rpc::watch:

@@ -127,6 +127,7 @@ struct Options {
   std::uint64_t proposal_queue_bytes = 0;
   std::uint64_t snapshot_rate_bytes = 0;
   bool lease_reads = false;
+  bool serve_before_catch_up = false;
 
   // The log on disk.
   log::Strategy log_strategy = log::Strategy::automatic;

@@ -237,6 +237,10 @@ std::vector<OptionRow> make_table() {
        "time after which a watch without events is told its revision, if its client wants that, as etcd's "
        "--watch-progress-notify-interval; up to a tenth longer",
        100, 86'400'000, ms},
+      {"serve_before_catch_up", "WHITEWATER_SERVE_BEFORE_CATCH_UP", "Requests", &O::serve_before_catch_up, "false",
+       "to save the keys when the majority is gone for good: serve serializable reads without having heard a leader "
+       "since the start; keys, users and permissions may be old",
+       0, 0, none, live},
       {"max_connections", "WHITEWATER_MAX_CONNECTIONS", "Requests", &O::max_connections, "8192",
        "client connections at once; further ones are refused", 16, 1'000'000, none, live},
 

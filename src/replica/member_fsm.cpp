@@ -100,7 +100,9 @@ void MemberFsm::on_tick(base::Instant now, const LogStatus& log) {
   const kv::Revision compacted = replica_.store().compact_revision();
   if (compacted != std::exchange(seen_compaction_, compacted)) compacted_at_ = now;
   const core::Node& node = replica_.node();
-  if (!node.leader().is_zero()) catch_up_.observe(now, node.known_committed(), replica_.store().applied_index());
+  if (node.leader().is_zero()) return;
+  const core::Index applied = replica_.store().applied_index();
+  catch_up_.observe(now, node.known_committed(), applied, node.log().matches(applied, node.term()));
 }
 
 void MemberFsm::watch_disk(base::Duration write_age) {
@@ -189,7 +191,13 @@ MemberEffects MemberFsm::take_effects(bool is_log_full) {
     return true;
   });
   if (effects.persist) counters_.entries_logged += effects.persist->entries.size();
-  for (const ReadDone& read : effects.reads) counters_.reads_failed += read.outcome ? 0 : 1;
+  for (const ReadDone& read : effects.reads) {
+    if (read.outcome) {
+      catch_up_.on_read_confirmed();
+    } else {
+      ++counters_.reads_failed;
+    }
+  }
   if (replica_.stalls().stalls != std::exchange(told_stalls_, replica_.stalls().stalls)) {
     tell(base::LogLevel::warn, "server",
          "the process did not run for a while: CPU limit, suspended machine or a slow disk",

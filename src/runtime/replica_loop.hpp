@@ -72,6 +72,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   net::Awaitable<bool> move_leadership(base::NodeId target, base::Duration limit) override;
   [[nodiscard]] const core::Node& node() const override { return fsm_.replica().node(); }
   [[nodiscard]] const kv::Store& store() const override { return fsm_.replica().store(); }
+  [[nodiscard]] bool has_caught_up() const override { return fsm_.catch_up().has_caught_up(); }
   [[nodiscard]] bool is_space_used_up() const override {
     return fsm_.is_volume_full() || fsm_.is_quota_used_up() || fsm_.is_index_full();
   }

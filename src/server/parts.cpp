@@ -198,6 +198,7 @@ Parts::Parts(net::Executor io, options::ConfigWatch& watched, About started_as, 
   rng = base::Rng(rng.next() ^ node().value);
   if (!disk.store->auth().was_ever_enabled()) root_password = read_root_password(options);
   guard.set_waits_for_auth(!root_password.empty());
+  guard.set_serves_before_catch_up(options.serve_before_catch_up);
   gate = std::make_unique<MemberGate>(*this);
   make_discovery(*this);
   make_metrics(*this);

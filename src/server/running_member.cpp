@@ -99,7 +99,7 @@ void RunningMember::observe(Parts& parts) {
 }
 
 bool RunningMember::takes_part() const {
-  return replica.fsm().catch_up().has_caught_up() && net::now() - process_started_ > old_news_time;
+  return replica.has_caught_up() && net::now() - process_started_ > old_news_time;
 }
 
 }  // namespace whitewater::server

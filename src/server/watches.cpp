@@ -63,6 +63,7 @@ void take_live_options(Parts& parts, const options::Options& changed) {
   if (changed.bootstrap_expect == 0) options.bootstrap_expect = founders;  // a peers file may have stated it
   parts.bootstrap->on_expect_given(static_cast<std::uint32_t>(changed.bootstrap_expect), changed.bootstrap_single);
   parts.kv.set_max_txn_ops(options.max_txn_ops);
+  parts.guard.set_serves_before_catch_up(options.serve_before_catch_up);
   parts.listener->set_client_connections_max(options.max_connections);
   if (!parts.member) return;
   parts.member->replica.set_pending_max(options.proposal_queue_requests, options.proposal_queue_bytes);

@@ -79,28 +79,35 @@ boost::system::result<api::AuthResponse, api::Error> look_up(const kv::AuthTable
 
 }  // namespace
 
+api::Status refuse_waiting_logins() {
+  return {api::GrpcCode::unavailable, "too many logins wait at this member; try again"};
+}
+
 net::Awaitable<Answer<api::AuthResponse>> AuthService::call(api::AuthRequest request, CallContext* context) {
+  Caller* caller = &context->caller;
+  const std::string_view method = describe(request.method);
+  if (const auto kind = change_of(request.method)) {
+    if (auto refused = co_await host_.guard().admit(caller, administrator(method, Reach::cluster))) {
+      co_return std::move(*refused);
+    }
+    co_return co_await change(*kind, std::move(request), caller);
+  }
   if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
   if (const auto barrier = co_await host_.replica()->read_barrier(); !barrier)
     co_return api::to_status(barrier.error());
-  Caller* caller = &context->caller;
-  const std::string_view method = describe(request.method);
   if (request.method == AuthMethod::authenticate) {
-    auto answer = co_await log_in(request.name, std::move(request.password), caller);
+    auto answer = co_await log_in(request.name, std::move(request.password), context);
     if (!answer && table().is_enabled()) {
       host_.guard().note_refusal({.origin = caller->origin, .actor = {std::move(request.name)}}, method,
                                  answer.error());
     }
     co_return answer;
   }
-  const auto kind = change_of(request.method);
-  if (!kind) co_return co_await read(std::move(request), caller);
-  if (auto refused = co_await host_.guard().admit(caller, administrator(method))) co_return std::move(*refused);
-  co_return co_await change(*kind, std::move(request), caller);
+  co_return co_await read(std::move(request), caller);
 }
 
 net::Awaitable<Answer<api::AuthResponse>> AuthService::log_in(std::string name, std::string password,
-                                                              const Caller* caller) {
+                                                              const CallContext* context) {
   if (host_.guard().waits_for_auth()) co_return refuse_before_auth();
   if (!table().is_enabled()) co_return api::to_status(api::Error::auth_not_enabled);
   const kv::User* user = table().find_user(name);
@@ -119,8 +126,9 @@ net::Awaitable<Answer<api::AuthResponse>> AuthService::log_in(std::string name, 
   const auto work = [key, claims, password, hash = user == nullptr ? "" : user->password_hash, cost = bcrypt_cost_] {
     return auth::check_password(password, hash, cost) ? key.sign(claims) : std::string();
   };
-  auto token = co_await worker_.run(caller->origin ? caller->origin->address : "", work);
-  if (!token) co_return api::to_status(api::Error::too_many_requests);
+  const auto& origin = context->caller.origin;
+  auto token = co_await worker_.run(origin ? origin->address : "", context->deadline, work);
+  if (!token) co_return refuse_waiting_logins();
   if (token->empty()) co_return api::to_status(api::Error::authentication_failed);
   co_return Reply<api::AuthResponse>{make_header(host_), {.token = std::move(*token)}};
 }
@@ -130,7 +138,10 @@ net::Awaitable<Answer<api::AuthResponse>> AuthService::read(api::AuthRequest req
     if (request.method == AuthMethod::user_get) return rights.is_user(user_of(request));
     return request.method == AuthMethod::role_get && rights.has_role(role_of(request));
   };
-  if (auto refused = co_await host_.guard().admit(caller, {describe(request.method), is_own, false})) {
+  if (request.method == AuthMethod::status) {
+    // As in etcd, a client may ask whether it needs a user.
+    if (host_.guard().waits_for_auth()) co_return refuse_before_auth();
+  } else if (auto refused = co_await host_.guard().admit(caller, {describe(request.method), is_own, false})) {
     co_return std::move(*refused);
   }
   auto found = look_up(table(), request);
@@ -152,8 +163,8 @@ net::Awaitable<AuthService::Hash> AuthService::hash_of(const api::AuthRequest* r
                           "etcdserver: a password has at most 72 bytes, and no zero byte"};
   }
   auto hash =
-      co_await worker_.run("administrators", std::bind_front(auth::hash_password, request->password, bcrypt_cost_));
-  if (!hash) co_return api::to_status(api::Error::too_many_requests);
+      co_await worker_.run("administrators", {}, std::bind_front(auth::hash_password, request->password, bcrypt_cost_));
+  if (!hash) co_return refuse_waiting_logins();
   co_return std::move(*hash);
 }
 

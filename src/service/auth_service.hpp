@@ -8,6 +8,12 @@
 
 namespace whitewater::service {
 
+inline constexpr std::string_view login_rpc = "/etcdserverpb.Auth/Authenticate";
+
+// etcd's Go client repeats a login only after Unavailable, and only if the text is none of etcd's. After any other
+// refusal it ends its watches for good.
+[[nodiscard]] api::Status refuse_waiting_logins();
+
 class AuthService {
  public:
   AuthService(unsigned bcrypt_cost, Host& host) : bcrypt_cost_(bcrypt_cost), host_(host) {}
@@ -19,7 +25,7 @@ class AuthService {
  private:
   using Hash = boost::system::result<std::string, api::Status>;
 
-  net::Awaitable<Answer<api::AuthResponse>> log_in(std::string name, std::string password, const Caller* caller);
+  net::Awaitable<Answer<api::AuthResponse>> log_in(std::string name, std::string password, const CallContext* context);
   net::Awaitable<Answer<api::AuthResponse>> read(api::AuthRequest request, Caller* caller);
   net::Awaitable<Answer<api::AuthResponse>> change(kv::ChangeAuth::Kind kind, api::AuthRequest request, Caller* caller);
   net::Awaitable<Hash> hash_of(const api::AuthRequest* request);

@@ -37,7 +37,8 @@ net::Awaitable<std::vector<api::Member>> ClusterService::members(Caller caller) 
 
 net::Awaitable<Answer<api::MemberListResponse>> ClusterService::member_list(api::MemberListRequest request,
                                                                             CallContext* context) {
-  if (auto refused = co_await host_.guard().admit(&context->caller, any_user("MemberList"))) {
+  const Reach reach = request.linearizable ? Reach::cluster : Reach::member;
+  if (auto refused = co_await host_.guard().admit(&context->caller, any_user("MemberList", reach))) {
     co_return std::move(*refused);
   }
   if (request.linearizable) {
@@ -49,7 +50,7 @@ net::Awaitable<Answer<api::MemberListResponse>> ClusterService::member_list(api:
 
 net::Awaitable<Answer<api::MemberAddResponse>> ClusterService::member_add(api::MemberAddRequest request,
                                                                           CallContext* context) {
-  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("MemberAdd"))) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("MemberAdd", Reach::cluster))) {
     co_return std::move(*refused);
   }
   const auto address = address_of(request.peer_urls);
@@ -73,7 +74,7 @@ net::Awaitable<Answer<api::MemberAddResponse>> ClusterService::member_add(api::M
 
 net::Awaitable<Answer<api::MemberListResponse>> ClusterService::member_remove(api::MemberRemoveRequest request,
                                                                               CallContext* context) {
-  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("MemberRemove"))) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("MemberRemove", Reach::cluster))) {
     co_return std::move(*refused);
   }
   if (request.id == 0) co_return api::to_status(api::Error::member_not_found);
@@ -92,7 +93,7 @@ net::Awaitable<Answer<api::MemberListResponse>> ClusterService::member_remove(ap
 
 net::Awaitable<Answer<api::MemberListResponse>> ClusterService::member_update(api::MemberUpdateRequest request,
                                                                               CallContext* context) {
-  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("MemberUpdate"))) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("MemberUpdate", Reach::cluster))) {
     co_return std::move(*refused);
   }
   const bool has_urls = !request.peer_urls.empty();
@@ -116,7 +117,7 @@ net::Awaitable<Answer<api::MemberListResponse>> ClusterService::member_update(ap
 
 net::Awaitable<Answer<api::MemberListResponse>> ClusterService::member_promote(api::MemberPromoteRequest request,
                                                                                CallContext* context) {
-  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("MemberPromote"))) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("MemberPromote", Reach::cluster))) {
     co_return std::move(*refused);
   }
   if (request.id == 0) co_return api::to_status(api::Error::member_not_found);

@@ -16,13 +16,29 @@ std::string name_of(const Caller& caller) {
   return caller.actor.is_member || is_member(caller) ? "(member)" : "(anonymous)";
 }
 
-}  // namespace
-
-Need any_user(std::string_view call) {
-  return {call, [](const kv::Rights&) { return true; }, false};
+// Clients know this error as one after which nothing has happened, and ask another member.
+api::Status refuse_before_catch_up(const core::Node& node) {
+  api::Status refusal = api::to_status(api::Error::no_leader);
+  refusal.reason = node.leader().is_zero()
+                       ? "this member serves no client until it has caught up with a leader; if the majority is gone "
+                         "for good, --serve-before-catch-up lets you read its keys"
+                       : "this member is catching up; ask another one, or try again";
+  return refusal;
 }
 
-Need administrator(std::string_view call) { return {call, &kv::Rights::is_administrator, false}; }
+}  // namespace
+
+Need any_user(std::string_view call, Reach reach) {
+  return {.call = call, .is_met = [](const kv::Rights&) { return true; }, .is_for_keys = false, .reach = reach};
+}
+
+Need administrator(std::string_view call, Reach reach) {
+  return {.call = call,
+          .is_met = &kv::Rights::is_administrator,
+          .is_for_keys = false,
+          .reach = reach,
+          .is_judged_once = true};
+}
 
 api::Status refuse_before_auth() {
   return {api::GrpcCode::unavailable, "etcdserver: authentication is being enabled; try again"};
@@ -39,7 +55,28 @@ bool Guard::waits_for_auth() { return waits_for_auth_ && !host_.replica()->store
 
 bool Guard::is_idle_for(const Caller& caller) {
   const bool has_identity = !caller.token.empty() || is_member(caller) || takes_common_names_;
-  return !has_identity && !waits_for_auth_ && !host_.replica()->store().auth().is_enabled();
+  return !has_identity && !waits_for_auth_ && trusts_store() && !host_.replica()->store().auth().is_enabled();
+}
+
+bool Guard::trusts_store() { return serves_before_catch_up_ || host_.replica()->has_caught_up(); }
+
+// Without a leader, a call that this member can answer alone is judged by its own store, or refused at once.
+net::Awaitable<Guard::Refusal> Guard::catch_up(Reach reach) {
+  ReplicaAccess& replica = *host_.replica();
+  base::Result<void> barrier;
+  if (reach == Reach::cluster || !replica.node().leader().is_zero()) barrier = co_await replica.read_barrier();
+  if (!trusts_store()) co_return refuse_before_catch_up(replica.node());
+  if (!barrier) co_return api::to_status(barrier.error());
+  co_return std::nullopt;
+}
+
+net::Awaitable<Guard::Refusal> Guard::admit_stream() {
+  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
+  if (!trusts_store()) {
+    if (auto refused = co_await catch_up(Reach::member)) co_return refused;
+  }
+  if (waits_for_auth()) co_return refuse_before_auth();
+  co_return std::nullopt;
 }
 
 kv::Rights Guard::rights_of(const Caller& caller) {
@@ -50,10 +87,14 @@ kv::Rights Guard::rights_of(const Caller& caller) {
 net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, Need need) {
   ReplicaAccess* replica = host_.replica();
   if (replica == nullptr) co_return refuse_without_replica(host_);
+  const bool catches_up = need.is_judged_once || !trusts_store();
+  if (catches_up) {
+    if (auto refused = co_await catch_up(need.reach)) co_return refused;
+  }
   Refusal refusal = check(*caller, need);
   // This member may not have applied yet what the caller has seen at another: a new right, or that auth is enabled.
   const bool may_be_behind = refusal || (!caller->token.empty() && !replica->store().auth().is_enabled());
-  if (may_be_behind && !replica->node().leader().is_zero()) {
+  if (may_be_behind && !catches_up && !replica->node().leader().is_zero()) {
     (void)co_await replica->read_barrier();
     refusal = check(*caller, need);
   }
@@ -62,7 +103,8 @@ net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, Need need) {
 }
 
 net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, std::string_view call, const kv::Command* command) {
-  return admit(caller, {call, [command](const kv::Rights& rights) { return !rights.refusal_of(*command); }});
+  const auto is_met = [command](const kv::Rights& rights) { return !rights.refusal_of(*command); };
+  return admit(caller, {.call = call, .is_met = is_met, .reach = Reach::cluster});
 }
 
 Guard::Refusal Guard::check(Caller& caller, const Need& need) {

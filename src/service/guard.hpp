@@ -1,5 +1,8 @@
 // Guard: who a caller is, and whether it may do what it asks. Every method of a service asks it. Writes the log lines of
 // refusals and the audit lines. Owned by the server; reactor thread. The rules themselves are kv::Rights.
+//
+// It admits nobody until the store has caught up once. The store of a new member is empty, and that of a restarted one
+// is as old as its last flush: either may say that auth is off, or that a key does not exist.
 #pragma once
 
 #include <functional>
@@ -21,14 +24,19 @@ struct GuardOptions {
   bool takes_common_names = false;  // of certificates, as the names of users
 };
 
+// Whether this member can answer a call alone. A call that needs the cluster waits for a leader.
+enum class Reach : std::uint8_t { member, cluster };
+
 // What a call needs beside a known user.
 struct Need {
   std::string_view call;  // for the log
   std::function<bool(const kv::Rights&)> is_met;
   bool is_for_keys = true;  // as in etcd, a JWT must then be as new as the auth revision
+  Reach reach = Reach::member;
+  bool is_judged_once = false;  // the store does not judge it again, so this member's rights must be the newest
 };
-[[nodiscard]] Need any_user(std::string_view call);
-[[nodiscard]] Need administrator(std::string_view call);
+[[nodiscard]] Need any_user(std::string_view call, Reach reach = Reach::member);
+[[nodiscard]] Need administrator(std::string_view call, Reach reach = Reach::member);
 
 class Guard {
  public:
@@ -42,6 +50,8 @@ class Guard {
   net::Awaitable<Refusal> admit(Caller* caller, Need need);
   // The same for a write, which the store checks again when it applies it. `command` outlives the call.
   net::Awaitable<Refusal> admit(Caller* caller, std::string_view call, const kv::Command* command);
+  // For a stream whose requests are admitted one by one. Refuses without a replica, and before it has caught up.
+  net::Awaitable<Refusal> admit_stream();
   // Of a caller that was admitted before, by the store as it is now.
   [[nodiscard]] kv::Rights rights_of(const Caller& caller);
 
@@ -49,12 +59,17 @@ class Guard {
   void set_waits_for_auth(bool waits) { waits_for_auth_ = waits; }
   [[nodiscard]] bool waits_for_auth();
 
+  // The operator's way to the keys of a member whose cluster has no majority any more.
+  void set_serves_before_catch_up(bool serves) { serves_before_catch_up_ = serves; }
+
   void note_refusal(const Caller& caller, std::string_view call, const api::Status& refusal);
   [[nodiscard]] std::uint64_t refusals() const { return refusals_; }
   [[nodiscard]] auth::Tokens& tokens() { return tokens_; }
 
  private:
   friend class Audit;
+  [[nodiscard]] bool trusts_store();
+  net::Awaitable<Refusal> catch_up(Reach reach);
   [[nodiscard]] Refusal check(Caller& caller, const Need& need);
   [[nodiscard]] Refusal identify(Caller& caller, const Need& need);
 
@@ -63,6 +78,7 @@ class Guard {
   auth::Tokens tokens_;
   bool takes_common_names_;
   bool waits_for_auth_ = false;
+  bool serves_before_catch_up_ = false;
   base::LineLimiter lines_;
   std::uint64_t refusals_ = 0;
 };

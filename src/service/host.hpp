@@ -53,6 +53,8 @@ class ReplicaAccess {
   [[nodiscard]] virtual const core::Node& node() const = 0;
   // Another object after a snapshot was installed: ask for it anew after each wait.
   [[nodiscard]] virtual const kv::Store& store() const = 0;
+  // Since this process began, the store has once been as far as a leader.
+  [[nodiscard]] virtual bool has_caught_up() const = 0;
   // The volume is almost full, the store has grown to its quota, or its index to its share of the memory: what needs more
   // space is refused, what gives some back is not.
   [[nodiscard]] virtual bool is_space_used_up() const = 0;

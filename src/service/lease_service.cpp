@@ -53,7 +53,7 @@ net::Awaitable<std::optional<api::Status>> LeaseService::wait_for_store() {
 
 net::Awaitable<Answer<api::LeaseGrantResponse>> LeaseService::grant(api::LeaseGrantRequest request,
                                                                     CallContext* context) {
-  if (auto refused = co_await host_.guard().admit(&context->caller, any_user("LeaseGrant"))) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, any_user("LeaseGrant", Reach::cluster))) {
     co_return std::move(*refused);
   }
   if (request.ttl_seconds > ttl_seconds_max) co_return api::to_status(api::Error::lease_ttl_too_large);
@@ -95,7 +95,7 @@ net::Awaitable<Answer<api::LeaseRevokeResponse>> LeaseService::revoke(api::Lease
 
 net::Awaitable<Answer<api::LeaseTimeToLiveResponse>> LeaseService::time_to_live(api::LeaseTimeToLiveRequest request,
                                                                                 CallContext* context) {
-  if (auto refused = co_await host_.guard().admit(&context->caller, any_user("LeaseTimeToLive"))) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, any_user("LeaseTimeToLive", Reach::cluster))) {
     co_return std::move(*refused);
   }
   if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
@@ -153,7 +153,7 @@ struct LeaseService::Renewing {
 };
 
 net::Awaitable<StreamEnd> LeaseService::keep_alive(KeepAliveStream* stream, CallContext* context) {
-  if (auto refused = co_await host_.guard().admit(&context->caller, any_user("LeaseKeepAlive"))) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, any_user("LeaseKeepAlive", Reach::cluster))) {
     co_return std::move(*refused);
   }
   Renewing renewing(*stream, co_await boost::asio::this_coro::executor);

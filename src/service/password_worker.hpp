@@ -6,6 +6,7 @@
 #include <boost/asio/thread_pool.hpp>
 #include <functional>
 #include <list>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,18 +17,27 @@ namespace whitewater::service {
 
 class PasswordWorker {
  public:
-  static constexpr std::size_t waiting_max = 256;
-  static constexpr std::size_t waiting_of_one_client_max = 64;
+  // After a restart all clients log in at once, and behind a proxy they share one address.
+  static constexpr std::size_t waiting_max = 16384;
+  static constexpr std::size_t waiting_of_one_client_max = 8192;
 
   // What `work` returns; nothing, at once, when too many wait. `work` owns all that it uses: it may outlive a call that
-  // is cancelled.
-  net::Awaitable<std::optional<std::string>> run(std::string client, std::function<std::string()> work);
+  // is cancelled. `deadline`: when the client will give up.
+  net::Awaitable<std::optional<std::string>> run(std::string client, std::optional<base::Instant> deadline,
+                                                 std::function<std::string()> work);
 
  private:
   struct Job;
+  using Jobs = std::list<std::shared_ptr<Job>>;
+  using Clients = std::map<std::string, Jobs>;
+
+  void forget(Job& job);
   void start_next(net::Executor executor);
 
-  std::list<std::shared_ptr<Job>> waiting_;
+  Clients waiting_;  // no list is empty
+  std::size_t waiting_count_ = 0;
+  std::string last_client_;
+  base::Duration last_work_time_{0};
   bool is_busy_ = false;
   std::optional<boost::asio::thread_pool> thread_;
 };

@@ -1,12 +1,13 @@
 """Users, roles and rights, by etcdctl, the JSON gateway and our own commands."""
 import concurrent.futures
+import contextlib
 import json
 import shutil
 import time
 
 from certificates import Authority, openssl
 from etcd_programs import Etcd, Etcdctl
-from harness import DEFAULTS, FAST, Cluster, b64, check, metric
+from harness import DEFAULTS, FAST, Cluster, b64, check, metric, wait_for
 from scenarios_members_tls import SECRET, command, count_lines, make_secret, wait_closed, wait_for_line
 
 PASSWORD = "correct horse battery"
@@ -35,8 +36,8 @@ def outcome(done):
 
 
 def with_root(context, **more):
-    """The password's file is as Notepad saves it."""
-    (context.folder / "password").write_bytes(b"\xef\xbb\xbf" + PASSWORD.encode() + b"\r\n")
+    """The password's file is as Notepad saves it, with a line of blanks at its end."""
+    (context.folder / "password").write_bytes(b"\xef\xbb\xbf" + PASSWORD.encode() + b"\r\n  \r\n")
     return {**QUICK, "WHITEWATER_ROOT_PASSWORD_FILE": str(context.folder / "password"), **more}
 
 
@@ -134,7 +135,7 @@ def scenario_common_names_and_jwt(context):
 
 
 def scenario_storm_of_logins(context):
-    """More wrong logins at once than may wait: the rest is refused, the log stays short, and writes go on meanwhile."""
+    """Many wrong logins of one address at once: each waits for its check, the log stays short, and writes go on meanwhile."""
     with Cluster(context, environment={**with_root(context), **DEFAULTS, "WHITEWATER_BCRYPT_COST": "10"}) as cluster:
         cluster.start()
         member = cluster.members[0]
@@ -147,7 +148,80 @@ def scenario_storm_of_logins(context):
                 check(put_with(member, token).status == 200, "a write fails during the storm")
                 seconds.append(time.monotonic() - started)
                 time.sleep(0.01)
-        check({login.result().status for login in logins} == {400, 429}, "some are checked, and the rest is refused")
+        check({login.result().status for login in logins} == {400}, "a login was refused without its check")
         check(count_lines(member, "refused a client") <= 4, "a line for each guess")
         check(metric(member, "whitewater_auth_failures_total") >= 150, "the metric counts them")
         context.figure("longest write during a storm of logins", f"{max(seconds) * 1000:.0f} ms of {len(seconds)} writes")
+
+
+def scenario_abandoned_logins_delay_nobody(context):
+    """Logins whose clients have hung up are not checked."""
+    with Cluster(context, environment={**with_root(context), **DEFAULTS, "WHITEWATER_BCRYPT_COST": "12"}) as cluster:
+        cluster.start()
+        member = cluster.members[0]
+        log_in(member)
+        for _ in range(200):
+            with contextlib.closing(member.client()) as client:
+                client.connect()
+                client.connection.request("POST", "/v3/auth/authenticate", json.dumps({"name": "root", "password": "guess"}))
+        checked = metric(member, "whitewater_auth_failures_total")
+        check(member.call("/v3/auth/authenticate", {"name": "root", "password": PASSWORD}, 200).status == 200, "the next login")
+        check(metric(member, "whitewater_auth_failures_total") - checked < 100, "the abandoned ones were checked")
+
+
+def scenario_password_files(context):
+    """A password is read as it was typed, in the encodings that editors save. A file with more in it is refused."""
+    with Cluster(context, environment=with_root(context)) as cluster:
+        cluster.start()
+        member, file = cluster.members[0], context.folder / "typed"
+        log_in(member)
+        for content, code in ((PASSWORD.encode("utf-16") + b"\r\0\n\0", 0), (f"{PASSWORD}\n\n".encode(), 0), (f"{PASSWORD} \n".encode(), 4),
+                              (f"{PASSWORD}\n# of root\n".encode(), 2), (f"\n{PASSWORD}".encode(), 2)):
+            file.write_bytes(content)
+            command(context, member, "put", "a", "b", "--user", "root", "--password-file", file, code=code)
+        member.kill()
+        shutil.rmtree(member.data_dir)
+        member.start("--root-password-file", str(file))
+        check(member.wait_exit(20) == 2 and "more than one line" in member.last_lines(), member.last_lines())
+
+
+def anonymous_answers(member, voter_id):
+    """The statuses of what a caller without a user could do with a member that takes auth for off."""
+    calls = (("kv/range", {"key": b64("a"), "serializable": True}), ("maintenance/status", {}), ("cluster/member/list", {}),
+             ("cluster/member/remove", {"ID": voter_id}))
+    statuses = set()
+    for path, message in calls:
+        with contextlib.suppress(OSError):
+            statuses.add(member.call("/v3/" + path, message, 20).status)
+    return statuses
+
+
+def scenario_nobody_is_served_before_the_catch_up(context):
+    """A member whose store says that auth is off, because it is new or has lost what it had not flushed, serves no caller. Only the
+    operator's option opens a member that will never hear a leader again."""
+    with Cluster(context, count=4, expect=3, environment=QUICK) as cluster:
+        founders, joiner = cluster.members[:3], cluster.members[3]
+        cluster.dns.serve(range(3))
+        cluster.start(founders)
+        survivor = founders[0]
+        voter_id = founders[1].status()["header"]["member_id"]
+        cluster.put("a", "secret")
+        for line in (["user", "add", f"root:{PASSWORD}"], ["auth", "enable"]):
+            Etcdctl(founders).out(*line)
+        cluster.dns.serve(range(4))
+        joiner.start()
+        seen = set()
+        wait_for("the joiner knows of auth", lambda: seen.update(anonymous_answers(joiner, voter_id)) or 400 in seen, 60, interval=0.001)
+        check(seen <= {400, 503}, f"an anonymous caller at the joiner: {seen}")
+
+        check(survivor.stop() == 0, "the survivor does not stop")
+        for member in cluster.members:
+            member.kill()
+        survivor.start()
+        read = {"key": b64("a"), "serializable": True}
+        wait_for("the refusal names the way", lambda: survivor.get("/livez") and b"--serve-before" in survivor.call("/v3/kv/range", read).body, 30)
+        check(anonymous_answers(survivor, voter_id) <= {503, 504}, "a restarted member judges a caller without a leader")
+        check("--serve-before-catch-up" in command(context, survivor, "doctor", code=1), "doctor does not name the way")
+        survivor.kill()
+        survivor.start("--serve-before-catch-up")
+        check(survivor.ask("/v3/kv/range", read).status == 400, "with the option, its own store does not judge")

@@ -121,6 +121,9 @@ def scenario_doctor_leads_out_of_a_lost_majority(context):
         new.environment |= {"SERVICE_NAME": None, "WHITEWATER_BOOTSTRAP_EXPECT": None, "WHITEWATER_BOOTSTRAP_SINGLE": "true", "POD_NAME": "new-0"}
         new.start()
         cluster.wait_ready([new])
+        check(survivor.stop() == 0, "the survivor does not stop")
+        survivor.start("--serve-before-catch-up")
+        survivor.ask("/v3/maintenance/status", {})
         commands = runbook_commands("Copy all keys", OLD=survivor.address, NEW=new.address)
         done = subprocess.run(["bash", "-c", commands], cwd=cluster.folder, capture_output=True, text=True, timeout=120)
         check(done.returncode == 0 and not done.stdout + done.stderr, f"exit {done.returncode}: {(done.stdout + done.stderr)[:2000]}")

@@ -10,11 +10,11 @@ base::Instant at(int ms) { return base::Instant{base::milliseconds(ms)}; }
 TEST_CASE("a member has caught up when it has applied what was committed as it first heard a leader") {
   CatchUp catch_up;
   CHECK_FALSE(catch_up.has_caught_up());
-  catch_up.observe(at(10), base::Index(100), base::Index(2));
-  catch_up.observe(at(500), base::Index(900), base::Index(99));
+  catch_up.observe(at(10), base::Index(100), base::Index(2), true);
+  catch_up.observe(at(500), base::Index(900), base::Index(99), true);
   CHECK_FALSE(catch_up.has_caught_up());
   CHECK(catch_up.lag(at(510)) == base::milliseconds(500));
-  catch_up.observe(at(600), base::Index(1000), base::Index(100));
+  catch_up.observe(at(600), base::Index(1000), base::Index(100), true);
   CHECK(catch_up.has_caught_up());
   CHECK(catch_up.lag(at(610)) == base::milliseconds(10));
 }
@@ -23,15 +23,27 @@ TEST_CASE("a member that keeps up with a stream of writes is not behind, one tha
   CatchUp catch_up;
   for (int ms = 0; ms < 1000; ms += 10) {
     catch_up.observe(at(ms), base::Index(static_cast<std::uint64_t>(1000 + ms)),
-                     base::Index(static_cast<std::uint64_t>(990 + ms)));
+                     base::Index(static_cast<std::uint64_t>(990 + ms)), true);
   }
   CHECK(catch_up.has_caught_up());
   CHECK(catch_up.lag(at(1000)) <= base::milliseconds(30));
   for (int ms = 1000; ms < 3000; ms += 10) {
-    catch_up.observe(at(ms), base::Index(static_cast<std::uint64_t>(1000 + ms)), base::Index(1900));
+    catch_up.observe(at(ms), base::Index(static_cast<std::uint64_t>(1000 + ms)), base::Index(1900), true);
   }
   CHECK(catch_up.has_caught_up());
   CHECK(catch_up.lag(at(3000)) >= base::milliseconds(1950));
+}
+
+TEST_CASE("S71: the commit index of a new leader proves nothing until an entry of its term is applied") {
+  CatchUp catch_up;
+  catch_up.observe(at(10), base::Index(40), base::Index(40), false);
+  CHECK_FALSE(catch_up.has_caught_up());
+  catch_up.observe(at(20), base::Index(101), base::Index(70), false);
+  CHECK_FALSE(catch_up.has_caught_up());
+  catch_up.observe(at(30), base::Index(101), base::Index(101), true);
+  CHECK(catch_up.has_caught_up());
+  catch_up.observe(at(40), base::Index(101), base::Index(101), false);
+  CHECK(catch_up.has_caught_up());
 }
 
 }  // namespace

@@ -149,8 +149,9 @@ TEST_CASE("S66 (CVE-2026-33413): every call needs a user, and what is not its ow
       CHECK(verdict_of(co_await g.maintenance.downgrade({}, who)) == refused);
       for (int number = 0; number <= static_cast<int>(AuthMethod::role_revoke_permission); ++number) {
         const auto method = static_cast<AuthMethod>(number);
-        if (method != AuthMethod::authenticate)
-          CHECK(verdict_of(co_await g.auth.call({method, "root", "app", "root"}, who)) == refused);
+        if (method == AuthMethod::authenticate) continue;
+        CHECK(verdict_of(co_await g.auth.call({method, "root", "app", "root"}, who)) ==
+              (method == AuthMethod::status ? "ok" : refused));
       }
     }
   });
@@ -209,6 +210,55 @@ TEST_CASE("a member that is behind catches up before it refuses a caller") {
   });
 }
 
+TEST_CASE("S71: a member that has not caught up serves nobody, whatever its store says of auth") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Guarded g(executor);
+    g.host.solo->is_caught_up = false;
+    g.host.solo->barrier_outcome = base::Errc::timed_out;
+    const std::string refused = "etcdserver: no leader";
+    kv::RangeRequest local;
+    local.key = "a";
+    local.serializable = true;
+    OneWatch watcher(api::WatchCreateRequest{.key = "a"});
+    CHECK(verdict_of(co_await g.kv.range(local, &g.app)) == refused);
+    CHECK(verdict_of(co_await g.kv.txn({{}, {{local}}, {}}, &g.app)) == refused);
+    CHECK(verdict_of(co_await g.kv.put({"a", ""}, &g.app)) == refused);
+    CHECK(verdict_of(co_await g.lease.grant({10, 0}, &g.app)) == refused);
+    CHECK(verdict_of(co_await g.maintenance.status({}, &g.app)) == refused);
+    CHECK(verdict_of(co_await g.maintenance.hash({}, &g.app)) == refused);
+    CHECK(verdict_of(co_await g.cluster.member_list({}, &g.app)) == refused);
+    CHECK(verdict_of(co_await g.cluster.member_remove({2}, &g.app)) == refused);
+    CHECK(verdict_of(co_await g.watch.watch(&watcher, &g.app)) == refused);
+    CHECK(g.host.solo->proposed.empty());
+    CHECK(g.host.removed.is_zero());
+
+    g.host.guard().set_serves_before_catch_up(true);
+    CHECK(verdict_of(co_await g.kv.range(local, &g.app)) == "ok");
+    CHECK_FALSE((co_await g.cluster.member_remove({2}, &g.app)).has_value());
+    g.host.guard().set_serves_before_catch_up(false);
+
+    // A call waits for a catch-up that succeeds.
+    g.host.solo->barrier_outcome = {};
+    CHECK(verdict_of(co_await g.kv.range(local, &g.app)) == "ok");
+  });
+}
+
+TEST_CASE("S71: a member that has missed that auth was enabled lets nobody change the members") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Guarded g(executor);
+    co_await g.begin();
+    const test::SoloReplica behind;
+    CallContext nobody;
+    g.host.solo->installed = &behind.store();
+    g.host.solo->barrier_outcome = base::Errc::timed_out;
+    CHECK_FALSE((co_await g.cluster.member_remove({2}, &nobody)).has_value());
+    g.host.solo->barrier_outcome = {};
+    g.host.solo->on_barrier = [&] { g.host.solo->installed = nullptr; };
+    CHECK(verdict_of(co_await g.cluster.member_remove({2}, &nobody)) == "etcdserver: user name is empty");
+    CHECK(g.host.removed.is_zero());
+  });
+}
+
 TEST_CASE("users wait for every member to know them, and a refused change keeps the way back to earlier versions") {
   net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     Guarded g(executor);
@@ -224,12 +274,12 @@ TEST_CASE("users wait for every member to know them, and a refused change keeps 
 }
 
 net::Awaitable<void> work_for(PasswordWorker* worker, std::string client, std::shared_future<void> may_end,
-                              std::string* order) {
+                              std::string* order, std::optional<base::Instant> deadline = {}, std::string mark = {}) {
   const auto work = [=] {
     may_end.wait();
-    return client;
+    return client + mark;
   };
-  *order += (co_await worker->run(client, work)).value_or("-");
+  *order += (co_await worker->run(client, deadline, work)).value_or("-");
 }
 
 TEST_CASE("a storm of logins stops neither the reactor nor another client, and its excess is refused") {
@@ -247,6 +297,23 @@ TEST_CASE("a storm of logins stops neither the reactor nor another client, and i
     release.set_value();
     co_await tasks.join();
     CHECK(order == "-so" + std::string(PasswordWorker::waiting_of_one_client_max, 's'));
+  });
+}
+
+TEST_CASE("a login that would end after its deadline lets those pass that still have time") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    PasswordWorker worker;
+    net::TaskGroup tasks(executor);
+    std::promise<void> release;
+    const std::shared_future<void> may_end = release.get_future();
+    std::string order;
+    tasks.spawn(work_for(&worker, "", may_end, &order, {}, "first "));
+    tasks.spawn(work_for(&worker, "", may_end, &order, net::now() + base::milliseconds(30), "late "));
+    tasks.spawn(work_for(&worker, "", may_end, &order, net::now() + base::seconds(3600), "patient "));
+    co_await net::sleep_for(base::milliseconds(20));
+    release.set_value();
+    co_await tasks.join();
+    CHECK(order == "first patient late ");
   });
 }
 

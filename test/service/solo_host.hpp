@@ -47,6 +47,7 @@ class SoloReplica final : public ReplicaAccess {
   net::Awaitable<base::Result<void>> read_barrier() override {
     ++barriers;
     if (on_barrier) on_barrier();
+    is_caught_up |= barrier_outcome.has_value();
     co_return barrier_outcome;
   }
   net::Awaitable<void> physical_compaction(kv::Revision revision, base::Duration) override {
@@ -57,6 +58,7 @@ class SoloReplica final : public ReplicaAccess {
   net::Awaitable<bool> move_leadership(base::NodeId, base::Duration) override { co_return false; }
   const core::Node& node() const override { return env_.replica->node(); }
   const kv::Store& store() const override { return installed != nullptr ? *installed : env_.replica->store(); }
+  bool has_caught_up() const override { return is_caught_up; }
   bool is_space_used_up() const override { return is_full; }
   std::uint64_t quota_bytes() const override { return quota; }
   std::vector<kv::LeaseId> leases_by_expiry() const override {
@@ -72,6 +74,7 @@ class SoloReplica final : public ReplicaAccess {
   int barriers = 0;
   base::Result<void> barrier_outcome;
   kv::Revision awaited_compaction = 0;
+  bool is_caught_up = true;
   bool is_full = false;
   std::uint64_t quota = 0;
   const kv::Store* installed = nullptr;  // by a snapshot, in place of the replica's own

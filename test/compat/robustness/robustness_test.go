@@ -77,25 +77,6 @@ func check(t *testing.T, kind traffic.Traffic, profile traffic.Profile) {
 	}
 }
 
-// etcd's compactor draws a revision between its last one and the one in a member's status, and panics if the member is behind. A status
-// is not linearizable: a member that has just restarted answers before it has applied its log again.
-type restartingCompactor struct {
-	traffic.Traffic
-	logger *zap.Logger
-}
-
-func (r restartingCompactor) RunCompactLoop(ctx context.Context, c *client.RecordingClient, period time.Duration, finish <-chan struct{}) {
-	defer func() {
-		if cause := recover(); cause == "invalid argument to Int63n" {
-			r.logger.Info("a member's status is behind the last compaction; the compactor begins anew")
-			r.RunCompactLoop(ctx, c, period, finish)
-		} else if cause != nil {
-			panic(cause)
-		}
-	}()
-	r.Traffic.RunCompactLoop(ctx, c, period, finish)
-}
-
 func startCluster(t *testing.T) *e2e.EtcdProcessCluster {
 	e2e.BinPath.Etcd = etcdProgram()
 	config := e2e.NewConfig(e2e.WithClusterSize(3), e2e.WithKeepDataDir(true), e2e.WithWatchProcessNotifyInterval(100*time.Millisecond))
@@ -182,7 +163,7 @@ func record(t *testing.T, logger *zap.Logger, cluster *e2e.EtcdProcessCluster, k
 		time.Sleep(aroundKill)
 		recovered <- outage
 	})
-	callers := traffic.SimulateTraffic(ctx, t, logger, cluster, profile, restartingCompactor{kind, logger}, recovered, began, ids)
+	callers := traffic.SimulateTraffic(ctx, t, logger, cluster, profile, kind, recovered, began, ids)
 	// The last report ends with the put that closes the traffic.
 	closing := callers[len(callers)-1].KeyValue
 	lastRevision <- closing[len(closing)-1].Output.(model.MaybeEtcdResponse).Revision
