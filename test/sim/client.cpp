@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "kv/command_codec.hpp"
+#include "sim/administrator.hpp"
 #include "sim/failure.hpp"
 
 namespace whitewater::sim {
@@ -12,6 +13,11 @@ constexpr base::Duration retry_pause_max = base::milliseconds(20);
 
 std::optional<Value> seen_value(const std::optional<kv::KeyValue>& kv) {
   return kv ? value_of_text(kv->value) : absent;
+}
+
+bool is_denial(const kv::CommandResponse& response) {
+  const auto* code = std::get_if<kv::ErrorCode>(&response);
+  return code != nullptr && (*code == kv::ErrorCode::permission_denied || *code == kv::ErrorCode::user_name_empty);
 }
 
 }  // namespace
@@ -74,6 +80,12 @@ kv::Command SimClient::make_command(Operation& op) {
   }
 }
 
+// Once all is healed every client has to write, so it is root.
+std::string SimClient::encode(const kv::Command& command) {
+  if (!world_.has_users) return kv::encode_command(command);
+  return kv::encode_command(command, is_healed_ ? kv::Actor{.user = "root"} : draw_actor(rng_));
+}
+
 // Up to the newest revision that this client has seen: the member that answers must have reached it.
 kv::Revision SimClient::draw_past_revision() {
   return std::max<kv::Revision>(1, newest_revision_ - static_cast<kv::Revision>(rng_.in_range(0, 50)));
@@ -87,7 +99,7 @@ SimClient::Request SimClient::draw_request() {
   if (draw <= o.compact_weight) {
     kv::CompactionRequest compaction;
     compaction.revision = draw_past_revision();
-    request.command = kv::encode_command(compaction);
+    request.command = encode(compaction);
     return request;
   }
   draw -= o.compact_weight;
@@ -103,7 +115,7 @@ SimClient::Request SimClient::draw_request() {
     op.kind = draw <= o.get_weight + o.put_weight + o.remove_weight ? OpKind::remove : OpKind::cas;
   }
   if (op.kind == OpKind::put || op.kind == OpKind::cas) op.argument = next_value_++;
-  if (op.kind != OpKind::get) request.command = kv::encode_command(make_command(op));
+  if (op.kind != OpKind::get) request.command = encode(make_command(op));
   ClientRecord record;
   record.operation = op;
   if (op.kind == OpKind::get && rng_.chance(o.past_get_percent, 100)) record.asked = draw_past_revision();
@@ -190,6 +202,10 @@ void SimClient::on_write_answer(std::uint64_t number, const WriteAnswer& answer)
     finish_unknown();
   } else if (!*answer) {
     on_refusal(number, answer->error());
+  } else if (is_denial(**answer)) {
+    // It stays out of the history, so the checks fail if it has had an effect, or if the model would have allowed it.
+    ++stats_.denied;
+    finish();
   } else {
     if (current_->record) record_write(**answer);
     ++stats_.answered;

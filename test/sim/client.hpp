@@ -17,6 +17,7 @@ struct ClientStats {
   std::uint64_t answered = 0;
   std::uint64_t unknown = 0;
   std::uint64_t refused = 0;  // given up, certainly not applied
+  std::uint64_t denied = 0;   // for want of a user or a permission
   std::uint64_t retries = 0;
   std::uint64_t writes_after_heal = 0;  // answered, begun after heal()
 };
@@ -60,6 +61,7 @@ class SimClient {
   [[nodiscard]] Request draw_request();
   [[nodiscard]] kv::Revision draw_past_revision();
   [[nodiscard]] kv::Command make_command(Operation& op);
+  [[nodiscard]] std::string encode(const kv::Command& command);
   [[nodiscard]] std::string text_of(Value value) const;
   [[nodiscard]] bool is_current(std::uint64_t number) const { return current_ && current_->number == number; }
   [[nodiscard]] base::Duration draw_hop();

@@ -42,10 +42,12 @@ SimCluster::SimCluster(const SimOptions& options, Trace trace)
              [this](std::size_t member) { return base::RunId(members_[member]->incarnation()); },
              [this](std::size_t member) { return members_[member]->is_up(); },
              [this] { return members_.size(); },
-             [this](std::size_t member) { return members_beside(member); }},
+             [this](std::size_t member) { return members_beside(member); },
+             [this](std::size_t member) { return members_[member]->gate().closure(); }},
       nemesis_(world_, members_, base::Rng(rng_.next())),
       transfers_(world_, members_, base::Rng(rng_.next())),
       lease_holders_(world_, members_, base::Rng(options.seed ^ 0x6c6561736573ULL)),
+      administrator_(world_, members_, base::Rng(options.seed ^ 0x616363657373ULL)),
       watchers_(world_, members_, base::Rng(~options.seed), options.watchers) {
   for (std::size_t i = 0; i < member_count(options_); ++i) {
     members_.push_back(std::make_unique<SimMember>(world_, i, base::Rng(rng_.next())));
@@ -81,6 +83,7 @@ void SimCluster::run_faults() {
   nemesis_.start();
   for (const auto& client : clients_) client->start();
   lease_holders_.start();
+  administrator_.start();
   watchers_.start();
   const base::Duration end = base::milliseconds(options_.duration_ms);
   while (scheduler_.run_one(end)) {
@@ -108,6 +111,7 @@ void SimCluster::run_until(base::Duration limit, const std::function<bool()>& do
 
 void SimCluster::run_until_live() {
   nemesis_.heal();
+  administrator_.stop();
   if (bootstrap_) bootstrap_->heal();
   for (const auto& client : clients_) client->heal();
   if (bootstrap_) {
@@ -165,6 +169,7 @@ bool SimCluster::is_converged() const {
     const replica::Replica& replica = members_[position]->replica();
     if (replica.store().applied_index() != committed || replica.node().log().last_index() != committed) return false;
     if (replica.node().configuration().is_joint()) return false;
+    if (members_[position]->gate().closure().is_closed == checker_.closed_since().is_zero()) return false;
     has_leader = has_leader || (replica.is_leader() && replica.node().has_committed_in_term());
   }
   return has_leader;
@@ -261,6 +266,7 @@ SimResult SimCluster::run() {
     result.clients.answered += client->stats().answered;
     result.clients.unknown += client->stats().unknown;
     result.clients.refused += client->stats().refused;
+    result.clients.denied += client->stats().denied;
     result.clients.retries += client->stats().retries;
     result.clients.writes_after_heal += client->stats().writes_after_heal;
   }
@@ -271,11 +277,11 @@ std::string describe(const SimResult& r) {
   return fmt::format(
       "hash={:016x} events={} simulated_ms={} committed={} elections={} faults={} snapshots={} lost={} "
       "configurations={} "
-      "answered={} unknown={} refused={} "
+      "answered={} unknown={} refused={} denied={} "
       "retries={} operations={} watched={} hashes_compared={}{}",
       r.hash, r.events, r.simulated_ms, r.committed, r.elections, r.faults, r.snapshots, r.lost, r.configurations,
-      r.clients.answered, r.clients.unknown, r.clients.refused, r.clients.retries, r.operations, r.watched,
-      r.hashes_compared, r.is_undecided ? " undecided" : "");
+      r.clients.answered, r.clients.unknown, r.clients.refused, r.clients.denied, r.clients.retries, r.operations,
+      r.watched, r.hashes_compared, r.is_undecided ? " undecided" : "");
 }
 
 SimResult run_seed(const SimOptions& options, Trace trace) { return SimCluster(options, std::move(trace)).run(); }

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/administrator.hpp"
 #include "sim/bootstrap_phase.hpp"
 #include "sim/client.hpp"
 #include "sim/cluster_checker.hpp"
@@ -81,6 +82,7 @@ class SimCluster {
   History history_;
   std::vector<std::unique_ptr<SimClient>> clients_;
   LeaseHolders lease_holders_;
+  Administrator administrator_;
   Watchers watchers_;
 };
 

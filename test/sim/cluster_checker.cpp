@@ -6,6 +6,7 @@
 #include <bit>
 #include <utility>
 
+#include "kv/command_codec.hpp"
 #include "sim/failure.hpp"
 #include "sim/quorum_overlap.hpp"
 
@@ -309,6 +310,7 @@ void ClusterChecker::check_committed(std::size_t member, const core::Node& node)
       hash_.mix_all(entry.term.value, entry.index.value, entry.request.sequence);
       committed_.push_back(entry);
       committed_in_.push_back(node.term());
+      note_closure(entry);
       if (entry.type == core::EntryType::configuration) {
         configuration_ = *core::decode_configuration(entry.payload.view());
       }
@@ -320,6 +322,17 @@ void ClusterChecker::check_committed(std::size_t member, const core::Node& node)
                          core::describe(known));
     });
   }
+}
+
+void ClusterChecker::note_closure(const core::Entry& entry) {
+  if (entry.type != core::EntryType::command) return;
+  std::string_view bytes = entry.payload.view();
+  (void)kv::take_actor(bytes);
+  const auto command = kv::decode_command(bytes);
+  const auto* close = command ? std::get_if<kv::ClosePeers>(&*command) : nullptr;
+  if (close == nullptr) return;
+  if (!close->is_closed) closed_since_ = {};
+  if (close->is_closed && closed_since_.is_zero()) closed_since_ = entry.index;
 }
 
 // A committed entry must be held by a quorum of the configuration before it, or of a later one in the member's log:

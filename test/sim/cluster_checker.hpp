@@ -62,6 +62,8 @@ class ClusterChecker {
   // Index 1 first.
   [[nodiscard]] const std::vector<core::Entry>& committed() const { return committed_; }
   [[nodiscard]] const core::Configuration& configuration() const { return configuration_; }
+  // The committed entry since which members must use TLS; zero: they need not.
+  [[nodiscard]] core::Index closed_since() const { return closed_since_; }
   [[nodiscard]] std::uint64_t elections() const { return leaders_.size(); }
   [[nodiscard]] std::uint64_t hashes_compared() const { return hashes_compared_; }
 
@@ -120,6 +122,7 @@ class ClusterChecker {
   void check_uncommitted_changes(std::size_t member);
   void check_elected(std::size_t member, core::Term term) const;
   void check_committed(std::size_t member, const core::Node& node);
+  void note_closure(const core::Entry& entry);
   void check_majority_holds(const core::Entry& entry, std::size_t member) const;
   void check_leader(std::size_t member, std::uint64_t incarnation, const core::Node& node);
   void check_store(std::size_t member, const replica::Replica& replica, bool should_hash);
@@ -128,6 +131,7 @@ class ClusterChecker {
   std::vector<core::Entry> committed_;
   std::vector<core::Term> committed_in_;  // of the leader that committed each
   core::Configuration configuration_;     // as last committed
+  core::Index closed_since_;
   std::map<core::Term, Leader> leaders_;
   std::map<core::Term, std::map<core::NodeId, core::NodeId>> votes_;  // given on a durable promise: voter, candidate
   std::map<core::Index, std::uint64_t> hashes_;                       // of the store's content, by applied index

@@ -43,7 +43,8 @@ SimMember::SimMember(SimWorld& world, std::size_t position, base::Rng rng)
       rng_(rng),
       clock_offset_(base::milliseconds(rng_.in_range(0, 1'000'000))),
       disk_(first_slots, static_cast<std::uint32_t>(world.options.segment_kib << 10)),
-      store_disk_(std::make_shared<kv::MemoryDisk>()) {
+      store_disk_(std::make_shared<kv::MemoryDisk>()),
+      gate_(cluster_id) {
   const auto drift = static_cast<std::int64_t>(world.options.clock_drift_ppm);
   if (drift != 0) {
     clock_drift_ppm_ = static_cast<std::int64_t>(rng_.in_range(0, static_cast<std::uint64_t>(2 * drift))) - drift;
@@ -157,6 +158,7 @@ void SimMember::start() {
   }
   trace([&] { return fmt::format("starts run {}: {}", incarnation_, log::describe(recovered)); });
   world_.hash.mix_all(position_, incarnation_, recovered.last_index.value);
+  gate_.start(*store, !recovered.last_index.is_zero());
   std::vector<core::NodeId> others;
   // A member that starts for the first time has told nobody anything.
   if (!recovered.last_index.is_zero() || incarnation_ > 1) others = world_.members_beside(position_);
@@ -221,6 +223,7 @@ void SimMember::on_copy_calls(std::size_t member, base::RunId run) {
 }
 
 void SimMember::take_run(std::size_t member) {
+  gate_.on_met(world_.closure_of(member));
   process_->heard.erase(member);
   const net::RunVerdict verdict = judge(member, world_.run_of(member), world_.is_up(member));
   require(verdict == net::RunVerdict::accepted, [&] {
@@ -306,8 +309,8 @@ void SimMember::run(Starting starting) {
 
 void SimMember::copy_disk() {
   WW_ASSERT(is_up());
-  copy_ = std::make_unique<DiskCopy>(
-      DiskCopy{disk_, *store_disk_, installed_, missing_, acknowledged_, world_.checker.disk_state(position_)});
+  copy_ = std::make_unique<DiskCopy>(DiskCopy{disk_, *store_disk_, installed_, missing_, acknowledged_,
+                                              world_.checker.disk_state(position_), gate_.disk});
 }
 
 void SimMember::restore_copy() {
@@ -320,6 +323,8 @@ void SimMember::restore_copy() {
   installed_ = copy_->installed;
   missing_ = copy_->missing;
   acknowledged_ = copy_->acknowledged;
+  gate_.disk = copy_->gate;
+  served_ = {};  // it has forgotten the terms, and may follow a deposed leader for a moment
   world_.checker.on_disk_returned(position_, copy_->known);
   is_disk_returned_ = true;
 }
@@ -421,10 +426,24 @@ void SimMember::step() {
   require(process_->revision == process_->replica->store().current_revision(),
           [&] { return fmt::format("member {}: whoever follows the store misses its last revision", position_ + 1); });
   world_.checker.on_step(position_, incarnation_, *process_->replica, rng_.chance(1, 200));
+  gate_.check(position_, world_.checker.closed_since());
+  check_catch_up();
   // Without an autopilot nobody would take the new member in.
   if (world_.options.autopilot == 0 || process_->removal.how().empty()) return;
   if (process_->has_applied_removal) world_.checker.on_removal_applied(position_);
   world_.on_removed(position_);
+}
+
+// Once it has caught up, a member judges callers by its own store. That must be no older than what it has judged by.
+void SimMember::check_catch_up() {
+  if (!process_->fsm->catch_up().has_caught_up()) return;
+  const core::Index applied = process_->replica->store().applied_index();
+  // A heartbeat that outlives a restart tells an old commit index.
+  require(applied >= served_ || world_.options.is_outliving_restarts != 0, [&] {
+    return fmt::format("member {} serves clients at {}, and has served them at {} before its restart (S71)",
+                       position_ + 1, applied.value, served_.value);
+  });
+  served_ = applied;
 }
 
 void SimMember::perform(replica::MemberEffects effects) {
@@ -637,6 +656,7 @@ bool SimMember::read(std::function<void(ReadAnswer)> done) {
 
 void SimMember::tick() {
   process_->fsm->on_tick(local_now(), log_status());
+  gate_.follow(process_->replica->store(), world_.scheduler.now());
   give_after(base::microseconds(world_.options.tick_us), [this] { tick(); });
 }
 

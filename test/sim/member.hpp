@@ -20,6 +20,7 @@
 #include "net/peer/run_table.hpp"
 #include "replica/member_fsm.hpp"
 #include "sim/cluster_checker.hpp"
+#include "sim/gate.hpp"
 #include "sim/network.hpp"
 
 namespace whitewater::watch {
@@ -57,6 +58,8 @@ struct SimWorld {
   std::function<std::size_t()> member_count;
   // All other members that may answer one that starts.
   std::function<std::vector<core::NodeId>(std::size_t member)> members_beside;
+  std::function<net::Closure(std::size_t member)> closure_of;  // what its handshakes say
+  bool has_users = false;                                      // commands may carry an actor
 };
 
 // Nothing: the connection broke before an answer.
@@ -141,6 +144,7 @@ class SimMember {
   [[nodiscard]] cluster::AutopilotFsm& autopilot();
   // What a client that watches this run of the member follows. Gone with world.on_store_gone.
   [[nodiscard]] watch::Hub& hub();
+  [[nodiscard]] const SimGate& gate() const { return gate_; }
   [[nodiscard]] std::size_t place() const { return place_; }
   [[nodiscard]] std::uint64_t incarnation() const { return incarnation_; }
   [[nodiscard]] std::string describe() const;
@@ -156,6 +160,7 @@ class SimMember {
   void give_after(base::Duration delay, std::function<void()> input);
   void request_step();
   void step();
+  void check_catch_up();
   void perform(replica::MemberEffects effects);
   void maybe_crash_soon();
   void move_log_output();
@@ -205,6 +210,8 @@ class SimMember {
   std::uint64_t incarnation_ = 0;
   std::optional<core::MissingEntry> missing_;
   std::vector<core::Acknowledged> acknowledged_;
+  SimGate gate_;
+  core::Index served_;  // how far its store has come while it served clients
   bool is_rotten_ = false;
   bool is_lost_ = false;
 

@@ -53,6 +53,7 @@ struct SimMember::DiskCopy {
   std::optional<core::MissingEntry> missing;
   std::vector<core::Acknowledged> acknowledged;
   ClusterChecker::DiskState known;
+  SimGate::Disk gate;
 };
 
 }  // namespace whitewater::sim

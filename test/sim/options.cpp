@@ -95,6 +95,7 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(lease_holders);
   WW_OPTION(lease_checkpoint_ms);
   WW_OPTION(lease_trial);
+  WW_OPTION(access_interval_ms);
 #undef WW_OPTION
 }
 
@@ -222,6 +223,8 @@ void draw_later_additions(base::Rng& rng, SimOptions& o) {
   o.lease_trial = maybe(rng, 8, 1, static_cast<std::uint64_t>(LeaseFaults::repeated_outages));
   o.slice_units = maybe(rng, 25, 1, 100);
   o.group_records = one_of(rng, {0, 1, 8192});
+  // The holder of a lease trial has no user.
+  if (o.lease_trial == 0) o.access_interval_ms = maybe(rng, 25, 10, 100);
 }
 
 }  // namespace

@@ -116,6 +116,7 @@ struct SimOptions {
   std::uint64_t lease_holders = 0;           // clients that get leases and renew them
   std::uint64_t lease_checkpoint_ms = 1000;  // the interval; the server's is too long for a run
   std::uint64_t lease_trial = 0;             // a value of LeaseFaults
+  std::uint64_t access_interval_ms = 0;      // between two changes of users, permissions or the need for peer TLS
 };
 
 // The number of places. A member has a place as a pod of a StatefulSet has its ordinal.

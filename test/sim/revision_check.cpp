@@ -8,6 +8,7 @@
 #include <set>
 
 #include "kv/command_codec.hpp"
+#include "sim/access_model.hpp"
 #include "sim/failure.hpp"
 #include "sim/real_time_check.hpp"
 
@@ -25,10 +26,12 @@ class Replay {
   explicit Replay(const std::vector<core::Entry>& committed) {
     for (const core::Entry& entry : committed) {
       if (entry.type != core::EntryType::command) continue;
-      auto command = kv::decode_command(entry.payload.view());
+      std::string_view bytes = entry.payload.view();
+      const kv::Actor actor = kv::take_actor(bytes);
+      auto command = kv::decode_command(bytes);
       require(command.has_value(),
               [&] { return fmt::format("committed entry {} does not decode", entry.index.value); });
-      std::visit([&](const auto& request) { run(request); }, *command);
+      if (access_.allows(actor, *command)) std::visit([&](const auto& request) { run(request); }, *command);
     }
   }
 
@@ -71,9 +74,11 @@ class Replay {
     if (holds) run(std::get<kv::PutRequest>(request.success.at(0).op));
   }
 
+  void run(const kv::ChangeAuth& change) { access_.apply(change); }
   // Leases here hold no keys, so that their commands change no revision.
   void run(const auto& /*lease_command*/) {}
 
+  AccessModel access_;
   kv::Revision revision_ = 1;
   kv::Revision compacted_ = 0;
   std::map<std::string, std::vector<KeyChange>> changes_;

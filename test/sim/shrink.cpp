@@ -43,6 +43,7 @@ constexpr Knob faults[] = {
     &SimOptions::compact_weight,
     &SimOptions::autopilot,
     &SimOptions::lease_trial,
+    &SimOptions::access_interval_ms,
     &SimOptions::rollout_interval_ms,
     &SimOptions::rollout_wipe_percent,
 };

@@ -8,10 +8,11 @@ using namespace whitewater::sim;
 
 namespace {
 
-// A seed that has shown a fault keeps its order of events, which slices would change.
+// A seed that has shown a fault keeps its order of events, which slices and users would change.
 SimOptions options_as_found(std::uint64_t seed) {
   SimOptions options = draw_options(seed);
   options.slice_units = 0;
+  options.access_interval_ms = 0;
   return options;
 }
 
@@ -74,6 +75,22 @@ TEST_CASE("the same seed twice gives the same history of events") {
     CHECK(first.hash == second.hash);
     CHECK(describe(first) == describe(second));
   }
+}
+
+TEST_CASE("S67, S69, S71: guards hold while members crash and users, permissions and peer TLS change") {
+  std::uint64_t denied = 0;
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    SimOptions options = quiet_options(seed);
+    options.duration_ms = 3000;
+    options.access_interval_ms = 20;
+    options.crash_interval_ms = 400;
+    options.crash_all_interval_ms = 1500;
+    const SimResult result = run_seed(options);
+    INFO("seed " << seed << ": " << result.message);
+    CHECK(result.kind == ExitClass::ok);
+    denied += result.clients.denied;
+  }
+  CHECK(denied > 100);
 }
 
 TEST_CASE("S56: in a cluster a lease survives an outage for as long as in etcd") {

@@ -1,0 +1,46 @@
+#include "sim/gate.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/failure.hpp"
+
+namespace whitewater::sim {
+
+void SimGate::start(const kv::Store& store, bool holds_entries) {
+  disk.knows_cluster |= holds_entries;
+  fsm_.emplace(known_cluster(), disk.note);
+  follow(store, {});
+}
+
+void SimGate::follow(const kv::Store& store, base::Duration now) {
+  disk.knows_cluster |= !store.applied_index().is_zero();
+  fsm_->on_store(known_cluster(), {store.are_peers_closed(), store.applied_index(), store.closure_index()},
+                 now / base::seconds(1));
+  disk.note = fsm_->note();
+  if (store.are_peers_closed()) disk.seen_closed_at = std::max(disk.seen_closed_at, store.applied_index());
+}
+
+void SimGate::on_met(net::Closure closure) {
+  net::PeerInfo peer;
+  peer.cluster = cluster_;
+  peer.closure = closure;
+  peer.is_encrypted = true;
+  fsm_->on_met(known_cluster(), peer);
+  disk.note = fsm_->note();
+  disk.knows_cluster |= !closure.as_of.is_zero();
+  if (closure.is_closed) disk.seen_closed_at = std::max(disk.seen_closed_at, closure.as_of);
+}
+
+void SimGate::check(std::size_t position, core::Index closed_since) const {
+  if (!accepts_plain()) return;
+  require(disk.knows_cluster,
+          [&] { return fmt::format("member {} accepts plain text before it has met a member (S69)", position + 1); });
+  require(closed_since.is_zero() || disk.seen_closed_at < closed_since, [&] {
+    return fmt::format("member {} accepts plain text. It has seen the cluster closed at {}, which it is since {} (S69)",
+                       position + 1, disk.seen_closed_at.value, closed_since.value);
+  });
+}
+
+}  // namespace whitewater::sim
