@@ -36,8 +36,7 @@ base::Duration parse_grpc_timeout(std::string_view text) {
   std::uint32_t count = 0;
   const auto [stop, error] = std::from_chars(text.data(), end, count);
   if (error != std::errc{} || stop != end || unit == base::Duration{0}) return base::Duration{0};
-  // Eight digits of hours are more than fits.
-  return count > base::Duration::max() / unit ? base::Duration::max() : count * unit;
+  return count > grpc_timeout_max / unit ? grpc_timeout_max : count * unit;
 }
 
 }  // namespace whitewater::api

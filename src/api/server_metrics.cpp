@@ -178,13 +178,23 @@ const Buckets& round_trip_buckets_seconds() {
 
 constexpr base::Duration slow_apply_min = base::milliseconds(100);  // as etcd warns
 
-// "/service/Method" as two labels.
+const Buckets& handling_buckets_seconds() {
+  static const Buckets buckets{0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10};
+  return buckets;
+}
+
+std::string_view grpc_type_of(std::string_view rpc) {
+  if (rpc.ends_with("/Watch") || rpc.ends_with("/LeaseKeepAlive")) return "bidi_stream";
+  return rpc.ends_with("/RangeStream") || rpc.ends_with("/Observe") ? "server_stream" : "unary";
+}
+
+// "/service/Method" as labels.
 Labels rpc_labels(std::string_view rpc) {
   WW_ASSERT(rpc.starts_with('/'));
   rpc.remove_prefix(1);
   const std::size_t slash = rpc.find('/');
   WW_ASSERT(slash != std::string_view::npos);
-  return {{"grpc_type", "unary"},
+  return {{"grpc_type", std::string(grpc_type_of(rpc))},
           {"grpc_service", std::string(rpc.substr(0, slash))},
           {"grpc_method", std::string(rpc.substr(slash + 1))}};
 }
@@ -276,6 +286,12 @@ MethodMetrics& ServerMetrics::method(std::string_view rpc) {
   MethodMetrics& made = methods_[std::string(rpc)];
   Labels labels = rpc_labels(rpc);
   made.started = &registry_.counter("grpc_server_started_total", started_help, labels);
+  // etcd's dashboard counts open streams as started minus handled, and shows nothing while one of the two is missing.
+  handled(made, rpc, GrpcCode::ok);
+  if (grpc_type_of(rpc) == "unary") {
+    made.handling = &registry_.histogram("grpc_server_handling_seconds", "Time that the server took for a unary call.",
+                                         handling_buckets_seconds(), labels);
+  }
   labels.erase(labels.begin());
   made.duration = &registry_.histogram("whitewater_request_duration_seconds",
                                        "From the first byte of a request to the last byte of its answer.",
@@ -285,16 +301,25 @@ MethodMetrics& ServerMetrics::method(std::string_view rpc) {
 
 void ServerMetrics::on_started(std::string_view rpc) { method(rpc).started->add(); }
 
-void ServerMetrics::on_handled(std::string_view rpc, GrpcCode code) {
-  MethodMetrics& found = method(rpc);
-  Counter*& handled = found.handled[static_cast<std::size_t>(code)];
-  if (handled == nullptr) {
+Counter& ServerMetrics::handled(MethodMetrics& metrics, std::string_view rpc, GrpcCode code) {
+  Counter*& counter = metrics.handled[static_cast<std::size_t>(code)];
+  if (counter == nullptr) {
     Labels labels = rpc_labels(rpc);
     labels.emplace_back("grpc_code", std::string(describe(code)));
-    handled = &registry_.counter("grpc_server_handled_total", handled_help, std::move(labels));
+    counter = &registry_.counter("grpc_server_handled_total", handled_help, std::move(labels));
   }
-  handled->add();
+  return *counter;
+}
+
+void ServerMetrics::on_handled(std::string_view rpc, GrpcCode code) {
+  handled(method(rpc), rpc, code).add();
   if (code == GrpcCode::resource_exhausted) requests_refused_.add();
+}
+
+void ServerMetrics::on_answered(std::string_view rpc, base::Duration duration) {
+  const MethodMetrics& found = method(rpc);
+  found.duration->record_ns(duration.count());
+  if (found.handling != nullptr) found.handling->record_ns(duration.count());
 }
 
 void ServerMetrics::on_applied(base::Duration duration) {
@@ -323,6 +348,5 @@ Histogram& ServerMetrics::peer_round_trip(std::string_view to) {
   return registry_.histogram("etcd_network_peer_round_trip_time_seconds", "Round-Trip-Time histogram between peers.",
                              round_trip_buckets_seconds(), {{"To", std::string(to)}});
 }
-Histogram& ServerMetrics::request_duration(std::string_view rpc) { return *method(rpc).duration; }
 
 }  // namespace whitewater::api

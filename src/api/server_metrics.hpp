@@ -34,6 +34,7 @@ struct MethodMetrics {
   Counter* started = nullptr;
   std::array<Counter*, grpc_code_count> handled{};  // by GrpcCode; made at the first use of each
   Histogram* duration = nullptr;
+  Histogram* handling = nullptr;  // the same in etcd's family; null for a stream
 };
 
 // What the server reads at each scrape. Filled by one callback so that every family shows the same moment.
@@ -126,6 +127,7 @@ class ServerMetrics {
   // On every request: started first, handled with its outcome. `rpc` is rpc_name()'s "/service/Method".
   void on_started(std::string_view rpc);
   void on_handled(std::string_view rpc, GrpcCode code);
+  void on_answered(std::string_view rpc, base::Duration duration);  // of a unary call, from accept to reply
 
   void on_applied(base::Duration duration);      // one batch of committed entries
   void on_log_written(base::Duration duration);  // one durable write
@@ -138,8 +140,6 @@ class ServerMetrics {
   Counter& peer_sent_failures(std::string_view to);
   Histogram& peer_round_trip(std::string_view to);
 
-  Histogram& request_duration(std::string_view rpc);  // seconds, from accept to reply
-
   // Handles of the hot path.
   Histogram& log_sync;        // etcd_disk_wal_fsync_duration_seconds: on_log_written in etcd's buckets
   Histogram& backend_commit;  // etcd_disk_backend_commit_duration_seconds: one write batch of the store
@@ -149,6 +149,7 @@ class ServerMetrics {
 
  private:
   MethodMetrics& method(std::string_view rpc);
+  Counter& handled(MethodMetrics& metrics, std::string_view rpc, GrpcCode code);
 
   Registry& registry_;
   Histogram& log_write_;

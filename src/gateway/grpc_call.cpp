@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <boost/asio/post.hpp>
 #include <boost/endian/conversion.hpp>
 
 #include "api/grpc_timeout.hpp"
 #include "base/assert.hpp"
+#include "gateway/gzip.hpp"
 
 namespace whitewater::gateway {
 namespace {
@@ -14,6 +16,8 @@ namespace {
 using api::GrpcCode;
 
 constexpr std::size_t status_text_bytes_max = 4096;
+constexpr std::size_t inflated_bytes_min = 4UL << 10;
+constexpr std::size_t inflate_step_bytes = 64UL << 10;  // in one turn of the reactor
 constexpr base::Duration rest_of_message_timeout = base::seconds(60);
 constexpr std::array<net::Http2Field, 2> head{{{":status", "200"}, {"content-type", "application/grpc"}}};
 
@@ -60,19 +64,22 @@ GrpcCall::~GrpcCall() {
 
 void GrpcCall::forget_last() {
   stream_.consume(std::exchange(last_bytes_, 0));
-  if (!long_message_.empty()) std::string().swap(long_message_);
+  if (long_message_.capacity() > std::string().capacity()) std::string().swap(long_message_);
   memory_.hold(0);
 }
 
-std::optional<GrpcCall::Message> GrpcCall::read_arrived() {
+std::optional<GrpcCall::Message> GrpcCall::take_arrived() {
   forget_last();
   if (stream_.unread().size() < prefix_bytes) return std::nullopt;
   const std::string_view prefix = stream_.unread();
   const std::size_t size_bytes = boost::endian::load_big_u32(reinterpret_cast<const unsigned char*>(prefix.data()) + 1);
-  if (prefix.front() != 0) {
+  is_compressed_ = prefix.front() != 0;
+  if (is_compressed_) {
     const std::string_view coding = stream_.headers().get("grpc-encoding");
-    return api::Status{GrpcCode::unimplemented,
-                       fmt::format("grpc: Decompressor is not installed for grpc-encoding \"{}\"", coding)};
+    if (prefix.front() != 1 || coding != "gzip") {
+      return api::Status{GrpcCode::unimplemented,
+                         fmt::format("grpc: Decompressor is not installed for grpc-encoding \"{}\"", coding)};
+    }
   }
   if (size_bytes > message_bytes_max_) {
     return api::Status{GrpcCode::resource_exhausted, fmt::format("grpc: received message larger than max ({} vs. {})",
@@ -83,9 +90,52 @@ std::optional<GrpcCall::Message> GrpcCall::read_arrived() {
   return stream_.unread().substr(prefix_bytes, size_bytes);
 }
 
+std::optional<GrpcCall::Message> GrpcCall::read_arrived() {
+  forget_last();
+  const bool is_compressed = !stream_.unread().empty() && stream_.unread().front() != 0;
+  return is_compressed ? std::nullopt : take_arrived();
+}
+
 net::Awaitable<GrpcCall::Message> GrpcCall::read() {
+  if (auto message = read_arrived()) co_return std::move(*message);
+  Message message = co_await read_as_sent();
+  if (!message || !*message || !is_compressed_) co_return message;
+  // The stream's buffer may move while the message is inflated.
+  std::string compressed = long_message_.empty() ? std::string(**message) : std::move(long_message_);
+  forget_last();
+  co_return co_await inflate(std::move(compressed));
+}
+
+net::Awaitable<GrpcCall::Message> GrpcCall::inflate(std::string compressed) {
+  const std::size_t beside_bytes = compressed.size() + GzipReader::state_bytes;
+  if (!memory_.try_hold(beside_bytes)) co_return api::to_status(api::Error::too_many_requests);
+  GzipReader reader(compressed);
+  std::size_t room_bytes = 0;
+  for (auto step = GzipReader::Step::more; step != GzipReader::Step::end;) {
+    if (long_message_.size() == room_bytes) {
+      // One byte beyond the limit shows that the message is too large.
+      room_bytes = std::min(std::max(2 * room_bytes, inflated_bytes_min), message_bytes_max_ + 1);
+      if (!memory_.try_hold(beside_bytes + room_bytes)) co_return api::to_status(api::Error::too_many_requests);
+      long_message_.reserve(room_bytes);
+    }
+    if (long_message_.size() >= inflate_step_bytes) co_await boost::asio::post(net::use_awaitable);
+    step = reader.inflate_into(long_message_, std::min(room_bytes, long_message_.size() + inflate_step_bytes));
+    if (step == GzipReader::Step::malformed) {
+      co_return api::Status{GrpcCode::internal, "grpc: failed to decompress the received message"};
+    }
+    if (long_message_.size() > message_bytes_max_) {
+      co_return api::Status{
+          GrpcCode::resource_exhausted,
+          fmt::format("grpc: received message after decompression larger than max {}", message_bytes_max_)};
+    }
+  }
+  memory_.hold(room_bytes);
+  co_return long_message_;
+}
+
+net::Awaitable<GrpcCall::Message> GrpcCall::read_as_sent() {
   while (true) {
-    if (auto message = read_arrived()) co_return std::move(*message);
+    if (auto message = take_arrived()) co_return std::move(*message);
     if (stream_.unread().size() >= prefix_bytes) break;
     if (co_await stream_.read_more()) continue;
     if (stream_.unread().empty()) co_return std::optional<std::string_view>();

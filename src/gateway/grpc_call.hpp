@@ -28,7 +28,7 @@ class GrpcCall {
   // The client's next message; nothing when it sends no more. Valid until the next read(). A refusal ends the call.
   using Message = boost::system::result<std::optional<std::string_view>, api::Status>;
   net::Awaitable<Message> read();
-  // The same without a coroutine; empty when read() has to wait for more of the message.
+  // The same without a coroutine; empty when read() has to wait for more of the message, or to inflate it.
   std::optional<Message> read_arrived();
 
   // Reserves the prefix of a message; what is appended then is the message.
@@ -51,6 +51,10 @@ class GrpcCall {
   static constexpr std::size_t prefix_bytes = 5;  // a flag and the length
 
   void forget_last();
+  // As read_arrived() and read(), but a compressed message stays so.
+  std::optional<Message> take_arrived();
+  net::Awaitable<Message> read_as_sent();
+  net::Awaitable<Message> inflate(std::string compressed);
 
   net::Http2Stream& stream_;
   net::Watchdog& watchdog_;
@@ -59,8 +63,9 @@ class GrpcCall {
   net::MemoryShare& bodies_;
   net::MemoryShare::Part memory_;
   std::size_t message_bytes_max_;
-  std::string long_message_;    // one that the stream's window cannot hold at once
+  std::string long_message_;    // one that the stream's window cannot hold at once, or an inflated one
   std::size_t last_bytes_ = 0;  // of the last message, in the stream's buffer
+  bool is_compressed_ = false;  // the last message
 };
 
 }  // namespace whitewater::gateway

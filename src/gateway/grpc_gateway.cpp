@@ -47,7 +47,7 @@ struct GrpcMethods {
 
   static void note_answer(GrpcGateway& gateway, std::string_view rpc, const service::StageClock& clock) {
     const base::Instant answered = net::now();
-    gateway.metrics_.request_duration(rpc).record_ns((answered - clock.parsed).count());
+    gateway.metrics_.on_answered(rpc, answered - clock.parsed);
     if (clock.logged) record_stages(gateway.metrics_, clock, answered);
   }
 
@@ -198,7 +198,24 @@ bool lacks_wanted_leader(const net::Http2Stream& stream, service::Host& host) {
 
 }  // namespace
 
+GrpcGateway::GrpcGateway(Services services, service::Host& host, OperatorView& view, api::ServerMetrics& metrics,
+                         net::Watchdog& watchdog, net::MemoryShare& bodies, net::Http2Handler* others)
+    : services_(services),
+      host_(host),
+      health_(view),
+      metrics_(metrics),
+      watchdog_(watchdog),
+      bodies_(bodies),
+      others_(others) {
+  silence_protobuf();
+}
+
 net::Awaitable<void> GrpcGateway::serve(net::Http2Stream* stream) {
+  const bool is_other = others_ != nullptr && !stream->headers().get("content-type").starts_with("application/grpc");
+  return is_other ? others_->serve(stream) : serve_call(stream);
+}
+
+net::Awaitable<void> GrpcGateway::serve_call(net::Http2Stream* stream) {
   if (stream->method() != "POST") co_return refuse_http(*stream, "405");
   if (!is_grpc(stream->headers().get("content-type"))) co_return refuse_http(*stream, "415");
   GrpcCall call(*stream, watchdog_, bodies_, services_.message_bytes_max);

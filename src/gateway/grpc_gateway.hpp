@@ -10,15 +10,16 @@ namespace whitewater::gateway {
 
 class GrpcGateway final : public net::Http2Handler {
  public:
-  // All outlive it. `bodies` counts the memory of long requests.
+  // All outlive it. `bodies` counts the memory of long requests. `others` takes the requests that are not gRPC.
   GrpcGateway(Services services, service::Host& host, OperatorView& view, api::ServerMetrics& metrics,
-              net::Watchdog& watchdog, net::MemoryShare& bodies)
-      : services_(services), host_(host), health_(view), metrics_(metrics), watchdog_(watchdog), bodies_(bodies) {}
+              net::Watchdog& watchdog, net::MemoryShare& bodies, net::Http2Handler* others = nullptr);
 
   net::Awaitable<void> serve(net::Http2Stream* stream) override;
 
  private:
   friend struct GrpcMethods;
+
+  net::Awaitable<void> serve_call(net::Http2Stream* stream);
 
   Services services_;
   service::Host& host_;
@@ -26,6 +27,7 @@ class GrpcGateway final : public net::Http2Handler {
   api::ServerMetrics& metrics_;
   net::Watchdog& watchdog_;
   net::MemoryShare& bodies_;
+  net::Http2Handler* others_;
 };
 
 }  // namespace whitewater::gateway

@@ -162,6 +162,8 @@ void put(const api::Member& from, pb::Member& to) {
 
 }  // namespace
 
+void silence_protobuf() { google::protobuf::SetLogHandler(nullptr); }
+
 bool decode_message(std::string_view bytes, kv::RangeRequest& request) {
   pb::RangeRequest message;
   if (!parse_message(bytes, message)) return false;

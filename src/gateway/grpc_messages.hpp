@@ -14,6 +14,10 @@
 
 namespace whitewater::gateway {
 
+// libprotobuf writes a line to stderr for each string that is no UTF-8, so any client could flood the log. The client
+// is told instead. Call it once, before the first message.
+void silence_protobuf();
+
 // Of an encoded TxnRequest, before it is decoded: an operation of two bytes takes two hundred in memory.
 [[nodiscard]] bool has_too_many_operations(std::string_view txn);
 

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "gateway/stages.hpp"
-#include "kv/command_codec.hpp"
 
 namespace whitewater::gateway {
 namespace {
@@ -62,7 +61,7 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
   context.caller = caller_of(request.headers, request.origin);
   api::Route route = api::route(request.method, request.target, version_);
   const bool is_api = std::holds_alternative<const api::GatewayPath*>(route);
-  if ((request.is_local && is_api) || (request.origin && request.origin->is_grpc_only)) {
+  if ((is_api && (request.is_local || !serves_api_)) || (request.origin && request.origin->is_grpc_only)) {
     co_return to_response(api::to_answer(api::Status{api::GrpcCode::not_found, "not served at this address"}));
   }
   JsonAnswer answer;
@@ -186,10 +185,7 @@ net::Awaitable<api::HttpAnswer> HttpGateway::probe(api::Probe wanted) {
       const auto barrier = co_await replica->read_barrier();
       input.proof_error = barrier ? "" : api::to_status(barrier.error()).message;
     } else {
-      // A delete of a key that cannot exist commits an entry and changes nothing.
-      const kv::Command nothing = kv::DeleteRangeRequest{std::string(1, '\0') + "whitewater/probe", "", false};
-      const service::WriteOutcome outcome = co_await replica->write(net::now(), kv::encode_command(nothing));
-      input.proof_error = outcome.response ? "" : api::to_status(outcome.response.error()).message;
+      input.proof_error = co_await commit_probe_.prove(replica);
     }
   }
   const api::HttpAnswer answer = api::answer_probe(wanted, input);

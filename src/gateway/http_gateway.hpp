@@ -10,6 +10,7 @@
 #include "api/member_table.hpp"
 #include "api/router.hpp"
 #include "api/server_metrics.hpp"
+#include "gateway/commit_probe.hpp"
 #include "gateway/json_calls.hpp"
 #include "net/http/server.hpp"
 
@@ -40,6 +41,8 @@ class HttpGateway final : public net::HttpHandler {
               api::ServerMetrics& metrics);
 
   net::Awaitable<net::HttpResponse> handle(net::HttpRequest request) override;
+  // False: the pages alone, and etcd's API only over gRPC.
+  void set_serves_api(bool serves) { serves_api_ = serves; }
 
  private:
   net::Awaitable<api::HttpAnswer> operator_page(api::Route route, const net::HttpRequest* request,
@@ -57,6 +60,8 @@ class HttpGateway final : public net::HttpHandler {
   OperatorView& view_;
   api::Registry& registry_;
   api::ServerMetrics& metrics_;
+  CommitProbe commit_probe_;
+  bool serves_api_ = true;
 };
 
 }  // namespace whitewater::gateway

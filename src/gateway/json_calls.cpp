@@ -46,7 +46,7 @@ net::Awaitable<JsonAnswer> JsonCalls::call(Service* service, Method<Service, Req
     std::get<Request>(decoded).method = *api::auth_method_of(rpc);
   metrics_.on_started(rpc);
   auto answer = co_await (service->*method)(std::get<Request>(std::move(decoded)), context);
-  metrics_.request_duration(rpc).record_ns((net::now() - context->clock.parsed).count());
+  metrics_.on_answered(rpc, net::now() - context->clock.parsed);
   metrics_.on_handled(rpc, answer ? api::GrpcCode::ok : answer.error().code);
   if (!answer) co_return api::to_answer(answer.error());
   if constexpr (std::is_same_v<Response, service::RangeAnswer>) {
@@ -154,7 +154,9 @@ net::HttpResponse JsonCalls::open(Service& service, service::StreamMethod<Servic
   call->context.clock.received = request.received_at;
   call->context.caller = caller_of(request.headers, request.origin);
   call->context.requires_leader = request.headers.get("Grpc-Metadata-Hasleader") == "true";
-  return to_stream_response(call);
+  net::HttpResponse response = to_stream_response(call);
+  response.is_endless = true;
+  return response;
 }
 
 std::optional<net::HttpResponse> JsonCalls::open_stream(const api::GatewayPath& path, net::HttpRequest& request) {

@@ -295,8 +295,7 @@ Awaitable<base::Result<Listener::Head>> Listener::open_tls(Stream* stream, Head 
   const bool is_member = offers_member_tls(head.bytes);
   const auto& context = is_member ? options_.member_tls : options_.tls;
   if (!context || !takes(policy, is_member ? Handshake::of_member : Handshake::of_client)) co_return head;
-  const bool prefers_http1 = policy.api != ClientApi::grpc;  // HTTP/2 serves no pages
-  const auto opened = co_await stream->accept_tls(context(), std::move(head.bytes), prefers_http1);
+  const auto opened = co_await stream->accept_tls(context(), std::move(head.bytes), prefers_http1(policy));
   if (opened) {
     stream->note_origin(is_member, !is_member && policy.api == ClientApi::grpc);
     co_return co_await read_head(stream);
@@ -308,6 +307,14 @@ Awaitable<base::Result<Listener::Head>> Listener::open_tls(Stream* stream, Head 
   // The other side may have sent more already. Closing now would reset the connection, and it would miss the alert.
   co_await close_politely(&stream->socket(), refusal_discard_bytes_max, options_.refusal_write_timeout);
   co_return opened.error();
+}
+
+// A proxy offers both protocols, and needs HTTP/2 for gRPC. But a probe is known by the first line of HTTP/1.1, and has
+// to get in when clients have taken every connection.
+bool Listener::prefers_http1(const PortPolicy& policy) const {
+  if (policy.api != ClientApi::both) return policy.api == ClientApi::http;
+  return policy.audience == Audience::monitoring || counters_.client_connections >= options_.client_connections_max ||
+         (options_.clients != nullptr && !options_.clients->has_spare_room());
 }
 
 void Listener::note_failed_tls(bool is_of_member, const std::string& cause, const std::string& from) {

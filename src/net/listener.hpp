@@ -122,6 +122,7 @@ class Listener {
   };
   static Awaitable<base::Result<Head>> read_head(Stream* stream);
   Awaitable<base::Result<Head>> open_tls(Stream* stream, Head head, PortPolicy policy);
+  [[nodiscard]] bool prefers_http1(const PortPolicy& policy) const;
   void note_failed_tls(bool is_of_member, const std::string& cause, const std::string& from);
   Awaitable<void> serve(TcpSocket socket, const ListenAddress* address);
   Awaitable<void> serve_once(Stream stream, Head head, Admission admission, PortPolicy policy, bool is_full);

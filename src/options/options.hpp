@@ -146,6 +146,8 @@ struct Options {
   std::uint64_t request_timeout_ms = 0;
   std::uint64_t watch_progress_interval_ms = 0;
   std::uint64_t max_connections = 0;
+  std::uint64_t max_concurrent_streams = 0;
+  bool json_api = true;
 
   // The process.
   std::uint64_t memory_bytes = 0;  // 0: not known, treated as plenty

@@ -243,6 +243,10 @@ std::vector<OptionRow> make_table() {
        0, 0, none, live},
       {"max_connections", "WHITEWATER_MAX_CONNECTIONS", "Requests", &O::max_connections, "8192",
        "client connections at once; further ones are refused", 16, 1'000'000, none, live},
+      {"max_concurrent_streams", "WHITEWATER_MAX_CONCURRENT_STREAMS", "Requests", &O::max_concurrent_streams, "32768",
+       "calls at once on one HTTP/2 connection; a client waits with further ones", 1, 32'768},
+      {"json_api", "WHITEWATER_JSON_API", "Requests", &O::json_api, "true",
+       "serve etcd's API in JSON below /v3/, which the client commands of whitewater need"},
 
       {"memory_bytes", "WHITEWATER_MEMORY_BYTES", "Process", &O::memory_bytes, "0",
        "memory that this member may use, of which requests, log and store get their shares; 0: the container's limit, "

@@ -144,15 +144,19 @@ void make_gateways(Parts& parts) {
       parts.election, parts.auth,    api::message_bytes_for(parts.options.max_request_bytes)};
   parts.gateway = std::make_unique<gateway::HttpGateway>(parts.about.version, services, parts.host, parts.pages,
                                                          parts.registry, *parts.metrics);
+  parts.gateway->set_serves_api(parts.options.json_api);
   net::HttpServerOptions http;
   http.body_bytes_max = api::http_body_bytes_for(services.message_bytes_max);
   http.bodies_bytes_max = parts.budget.bodies_bytes;
   http.clients = &parts.clients;
   parts.http = std::make_unique<net::HttpServer>(parts.executor, *parts.gateway, parts.watchdog, parts.answers, http);
+  parts.http_bridge = std::make_unique<net::HttpBridge>(*parts.gateway, parts.watchdog, parts.http->bodies(), http);
   parts.grpc = std::make_unique<gateway::GrpcGateway>(services, parts.host, parts.pages, *parts.metrics, parts.watchdog,
-                                                      parts.http->bodies());
+                                                      parts.http->bodies(), parts.http_bridge.get());
+  const net::Http2ServerOptions http2{.streams_max = static_cast<std::uint32_t>(parts.options.max_concurrent_streams),
+                                      .clients = &parts.clients};
   parts.http2 = std::make_unique<net::Http2Server>(parts.executor, *parts.grpc, parts.watchdog, parts.http->bodies(),
-                                                   parts.answers, net::Http2ServerOptions{.clients = &parts.clients});
+                                                   parts.answers, http2);
 }
 
 }  // namespace

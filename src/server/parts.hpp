@@ -15,6 +15,7 @@
 #include "gateway/http_gateway.hpp"
 #include "net/http/local_door.hpp"
 #include "net/http/server.hpp"
+#include "net/http2/http_bridge.hpp"
 #include "net/http2/server.hpp"
 #include "net/listener.hpp"
 #include "net/peer/peer_acceptor.hpp"
@@ -117,6 +118,7 @@ struct Parts {
   net::Watchdog watchdog;
   net::TurnMeter turn_meter;
   std::unique_ptr<net::HttpServer> http;
+  std::unique_ptr<net::HttpBridge> http_bridge;
   std::unique_ptr<gateway::GrpcGateway> grpc;
   std::unique_ptr<net::Http2Server> http2;
   std::unique_ptr<net::PeerAcceptor> acceptor;

@@ -44,7 +44,7 @@ TEST_CASE("the member's exposition is valid, used and unused") {
   metrics.peer_received_bytes("ab").add(10);
   metrics.peer_sent_failures("ab").add();
   metrics.peer_round_trip("ab").record(0.001);
-  metrics.request_duration("/etcdserverpb.KV/Put").record(0.001);
+  metrics.on_answered("/etcdserverpb.KV/Put", base::milliseconds(1));
   for (std::size_t i = 0; i < api::stage_count; ++i) metrics.stage(static_cast<api::Stage>(i)).record(0.001);
   const std::string text = fixture.registry.expose();
   CHECK(test::ExpositionValidator(exempt).validate(text) == std::vector<std::string>{});

@@ -35,13 +35,13 @@ target_precompile_headers(fuzz_code PRIVATE ${WHITEWATER_PCH_STANDARD} <fmt/form
 # What clients send over gRPC, and the server's side of their connections.
 add_subdirectory("${CMAKE_SOURCE_DIR}/src/gateway/proto" "${CMAKE_BINARY_DIR}/gateway")
 set(grpc_sources
-  gateway/grpc_call gateway/grpc_messages gateway/long_messages gateway/message_parts
+  gateway/grpc_call gateway/grpc_messages gateway/gzip gateway/long_messages gateway/message_parts
   net/asio_sources net/asio_ssl_sources net/event net/reactor net/socket_util net/stream net/task_group net/tls_engine net/watchdog
   net/tls_review net/http/message net/client_share net/http2/connection net/http2/server net/http2/stream)
 list(TRANSFORM grpc_sources PREPEND "${CMAKE_SOURCE_DIR}/src/")
 list(TRANSFORM grpc_sources APPEND ".cpp")
 add_library(fuzz_grpc STATIC ${grpc_sources})
-target_link_libraries(fuzz_grpc PUBLIC fuzz_code ww_proto OpenSSL::SSL PkgConfig::NGHTTP2 Threads::Threads)
+target_link_libraries(fuzz_grpc PUBLIC fuzz_code ww_proto OpenSSL::SSL PkgConfig::NGHTTP2 ZLIB::ZLIB Threads::Threads)
 target_precompile_headers(fuzz_grpc PRIVATE ${WHITEWATER_PCH_STANDARD} ${WHITEWATER_PCH_REACTOR})
 
 add_library(fuzz_main OBJECT fuzz_main.cpp)

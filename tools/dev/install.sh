@@ -33,6 +33,8 @@ git: the version that the executables report
 liburing-dev: writing the log by io_uring
 libc-ares-dev: DNS SRV queries
 libnghttp2-dev: HTTP/2, which gRPC needs
+zlib1g-dev: gRPC requests that are compressed with gzip
+libyaml-cpp-dev: the --config-file of the etcd program
 libprotobuf-dev: the messages of etcd's API
 protobuf-compiler: makes code of them
 librocksdb-dev: the key-value store on disk

@@ -50,7 +50,7 @@ struct HttpRequest {
   // From a process of this machine or this pod, through no proxy: the request came by the LocalDoor.
   bool is_local = false;
   std::shared_ptr<const Origin> origin;  // null: by the LocalDoor
-  int connection = -1;                   // the request's socket, open until the answer is written; for inspection only
+  int connection = -1;  // the request's socket, open until the answer is written; for inspection only. -1: HTTP/2
 
   [[nodiscard]] std::string_view path() const;   // the target up to '?'
   [[nodiscard]] std::string_view query() const;  // after '?', empty when there is none
@@ -66,6 +66,7 @@ struct HttpResponse {
   bool close = false;  // end the connection after it
   // Writes the body in parts (net/http/body.hpp); `body` stays empty then.
   std::shared_ptr<HttpBody> parts = {};
+  bool is_endless = false;  // the parts go on until the client or the server ends them
 };
 
 struct FramingProblem {

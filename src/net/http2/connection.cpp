@@ -52,7 +52,7 @@ class FieldList {
   [[nodiscard]] std::size_t size() const { return size_; }
 
  private:
-  static constexpr std::size_t fields_max = 8;
+  static constexpr std::size_t fields_max = 16;
   std::array<nghttp2_nv, fields_max> fields_;
   std::size_t size_ = 0;
 };
@@ -126,8 +126,8 @@ struct Http2Connection::Callbacks {
   }
 
   static int on_sent(nghttp2_session* session, const nghttp2_frame* frame, void*) {
-    const bool is_end = frame->hd.type == NGHTTP2_HEADERS && (frame->hd.flags & NGHTTP2_FLAG_END_STREAM) != 0;
-    if (!is_end) return 0;
+    if (frame->hd.type != NGHTTP2_HEADERS && frame->hd.type != NGHTTP2_DATA) return 0;
+    if ((frame->hd.flags & NGHTTP2_FLAG_END_STREAM) == 0) return 0;
     // The client may stop sending: nobody reads the rest of its request.
     const Http2Stream* stream = stream_of(session, frame->hd.stream_id);
     if (stream != nullptr && !stream->is_request_complete_) {
@@ -456,8 +456,11 @@ ssize_t Http2Connection::next_body_bytes(Http2Stream& stream, std::uint8_t* to, 
   if (stream.out_begin_ == stream.out_.size() && (stream.source_ == nullptr || !stream.source_->has_more())) {
     stream.free_output();
     if (stream.has_ended_) {
-      *flags |= NGHTTP2_DATA_FLAG_EOF | NGHTTP2_DATA_FLAG_NO_END_STREAM;
-      submit_trailers(stream);
+      *flags |= NGHTTP2_DATA_FLAG_EOF;
+      if (!stream.trailers_.empty()) {
+        *flags |= NGHTTP2_DATA_FLAG_NO_END_STREAM;
+        submit_trailers(stream);
+      }
     }
   }
   if (stream.source_ == nullptr) stream.has_room_.notify();

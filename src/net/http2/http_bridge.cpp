@@ -1,0 +1,124 @@
+#include "net/http2/http_bridge.hpp"
+
+#include <algorithm>
+#include <boost/system/system_error.hpp>
+#include <vector>
+
+#include "base/text.hpp"
+#include "net/http/body.hpp"
+
+namespace whitewater::net {
+namespace {
+
+void send_head(Http2Stream& stream, HttpResponse& response) {
+  const std::string status = std::to_string(response.status);
+  const std::string length = std::to_string(response.body.size());
+  std::vector<Http2Field> fields{{":status", status}};
+  if (!response.content_type.empty()) fields.push_back({"content-type", response.content_type});
+  if (!response.parts && !is_bodiless(response.status)) fields.push_back({"content-length", length});
+  for (auto& [name, value] : response.headers) {
+    std::ranges::transform(name, name.begin(), base::lower);
+    if (is_field_text(value)) fields.push_back({name, value});
+  }
+  stream.respond(fields);
+}
+
+void send_whole(Http2Stream& stream, HttpResponse response) {
+  send_head(stream, response);
+  if (stream.method() != "HEAD" && !is_bodiless(response.status)) stream.write(std::move(response.body));
+  stream.end({});
+}
+
+HttpResponse too_many_requests() {
+  return {429, "text/plain; charset=utf-8", "429 Too Many Requests: no memory is left for this request, try again"};
+}
+
+class PartsWriter final : public HttpBodyWriter {
+ public:
+  // All outlive it.
+  PartsWriter(Http2Stream& stream, HttpResponse& head, MemoryShare::Part& request)
+      : stream_(stream), head_(head), request_(request) {}
+  // A body without an end of its own ends in order when the server stops.
+  ~PartsWriter() override {
+    if (stream_.is_server_stopping() && head_.is_endless) finish();
+  }
+  PartsWriter(const PartsWriter&) = delete;
+  PartsWriter& operator=(const PartsWriter&) = delete;
+
+  Awaitable<void> write(std::string part) override {
+    if (stream_.has_ended()) throw boost::system::system_error(asio::error::operation_aborted);
+    send(std::move(part));
+    co_await stream_.wait_for_room(0);
+  }
+  void end(std::string last_part) override {
+    if (stream_.has_ended()) return;
+    send(std::move(last_part));
+    finish();
+    stream_.cancel_handler();
+  }
+  HttpResponse* unsent_head() override { return stream_.has_responded() ? nullptr : &head_; }
+  void on_request_released() override { request_.hold(0); }
+  void abort() override { stream_.abort(); }
+  [[nodiscard]] base::Duration stalled_for() const override { return stream_.stalled_for(); }
+  MemoryShare& answers() override { return stream_.answers(); }
+
+  void finish() {
+    if (stream_.has_ended()) return;
+    send({});
+    stream_.end({});
+  }
+
+ private:
+  void send(std::string part) {
+    if (!stream_.has_responded()) send_head(stream_, head_);
+    if (!part.empty()) stream_.write(std::move(part));
+  }
+
+  Http2Stream& stream_;
+  HttpResponse& head_;
+  MemoryShare::Part& request_;
+};
+
+}  // namespace
+
+Awaitable<bool> HttpBridge::read_body(Http2Stream* stream, HttpRequest* request, MemoryShare::Part* memory) {
+  Deadline stalled(watchdog_, [stream] { stream->abort(); });
+  stalled.arm(options_.body_timeout, &bodies_);
+  do {
+    const std::string_view part = stream->unread();
+    const std::size_t size_bytes = request->body.size() + part.size();
+    if (size_bytes > options_.body_bytes_max) {
+      request->is_body_too_large = true;
+      std::string().swap(request->body);
+      co_return true;
+    }
+    // A string doubles when it grows.
+    const std::size_t capacity = request->body.capacity();
+    if (size_bytes > capacity && !memory->try_hold(std::max(size_bytes, 2 * capacity))) co_return false;
+    request->body.append(part);
+    stream->consume(part.size());
+  } while (co_await stream->read_more());
+  co_return true;
+}
+
+Awaitable<void> HttpBridge::serve(Http2Stream* stream) {
+  HttpRequest request;
+  MemoryShare::Part memory(bodies_);
+  if (!stream->is_admitted() || !co_await read_body(stream, &request, &memory)) {
+    co_return send_whole(*stream, too_many_requests());
+  }
+  request.method = stream->method();
+  request.target = stream->path();
+  request.headers = stream->headers();
+  request.received_at = stream->received_at();
+  request.origin = stream->origin();
+  HttpResponse response = co_await handler_.handle(std::move(request));
+  if (!response.parts || stream->method() == "HEAD") co_return send_whole(*stream, std::move(response));
+  if (response.is_endless) stream->set_endless();
+  if (!stream->is_admitted()) co_return send_whole(*stream, too_many_requests());
+  PartsWriter writer(*stream, response, memory);
+  co_await response.parts->write_to(&writer);
+  writer.finish();
+}
+
+}  // namespace whitewater::net

@@ -1,0 +1,98 @@
+"""HTTP/2 beyond a plain gRPC call: compressed requests, odd headers, and the pages and the JSON API over it."""
+import concurrent.futures
+import gzip
+import json
+import random
+import re
+import subprocess
+
+from certificates import Authority
+from etcd_programs import ENVIRONMENT, Etcd
+from harness import DEFAULTS, RAFT_PORT, Cluster, Process, b64, check, wait_for
+from raw_grpc import field
+
+
+def curl(*arguments, data=None):
+    body = [] if data is None else ["--data-binary", "@-"]
+    return subprocess.run(["curl", "-s", "-m", "20", *body, *map(str, arguments)], input=data, capture_output=True, env=ENVIRONMENT, timeout=40)
+
+
+def grpc(address, method, message, *more, is_compressed=False):
+    """The status of the call, and all that has come."""
+    done = curl("--http2-prior-knowledge", "-H", "content-type: application/grpc", "-D", "-", *more, f"http://{address}/etcdserverpb.{method}",
+                data=bytes([is_compressed]) + len(message).to_bytes(4, "big") + message)
+    status = re.search(rb"grpc-status: (\d+)", done.stdout)
+    return status and int(status[1]), done.stdout
+
+
+def scenario_gzip_as_etcd_takes_it(context):
+    """Compressed puts are served, and damaged or oversized ones are refused, with the same codes as by etcd."""
+    def put(key, value):
+        return gzip.compress(field(1, key) + field(2, value))
+    values = {b"short": b"v", b"zeros": bytes(1_400_000), b"noise": random.Random(1).randbytes(1_400_000)}
+    cases = [("gzip", put(key, value), 0) for key, value in values.items()]
+    cases += [("gzip", put(b"bomb", bytes(200_000_000)), 8), ("gzip", put(b"cut", b"v" * 999)[:-9], 13), ("gzip", b"no gzip", 13),
+              ("snappy", put(b"other", b"v"), 12)]
+    with Cluster(context, environment=DEFAULTS) as cluster, Etcd(context.folder) as etcd:
+        cluster.start()
+        member = cluster.members[0]
+        for address in (etcd.address, f"{member.address}:{RAFT_PORT}"):
+            found = [grpc(address, "KV/Put", message, "-H", f"grpc-encoding: {coding}", is_compressed=True)[0] for coding, message, _ in cases]
+            check(found == [code for *_, code in cases], f"{address}: {found}")
+        stored = member.ask("/v3/kv/range", {"key": b64("\0"), "range_end": b64("\0")}).json["kvs"]
+        check({one["key"]: one["value"] for one in stored} == {b64(key): b64(value) for key, value in values.items()}, "other values")
+        check('used_bytes{share="bodies"} 0\n' in member.get("/metrics").body.decode(), "memory is still held")
+
+
+def scenario_odd_calls(context):
+    """The longest grpc-timeout ends no watch, text that is no UTF-8 stays out of the log, and probes that write share their commits."""
+    with Cluster(context, environment=DEFAULTS) as cluster:
+        cluster.start()
+        member = cluster.members[0]
+        address = f"{member.address}:{RAFT_PORT}"
+        status, output = grpc(address, "Watch/Watch", field(1, field(1, b"a")), "-H", "grpc-timeout: 99999999H", "-m", 1)
+        check(status is None and b"HTTP/2 200" in output, f"the watch has ended: {output}")
+        check(grpc(address, "Auth/Authenticate", field(1, b"\xff"))[0] == 13, "a name that is no UTF-8")
+        check(all(line.startswith("{") for line in member.process.lines()), f"a line that is no JSON: {member.last_lines()}")
+
+        before = int(member.status()["raftIndex"])
+        with concurrent.futures.ThreadPoolExecutor(20) as pool:
+            statuses = set(pool.map(lambda _: member.get("/readyz?mode=write", 20).status, range(400)))
+        entries = int(member.status()["raftIndex"]) - before
+        check(statuses == {200} and 1 <= entries < 100, f"400 probes: {statuses}, {entries} entries")
+        metrics = member.get("/metrics").body.decode()
+        for series in ('grpc_server_started_total{grpc_type="bidi_stream",grpc_service="etcdserverpb.Watch"',
+                       'grpc_server_handled_total{grpc_type="bidi_stream",grpc_service="etcdserverpb.Watch"',
+                       'grpc_server_handling_seconds_bucket{grpc_type="unary",grpc_service="etcdserverpb.Maintenance"'):
+            check(series in metrics, f"etcd's mixin misses {series}")
+
+
+def scenario_pages_and_json(context):
+    """A client that offers both protocols gets HTTP/2, and over it the same answers as over HTTP/1.1."""
+    authority = Authority(context.folder, "ca")
+    with Cluster(context, environment=DEFAULTS) as cluster:
+        certificate, key = authority.sign("members", "serverAuth", [member.address for member in cluster.members])
+        cluster.environment.update(WHITEWATER_CERT_FILE=str(certificate), WHITEWATER_KEY_FILE=str(key))
+        cluster.start()
+        member = cluster.members[0]
+        url, trust = f"https://{member.address}:{RAFT_PORT}", ("--cacert", str(authority.file))
+        for number in range(8):
+            put = json.dumps({"key": b64(f"k{number}"), "value": b64(bytes([number]) * 1_000_000)}).encode()
+            check(curl(*trust, "-w", " %{http_version}", url + "/v3/kv/put", data=put).stdout.endswith(b"} 2"), "a put over HTTP/2")
+        everything = json.dumps({"key": b64("k"), "range_end": b64("l")}).encode()
+        for path, data, *more in (("/health", None), ("/version", None), ("/readyz?verbose", None), ("/nothing", None), ("/v3/kv/put", None),
+                                  ("/livez", None, "-I", "-o", "/dev/null"), ("/v3/kv/range", everything), ("/v3/kv/put", b"{"),
+                                  ("/v3/kv/put", b" " * 5_000_000, "-o", "/dev/null"), ("/v3/watch", b"nonsense"),
+                                  ("/v3/lease/keepalive", b'{"ID":1}{"ID":2}'), ("/whitewater/drain", b"")):
+            old, new = (curl(*trust, *more, version, "-w", " %{http_code} %{content_type}", url + path, data=data) for version in ("--http1.1", "--http2"))
+            check((old.returncode, old.stdout) == (new.returncode, new.stdout), f"{path}: {new.returncode} {new.stdout[-200:]}, not {old.stdout[-200:]}")
+
+        watch = Process(["curl", "-sN", "-m", "60", *trust, url + "/v3/watch", "-d", json.dumps({"create_request": {"key": b64("w")}})],
+                        context.folder / "watch", ENVIRONMENT)
+        try:
+            wait_for("the watch is created", watch.lines, 20)
+            cluster.put("w", "seen")
+            wait_for("its event", lambda: b64("seen") in watch.lines()[-1], 20)
+            check(member.stop() == 0 and watch.child.wait(20) == 0, "the watch does not end in order with its member")
+        finally:
+            watch.kill()
