@@ -154,6 +154,9 @@ struct Options {
   net::ReactorChoice reactor = net::ReactorChoice::automatic;
   LogFormatChoice log_format = LogFormatChoice::automatic;  // json or text after loading
   base::LogLevel log_level = base::LogLevel::info;
+  std::vector<std::string> log_outputs;  // "stderr", "stdout" or files
+  std::uint64_t log_rotation_bytes = 0;  // 0: never
+  std::uint64_t log_rotation_files = 0;
   std::uint64_t drain_delay_ms = 0;
   std::uint64_t shutdown_timeout_ms = 0;
 };

@@ -7,6 +7,7 @@
 #include "cluster/leave_fsm.hpp"
 #include "net/timeout.hpp"
 #include "server/parts.hpp"
+#include "server/systemd.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -53,6 +54,7 @@ net::Awaitable<void> Ending::stop() {
   const base::Instant give_up = net::now() + times.drain_delay + times.timeout;
   while (parts_.condition.is_leaving && net::now() < give_up) co_await net::sleep_for(silence_poll_interval);
   parts_.condition.is_stopping = true;
+  notify_systemd("STOPPING=1");
   if (!parts_.condition.is_leaving) {
     co_await stop_in_order(this, times, discovery::ordinal_of(options.name));
     if (parts_.condition.removed) end_removed(parts_);

@@ -2,16 +2,20 @@
 
 #include <spdlog/logger.h>
 #include <spdlog/pattern_formatter.h>
+#include <spdlog/sinks/basic_file_sink.h>
+#include <spdlog/sinks/rotating_file_sink.h>
 #include <spdlog/sinks/stdout_sinks.h>
 
 #include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <mutex>
 #include <string_view>
 #include <utility>
 
+#include "base/error.hpp"
 #include "base/line_limiter.hpp"
 
 namespace whitewater::server {
@@ -172,6 +176,17 @@ std::string format_text(const base::LogLine& line, const std::vector<base::LogFi
 constexpr const char* json_pattern = R"({"ts":"%Y-%m-%dT%H:%M:%S.%eZ",%v})";
 constexpr const char* text_pattern = "%Y-%m-%dT%H:%M:%S.%eZ %v";
 
+spdlog::sink_ptr open_output(const std::string& name, const LogOutputs& outputs) {
+  if (name == "stderr") return std::make_shared<spdlog::sinks::stderr_sink_mt>();
+  if (name == "stdout") return std::make_shared<spdlog::sinks::stdout_sink_mt>();
+  try {
+    if (outputs.rotation_bytes == 0) return std::make_shared<spdlog::sinks::basic_file_sink_mt>(name);
+    return std::make_shared<spdlog::sinks::rotating_file_sink_mt>(name, outputs.rotation_bytes, outputs.rotation_files);
+  } catch (const spdlog::spdlog_ex& error) {
+    throw base::FatalError(base::ExitCode::usage, std::string("log_outputs: ") + error.what());
+  }
+}
+
 }  // namespace
 
 std::string format_log_line(LogLineFormat format, const base::LogLine& line,
@@ -183,7 +198,7 @@ std::string kind_of(const base::LogLine& line) {
   return std::string(line.component) + " " + line.message.substr(0, line.message.find(':'));
 }
 
-struct StderrLogSink::Impl {
+struct ProcessLogSink::Impl {
   // How many lines of this kind were left out before this one; nothing: it is left out too.
   std::optional<std::uint64_t> take(const base::LogLine& line) {
     const base::Instant now{std::chrono::steady_clock::now().time_since_epoch()};
@@ -191,25 +206,32 @@ struct StderrLogSink::Impl {
     return limiter.take(now, kind_of(line));
   }
 
+  void add(spdlog::sink_ptr output) {
+    output->set_formatter(std::make_unique<spdlog::pattern_formatter>(
+        format == LogLineFormat::json ? json_pattern : text_pattern, spdlog::pattern_time_type::utc));
+    logger.sinks().push_back(std::move(output));
+  }
+
   LogLineFormat format;
   std::vector<base::LogField> member_fields;
   spdlog::logger logger;
+  bool has_stderr = false;
   std::mutex mutex{};
   base::LineLimiter limiter{lines_at_once, line_interval};
 };
 
-StderrLogSink::StderrLogSink(LogLineFormat format, base::LogLevel level)
-    : impl_(new Impl{format, {}, spdlog::logger("whitewater", std::make_shared<spdlog::sinks::stderr_sink_mt>())}) {
+ProcessLogSink::ProcessLogSink(LogLineFormat format, base::LogLevel level)
+    : impl_(new Impl{format, {}, spdlog::logger("whitewater")}) {
   set_level(level);
-  impl_->logger.set_formatter(std::make_unique<spdlog::pattern_formatter>(
-      format == LogLineFormat::json ? json_pattern : text_pattern, spdlog::pattern_time_type::utc));
+  impl_->logger.flush_on(spdlog::level::trace);
+  add_stderr();
 }
 
-StderrLogSink::~StderrLogSink() = default;
+ProcessLogSink::~ProcessLogSink() = default;
 
-bool StderrLogSink::is_enabled(base::LogLevel level) const { return impl_->logger.should_log(spdlog_level(level)); }
+bool ProcessLogSink::is_enabled(base::LogLevel level) const { return impl_->logger.should_log(spdlog_level(level)); }
 
-void StderrLogSink::write(base::LogLine line) {
+void ProcessLogSink::write(base::LogLine line) {
   const bool is_audit = line.component == base::audit_component;
   if (!is_audit && !is_enabled(line.level)) return;
   const auto left_out = is_audit ? std::optional<std::uint64_t>(0) : impl_->take(line);
@@ -219,10 +241,23 @@ void StderrLogSink::write(base::LogLine line) {
                     spdlog::string_view_t(format_log_line(impl_->format, line, impl_->member_fields)));
 }
 
-void StderrLogSink::set_level(base::LogLevel level) { impl_->logger.set_level(spdlog_level(level)); }
+void ProcessLogSink::set_level(base::LogLevel level) { impl_->logger.set_level(spdlog_level(level)); }
 
-void StderrLogSink::set_member_fields(std::vector<base::LogField> fields) { impl_->member_fields = std::move(fields); }
+void ProcessLogSink::set_outputs(const LogOutputs& outputs) {
+  if (outputs.names.empty()) return;
+  std::map<std::string, spdlog::sink_ptr> opened;
+  for (const std::string& name : outputs.names) opened[name] = open_output(name, outputs);
+  impl_->logger.sinks().clear();
+  impl_->has_stderr = opened.contains("stderr");
+  for (auto& [name, output] : opened) impl_->add(std::move(output));
+}
 
-void StderrLogSink::flush() { impl_->logger.flush(); }
+void ProcessLogSink::add_stderr() {
+  if (!std::exchange(impl_->has_stderr, true)) impl_->add(open_output("stderr", {}));
+}
+
+void ProcessLogSink::set_member_fields(std::vector<base::LogField> fields) { impl_->member_fields = std::move(fields); }
+
+void ProcessLogSink::flush() { impl_->logger.flush(); }
 
 }  // namespace whitewater::server

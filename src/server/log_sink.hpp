@@ -1,7 +1,6 @@
-// The member's log lines on stderr, one JSON object or one line of text each: time (UTC), level, component, message,
-// the member's own fields, the line's fields. Created by main before anything else; safe to call from any thread. Lines
-// of one kind that come too often are left out, since peers and clients cause some of them. Writes no files: the
-// container runtime does.
+// The member's log lines, one JSON object or one line of text each: time (UTC), level, component, message, the member's
+// own fields, the line's fields. Created by main before anything else; safe to call from any thread. Lines of one kind
+// that come too often are left out, since peers and clients cause some of them.
 #pragma once
 
 #include <memory>
@@ -22,14 +21,24 @@ enum class LogLineFormat : std::uint8_t { json, text };
 // What lines of one kind have in common: their component, and their message up to what varies, which follows a colon.
 [[nodiscard]] std::string kind_of(const base::LogLine& line);
 
-class StderrLogSink final : public base::LogSink {
+struct LogOutputs {
+  std::vector<std::string> names;  // "stderr", "stdout" or files
+  std::size_t rotation_bytes = 0;  // 0: never
+  std::size_t rotation_files = 0;
+};
+
+class ProcessLogSink final : public base::LogSink {
  public:
-  StderrLogSink(LogLineFormat format, base::LogLevel level);
-  ~StderrLogSink() override;
+  ProcessLogSink(LogLineFormat format, base::LogLevel level);
+  ~ProcessLogSink() override;
 
   [[nodiscard]] bool is_enabled(base::LogLevel level) const override;
   void write(base::LogLine line) override;
   void set_level(base::LogLevel level);
+  // In the place of stderr. Before other threads write. Throws FatalError for a file that cannot be opened.
+  void set_outputs(const LogOutputs& outputs);
+  // For the line that says why the process ends: whoever has started it looks there first.
+  void add_stderr();
   // Fields that every later line carries (member, node_id, cluster_id). Before other threads write.
   void set_member_fields(std::vector<base::LogField> fields);
   void flush();

@@ -33,7 +33,7 @@ void make_room_for_connections(const options::Options& options, base::LogSink& s
             {{"open_files", open_files}, {"wanted", wanted}});
 }
 
-int run_server(options::ConfigWatch& config, const net::Reactor& reactor, StderrLogSink& sink) {
+int run_server(options::ConfigWatch& config, const net::Reactor& reactor, ProcessLogSink& sink) {
   net::IoContext& context = *reactor.context;
   Parts parts(context.get_executor(), config, {version, reactor.reason, reactor.next_step}, sink);
   sink.set_member_fields({{"member", config.options().name}});
@@ -55,8 +55,10 @@ int serve(int argc, char** argv) {
     return static_cast<int>(base::ExitCode::usage);
   }
   const bool is_json = loaded.options.log_format == options::LogFormatChoice::json;
-  StderrLogSink sink(is_json ? LogLineFormat::json : LogLineFormat::text, loaded.options.log_level);
+  ProcessLogSink sink(is_json ? LogLineFormat::json : LogLineFormat::text, loaded.options.log_level);
   try {
+    sink.set_outputs(
+        {loaded.options.log_outputs, loaded.options.log_rotation_bytes, loaded.options.log_rotation_files});
     const net::Reactor reactor = choose_reactor(loaded.options.reactor, argv);
     for (const std::string& warning : loaded.warnings) sink.warn("options", warning);
     make_room_for_connections(loaded.options, sink);
@@ -75,10 +77,12 @@ int serve(int argc, char** argv) {
       }
     }
   } catch (const base::FatalError& error) {
+    sink.add_stderr();
     sink.error("server", error.what(), {{"exit_code", static_cast<std::uint64_t>(error.code())}});
     sink.flush();
     return static_cast<int>(error.code());
   } catch (const std::exception& error) {
+    sink.add_stderr();
     sink.error("server", std::string("unexpected failure: ") + error.what());
     sink.flush();
     return static_cast<int>(base::ExitCode::failure);

@@ -4,6 +4,7 @@
 #include "server/introduce.hpp"
 #include "server/own_facts.hpp"
 #include "server/parts.hpp"
+#include "server/systemd.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -95,6 +96,7 @@ net::Awaitable<void> watch_member(Parts* parts) {
   runtime::Identity& identity = *parts->disk.identity;
   std::string last_failing;
   base::Instant noted_at;
+  bool is_announced = false;
   while (true) {
     if (discovery::KubernetesSource* kubernetes = parts->search->kubernetes()) {
       kubernetes->set_role(member.replica.replica().is_leader() ? "leader" : "follower");
@@ -113,6 +115,8 @@ net::Awaitable<void> watch_member(Parts* parts) {
       if (member.takes_part()) identity.note_run(parts->options.pod_uid);
     }
     if (parts->condition.is_orphaned) end_orphaned(*parts);
+    // As in etcd: from the moment at which it serves clients, and also as a learner.
+    if (!is_announced && member.replica.has_caught_up()) is_announced = notify_systemd("READY=1");
     log_readiness(*parts, own, last_failing);
     co_await net::sleep_for(watch_interval);
   }

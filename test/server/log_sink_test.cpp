@@ -76,7 +76,7 @@ TEST_CASE("an endless value is cut") {
 }
 
 TEST_CASE("lines under the level are dropped") {
-  const StderrLogSink sink(LogLineFormat::json, LogLevel::warn);
+  const ProcessLogSink sink(LogLineFormat::json, LogLevel::warn);
   CHECK_FALSE(sink.is_enabled(LogLevel::debug));
   CHECK_FALSE(sink.is_enabled(LogLevel::info));
   CHECK(sink.is_enabled(LogLevel::warn));

@@ -1,0 +1,12 @@
+// Tells a service manager the state of this process, by the protocol of sd_notify(3): one datagram to the socket that
+// NOTIFY_SOCKET names. Does nothing without that variable, and never waits.
+#pragma once
+
+#include <string_view>
+
+namespace whitewater::server {
+
+// `state`: one assignment, such as "READY=1". False: there is a manager, and it has not got the message.
+bool notify_systemd(std::string_view state);
+
+}  // namespace whitewater::server
