@@ -32,7 +32,7 @@ MAY_INCLUDE = {
     "runtime": {"base", "core", "discovery", "founding", "kv", "log", "net", "net/peer", "options", "replica", "service"},
     "cluster": {"api", "base", "core", "discovery", "founding", "net", "net/peer", "options", "replica", "runtime"},
     "cli": {"api", "base", "core", "discovery", "kv", "log", "net", "net/http", "options"},
-    "etcd": {"api", "log", "net"},
+    "etcd": {"api", "base", "discovery", "log", "net", "options"},
     "server": {"api", "auth", "base", "cli", "cluster", "core", "discovery", "founding", "gateway", "kv", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service"},
 }
 
@@ -44,6 +44,8 @@ ONLY_HEADERS = {
     ("founding", "core"): re.compile(r"core/types\.hpp$"),
     ("options", "core"): re.compile(r"core/types\.hpp$"),
     ("auth", "net"): re.compile(r"net/keys\.hpp$"),
+    ("etcd", "discovery"): re.compile(r"discovery/small_file\.hpp$"),
+    ("etcd", "options"): re.compile(r"options/value\.hpp$"),
     ("etcd", "log"): re.compile(r"log/etcd_data\.hpp$"),
     ("etcd", "net"): re.compile(r"net/keys\.hpp$"),
     ("options", "log"): re.compile(r"log/strategy\.hpp$"),

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "options/value.hpp"
+
 namespace whitewater::etcd {
 namespace {
 
@@ -15,9 +17,8 @@ bool is_tls_url(const std::string& url) { return url.starts_with("https://") || 
 
 Urls listen_urls(const Settings& settings, Translation& out, const std::string& flag, const std::string& otherwise) {
   Urls urls;
-  for (std::string url : split(settings.value_of(flag, otherwise))) {
-    url.erase(0, url.find_first_not_of(' '));
-    url.erase(url.find_last_not_of("/ ") + 1);
+  for (std::string url : options::split_list(settings.value_of(flag, otherwise))) {
+    url.erase(url.find_last_not_of('/') + 1);
     const std::string scheme = url.substr(0, url.find(":/"));
     if (scheme == url || (scheme != "http" && scheme != "https" && scheme != "unix" && scheme != "unixs")) {
       out.refuse(std::string("--").append(flag).append(": ").append(url).append(
@@ -111,8 +112,9 @@ void add_peer_listeners(const Settings& settings, Translation& out) {
   out.add("listen", urls.front());
   add_urls(out, "listen-peer", {urls.begin() + 1, urls.end()});
   if (settings.is_on("peer-skip-client-san-verification")) out.add("peer-skip-client-san-verification", "true");
-  const bool wants_tls = std::ranges::any_of(urls, is_tls_url) ||
-                         std::ranges::any_of(split(settings.value_of("initial-advertise-peer-urls", "")), is_tls_url);
+  const bool wants_tls =
+      std::ranges::any_of(urls, is_tls_url) ||
+      std::ranges::any_of(options::split_list(settings.value_of("initial-advertise-peer-urls", "")), is_tls_url);
   if (wants_tls) {
     out.add("peer-refuse-plain-text", "true");
     if (settings.value_of("peer-cert-file", "").empty()) add_automatic_secret(settings, out);

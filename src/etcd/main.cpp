@@ -9,11 +9,15 @@
 #include <string>
 
 #include "api/version.hpp"
+#include "discovery/small_file.hpp"
 #include "etcd/auto_tls.hpp"
+#include "etcd/flags.hpp"
 #include "etcd/translate.hpp"
 #include "log/etcd_data.hpp"
 
 namespace {
+
+constexpr std::size_t config_file_bytes_max = 1UL << 20;
 
 std::map<std::string, std::string> environment() {
   std::map<std::string, std::string> variables;
@@ -40,7 +44,15 @@ std::string server_program() {
 
 int main(int argc, char** argv) {
   using namespace whitewater;
-  etcd::Translation translation = etcd::translate({argv + 1, argv + argc}, environment());
+  const auto read_file = [](const std::string& path) {
+    auto [text, problem] = discovery::read_small_file(path, config_file_bytes_max);
+    return etcd::ConfigFile{std::move(text), std::move(problem)};
+  };
+  etcd::Translation translation = etcd::translate({argv + 1, argv + argc}, environment(), read_file);
+  if (translation.is_help) {
+    std::fputs(etcd::help_text().c_str(), stdout);
+    return 0;
+  }
   if (translation.is_version) {
     // Test suites read the first line.
     std::printf("etcd Version: %s\nThis is Whitewater, which speaks etcd's API\n", api::emulated_etcd_version.data());
@@ -48,7 +60,7 @@ int main(int argc, char** argv) {
   }
   for (const std::string& warning : translation.warnings) std::fprintf(stderr, "etcd: %s\n", warning.c_str());
   if (!translation.refusal.empty()) {
-    std::fprintf(stderr, "etcd: %s\n", translation.refusal.c_str());
+    std::fprintf(stderr, "etcd: %s\netcd: see `etcd --help`\n", translation.refusal.c_str());
     return 2;
   }
   // The server refuses too, but only after make_files() has written into that directory.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "options/value.hpp"
+
 namespace whitewater::etcd {
 namespace {
 
@@ -13,7 +15,7 @@ struct ListedMember {
 // A member with several peer URLs stands in the list once for each. It is dialled at the first.
 std::vector<ListedMember> listed_members(const std::string& cluster, Translation& out) {
   std::vector<ListedMember> members;
-  for (const std::string& item : split(cluster)) {
+  for (const std::string& item : options::split_list(cluster)) {
     const auto equals = item.find('=');
     const auto address = equals == std::string::npos ? std::nullopt : address_of(item.substr(equals + 1));
     if (!address) {

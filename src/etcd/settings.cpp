@@ -1,6 +1,6 @@
 #include "etcd/settings.hpp"
 
-#include <algorithm>
+#include "options/value.hpp"
 
 namespace whitewater::etcd {
 
@@ -9,19 +9,21 @@ std::string Settings::value_of(const std::string& flag, const std::string& other
   return value == values.end() || value->second.empty() ? otherwise : value->second;
 }
 
-bool Settings::is_on(const std::string& flag) const {
-  const std::string value = value_of(flag, "false");
-  return value != "false" && value != "0";
+std::string Settings::set(const Flag& flag, std::string_view text) {
+  if (flag.is_switch) {
+    // Go also knows t and f.
+    const std::string word = options::folded(text);
+    const auto is_on = word == "t" || word == "f" ? std::optional(word == "t") : options::parse_bool(word);
+    if (!is_on) return "\"" + std::string(text) + "\" is not true or false";
+    text = *is_on ? "true" : "false";
+  }
+  values[std::string(flag.name)] = text;
+  return {};
 }
 
-std::vector<std::string> split(std::string_view list) {
-  std::vector<std::string> parts;
-  while (!list.empty()) {
-    const auto end = std::min(list.find(','), list.size());
-    if (end > 0) parts.emplace_back(list.substr(0, end));
-    list.remove_prefix(std::min(end + 1, list.size()));
-  }
-  return parts;
+bool Settings::asks_for(const Flag& flag) const {
+  const std::string value = value_of(std::string(flag.name), "false");
+  return value != "false" && value != flag.neutral && (flag.is_guard || value != "0");
 }
 
 std::optional<std::string> address_of(std::string_view url) {

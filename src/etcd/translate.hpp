@@ -1,7 +1,8 @@
-// etcd's flags and environment as the options of `whitewater serve`, for tools that start a program called `etcd`: test
-// suites, Patroni, pifpaf. Pure.
+// etcd's flags, environment and configuration file as the options of `whitewater serve`, for tools that start a program
+// called `etcd`: kubeadm, systemd units, test suites. Pure.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -10,8 +11,15 @@
 
 namespace whitewater::etcd {
 
-// `arguments`: without the program's name. A flag outweighs its variable, ETCD_NAME for --name.
+struct ConfigFile {
+  std::string text;
+  std::string problem;  // not empty: why it cannot be read
+};
+using FileReader = std::function<ConfigFile(const std::string& path)>;
+
+// `arguments`: without the program's name. `read_file` is called for --config-file alone.
 [[nodiscard]] Translation translate(const std::vector<std::string>& arguments,
-                                    const std::map<std::string, std::string>& environment);
+                                    const std::map<std::string, std::string>& environment,
+                                    const FileReader& read_file = {});
 
 }  // namespace whitewater::etcd

@@ -13,6 +13,7 @@ struct Translation {
   std::vector<std::string> warnings;   // flags that have no effect here
   std::string refusal;                 // why it does not start; empty: it does
   bool is_version = false;             // only the version is asked for
+  bool is_help = false;
   std::string data_dir;
   // Files that the arguments name, and that have to be made if they are missing; empty: none.
   std::string self_signed_file;  // a certificate and its key

@@ -274,12 +274,6 @@ LoadedOptions load_options(const OptionInputs& inputs) {
   return loaded;
 }
 
-bool is_service_link_variable(std::string_view name) {
-  const auto holds = [&](std::string_view part) { return name.find(part) != std::string_view::npos; };
-  return name.ends_with("_PORT") || name.ends_with("_HOST") || holds("_SERVICE_") || holds("_TCP") || holds("_UDP") ||
-         holds("_SCTP");
-}
-
 std::string options_help() {
   std::string text =
       "Usage: whitewater serve [--option value]...\n\n"

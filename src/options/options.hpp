@@ -233,8 +233,4 @@ inline constexpr std::size_t option_value_bytes_max = 64UL << 10;
 // The whole of `whitewater serve --help`.
 [[nodiscard]] std::string options_help();
 
-// True for a variable that Kubernetes injects for a Service (…_SERVICE_HOST, …_PORT_8090_TCP_ADDR). No option may have
-// such a name.
-[[nodiscard]] bool is_service_link_variable(std::string_view name);
-
 }  // namespace whitewater::options

@@ -243,4 +243,10 @@ std::optional<std::string> nearest_name(std::string_view name, const std::vector
   return *best;
 }
 
+bool is_service_link_variable(std::string_view name) {
+  const auto holds = [&](std::string_view part) { return name.find(part) != std::string_view::npos; };
+  return name.ends_with("_PORT") || name.ends_with("_HOST") || holds("_SERVICE_") || holds("_TCP") || holds("_UDP") ||
+         holds("_SCTP");
+}
+
 }  // namespace whitewater::options

@@ -43,4 +43,8 @@ namespace whitewater::options {
 [[nodiscard]] std::optional<std::string> nearest_name(std::string_view name,
                                                       const std::vector<std::string>& candidates);
 
+// True for a variable that Kubernetes injects for a Service (…_SERVICE_HOST, …_PORT_8090_TCP_ADDR). No option may have
+// such a name.
+[[nodiscard]] bool is_service_link_variable(std::string_view name);
+
 }  // namespace whitewater::options

@@ -93,15 +93,68 @@ TEST_CASE("a switch does not take the next argument for its value") {
 TEST_CASE("what has no effect is told, and what would be missing is refused") {
   CHECK(translate({"--experimental-x=1", "--wal-dir=a"}, {}).warnings.size() == 2);
   CHECK(translate({"--auto-tls=false"}, {}).refusal.empty());
-  CHECK(translate({"--peer-client-cert-file=a.pem"}, {}).refusal ==
-        "--peer-client-cert-file asks for what Whitewater does not have yet");
-  CHECK(translate({"--config-file=a"}, {}).refusal.find("--config-file") == 0);
+  CHECK(has(translate({"--peer-client-cert-file=a.pem"}, {}), "--peer-client-cert-file=a.pem"));
+  CHECK(translate({"--grpc-keepalive-interval=1m"}, {{"ETCD_NAEM", "a"}, {"ETCD_SERVICE_HOST", "a"}}).warnings.size() ==
+        2);
+  for (const std::string flag : {"--cors", "--host-whitelist", "--discovery-srv", "--proxy"}) {
+    CHECK(translate({flag, "on"}, {}).refusal.starts_with(flag + " is not supported: "));
+  }
+  CHECK(translate({"--force-new-cluster"}, {}).refusal.starts_with("--force-new-cluster is not supported: "));
+  CHECK(translate({"--cors=*", "--host-whitelist=*", "--proxy=off", "--force-new-cluster=False"}, {}).refusal.empty());
+  CHECK(translate({"--data-dri=a"}, {}).refusal.ends_with("did you mean data-dir?"));
   CHECK(translate({"--listen-peer-urls=https://a:1"}, {}).refusal.find("needs --peer-cert-file") != std::string::npos);
   CHECK(translate({"--nonsense"}, {}).refusal == "flag provided but not defined: -nonsense");
   CHECK(translate({"--name"}, {}).refusal == "flag needs an argument: -name");
   CHECK(translate({"status"}, {}).refusal == "'status' is not a valid flag");
   CHECK(translate({"--initial-cluster=a"}, {}).refusal == "--initial-cluster: a is not NAME=http://HOST:PORT");
   CHECK(translate({"--version"}, {}).is_version);
+}
+
+TEST_CASE("no flag swallows the next one") {
+  const std::string guard = "--trusted-ca-file=ca";
+  for (const std::string before : {"--experimental-initial-corrupt-check", "--experimental-of-tomorrow",
+                                   "--tls-min-version=", "--discovery-insecure-transport"}) {
+    INFO(before);
+    const Translation translation = translate({before, guard}, {});
+    CHECK(translation.refusal.empty());
+    CHECK(has(translation, guard));
+    CHECK(std::ranges::none_of(translation.arguments, [](const std::string& one) { return one.ends_with('='); }));
+  }
+  CHECK(translate({"--name", guard}, {}).refusal == "flag needs an argument: -name");
+  CHECK(translate({"--name", guard.substr(1)}, {}).refusal == "flag needs an argument: -name");
+  CHECK(translate({"--quota-backend-bytes", "-1", "--experimental-of-tomorrow", "5"}, {}).refusal.empty());
+}
+
+TEST_CASE("an empty variable is not set, and a switch is read as Go reads it") {
+  const Translation empty =
+      translate({}, {{"ETCD_CERT_FILE", ""}, {"ETCD_CLIENT_CERT_AUTH", ""}, {"ETCD_CONFIG_FILE", ""}});
+  CHECK(empty.arguments == translate({}, {}).arguments);
+  for (const std::string on : {"1", "t", "T", "true", "True", "TRUE"}) {
+    CHECK(has(translate({"--trusted-ca-file=a"}, {{"ETCD_CLIENT_CERT_AUTH", on}}), "--client-cert-auth=true"));
+  }
+  for (const std::string off : {"0", "f", "F", "false", "False", "FALSE"}) {
+    const Translation translation = translate({"--enable-grpc-gateway=" + off}, {{"ETCD_CLIENT_CERT_AUTH", off}});
+    CHECK(translation.refusal.empty());
+    CHECK(has(translation, "--json-api=false"));
+  }
+  CHECK(translate({"--client-cert-auth="}, {}).refusal == "--client-cert-auth: \"\" is not true or false");
+  CHECK(translate({}, {{"ETCD_PEER_CLIENT_CERT_AUTH", "ture"}}).refusal.starts_with("ETCD_PEER_CLIENT_CERT_AUTH: "));
+}
+
+TEST_CASE("the log goes where etcd would write it") {
+  const Translation translation =
+      translate({"--log-outputs=systemd/journal,/l", "--log-format=console", "--enable-log-rotation",
+                 R"(--log-rotation-config-json={"maxsize": 5, "maxage": 7, "maxbackups": 3, "compress": false})"},
+                {});
+  for (const std::string argument :
+       {"--log-outputs=stderr,/l", "--log-format=text", "--log-rotation-bytes=5MiB", "--log-rotation-files=3"}) {
+    INFO(argument);
+    CHECK(has(translation, argument));
+  }
+  CHECK(translation.warnings == std::vector<std::string>{"--log-rotation-config-json: maxage has no effect here"});
+  for (const std::string wrong : {"[", "5", R"({"maxsize": "5"})"}) {
+    CHECK_FALSE(translate({"--enable-log-rotation", "--log-rotation-config-json=" + wrong}, {}).refusal.empty());
+  }
 }
 
 }  // namespace
