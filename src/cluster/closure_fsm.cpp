@@ -8,11 +8,17 @@ ClosureFsm::ClosureFsm(base::ClusterId cluster, runtime::ClosureNote note)
     : note_(note.cluster == cluster ? note : runtime::ClosureNote()), is_known_open_(!cluster.is_zero()) {}
 
 void ClosureFsm::on_store(base::ClusterId cluster, const StoredClosure& store, std::int64_t unix_s) {
-  if (note_.cluster != cluster) note_ = {};
+  if (note_.cluster != cluster) {
+    note_ = {};
+    told_closed_at_ = {};
+  }
   applied_ = store.applied;
   if (store.applied <= note_.as_of) return;
   if (store.is_closed) {
-    if (!note_.is_closed) note_ = {cluster, true, store.applied, 0};
+    if (!note_.is_closed || store.changed_at > note_.as_of) note_ = {cluster, true, store.applied, 0};
+  } else if (store.applied <= told_closed_at_) {
+    // The store passes through an open time that a peer has already seen end.
+    note_ = {cluster, true, told_closed_at_, 0};
   } else if (note_.is_closed || store.changed_at > note_.as_of) {
     note_ = {cluster, false, store.applied, unix_s + stays_open_seconds};
     is_known_open_ = true;
@@ -26,8 +32,9 @@ void ClosureFsm::on_met(base::ClusterId cluster, const net::PeerInfo& peer) {
   if (!peer.is_encrypted || peer.cluster.is_zero() || peer.closure.as_of.is_zero()) return;
   if (!peer.closure.is_closed) {
     is_known_open_ = true;
-  } else if (!note_.is_closed && peer.closure.as_of > std::max(note_.as_of, applied_)) {
-    note_ = {peer.cluster, true, peer.closure.as_of, 0};
+  } else if (peer.closure.as_of > std::max(note_.as_of, applied_)) {
+    told_closed_at_ = std::max(told_closed_at_, peer.closure.as_of);
+    if (!note_.is_closed) note_ = {peer.cluster, true, peer.closure.as_of, 0};
   }
 }
 

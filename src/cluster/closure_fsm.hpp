@@ -39,6 +39,7 @@ class ClosureFsm {
  private:
   runtime::ClosureNote note_;
   base::Index applied_;
+  base::Index told_closed_at_;  // not in the note, or nearly every handshake would write to the disk
   bool is_known_open_;
 };
 

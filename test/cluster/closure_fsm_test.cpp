@@ -54,5 +54,20 @@ TEST_CASE("a cluster that was opened stays open for an hour, also when a peer ha
   CHECK_FALSE(fsm.is_held_open(3700));
 }
 
+TEST_CASE("S69: a member that catches up does not open for a time that is over") {
+  ClosureFsm fsm(ours, {});
+  fsm.on_store(ours, {true, Index(10), Index(10)}, 0);
+  SECTION("a peer has told it") { fsm.on_met(ours, telling(true, 40)); }
+  SECTION("its store had come further before a crash") {
+    fsm.on_store(ours, {true, Index(40), Index(30)}, 0);
+    fsm = ClosureFsm(ours, fsm.note());
+  }
+  fsm.on_store(ours, {false, Index(25), Index(20)}, 0);
+  CHECK_FALSE(fsm.accepts_plain());
+  CHECK_FALSE(ClosureFsm(ours, fsm.note()).accepts_plain());
+  fsm.on_store(ours, {false, Index(50), Index(50)}, 0);
+  CHECK(fsm.accepts_plain());
+}
+
 }  // namespace
 }  // namespace whitewater::cluster

@@ -325,7 +325,7 @@ void ClusterChecker::check_committed(std::size_t member, const core::Node& node)
 }
 
 void ClusterChecker::note_closure(const core::Entry& entry) {
-  if (entry.type != core::EntryType::command) return;
+  if (!core::is_command(entry.type)) return;
   std::string_view bytes = entry.payload.view();
   (void)kv::take_actor(bytes);
   const auto command = kv::decode_command(bytes);

@@ -10,6 +10,7 @@ namespace whitewater::sim {
 
 void SimGate::start(const kv::Store& store, bool holds_entries) {
   disk.knows_cluster |= holds_entries;
+  told_again_at_ = {};
   fsm_.emplace(known_cluster(), disk.note);
   follow(store, {});
 }
@@ -27,19 +28,21 @@ void SimGate::on_met(net::Closure closure) {
   peer.cluster = cluster_;
   peer.closure = closure;
   peer.is_encrypted = true;
+  core::Index& seen = fsm_->is_closed() ? told_again_at_ : disk.seen_closed_at;
   fsm_->on_met(known_cluster(), peer);
   disk.note = fsm_->note();
   disk.knows_cluster |= !closure.as_of.is_zero();
-  if (closure.is_closed) disk.seen_closed_at = std::max(disk.seen_closed_at, closure.as_of);
+  if (closure.is_closed) seen = std::max(seen, closure.as_of);
 }
 
 void SimGate::check(std::size_t position, core::Index closed_since) const {
   if (!accepts_plain()) return;
   require(disk.knows_cluster,
           [&] { return fmt::format("member {} accepts plain text before it has met a member (S69)", position + 1); });
-  require(closed_since.is_zero() || disk.seen_closed_at < closed_since, [&] {
+  const core::Index seen = std::max(disk.seen_closed_at, told_again_at_);
+  require(closed_since.is_zero() || seen < closed_since, [&] {
     return fmt::format("member {} accepts plain text. It has seen the cluster closed at {}, which it is since {} (S69)",
-                       position + 1, disk.seen_closed_at.value, closed_since.value);
+                       position + 1, seen.value, closed_since.value);
   });
 }
 

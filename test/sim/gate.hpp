@@ -35,6 +35,7 @@ class SimGate {
 
   base::ClusterId cluster_;
   std::optional<cluster::ClosureFsm> fsm_;
+  core::Index told_again_at_;  // by a peer, when the gate was closed already; a crash may take that
 };
 
 }  // namespace whitewater::sim

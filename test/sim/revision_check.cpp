@@ -25,7 +25,7 @@ class Replay {
  public:
   explicit Replay(const std::vector<core::Entry>& committed) {
     for (const core::Entry& entry : committed) {
-      if (entry.type != core::EntryType::command) continue;
+      if (!core::is_command(entry.type)) continue;
       std::string_view bytes = entry.payload.view();
       const kv::Actor actor = kv::take_actor(bytes);
       auto command = kv::decode_command(bytes);
