@@ -11,7 +11,8 @@ namespace {
 
 int choose_http(SSL* connection, const unsigned char** chosen, unsigned char* chosen_size, const unsigned char* offered,
                 unsigned int offered_size, void*) {
-  const std::string protocols = SSL_get_app_data(connection) != nullptr ? "\x08http/1.1\x02h2" : "\x02h2\x08http/1.1";
+  const std::string_view protocols =
+      SSL_get_app_data(connection) != nullptr ? "\x08http/1.1\x02h2" : "\x02h2\x08http/1.1";
   return choose_protocol(protocols, offered, offered_size, chosen, chosen_size);
 }
 

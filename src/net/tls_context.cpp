@@ -179,7 +179,7 @@ std::string chosen_protocol(const SSL* connection) {
   return {name, name + size};
 }
 
-int choose_protocol(const std::string& own, const unsigned char* offered, unsigned int offered_size,
+int choose_protocol(std::string_view own, const unsigned char* offered, unsigned int offered_size,
                     const unsigned char** chosen, unsigned char* chosen_size) {
   unsigned char* found = nullptr;
   const int result = SSL_select_next_proto(&found, chosen_size, bytes_of(own), static_cast<unsigned>(own.size()),

@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace whitewater::net {
@@ -50,8 +51,9 @@ struct TlsContext {
 [[nodiscard]] std::string common_name_of(const X509* certificate);
 
 [[nodiscard]] std::string chosen_protocol(const SSL* connection);
-// For ALPN's callback: the first of `own` that is offered. Both are lists as ALPN writes them.
-[[nodiscard]] int choose_protocol(const std::string& own, const unsigned char* offered, unsigned int offered_size,
+// For ALPN's callback: the first of `own` that is offered. Both are lists as ALPN writes them. `chosen` points into
+// `own`, which must outlive the callback.
+[[nodiscard]] int choose_protocol(std::string_view own, const unsigned char* offered, unsigned int offered_size,
                                   const unsigned char** chosen, unsigned char* chosen_size);
 
 }  // namespace whitewater::net
