@@ -32,9 +32,8 @@ std::uint8_t format_of(Kind kind) {
   if (kind == Kind::close_peers) return 3;
   return kind >= Kind::raise_level ? 2 : 1;
 }
-Kind kind_of(const Command& command) {
-  return static_cast<Kind>(command.index() + 1);
-}  // the variant's order is Kind's
+// The variant's order is Kind's.
+Kind kind_of(const Command& command) { return static_cast<Kind>(command.index() + 1); }
 std::uint8_t format_of(const Command& command) {
   const auto* raise = std::get_if<RaiseLevel>(&command);
   return raise != nullptr && raise->level >= level_large_entries ? 4 : format_of(kind_of(command));

@@ -33,7 +33,7 @@ class Store;
 inline constexpr std::size_t snapshot_header_bytes_max = configuration_bytes_max + 64;
 // A chunk holds at least one record, and any record fits. The index takes about 1.5 µs a record, small ones are 40
 // bytes: chunks of a quarter of a megabyte keep the receiver's thread free.
-inline constexpr std::size_t snapshot_chunk_bytes_max = 12UL << 20;
+inline constexpr std::size_t snapshot_chunk_bytes_max = (11UL << 20) + (512UL << 10);
 
 struct SnapshotHeader {
   StoreMeta meta;

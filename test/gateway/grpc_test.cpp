@@ -207,7 +207,10 @@ TEST_CASE("refusals have the code and the exact text that clients compare") {
     compressed.front() = 1;
     CHECK(co_await refusal(client, "/etcdserverpb.KV/Put", compressed,
                            {{"content-type", "application/grpc+proto"}, {"grpc-encoding", "gzip"}}) ==
-          Refusal{"12", "grpc: Decompressor is not installed for grpc-encoding \"gzip\""});
+          Refusal{"13", "grpc: failed to decompress the received message"});
+    CHECK(co_await refusal(client, "/etcdserverpb.KV/Put", compressed,
+                           {{"content-type", "application/grpc+proto"}, {"grpc-encoding", "zstd"}}) ==
+          Refusal{"12", "grpc: Decompressor is not installed for grpc-encoding \"zstd\""});
     co_await rig.http.stop();
   });
 }

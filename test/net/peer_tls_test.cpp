@@ -40,7 +40,7 @@ TEST_CASE("S69: a closed member neither dials nor accepts plain text, and notes 
     CHECK(co_await fixture::eventually([&] { return guarded.acceptor.session_count() == 0; }));
     CHECK((co_await dial(plain, &gate)).error() == base::Errc::not_trusted);
     CHECK(plain.handler.hellos.size() == 1);
-    CHECK(gate.distrust == "it has neither a secret nor a certificate of members");
+    CHECK(gate.distrust == "it has neither a secret nor a certificate of members, or this port is not for members");
     CHECK((co_await dial(guarded, plain_gate())).error() == base::Errc::not_trusted);
     CHECK(guarded.handler.hellos.size() == 1);
     CHECK(guarded.handler.refused.empty());

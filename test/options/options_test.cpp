@@ -157,7 +157,7 @@ TEST_CASE("a file that cannot be used says why") {
   setting.file = R"({"data_dir": {"a": 1}})";
   CHECK(mentions(setting.load().errors, "w.json: data_dir: takes TEXT"));
   setting.file = R"({"max_txn_ops": 1.5})";
-  CHECK(mentions(setting.load().errors, "w.json: max_txn_ops: \"1.5\" is not a whole number; it takes 1..10000"));
+  CHECK(mentions(setting.load().errors, "w.json: max_txn_ops: \"1.5\" is not a whole number; it takes 1..32768"));
   // YAML made 1.1 of 1.10: as a name it is another one.
   setting.file = R"({"zone": 1.1})";
   CHECK(mentions(setting.load().errors, "w.json: zone: takes TEXT"));
@@ -227,7 +227,7 @@ TEST_CASE("a value outside its range or of the wrong kind is an error from each 
   CHECK_FALSE(setting.load().errors.empty());
   setting.arguments.clear();
   setting.environment["WHITEWATER_MAX_TXN_OPS"] = "many";
-  CHECK(mentions(setting.load().errors, "WHITEWATER_MAX_TXN_OPS: \"many\" is not a number; it takes 1..10000"));
+  CHECK(mentions(setting.load().errors, "WHITEWATER_MAX_TXN_OPS: \"many\" is not a number; it takes 1..32768"));
 }
 
 TEST_CASE("every mistake is reported at once") {

@@ -18,7 +18,7 @@ namespace whitewater::net {
 
 inline constexpr std::size_t snapshot_header_bytes_max = 1UL << 20;
 // More than the largest record of the store, which travels in one piece.
-inline constexpr std::size_t snapshot_chunk_bytes_max = 12UL << 20;
+inline constexpr std::size_t snapshot_chunk_bytes_max = (11UL << 20) + (512UL << 10);
 inline constexpr std::size_t snapshot_position_bytes_max = 64;
 inline constexpr std::size_t snapshot_trailer_bytes_max = 64;
 // Any payload that the sender of a snapshot sends: a blob at its bound and the fixed fields. What comes back fits

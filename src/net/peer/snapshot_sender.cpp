@@ -11,6 +11,8 @@
 #include "net/token_bucket.hpp"
 
 namespace whitewater::net {
+
+static_assert(snapshot_payload_bytes_max <= frame_payload_bytes_max);
 namespace {
 
 constexpr std::size_t window_chunks_max = 64;
