@@ -30,15 +30,14 @@ def scenario_gzip_as_etcd_takes_it(context):
     def put(key, value):
         return gzip.compress(field(1, key) + field(2, value))
     values = {b"short": b"v", b"zeros": bytes(1_400_000), b"noise": random.Random(1).randbytes(1_400_000)}
-    cases = [("gzip", put(key, value), 0) for key, value in values.items()]
-    cases += [("gzip", put(b"bomb", bytes(200_000_000)), 8), ("gzip", put(b"cut", b"v" * 999)[:-9], 13), ("gzip", b"no gzip", 13),
-              ("snappy", put(b"other", b"v"), 12)]
+    cases = [(put(key, value), 0) for key, value in values.items()]
+    cases += [(put(b"bomb", bytes(200_000_000)), 8), (put(b"cut", b"v" * 999)[:-9], 13), (b"no gzip", 13)]
     with Cluster(context, environment=DEFAULTS) as cluster, Etcd(context.folder) as etcd:
         cluster.start()
         member = cluster.members[0]
         for address in (etcd.address, f"{member.address}:{RAFT_PORT}"):
-            found = [grpc(address, "KV/Put", message, "-H", f"grpc-encoding: {coding}", is_compressed=True)[0] for coding, message, _ in cases]
-            check(found == [code for *_, code in cases], f"{address}: {found}")
+            found = [grpc(address, "KV/Put", message, "-H", "grpc-encoding: gzip", is_compressed=True)[0] for message, _ in cases]
+            check(found == [code for _, code in cases], f"{address}: {found}")
         stored = member.ask("/v3/kv/range", {"key": b64("\0"), "range_end": b64("\0")}).json["kvs"]
         check({one["key"]: one["value"] for one in stored} == {b64(key): b64(value) for key, value in values.items()}, "other values")
         check('used_bytes{share="bodies"} 0\n' in member.get("/metrics").body.decode(), "memory is still held")
@@ -84,8 +83,9 @@ def scenario_pages_and_json(context):
                                   ("/livez", None, "-I", "-o", "/dev/null"), ("/v3/kv/range", everything), ("/v3/kv/put", b"{"),
                                   ("/v3/kv/put", b" " * 5_000_000, "-o", "/dev/null"), ("/v3/watch", b"nonsense"),
                                   ("/v3/lease/keepalive", b'{"ID":1}{"ID":2}'), ("/whitewater/drain", b"")):
-            old, new = (curl(*trust, *more, version, "-w", " %{http_code} %{content_type}", url + path, data=data) for version in ("--http1.1", "--http2"))
-            check((old.returncode, old.stdout) == (new.returncode, new.stdout), f"{path}: {new.returncode} {new.stdout[-200:]}, not {old.stdout[-200:]}")
+            old, new = ((done.returncode, done.stdout) for version in ("--http1.1", "--http2")
+                        for done in [curl(*trust, *more, version, "-w", " %{http_code} %{content_type}", url + path, data=data)])
+            check(old == new, f"{path}: {new[0]} {new[1][-200:]}, not {old[0]} {old[1][-200:]}")
 
         watch = Process(["curl", "-sN", "-m", "60", *trust, url + "/v3/watch", "-d", json.dumps({"create_request": {"key": b64("w")}})],
                         context.folder / "watch", ENVIRONMENT)

@@ -84,21 +84,26 @@ class PartsWriter final : public HttpBodyWriter {
 Awaitable<bool> HttpBridge::read_body(Http2Stream* stream, HttpRequest* request, MemoryShare::Part* memory) {
   Deadline stalled(watchdog_, [stream] { stream->abort(); });
   stalled.arm(options_.body_timeout, &bodies_);
+  std::size_t size_bytes = 0;
+  bool has_room = true;
+  // A refused body is read on for a while: some clients drop an answer that comes while they still send.
   do {
     const std::string_view part = stream->unread();
-    const std::size_t size_bytes = request->body.size() + part.size();
-    if (size_bytes > options_.body_bytes_max) {
-      request->is_body_too_large = true;
-      std::string().swap(request->body);
-      co_return true;
-    }
-    // A string doubles when it grows.
+    size_bytes += part.size();
+    request->is_body_too_large = size_bytes > options_.body_bytes_max;
     const std::size_t capacity = request->body.capacity();
-    if (size_bytes > capacity && !memory->try_hold(std::max(size_bytes, 2 * capacity))) co_return false;
-    request->body.append(part);
+    if (has_room && !request->is_body_too_large && size_bytes > capacity) {
+      has_room = memory->try_hold(std::max(size_bytes, 2 * capacity));  // a string doubles when it grows
+    }
+    if (has_room && !request->is_body_too_large) {
+      request->body.append(part);
+    } else {
+      std::string().swap(request->body);
+      memory->hold(0);
+    }
     stream->consume(part.size());
-  } while (co_await stream->read_more());
-  co_return true;
+  } while (size_bytes <= options_.body_bytes_max + options_.discard_bytes_max && co_await stream->read_more());
+  co_return has_room;
 }
 
 Awaitable<void> HttpBridge::serve(Http2Stream* stream) {
