@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"os/exec"
 	"strings"
+	"syscall"
 	"testing"
+	"time"
 )
 
 // Runs a role of testdata/npm/client.js, with TLS and tokens of five seconds of each kind.
@@ -51,4 +53,13 @@ func TestNpmEtcd3WorksThroughLeaderKills(t *testing.T) {
 // A fault of the library that docs/compatibility.md describes. The members' part in it is to refuse the token as etcd does.
 func TestNpmEtcd3CannotResumeAWatchWithAnExpiredToken(t *testing.T) {
 	runNode(t, "idle", func(c *cluster) { c.killLeader() })
+}
+
+// Another fault of the library that docs/compatibility.md describes.
+func TestNpmEtcd3HangsWhenItsCircuitBreakerMeetsAnExpiredToken(t *testing.T) {
+	runNode(t, "breaker", func(c *cluster) {
+		c.members[0].stop(t, syscall.SIGKILL)
+		time.Sleep(2 * time.Second) // for the failures that open the breaker
+		c.restart(c.members[0])
+	})
 }

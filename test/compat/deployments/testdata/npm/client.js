@@ -1,9 +1,10 @@
 // An application on npm's etcd3, for npm_test.go. It prints "ready", and gets a line of input when the faults are over.
-// usage: node client.js busy|idle CERTIFICATE PASSWORD ENDPOINT...
+// usage: node client.js busy|idle|breaker CERTIFICATE PASSWORD ENDPOINT...
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { readFileSync } = require('node:fs');
 const { setTimeout: sleep } = require('node:timers/promises');
+const { noop } = require('cockatiel');
 const { Etcd3 } = require('etcd3');
 
 const [role, certificate, password, ...hosts] = process.argv.slice(2);
@@ -12,7 +13,10 @@ const PAUSE_MS = 8000;
 const faultsAreOver = once(process.stdin, 'data');
 
 // The library's defaults have no deadlines, so a call that a member never answers fails the test.
-const connect = () => new Etcd3({ hosts, credentials: { rootCertificate: readFileSync(certificate) }, auth: { username: 'root', password } });
+const connect = more =>
+  new Etcd3({ hosts, credentials: { rootCertificate: readFileSync(certificate) }, auth: { username: 'root', password }, ...more });
+// breaker() shows why.
+const withoutCircuitBreaker = { faultHandling: { host: () => noop } };
 
 async function retry(request) {
   for (let attempt = 1; ; attempt++) {
@@ -43,7 +47,7 @@ function follow(key, values, revision = 1) {
 
 // Counts by compare-and-swap, with a watch and a lease beside it.
 async function busy() {
-  const client = connect();
+  const client = connect(withoutCircuitBreaker);
   const lease = client.lease(10);
   lease.on('lost', assert.ifError);
   await lease.put('alive').value('yes');
@@ -91,7 +95,20 @@ async function idle() {
   await connect().watch().key('key').create();
 }
 
-({ busy, idle })[role]().then(() => {
+// Three failures open the library's circuit breaker for a member. Five seconds later it lets one call try, and all others wait for
+// that one. If its token has expired, the library repeats the call from within the trial, and so waits for itself.
+async function breaker() {
+  const client = connect({ hosts: hosts[0] });
+  await client.get('key');
+  console.log('ready');
+  while (await client.get('key').then(() => true, () => false)) await sleep(50);
+  await faultsAreOver;
+  await sleep(PAUSE_MS);
+  assert.equal(await Promise.race([client.get('key'), sleep(PAUSE_MS, 'it hangs')]), 'it hangs');
+  await connect({ hosts: hosts[0] }).get('key');
+}
+
+({ busy, idle, breaker })[role]().then(() => {
   console.log('passed');
   process.exit(0);
 });
