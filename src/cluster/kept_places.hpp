@@ -17,7 +17,11 @@ class KeptPlaces {
   // All references outlive it.
   KeptPlaces(net::Executor executor, const AttributeTable& attributes, runtime::ReplicaLoop& replica,
              runtime::Peers& peers, MemberTransport& transport)
-      : attributes_(attributes), replica_(replica), peers_(peers), transport_(transport), offered_(executor) {}
+      : attributes_(attributes),
+        replica_(replica),
+        peers_(peers),
+        transport_(transport),
+        offered_(std::move(executor)) {}
 
   // A process without entries asks to join, at the address of a kept place.
   void offer(const core::Member& joiner);

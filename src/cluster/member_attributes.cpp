@@ -31,7 +31,7 @@ bool AttributeTable::merge_one(const MemberAttributes& told) {
     rows_.push_back(told);
     return true;
   }
-  const MemberAttributes before = *row;
+  const MemberAttributes before = *row;  // NOLINT(performance-unnecessary-copy-initialization): the row changes below
   // This member runs on an older copy of its disk. What it says now has to win over what a forgotten run has said.
   const bool is_of_forgotten_run =
       told.id == self_ && is_newer(told, before) &&

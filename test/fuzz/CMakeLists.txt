@@ -19,7 +19,7 @@ set(sources
   discovery/kubernetes_watch_fsm discovery/peers_file discovery/pod_set
   founding/bootstrap_messages founding/founders
   log/batch_index log/format log/recovery
-  net/keys net/member_tls net/revocations net/sniff net/tls_context
+  net/keys net/member_tls net/revocations net/server_tls net/sniff net/tls_context
   net/peer/frame net/peer/handshake net/peer/handshake_codec net/peer/message_codec net/peer/run_table
   net/peer/snapshot_message)
 list(TRANSFORM sources PREPEND "${CMAKE_SOURCE_DIR}/src/")

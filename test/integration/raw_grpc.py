@@ -1,10 +1,11 @@
-"""Just enough HTTP/2 for a gRPC client that reads only when a test says so. It keeps to the connection's window."""
+"""Just enough HTTP/2 for a gRPC client that reads only when a test says so. It keeps to the windows of the member."""
 import collections
 import socket
 
 from harness import RAFT_PORT, check
 
 DATA, HEADERS, RESET, SETTINGS, WINDOW_UPDATE = 0, 1, 3, 4, 8
+MEMBERS_STREAM_WINDOW = 1 << 20
 
 
 def frame(kind, flags, stream, body):
@@ -26,6 +27,7 @@ class RawGrpc:
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.input, self.window, self.last = self.socket.makefile("rb"), 65535, -1
         self.received, self.ended, self.resets = collections.Counter(), set(), {}
+        self.returned = collections.Counter()  # to the windows of the streams
         self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(SETTINGS, 0, 0, b"\0\4" + stream_window.to_bytes(4, "big"))
                             + frame(WINDOW_UPDATE, 0, 0, b"\x7f\0\0\0"))
 
@@ -41,6 +43,8 @@ class RawGrpc:
             body = self.input.read(int.from_bytes(head[:3], "big"))
             if kind == WINDOW_UPDATE and stream == 0:
                 self.window += int.from_bytes(body, "big")
+            elif kind == WINDOW_UPDATE:
+                self.returned[stream] += int.from_bytes(body, "big")
             elif kind == SETTINGS and not flags & 1:
                 self.socket.sendall(frame(SETTINGS, 1, 0, b""))
             elif kind == HEADERS and flags & 1:
@@ -53,12 +57,21 @@ class RawGrpc:
     def call(self, method, message, is_last=True, cancel_after=None):
         """Returns the stream. `cancel_after`: it is reset after so many bytes of the message."""
         data = (b"\0" + len(message).to_bytes(4, "big") + message)[:cancel_after]
-        self.read_until(lambda: self.window >= len(data))
-        self.window -= len(data)
         self.last += 2
         fields = {":method": "POST", ":scheme": "http", ":path": "/etcdserverpb." + method, "content-type": "application/grpc"}
         out = frame(HEADERS, 4, self.last, b"".join(bytes([0, len(k)]) + k.encode() + bytes([len(v)]) + v.encode() for k, v in fields.items()))
         for at in range(0, len(data), 16384):
-            out += frame(DATA, int(is_last and not cancel_after and at + 16384 >= len(data)), self.last, data[at:at + 16384])
+            part = data[at:at + 16384]
+
+            def may_send():
+                return self.window >= len(part) and at + len(part) <= MEMBERS_STREAM_WINDOW + self.returned[self.last]
+            if not may_send():
+                self.socket.sendall(out)
+                out = b""
+                self.read_until(lambda: may_send() or self.last in self.resets)
+                if self.last in self.resets:
+                    return self.last
+            self.window -= len(part)
+            out += frame(DATA, int(is_last and not cancel_after and at + len(part) == len(data)), self.last, part)
         self.socket.sendall(out + (frame(RESET, 0, self.last, b"\0\0\0\x08") if cancel_after else b""))
         return self.last

@@ -91,7 +91,7 @@ def scenario_no_port_is_more_open_than_etcds(context):
     authority = Authority(context.folder, "ca")
     authority.sign("m", BOTH_USES, HOSTS[:1])
     for issuer in (authority, Authority(context.folder, "other")):
-        issuer.sign("app", "clientAuth")
+        issuer.sign("app", "clientAuth", ["127.0.0.1"])  # at https metrics, etcd wants the caller's address in it
     wrong = []
     for number, (flags, listeners) in enumerate(TABLE):
         for name, program in ((f"etcd{number}", fetch() / "etcd"), (f"own{number}", None)):

@@ -16,7 +16,9 @@ def change(member, path="/v3/kv/put", **fields):
 
 def check_serves_reads_alone(member):
     wait_for("writes are refused", lambda: change(member, value=b64("more")) == NO_SPACE, 10)
-    wait_for("deletes are refused", lambda: change(member, "/v3/kv/deleterange") == NO_SPACE, 10)
+    # A volume that is only almost full still takes deletes.
+    wait_for("deletes are refused", lambda: change(member, "/v3/kv/deleterange", key=b64("absent")) == NO_SPACE, 10)
+    check(change(member, "/v3/kv/deleterange") == NO_SPACE, "the delete of a key is not refused")
     reply = member.ask("/v3/kv/range", {"key": b64("key")}).json
     check(reply.get("count") == "1", f"the key is read on a full volume: {reply}")
 
