@@ -236,8 +236,8 @@ net::Awaitable<void> GrpcGateway::serve_call(net::Http2Stream* stream) {
   metrics_.on_started(rpc);
   api::Status status;
   if (!stream->is_admitted()) {
-    status =
-        rpc == service::login_rpc ? service::refuse_waiting_logins() : api::to_status(api::Error::too_many_requests);
+    status = api::to_status(api::Error::too_many_requests);
+    if (rpc == service::login_rpc) status = service::to_be_repeated(std::move(status));
   } else if (lacks_wanted_leader(*stream, host_)) {
     status = api::to_status(api::Error::no_leader);
   } else {

@@ -79,10 +79,6 @@ boost::system::result<api::AuthResponse, api::Error> look_up(const kv::AuthTable
 
 }  // namespace
 
-api::Status refuse_waiting_logins() {
-  return {api::GrpcCode::unavailable, "too many logins wait at this member; try again"};
-}
-
 net::Awaitable<Answer<api::AuthResponse>> AuthService::call(api::AuthRequest request, CallContext* context) {
   Caller* caller = &context->caller;
   const std::string_view method = describe(request.method);
@@ -92,10 +88,12 @@ net::Awaitable<Answer<api::AuthResponse>> AuthService::call(api::AuthRequest req
     }
     co_return co_await change(*kind, std::move(request), caller);
   }
-  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
+  const bool is_login = request.method == AuthMethod::authenticate;
+  const auto refuse = [&](api::Status why) { return is_login ? to_be_repeated(std::move(why)) : why; };
+  if (host_.replica() == nullptr) co_return refuse(refuse_without_replica(host_));
   if (const auto barrier = co_await host_.replica()->read_barrier(); !barrier)
-    co_return api::to_status(barrier.error());
-  if (request.method == AuthMethod::authenticate) {
+    co_return refuse(api::to_status(barrier.error()));
+  if (is_login) {
     auto answer = co_await log_in(request.name, std::move(request.password), context);
     if (!answer && table().is_enabled()) {
       host_.guard().note_refusal({.origin = caller->origin, .actor = {std::move(request.name)}}, method,
@@ -128,7 +126,7 @@ net::Awaitable<Answer<api::AuthResponse>> AuthService::log_in(std::string name, 
   };
   const auto& origin = context->caller.origin;
   auto token = co_await worker_.run(origin ? origin->address : "", context->deadline, work);
-  if (!token) co_return refuse_waiting_logins();
+  if (!token) co_return to_be_repeated(api::to_status(api::Error::too_many_requests));
   if (token->empty()) co_return api::to_status(api::Error::authentication_failed);
   co_return Reply<api::AuthResponse>{make_header(host_), {.token = std::move(*token)}};
 }
@@ -164,7 +162,7 @@ net::Awaitable<AuthService::Hash> AuthService::hash_of(const api::AuthRequest* r
   }
   auto hash =
       co_await worker_.run("administrators", {}, std::bind_front(auth::hash_password, request->password, bcrypt_cost_));
-  if (!hash) co_return refuse_waiting_logins();
+  if (!hash) co_return to_be_repeated(api::to_status(api::Error::too_many_requests));
   co_return std::move(*hash);
 }
 

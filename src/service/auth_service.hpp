@@ -10,10 +10,6 @@ namespace whitewater::service {
 
 inline constexpr std::string_view login_rpc = "/etcdserverpb.Auth/Authenticate";
 
-// etcd's Go client repeats a login only after Unavailable, and only if the text is none of etcd's. After any other
-// refusal it ends its watches for good.
-[[nodiscard]] api::Status refuse_waiting_logins();
-
 class AuthService {
  public:
   AuthService(unsigned bcrypt_cost, Host& host) : bcrypt_cost_(bcrypt_cost), host_(host) {}

@@ -75,7 +75,6 @@ net::Awaitable<Guard::Refusal> Guard::admit_stream() {
   if (!trusts_store()) {
     if (auto refused = co_await catch_up(Reach::member)) co_return refused;
   }
-  if (waits_for_auth()) co_return refuse_before_auth();
   co_return std::nullopt;
 }
 

@@ -112,5 +112,8 @@ class Host {
 [[nodiscard]] api::Status refuse_without_space(Host& host);
 // For a call that needs the replica before there is one.
 [[nodiscard]] api::Status refuse_without_replica(Host& host);
+// etcd's Go client ends a watch for good when the stream, or the login for it, is refused with one of etcd's own texts.
+// It tries again after any other text with the code Unavailable.
+[[nodiscard]] api::Status to_be_repeated(api::Status refusal);
 
 }  // namespace whitewater::service

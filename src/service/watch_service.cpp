@@ -163,8 +163,11 @@ net::Awaitable<void> WatchService::wait_for_room() {
 bool WatchService::has_leader() { return !host_.replica()->node().leader().is_zero(); }
 
 net::Awaitable<StreamEnd> WatchService::watch(Stream* stream, CallContext* context) {
-  if (auto refused = co_await host_.guard().admit_stream()) co_return std::move(*refused);
+  if (auto refused = co_await host_.guard().admit_stream()) {
+    co_return context->requires_leader ? std::move(*refused) : to_be_repeated(std::move(*refused));
+  }
   if (context->requires_leader && !has_leader()) co_return api::to_status(api::Error::no_leader);
+  if (host_.guard().waits_for_auth()) co_return refuse_before_auth();
   Call call(executor_, *this, *stream, context->caller);
   if (!call.hold(0)) co_return api::to_status(api::Error::too_many_requests);
   call.tasks.spawn(read_requests(&call));

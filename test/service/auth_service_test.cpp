@@ -228,7 +228,10 @@ TEST_CASE("S71: a member that has not caught up serves nobody, whatever its stor
     CHECK(verdict_of(co_await g.maintenance.hash({}, &g.app)) == refused);
     CHECK(verdict_of(co_await g.cluster.member_list({}, &g.app)) == refused);
     CHECK(verdict_of(co_await g.cluster.member_remove({2}, &g.app)) == refused);
-    CHECK(verdict_of(co_await g.watch.watch(&watcher, &g.app)) == refused);
+    // With etcd's own texts, its Go client would end the watch for good.
+    CHECK(verdict_of(co_await g.watch.watch(&watcher, &g.app)) == refused + "; try again");
+    CHECK(verdict_of(co_await g.auth.call({AuthMethod::authenticate}, &g.app)) ==
+          "etcdserver: request timed out; try again");
     CHECK(g.host.solo->proposed.empty());
     CHECK(g.host.removed.is_zero());
 

@@ -155,3 +155,35 @@ func TestLeasingCacheIsNeverStale(t *testing.T) {
 	}
 	check(t, holds(bounded(t), reader, "other", "cached"))
 }
+
+// clientv3 ends a watch for good on "no leader", and on most refusals of its login. So a member that starts must say neither.
+func TestWatchesOutliveARestartOfAllMembers(t *testing.T) {
+	for name, clients := range map[string]int{"Anonymous": 10, "StormOfLogins": 100} {
+		t.Run(name, func(t *testing.T) {
+			c := startCluster(t)
+			if name != "Anonymous" {
+				c.enableAuth("secret")
+			}
+			var watches []clientv3.WatchChan
+			for range clients {
+				client := connect(t, c.config(c.members[0].clientURL))
+				watch := client.Watch(t.Context(), "key", clientv3.WithCreatedNotify())
+				check(t, expect((<-watch).Created, true))
+				watches = append(watches, watch)
+			}
+			for _, m := range c.members {
+				m.stop(t, syscall.SIGKILL)
+			}
+			c.start(c.members[0], c.initialFlags("new")...)
+			time.Sleep(10 * time.Second) // alone, for longer than a request waits
+			for _, m := range c.members[1:] {
+				c.start(m, c.initialFlags("new")...)
+			}
+			c.awaitAll()
+			put(t, c.client(), "key", "after")
+			for _, watch := range watches {
+				expectEvents(t, watch, "PUT after")
+			}
+		})
+	}
+}
