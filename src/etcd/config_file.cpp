@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+#include "base/text.hpp"
 #include "options/value.hpp"
 
 namespace whitewater::etcd {
@@ -99,6 +100,8 @@ class ConfigReader {
 }  // namespace
 
 Settings read_config_file(const std::string& path, const std::string& text, Translation& out) {
+  // A template that failed leaves such a file. With the defaults the member would found a new cluster in another folder.
+  if (base::trimmed(text).empty()) out.refuse(path + ": the file is empty");
   ConfigReader reader(path, out);
   try {
     reader.read_map(YAML::Load(text), top_level);

@@ -77,6 +77,7 @@ TEST_CASE("what may be a misspelt guard is refused with its line") {
       {"client-transport-security: true", ":1: lines of the form"},
       {"name: a\nname: b", ":2: name: was given another value"},
       {"name: [[a]]", ":1: name: takes one value"},
+      {"\n", "the file is empty"},
       {"name=a", ":1: lines of the form"},
       {"name: [a", "not valid YAML"},
       {std::string(100'000, '['), "not valid YAML"},
