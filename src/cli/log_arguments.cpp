@@ -1,7 +1,8 @@
 #include "cli/log_arguments.hpp"
-#include "options/command_line.hpp"
 
 #include <CLI/CLI.hpp>
+
+#include "options/command_line.hpp"
 
 namespace whitewater::cli {
 namespace {

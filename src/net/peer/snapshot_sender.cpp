@@ -11,9 +11,9 @@
 #include "net/token_bucket.hpp"
 
 namespace whitewater::net {
+namespace {
 
 static_assert(snapshot_payload_bytes_max <= frame_payload_bytes_max);
-namespace {
 
 constexpr std::size_t window_chunks_max = 64;
 // At a low rate chunks are smaller, about this many a second: the stream is even, and the receiver hears from the
