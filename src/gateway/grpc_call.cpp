@@ -64,7 +64,7 @@ GrpcCall::~GrpcCall() {
 
 void GrpcCall::forget_last() {
   stream_.consume(std::exchange(last_bytes_, 0));
-  if (long_message_.capacity() > std::string().capacity()) std::string().swap(long_message_);
+  std::string().swap(long_message_);
   memory_.hold(0);
 }
 
