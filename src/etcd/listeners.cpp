@@ -46,9 +46,7 @@ Urls merge_schemes(const Urls& urls) {
 }
 
 void add_urls(Translation& out, std::string_view option, const Urls& urls) {
-  std::string list;
-  for (const std::string& url : urls) list += (list.empty() ? "" : ",") + url;
-  if (!list.empty()) out.add(option, list);
+  if (!urls.empty()) out.add(option, options::join_list(urls));
 }
 
 void warn_of_plain_urls(const Settings& settings, Translation& out, const std::string& guard, const Urls& urls) {
