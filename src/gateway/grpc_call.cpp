@@ -69,7 +69,6 @@ void GrpcCall::forget_last() {
 }
 
 std::optional<GrpcCall::Message> GrpcCall::take_arrived() {
-  forget_last();
   if (stream_.unread().size() < prefix_bytes) return std::nullopt;
   const std::string_view prefix = stream_.unread();
   const std::size_t size_bytes = boost::endian::load_big_u32(reinterpret_cast<const unsigned char*>(prefix.data()) + 1);

@@ -51,7 +51,7 @@ class GrpcCall {
   static constexpr std::size_t prefix_bytes = 5;  // a flag and the length
 
   void forget_last();
-  // As read_arrived() and read(), but a compressed message stays so.
+  // As read_arrived() and read(), but a compressed message stays so. The last message must be forgotten.
   std::optional<Message> take_arrived();
   net::Awaitable<Message> read_as_sent();
   net::Awaitable<Message> inflate(std::string compressed);
