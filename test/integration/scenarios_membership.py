@@ -10,6 +10,7 @@ import time
 from harness import DEFAULTS, FAST, NET, RAFT_PORT, Client, Cluster, Failure, NotConnected, b64, check, wait_for
 from kubernetes_api import KubernetesCluster
 from load import GapWriter, Load, StrictWriters
+from scenarios_copies import frozen
 from scenarios_doctor import doctor
 from scenarios_snapshot import SMALL_LOG, fill, installed
 
@@ -184,6 +185,21 @@ def scenario_member_removed_between_two_runs(context):
         wait_for("it says why it is not ready", lambda: "removed from" in leaving.readiness(), 20)
         time.sleep(3)
         check(roles(one) == voters(0, 1), f"it is back: {roles(one)}")
+
+
+def scenario_removed_member_is_no_joiner(context):
+    """A member that was removed while it was down starts slowly, because it waits for a member that does not answer. The leader must
+    not take it for a new member meanwhile."""
+    with Cluster(context, count=5, environment={**DEFAULTS, **QUICK}) as cluster:
+        cluster.start()
+        leader = cluster.leader()
+        removed, silent = [member for member in cluster.members if member is not leader][:2]
+        removed.kill()
+        wait_for("it is removed", lambda: run(context, "member", "remove", removed.name, endpoint=leader)[0] == 0, 30, interval=0.5)
+        with frozen([silent]):
+            removed.start()
+            check(removed.wait_exit(30) == 8, removed.last_lines())
+        wait_roles(leader, voters(*(member.ordinal for member in cluster.members if member is not removed)), 20)
 
 
 def scenario_stopped_members_are_told(context):
