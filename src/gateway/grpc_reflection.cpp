@@ -3,47 +3,14 @@
 #include <string>
 #include <vector>
 
-#include "base/assert.hpp"
+#include "gateway/descriptors.hpp"
 #include "gateway/message_parts.hpp"
-#include "gateway/proto/descriptor_names.pb.h"
 #include "gateway/proto/reflection.pb.h"
-
-// The descriptors of src/gateway/proto, as protoc writes them.
-extern const std::string_view whitewater_proto_descriptors;
 
 namespace whitewater::gateway {
 namespace {
 
 namespace reflection = ::grpc::reflection::v1;
-
-struct DescribedFile {
-  std::string name;
-  std::string descriptor;
-  std::vector<std::string> services;
-  std::vector<std::string> types;  // messages and enumerations at the top level
-};
-
-std::vector<DescribedFile> read_files() {
-  descriptors::FileSet set;
-  WW_ASSERT(
-      set.ParseFromArray(whitewater_proto_descriptors.data(), static_cast<int>(whitewater_proto_descriptors.size())));
-  std::vector<DescribedFile> files;
-  for (const std::string& descriptor : set.file()) {
-    descriptors::File names;
-    WW_ASSERT(names.ParseFromString(descriptor));
-    DescribedFile& file = files.emplace_back(DescribedFile{names.name(), descriptor, {}, {}});
-    const std::string scope = names.package() + '.';
-    for (const auto& service : names.service()) file.services.push_back(scope + service.name());
-    for (const auto& type : names.message_type()) file.types.push_back(scope + type.name());
-    for (const auto& type : names.enum_type()) file.types.push_back(scope + type.name());
-  }
-  return files;
-}
-
-const std::vector<DescribedFile>& files() {
-  static const std::vector<DescribedFile> all = read_files();
-  return all;
-}
 
 // `symbol` is this name, or a method, field or type within it.
 bool is_in(std::string_view symbol, std::string_view name) {
@@ -66,7 +33,7 @@ void refuse(reflection::ServerReflectionResponse& response, api::GrpcCode code, 
 
 template <class IsWanted>
 void find_file(reflection::ServerReflectionResponse& response, const std::string& what, IsWanted is_wanted) {
-  for (const DescribedFile& file : files()) {
+  for (const DescribedFile& file : described_files()) {
     if (!is_wanted(file)) continue;
     response.mutable_file_descriptor_response()->add_file_descriptor_proto(file.descriptor);
     return;
@@ -79,7 +46,7 @@ reflection::ServerReflectionResponse answer(const reflection::ServerReflectionRe
   response.set_valid_host(request.host());
   *response.mutable_original_request() = request;
   if (request.has_list_services()) {
-    for (const DescribedFile& file : files()) {
+    for (const DescribedFile& file : described_files()) {
       for (const std::string& name : file.services)
         response.mutable_list_services_response()->add_service()->set_name(name);
     }

@@ -6,10 +6,12 @@ namespace whitewater::gateway {
 namespace {
 
 // Gives `visit` the number and the content of each field that has a length. False when a field is cut short.
+// Fields in a group are left out: no message here has groups, so protobuf skips them too.
 template <class Visit>
 bool visit_fields(std::string_view bytes, const Visit& visit) {
   google::protobuf::io::CodedInputStream input(reinterpret_cast<const std::uint8_t*>(bytes.data()),
                                                static_cast<int>(bytes.size()));
+  int open_groups = 0;
   while (const std::uint32_t tag = input.ReadTag()) {
     std::uint64_t number = 0;
     std::uint32_t size_bytes = 0;
@@ -20,16 +22,24 @@ bool visit_fields(std::string_view bytes, const Visit& visit) {
       case 1:
         if (!input.Skip(8)) return false;
         break;
-      case 2:
+      case 2: {
         if (!input.ReadVarint32(&size_bytes)) return false;
-        visit(tag >> 3, bytes.substr(static_cast<std::size_t>(input.CurrentPosition()), size_bytes));
+        const auto begin = static_cast<std::size_t>(input.CurrentPosition());
         if (!input.Skip(static_cast<int>(size_bytes))) return false;
+        if (open_groups == 0) visit(tag >> 3, bytes.substr(begin, size_bytes));
+        break;
+      }
+      case 3:
+        ++open_groups;
+        break;
+      case 4:
+        if (--open_groups < 0) return false;
         break;
       case 5:
         if (!input.Skip(4)) return false;
         break;
-      default:  // a group's begin or end
-        break;
+      default:
+        return false;
     }
   }
   return true;
@@ -50,8 +60,14 @@ std::size_t count_txn_elements(std::string_view txn, int depth) {
 
 }  // namespace
 
-bool holds_its_fields(std::string_view bytes) {
-  return visit_fields(bytes, [](std::uint32_t, std::string_view) {});
+bool holds_its_fields(std::string_view bytes, const MessageType& type, int depth) {
+  if (depth > message_depth_max) return false;
+  bool do_inner_hold = true;
+  const bool holds = visit_fields(bytes, [&](std::uint32_t number, std::string_view content) {
+    const MessageType* inner = type.inner(number);
+    if (inner != nullptr && do_inner_hold) do_inner_hold = holds_its_fields(content, *inner, depth + 1);
+  });
+  return holds && do_inner_hold;
 }
 
 bool has_too_many_operations(std::string_view txn) {

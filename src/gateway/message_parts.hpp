@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "api/response_header.hpp"
+#include "gateway/descriptors.hpp"
 #include "gateway/proto/rpc.pb.h"
 #include "kv/command_codec.hpp"
 #include "kv/types.hpp"
@@ -17,13 +18,14 @@ namespace whitewater::gateway {
 // A transaction in a transaction is two messages deep.
 inline constexpr int message_depth_max = 2 * static_cast<int>(kv::txn_depth_max) + 4;
 
-// False when a field is longer than what follows it. Protobuf would take up to 50 MB of memory for it before it finds out.
-// Fields of inner messages are bounded by these.
-[[nodiscard]] bool holds_its_fields(std::string_view bytes);
+// False when a field is longer than what follows it, in this message or in one within it. Protobuf would take up to 50 MB
+// of memory for such a field before it finds out.
+[[nodiscard]] bool holds_its_fields(std::string_view bytes, const MessageType& type, int depth = 0);
 
 template <class Message>
 [[nodiscard]] bool parse_message(std::string_view bytes, Message& message) {
-  if (!holds_its_fields(bytes)) return false;
+  static const MessageType& type = message_type(message.GetTypeName());
+  if (!holds_its_fields(bytes, type)) return false;
   google::protobuf::io::CodedInputStream input(reinterpret_cast<const std::uint8_t*>(bytes.data()),
                                                static_cast<int>(bytes.size()));
   input.SetRecursionLimit(message_depth_max);

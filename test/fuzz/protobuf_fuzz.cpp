@@ -356,11 +356,14 @@ std::vector<std::string> fuzz_seeds() {
   compare.set_mod_revision(5);
   *txn.add_success()->mutable_request_put() = put;
   txn.add_failure()->mutable_request_txn()->add_success()->mutable_request_delete_range()->set_key("a");
+  // The operation has its true length. The put in it claims 256 MiB, and its key 128 MiB.
+  const std::string overlong_txn = "\x12\x0b\x12\x80\x80\x80\x80\x01\x0a\x80\x80\x80\x40";
   const std::string pair("\1k\1v\7\1\1\1\1\1\1\1\1", 13);
   return {std::string(1, '\0') + range.SerializeAsString(),
           "\1" + put.SerializeAsString(),
           "\2\n\1a\x18\1",
           "\3" + txn.SerializeAsString(),
+          "\3" + overlong_txn,
           "\4" + std::string(11, '\1') + pair + pair,
           "\5\1\1\1\1" + pair + pair};
 }
