@@ -5,14 +5,16 @@
 namespace whitewater::gateway {
 namespace {
 
-// Gives `visit` the number and the content of each field that has a length. False when a field is cut short.
+// Gives `visit` the number and the content of each field that has a length. False unless all bytes are whole fields.
 // Fields in a group are left out: no message here has groups, so protobuf skips them too.
 template <class Visit>
 bool visit_fields(std::string_view bytes, const Visit& visit) {
   google::protobuf::io::CodedInputStream input(reinterpret_cast<const std::uint8_t*>(bytes.data()),
                                                static_cast<int>(bytes.size()));
   int open_groups = 0;
-  while (const std::uint32_t tag = input.ReadTag()) {
+  while (static_cast<std::size_t>(input.CurrentPosition()) < bytes.size()) {
+    const std::uint32_t tag = input.ReadTag();
+    if (tag == 0) return false;
     std::uint64_t number = 0;
     std::uint32_t size_bytes = 0;
     switch (tag & 7) {
@@ -42,7 +44,7 @@ bool visit_fields(std::string_view bytes, const Visit& visit) {
         return false;
     }
   }
-  return true;
+  return open_groups == 0;
 }
 
 // Compares and operations of all levels that protobuf would parse.

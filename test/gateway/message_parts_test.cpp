@@ -28,6 +28,14 @@ TEST_CASE("a length beyond the end is found at every depth of a request") {
   CHECK_FALSE(holds("AuthRoleGrantPermissionRequest", field(2, overlong(2))));  // a type of another file
 }
 
+// Protobuf completes a tag that is cut short with whatever lies behind the message, and reads a length from there too.
+TEST_CASE("every byte of a request belongs to a whole field") {
+  CHECK_FALSE(holds("PutRequest", field(1, "key") + "\x8a\x8a"));
+  CHECK_FALSE(holds("TxnRequest", field(2, "\x8a") + field(9, "\x01\x80\x80\x80\x40")));
+  CHECK_FALSE(holds("PutRequest", field(1, "key") + '\0'));
+  CHECK_FALSE(holds("PutRequest", std::string(1, 9 << 3 | 3)));  // a group without its end
+}
+
 TEST_CASE("values, unknown fields and groups may hold any bytes") {
   CHECK(holds("TxnRequest", field(2, field(2, field(2, overlong(1))))));
   CHECK(holds("TxnRequest", field(9, overlong(1))));
