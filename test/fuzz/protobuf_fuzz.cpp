@@ -53,8 +53,10 @@ Verdict read_fields(std::string_view bytes, Use use) {
     } else if (field.wire == 1 || field.wire == 2 || field.wire == 5) {
       std::uint64_t size = field.wire == 1 ? 8 : 4;
       if (field.wire == 2) {
+        const std::size_t before_size = bytes.size();
         const Verdict verdict = take_number(bytes, size);
         if (verdict != Verdict::message) return verdict;
+        if (before_size - bytes.size() > 5) return Verdict::broken;  // libprotobuf reads a length of 32 bits
       }
       if (size > bytes.size()) return Verdict::broken;
       field.bytes = bytes.substr(0, size);
