@@ -224,7 +224,13 @@ Awaitable<void> Listener::run() {
 void Listener::stop_accepting() {
   is_stopping_ = true;
   for (auto& door : doors_) {
-    if (door.acceptor.is_open() && !door.address.socket_file.empty()) ::unlink(door.address.socket_file.c_str());
+    if (!door.acceptor.is_open()) continue;
+    // A connection that is established between the last accept and the close would be reset, with its request sent.
+    if (door.address.socket_file.empty()) {
+      ignore_new_connections(door.acceptor);
+    } else {
+      ::unlink(door.address.socket_file.c_str());
+    }
     take_backlog(door);
     error_code ignored;
     door.acceptor.close(ignored);
@@ -249,6 +255,7 @@ void Listener::take_backlog(Door& door) {
 }
 
 Awaitable<void> Listener::accept_loop(Door* door) {
+  const Counted running(accept_loops_);
   while (!is_stopping_) {
     auto [error, socket] = co_await door->acceptor.async_accept(as_result);
     if (!error) {

@@ -95,8 +95,9 @@ class Listener {
   // Closes the listening sockets. Connections go on, also those that the kernel had established and that were not
   // accepted yet.
   void stop_accepting();
-  // Whether a connection is accepted whose protocol is not known yet.
-  [[nodiscard]] bool has_silent() const { return !silent_.empty(); }
+  // After stop_accepting(): whether a connection is accepted whose protocol is not known yet. An accept that is still
+  // under way counts too, because the kernel may have completed it.
+  [[nodiscard]] bool has_silent() const { return accept_loops_ > 0 || !silent_.empty(); }
   // After stop_accepting(): closes those connections, so that no handler gets a new one.
   void end_silent();
   // Applies to clients that connect from now on.
@@ -136,6 +137,7 @@ class Listener {
   ListenerOptions options_;
   std::vector<Door> doors_;
   std::vector<RefusedAddress> refused_;
+  std::size_t accept_loops_ = 0;
   TaskGroup connections_;
   ListenerCounters counters_;
   SilentConnections silent_;

@@ -1,5 +1,6 @@
 #include "net/socket_util.hpp"
 
+#include <linux/filter.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
@@ -47,6 +48,19 @@ std::string remote_address(const TcpSocket& socket) {
   const auto address = socket.remote_endpoint(error).address();
   if (error) return {};
   return in_own_form(address).to_string();
+}
+
+void ignore_new_connections(TcpAcceptor& acceptor) {
+  constexpr std::uint32_t flags_offset = 13;  // in the TCP header, where a TCP socket's filter begins to read
+  std::array<sock_filter, 4> program = {{
+      {BPF_LD | BPF_B | BPF_ABS, 0, 0, flags_offset},
+      {BPF_JMP | BPF_JSET | BPF_K, 0, 1, TH_SYN},
+      {BPF_RET | BPF_K, 0, 0, 0},           // drop it
+      {BPF_RET | BPF_K, 0, 0, UINT32_MAX},  // keep all of it
+  }};
+  const sock_fprog filter{program.size(), program.data()};
+  // A sandbox may have no socket filters. The socket then takes connections until it is closed.
+  (void)::setsockopt(acceptor.native_handle(), SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter);
 }
 
 void abort_connection(TcpSocket& socket) {

@@ -6,6 +6,8 @@
 #include "base/rng.hpp"
 #include "net/peer/frame.hpp"
 #include "net/reactor_fixture.hpp"
+#include "net/socket_util.hpp"
+#include "net/timeout.hpp"
 
 using namespace whitewater;
 using namespace whitewater::net;
@@ -299,6 +301,38 @@ TEST_CASE("after stop_accepting connections that the kernel had established are 
       CHECK(co_await fixture::read_all(&client, base::seconds(20)) == "http1:GET / HTTP/1.1\r\n\r\n");
     }
     co_await fixture.port.stop();
+  });
+}
+
+// With io_uring the kernel has accepted this connection, and the reactor has not seen the completion yet.
+TEST_CASE("after stop_accepting a connection whose accept is under way counts as silent") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    Fixture fixture(executor);
+    co_await sleep_for(base::milliseconds(10));
+    TcpSocket client(executor);
+    client.connect(fixture.port.endpoint());
+    fixture.port.listener.stop_accepting();
+    CHECK(fixture.port.listener.has_silent());
+    co_await asio::async_write(client, asio::buffer("GET / HTTP/1.1\r\n\r\n", 18), as_result);
+    CHECK(co_await fixture::read_all(&client, base::seconds(20)) == "http1:GET / HTTP/1.1\r\n\r\n");
+    CHECK(co_await eventually([&] { return !fixture.port.listener.has_silent(); }));
+    co_await fixture.port.stop();
+  });
+}
+
+TEST_CASE("a socket that ignores new connections establishes none, and keeps those that wait for an accept") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    TcpAcceptor acceptor(executor, Endpoint(asio::ip::address_v4::loopback(), 0));
+    TcpSocket early(executor);
+    early.connect(acceptor.local_endpoint());
+    ignore_new_connections(acceptor);
+    TcpSocket late(executor);
+    const auto [error] = co_await late.async_connect(acceptor.local_endpoint(), within(base::milliseconds(200)));
+    CHECK(error == asio::error::operation_aborted);
+    co_await asio::async_write(early, asio::buffer("sent", 4), as_result);
+    early.close();
+    TcpSocket accepted = acceptor.accept();
+    CHECK(co_await fixture::read_all(&accepted, base::seconds(20)) == "sent");
   });
 }
 
