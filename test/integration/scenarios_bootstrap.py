@@ -232,6 +232,8 @@ def scenario_joiners_of_a_dead_cluster(context):
         dead = cluster.check_one_cluster(founders)
         for member in founders[1:]:
             member.kill()
+        # A leader would send its log to the joiner, and a member with entries never gives its cluster up.
+        wait_for("the last member has no leader", lambda: "no leader" in founders[0].readiness(), 20)
         late.start()
         wait_for("it joins", lambda: any("waits to be added" in line for line in late.process.lines()), 20)
         founders[0].kill()
