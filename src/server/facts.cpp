@@ -107,18 +107,24 @@ api::MemberRow row_of(const Facts& facts) {
   return row;
 }
 
+founding::ClusterView cluster_view_of_disk(bool holds_entries, kv::Revision revision) {
+  founding::ClusterView view;
+  view.holds_entries = holds_entries;
+  // A member that has just started does not know yet what is committed, but entry 1 always is. An index above 0 tells
+  // others that this member does not wait to be added.
+  view.commit = base::Index(holds_entries ? 1 : 0);
+  view.has_data = revision > 1;  // an empty store is at revision 1
+  return view;
+}
+
 founding::ClusterView cluster_view_of(const Facts& facts) {
   WW_ASSERT(facts.replica.has_value());
   const Facts::Replica& replica = *facts.replica;
-  founding::ClusterView view;
+  founding::ClusterView view = cluster_view_of_disk(replica.holds_entries, replica.revision);
   view.term = replica.term;
   view.members = replica.committed_configuration.members();
   view.is_in_configuration = replica.committed_configuration.contains(facts.node);
-  view.holds_entries = replica.holds_entries;
-  // A member that has just started does not know yet what is committed, but entry 1 always is. An index above 0 tells
-  // others that this member does not wait to be added.
-  view.commit = std::max(replica.committed, base::Index(replica.holds_entries ? 1 : 0));
-  view.has_data = replica.revision > 1;  // an empty store is at revision 1
+  view.commit = std::max(view.commit, replica.committed);
   view.has_silent_members = std::any_of(view.members.begin(), view.members.end(), [&](const core::Member& member) {
     return member.id != facts.node && !replica.connected.contains(member.id);
   });

@@ -111,6 +111,8 @@ struct Usage {
 [[nodiscard]] api::MemberRow row_of(const Facts& facts);
 [[nodiscard]] api::History history_of(const Facts::Replica& replica, const kv::StoreSize& size);
 [[nodiscard]] api::ServerSnapshot metrics_of(const Facts& facts, const Usage& usage);
+// What the disk alone tells. A member says this in HELLO until its replica has started.
+[[nodiscard]] founding::ClusterView cluster_view_of_disk(bool holds_entries, kv::Revision revision);
 // Of a member of a cluster.
 [[nodiscard]] founding::ClusterView cluster_view_of(const Facts& facts);
 

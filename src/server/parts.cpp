@@ -4,6 +4,7 @@
 #include <random>
 
 #include "options/discovery_setup.hpp"
+#include "server/facts.hpp"
 #include "server/introduce.hpp"
 #include "server/listeners.hpp"
 #include "server/own_attributes.hpp"
@@ -54,16 +55,6 @@ founding::BootstrapOptions bootstrap_options(const Parts& parts) {
   return bootstrap;
 }
 
-// What a member says in HELLO until its replica has started. A commit index of 0 asks the leader to add the sender, so a
-// removed member with entries must never say it.
-founding::ClusterView view_before_start(const Disk& disk) {
-  founding::ClusterView view;
-  view.holds_entries = !disk.recovered.last_index.is_zero() || !disk.store->applied_index().is_zero();
-  view.commit = base::Index(view.holds_entries ? 1 : 0);
-  view.has_data = disk.store->current_revision() > 1;  // an empty store is at revision 1
-  return view;
-}
-
 void make_discovery(Parts& parts) {
   options::Options& options = parts.options;
   recall_advertised_address(parts.disk, options);
@@ -78,7 +69,10 @@ void make_discovery(Parts& parts) {
   }
   parts.bootstrap = std::make_unique<cluster::BootstrapLoop>(
       parts.executor, bootstrap, parts.disk.identity->bootstrap(), parts.peer_calls, *parts.disk.identity, parts.sink);
-  parts.bootstrap->on_cluster_view(view_before_start(parts.disk));
+  // Before the first HELLO, or the leader would take a removed member for a joiner.
+  const Disk& disk = parts.disk;
+  const bool holds_entries = !disk.recovered.last_index.is_zero() || !disk.store->applied_index().is_zero();
+  parts.bootstrap->on_cluster_view(cluster_view_of_disk(holds_entries, disk.store->current_revision()));
   parts.search->refresher().add_listener([&parts](const discovery::PeerSet& peers) {
     // A peers file that came late may state the number of founders and the token.
     if (parts.options.bootstrap_expect == 0 && peers.expect > 1) parts.options.bootstrap_expect = peers.expect;
