@@ -95,7 +95,8 @@ void append_base64(std::string& out, std::string_view bytes) {
 
 bool decode_base64(std::string_view text, std::string& out) {
   const bool is_padded = text.size() % 4 == 0;
-  if (text.find_first_of("\r\n") == std::string_view::npos) return decode_in_one_line(text, is_padded, out);
+  const bool is_one_line = text.find('\n') == std::string_view::npos && text.find('\r') == std::string_view::npos;
+  if (is_one_line) return decode_in_one_line(text, is_padded, out);
   std::string line;
   line.reserve(text.size());
   for (const char c : text) {
