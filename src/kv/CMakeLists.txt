@@ -21,6 +21,7 @@ ww_library(ww_kv
     rights.cpp
     snapshot.cpp
     store.cpp
+    table_journal.cpp
     txn.cpp
     write_reads.cpp
     write_txn.cpp

@@ -25,7 +25,7 @@ inline constexpr std::size_t auth_record_bytes_max = 1UL << 20;
 struct AuthSettings {
   bool is_enabled = false;
   std::uint64_t revision = 1;  // grows with each change, as in etcd
-  std::string token_key;       // new each time auth is enabled; empty: it never was
+  std::string token_key;       // new each time auth is enabled; empty: it never was, or the store was restored
 };
 
 struct User {

@@ -93,6 +93,7 @@ AuthTable::Refusal AuthTable::enable(const ChangeAuth& change, const Replace& re
     write(User{name, change.password_hash, ++settings_.revision, {name}}, replace);
     if (!roles_.contains(name)) write(Role{name}, replace);
   }
+  if (lacks_token_key()) write(AuthSettings{true, settings_.revision, change.token_key}, replace);
   if (is_enabled()) return std::nullopt;
   const User* root = find_user(root_name);
   if (root == nullptr) return ErrorCode::root_user_missing;

@@ -47,7 +47,9 @@ class AuthTable {
 
   [[nodiscard]] const AuthSettings& settings() const { return settings_; }
   [[nodiscard]] bool is_enabled() const { return settings_.is_enabled; }
-  [[nodiscard]] bool was_ever_enabled() const { return !settings_.token_key.empty(); }
+  [[nodiscard]] bool was_ever_enabled() const { return is_enabled() || !settings_.token_key.empty(); }
+  // Only in a restored store, because no backup holds that key. Enabling auth again brings one.
+  [[nodiscard]] bool lacks_token_key() const { return is_enabled() && settings_.token_key.empty(); }
   // Another one after each change. The revision is not: etcd does not raise it when auth is enabled.
   [[nodiscard]] RecordId version() const { return settings_place_.record; }
   [[nodiscard]] const std::map<std::string, UserEntry, std::less<>>& users() const { return users_; }

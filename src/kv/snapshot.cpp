@@ -128,51 +128,64 @@ base::Result<SnapshotHeader> decode_snapshot_header(std::string_view bytes) {
   return SnapshotHeader{std::move(*meta)};
 }
 
-SnapshotReader::SnapshotReader(std::unique_ptr<BackendView> view)
-    : view_(std::move(view)), header_{view_->meta()}, header_checksum_(checksum_of(header_)) {
-  so_far_.checksum = header_checksum_;
+SnapshotEncoder::SnapshotEncoder(const SnapshotHeader& header)
+    : header_checksum_(checksum_of(header)), total_{0, header_checksum_} {}
+
+bool SnapshotEncoder::has_room(std::size_t record_bytes, std::size_t chunk_bytes_max) const {
+  const std::size_t size_bytes = chunk_header_bytes + records_.size() + record_header_bytes + record_bytes;
+  return records_.empty() || size_bytes <= std::min(chunk_bytes_max, snapshot_chunk_bytes_max);
 }
 
-std::optional<SnapshotChunk> SnapshotReader::next_chunk(std::size_t bytes_max) {
-  const std::size_t records_bytes_max =
-      std::min(bytes_max, snapshot_chunk_bytes_max) - std::min(bytes_max, chunk_header_bytes);
-  std::string records;
-  RecordId last = position_;
-  bool has_more = false;
-  view_->for_each_after(position_, [&](RecordId id, std::string_view bytes) {
-    const std::size_t begin = records.size();
-    has_more = begin > 0 && begin + record_header_bytes + bytes.size() > records_bytes_max;
-    if (has_more) return false;
-    base::ByteWriter writer(records);
-    put_id(writer, id);
-    writer.blob(bytes);
-    if (counted_upto_ < id) {
-      so_far_.checksum = base::crc32c(std::string_view(records).substr(begin), so_far_.checksum);
-      ++so_far_.record_count;
-      counted_upto_ = id;
-    }
-    last = id;
-    return true;
-  });
-  if (!has_more) is_read_ = true;
-  if (records.empty()) return std::nullopt;
-  SnapshotChunk chunk;
-  chunk.after = std::exchange(position_, last);
-  chunk.last = last;
-  chunk.bytes = encode_chunk(chunk.after, last, records, header_checksum_);
-  chunk.is_last = !has_more;
-  WW_ASSERT(chunk.bytes.size() <= snapshot_chunk_bytes_max);
+void SnapshotEncoder::add(RecordId id, std::string_view bytes) {
+  const std::size_t begin = records_.size();
+  base::ByteWriter writer(records_);
+  put_id(writer, id);
+  writer.blob(bytes);
+  last_ = id;
+  if (id <= counted_upto_) return;
+  total_.checksum = base::crc32c(std::string_view(records_).substr(begin), total_.checksum);
+  ++total_.record_count;
+  counted_upto_ = id;
+}
+
+std::string SnapshotEncoder::take_chunk() {
+  std::string chunk = encode_chunk(std::exchange(after_, last_), last_, std::exchange(records_, {}), header_checksum_);
+  WW_ASSERT(chunk.size() <= snapshot_chunk_bytes_max);
   return chunk;
 }
 
-base::Result<void> SnapshotReader::seek(RecordId after) {
+bool SnapshotEncoder::seek(RecordId after) {
+  WW_ASSERT(records_.empty());
   const bool is_place = after == RecordId{} || after.main > 0;
-  if (!is_place || after > counted_upto_) return Errc::out_of_order;
-  position_ = after;
+  if (!is_place || after > counted_upto_) return false;
+  after_ = last_ = after;
+  return true;
+}
+
+SnapshotReader::SnapshotReader(std::unique_ptr<BackendView> view)
+    : view_(std::move(view)), header_{view_->meta()}, encoder_(header_) {}
+
+std::optional<SnapshotChunk> SnapshotReader::next_chunk(std::size_t bytes_max) {
+  const RecordId after = position();
+  bool has_more = false;
+  view_->for_each_after(after, [&](RecordId id, std::string_view bytes) {
+    has_more = !encoder_.has_room(bytes.size(), bytes_max);
+    if (!has_more) encoder_.add(id, bytes);
+    return !has_more;
+  });
+  if (!has_more) is_read_ = true;
+  if (encoder_.is_empty()) return std::nullopt;
+  return SnapshotChunk{after, position(), encoder_.take_chunk(), !has_more};
+}
+
+base::Result<void> SnapshotReader::seek(RecordId after) {
+  if (!encoder_.seek(after)) return Errc::out_of_order;
   return {};
 }
 
-std::optional<SnapshotTotal> SnapshotReader::total() const { return is_read_ ? std::optional(so_far_) : std::nullopt; }
+std::optional<SnapshotTotal> SnapshotReader::total() const {
+  return is_read_ ? std::optional(encoder_.total()) : std::nullopt;
+}
 
 SnapshotWriter::SnapshotWriter(std::unique_ptr<Backend> backend, SnapshotHeader header)
     : backend_(std::move(backend)),

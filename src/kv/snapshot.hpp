@@ -56,6 +56,31 @@ struct SnapshotChunk {
   bool is_last = false;
 };
 
+// Makes the chunks of a snapshot from records that are handed in, in ascending order.
+class SnapshotEncoder {
+ public:
+  explicit SnapshotEncoder(const SnapshotHeader& header);
+
+  // The present chunk takes another record of this size. An empty one takes any.
+  [[nodiscard]] bool has_room(std::size_t record_bytes, std::size_t chunk_bytes_max) const;
+  void add(RecordId id, std::string_view bytes);
+  [[nodiscard]] bool is_empty() const { return records_.empty(); }
+  [[nodiscard]] std::string take_chunk();
+  // The last record added; RecordId{} before the first.
+  [[nodiscard]] RecordId position() const { return last_; }
+  // Between two chunks: goes on after this record. False: farther than it has ever got.
+  [[nodiscard]] bool seek(RecordId after);
+  [[nodiscard]] const SnapshotTotal& total() const { return total_; }
+
+ private:
+  std::uint32_t header_checksum_;
+  std::string records_;
+  RecordId after_;  // the record that they follow on
+  RecordId last_;
+  RecordId counted_upto_;  // records up to here are in total_, however often they are added
+  SnapshotTotal total_;
+};
+
 class SnapshotReader {
  public:
   // Store::open_snapshot() makes one. The view's backend outlives it.
@@ -66,7 +91,7 @@ class SnapshotReader {
   // snapshot_chunk_bytes_max. None when no record is left. Throws base::FatalError when the disk fails.
   [[nodiscard]] std::optional<SnapshotChunk> next_chunk(std::size_t bytes_max);
   // The last record sent; RecordId{} before the first.
-  [[nodiscard]] RecordId position() const { return position_; }
+  [[nodiscard]] RecordId position() const { return encoder_.position(); }
   // Goes on after this record, back to RecordId{} if need be. out_of_order: farther than was ever read.
   base::Result<void> seek(RecordId after);
   // Known once the last record was read, of an empty snapshot once next_chunk() was asked.
@@ -75,10 +100,7 @@ class SnapshotReader {
  private:
   std::unique_ptr<BackendView> view_;
   SnapshotHeader header_;
-  std::uint32_t header_checksum_;
-  RecordId position_;
-  RecordId counted_upto_;  // records up to here are in so_far_, however often they are read
-  SnapshotTotal so_far_;
+  SnapshotEncoder encoder_;
   bool is_read_ = false;
 };
 

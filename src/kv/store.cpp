@@ -9,7 +9,6 @@
 #include "base/crc32c.hpp"
 #include "kv/command_codec.hpp"
 #include "kv/compaction_walk.hpp"
-#include "kv/held_revisions.hpp"
 #include "kv/history_read.hpp"
 #include "kv/index.hpp"
 #include "kv/leases.hpp"
@@ -41,6 +40,22 @@ std::uint64_t mix(std::uint64_t z) {
 
 constexpr PieceLimits any_size{.total_bytes = std::numeric_limits<std::size_t>::max()};
 
+// Keeps its store from being closed. It holds no compaction up, because the backend keeps a view's records by itself.
+class HeldView final : public BackendView {
+ public:
+  HeldView(std::unique_ptr<BackendView> view, std::shared_ptr<HeldRevisions> held)
+      : hold_(std::move(held), std::numeric_limits<Revision>::max()), view_(std::move(view)) {}
+
+  [[nodiscard]] StoreMeta meta() const override { return view_->meta(); }
+  void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override {
+    view_->for_each_after(after, visit);
+  }
+
+ private:
+  HeldRevisions::Hold hold_;
+  std::unique_ptr<BackendView> view_;
+};
+
 }  // namespace
 
 // The entry that is applied in part.
@@ -66,6 +81,7 @@ Store::Store(std::unique_ptr<Backend> backend, std::unique_ptr<KeyIndex> index, 
       held_(std::make_shared<HeldRevisions>()) {
   const StoreMeta meta = backend_->meta();
   applied_ = meta.applied;
+  journal_ = TableJournal(applied_);
   current_ = meta.current;
   compacted_ = meta.compacted;
   history_start_ = compacted_;  // its removals may have begun in an earlier run
@@ -128,6 +144,7 @@ std::optional<Applied> Store::go_on_applying(WorkBudget& budget) {
     applied.response = LeaseResponse{.header_revision = writer.revision(), .ttl_seconds = {}};
   }
   commit(writer);
+  if (revoked != 0) note_in_journal(encode_record(Lease{.id = revoked, .ttl_seconds = 1}), true);
   applying_.reset();
   return applied;
 }
@@ -244,8 +261,22 @@ std::optional<CommandResponse> Store::execute_later_command(const Command& comma
 }
 
 CommandResponse Store::execute_auth(const ChangeAuth& change) {
-  const auto refused = auth_->apply(change, std::bind_front(&Store::replace_record, this));
-  return refused ? CommandResponse(*refused) : Done{current_};
+  const auto refused = auth_->apply(change, [&](RecordId old, std::string bytes) {
+    if (const auto record = decode_auth_record(bytes)) {
+      const auto* settings = std::get_if<AuthSettings>(&*record);
+      note_in_journal(settings ? encode_auth_record(AuthSettings{settings->is_enabled, settings->revision, {}})
+                               : bytes);
+    }
+    return replace_record(old, std::move(bytes));
+  });
+  if (refused) return *refused;
+  if (change.kind == ChangeAuth::Kind::delete_user) note_in_journal(encode_auth_record(User{change.user}), true);
+  if (change.kind == ChangeAuth::Kind::delete_role) note_in_journal(encode_auth_record(Role{change.role}), true);
+  return Done{current_};
+}
+
+void Store::note_in_journal(std::string_view record, bool is_removal) {
+  journal_.add({applied_.next(), current_, is_removal, record});
 }
 
 RecordId Store::replace_record(RecordId old, std::string bytes) {
@@ -264,7 +295,9 @@ void Store::write_lease(const Lease& lease) {
 CommandResponse Store::execute_grant(const GrantLease& request) {
   if (request.id == 0 || request.ttl_seconds <= 0) return ErrorCode::malformed_command;
   if (leases_->find(request.id) != nullptr) return ErrorCode::lease_exists;
-  write_lease({.id = request.id, .ttl_seconds = request.ttl_seconds});
+  const Lease lease{.id = request.id, .ttl_seconds = request.ttl_seconds};
+  write_lease(lease);
+  note_in_journal(encode_record(lease));
   lease_changes_.push_back({request.id, LeaseChange::Kind::renewed});
   return LeaseResponse{.header_revision = current_, .ttl_seconds = {request.ttl_seconds}};
 }
@@ -370,6 +403,20 @@ void Store::flush() { backend_->flush(); }
 
 std::unique_ptr<SnapshotReader> Store::open_snapshot() const {
   return std::make_unique<SnapshotReader>(backend_->open_view());
+}
+
+std::unique_ptr<BackendView> Store::open_view() const {
+  return std::make_unique<HeldView>(backend_->open_view(), held_);
+}
+
+void Store::for_each_change_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const {
+  overlay_->for_each_after(after, [&](RecordId id, std::string_view bytes) {
+    return id.main <= current_ && (id.sub >= record_sub_lease || visit(id, bytes));
+  });
+}
+
+std::unique_ptr<HeldRevisions::Hold> Store::hold(Revision revision) const {
+  return std::make_unique<HeldRevisions::Hold>(held_, revision);
 }
 
 Revision Store::physically_compacted_revision() const { return backend_->meta().compaction_finished; }

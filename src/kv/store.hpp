@@ -12,6 +12,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -21,6 +22,8 @@
 #include <vector>
 
 #include "kv/backend.hpp"
+#include "kv/held_revisions.hpp"
+#include "kv/table_journal.hpp"
 #include "kv/types.hpp"
 #include "kv/work_budget.hpp"
 
@@ -28,7 +31,6 @@ namespace whitewater::kv {
 
 class AuthTable;
 class CompactionWalk;
-class HeldRevisions;
 class HistoryRead;
 class KeyIndex;
 class LeaseTable;
@@ -98,8 +100,8 @@ class Store {
   void advance(Index index);
   // The same for a configuration entry: its payload is kept with the records, because the log entry will be released.
   void set_configuration(Index index, std::string_view encoded);
-  // Replaces the names and ids in the configuration, durably on return. For the copy of a cluster that becomes one of
-  // its own, before anything is applied.
+  // Replaces the names and ids in the configuration, durably on return. For a store that becomes that of another
+  // cluster, before anything is applied.
   void rename_configuration(std::string_view encoded);
   // What this cluster uses: see kv::Level.
   [[nodiscard]] Level level() const { return level_; }
@@ -146,6 +148,13 @@ class Store {
   // The store as it is at persisted_index(), to be sent to another member (kv/snapshot.hpp). The store goes on
   // meanwhile; it outlives the reader.
   [[nodiscard]] std::unique_ptr<SnapshotReader> open_snapshot() const;
+  // The same state for a backup. The store is_held() while the view lives.
+  [[nodiscard]] std::unique_ptr<BackendView> open_view() const;
+  // The records of the keys after `after`, up to current_revision(), until `visit` returns false.
+  void for_each_change_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const;
+  [[nodiscard]] const TableJournal& journal() const { return journal_; }
+  // Until it is destroyed, compactions leave the records from this revision on where they are.
+  [[nodiscard]] std::unique_ptr<HeldRevisions::Hold> hold(Revision revision) const;
 
   // Removes up to about `max_records` obsolete records of a persisted compaction; true while more are left. Bounded
   // work, to be called between other things.
@@ -199,6 +208,7 @@ class Store {
   RecordId replace_record(RecordId old, std::string bytes);
   // Keeps the lease under a new record.
   void write_lease(const Lease& lease);
+  void note_in_journal(std::string_view record, bool is_removal = false);
   void rebuild_index();
   [[nodiscard]] Revision removable_upto() const;
 
@@ -209,6 +219,7 @@ class Store {
   std::unique_ptr<RecordOverlay> overlay_;
   std::shared_ptr<HeldRevisions> held_;
   Index applied_;
+  TableJournal journal_{Index()};
   Revision current_ = 1;
   Revision compacted_ = -1;
   Revision history_start_ = -1;

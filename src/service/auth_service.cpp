@@ -107,6 +107,11 @@ net::Awaitable<Answer<api::AuthResponse>> AuthService::call(api::AuthRequest req
 net::Awaitable<Answer<api::AuthResponse>> AuthService::log_in(std::string name, std::string password,
                                                               const CallContext* context) {
   if (host_.guard().waits_for_auth()) co_return refuse_before_auth();
+  if (table().lacks_token_key()) {
+    Caller self{.actor = {.is_member = true}};
+    const auto keyed = co_await change(AuthChange::enable, {.method = AuthMethod::enable}, &self);
+    if (!keyed) co_return to_be_repeated(keyed.error());
+  }
   if (!table().is_enabled()) co_return api::to_status(api::Error::auth_not_enabled);
   const kv::User* user = table().find_user(name);
   if (user != nullptr && user->password_hash.empty()) {

@@ -4,6 +4,7 @@
 #include <future>
 
 #include "catch.hpp"
+#include "kv/memory_backend.hpp"
 #include "net/reactor_fixture.hpp"
 #include "service/cluster_service.hpp"
 #include "service/election_service.hpp"
@@ -77,6 +78,24 @@ using OneWatch = OneRequest<api::WatchRequest, api::WatchResponse>;
 
 net::Awaitable<void> watch_as_app(Guarded* g, OneWatch* stream, StreamEnd* end) {
   *end = co_await g->watch.watch(stream, &g->app);
+}
+
+TEST_CASE("S90: a restored store takes no token until it has a key of its own for them") {
+  net::fixture::run_on_reactor([](net::Executor) -> net::Awaitable<void> {
+    kv::MemoryDisk disk;
+    disk.meta = {.applied = base::Index(1), .configuration = {}, .level = kv::level_users, .lease_changes = 2};
+    disk.records[{1, kv::record_sub_lease}] = kv::encode_auth_record(kv::User{"root", "*", 1, {"root"}});
+    disk.records[{1, kv::record_sub_lease + 1}] = kv::encode_auth_record(kv::AuthSettings{true, 1, ""});
+    kv::Store restored(std::make_unique<kv::MemoryBackend>(std::make_shared<kv::MemoryDisk>(disk)));
+    test::SoloHost host;
+    host.solo->installed = &restored;
+    Caller forger{.token = "any"};
+    const Guard::Refusal refusal = co_await host.guard().admit(&forger, administrator("Snapshot"));
+    CHECK(refusal.value_or(api::Status()).message == "etcdserver: invalid auth token");
+    CHECK(restored.auth().was_ever_enabled());
+    (void)restored.apply(base::Index(2), kv::encode_command(kv::ChangeAuth{.token_key = "new"}, {.is_member = true}));
+    CHECK(restored.auth().settings().token_key == "new");
+  });
 }
 
 TEST_CASE("every write answers with the revision of its own apply, not with that of a later write") {
