@@ -1,0 +1,58 @@
+// Catalog: what the folder of a continuous backup holds, by the names of its files alone, and which of them are not
+// needed any more. Pure. Files with other names are ignored.
+//
+// A name is TIME-CLUSTER-rREVISION-iINDEX and an ending, such as 20260301T120000.000Z-8f3a00c1d2e4b596-r1200-i1350.db:
+//   .db       a full snapshot with the state of that moment
+//   .changes  increments from there on (increment.hpp); never changed
+//   .open     the same while it grows; its end may be torn
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "backup/increment.hpp"
+
+namespace whitewater::backup {
+
+struct BackupFile {
+  enum class Kind : std::uint8_t { full, changes, open };
+  Kind kind = Kind::full;
+  Time time;
+  Cursor at;  // at the end of a revision
+  bool operator==(const BackupFile&) const = default;
+
+  [[nodiscard]] std::string name() const;
+  [[nodiscard]] static std::optional<BackupFile> of_name(std::string_view name);
+};
+
+// As RFC 3339 has it, in UTC: 2026-03-01T12:00:00.000Z.
+[[nodiscard]] std::string format_time(Time time);
+// RFC 3339; the seconds may be left out, and a blank may stand for the T. The zone is needed.
+[[nodiscard]] std::optional<Time> parse_time(std::string_view text);
+
+class Catalog {
+ public:
+  explicit Catalog(const std::vector<std::string>& names);
+
+  // The files of each cluster stand together, in the order of its history.
+  [[nodiscard]] const std::vector<BackupFile>& files() const { return files_; }
+  // Those that have a full snapshot, the one with the newest file last.
+  [[nodiscard]] std::vector<base::ClusterId> clusters() const;
+  [[nodiscard]] std::vector<BackupFile> fulls(base::ClusterId cluster) const;
+  // All files of increments that may hold changes after this snapshot.
+  [[nodiscard]] std::vector<BackupFile> changes_after(const BackupFile& full) const;
+  // The last file in the history of a cluster that has any.
+  [[nodiscard]] const BackupFile& last(base::ClusterId cluster) const;
+
+  // What a restore to any moment since `keep_since` does not need. `current` is the cluster that is backed up now. The
+  // last state of an earlier cluster stays until the current one has passed its revision, because the current one may
+  // have begun empty by mistake.
+  [[nodiscard]] std::vector<BackupFile> expired(base::ClusterId current, Time keep_since) const;
+
+ private:
+  std::vector<BackupFile> files_;
+};
+
+}  // namespace whitewater::backup

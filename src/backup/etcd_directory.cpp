@@ -1,0 +1,87 @@
+#include "backup/etcd_directory.hpp"
+
+#include <fmt/format.h>
+
+#include <boost/json/parse.hpp>
+
+#include "backup/etcd_wal.hpp"
+#include "backup/files.hpp"
+
+namespace whitewater::backup {
+namespace {
+
+constexpr const char* database_name = "/member/snap/db";
+constexpr const char* way_by_snapshot =
+    "Start etcd again, take `etcdctl snapshot save`, and give each member a new directory from that file with "
+    "`etcdutl snapshot restore`";
+
+[[noreturn]] void refuse_import(const std::string& why) { throw base::FatalError(base::ExitCode::data_directory, why); }
+
+// NAME=URL of a member in etcd's JSON.
+std::string founder_of(const std::string& member) {
+  boost::system::error_code error;
+  const boost::json::value parsed = boost::json::parse(member, error);
+  const boost::json::value* name = parsed.find_pointer("/name", error);
+  const boost::json::value* url = parsed.find_pointer("/peerURLs/0", error);
+  if (name == nullptr || !name->is_string() || url == nullptr || !url->is_string()) {
+    refuse_import("its list of members does not decode");
+  }
+  return std::string(name->get_string()) + "=" + std::string(url->get_string());
+}
+
+// A restore writes one entry for each member and a snapshot behind them. Each election adds an entry.
+bool has_never_run(const WalSummary& wal) {
+  return wal.last_term == 1 && wal.last_index == wal.founders.size() && wal.snapshot_index == wal.last_index;
+}
+
+void check_stopped_alone(const SnapshotFile& database, const WalSummary& wal) {
+  const std::vector<std::uint64_t> members = database.members();
+  if (members.size() > 1) {
+    refuse_import(fmt::format("it is one of {} members, and the others may hold later writes", members.size()));
+  }
+  // etcd 3.4 does not note that it has applied the entry that founds the cluster.
+  if (wal.last_write_index > std::max<std::uint64_t>(database.applied_index().value, 1)) {
+    refuse_import(fmt::format(
+        "its WAL goes to entry {}, and its database only to {}, so it was not stopped cleanly (SIGTERM), or it is an etcd 3.4 whose last write changed no key",
+        wal.last_write_index, database.applied_index().value));
+  }
+  if (members != std::vector{wal.member}) refuse_import("it was removed from its cluster, or has never joined it");
+}
+
+}  // namespace
+
+EtcdDirectory::EtcdDirectory(const std::string& data_dir) {
+  const char* way = way_by_snapshot;
+  try {
+    auto file = InputFile::open(data_dir + database_name);
+    if (!file->try_lock()) {
+      way = "Stop it first, with SIGTERM";
+      refuse_import("that etcd is running");
+    }
+    database_ = std::make_unique<SnapshotFile>(std::move(file), Digest::optional, [](auto...) {});
+    const WalSummary wal = read_wal(Directory(data_dir + "/member/wal"));
+    if (!has_never_run(wal)) {
+      check_stopped_alone(*database_, wal);
+      return;
+    }
+    for (const std::string& member : wal.founders) founders_.push_back(founder_of(member));
+  } catch (const base::FatalError& error) {
+    refuse_import(
+        fmt::format("{}/member holds the data of an etcd that cannot be imported: {}. Nothing was changed. {}",
+                    data_dir, error.what(), way));
+  }
+}
+
+std::string fingerprint_of_etcd_data(const std::string& data_dir) {
+  try {
+    const auto file = InputFile::open(data_dir + database_name);
+    const BoltMeta meta = BoltReader(*file).meta();
+    const WalSummary wal = read_wal(Directory(data_dir + "/member/wal"));
+    return fmt::format("transaction {} root {} pages {} member {:x} entry {} term {}\n", meta.transaction, meta.root,
+                       meta.pages, wal.member, wal.last_index, wal.last_term);
+  } catch (const base::FatalError& error) {
+    return error.what();
+  }
+}
+
+}  // namespace whitewater::backup

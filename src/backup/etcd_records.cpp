@@ -1,0 +1,166 @@
+#include "backup/etcd_records.hpp"
+
+#include <algorithm>
+
+#include "backup/proto_fields.hpp"
+
+namespace whitewater::backup {
+namespace {
+
+constexpr std::size_t number_bytes = 8;
+constexpr std::size_t revision_bytes = 2 * number_bytes + 1;
+constexpr char tombstone_mark = 't';
+
+std::int64_t signed_of(const ProtoField& field) { return static_cast<std::int64_t>(field.integer); }
+
+}  // namespace
+
+std::string to_big_endian(std::uint64_t number) {
+  std::string bytes(number_bytes, '\0');
+  for (std::size_t i = number_bytes; i-- > 0; number >>= 8U) bytes[i] = static_cast<char>(number & 0xffU);
+  return bytes;
+}
+
+std::optional<std::uint64_t> from_big_endian(std::string_view bytes) {
+  if (bytes.size() != number_bytes) return std::nullopt;
+  std::uint64_t number = 0;
+  for (const char byte : bytes) number = number << 8U | static_cast<std::uint8_t>(byte);
+  return number;
+}
+
+std::string encode_revision(kv::RecordId id, bool is_tombstone) {
+  std::string bytes = to_big_endian(static_cast<std::uint64_t>(id.main)) + '_' + to_big_endian(id.sub);
+  if (is_tombstone) bytes += tombstone_mark;
+  return bytes;
+}
+
+std::optional<kv::RecordId> decode_revision(std::string_view bytes) {
+  if (bytes.size() == revision_bytes + 1 && bytes.back() == tombstone_mark) bytes.remove_suffix(1);
+  if (bytes.size() != revision_bytes || bytes[number_bytes] != '_') return std::nullopt;
+  const std::uint64_t main = from_big_endian(bytes.substr(0, number_bytes)).value_or(0);
+  const std::uint64_t sub = from_big_endian(bytes.substr(number_bytes + 1)).value_or(0);
+  if (main > static_cast<std::uint64_t>(revision_max) || sub >= kv::record_sub_lease) return std::nullopt;
+  return kv::RecordId{static_cast<kv::Revision>(main), static_cast<std::uint32_t>(sub)};
+}
+
+void encode_key_value(kv::RecordId id, const kv::RecordView& record, std::string& out) {
+  out.clear();
+  append_field(out, 1, record.key);
+  if (record.tombstone) return;
+  append_field(out, 2, record.create_revision);
+  append_field(out, 3, id.main);
+  append_field(out, 4, record.version);
+  if (!record.value.empty()) append_field(out, 5, record.value);
+  append_field(out, 6, record.lease);
+}
+
+std::optional<kv::RecordView> decode_key_value(std::string_view name, std::string_view value) {
+  const auto id = decode_revision(name);
+  kv::RecordView record;
+  kv::Revision mod_revision = 0;
+  const bool is_message = for_each_field(value, [&](const ProtoField& field) {
+    if (field.number == 1) record.key = field.bytes;
+    if (field.number == 2) record.create_revision = signed_of(field);
+    if (field.number == 3) mod_revision = signed_of(field);
+    if (field.number == 4) record.version = signed_of(field);
+    if (field.number == 5) record.value = field.bytes;
+    if (field.number == 6) record.lease = signed_of(field);
+  });
+  if (!id || id->main == 0 || !is_message) return std::nullopt;
+  if (value.empty()) return record;
+  if (record.key.empty()) return std::nullopt;
+  if (name.size() > revision_bytes) return kv::RecordView{.tombstone = true, .key = record.key, .value = {}};
+  const bool is_put = mod_revision == id->main && record.create_revision > 0 && record.create_revision <= id->main &&
+                      record.version > 0 && record.version <= revision_max;
+  return is_put ? std::optional(record) : std::nullopt;
+}
+
+std::string encode_etcd_lease(const kv::Lease& lease) {
+  std::string out;
+  append_field(out, 1, lease.id);
+  append_field(out, 2, lease.ttl_seconds);
+  append_field(out, 3, lease.remaining_seconds);
+  return out;
+}
+
+std::optional<kv::Lease> decode_etcd_lease(std::string_view value) {
+  kv::Lease lease;
+  const bool is_message = for_each_field(value, [&](const ProtoField& field) {
+    if (field.number == 1) lease.id = signed_of(field);
+    if (field.number == 2) lease.ttl_seconds = signed_of(field);
+    if (field.number == 3) lease.remaining_seconds = signed_of(field);
+  });
+  if (!is_message || lease.id == 0 || lease.ttl_seconds <= 0 || lease.ttl_seconds > lease_seconds_max)
+    return std::nullopt;
+  lease.remaining_seconds = std::clamp<std::int64_t>(lease.remaining_seconds, 0, lease.ttl_seconds);
+  return lease;
+}
+
+std::string encode_etcd_user(const kv::User& user) {
+  std::string out;
+  append_field(out, 1, user.name);
+  if (!user.password_hash.empty()) append_field(out, 2, user.password_hash);
+  for (const std::string& role : user.roles) append_field(out, 3, role);
+  std::string options;
+  append_field(options, 1, user.password_hash.empty() ? 1 : 0);
+  append_field(out, 4, options);
+  return out;
+}
+
+std::optional<kv::User> decode_etcd_user(std::string_view value) {
+  kv::User user;
+  std::string_view options;
+  bool has_no_password = false;
+  const auto read_user = [&](const ProtoField& field) {
+    if (field.number == 1) user.name = field.bytes;
+    if (field.number == 2) user.password_hash = field.bytes;
+    if (field.number == 3) user.roles.emplace(field.bytes);
+    if (field.number == 4) options = field.bytes;
+  };
+  const auto read_options = [&](const ProtoField& field) {
+    if (field.number == 1) has_no_password = field.integer != 0;
+  };
+  if (!for_each_field(value, read_user) || !for_each_field(options, read_options) || user.name.empty())
+    return std::nullopt;
+  // The store tells the two apart by the hash alone. No password has the hash "*", and a change may replace it.
+  if (has_no_password) user.password_hash.clear();
+  if (!has_no_password && user.password_hash.empty()) user.password_hash = "*";
+  return user;
+}
+
+std::string encode_etcd_role(const kv::Role& role) {
+  std::string out;
+  append_field(out, 1, role.name);
+  for (const kv::Permission& permission : role.permissions) {
+    std::string one;
+    append_field(one, 1, static_cast<std::int64_t>(permission.access));
+    if (!permission.key.empty()) append_field(one, 2, permission.key);
+    if (!permission.range_end.empty()) append_field(one, 3, permission.range_end);
+    append_field(out, 2, one);
+  }
+  return out;
+}
+
+std::optional<kv::Role> decode_etcd_role(std::string_view value) {
+  kv::Role role;
+  bool is_whole = true;
+  const auto read_permission = [&](const ProtoField& field) {
+    kv::Permission& permission = role.permissions.back();
+    if (field.number == 1 && field.integer > static_cast<std::uint64_t>(kv::Access::read_write)) is_whole = false;
+    if (field.number == 1) permission.access = static_cast<kv::Access>(field.integer);
+    if (field.number == 2) permission.key = field.bytes;
+    if (field.number == 3) permission.range_end = field.bytes;
+  };
+  const auto read_role = [&](const ProtoField& field) {
+    if (field.number == 1) role.name = field.bytes;
+    if (field.number != 2) return;
+    role.permissions.push_back({kv::Access::read, {}, {}});
+    if (!for_each_field(field.bytes, read_permission)) is_whole = false;
+  };
+  if (!for_each_field(value, read_role) || !is_whole || role.name.empty()) return std::nullopt;
+  const auto key = &kv::Permission::key;
+  if (!std::ranges::is_sorted(role.permissions, {}, key)) std::ranges::sort(role.permissions, {}, key);
+  return role;
+}
+
+}  // namespace whitewater::backup

@@ -1,0 +1,27 @@
+#include "backup/sha256.hpp"
+
+#include <openssl/evp.h>
+
+#include "base/assert.hpp"
+
+namespace whitewater::backup {
+
+Sha256::Sha256() : context_(EVP_MD_CTX_new(), &EVP_MD_CTX_free) {
+  WW_ASSERT(context_ != nullptr);
+  const int done = EVP_DigestInit_ex(context_.get(), EVP_sha256(), nullptr);
+  WW_ASSERT(done == 1);
+}
+
+void Sha256::add(std::string_view bytes) {
+  const int done = EVP_DigestUpdate(context_.get(), bytes.data(), bytes.size());
+  WW_ASSERT(done == 1);
+}
+
+std::string Sha256::take_digest() {
+  std::string digest(digest_bytes, '\0');
+  const int done = EVP_DigestFinal_ex(context_.get(), reinterpret_cast<unsigned char*>(digest.data()), nullptr);
+  WW_ASSERT(done == 1);
+  return digest;
+}
+
+}  // namespace whitewater::backup

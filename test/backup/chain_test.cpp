@@ -1,0 +1,229 @@
+#include "backup/chain.hpp"
+
+#include "backup/random_store.hpp"
+#include "catch.hpp"
+
+namespace whitewater::backup::test {
+namespace {
+
+using namespace std::chrono_literals;
+using FileKind = BackupFile::Kind;
+
+constexpr base::ClusterId own_cluster{5};
+
+// What `whitewater backup` does, without a network and a disk. Each call takes a second.
+struct Recorder {
+  explicit Recorder(std::uint64_t seed) : source(seed) { poll(); }
+
+  void poll(std::size_t bytes_max = 1UL << 20) {
+    now += 1s;
+    const auto encoded = std::get<std::string>(make_increment(source.store, own_cluster, cursor, bytes_max));
+    const auto increment = decode_increment(encoded);
+    REQUIRE(increment.has_value());
+    const Cursor begin = Cursor::after(own_cluster, increment->from.revision(), increment->from.index);
+    if (file.empty()) file = BackupFile{FileKind::changes, now, begin}.name();
+    folder.files[file] += frame_increment(now, encoded);
+    cursor = increment->to;
+    held = source.store.hold(cursor.revision());
+    has_more = increment->has_more;
+  }
+  void save() {
+    now += 1s;
+    source.persist();
+    const Cursor at = Cursor::after(own_cluster, source.store.current_revision(), source.store.applied_index());
+    folder.files[BackupFile{FileKind::full, now, at}.name()] = export_of(source.store);
+  }
+  // One write in a file of its own. Returns the file's name.
+  std::string put() {
+    source.apply(kv::PutRequest{"k", "v"});
+    file.clear();
+    poll();
+    return file;
+  }
+  [[nodiscard]] std::unique_ptr<kv::Store> restore(Target target) const {
+    const Catalog catalog(folder.list());
+    return store_of(
+        Restore(Chain(folder, catalog, choose_full(folder, catalog, target), target, no_progress), {}, no_progress));
+  }
+
+  RandomStore source;
+  MemoryFolder folder;
+  std::string file;
+  Cursor cursor;
+  std::unique_ptr<kv::HeldRevisions::Hold> held;
+  bool has_more = false;
+  Time now = *parse_time("2026-03-01T12:00Z");
+};
+
+std::vector<std::string> names_of(const std::vector<BackupFile>& files) {
+  std::vector<std::string> names;
+  names.reserve(files.size());
+  for (const BackupFile& file : files) names.push_back(file.name());
+  return names;
+}
+
+BackupFile file_at(FileKind kind, int hour, kv::Revision revision, base::ClusterId cluster = own_cluster) {
+  return {kind, Time(std::chrono::hours(hour)),
+          Cursor::after(cluster, revision, base::Index(static_cast<std::uint64_t>(revision)))};
+}
+
+}  // namespace
+
+TEST_CASE("S85: every revision and every moment of a seeded history is restored, with its leases and users") {
+  const std::uint64_t seed = GENERATE(range<std::uint64_t>(1, 26));
+  CAPTURE(seed);
+  Recorder backup(seed);
+  RandomStore& source = backup.source;
+  backup.save();
+  std::map<kv::Revision, std::string> at_revision{{1, present_of(source.store)}};
+  std::map<Time, std::string> at_time;
+  for (int left = 200; left > 0; --left) {
+    source.change(0);
+    at_revision[source.store.current_revision()] = present_of(source.store);
+    if (source.rng.chance(1, 70)) backup.save();
+    if (source.rng.chance(1, 10)) backup.file.clear();
+    if (!source.rng.chance(1, 4)) continue;
+    backup.poll(source.rng.chance(1, 2) ? 1 : 1UL << 20);
+    if (!backup.has_more) at_time[backup.now] = present_of(source.store);
+  }
+  do backup.poll(1);
+  while (backup.has_more);
+  for (const auto& [revision, wanted] : at_revision) {
+    CAPTURE(revision);
+    const auto store = backup.restore({revision});
+    REQUIRE(store->current_revision() == revision);
+    REQUIRE(present_of(*store) == wanted);
+  }
+  for (const auto& [time, wanted] : at_time) REQUIRE(present_of(*backup.restore({.time = time + 500ms})) == wanted);
+  CHECK(present_of(*backup.restore({})) == present_of(source.store));
+  for (const auto& [name, bytes] : backup.folder.files) CHECK(bytes.find("the secret of tokens") == std::string::npos);
+}
+
+TEST_CASE("S85: a revision that has arrived in part is not restored") {
+  Recorder backup(1);
+  backup.save();
+  for (const char* key : {"a", "b", "c"}) backup.source.apply(kv::PutRequest{key, "v"});
+  backup.source.apply(kv::DeleteRangeRequest{"a", "z"});
+  for (int records = 0; records < 5; ++records) backup.poll(1);
+  CHECK(backup.restore({})->size().keys == 3);
+  backup.poll(1);
+  CHECK(backup.restore({})->size().keys == 0);
+}
+
+TEST_CASE("S86: a missing or damaged increment refuses what lies behind it, and names what can be restored") {
+  Recorder backup(1);
+  backup.save();
+  backup.put();
+  const std::string middle = backup.put();
+  const std::string last = backup.put();
+  std::string why = middle + " is cut short or damaged at byte 0";
+  kv::Revision reached = 2;
+  SECTION("changed") { backup.folder.files[middle].back() ^= 1; }
+  SECTION("emptied") { backup.folder.files[middle].clear(); }
+  SECTION("deleted") {
+    backup.folder.files.erase(middle);
+    why = "changes are missing before " + last;
+  }
+  SECTION("the last one, cut") {
+    backup.folder.files[last].pop_back();
+    why = last + " is cut short or damaged at byte 0";
+    reached = 3;
+  }
+  for (const Target& target : {Target{}, Target{4}, Target{.time = backup.now}}) {
+    CHECK_THAT(refusal_of([&] { (void)backup.restore(target); }),
+               Catch::Matchers::EndsWith(fmt::format("{}. --revision {} restores that", why, reached)));
+  }
+  CHECK(backup.restore({reached})->current_revision() == reached);
+}
+
+TEST_CASE("the torn end of an open file, a copy of a file and foreign files do no harm") {
+  Recorder backup(1);
+  backup.save();
+  BackupFile open = *BackupFile::of_name(backup.put());
+  const std::string bytes = backup.folder.files.at(open.name());
+  open.kind = FileKind::open;
+  backup.folder.files[open.name()] = bytes + bytes.substr(0, 20);
+  for (const char* name : {"lock", "snapshot.part", "old.db", ".DS_Store"}) backup.folder.files[name] = "x";
+  CHECK(backup.restore({})->current_revision() == 2);
+}
+
+TEST_CASE("S86: a store that cannot tell all that happened after a cursor answers with a gap") {
+  Recorder backup(1);
+  backup.put();
+  RandomStore& source = backup.source;
+  const auto gap = [&](base::ClusterId cluster = own_cluster) {
+    const auto made = make_increment(source.store, cluster, backup.cursor, 1);
+    return std::holds_alternative<Gap>(made) ? std::get<Gap>(made).reason : "none";
+  };
+  CHECK_THAT(gap(base::ClusterId(6)), Catch::Matchers::StartsWith("this is cluster 0000000000000006"));
+  SECTION("a compaction, once nothing holds it up") {
+    for (int left = 2; left > 0; --left) source.apply(kv::PutRequest{"k", "v"});
+    source.apply(kv::CompactionRequest{4});
+    source.persist();
+    source.store.compact_step(100);
+    CHECK(gap() == "none");
+    backup.held.reset();
+    source.store.compact_step(100);
+    CHECK(gap() == "a compaction has removed the changes after revision 2");
+  }
+  SECTION("more leases than the journal holds") {
+    for (kv::LeaseId id = 1; id < 60'000; ++id) source.apply(kv::GrantLease{id, 10});
+    CHECK_THAT(gap(), Catch::Matchers::StartsWith("this member does not know any more"));
+  }
+  SECTION("a backup that is ahead") {
+    ++backup.cursor.position.main;
+    CHECK(gap() == "the backup holds changes that the cluster does not have");
+  }
+}
+
+TEST_CASE("increments of format 1 open") {
+  using namespace std::string_literals;
+  const auto cursor = [](char number) {
+    return "\x05\0\0\0\0\0\0\0"s + number + "\0\0\0\0\0\0\0\xff\xff\xff\xff"s + number + "\0\0\0\0\0\0\0"s;
+  };
+  const std::string bytes = "\x01"s + cursor(2) + cursor(3) + std::string(8, '\xff') + "\0\x01\0\0\0"s +
+                            "\x03\0\0\0\0\0\0\0\0\0\0\0\x06\0\0\0\x02\x01\0\0\0k"s;
+  const auto increment = decode_increment(bytes);
+  REQUIRE(increment.has_value());
+  CHECK(increment->to == Cursor::after(own_cluster, 3, base::Index(3)));
+  CHECK(kv::decode_record(increment->records.at(0).bytes)->key == "k");
+  CHECK(decode_increment("\x02"s + bytes.substr(1)).error() == base::Errc::unsupported_version);
+}
+
+TEST_CASE("S87: retention keeps what a restore to any moment of its window needs") {
+  const std::vector<BackupFile> files{file_at(FileKind::changes, 0, 10), file_at(FileKind::full, 1, 15),
+                                      file_at(FileKind::changes, 2, 20), file_at(FileKind::full, 3, 25),
+                                      file_at(FileKind::changes, 4, 30), file_at(FileKind::full, 6, 35)};
+  const Catalog catalog(names_of(files));
+  CHECK(catalog.expired(own_cluster, Time(2h)).empty());
+  CHECK(names_of(catalog.expired(own_cluster, Time(5h))) == names_of({files[0], files[1]}));
+  CHECK(names_of(catalog.expired(own_cluster, Time(99h))) == names_of({files[0], files[1], files[2], files[3]}));
+  CHECK(catalog.expired(base::ClusterId(6), Time(99h)).empty());
+}
+
+TEST_CASE("S87: the last state of an earlier cluster stays until the present one has passed its revision") {
+  const BackupFile earlier = file_at(FileKind::full, 1, 500, base::ClusterId(9));
+  const MemoryFolder folder;
+  const Catalog by_mistake(names_of({earlier, file_at(FileKind::full, 2, 3)}));
+  CHECK(by_mistake.expired(own_cluster, Time(99h)).empty());
+  CHECK_THAT(refusal_of([&] { (void)choose_full(folder, by_mistake, {}); }),
+             Catch::Matchers::StartsWith("folder holds the backups of several clusters"));
+  CHECK(choose_full(folder, by_mistake, {.time = Time(1h)}) == earlier);
+  const Catalog restored(names_of({earlier, file_at(FileKind::full, 2, 1500)}));
+  CHECK(names_of(restored.expired(own_cluster, Time(99h))) == names_of({earlier}));
+  CHECK(choose_full(folder, restored, {}).at.revision() == 1500);
+  CHECK(choose_full(folder, restored, {500}) == earlier);
+}
+
+TEST_CASE("a time is read in the forms that logs and people write, and only with its zone") {
+  for (const char* text : {"2026-03-01T12:00:00Z", "2026-03-01 12:00 UTC", "2026-03-01t13:00:00.000400+01:00",
+                           "2026-03-01 06:30:00 -0530", "20260301T120000.000Z"}) {
+    CHECK(format_time(parse_time(text).value_or(Time())) == "2026-03-01T12:00:00.000Z");
+  }
+  for (const char* text : {"", "2026-03-01", "2026-03-01T12:00:00", "2026-02-30T12:00Z", "2026-03-01T24:00Z",
+                           "2026-03-01T12:00Zx", "1772366400"}) {
+    CHECK_FALSE(parse_time(text));
+  }
+}
+
+}  // namespace whitewater::backup::test
