@@ -16,7 +16,7 @@ void BootstrapFsm::maybe_call_roll(base::Instant now) {
   if (roll_call_ || founding_.meta().state != MemberState::member) return;
   const founding::BootstrapOptions& options = founding_.options();
   roll_call_.emplace(RollCallOptions{founding_.has_founded(), founding_.meta().founded_at, options.poll_min,
-                                     options.exchange_timeout, options.orphan_after},
+                                     options.exchange_timeout, options.orphan_after, founding_.meta().is_rebuilt},
                      founding_.own_info(), founding_.first_members(), founding_.status(), now, book_, outbox_);
 }
 
@@ -69,7 +69,8 @@ void BootstrapFsm::on_hello(base::Instant now, const founding::PeerInfo& sender)
   note_seen(sender);
   const bool is_founding = !roll_call_ && founding_.is_bootstrapping();
   const auto address = discovery::parse_host_port(sender.advertise);
-  if (address && discovery::is_host_valid(sender.name) && sender.token == founding_.options().token) {
+  if (address && discovery::is_host_valid(sender.name) &&
+      founding::origin_in(sender.token, founding_.options().token)) {
     book_.add_contact(now, *address, sender.name);
     if (is_founding) founding_.hasten(now, *address);
   }

@@ -29,6 +29,7 @@ void merge(founding::ClusterFacts& into, const founding::ClusterFacts& from) {
   if (!from.is_stated) return;
   into.is_stated = true;
   into.has_data = into.has_data || from.has_data;
+  into.is_rebuilt = into.is_rebuilt || from.is_rebuilt;
   if (into.founded_at == 0) into.founded_at = from.founded_at;
 }
 
@@ -46,7 +47,9 @@ std::string reason_to_stay(const Contender& a, const Contender& b) {
     return &stated == &a ? "" : "may hold data, while the other one holds none";
   }
   if (a.facts.has_data != b.facts.has_data) return a.facts.has_data ? "holds data, while the other one holds none" : "";
+  if (a.facts.is_rebuilt != b.facts.is_rebuilt) return a.facts.is_rebuilt ? "was rebuilt to replace the other one" : "";
   if (a.facts.founded_at != b.facts.founded_at) {
+    if (a.facts.is_rebuilt) return a.facts.founded_at > b.facts.founded_at ? "was rebuilt last" : "";
     return a.facts.founded_at < b.facts.founded_at ? "was founded first" : "";
   }
   return a.id < b.id ? "has the smaller id, with all else equal" : "";
@@ -90,8 +93,8 @@ PeerInfo RollCallFsm::own_info() const {
 void RollCallFsm::on_tick(base::Instant now) {
   std::erase_if(pending_, [&](const auto& item) { return item.second.deadline <= now; });
   maybe_ask(now);
-  maybe_orphaned(now);
   judge_other_clusters(now);
+  maybe_orphaned(now);
 }
 
 base::Instant RollCallFsm::next_tick() const {
@@ -158,7 +161,7 @@ void RollCallFsm::on_answer(base::Instant now, const discovery::HostPort& addres
 
 // Includes what other members have told, because a joiner does not know yet what its cluster holds.
 founding::ClusterFacts RollCallFsm::own_facts() const {
-  founding::ClusterFacts facts{true, view_.has_data, options_.founded_at};
+  founding::ClusterFacts facts{true, view_.has_data, options_.founded_at, options_.is_rebuilt};
   merge(facts, told_);
   return facts;
 }
@@ -242,12 +245,20 @@ void RollCallFsm::maybe_orphaned(base::Instant now) {
   if (is_orphaned_ || !has_view_ || was_taken_in) return;
   std::erase_if(empty_answers_,
                 [&](const auto& item) { return now - item.second > 2 * (ask_interval + options_.exchange_timeout); });
-  if (now - configured_heard_at_ < options_.orphan_after || empty_answers_.empty()) return;
-  for (const auto& [address, known] : book_.discovered) {
-    if (known.may_be_member && !empty_answers_.contains(address)) return;  // it may be in the configuration
-  }
+  if (!is_replaced() && !is_deserted(now)) return;
   is_orphaned_ = true;
   outbox_.actions.emplace_back(founding::Orphaned{self_.cluster_id});
+}
+
+bool RollCallFsm::is_replaced() const {
+  return status_.is_outranked && other_clusters_.at(status_.other_cluster).facts.is_rebuilt;
+}
+
+bool RollCallFsm::is_deserted(base::Instant now) const {
+  if (now - configured_heard_at_ < options_.orphan_after || empty_answers_.empty()) return false;
+  return std::ranges::none_of(book_.discovered, [&](const auto& item) {
+    return item.second.may_be_member && !empty_answers_.contains(item.first);  // it may be in the configuration
+  });
 }
 
 base::Instant RollCallFsm::next_ask() const {

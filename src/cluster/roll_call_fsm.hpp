@@ -19,6 +19,7 @@ struct RollCallOptions {
   base::Duration poll_min = base::milliseconds(250);  // after discovery has found a new peer
   base::Duration exchange_timeout = base::seconds(2);
   base::Duration orphan_after = base::seconds(30);  // silence after which the cluster that was joined counts as gone
+  bool is_rebuilt = false;                          // as ClusterFacts::is_rebuilt
 };
 
 class RollCallFsm {
@@ -68,6 +69,10 @@ class RollCallFsm {
   void judge_other_clusters(base::Instant now);
   void note_configured(base::Instant now, const founding::PeerInfo& info);
   void maybe_orphaned(base::Instant now);
+  // A rebuilt cluster has taken the place of this member's.
+  [[nodiscard]] bool is_replaced() const;
+  // No member with a configuration has spoken for long, and every peer answers without one.
+  [[nodiscard]] bool is_deserted(base::Instant now) const;
   void maybe_ask(base::Instant now);
   [[nodiscard]] base::Instant next_ask() const;
   [[nodiscard]] std::map<discovery::HostPort, std::string> targets(base::Instant now);

@@ -30,6 +30,7 @@ struct BootstrapMeta {
   std::string founders;        // empty unless prepared, or a member that founded
   // Of a member: when its cluster was founded, as ClusterFacts::founded_at.
   std::uint32_t founded_at = 0;
+  bool is_rebuilt = false;  // as ClusterFacts::is_rebuilt
   bool operator==(const BootstrapMeta&) const = default;
 };
 // Entry 1 of a founder's log (term 1, index 1), the same bytes on each; nothing for any other member, or when
@@ -47,6 +48,8 @@ struct BootstrapOptions {
   bool join_only = false;                    // the operator says that the cluster exists
   bool is_pod = false;                       // Kubernetes runs this member: for advice
   std::string token;                         // per release; equal on all members
+  std::string origin;                        // of the restored data that this member holds (rule 10); empty: none
+  bool awaits_restore = false;               // founds nothing without such data
   base::Duration settle = base::seconds(1);  // the same set in two rounds this far apart
   base::Duration infer_settle = base::seconds(10);    // the same without a count, over inferred_rounds_min rounds
   base::Duration poll_min = base::milliseconds(250);  // between rounds, doubling while nothing changes

@@ -33,6 +33,7 @@ struct ClusterFacts {
   bool is_stated = false;        // false: by a member of an earlier version, which does not say
   bool has_data = false;         // a key was ever written to it
   std::uint32_t founded_at = 0;  // seconds since 1970; 0: founded by an earlier version, so before any that says when
+  bool is_rebuilt = false;       // made from the data of a cluster that was given up: restored, or forced
   bool operator==(const ClusterFacts&) const = default;
 };
 

@@ -12,6 +12,10 @@ std::string describe_expect(std::uint32_t expect) {
   return expect == 0 ? " is not told how many founders there are" : " expects " + std::to_string(expect) + " founders";
 }
 
+std::string describe_origin(const std::string& origin) {
+  return origin.empty() ? "no restored data" : "the restored data " + origin;
+}
+
 }  // namespace
 
 FoundingFsm::Round FoundingFsm::gather_round() const {
@@ -26,7 +30,7 @@ FoundingFsm::Round FoundingFsm::gather_round() const {
                       ", no member of which answers here; nothing is founded while that is so";
     } else if (!info.cluster_id.is_zero()) {
       round.clusters.emplace(info.cluster_id, &info);
-    } else if (info.token != options_.token) {
+    } else if (!origin_in(info.token, options_.token)) {
       round.mismatch = info.name +
                        " has another bootstrap token than this member: it belongs to another release, or was " +
                        "configured by another one";
@@ -37,8 +41,33 @@ FoundingFsm::Round FoundingFsm::gather_round() const {
       round.may_mismatch_pass = options_.expect != given_expect_;
     }
   }
+  if (meta_.state == MemberState::fresh) leave_out_replaced(round);
   gather_ordinals(round);
   return round;
+}
+
+// Rule 10. An empty member that is no founder stands in nobody's way: it joins afterwards.
+void FoundingFsm::compare_origins(Round& round, const FounderSet& founders) const {
+  for (const auto& [id, info] : round.infos) {
+    const auto origin = origin_in(info.token, options_.token);
+    if (!info.cluster_id.is_zero() || !origin || *origin == options_.origin) continue;
+    if (origin->empty() && founders.find(id) == nullptr) continue;
+    round.mismatch = info.name + " holds " + describe_origin(*origin) + ", and this member " +
+                     describe_origin(options_.origin) +
+                     ": restore every founder from the same backup, with the same flags";
+    round.may_mismatch_pass = options_.awaits_restore;
+  }
+}
+
+// An operator has given up every cluster but the one that was rebuilt last. Their members must not keep a new one from
+// joining it.
+void FoundingFsm::leave_out_replaced(Round& round) const {
+  const PeerInfo* newest = nullptr;
+  for (const auto& [id, witness] : round.clusters) {
+    if (!witness->cluster.is_rebuilt || witness->token != options_.token) continue;
+    if (newest == nullptr || witness->cluster.founded_at > newest->cluster.founded_at) newest = witness;
+  }
+  if (newest != nullptr) round.clusters = {{newest->cluster_id, newest}};
 }
 
 // Sorts the answers by name and finds names that clash. Names without a number clash only where they may found.
@@ -81,7 +110,7 @@ std::string FoundingFsm::describe_silence(const std::string& name) const {
 // All members whose names have this member's stem.
 FounderSet FoundingFsm::observed_set(const Round& round) const {
   FounderSet set;
-  set.token = options_.token;
+  set.token = own_token();
   if (ordinal_) set.founders.push_back({options_.name, options_.node_id, options_.advertise});
   for (const auto& [ordinal, infos] : round.ordinals) {
     for (const auto* info : infos) set.founders.push_back({info->name, info->node_id, info->advertise});
@@ -115,13 +144,17 @@ std::string FoundingFsm::describe_settle_time() const {
 }
 
 void FoundingFsm::evaluate(base::Instant now) {
-  const auto round = gather_round();
+  auto round = gather_round();
   auto proposal = propose(round);
+  compare_origins(round, proposal.set);
   std::string picture = proposal.obstacle + round.conflict + round.mismatch;
   for (const auto& [id, info] : round.infos) picture += describe(info);
   if (picture != last_picture_) poll_.reset();
   last_picture_ = std::move(picture);
   next_round_ = now + poll_.take_wait();
+  // Restored data is meant to replace a cluster, and so is a rebuilt cluster.
+  const bool sees_rebuilt = round.clusters.size() == 1 && round.clusters.begin()->second->cluster.is_rebuilt;
+  if (!options_.origin.empty() || sees_rebuilt) clusters_seen_.clear();
   for (const auto& [id, witness] : round.clusters) clusters_seen_.insert(id);
   waiting_ = round.waiting;
   forget_heard(now, round);
@@ -156,6 +189,12 @@ void FoundingFsm::evaluate_fresh(base::Instant now, const Round& round, Proposal
                       "this member only joins a cluster that exists, and no member of one answers",
                       "start a member that has its data. Only for a new, empty cluster leave out --join-only, or give "
                       "`etcd` --initial-cluster-state=new");
+  }
+  if (lacks_restore()) {
+    return set_status(BootstrapPhase::looking,
+                      "this member waits for restored data, and no member of a cluster answers",
+                      "run `whitewater snapshot restore --into-members`; the chart's Job does, so read its log. Only "
+                      "for a new, empty cluster leave out --await-restore, or the chart's restore.from");
   }
   if (!round.mismatch.empty()) {
     settling_ = {};
@@ -220,7 +259,7 @@ void FoundingFsm::evaluate_single(base::Instant now) {
                                                    options_.name + " founds nothing alone");
   }
   FounderSet set;
-  set.token = options_.token;
+  set.token = own_token();
   set.attempt = next_attempt(now);
   set.founders.push_back({options_.name, options_.node_id, options_.advertise});
   WW_ASSERT(refusal_of(set).empty());
@@ -235,7 +274,7 @@ void FoundingFsm::evaluate_coordinator(base::Instant now, const Round& round, Pr
   if (round.clusters.contains(cluster_id_of(prepared_))) return commit_own();
   if (maybe_join(round)) return;
   if (options_.join_only) return drop_preparation("this member only joins a cluster that exists");
-  if (prepared_.token != options_.token || !has_right_size(prepared_)) {
+  if (prepared_.token != own_token() || !has_right_size(prepared_)) {
     return drop_preparation("the expected number of founders or the token was changed since the set was prepared");
   }
   // Others may have come or gone for good since.

@@ -45,6 +45,10 @@ std::uint64_t first_64_bits_of_sha256(std::string_view input) {
   return value == 0 ? 1 : value;  // 0 means "none"
 }
 
+std::string restored_prefix(const std::string& token) {
+  return "restored " + base::to_hex(first_64_bits_of_sha256(token)) + " ";
+}
+
 }  // namespace
 
 const Founder* FounderSet::find(base::NodeId id) const {
@@ -53,6 +57,16 @@ const Founder* FounderSet::find(base::NodeId id) const {
 }
 
 base::NodeId FounderSet::coordinator() const { return founders.empty() ? base::NodeId() : founders.front().node_id; }
+
+std::string founding_token(const std::string& token, const std::string& origin) {
+  return origin.empty() ? token : restored_prefix(token) + origin;
+}
+
+std::optional<std::string> origin_in(std::string_view founding, const std::string& token) {
+  if (founding == token) return "";
+  const std::string prefix = restored_prefix(token);
+  return founding.starts_with(prefix) ? std::optional<std::string>(founding.substr(prefix.size())) : std::nullopt;
+}
 
 std::uint32_t founding_time(const FounderSet& set) {
   const auto seconds = static_cast<std::uint32_t>(set.attempt);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +41,12 @@ struct FounderSet {
   [[nodiscard]] const Founder* find(base::NodeId id) const;
   [[nodiscard]] base::NodeId coordinator() const;  // zero for an empty set
 };
+
+// The token under which a member founds. That of restored data names its origin, so members with different data never
+// agree, whatever their versions. Without an origin it is `token` itself.
+[[nodiscard]] std::string founding_token(const std::string& token, const std::string& origin);
+// The origin in a founding token that was made from `token`, which may be empty. Nothing for any other text.
+[[nodiscard]] std::optional<std::string> origin_in(std::string_view founding, const std::string& token);
 
 // When the set was prepared, in seconds since 1970, equal for all founders; 0: by an earlier version, which does not
 // say.

@@ -60,7 +60,7 @@ PeerInfo FoundingFsm::own_info() const {
   info.cluster_id = meta_.cluster_id;
   info.state = meta_.state;
   info.expect = options_.expect;
-  info.token = options_.token;
+  info.token = is_bootstrapping() ? own_token() : options_.token;
   info.set_hash = meta_.set_hash;
   if (is_bootstrapping()) {
     const bool is_told_by_names = prepared_.empty() || basis_of(prepared_) == Basis::count;

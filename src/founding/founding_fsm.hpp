@@ -127,6 +127,8 @@ class FoundingFsm {
   // founding_fsm.cpp: inputs and rounds
   [[nodiscard]] bool is_coordinator() const;
   [[nodiscard]] bool is_inferring() const { return options_.expect == 0; }
+  [[nodiscard]] std::string own_token() const { return founding_token(options_.token, options_.origin); }
+  [[nodiscard]] bool lacks_restore() const { return options_.awaits_restore && options_.origin.empty(); }
   [[nodiscard]] std::uint64_t next_attempt(base::Instant now);
   bool follow_given_expect();
   [[nodiscard]] bool is_round_due_ever() const;
@@ -139,6 +141,8 @@ class FoundingFsm {
 
   // evaluate.cpp: what a round's answers mean
   [[nodiscard]] Round gather_round() const;
+  void compare_origins(Round& round, const FounderSet& founders) const;
+  void leave_out_replaced(Round& round) const;
   void gather_ordinals(Round& round) const;
   [[nodiscard]] std::string describe_silence(const std::string& name) const;
   void evaluate(base::Instant now);

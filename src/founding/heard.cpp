@@ -44,6 +44,8 @@ void FoundingFsm::hear_member(base::Instant now, base::ClusterId cluster_id, con
                               const std::string& advertise) {
   // A cluster of the set that this member promised exists only if the coordinator has committed it.
   if (meta_.state == MemberState::prepared && cluster_id == cluster_id_of(prepared_)) commit_own();
+  // Restored data is meant to replace a cluster: only one that answers holds it up (rule 10).
+  if (!options_.origin.empty()) return;
   const auto id = heard_.size() < clusters_max ? cluster_id : heard_.begin()->first;  // one is enough to found nothing
   heard_.insert_or_assign(id, Heard{(name.empty() ? "a member" : name) + " of cluster " + base::to_hex(cluster_id) +
                                         (advertise.empty() ? "" : " at " + advertise),

@@ -65,7 +65,7 @@ FoundingFsm::Proposal FoundingFsm::propose(const Round& round) const {
 // The members that answer under these names.
 FoundingFsm::Proposal FoundingFsm::propose_names(const Round& round, const std::vector<std::string>& names) const {
   Proposal proposal;
-  proposal.set.token = options_.token;
+  proposal.set.token = own_token();
   std::string seen;
   std::string missing;
   std::vector<std::string> silent;
@@ -93,7 +93,7 @@ FoundingFsm::Proposal FoundingFsm::propose_names(const Round& round, const std::
 FoundingFsm::Proposal FoundingFsm::propose_listed() const {
   Proposal proposal;
   proposal.basis = Basis::stated;
-  proposal.set.token = options_.token;
+  proposal.set.token = own_token();
   std::map<base::NodeId, Founder> found;
   std::string listed;
   std::string missing;
@@ -143,7 +143,7 @@ FoundingFsm::Proposal FoundingFsm::propose_listed() const {
 FoundingFsm::Proposal FoundingFsm::propose_everybody(const Round& round) const {
   Proposal proposal;
   proposal.basis = Basis::seen;
-  proposal.set.token = options_.token;
+  proposal.set.token = own_token();
   proposal.set.founders.push_back({options_.name, options_.node_id, options_.advertise});
   for (const auto& [id, info] : round.infos) {
     proposal.set.founders.push_back({info.name, id, info.advertise});

@@ -124,8 +124,8 @@ void FoundingFsm::commit_own() {
   WW_ASSERT(!prepared_.empty());
   WW_ASSERT(prepared_.find(options_.node_id) != nullptr);
   PendingPersist pending;
-  pending.meta = {MemberState::member, cluster_id_of(prepared_), set_hash(prepared_), encode(prepared_),
-                  founding_time(prepared_)};
+  pending.meta = {MemberState::member, cluster_id_of(prepared_), set_hash(prepared_),
+                  encode(prepared_),   founding_time(prepared_), !options_.origin.empty()};
   persist(std::move(pending));
 }
 
@@ -155,13 +155,22 @@ bool FoundingFsm::maybe_join(const Round& round) {
     return true;
   }
   const auto& [cluster_id, witness] = *round.clusters.begin();
+  // Rule 10: the cluster's log would be applied on top of this store.
+  if (!options_.origin.empty()) {
+    set_status(
+        BootstrapPhase::refused,
+        "this member holds restored data, and " + witness->name + " answers for cluster " + base::to_hex(cluster_id),
+        "stop all members of that cluster, and the restored one is founded. To join it instead, empty this "
+        "member's data directory");
+    return true;
+  }
   if (!witness->token.empty() && !options_.token.empty() && witness->token != options_.token) {
     set_status(BootstrapPhase::refused, witness->name + " belongs to cluster " + base::to_hex(cluster_id) +
                                             " and has another bootstrap token than this member; not joining it");
     return true;
   }
   PendingPersist pending;
-  pending.meta = {MemberState::member, cluster_id, 0, {}, witness->cluster.founded_at};
+  pending.meta = {MemberState::member, cluster_id, 0, {}, witness->cluster.founded_at, witness->cluster.is_rebuilt};
   pending.members = witness->members;
   persist(std::move(pending));
   return true;
@@ -175,7 +184,7 @@ bool FoundingFsm::may_drive() const {
   if (persisting_ || !is_coordinator()) return false;
   if (meta_.state == MemberState::member) return true;
   return meta_.state == MemberState::prepared && clusters_seen_.empty() && heard_.empty() && waiting_.empty() &&
-         prepared_.token == options_.token && has_right_size(prepared_);
+         prepared_.token == own_token() && has_right_size(prepared_);
 }
 
 void FoundingFsm::start_drives(base::Instant now) {
@@ -291,7 +300,8 @@ std::string FoundingFsm::refusal_of_prepare(const Prepare& prepare) const {
   // late after a restart.
   const bool is_promised = set_hash(set) == meta_.set_hash;
   if (!is_promised && options_.join_only) return options_.name + " only joins a cluster that exists";
-  if (!is_promised && set.token != options_.token) return options_.name + " has another bootstrap token";
+  if (!is_promised && lacks_restore()) return options_.name + " waits for restored data";
+  if (!is_promised && set.token != own_token()) return options_.name + " has another bootstrap token, or other data";
   if (!is_promised && !has_right_size(set)) {
     return is_inferring() ? options_.name + " founds with no fewer than " + std::to_string(inferred_founders_min)
                           : options_.name + " expects " + std::to_string(options_.expect) + " founders";

@@ -13,7 +13,7 @@ constexpr std::uint32_t tuesday = monday + 86'400;
 // A member that belongs to a cluster of its own.
 struct Side : Bench {
   Side(std::uint32_t ordinal, std::uint64_t cluster, ClusterFacts facts) : Bench(ordinal) {
-    disk = {MemberState::member, base::ClusterId(cluster), 0, {}, facts.founded_at};
+    disk = {MemberState::member, base::ClusterId(cluster), 0, {}, facts.founded_at, facts.is_rebuilt};
     start();
     see(facts.has_data);
   }
@@ -43,8 +43,9 @@ void meet(Side& a, Side& b) {
 
 }  // namespace
 
-TEST_CASE("rule 8: of two clusters the one with data stays, else the older one, else that of the smaller id",
-          "[bootstrap]") {
+TEST_CASE(
+    "rule 8: of two clusters the one with data stays, else the rebuilt one, else the older one, else that of the smaller id",
+    "[bootstrap]") {
   struct Row {
     ClusterFacts goes;
     ClusterFacts stays;
@@ -54,6 +55,8 @@ TEST_CASE("rule 8: of two clusters the one with data stays, else the older one, 
       GENERATE(Row{{true, false, monday}, {true, true, tuesday}, "holds data, while the other one holds none"},
                Row{{true, false, tuesday}, {true, false, monday}, "was founded first"},
                Row{{true, true, tuesday}, {true, true, monday}, "was founded first"},
+               Row{{true, true, monday}, {true, true, tuesday, true}, "was rebuilt to replace the other one"},
+               Row{{true, true, monday, true}, {true, true, tuesday, true}, "was rebuilt last"},
                Row{{true, true, monday}, {true, true, 0}, "was founded first"},
                Row{{true, true, monday}, {true, true, monday}, "has the smaller id, with all else equal"});
   Side loser(0, 9, row.goes);
