@@ -120,6 +120,16 @@ struct DefragmentRequest {
 };
 struct DefragmentResponse {};
 
+struct SnapshotRequest {
+  bool operator==(const SnapshotRequest&) const = default;
+};
+struct SnapshotResponse {
+  std::int64_t revision = 0;          // of the snapshot. Only the first response has it, and a header
+  std::uint64_t remaining_bytes = 0;  // without the SHA-256, which the last response holds
+  std::string blob{};
+  std::string_view version{};
+};
+
 enum class DowngradeAction : std::int32_t { validate = 0, enable = 1, cancel = 2 };
 
 struct DowngradeRequest {

@@ -113,10 +113,9 @@ void explain_lost_majority(const DoctorInput& in, Finding& finding) {
       ": " + std::to_string(answering) + " of " + std::to_string(voters) + " voters answer, and a majority is needed";
   finding.next_step =
       "start the others again with their volumes: the cluster goes on by itself, and nothing is lost. Only if the "
-      "volumes of a majority are gone for good: read all keys from this member (`whitewater get --prefix \"\" "
-      "--serializable --output json`) and write them into a new cluster; the runbook WhitewaterInsufficientMembers has "
-      "the commands, for any amount of data";
-  if (!in.health.has_caught_up) finding.next_step += ". This member serves that read only with --serve-before-catch-up";
+      "volumes of a majority are gone for good: run `whitewater force-new-cluster` beside the member with the highest "
+      "commit index (`whitewater members`), or start its `etcd` with --force-new-cluster. That member goes on alone "
+      "with its data, and its last writes may be missing. The runbook WhitewaterInsufficientMembers has the steps";
 }
 
 const CheckRow* row_of(std::string_view check) {

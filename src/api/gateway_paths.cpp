@@ -31,7 +31,7 @@ constexpr std::array<GatewayPath, 51> paths{{
     {"/v3/maintenance/defragment", "/etcdserverpb.Maintenance/Defragment", Rpc::defragment},
     {"/v3/maintenance/hash", "/etcdserverpb.Maintenance/Hash", Rpc::hash},
     {"/v3/maintenance/hashkv", "/etcdserverpb.Maintenance/HashKV", Rpc::hash_kv},
-    {"/v3/maintenance/snapshot", "/etcdserverpb.Maintenance/Snapshot"},
+    {"/v3/maintenance/snapshot", "/etcdserverpb.Maintenance/Snapshot", Rpc::snapshot},
     {"/v3/maintenance/transfer-leadership", "/etcdserverpb.Maintenance/MoveLeader", Rpc::move_leader},
     {"/v3/maintenance/downgrade", "/etcdserverpb.Maintenance/Downgrade", Rpc::downgrade},
     {"/v3/auth/enable", "/etcdserverpb.Auth/AuthEnable", Rpc::auth},

@@ -1,4 +1,4 @@
-// The paths of etcd's gateway and the RPC behind each (etcd's v3 API), whether it is served yet or not. Pure table.
+// The paths of etcd's gateway and the RPC behind each (etcd's v3 API). Pure table.
 #pragma once
 
 #include <cstdint>
@@ -24,6 +24,7 @@ enum class Rpc : std::uint8_t {
   hash_kv,
   move_leader,
   defragment,
+  snapshot,
   downgrade,
   watch,
   lease_grant,
@@ -39,11 +40,10 @@ enum class Rpc : std::uint8_t {
   observe,
   resign,
   auth,  // every method of that service
-  not_served
 };
 
 struct GatewayPath {
-  constexpr GatewayPath(std::string_view http_path, std::string_view grpc_name, Rpc served = Rpc::not_served)
+  constexpr GatewayPath(std::string_view http_path, std::string_view grpc_name, Rpc served)
       : path(http_path),
         name(grpc_name),
         service(name.substr(1, name.rfind('/') - 1)),

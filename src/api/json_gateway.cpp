@@ -101,25 +101,16 @@ std::size_t call_size_bytes(const Request& request) {
   return size_bytes;
 }
 
-MethodOrAnswer served(const GatewayPath& path) {
-  if (path.rpc == Rpc::not_served) return to_answer(refuse_unserved(path.name));
-  return &path;
-}
-
 constexpr std::string_view gateway_prefix = "/v3/";
 constexpr std::string_view beta_prefix = "/v3beta/";
 
 }  // namespace
 
 Status refuse_unserved(std::string_view rpc) {
-  if (rpc == "/etcdserverpb.Maintenance/Snapshot") {
-    return {GrpcCode::unimplemented,
-            "this version makes no snapshots for clients; etcdctl make-mirror copies all keys to another cluster"};
-  }
   const auto slash = rpc.rfind('/');
   const std::string_view service = rpc.substr(std::min<std::size_t>(1, rpc.size()), slash == 0 ? 0 : slash - 1);
   for (const GatewayPath& row : gateway_paths()) {
-    if (row.service != service || row.rpc == Rpc::not_served) continue;
+    if (row.service != service) continue;
     return {GrpcCode::unimplemented,
             "unknown method " + std::string(rpc.substr(slash + 1)) + " for service " + std::string(service)};
   }
@@ -129,7 +120,7 @@ Status refuse_unserved(std::string_view rpc) {
 MethodOrAnswer find_method(std::string_view method, std::string_view target) {
   // The paths that healthy clients use are found without parsing the target.
   if (method == "POST") {
-    if (const GatewayPath* path = find_gateway_path(target)) return served(*path);
+    if (const GatewayPath* path = find_gateway_path(target)) return path;
   }
   if (method == "OPTIONS") return options_answer();
   auto parsed = parse_target(target);
@@ -147,7 +138,7 @@ MethodOrAnswer find_method(std::string_view method, std::string_view target) {
   const GatewayPath* path = find_gateway_path(parsed->path);
   if (path == nullptr) return to_answer(Status{GrpcCode::not_found, "Not Found"});
   if (method != "POST") return to_answer(Status{GrpcCode::unimplemented, "Method Not Allowed"});
-  return served(*path);
+  return path;
 }
 
 template <class Request>

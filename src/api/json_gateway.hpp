@@ -70,6 +70,7 @@ template <class Request>
 [[nodiscard]] std::string encode_response(const ResponseHeader& header, const HashKvResponse& response);
 [[nodiscard]] std::string encode_response(const ResponseHeader& header, const MoveLeaderResponse& response);
 [[nodiscard]] std::string encode_response(const ResponseHeader& header, const DefragmentResponse& response);
+[[nodiscard]] std::string encode_response(const ResponseHeader& header, const SnapshotResponse& response);
 [[nodiscard]] std::string encode_response(const ResponseHeader& header, const DowngradeResponse& response);
 [[nodiscard]] std::string encode_response(const ResponseHeader& header, const WatchResponse& response);
 [[nodiscard]] std::string encode_response(const ResponseHeader& header, const LeaseGrantResponse& response);

@@ -396,6 +396,10 @@ bool read_value(Input& in, StatusRequest&) {
   return read_message(in, {}, [](std::size_t) { return true; });
 }
 
+bool read_value(Input& in, SnapshotRequest&) {
+  return read_message(in, {}, [](std::size_t) { return true; });
+}
+
 bool read_value(Input& in, DefragmentRequest&) {
   return read_message(in, {}, [](std::size_t) { return true; });
 }
@@ -644,6 +648,7 @@ template std::variant<AlarmRequest, JsonError> read_request(std::string_view jso
 template std::variant<MoveLeaderRequest, JsonError> read_request(std::string_view json);
 template std::variant<HashKvRequest, JsonError> read_request(std::string_view json);
 template std::variant<DefragmentRequest, JsonError> read_request(std::string_view json);
+template std::variant<SnapshotRequest, JsonError> read_request(std::string_view json);
 template std::variant<WatchRequest, JsonError> read_request(std::string_view json);
 template std::variant<LeaseGrantRequest, JsonError> read_request(std::string_view json);
 template std::variant<LeaseRevokeRequest, JsonError> read_request(std::string_view json);

@@ -32,6 +32,7 @@ extern template std::variant<AlarmRequest, JsonError> read_request(std::string_v
 extern template std::variant<MoveLeaderRequest, JsonError> read_request(std::string_view json);
 extern template std::variant<HashKvRequest, JsonError> read_request(std::string_view json);
 extern template std::variant<DefragmentRequest, JsonError> read_request(std::string_view json);
+extern template std::variant<SnapshotRequest, JsonError> read_request(std::string_view json);
 extern template std::variant<WatchRequest, JsonError> read_request(std::string_view json);
 extern template std::variant<LeaseGrantRequest, JsonError> read_request(std::string_view json);
 extern template std::variant<LeaseRevokeRequest, JsonError> read_request(std::string_view json);

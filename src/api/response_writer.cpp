@@ -230,6 +230,19 @@ std::string encode_response(const ResponseHeader& header, const HashKvResponse& 
 std::string encode_response(const ResponseHeader& header, const DowngradeResponse& response) {
   return encode_short(header, [&](JsonWriter& json) { json.string_field("version", response.version); });
 }
+std::string encode_response(const ResponseHeader& header, const SnapshotResponse& response) {
+  std::string out;
+  JsonWriter json(out);
+  json.begin_object();
+  ResponseHeader own = header;
+  own.revision = response.revision;
+  if (response.revision != 0) write_header(json, own);
+  json.uint64_field("remaining_bytes", response.remaining_bytes);
+  json.bytes_field("blob", response.blob);
+  json.string_field("version", response.version);
+  json.end_object();
+  return out;
+}
 // etcd leaves these two empty.
 std::string encode_response(const ResponseHeader&, const MoveLeaderResponse&) { return "{}"; }
 std::string encode_response(const ResponseHeader&, const DefragmentResponse&) { return "{}"; }

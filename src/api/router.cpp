@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "api/method.hpp"
+#include "api/restore_state.hpp"
 #include "api/target.hpp"
 #include "api/version.hpp"
 
@@ -32,6 +33,13 @@ std::optional<HttpAnswer> read_number(std::string_view query, std::string_view w
 Route drain_request(std::string_view query) {
   DrainRequest request;
   if (auto refusal = read_number(query, "timeout_ms", drain_timeout_ms_max, request.timeout_ms)) return *refusal;
+  return request;
+}
+
+Route restore_request(std::string_view method, std::string_view query) {
+  if (method != "GET" && method != "POST") return method_not_allowed("GET, POST");
+  RestoreRequest request{method == "POST"};
+  if (auto refusal = read_number(query, "offset", UINT64_MAX, request.offset)) return *refusal;
   return request;
 }
 
@@ -73,6 +81,11 @@ Route route(std::string_view method, std::string_view target, std::string_view w
         if (method != "POST") return method_not_allowed("POST");
         return ClosureRequest{parsed->path.ends_with("close")};
       }
+      if (parsed->path == changes_path) {
+        if (method != "POST") return method_not_allowed("POST");
+        return ChangesRequest{};
+      }
+      if (parsed->path == restore_path) return restore_request(method, parsed->query);
       if (parsed->path == "/whitewater/drain") {
         if (method != "POST") return method_not_allowed("POST");
         return drain_request(parsed->query);

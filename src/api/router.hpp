@@ -27,8 +27,15 @@ struct DrainRequest {
 struct ClosureRequest {
   bool closes = false;
 };
+// POST: the next increment of a continuous backup.
+struct ChangesRequest {};
+// POST: a piece of restored data, at the offset of the query ("offset=1048576"). GET: api::RestoreState.
+struct RestoreRequest {
+  bool is_piece = false;
+  std::uint64_t offset = 0;
+};
 using Route = std::variant<const GatewayPath*, Probe, MetricsPage, MemberTablePage, DoctorPage, MembershipPage,
-                           DrainRequest, ClosureRequest, HttpAnswer>;
+                           DrainRequest, ClosureRequest, ChangesRequest, RestoreRequest, HttpAnswer>;
 
 [[nodiscard]] Route route(std::string_view method, std::string_view target, std::string_view whitewater_version);
 

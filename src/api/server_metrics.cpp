@@ -185,7 +185,8 @@ const Buckets& handling_buckets_seconds() {
 
 std::string_view grpc_type_of(std::string_view rpc) {
   if (rpc.ends_with("/Watch") || rpc.ends_with("/LeaseKeepAlive")) return "bidi_stream";
-  return rpc.ends_with("/RangeStream") || rpc.ends_with("/Observe") ? "server_stream" : "unary";
+  return rpc.ends_with("/RangeStream") || rpc.ends_with("/Observe") || rpc.ends_with("/Snapshot") ? "server_stream"
+                                                                                                  : "unary";
 }
 
 // "/service/Method" as labels.

@@ -30,6 +30,7 @@ struct GrpcMethods {
     if constexpr (std::is_same_v<Service, service::LockService>) return gateway.services_.lock;
     if constexpr (std::is_same_v<Service, service::ElectionService>) return gateway.services_.election;
     if constexpr (std::is_same_v<Service, service::AuthService>) return gateway.services_.auth;
+    if constexpr (std::is_same_v<Service, service::BackupService>) return gateway.services_.backup;
   }
 
   // What refuses the message, if it holds no request.
@@ -152,6 +153,7 @@ struct GrpcMethods {
         {"/etcdserverpb.Maintenance/Alarm", Of<&MaintenanceService::alarm>::serve},
         {"/etcdserverpb.Maintenance/Hash", Of<&MaintenanceService::hash>::serve},
         {"/etcdserverpb.Maintenance/HashKV", Of<&MaintenanceService::hash_kv>::serve},
+        {"/etcdserverpb.Maintenance/Snapshot", Of<&service::BackupService::snapshot>::serve},
         {"/etcdserverpb.Maintenance/MoveLeader", Of<&MaintenanceService::move_leader>::serve},
         {"/etcdserverpb.Maintenance/Defragment", Of<&MaintenanceService::defragment>::serve},
         {"/etcdserverpb.Maintenance/Downgrade", Of<&MaintenanceService::downgrade>::serve},

@@ -329,6 +329,11 @@ bool decode_message(std::string_view bytes, api::DefragmentRequest& /*request*/)
   return parse_message(bytes, message);
 }
 
+bool decode_message(std::string_view bytes, api::SnapshotRequest& /*request*/) {
+  pb::SnapshotRequest message;
+  return parse_message(bytes, message);
+}
+
 bool decode_message(std::string_view bytes, api::DowngradeRequest& request) {
   pb::DowngradeRequest message;
   if (!parse_message(bytes, message)) return false;
@@ -453,6 +458,15 @@ void append_message(const api::ResponseHeader& header, const api::DowngradeRespo
   pb::DowngradeResponse message;
   set_header(header, header.revision, *message.mutable_header());
   message.set_version(response.version);
+  append(message, out);
+}
+
+void append_message(const api::ResponseHeader& header, const api::SnapshotResponse& response, std::string& out) {
+  pb::SnapshotResponse message;
+  if (response.revision != 0) set_header(header, response.revision, *message.mutable_header());
+  message.set_remaining_bytes(response.remaining_bytes);
+  message.set_blob(response.blob);
+  message.set_version(std::string(response.version));
   append(message, out);
 }
 

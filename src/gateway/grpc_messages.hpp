@@ -44,6 +44,7 @@ void silence_protobuf();
 [[nodiscard]] bool decode_message(std::string_view bytes, api::HashKvRequest& request);
 [[nodiscard]] bool decode_message(std::string_view bytes, api::MoveLeaderRequest& request);
 [[nodiscard]] bool decode_message(std::string_view bytes, api::DefragmentRequest& request);
+[[nodiscard]] bool decode_message(std::string_view bytes, api::SnapshotRequest& request);
 [[nodiscard]] bool decode_message(std::string_view bytes, api::DowngradeRequest& request);
 [[nodiscard]] bool decode_message(std::string_view bytes, api::LockRequest& request);
 [[nodiscard]] bool decode_message(std::string_view bytes, api::UnlockRequest& request);
@@ -71,6 +72,7 @@ void append_message(const api::ResponseHeader& header, const api::HashResponse& 
 void append_message(const api::ResponseHeader& header, const api::HashKvResponse& response, std::string& out);
 void append_message(const api::ResponseHeader& header, const api::MoveLeaderResponse& response, std::string& out);
 void append_message(const api::ResponseHeader& header, const api::DefragmentResponse& response, std::string& out);
+void append_message(const api::ResponseHeader& header, const api::SnapshotResponse& response, std::string& out);
 void append_message(const api::ResponseHeader& header, const api::DowngradeResponse& response, std::string& out);
 void append_message(const api::ResponseHeader& header, const api::LockResponse& response, std::string& out);
 void append_message(const api::ResponseHeader& header, const api::UnlockResponse& response, std::string& out);

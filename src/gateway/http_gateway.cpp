@@ -46,6 +46,7 @@ HttpGateway::HttpGateway(std::string version, Services services, service::Host& 
                          api::Registry& registry, api::ServerMetrics& metrics)
     : version_(std::move(version)),
       calls_(services, metrics),
+      backup_(services.backup),
       host_(host),
       view_(view),
       registry_(registry),
@@ -60,7 +61,9 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
   context.clock.received = request.received_at;
   context.caller = caller_of(request.headers, request.origin);
   api::Route route = api::route(request.method, request.target, version_);
-  const bool is_api = std::holds_alternative<const api::GatewayPath*>(route);
+  const bool is_api = std::holds_alternative<const api::GatewayPath*>(route) ||
+                      std::holds_alternative<api::ChangesRequest>(route) ||
+                      std::holds_alternative<api::RestoreRequest>(route);
   if ((is_api && (request.is_local || !serves_api_)) || (request.origin && request.origin->is_grpc_only)) {
     co_return to_response(api::to_answer(api::Status{api::GrpcCode::not_found, "not served at this address"}));
   }
@@ -75,6 +78,10 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
     answer = co_await probe(std::move(*wanted_probe));
   } else if (std::holds_alternative<api::MetricsPage>(route)) {
     answer = api::answer_metrics(registry_.expose());
+  } else if (std::holds_alternative<api::ChangesRequest>(route)) {
+    answer = co_await changes(std::move(request.body), &context);
+  } else if (const auto* wanted_restore = std::get_if<api::RestoreRequest>(&route)) {
+    answer = co_await restore(*wanted_restore, &request, &context.caller);
   } else if (auto* ready = std::get_if<api::HttpAnswer>(&route)) {
     answer = std::move(*ready);
   } else {
@@ -170,6 +177,28 @@ net::Awaitable<api::HttpAnswer> HttpGateway::drain(api::DrainRequest request, se
   if (is_drained) co_return api::answer_json("{\"drained\":true}\n");
   co_return api::to_answer(api::Status{
       api::GrpcCode::unavailable, "this member is not ready any more, but nobody took over its leadership in time"});
+}
+
+net::Awaitable<api::HttpAnswer> HttpGateway::changes(std::string question, service::CallContext* context) {
+  auto increment = co_await backup_.increment(std::move(question), context);
+  if (!increment) co_return api::to_answer(increment.error());
+  co_return api::HttpAnswer{.content_type = "application/octet-stream", .body = std::move(*increment), .headers = {}};
+}
+
+// Restored data decides who the users are, so no user can vouch for it. Whoever may speak as a member may bring it.
+net::Awaitable<api::HttpAnswer> HttpGateway::restore(api::RestoreRequest wanted, const net::HttpRequest* request,
+                                                     const service::Caller* caller) {
+  if (view_.has_member_credentials() && !(request->origin && request->origin->is_member)) {
+    const api::Status refusal{api::GrpcCode::permission_denied,
+                              "this needs the secret or a certificate of the members: --peer-secret-file"};
+    host_.guard().note_refusal(*caller, "Restore", refusal);
+    co_return api::to_answer(refusal);
+  }
+  if (wanted.is_piece) {
+    if (const auto refused = co_await view_.take_restored(wanted.offset, request->body))
+      co_return api::to_answer(*refused);
+  }
+  co_return api::HttpAnswer{.body = encode(view_.restore_state()), .headers = {}};
 }
 
 net::Awaitable<api::HttpAnswer> HttpGateway::probe(api::Probe wanted) {

@@ -8,6 +8,7 @@
 
 #include "api/doctor.hpp"
 #include "api/member_table.hpp"
+#include "api/restore_state.hpp"
 #include "api/router.hpp"
 #include "api/server_metrics.hpp"
 #include "gateway/commit_probe.hpp"
@@ -33,6 +34,11 @@ class OperatorView {
   virtual net::Awaitable<std::optional<api::Status>> set_peers_closed(bool is_closed) = 0;
   // Whether the process at the other end of a connection runs beside this one and is the command `whitewater`.
   [[nodiscard]] virtual bool is_command_beside(int connection) = 0;
+  // Members prove themselves to each other, by a secret or by certificates.
+  [[nodiscard]] virtual bool has_member_credentials() = 0;
+  [[nodiscard]] virtual api::RestoreState restore_state() = 0;
+  // `bytes` live until this returns.
+  virtual net::Awaitable<std::optional<api::Status>> take_restored(std::uint64_t offset, std::string_view bytes) = 0;
 };
 
 class HttpGateway final : public net::HttpHandler {
@@ -52,10 +58,14 @@ class HttpGateway final : public net::HttpHandler {
   net::Awaitable<api::HttpAnswer> member_table(const net::HttpRequest* request);
   net::Awaitable<api::HttpAnswer> doctor(api::DoctorPage page);
   net::Awaitable<api::HttpAnswer> drain(api::DrainRequest request, service::Caller caller);
+  net::Awaitable<api::HttpAnswer> changes(std::string question, service::CallContext* context);
+  net::Awaitable<api::HttpAnswer> restore(api::RestoreRequest wanted, const net::HttpRequest* request,
+                                          const service::Caller* caller);
   net::Awaitable<api::HttpAnswer> probe(api::Probe probe);
 
   std::string version_;
   JsonCalls calls_;
+  service::BackupService& backup_;
   service::Host& host_;
   OperatorView& view_;
   api::Registry& registry_;

@@ -138,11 +138,11 @@ net::Awaitable<JsonAnswer> JsonCalls::answer(const api::GatewayPath* path, const
     }
     case api::Rpc::lease_keep_alive:
     case api::Rpc::observe:
+    case api::Rpc::snapshot:
     case api::Rpc::watch:
-    case api::Rpc::not_served:
       break;
   }
-  WW_ASSERT_MSG(false, "api::find_method returns served methods alone, and open_stream takes the streams");
+  WW_ASSERT_MSG(false, "open_stream takes the streams");
   return {};
 }
 
@@ -168,6 +168,9 @@ std::optional<net::HttpResponse> JsonCalls::open_stream(const api::GatewayPath& 
   }
   if (path.rpc == api::Rpc::observe) {
     return open(services_.election, &service::ElectionService::observe, path, request);
+  }
+  if (path.rpc == api::Rpc::snapshot) {
+    return open(services_.backup, &service::BackupService::snapshot, path, request);
   }
   return std::nullopt;
 }

@@ -9,6 +9,7 @@
 #include "api/server_metrics.hpp"
 #include "net/http/message.hpp"
 #include "service/auth_service.hpp"
+#include "service/backup_service.hpp"
 #include "service/cluster_service.hpp"
 #include "service/election_service.hpp"
 #include "service/kv_service.hpp"
@@ -29,6 +30,7 @@ struct Services {
   service::LockService& lock;
   service::ElectionService& election;
   service::AuthService& auth;
+  service::BackupService& backup;
   std::size_t message_bytes_max = api::message_bytes_max;  // of a request to any of them
 };
 

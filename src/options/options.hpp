@@ -110,6 +110,12 @@ struct Options {
   std::string moved_from;  // a namespace; empty: it was not moved
   std::string copy_as;     // the name of the cluster that a copy becomes; empty: this is no copy
 
+  // After a loss, and for a move from etcd.
+  bool await_restore = false;
+  bool force_new_cluster = false;
+  bool import_etcd = false;
+  std::uint64_t backup_rate_bytes = 0;
+
   // How the members change automatically.
   bool manual_membership = false;
   std::uint64_t max_voters = 0;

@@ -168,6 +168,16 @@ std::vector<OptionRow> make_table() {
        "the data directory holds a copy of another cluster: make it a cluster of its own of this name, with new ids "
        "and all keys; the same on all its members; remembered, so that it may stay set"},
 
+      {"backup_rate_bytes", "WHITEWATER_BACKUP_RATE_BYTES", "Backup and restore", &O::backup_rate_bytes, "64MiB",
+       "bytes a second at most of all snapshots that clients save; 0 does not limit", 0, 512 * gib, bytes, live},
+      {"await_restore", "WHITEWATER_AWAIT_RESTORE", "Backup and restore", &O::await_restore, "false",
+       "never found an empty cluster: join one that exists, or wait for `whitewater snapshot restore --into-members`"},
+      {"import_etcd", "WHITEWATER_IMPORT_ETCD", "Backup and restore", &O::import_etcd, "false",
+       "take over the data of an etcd that the data directory holds, if no write can be missing from it"},
+      {"force_new_cluster", "WHITEWATER_FORCE_NEW_CLUSTER", "Backup and restore", &O::force_new_cluster, "false",
+       "the majority is gone for good: this member becomes a new cluster with its data; for one member only; takes "
+       "effect once, however long it stays set"},
+
       {"manual_membership", "WHITEWATER_MANUAL_MEMBERSHIP", "Membership", &O::manual_membership, "false",
        "as in etcd, only commands add, promote and remove members; the same on every member"},
       {"max_voters", "WHITEWATER_MAX_VOTERS", "Membership", &O::max_voters, "7",

@@ -19,10 +19,11 @@ std::string name_of(const Caller& caller) {
 // Clients know this error as one after which nothing has happened, and ask another member.
 api::Status refuse_before_catch_up(const core::Node& node) {
   api::Status refusal = api::to_status(api::Error::no_leader);
-  refusal.reason = node.leader().is_zero()
-                       ? "this member serves no client until it has caught up with a leader; if the majority is gone "
-                         "for good, --serve-before-catch-up lets you read its keys"
-                       : "this member is catching up; ask another one, or try again";
+  refusal.reason =
+      node.leader().is_zero()
+          ? "this member serves no client until it has caught up with a leader; if the majority is gone "
+            "for good, `whitewater doctor` names the way, and --serve-before-catch-up lets you read its keys"
+          : "this member is catching up; ask another one, or try again";
   return refusal;
 }
 
@@ -130,6 +131,7 @@ Guard::Refusal Guard::identify(Caller& caller, const Need& need) {
   }
   const kv::AuthSettings& settings = store.auth().settings();
   if (!settings.is_enabled) return std::nullopt;
+  if (store.auth().lacks_token_key() && !tokens_.options().jwt) return api::to_status(api::Error::invalid_auth_token);
   constexpr std::string_view scheme = "Bearer ";
   std::string_view token = caller.token;
   if (token.starts_with(scheme)) token.remove_prefix(scheme.size());

@@ -86,7 +86,7 @@ inline CallOrAnswer parse_call(std::string_view method, std::string_view target,
     case Rpc::lease_keep_alive:  // a stream
     case Rpc::observe:
     case Rpc::watch:
-    case Rpc::not_served:
+    case Rpc::snapshot:
       break;
   }
   return HttpAnswer{};

@@ -89,18 +89,17 @@ TEST_CASE("drain and the history have one method each, and a bounded time-out") 
   CHECK(std::get<HttpAnswer>(routed("POST", "/whitewater/membership")).status == 405);
 }
 
-TEST_CASE("every path of etcd that is not served answers 501 code 12, as an unimplemented method does") {
-  int not_served = 0;
-  for (const auto& row : api::gateway_paths()) {
-    if (row.rpc != api::Rpc::not_served) continue;
-    ++not_served;
-    const auto answer = answer_to("POST", row.path);
-    CHECK(answer.status == 501);
-    CHECK(answer.body.find("\"code\":12,") != std::string::npos);
-  }
-  CHECK(not_served == 1);
-  CHECK(answer_to("POST", "/v3/maintenance/snapshot").body.find("this version makes no snapshots") !=
-        std::string::npos);
+TEST_CASE("the routes of backup and restore take their own methods, and a piece names its offset") {
+  const auto routed = [](std::string_view method, std::string_view target) { return api::route(method, target, "1"); };
+  CHECK(std::holds_alternative<api::ChangesRequest>(routed("POST", "/whitewater/changes")));
+  CHECK(std::get<HttpAnswer>(routed("GET", "/whitewater/changes")).status == 405);
+  CHECK_FALSE(std::get<api::RestoreRequest>(routed("GET", "/whitewater/restore")).is_piece);
+  CHECK(std::get<api::RestoreRequest>(routed("POST", "/whitewater/restore?offset=5000000000")).offset == 5'000'000'000);
+  CHECK(std::get<HttpAnswer>(routed("POST", "/whitewater/restore?offset=-1")).status == 400);
+  CHECK(std::get<HttpAnswer>(routed("PUT", "/whitewater/restore")).status == 405);
+}
+
+TEST_CASE("an unknown method is refused with the words of gRPC") {
   CHECK(api::refuse_unserved("/etcdserverpb.KV/Rename").message == "unknown method Rename for service etcdserverpb.KV");
   CHECK(api::refuse_unserved("/x").message == "unknown service ");
 }

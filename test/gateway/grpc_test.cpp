@@ -42,6 +42,11 @@ class View final : public OperatorView {
   net::Awaitable<api::DoctorInput> doctor() override { co_return api::DoctorInput(); }
   std::string membership_history() override { return {}; }
   bool is_command_beside(int) override { return false; }
+  bool has_member_credentials() override { return false; }
+  api::RestoreState restore_state() override { return {}; }
+  net::Awaitable<std::optional<api::Status>> take_restored(std::uint64_t, std::string_view) override {
+    co_return std::nullopt;
+  }
 
   bool is_draining = false;
 };
@@ -51,7 +56,8 @@ struct Rig {
       : watch(executor, {}, host),
         tasks(executor),
         metrics(registry, {}, [] { return api::ServerSnapshot{}; }),
-        gateway({kv, cluster, maintenance, watch, lease, lock, election, auth}, host, view, metrics, watchdog, bodies),
+        gateway({kv, cluster, maintenance, watch, lease, lock, election, auth, backup}, host, view, metrics, watchdog,
+                bodies),
         http(executor, gateway) {
     host.solo->on_revision = [this](kv::Revision revision) { watch.on_revision(revision); };
   }
@@ -70,6 +76,7 @@ struct Rig {
   service::LockService lock{turns, kv};
   service::ElectionService election{turns, kv, watch};
   service::AuthService auth{4, host};
+  service::BackupService backup{host};
   api::Registry registry;
   api::ServerMetrics metrics;
   net::Watchdog watchdog;
@@ -423,10 +430,9 @@ TEST_CASE("reflection names the services, and the file of each message and metho
     std::set<std::string> services;
     for (const auto& service : list.list_services_response().service()) services.insert(service.name());
     for (const api::GatewayPath& row : api::gateway_paths()) {
-      if (row.rpc != api::Rpc::not_served) CHECK(services.contains(std::string(row.service)));
+      CHECK(services.contains(std::string(row.service)));
     }
     for (const api::GatewayPath& row : api::gateway_paths()) {
-      if (row.rpc == api::Rpc::not_served) continue;
       request.set_file_containing_symbol(std::string(row.service) + "." + std::string(row.method));
       const auto found = co_await call<reflection::ServerReflectionResponse>(client.get(), path, request);
       REQUIRE(found.file_descriptor_response().file_descriptor_proto_size() == 1);

@@ -221,7 +221,7 @@ def scenario_nobody_is_served_before_the_catch_up(context):
         read = {"key": b64("a"), "serializable": True}
         wait_for("the refusal names the way", lambda: survivor.get("/livez") and b"--serve-before" in survivor.call("/v3/kv/range", read).body, 30)
         check(anonymous_answers(survivor, voter_id) <= {503, 504}, "a restarted member judges a caller without a leader")
-        check("--serve-before-catch-up" in command(context, survivor, "doctor", code=1), "doctor does not name the way")
+        check("force-new-cluster" in command(context, survivor, "doctor", code=1), "doctor does not name the way")
         survivor.kill()
         survivor.start("--serve-before-catch-up")
         check(survivor.ask("/v3/kv/range", read).status == 400, "with the option, its own store does not judge")

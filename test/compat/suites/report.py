@@ -14,7 +14,6 @@ SECTIONS = [("| Tests of | Version | Passed | Failed | Skipped |\n|---|---|---|-
 LOG_LINES = re.compile(r"\s+(logger|testing|leak|feature_gate)\.go:\d+: ")
 # Why a test fails or is skipped, where its own words do not say it: "suite/test".
 EXPLAINED = [
-    (r"gateway/TestCurlV3MaintenanceSnapshot$", "needs snapshots for clients, which come with backups"),
     (r"etcd/Test(Downgrade|MoveLeader|Snapshot)With\w+Auth", "etcd skips it itself"),
     (r"kubernetes/TestListContinuation$", "counts a read of Kubernetes' compactor, which runs beside the test, when that comes early"),
 ]

@@ -1,0 +1,36 @@
+// What a member answers to GET /whitewater/restore: whether it takes restored data. One line of text. Pure.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace whitewater::api {
+
+inline constexpr std::string_view restore_path = "/whitewater/restore";
+inline constexpr std::string_view changes_path = "/whitewater/changes";
+
+struct RestoreState {
+  enum class Phase : std::uint8_t { not_waiting, waiting, restored, member };
+  Phase phase = Phase::not_waiting;
+  std::string origin;  // of the restored data
+};
+
+inline constexpr std::array<std::string_view, 4> restore_phase_names{"not-waiting", "waiting", "restored", "member"};
+
+[[nodiscard]] inline std::string encode(const RestoreState& state) {
+  return std::string(restore_phase_names.at(static_cast<std::size_t>(state.phase))) + " " + state.origin + "\n";
+}
+
+[[nodiscard]] inline std::optional<RestoreState> decode_restore_state(std::string_view line) {
+  const std::size_t blank = line.find(' ');
+  const auto* name = std::ranges::find(restore_phase_names, line.substr(0, blank));
+  if (name == restore_phase_names.end() || !line.ends_with('\n')) return std::nullopt;
+  return RestoreState{static_cast<RestoreState::Phase>(name - restore_phase_names.begin()),
+                      std::string(line.substr(blank + 1, line.size() - blank - 2))};
+}
+
+}  // namespace whitewater::api

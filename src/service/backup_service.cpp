@@ -1,0 +1,114 @@
+#include "service/backup_service.hpp"
+
+#include "api/version.hpp"
+#include "backup/increment.hpp"
+#include "net/timeout.hpp"
+#include "service/guard.hpp"
+#include "service/read_pacer.hpp"
+
+namespace whitewater::service {
+namespace {
+
+constexpr std::size_t snapshot_blob_bytes = 64UL << 10;
+// Small, so that the reactor serves others between any two slices.
+constexpr std::size_t save_burst_bytes = snapshot_blob_bytes / 2;
+// The first pass neither hashes nor sends, so its bytes count less.
+constexpr std::size_t measuring_discount = 4;
+constexpr base::Duration persist_limit = base::seconds(5);
+constexpr base::Duration persist_poll_interval = base::milliseconds(1);
+constexpr base::Duration stalled_save_limit = base::seconds(60);
+constexpr std::size_t increment_bytes = 1UL << 20;
+constexpr base::Duration history_hold_limit = base::seconds(2);  // `compact --physical` waits for it
+
+}  // namespace
+
+void BackupService::set_rate(std::uint64_t bytes_per_s) {
+  bucket_.reset();
+  if (bytes_per_s != 0) bucket_.emplace(bytes_per_s, save_burst_bytes);
+}
+
+// A view shows the backend, which follows the applied entries within milliseconds. On a full disk it does not, and the
+// snapshot is of an earlier revision.
+net::Awaitable<void> BackupService::wait_until_persisted() {
+  const base::Index applied = host_.replica()->store().applied_index();
+  const base::Instant give_up = net::now() + persist_limit;
+  while (host_.replica()->store().persisted_index() < applied && net::now() < give_up) {
+    co_await net::sleep_for(persist_poll_interval);
+  }
+}
+
+net::Awaitable<void> BackupService::pace(std::size_t bytes) {
+  const base::Duration wait = bucket_ ? bucket_->take(bytes, net::now()) : base::Duration(0);
+  if (wait > base::Duration(0)) co_await net::sleep_for(wait);
+  co_await wait_for_read_slice();
+}
+
+net::Awaitable<base::Result<void>> BackupService::send(SnapshotStream* stream, api::SnapshotResponse response) {
+  co_await stream->write({make_header(host_), std::move(response)});
+  co_return base::Result<void>();
+}
+
+net::Awaitable<StreamEnd> BackupService::snapshot(SnapshotStream* stream, CallContext* context) {
+  co_await stream->read();
+  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Snapshot"))) {
+    co_return std::move(*refused);
+  }
+  if (saves_ == saves_max) co_return api::to_status(api::Error::too_many_requests);
+  Audit audit(host_.guard(), context->caller, "Snapshot");
+  struct Save {
+    BackupService& service;
+    bool is_whole = false;
+    ~Save() {
+      --service.saves_;
+      ++(is_whole ? service.counters_.saved : service.counters_.failed);
+    }
+  } save{*this};
+  ++saves_;
+  co_await wait_until_persisted();
+  backup::SnapshotExport file(host_.replica()->store().open_view());
+  while (!file.is_measured()) co_await pace(file.measure_some() / measuring_discount);
+  api::SnapshotResponse response{.revision = file.meta().current, .version = api::emulated_storage_version};
+  while (!save.is_whole) {
+    const bool is_last = file.remaining_bytes() == 0;
+    response.blob = is_last ? file.take_digest() : file.take(snapshot_blob_bytes);
+    response.remaining_bytes = file.remaining_bytes();
+    if (!co_await net::with_timeout(send(stream, response), stalled_save_limit)) {
+      stream->abort();
+      co_return api::to_status(api::Error::timed_out);
+    }
+    response.revision = 0;
+    save.is_whole = is_last;
+    if (!is_last) co_await pace(snapshot_blob_bytes);
+  }
+  audit.set_outcome(Guard::Refusal());
+  co_return StreamEnd();
+}
+
+// It needs a leader: a member that is cut off would tell the backup that nothing has changed.
+net::Awaitable<BackupService::Increment> BackupService::increment(std::string question, CallContext* context) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Backup", Reach::cluster))) {
+    co_return std::move(*refused);
+  }
+  const auto asked = backup::decode_question(question);
+  if (!asked)
+    co_return api::Status{api::GrpcCode::invalid_argument,
+                          "this is no question of `whitewater backup` that this version knows"};
+  co_await wait_for_read_slice();
+  const kv::Store& store = host_.replica()->store();
+  auto made = backup::make_increment(store, host_.cluster(), asked->cursor, increment_bytes);
+  if (auto* gap = std::get_if<backup::Gap>(&made))
+    co_return api::Status{api::GrpcCode::out_of_range, std::move(gap->reason)};
+  held_ = store.hold(asked->cursor == backup::Cursor() ? store.current_revision() : asked->cursor.revision());
+  held_since_ = net::now();
+  if (asked->verified_age) {
+    counters_.verified_unix_s =
+        std::max(counters_.verified_unix_s, host_.unix_seconds() - *asked->verified_age / std::chrono::seconds(1));
+  }
+  co_return std::get<std::string>(std::move(made));
+}
+
+void BackupService::keep_house() {
+  if (net::now() - held_since_ > history_hold_limit) held_.reset();
+}
+
+}  // namespace whitewater::service
