@@ -30,6 +30,8 @@ constexpr Group groups[] = {
     {interpreted, "initial-cluster, initial-cluster-token", "NAME=URL,... of the founders, all of which must start"},
     {interpreted, "initial-cluster-state",
      "new, or existing: join after `etcdctl member add`, and never found a cluster"},
+    {passed_on, "force-new-cluster?",
+     "the majority is gone for good: go on alone with this member's data; takes effect once while it stays set"},
     {interpreted, "strict-reconfig-check?", "refuse a change of members while too few are connected (true)"},
     {interpreted, "heartbeat-interval, election-timeout", "in milliseconds (100, 1000)"},
     {passed_on, "cert-file!, key-file!", "TLS of clients; read again when they change"},
@@ -93,8 +95,6 @@ constexpr Group groups[] = {
      "every origin and every Host is served. Require client certificates or a user instead, and leave it out", "*"},
     {refused, "discovery, discovery-endpoints, discovery-srv, discovery-token",
      "list the members in --initial-cluster, or let `whitewater serve` find them by DNS"},
-    {refused, "force-new-cluster?",
-     "a member cannot leave its cluster with its data. The runbook WhitewaterInsufficientMembers saves the keys"},
     {refused, "proxy", "there is no v2 proxy; `etcd grpc-proxy` of the real etcd works in front of Whitewater", "off"},
 };
 

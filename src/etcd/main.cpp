@@ -4,11 +4,13 @@
 
 #include <climits>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <map>
 #include <string>
 
 #include "api/version.hpp"
+#include "backup/etcd_directory.hpp"
 #include "discovery/small_file.hpp"
 #include "etcd/auto_tls.hpp"
 #include "etcd/flags.hpp"
@@ -40,6 +42,21 @@ std::string server_program() {
   return ::access(beside.c_str(), X_OK) == 0 ? beside : folder + "/../bin/whitewater";
 }
 
+// Exit code 3 at once, before make_files() has written into a directory that is refused.
+std::optional<std::vector<std::string>> read_founders(const std::string& data_dir) {
+  using namespace whitewater;
+  try {
+    const bool is_to_import = log::holds_etcd_data(data_dir) && !log::has_been_member(data_dir);
+    if (is_to_import) return backup::EtcdDirectory(data_dir).founders();
+    const std::string refusal = log::refusal_of_etcd_data(data_dir);
+    if (refusal.empty()) return std::nullopt;
+    std::fprintf(stderr, "etcd: %s\n", refusal.c_str());
+  } catch (const base::FatalError& error) {
+    std::fprintf(stderr, "etcd: %s\n", error.what());
+  }
+  std::exit(static_cast<int>(base::ExitCode::data_directory));
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -48,7 +65,7 @@ int main(int argc, char** argv) {
     auto [text, problem] = discovery::read_small_file(path, config_file_bytes_max);
     return etcd::ConfigFile{std::move(text), std::move(problem)};
   };
-  etcd::Translation translation = etcd::translate({argv + 1, argv + argc}, environment(), read_file);
+  etcd::Translation translation = etcd::translate({argv + 1, argv + argc}, environment(), read_file, read_founders);
   if (translation.is_help) {
     std::fputs(etcd::help_text().c_str(), stdout);
     return 0;
@@ -62,11 +79,6 @@ int main(int argc, char** argv) {
   if (!translation.refusal.empty()) {
     std::fprintf(stderr, "etcd: %s\netcd: see `etcd --help`\n", translation.refusal.c_str());
     return 2;
-  }
-  // The server refuses too, but only after make_files() has written into that directory.
-  if (const std::string refusal = log::refusal_of_etcd_data(translation.data_dir); !refusal.empty()) {
-    std::fprintf(stderr, "etcd: %s\n", refusal.c_str());
-    return 3;
   }
   etcd::make_files(translation);
   std::string program = server_program();

@@ -76,7 +76,7 @@ void add_limits(const Settings& settings, Translation& out) {
 }  // namespace
 
 Translation translate(const std::vector<std::string>& arguments, const std::map<std::string, std::string>& environment,
-                      const FileReader& read_file) {
+                      const FileReader& read_file, const FounderReader& read_founders) {
   Translation out;
   Settings settings = read_flags_and_variables(arguments, environment, out);
   out.is_version = settings.is_on("version");
@@ -87,6 +87,12 @@ Translation translate(const std::vector<std::string>& arguments, const std::map<
   out.data_dir = settings.data_dir();
   out.add("name", settings.name());
   out.add("data-dir", out.data_dir);
+  // As in etcd, data tells who the members are, whatever the flags say.
+  if (const auto founders = read_founders ? read_founders(out.data_dir) : std::nullopt) {
+    settings.values["initial-cluster"] = founders->size() > 1 ? options::join_list(*founders) : "";
+    settings.values["initial-cluster-state"] = "new";
+    out.add("import-etcd", "true");
+  }
   add_by_table(settings, out);
   add_listeners(settings, out);
   add_members(settings, out);

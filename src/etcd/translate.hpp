@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,10 +17,13 @@ struct ConfigFile {
   std::string problem;  // not empty: why it cannot be read
 };
 using FileReader = std::function<ConfigFile(const std::string& path)>;
+// The founders of the etcd data in this directory that is still to found its cluster, NAME=URL each. None or one: its
+// member is alone. Nothing where there is no such data.
+using FounderReader = std::function<std::optional<std::vector<std::string>>(const std::string& data_dir)>;
 
 // `arguments`: without the program's name. `read_file` is called for --config-file alone.
 [[nodiscard]] Translation translate(const std::vector<std::string>& arguments,
                                     const std::map<std::string, std::string>& environment,
-                                    const FileReader& read_file = {});
+                                    const FileReader& read_file = {}, const FounderReader& read_founders = {});
 
 }  // namespace whitewater::etcd

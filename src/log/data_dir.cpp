@@ -92,7 +92,7 @@ DataDir DataDir::open(const DataDirOptions& options) {
   if (const std::string refusal = refusal_of_etcd_data(dir.path_); !refusal.empty()) {
     throw FatalError(ExitCode::data_directory, refusal);
   }
-  if (holds_etcd_data(dir.path_)) {
+  if (holds_etcd_data(dir.path_) && !was_imported(dir.path_)) {
     dir.warnings_.push_back(dir.path_ +
                             "/member holds older data of an etcd, which this member does not serve. "
                             "Move that folder away once its keys are not needed any more");

@@ -46,15 +46,22 @@ WriteTime last_start_of_member(const std::string& data_dir) {
 
 bool holds_etcd_data(const std::string& data_dir) { return last_write_of_etcd(data_dir).has_value(); }
 
+bool was_imported(const std::string& data_dir) {
+  std::error_code error;
+  return std::filesystem::exists(data_dir + "/" + imported_name, error);
+}
+
+bool has_been_member(const std::string& data_dir) { return last_start_of_member(data_dir).has_value(); }
+
 std::string refusal_of_etcd_data(const std::string& data_dir) {
   const WriteTime of_etcd = last_write_of_etcd(data_dir);
-  if (!of_etcd) return {};
+  if (!of_etcd || was_imported(data_dir)) return {};
   const WriteTime of_member = last_start_of_member(data_dir);
   if (of_member > of_etcd) return {};
   return data_dir + "/member holds the data of an etcd" +
-         (of_member ? ", which is newer than Whitewater's beside it" : ", which Whitewater does not read") +
-         ". Nothing was changed. To keep those keys, start etcd here again, start Whitewater with another --data-dir, and "
-         "copy them with `etcdctl make-mirror` (README, Moving from etcd). To do without them, move that folder away";
+         (of_member ? ", which is newer than Whitewater's beside it" : "") +
+         ". Nothing was changed. To take it over, leave only that folder in the directory, and start the program `etcd` "
+         "or give --import-etcd (docs/backup.md). To do without it, move that folder away";
 }
 
 }  // namespace whitewater::log

@@ -40,6 +40,12 @@ CopiedCluster::CopiedCluster(base::ClusterId original, const std::string& name, 
       old_domain_(domain_of(old_address)),
       new_domain_(domain_of(own_address)) {}
 
+CopiedCluster CopiedCluster::of_one(const core::Member& survivor, const std::string& seed) {
+  CopiedCluster alone({}, seed, {}, {});
+  alone.survivor_ = {alone.node(survivor.id), survivor.name};
+  return alone;
+}
+
 base::NodeId CopiedCluster::node(base::NodeId original) const {
   return original.is_zero() ? original : base::NodeId(id_from(seed_ + ", member " + base::to_hex(original)));
 }
@@ -53,7 +59,12 @@ std::string CopiedCluster::address(base::NodeId node, const std::string& origina
 }
 
 core::Configuration CopiedCluster::configuration(const core::Configuration& original) const {
-  core::Configuration renamed = original;
+  core::Configuration renamed;
+  if (survivor_) {
+    renamed.voters = {*survivor_};
+    return renamed;
+  }
+  renamed = original;
   for (auto* members : {&renamed.voters, &renamed.outgoing, &renamed.learners, &renamed.next_learners}) {
     for (core::Member& member : *members) {
       const base::NodeId id = node(member.id);

@@ -4,6 +4,7 @@
 // renamed by copied_data.hpp.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "core/types.hpp"
@@ -16,6 +17,8 @@ class CopiedCluster {
   // `old_address`: where its original could, as its configuration has it.
   CopiedCluster(base::ClusterId original, const std::string& name, const std::string& old_address,
                 const std::string& own_address);
+  // One member goes on alone, at this address, and every configuration names only that one. `seed` is random.
+  [[nodiscard]] static CopiedCluster of_one(const core::Member& survivor, const std::string& seed);
 
   [[nodiscard]] base::ClusterId cluster() const { return cluster_; }
   [[nodiscard]] base::NodeId node(base::NodeId original) const;
@@ -33,6 +36,7 @@ class CopiedCluster {
   base::ClusterId cluster_;
   std::string old_domain_;  // empty: the addresses have nothing in common
   std::string new_domain_;
+  std::optional<core::Member> survivor_;  // with its new id
 };
 
 }  // namespace whitewater::runtime

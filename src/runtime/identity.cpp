@@ -5,15 +5,13 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <charconv>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <iterator>
 
 #include "base/assert.hpp"
 #include "base/error.hpp"
+#include "runtime/whole_file.hpp"
 
 namespace whitewater::runtime {
 namespace {
@@ -49,61 +47,36 @@ log::MetaState to_log(founding::MemberState state) {
   return log::MetaState::fresh;
 }
 
-[[noreturn]] void fail(const std::string& what, const std::string& path) {
-  throw FatalError(ExitCode::disk, what + " " + path + ": " + std::strerror(errno));
-}
+constexpr const char* removed_in_name = "removed_in";
+constexpr const char* ran_in_name = "ran_in";
+constexpr const char* founded_at_name = "founded_at";
 
-void sync_directory(const std::string& path) {
-  const log::UniqueFd fd(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!fd.is_open() || ::fsync(fd.get()) != 0) fail("cannot sync the directory", path);
-}
-
-// After a crash the file has its new content or its old one, never a part.
-void write_file(const std::string& directory, const std::string& path, const std::string& bytes) {
-  const std::string temporary = path + ".new";
-  {
-    const log::UniqueFd fd(::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-    if (!fd.is_open()) fail("cannot create", temporary);
-    if (::write(fd.get(), bytes.data(), bytes.size()) != static_cast<ssize_t>(bytes.size()) || ::fsync(fd.get()) != 0) {
-      fail("cannot write", temporary);
-    }
-  }
-  if (::rename(temporary.c_str(), path.c_str()) != 0) fail("cannot rename to", path);
-  sync_directory(directory);
-}
-
-std::string removed_in_path(const std::string& directory) { return directory + "/removed_in"; }
-
-std::string ran_in_path(const std::string& directory) { return directory + "/ran_in"; }
-
-std::string founded_at_path(const std::string& directory) { return directory + "/founded_at"; }
+std::string founders_name(std::uint64_t set_hash) { return "founders-" + base::to_hex(set_hash); }
 
 // When the cluster was founded, in seconds since 1970, behind the cluster's id: the folder may have belonged to another
 // one. Versions that do not know the file leave it alone.
-std::string founded_at_text(base::ClusterId cluster, std::uint32_t founded_at) {
-  return base::to_hex(cluster) + " " + std::to_string(founded_at) + "\n";
+std::string founded_at_text(const founding::BootstrapMeta& meta) {
+  return base::to_hex(meta.cluster_id) + " " + std::to_string(meta.founded_at) +
+         (meta.is_rebuilt ? " rebuilt\n" : "\n");
 }
 
-std::string read_bounded(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
-  std::string bytes(founding::founder_set_bytes_max + 1, '\0');
-  in.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
-  bytes.resize(static_cast<std::size_t>(in.gcount()));
-  return bytes;
+std::string read_bounded(const std::string& directory, const std::string& name) {
+  return read_whole(directory + "/" + name, founding::founder_set_bytes_max + 1);
 }
 
-std::uint32_t read_founded_at(const std::string& directory, base::ClusterId cluster) {
-  const std::string text = read_bounded(founded_at_path(directory));
-  const std::string prefix = base::to_hex(cluster) + " ";
-  std::uint32_t seconds = 0;
-  if (!text.starts_with(prefix)) return 0;
-  std::from_chars(text.data() + prefix.size(), text.data() + text.size(), seconds);
-  return text == founded_at_text(cluster, seconds) ? seconds : 0;
+void read_founded_at(const std::string& directory, founding::BootstrapMeta& meta) {
+  const std::string text = read_bounded(directory, founded_at_name);
+  const std::string prefix = base::to_hex(meta.cluster_id) + " ";
+  if (!text.starts_with(prefix)) return;
+  founding::BootstrapMeta read = meta;
+  std::from_chars(text.data() + prefix.size(), text.data() + text.size(), read.founded_at);
+  read.is_rebuilt = text.ends_with(" rebuilt\n");
+  if (text == founded_at_text(read)) meta = read;
 }
 
 bool may_rejoin(const log::DataDir& directory, const Rejoin& rejoin) {
   if (!rejoin.is_allowed) return false;
-  return rejoin.pod_uid.empty() || read_bounded(removed_in_path(directory.path())) != rejoin.pod_uid;
+  return rejoin.pod_uid.empty() || read_bounded(directory.path(), removed_in_name) != rejoin.pod_uid;
 }
 
 // Moves the content of a folder to `archive` in it. A log that is the mount point of its own volume cannot be moved:
@@ -163,14 +136,14 @@ Identity::Identity(log::DataDir directory) : directory_(std::move(directory)) {
   bootstrap_.state = to_discovery(meta.state);
   bootstrap_.cluster_id = meta.cluster;
   bootstrap_.set_hash = meta.prepared_set_hash;
-  bootstrap_.founded_at = read_founded_at(directory_.path(), meta.cluster);
-  const std::string ran_in = ran_in_path(directory_.path());
+  read_founded_at(directory_.path(), bootstrap_);
+  const std::string ran_in = directory_.path() + "/" + ran_in_name;
   if (struct stat file{}; ::stat(ran_in.c_str(), &file) == 0) {
-    last_run_ = {read_bounded(ran_in), std::chrono::seconds(::time(nullptr) - file.st_mtime)};
+    last_run_ = {read_bounded(directory_.path(), ran_in_name), std::chrono::seconds(::time(nullptr) - file.st_mtime)};
   }
   if (meta.prepared_set_hash == 0) return;
   const std::string path = founders_path(meta.prepared_set_hash);
-  bootstrap_.founders = read_bounded(path);
+  bootstrap_.founders = read_bounded(directory_.path(), founders_name(meta.prepared_set_hash));
   const auto set = founding::decode_founder_set(bootstrap_.founders);
   if (!set || founding::set_hash(*set) != meta.prepared_set_hash) {
     throw FatalError(ExitCode::corrupt, "the set of founders that this member promised (" + path +
@@ -180,27 +153,23 @@ Identity::Identity(log::DataDir directory) : directory_(std::move(directory)) {
 }
 
 std::string Identity::founders_path(std::uint64_t set_hash) const {
-  return directory_.path() + "/founders-" + base::to_hex(set_hash);
-}
-
-void Identity::write_founders(std::uint64_t set_hash, const std::string& founders) const {
-  write_file(directory_.path(), founders_path(set_hash), founders);
+  return directory_.path() + "/" + founders_name(set_hash);
 }
 
 void Identity::store_leaving(const std::string& pod_uid) const {
   if (pod_uid.empty()) {
-    ::unlink(removed_in_path(directory_.path()).c_str());
+    ::unlink((directory_.path() + "/" + removed_in_name).c_str());
   } else {
-    write_file(directory_.path(), removed_in_path(directory_.path()), pod_uid);
+    write_whole(directory_.path(), removed_in_name, pod_uid);
   }
 }
 
 void Identity::note_run(const std::string& pod_uid) {
   if (pod_uid.empty()) return;
-  const std::string path = ran_in_path(directory_.path());
+  const std::string path = directory_.path() + "/" + ran_in_name;
   // The file's time of change records until when this run took part.
   if (noted_pod_ == pod_uid && ::utimensat(AT_FDCWD, path.c_str(), nullptr, 0) == 0) return;
-  write_file(directory_.path(), path, pod_uid);
+  write_whole(directory_.path(), ran_in_name, pod_uid);
   noted_pod_ = pod_uid;
 }
 
@@ -230,11 +199,8 @@ void Identity::store(founding::BootstrapMeta meta) {
   //    written with the cluster's id, so it does not count before the record names that cluster.
   // 2. Write the record that points at the set: this is the promise.
   // 3. Only then remove the old set. A stop in between leaves a file that no record names.
-  if (meta.set_hash != 0) write_founders(meta.set_hash, meta.founders);
-  if (meta.founded_at != 0) {
-    write_file(directory_.path(), founded_at_path(directory_.path()),
-               founded_at_text(meta.cluster_id, meta.founded_at));
-  }
+  if (meta.set_hash != 0) write_whole(directory_.path(), founders_name(meta.set_hash), meta.founders);
+  if (meta.founded_at != 0) write_whole(directory_.path(), founded_at_name, founded_at_text(meta));
   const std::uint64_t old_hash = bootstrap_.set_hash;
   log::MetaRecord record = directory_.meta();
   record.state = to_log(meta.state);

@@ -55,7 +55,6 @@ class Identity final : public founding::MetaStore {
 
  private:
   [[nodiscard]] std::string founders_path(std::uint64_t set_hash) const;
-  void write_founders(std::uint64_t set_hash, const std::string& founders) const;
 
   log::DataDir directory_;
   founding::BootstrapMeta bootstrap_;

@@ -1,10 +1,13 @@
 #include "server/disk.hpp"
 
+#include "backup/restore.hpp"
 #include "base/text.hpp"
 #include "cluster/data_place.hpp"
 #include "options/discovery_setup.hpp"
 #include "replica/log_start.hpp"
 #include "runtime/copied_data.hpp"
+#include "server/etcd_import.hpp"
+#include "server/new_cluster.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -50,6 +53,7 @@ void open_store(Disk& disk, kv::RocksdbOptions backend, base::LogSink& sink) {
   if (!disk.slots->repaired().empty()) sink.warn("store", disk.slots->repaired());
   backend.directory = disk.slots->active();
   disk.store = std::make_unique<kv::Store>(std::make_unique<kv::RocksdbBackend>(backend));
+  disk.origin = backup::origin_of(disk.store->configuration());
 }
 
 log::LogOptions log_options(const Disk& disk, const options::Options& options) {
@@ -77,24 +81,29 @@ bool is_copy_to_be_renamed(const Disk& disk, const options::Options& options) {
   return disk.notes->is_copy() || (disk.notes->place() && cluster::is_elsewhere(*disk.notes->place(), here));
 }
 
-void prepare_own_cluster(Disk& disk, const options::Options& options, base::LogSink& sink) {
+runtime::CopiedCluster plan_copy(const Disk& disk, const options::Options& options, base::LogSink& sink) {
   const std::string advertised = options::advertised_address(options);
-  const core::Index applied = disk.store->applied_index();
-  const bool is_behind = is_log_behind_snapshot(disk);
-  const core::TermRun end =
-      is_behind ? *disk.slots->installed() : core::TermRun{applied, disk.recovered.terms.term_at(applied)};
-  if (is_behind) disk.recovered.entries.clear();
   std::string old_address;
   if (const auto configuration = core::decode_configuration(disk.store->configuration())) {
     const core::Member* own = configuration->find(disk.identity->node());
     if (own != nullptr) old_address = own->name;
   }
   if (old_address.empty()) old_address = disk.notes->place() ? disk.notes->place()->host : std::string();
-  const runtime::CopiedCluster to(disk.identity->cluster(), options.copy_as, old_address, advertised);
+  runtime::CopiedCluster to(disk.identity->cluster(), options.copy_as, old_address, advertised);
   sink.warn("server", "this data is a copy and becomes a member of a cluster of its own (copy_as)",
             {{"name", options.copy_as},
              {"original_cluster", base::to_hex(disk.identity->cluster())},
              {"cluster_id", base::to_hex(to.cluster())}});
+  return to;
+}
+
+void prepare_own_cluster(Disk& disk, const runtime::CopiedCluster& to, const options::Options& options,
+                         base::LogSink& sink) {
+  const core::Index applied = disk.store->applied_index();
+  const bool is_behind = is_log_behind_snapshot(disk);
+  const core::TermRun end =
+      is_behind ? *disk.slots->installed() : core::TermRun{applied, disk.recovered.terms.term_at(applied)};
+  if (is_behind) disk.recovered.entries.clear();
   runtime::prepare_renaming(disk.identity->directory(),
                             {log_options(disk, options), disk.recovered.hard_state, end, disk.recovered.entries}, to,
                             *disk.store, sink);
@@ -118,6 +127,7 @@ void check_that_store_fits_log(const Disk& disk) {
 
 Disk open_disk(const options::Options& options, const kv::RocksdbOptions& store_options,
                const std::vector<base::LogField>& about, base::LogSink& sink) {
+  maybe_import_etcd(options, sink);
   while (true) {
     Disk disk = open_identity(options, sink);
     log_identity(disk, options, about, sink);
@@ -126,12 +136,12 @@ Disk open_disk(const options::Options& options, const kv::RocksdbOptions& store_
     disk.log = std::move(opened.log);
     disk.recovered = std::move(opened.recovered);
     disk.log->check_room_for(options.max_request_bytes + command_framing_bytes);
-    if (!is_copy_to_be_renamed(disk, options)) {
-      check_that_store_fits_log(disk);
-      return disk;
-    }
+    check_that_store_fits_log(disk);
+    auto own_cluster = plan_new_cluster(disk, options, sink);
+    if (!own_cluster && is_copy_to_be_renamed(disk, options)) own_cluster = plan_copy(disk, options, sink);
+    if (!own_cluster) return disk;
     // Closed and opened once more: the next turn finds the renamed data.
-    prepare_own_cluster(disk, options, sink);
+    prepare_own_cluster(disk, *own_cluster, options, sink);
   }
 }
 

@@ -22,13 +22,17 @@ struct Disk {
   std::unique_ptr<kv::Store> store;  // until the replica takes it
   std::unique_ptr<log::RaftLog> log;
   log::RecoveredLog recovered;
+  std::string origin;  // of a restored store that has not founded its cluster yet
 };
 
-// Data that copy_as turns into a cluster of its own is renamed first. `store_options` state everything but the folder;
+// Data that copy_as or force_new_cluster turns into a cluster of its own is renamed first. `store_options` state everything but the folder;
 // `about` is added to the line that says who this member is. Throws FatalError with the exit code for data that cannot
 // be used.
 [[nodiscard]] Disk open_disk(const options::Options& options, const kv::RocksdbOptions& store_options,
                              const std::vector<base::LogField>& about, base::LogSink& sink);
+
+// Thrown to end a run whose disk has to be opened anew: the process goes on with what it holds then.
+struct DiskChanged {};
 
 // Thrown to end a run that holds no entry yet: the process goes on under the id that `member add` has given its place.
 struct IdAssigned {

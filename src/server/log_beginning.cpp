@@ -40,10 +40,8 @@ net::Awaitable<void> write_founding_entry(net::Executor executor, Disk* disk, co
   recovered.entries.push_back(std::move(entry));
 }
 
-net::Awaitable<void> begin_log_behind_snapshot(net::Executor executor, Disk* disk, base::LogSink* sink) {
+net::Awaitable<void> begin_log_behind_snapshot(net::Executor executor, Disk* disk) {
   const core::TermRun end = *disk->slots->installed();
-  sink->warn("server", "the last stop interrupted the installation of a snapshot: the log now begins behind it",
-             {{"index", end.first.value}, {"term", end.term.value}});
   disk->log->append(replica::begin_behind_snapshot(disk->recovered, end, token_reset));
   co_await wait_durable(executor, disk->log.get(), token_reset);
 }

@@ -13,6 +13,6 @@ inline constexpr std::uint64_t log_tokens_used = 3;
 net::Awaitable<void> begin_log(net::Executor executor, Disk* disk);
 // Entry 1 is the configuration of the founders, the same bytes on each of them.
 net::Awaitable<void> write_founding_entry(net::Executor executor, Disk* disk, core::Entry entry);
-net::Awaitable<void> begin_log_behind_snapshot(net::Executor executor, Disk* disk, base::LogSink* sink);
+net::Awaitable<void> begin_log_behind_snapshot(net::Executor executor, Disk* disk);
 
 }  // namespace whitewater::server

@@ -5,6 +5,7 @@
 #include <exception>
 #include <iostream>
 
+#include "cli/backup_commands.hpp"
 #include "cli/client_commands.hpp"
 #include "cli/create_secret.hpp"
 #include "cli/discover.hpp"
@@ -73,8 +74,10 @@ int serve(int argc, char** argv) {
       } catch (const IdAssigned& assigned) {
         end_on_signals();
         take_assigned_id(loaded.options, assigned.id, sink);
-        reactor.context->restart();
+      } catch (const DiskChanged&) {
+        end_on_signals();
       }
+      reactor.context->restart();
     }
   } catch (const base::FatalError& error) {
     sink.add_stderr();
@@ -97,6 +100,7 @@ int main(int argc, char** argv) {
   if (const auto exit_code = cli::run_discover_command(argc, argv)) return *exit_code;
   if (const auto exit_code = cli::run_create_secret_command(argc, argv)) return *exit_code;
   if (const auto exit_code = cli::run_log_command(argc, argv)) return *exit_code;
+  if (const auto exit_code = cli::run_backup_command(argc, argv)) return *exit_code;
   if (const auto exit_code = cli::run_client_command(argc, argv)) return *exit_code;
   return server::serve(argc, argv);
 }

@@ -135,4 +135,12 @@ net::Awaitable<std::optional<api::Status>> OperatorPages::set_peers_closed(bool 
 
 bool OperatorPages::is_command_beside(int connection) { return is_called_by_command(connection); }
 
+bool OperatorPages::has_member_credentials() { return parts_.gate->files() != nullptr; }
+
+api::RestoreState OperatorPages::restore_state() { return parts_.inbox.state(); }
+
+net::Awaitable<std::optional<api::Status>> OperatorPages::take_restored(std::uint64_t offset, std::string_view bytes) {
+  return parts_.inbox.take(offset, bytes);
+}
+
 }  // namespace whitewater::server

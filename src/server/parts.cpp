@@ -48,6 +48,8 @@ founding::BootstrapOptions bootstrap_options(const Parts& parts) {
   bootstrap.join_only = options.join_only;
   bootstrap.is_pod = !options.kubernetes_api.empty();
   bootstrap.token = options.bootstrap_token;
+  bootstrap.origin = parts.disk.origin;
+  bootstrap.awaits_restore = options.await_restore;
   bootstrap.settle = base::milliseconds(options.bootstrap_settle_ms);
   bootstrap.infer_settle = base::milliseconds(options.bootstrap_infer_settle_ms);
   bootstrap.orphan_after = base::milliseconds(3 * options.replace_after_ms);
@@ -128,6 +130,19 @@ void add_share_metrics(Parts& parts) {
                                   [&parts] { return static_cast<double>(parts.clients.evictions().count); });
 }
 
+void add_backup_metrics(Parts& parts) {
+  const service::BackupCounters& counters = parts.backup.counters();
+  parts.registry.counter_callback("whitewater_backup_snapshots_total",
+                                  "Snapshots that this member has sent to clients.",
+                                  [&counters] { return static_cast<double>(counters.saved); });
+  parts.registry.counter_callback("whitewater_backup_snapshot_failures_total", "Such snapshots that were cut off.",
+                                  [&counters] { return static_cast<double>(counters.failed); });
+  parts.registry.gauge_callback(
+      "whitewater_backup_verified_timestamp_seconds",
+      "Up to when `whitewater backup` holds a verified backup, as it has last told this member; 0: it has not.",
+      [&counters] { return static_cast<double>(counters.verified_unix_s); });
+}
+
 void make_metrics(Parts& parts) {
   parts.metrics = std::make_unique<api::ServerMetrics>(
       parts.registry,
@@ -135,6 +150,7 @@ void make_metrics(Parts& parts) {
                        std::string(log::describe(parts.disk.log->stats().strategy)), parts.about.reactor_reason},
       [&parts] { return take_metrics(parts); });
   add_share_metrics(parts);
+  add_backup_metrics(parts);
   parts.registry.gauge_callback(
       "whitewater_reactor_longest_turn_cpu_seconds",
       "Upper bound of the CPU time between two looks at sockets and timers, since this member began to serve.",
@@ -143,10 +159,11 @@ void make_metrics(Parts& parts) {
 }
 
 void make_gateways(Parts& parts) {
-  const gateway::Services services{
-      parts.kv,       parts.cluster, parts.maintenance,
-      parts.watch,    parts.lease,   parts.lock,
-      parts.election, parts.auth,    api::message_bytes_for(parts.options.max_request_bytes)};
+  const gateway::Services services{parts.kv,          parts.cluster,
+                                   parts.maintenance, parts.watch,
+                                   parts.lease,       parts.lock,
+                                   parts.election,    parts.auth,
+                                   parts.backup,      api::message_bytes_for(parts.options.max_request_bytes)};
   parts.gateway = std::make_unique<gateway::HttpGateway>(parts.about.version, services, parts.host, parts.pages,
                                                          parts.registry, *parts.metrics);
   parts.gateway->set_serves_api(parts.options.json_api);
@@ -179,6 +196,7 @@ Parts::Parts(net::Executor io, options::ConfigWatch& watched, About started_as, 
       host(*this),
       peer_calls(*this),
       pages(*this),
+      inbox(*this),
       ending(*this),
       clients(budget.connections_bytes),
       answers(budget.answers_bytes),
@@ -187,6 +205,7 @@ Parts::Parts(net::Executor io, options::ConfigWatch& watched, About started_as, 
       kv({options.max_request_bytes, options.max_txn_ops, {.sorted_bytes = budget.answer_pairs_bytes}}, host, answers),
       cluster(host),
       maintenance(host),
+      backup(host),
       watch(io,
             {.max_request_bytes = options.max_request_bytes,
              .whole_bytes_max = budget.answer_pairs_bytes,
@@ -208,6 +227,7 @@ Parts::Parts(net::Executor io, options::ConfigWatch& watched, About started_as, 
   if (!disk.store->auth().was_ever_enabled()) root_password = read_root_password(options);
   guard.set_waits_for_auth(!root_password.empty());
   guard.set_serves_before_catch_up(options.serve_before_catch_up);
+  backup.set_rate(options.backup_rate_bytes);
   gate = std::make_unique<MemberGate>(*this);
   make_discovery(*this);
   make_metrics(*this);

@@ -30,6 +30,7 @@
 #include "server/peer_calls.hpp"
 #include "server/peer_search.hpp"
 #include "server/process_host.hpp"
+#include "server/restore_inbox.hpp"
 #include "server/running_member.hpp"
 
 namespace whitewater::server {
@@ -88,6 +89,7 @@ struct Parts {
   ProcessHost host;
   PeerCalls peer_calls;
   OperatorPages pages;
+  RestoreInbox inbox;
   Ending ending;
 
   std::unique_ptr<MemberGate> gate;
@@ -108,6 +110,7 @@ struct Parts {
   service::KvService kv;
   service::ClusterService cluster;
   service::MaintenanceService maintenance;
+  service::BackupService backup;
   service::WatchService watch;
   service::LeaseService lease;
   service::Turns turns;

@@ -4,6 +4,7 @@
 #include "server/client_memory.hpp"
 #include "server/introduce.hpp"
 #include "server/log_beginning.hpp"
+#include "server/new_cluster.hpp"
 #include "server/parts.hpp"
 #include "server/placement.hpp"
 #include "server/users.hpp"
@@ -53,6 +54,18 @@ core::NodeStart node_start(Parts& parts) {
   return start;
 }
 
+// The restored store stands for the founding entry, and gets its configuration.
+void found_with_restored_store(Disk& disk, const std::optional<core::Entry>& founding_entry) {
+  const auto founders = founding::decode_founder_set(disk.identity->bootstrap().founders);
+  if (!founding_entry || !founders->token.ends_with(disk.origin)) {
+    throw FatalError(ExitCode::corrupt,
+                     "this member holds restored data that its cluster was not founded with. Empty " +
+                         disk.identity->directory().path() + ": it then joins as a new member");
+  }
+  disk.store->rename_configuration(founding_entry->payload.view());
+  disk.origin.clear();
+}
+
 // The log's beginning, and then the cluster that this member belongs to from now on.
 net::Awaitable<void> find_cluster(Parts* parts) {
   Disk& disk = parts->disk;
@@ -61,11 +74,19 @@ net::Awaitable<void> find_cluster(Parts* parts) {
   const cluster::BootstrapOutcome outcome = co_await parts->bootstrap->outcome();
   disk.log->set_cluster(disk.identity->cluster());
   auto entry = founding::founding_entry(disk.identity->bootstrap());
-  if (entry && disk.recovered.last_index.is_zero()) {
+  const bool is_restored = !disk.origin.empty();
+  if (is_restored) {
+    found_with_restored_store(disk, entry);
+  } else if (entry && disk.recovered.last_index.is_zero() && disk.store->applied_index().is_zero()) {
     co_await write_founding_entry(parts->executor, &disk, std::move(*entry));
   }
   log_outcome(*parts, outcome, was_member);
-  if (is_log_behind_snapshot(disk)) co_await begin_log_behind_snapshot(parts->executor, &disk, &parts->sink);
+  if (!is_log_behind_snapshot(disk)) co_return;
+  if (!is_restored) {
+    parts->sink.warn("server", "the last stop interrupted the installation of a snapshot: the log now begins behind it",
+                     {{"index", disk.store->applied_index().value}});
+  }
+  co_await begin_log_behind_snapshot(parts->executor, &disk);
 }
 
 net::Awaitable<void> serve_member(Parts* parts) {
@@ -131,6 +152,7 @@ net::Awaitable<void> run(Parts* parts) {
   if (parts->config.has_file()) tasks.spawn(watch_config(parts));
   if (parts->client_tls) tasks.spawn(watch_tls(parts->client_tls.get()));
   if (parts->gate->tls()) tasks.spawn(watch_tls(parts->gate->files()));
+  tasks.spawn(watch_for_new_cluster(parts));
   tasks.spawn(join_the_others(parts));
   co_await tasks.join();
 }

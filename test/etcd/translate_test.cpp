@@ -99,7 +99,7 @@ TEST_CASE("what has no effect is told, and what would be missing is refused") {
   for (const std::string flag : {"--cors", "--host-whitelist", "--discovery-srv", "--proxy"}) {
     CHECK(translate({flag, "on"}, {}).refusal.starts_with(flag + " is not supported: "));
   }
-  CHECK(translate({"--force-new-cluster"}, {}).refusal.starts_with("--force-new-cluster is not supported: "));
+  CHECK(translate({"--discovery-srv=a"}, {}).refusal.starts_with("--discovery-srv is not supported: "));
   CHECK(translate({"--cors=*", "--host-whitelist=*", "--proxy=off", "--force-new-cluster=False"}, {}).refusal.empty());
   CHECK(translate({"--data-dri=a"}, {}).refusal.ends_with("did you mean data-dir?"));
   CHECK(translate({"--listen-peer-urls=https://a:1"}, {}).refusal.find("needs --peer-cert-file") != std::string::npos);

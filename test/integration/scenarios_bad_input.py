@@ -67,7 +67,8 @@ def scenario_bad_requests(context):
         answer("POST", "/v3/kv/range", b'{"x":"\xff\xfe"}', 400, code=3)
         answer("POST", "/v3/kv/nonsense", "{}", 404, code=5)
         answer("GET", "/v3/kv/put", None, 501, code=12)
-        answer("POST", "/v3/maintenance/snapshot", "{}", 501, code=12)
+        answer("POST", "/whitewater/changes", "{}", 400, code=3)
+        answer("POST", "/whitewater/restore", "{}", 400, code=9)
         answer("GET", "/nonsense", None, 404, part=b"404 page not found")
         answer("DELETE", "/health", None, 405)
 

@@ -192,7 +192,7 @@ def files_below(folder):
 
 
 def scenario_the_data_of_etcd_is_refused(context):
-    """Both programs refuse the directory of a real etcd and change nothing. Data that an earlier version has put beside it opens."""
+    """Without an import, the directory of a real etcd is refused and stays as it is. Data that an earlier version has put beside it opens."""
     with servers(context, 1, fetch() / "etcd") as (etcd,), servers(context, 1) as (ours,):
         found([etcd])
         etcd.process.stop()
@@ -200,14 +200,14 @@ def scenario_the_data_of_etcd_is_refused(context):
                    "--listen-client-urls", f"https://{ours.host}:2379", "--advertise-client-urls", f"https://{ours.host}:2379"]
         as_itself = [context.binary, "serve", "--name", ours.name, "--bootstrap-single", "--listen", f"{ours.host}:2380"]
 
-        def check_refusal(data_dir):
+        def check_refusal(data_dir, *commands):
             before = files_below(data_dir)
-            for command in (as_etcd, as_itself):
+            for command in commands:
                 done = subprocess.run([*command, "--data-dir", data_dir], capture_output=True, text=True, timeout=20, env=ENVIRONMENT)
-                check(done.returncode == 3 and "holds the data of an etcd" in done.stderr and "make-mirror" in done.stderr, f"{done}")
+                check(done.returncode == 3 and "holds the data of an etcd" in done.stderr and "--import-etcd" in done.stderr, f"{done}")
                 check(files_below(data_dir) == before, f"{command[0]} has changed the directory")
 
-        check_refusal(etcd.data_dir)
+        check_refusal(etcd.data_dir, as_itself)
         found([ours])
         ours.ctl.out("put", "key", "ours")
         ours.kill()
@@ -217,4 +217,4 @@ def scenario_the_data_of_etcd_is_refused(context):
         check(ours.ctl.out("get", "key", "--print-value-only") == "ours", "the member's own data did not open")
         ours.kill()
         os.utime(ours.data_dir / "member/snap/db")  # the operator went back to etcd for a while
-        check_refusal(ours.data_dir)
+        check_refusal(ours.data_dir, as_etcd, as_itself)

@@ -1,0 +1,24 @@
+// Makes a cluster of one of a member whose majority is gone for good. All its entries stay, also those that it does not
+// know to be committed, because any of them may have been acknowledged. Member and cluster get new ids, so the old
+// members cannot speak to it. It is asked for by the option force_new_cluster, or by `whitewater force-new-cluster`
+// beside the running member (runtime/new_cluster_files.hpp).
+#pragma once
+
+#include <optional>
+
+#include "net/reactor.hpp"
+#include "runtime/copied_cluster.hpp"
+#include "server/disk.hpp"
+
+namespace whitewater::server {
+
+struct Parts;
+
+// While the disk is opened. What the member is to be renamed to, if that was asked for and is not done yet.
+[[nodiscard]] std::optional<runtime::CopiedCluster> plan_new_cluster(Disk& disk, const options::Options& options,
+                                                                     base::LogSink& sink);
+
+// Waits for the command, and ends the run if it may be obeyed. Until cancelled.
+net::Awaitable<void> watch_for_new_cluster(Parts* parts);
+
+}  // namespace whitewater::server

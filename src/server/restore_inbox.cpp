@@ -1,0 +1,75 @@
+#include "server/restore_inbox.hpp"
+
+#include "runtime/restored_data.hpp"
+#include "server/parts.hpp"
+
+namespace whitewater::server {
+namespace {
+
+constexpr base::Duration inbox_pause = base::milliseconds(2);
+constexpr base::Duration inbox_stall_limit = base::seconds(30);
+// For the answer to the last piece to leave.
+constexpr base::Duration switch_delay = base::milliseconds(100);
+
+api::Status refuse_piece(std::string why) { return {api::GrpcCode::failed_precondition, std::move(why)}; }
+
+}  // namespace
+
+bool RestoreInbox::is_fresh() const { return parts_.disk.identity->bootstrap().state == founding::MemberState::fresh; }
+
+api::RestoreState RestoreInbox::state() const {
+  using Phase = api::RestoreState::Phase;
+  if (!parts_.disk.identity->cluster().is_zero()) return {Phase::member, {}};
+  if (!parts_.disk.origin.empty()) return {Phase::restored, parts_.disk.origin};
+  return {parts_.options.await_restore && is_fresh() ? Phase::waiting : Phase::not_waiting, {}};
+}
+
+void RestoreInbox::give_up() {
+  receiver_.reset();
+  if (!folder_.empty()) runtime::StoreSlots::remove(std::exchange(folder_, {}));
+  received_bytes_ = 0;
+}
+
+net::Awaitable<std::optional<api::Status>> RestoreInbox::take(std::uint64_t offset, std::string_view bytes) {
+  using State = backup::RestoreReceiver::State;
+  if (!is_fresh()) co_return refuse_piece("this member belongs to a cluster, or is founding one");
+  if (!parts_.options.await_restore) co_return refuse_piece("this member was not started with --await-restore");
+  if (is_busy_ || is_whole_ || (offset != 0 && offset != received_bytes_)) {
+    co_return refuse_piece("this member has restarted, or another restore has come between; begin again");
+  }
+  if (offset == 0) {
+    give_up();
+    folder_ = parts_.disk.slots->fresh();
+    receiver_ = std::make_unique<backup::RestoreReceiver>(
+        std::make_unique<kv::RocksdbBackend>(runtime::options_for_restore(folder_)));
+    parts_.sink.info("restore", "receiving restored data");
+  }
+  struct Busy {
+    bool& is_busy;
+    ~Busy() { is_busy = false; }
+  } const busy{is_busy_ = true};
+  receiver_->add(bytes);
+  received_bytes_ += bytes.size();
+  const base::Instant limit = net::now() + inbox_stall_limit;
+  State state = State::busy;
+  while ((state = receiver_->step()) == State::busy && net::now() < limit) co_await net::sleep_for(inbox_pause);
+  if (state == State::busy || state == State::refused) {
+    give_up();
+    co_return refuse_piece(state == State::busy ? "the volume of this member is full, or does not answer"
+                                                : "these bytes are not restored data that this version knows");
+  }
+  is_whole_ = state == State::done;
+  if (is_whole_) parts_.tasks.spawn(switch_to_store());
+  co_return std::nullopt;
+}
+
+net::Awaitable<void> RestoreInbox::switch_to_store() {
+  co_await net::sleep_for(switch_delay);
+  if (!is_fresh()) co_return give_up();
+  receiver_.reset();
+  parts_.disk.slots->activate(folder_, runtime::restored_end);
+  parts_.sink.info("restore", "the restored data is on the disk; starting anew with it");
+  throw DiskChanged{};
+}
+
+}  // namespace whitewater::server

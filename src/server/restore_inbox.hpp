@@ -1,0 +1,40 @@
+// RestoreInbox: takes a restored store over the network while this member waits for one (await_restore). That is how a
+// backup gets into pods that cannot mount its volume. When the store is whole, the run ends and the process begins the
+// next one on it. Owned by Parts; reactor thread.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "api/errors.hpp"
+#include "api/restore_state.hpp"
+#include "backup/restore_receiver.hpp"
+#include "net/reactor.hpp"
+
+namespace whitewater::server {
+
+struct Parts;
+
+class RestoreInbox {
+ public:
+  explicit RestoreInbox(Parts& parts) : parts_(parts) {}
+
+  [[nodiscard]] api::RestoreState state() const;
+  // The bytes of a backup::Restore from `offset` on. Offset 0 begins anew.
+  net::Awaitable<std::optional<api::Status>> take(std::uint64_t offset, std::string_view bytes);
+
+ private:
+  [[nodiscard]] bool is_fresh() const;
+  void give_up();
+  net::Awaitable<void> switch_to_store();
+
+  Parts& parts_;
+  std::unique_ptr<backup::RestoreReceiver> receiver_;
+  std::string folder_;
+  std::uint64_t received_bytes_ = 0;
+  bool is_busy_ = false;
+  bool is_whole_ = false;
+};
+
+}  // namespace whitewater::server
