@@ -21,3 +21,9 @@ ww_library(ww_discover_core SOURCES discover_report.cpp LINK ww_cli_core ww_disc
 ww_reactor_library(ww_discover SOURCES create_secret.cpp discover.cpp LINK ww_discover_core REACTOR_LINK ww_discovery_setup)
 
 ww_library(ww_log_dump SOURCES entry_line.cpp log_dump.cpp LINK ww_cli_core ww_core_types ww_kv ww_log_io)
+
+ww_library(ww_backup_arguments SOURCES backup_arguments.cpp LINK ww_backup ww_cli_core)
+ww_library(ww_backup_commands
+  SOURCES backup_commands.cpp continuous_backup.cpp force_new_cluster.cpp increment_source.cpp long_work.cpp restore_push.cpp
+          snapshot_download.cpp snapshot_restore.cpp snapshot_status.cpp
+  LINK ww_backup_arguments ww_restored_data Threads::Threads)

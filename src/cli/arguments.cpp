@@ -174,10 +174,10 @@ std::optional<std::string> read_data(const RawLine& raw, CliCommand& command) {
 
 // The word that was probably meant as a command, when CLI11 cannot parse the line.
 std::optional<std::string> unknown_command(const std::vector<std::string>& arguments) {
-  static const std::vector<std::string> commands{"serve",      "put",    "get",     "del",    "members", "member",
-                                                 "membership", "scale",  "drain",   "status", "config",  "discover",
-                                                 "log",        "doctor", "version", "watch",  "txn",     "compact",
-                                                 "compaction", "alarm",  "lease",   "lock",   "elect"};
+  static const std::vector<std::string> commands{
+      "serve",      "put",    "get",      "del",  "members", "member",   "membership", "scale",  "drain",
+      "status",     "config", "discover", "log",  "doctor",  "version",  "watch",      "txn",    "compact",
+      "compaction", "alarm",  "lease",    "lock", "elect",   "snapshot", "restore",    "backup", "force-new-cluster"};
   const auto word = std::find_if(arguments.begin(), arguments.end(), [](const auto& a) { return !a.starts_with('-'); });
   if (word == arguments.end() || std::find(commands.begin(), commands.end(), *word) != commands.end())
     return std::nullopt;
@@ -247,6 +247,12 @@ Cluster
   status              each endpoint's own state
   doctor              why a member is not ready, and the next step; exit code 1: there is a problem; --members N
   alarm list|disarm   what stops writes on every member
+
+Backup
+  snapshot save FILE  save everything as etcd's snapshot file; snapshot status FILE checks one
+  backup --to DIR     keep a folder from which any recent revision can be restored
+  snapshot restore    make the data of a new cluster from a file or such a folder; --revision N, --time T
+  force-new-cluster   the majority is gone for good: make a new cluster of the member beside
 
 Access
   user COMMAND        add, delete, get, list, passwd, grant-role, revoke-role

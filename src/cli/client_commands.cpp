@@ -1,6 +1,5 @@
 #include "cli/client_commands.hpp"
 
-#include <algorithm>
 #include <cstdio>
 #include <optional>
 #include <string>
@@ -23,7 +22,6 @@
 #include "cli/output.hpp"
 #include "cli/print.hpp"
 #include "cli/protocol.hpp"
-#include "cli/tls.hpp"
 #include "options/config.hpp"
 
 namespace whitewater::cli {
@@ -32,13 +30,6 @@ namespace {
 std::string advice(const CallOutcome& outcome) {
   if (outcome.exit != CliExit::outcome_unknown) return advice_on_silence(outcome);
   return "\n  The write may or may not have been applied; read the key to find out.";
-}
-
-// Before anything is sent. The endpoints with TLS share their settings.
-std::optional<std::string> tls_problem(const CliCommand& command) {
-  const auto with_tls =
-      std::ranges::find_if(command.endpoints, [](const auto& endpoint) { return endpoint.tls.has_value(); });
-  return with_tls != command.endpoints.end() ? check_tls_files(*with_tls->tls) : std::nullopt;
 }
 
 // The answer in one of etcdctl's forms, or the API's own.
@@ -117,9 +108,7 @@ int run_command(CliCommand command) {
   if (command.verb == CliVerb::version) {
     return exit_code(print("whitewater " WHITEWATER_VERSION "\n") ? CliExit::ok : CliExit::failure);
   }
-  auto problem = tls_problem(command);
-  if (!problem) problem = read_password(command);
-  if (problem) {
+  if (const auto problem = prepare_client(command)) {
     return is_etcdctl_verb(command.verb) ? complain(EtcdctlExit::usage, *problem) : complain(CliExit::usage, *problem);
   }
   std::optional<std::string> value = command.value;

@@ -1,5 +1,6 @@
 #include "cli/login.hpp"
 
+#include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <mutex>
 
@@ -7,6 +8,7 @@
 #include "base/json_fields.hpp"
 #include "cli/api_json.hpp"
 #include "cli/input.hpp"
+#include "cli/tls.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -21,8 +23,6 @@ bool is_refusal(const std::variant<HttpReply, HttpProblem>& answer, api::Error e
          reply->body.find(api::error_row(error).message) != std::string::npos;
 }
 
-}  // namespace
-
 std::optional<std::string> read_password(CliCommand& command) {
   std::optional<Login> login = command.endpoints.front().login;
   if (!login || login->password) return std::nullopt;
@@ -34,6 +34,16 @@ std::optional<std::string> read_password(CliCommand& command) {
     return "--user needs a password, and there is no terminal to ask: --password-file or WHITEWATER_PASSWORD";
   for (CliEndpoint& endpoint : command.endpoints) endpoint.login = login;
   return std::nullopt;
+}
+
+}  // namespace
+
+// The endpoints with TLS share their settings.
+std::optional<std::string> prepare_client(CliCommand& command) {
+  const auto with_tls =
+      std::ranges::find_if(command.endpoints, [](const auto& endpoint) { return endpoint.tls.has_value(); });
+  const auto problem = with_tls != command.endpoints.end() ? check_tls_files(*with_tls->tls) : std::nullopt;
+  return problem ? problem : read_password(command);
 }
 
 std::string last_token() {

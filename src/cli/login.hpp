@@ -10,8 +10,9 @@
 
 namespace whitewater::cli {
 
-// Before anything is sent: reads the password's file, or asks the terminal. Returns what is wrong.
-[[nodiscard]] std::optional<std::string> read_password(CliCommand& command);
+// Before anything is sent: checks the files of TLS, and reads the password's file or asks the terminal. Returns what is
+// wrong.
+[[nodiscard]] std::optional<std::string> prepare_client(CliCommand& command);
 
 // Logs in, and puts the token into `request`; nothing to do without a user. Returns what has refused the login.
 [[nodiscard]] std::optional<std::variant<HttpReply, HttpProblem>> log_in(const CliEndpoint& endpoint,

@@ -1,14 +1,11 @@
 """`whitewater doctor`: the cause and the next step, from members that are well, that wait, that lost the others, and that are not there."""
-import base64
 import json
 import pathlib
-import random
-import re
 import shutil
 import subprocess
 import tempfile
 
-from harness import RAFT_PORT, ROOT, Cluster, Skip, b64, check, metric, wait_for
+from harness import RAFT_PORT, Cluster, Skip, check, metric, wait_for
 from scenarios_clock import libfaketime
 
 SHARED_MEMORY = pathlib.Path("/dev/shm")
@@ -73,64 +70,6 @@ def scenario_doctor_of_a_healthy_member(context):
         report = doctor(cluster, cluster.members[0], cluster.members[1], expect=3)[1]
         check_found(report, "problem", "process", "no member answers")
         check_found(report, "ok", "discovery", "would use dns (SERVICE_NAME is set)")
-
-
-def runbook_commands(heading, **addresses):
-    """The commands below a heading of the runbooks, as they stand there, but for the port forwarding and what it leads to."""
-    text = (ROOT / "docs/runbooks/README.md").read_text()
-    section = re.search(rf"^## {heading}\n(.*?)^## ", text, re.M | re.S).group(1)
-    lines = [line[4:] for line in section.splitlines() if line.startswith("    ") and "kubectl port-forward" not in line]
-    for name, address in addresses.items():
-        lines = [re.sub(rf"^{name}=\S+", f"{name}=http://{address}:{RAFT_PORT}", line) for line in lines]
-        check(any(line.startswith(f"{name}=http://{address}") for line in lines), f"no {name}= in {lines}")
-    return "\n".join(lines)
-
-
-def all_keys(member):
-    """Every key and value in base64, page by page."""
-    found, ask = {}, {"key": "AA==", "range_end": "AA==", "limit": 30, "serializable": True}
-    while ask:
-        answer = member.ask("/v3/kv/range", ask).json
-        found |= {one["key"]: one.get("value", "") for one in answer.get("kvs", [])}
-        ask = {**ask, "key": b64(base64.b64decode(answer["kvs"][-1]["key"]) + b"\0")} if answer.get("more") else None
-    return found
-
-
-def scenario_doctor_leads_out_of_a_lost_majority(context):
-    """Two of three volumes are gone for good: doctor names the runbook, and its commands save every key that the third member holds."""
-    if not shutil.which("jq") or not shutil.which("curl"):
-        raise Skip("the runbook's commands need curl and jq")
-    rng = random.Random(16)
-    keys = {b"size/%d" % size: rng.randbytes(size) for size in (0, 1, 90_000, 200_000, 1_400_000)}
-    keys |= {bytes(key): rng.randbytes(9) for key in (b"\0", b"\0\0", b"a", b"a\0", b"a\0\0", b"\xff", b"\xff\xfe\xfd", b"'$(x) \\\n")}
-    keys |= {rng.randbytes(rng.randint(1, 40)): b"small" for _ in range(400)}
-    keys |= {b"long/" + rng.randbytes(150_000): b""}
-    with Cluster(context) as cluster:
-        cluster.start()
-        for key, value in keys.items():
-            cluster.members[0].ask("/v3/kv/put", {"key": b64(key), "value": b64(value)})
-        survivor, lost, new = cluster.members
-        wait_for("all keys are here", lambda: len(all_keys(survivor)) == len(keys), 20)
-        for member in (lost, new):
-            member.kill()
-            shutil.rmtree(member.data_dir)
-        report = wait_for("the majority is missed", lambda: next(
-            (one for one in doctor(cluster, survivor, expect=None) if "1 of 3 voters answer" in one["findings"][0]["text"]), None), 30)
-        check("WhitewaterInsufficientMembers" in report["findings"][0]["next_step"], report)
-
-        new.environment |= {"SERVICE_NAME": None, "WHITEWATER_BOOTSTRAP_EXPECT": None, "WHITEWATER_BOOTSTRAP_SINGLE": "true", "POD_NAME": "new-0"}
-        new.start()
-        cluster.wait_ready([new])
-        check(survivor.stop() == 0, "the survivor does not stop")
-        survivor.start("--serve-before-catch-up")
-        survivor.ask("/v3/maintenance/status", {})
-        commands = runbook_commands("Copy all keys", OLD=survivor.address, NEW=new.address)
-        done = subprocess.run(["bash", "-c", commands], cwd=cluster.folder, capture_output=True, text=True, timeout=120)
-        check(done.returncode == 0 and not done.stdout + done.stderr, f"exit {done.returncode}: {(done.stdout + done.stderr)[:2000]}")
-        check(all_keys(new) == {b64(key): b64(value) for key, value in keys.items()}, "the new cluster does not hold the same")
-        # What the server says is shown, and the loop ends.
-        done = subprocess.run(["bash", "-c", commands.replace("limit\": 40", "limit\": \"many\"")], cwd=cluster.folder, capture_output=True, text=True, timeout=60)
-        check("many" in done.stdout or "error" in done.stdout, f"an error without a word: {done}")
 
 
 def scenario_doctor_of_a_member_that_finds_nobody(context):

@@ -1,0 +1,52 @@
+#include "cli/increment_source.hpp"
+
+#include "api/errors.hpp"
+#include "api/restore_state.hpp"
+#include "base/json_fields.hpp"
+#include "cli/api_json.hpp"
+#include "cli/login.hpp"
+#include "cli/long_work.hpp"
+
+namespace whitewater::cli {
+namespace {
+
+// A member that has just restarted knows less than the others. One endpoint may be a load balancer in front of all.
+constexpr std::size_t gap_rounds = 4;
+
+}  // namespace
+
+IncrementSource::Answer IncrementSource::ask_member(const CliEndpoint& endpoint,
+                                                    const backup::Question& question) const {
+  auto answer =
+      call_as_user(endpoint, {std::string(api::changes_path), encode(question)}, CliClock::now() + client_.timeout);
+  if (const auto* problem = std::get_if<HttpProblem>(&answer)) return Failure{problem->text};
+  auto& reply = std::get<HttpReply>(answer);
+  if (reply.status == 200) return std::move(reply.body);
+  if (reply.status == 404)
+    return Failure{"it gives no increments: it is an etcd or an earlier version, or serves no JSON", true};
+  const ServerAnswer judged = judge_answer(false, reply.status, reply.body);
+  const std::uint64_t code = base::number_of(parse_json_object(reply.body).value_or(boost::json::object()), "code");
+  if (code == static_cast<std::uint64_t>(api::GrpcCode::out_of_range)) return backup::Gap{judged.message};
+  return Failure{judged.message, judged.meaning == AnswerMeaning::refused};
+}
+
+IncrementSource::Answer IncrementSource::ask(const backup::Question& question) {
+  const std::size_t count = client_.endpoints.size();
+  Failure all{"", true};
+  std::optional<backup::Gap> gap;
+  for (std::size_t asked = 0; asked < (gap ? gap_rounds * count : count) && !is_stopped(); ++asked) {
+    const CliEndpoint& endpoint = client_.endpoints[current_];
+    Answer answer = ask_member(endpoint, question);
+    if (std::holds_alternative<std::string>(answer)) return answer;
+    if (auto* found = std::get_if<backup::Gap>(&answer)) gap = std::move(*found);
+    if (const auto* failure = std::get_if<Failure>(&answer)) {
+      all.text += (all.text.empty() ? "" : "; ") + describe(endpoint) + ": " + failure->text;
+      all.is_refusal = all.is_refusal && failure->is_refusal;
+    }
+    current_ = (current_ + 1) % count;
+  }
+  check_not_stopped();
+  return gap ? Answer(std::move(*gap)) : Answer(std::move(all));
+}
+
+}  // namespace whitewater::cli

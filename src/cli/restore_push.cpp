@@ -1,0 +1,112 @@
+#include "cli/restore_push.hpp"
+
+#include <future>
+
+#include "api/restore_state.hpp"
+#include "cli/long_work.hpp"
+#include "cli/output.hpp"
+
+namespace whitewater::cli {
+namespace {
+
+using RestorePhase = api::RestoreState::Phase;
+
+// Every member takes a body of this size, whatever its max_request_bytes.
+constexpr std::size_t restore_piece_bytes = 512UL << 10;
+constexpr auto restore_state_limit = std::chrono::seconds(3);
+constexpr auto restore_piece_limit = std::chrono::seconds(60);
+constexpr auto restore_ask_interval = std::chrono::milliseconds(250);
+// A member reads its new store before it answers again.
+constexpr auto reopening_limit = std::chrono::minutes(5);
+
+// The member's state, or why it does not answer. Throws its refusal.
+std::variant<api::RestoreState, std::string> call_restore(const CliEndpoint& endpoint, const CliRequest& request,
+                                                          std::chrono::seconds limit) {
+  const auto answer = http_call(endpoint, request, CliClock::now() + limit);
+  if (const auto* problem = std::get_if<HttpProblem>(&answer)) return describe(endpoint) + ": " + problem->text;
+  const auto& reply = std::get<HttpReply>(answer);
+  if (const auto state = api::decode_restore_state(reply.body); state && reply.status == 200) return *state;
+  const std::string why = reply.status == 404 ? "it is no member of this version, or serves no JSON"
+                                              : judge_answer(false, reply.status, reply.body).message;
+  throw base::FatalError(base::ExitCode::corrupt, describe(endpoint) + " takes no restored data: " + why);
+}
+
+std::variant<api::RestoreState, std::string> ask_restore_state(const CliEndpoint& endpoint) {
+  check_not_stopped();
+  return call_restore(endpoint, {std::string(api::restore_path), ""}, restore_state_limit);
+}
+
+void send_piece(const std::vector<CliEndpoint>& members, std::uint64_t offset, std::string piece) {
+  const std::string query = offset == 0 ? "" : "?offset=" + std::to_string(offset);
+  const CliRequest request{std::string(api::restore_path) + query, std::move(piece), true};
+  std::vector<std::future<std::variant<api::RestoreState, std::string>>> answers;
+  answers.reserve(members.size());
+  for (const CliEndpoint& member : members) {
+    answers.push_back(
+        std::async(std::launch::async, call_restore, std::cref(member), std::cref(request), restore_piece_limit));
+  }
+  for (auto& answer : answers) {
+    const auto state = answer.get();
+    if (const auto* problem = std::get_if<std::string>(&state)) {
+      throw base::FatalError(base::ExitCode::network, *problem + ". Run the restore again");
+    }
+  }
+}
+
+void wait_until_held(const CliEndpoint& member, const std::string& origin) {
+  for (const auto give_up = CliClock::now() + reopening_limit; CliClock::now() < give_up;
+       pause_for(restore_ask_interval)) {
+    const auto answer = ask_restore_state(member);
+    const auto* state = std::get_if<api::RestoreState>(&answer);
+    if (state != nullptr && (state->origin == origin || state->phase == RestorePhase::member)) return;
+  }
+  throw base::FatalError(base::ExitCode::network,
+                         describe(member) + " does not come back with the restored data: read its log");
+}
+
+}  // namespace
+
+std::optional<std::string> find_member_with_cluster(const CliCommand& client) {
+  const auto give_up = CliClock::now() + client.timeout;
+  for (std::string told;; pause_for(restore_ask_interval)) {
+    std::string obstacle;
+    for (const CliEndpoint& endpoint : client.endpoints) {
+      const auto answer = ask_restore_state(endpoint);
+      const auto* state = std::get_if<api::RestoreState>(&answer);
+      if (state != nullptr && state->phase == RestorePhase::member) return describe(endpoint);
+      if (state == nullptr) obstacle = std::get<std::string>(answer);
+      // In Kubernetes its pod may be about to be replaced by one that does.
+      if (state != nullptr && state->phase == RestorePhase::not_waiting)
+        obstacle = describe(endpoint) + " was not started with --await-restore";
+    }
+    if (obstacle.empty()) return std::nullopt;
+    if (CliClock::now() >= give_up)
+      throw base::FatalError(base::ExitCode::network, "not every member waits for restored data: " + obstacle);
+    if (std::exchange(told, obstacle) != obstacle) complain(CliExit::ok, "waiting for " + obstacle);
+  }
+}
+
+void push_restore(const CliCommand& client, const backup::Restore& restore) {
+  const std::string& origin = restore.summary().origin;
+  std::vector<CliEndpoint> members = client.endpoints;
+  std::erase_if(members, [&](const CliEndpoint& member) {
+    const auto answer = ask_restore_state(member);
+    return std::holds_alternative<api::RestoreState>(answer) && std::get<api::RestoreState>(answer).origin == origin;
+  });
+  if (members.empty()) return;
+  std::string pending;
+  std::uint64_t offset = 0;
+  const auto send = [&](std::size_t size_bytes) {
+    send_piece(members, offset, pending.substr(0, size_bytes));
+    pending.erase(0, size_bytes);
+    offset += size_bytes;
+  };
+  restore.write([&](std::string_view frame) {
+    pending += frame;
+    while (pending.size() > restore_piece_bytes) send(restore_piece_bytes);
+  });
+  send(pending.size());
+  for (const CliEndpoint& member : members) wait_until_held(member, origin);
+}
+
+}  // namespace whitewater::cli

@@ -1,0 +1,20 @@
+// `snapshot restore --into-members`: sends restored data to members that wait for it (server/restore_inbox.hpp). Blocks
+// the calling thread. A failure leaves as base::FatalError: network for a member that does not answer, corrupt for a
+// refusal.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "backup/restore.hpp"
+#include "cli/arguments.hpp"
+
+namespace whitewater::cli {
+
+// Waits until every endpoint answers, or until one belongs to a cluster already: then it returns that one.
+[[nodiscard]] std::optional<std::string> find_member_with_cluster(const CliCommand& client);
+
+// Returns when every endpoint holds the data.
+void push_restore(const CliCommand& client, const backup::Restore& restore);
+
+}  // namespace whitewater::cli
