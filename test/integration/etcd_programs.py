@@ -94,5 +94,5 @@ class Etcdctl:
 
     def out(self, *arguments, stdin=None):
         done = self.run(*arguments, stdin=stdin)
-        check(done.returncode == 0, f"etcdctl {' '.join(arguments)}: exit code {done.returncode}: {done.stderr.strip()}")
+        check(done.returncode == 0, f"etcdctl {' '.join(map(str, arguments))}: exit code {done.returncode}: {done.stderr.strip()}")
         return done.stdout.strip()

@@ -1,0 +1,187 @@
+"""From a real etcd to Whitewater and back: by snapshots, and by the `etcd` program on etcd's own directory."""
+import hashlib
+import os
+import pathlib
+import shutil
+import subprocess
+
+from backups import PASSWORDS, Store, check_same, run
+from etcd_programs import ENVIRONMENT, Etcdctl, fetch
+from harness import Skip, check
+from scenarios_etcd_membership import servers
+
+# Folders with `etcd`, and with `etcdutl` from 3.5 on. ./dev backup-test sets them.
+RELEASES = {"3.4": "WHITEWATER_ETCD_3_4", "3.7": "WHITEWATER_ETCD_3_7"}
+FLAGS = ("--bcrypt-cost=4",)
+
+
+def folder_of(release):
+    if release == "3.6":
+        return fetch()
+    if RELEASES[release] not in os.environ:
+        raise Skip(f"{RELEASES[release]} names no folder with that etcd")
+    return pathlib.Path(os.environ[RELEASES[release]])
+
+
+def restore_by_etcd(programs, file, server, cluster=()):
+    tool = programs / "etcdutl" if (programs / "etcdutl").exists() else programs / "etcdctl"
+    members = ",".join(f"{one.name}={one.peer_url}" for one in cluster or [server])
+    shutil.rmtree(server.data_dir, ignore_errors=True)
+    for line in (["status", file], ["restore", file, "--data-dir", server.data_dir, "--name", server.name, "--initial-cluster", members,
+                                    "--initial-advertise-peer-urls", server.peer_url]):
+        done = subprocess.run([tool, "snapshot", *line], capture_output=True, text=True, timeout=120, env=ENVIRONMENT)
+        check(done.returncode == 0, f"{tool.name} snapshot {line[0]}: {done.stderr[-1500:]}")
+
+
+def start(server, program, cluster=()):
+    server.program = program
+    server.restart("--initial-advertise-peer-urls", server.peer_url, *FLAGS,
+                   "--initial-cluster", ",".join(f"{one.name}={one.peer_url}" for one in cluster or [server]))
+
+
+def store_of(server):
+    """Once it has a leader. etcd 3.4 has no /readyz."""
+    server.wait_line("ready to serve client requests")
+    server.log.write_text("")
+    return Store(server.host, 2379)
+
+
+def save(server, file):
+    Etcdctl(server.client_url).out("snapshot", "save", file, "--user", f"root:{PASSWORDS['root']}")
+
+
+def digests_of(folder):
+    return {path: hashlib.sha256(path.read_bytes()).hexdigest() for path in folder.rglob("*") if path.is_file()}
+
+
+def there_and_back(context, release):
+    programs, ours, file = folder_of(release), context.build_dir / "compat/etcd", context.folder / "moved.db"
+    with servers(context, 1) as (server,):
+        def check_holds(what):
+            store = store_of(server).as_root()
+            check_same(store.everything(), wanted, what)
+            store.check_guarded()
+            return store
+        start(server, programs / "etcd")
+        wanted = store_of(server).fill().everything()
+        save(server, file)
+        server.process.stop()
+
+        untouched = digests_of(server.data_dir / "member")
+        start(server, ours)
+        check_holds("the directory of the stopped etcd")
+        server.kill()
+        check(digests_of(server.data_dir / "member") == untouched, "etcd's files were changed")
+        shutil.rmtree(server.data_dir)
+        run(context, "snapshot", "restore", file, "--keep-revisions", "--data-dir", server.data_dir)
+        start(server, ours)
+        check_holds("our restore of etcd's snapshot")
+        server.kill()
+        restore_by_etcd(programs, file, server)
+        start(server, ours)
+        store = check_holds("etcd's restore of its snapshot")
+
+        store.change_keys(3, 15)
+        store.call("auth/user/changepw", name="reader", password=PASSWORDS["reader"])
+        wanted = store.everything()
+        save(server, file)
+        server.kill()
+        restore_by_etcd(programs, file, server)
+        start(server, programs / "etcd")
+        store = check_holds("etcd on our snapshot")
+        # bbolt checks the shape of the tree only when it deletes.
+        store.change_keys(4, 15)
+        store.call("kv/compaction", revision=store.revision(), physical=True)
+        wanted = store.present()
+        save(server, file)
+        server.kill()
+
+        # A revision that was moved forward stays so, in both directions.
+        shutil.rmtree(server.data_dir)
+        run(context, "snapshot", "restore", file, "--data-dir", server.data_dir)
+        start(server, ours)
+        revision = store_of(server).as_root().revision()
+        save(server, file)
+        server.kill()
+        restore_by_etcd(programs, file, server)
+        start(server, programs / "etcd")
+        store = store_of(server).as_root()
+        check_same(store.present(), wanted, "etcd on a restored cluster's snapshot")
+        check(store.put("next", "1") == revision + 1, "etcd goes on at another revision")
+
+
+def scenario_etcd_3_4(context):
+    """etcd 3.4 to Whitewater in three ways and back: every key at every revision, every lease and permission is equal."""
+    there_and_back(context, "3.4")
+
+
+def scenario_etcd_3_6(context):
+    """The same with etcd 3.6."""
+    there_and_back(context, "3.6")
+
+
+def scenario_etcd_3_7(context):
+    """The same with etcd 3.7."""
+    there_and_back(context, "3.7")
+
+
+def check_refused(server, program, why):
+    before = digests_of(server.data_dir)
+    start(server, program)
+    check(server.process.child.wait(30) == 3 and why in server.process.lines()[-1], f"not refused with {why!r}: {server.process.lines()[-1:]}")
+    check(digests_of(server.data_dir) == before, f"the refusal with {why!r} has changed the directory")
+
+
+def scenario_one_member_that_may_lack_writes(context):
+    """A running etcd, a killed one whose WAL is ahead, and one that ran again after the import are refused with the way out."""
+    real, ours = fetch() / "etcd", context.build_dir / "compat/etcd"
+    with servers(context, 1) as (server,):
+        server.program = real
+        server.restart("--backend-batch-interval=1h")
+        store_of(server).put("only in the WAL", "1")
+        done = subprocess.run([ours, "--data-dir", server.data_dir], capture_output=True, text=True, timeout=30, env=ENVIRONMENT)
+        check(done.returncode == 3 and "that etcd is running" in done.stderr, done.stderr)
+        server.kill()
+        check_refused(server, ours, "was not stopped cleanly")
+        start(server, real)
+        store_of(server)
+        server.process.stop()
+        said = run(context, "serve", "--data-dir", server.data_dir, "--name", server.name, "--listen", f"{server.host}:2380",
+                   "--bootstrap-single", code=3)
+        check("--import-etcd" in said, said)
+        for count in (1, 2):
+            start(server, ours)
+            store = store_of(server)
+            check(len(store.keys()) == count, "the import lacks a write, or was repeated")
+            store.put("in Whitewater", "1")
+            server.kill()
+        start(server, real)
+        store_of(server).put("in etcd", "1")
+        server.process.stop()
+        check_refused(server, ours, "have changed since they were imported")
+        shutil.rmtree(server.data_dir / "member")
+        start(server, ours)
+        check(len(store_of(server).keys()) == 2, "without etcd's files the member does not go on")
+
+
+def scenario_three_members(context):
+    """One stopped member of three is refused.
+    Directories that etcdutl made for three found one cluster, also where the flags name only one member."""
+    ours, file = context.build_dir / "compat/etcd", context.folder / "moved.db"
+    with servers(context, 3) as cluster:
+        for server in cluster:
+            start(server, fetch() / "etcd", cluster)
+        wanted = store_of(cluster[0]).fill().everything()
+        save(cluster[0], file)
+        cluster[0].process.stop()
+        check_refused(cluster[0], ours, "it is one of 3 members")
+        for server in cluster:
+            server.kill()
+            server.log.write_text("")
+            restore_by_etcd(fetch(), file, server, cluster)
+        for server in cluster:
+            start(server, ours)
+        for server in cluster:
+            store = store_of(server).as_root()
+            check_same(store.everything(), wanted, server.name)
+        check(len(store.call("cluster/member/list")["members"]) == 3, "they are not one cluster")
