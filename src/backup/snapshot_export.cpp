@@ -8,9 +8,9 @@
 namespace whitewater::backup {
 namespace {
 
-// Of one call: about a tenth of a millisecond.
-constexpr std::size_t slice_bytes = 64UL << 10;
-constexpr std::size_t slice_records = 256;
+// Of one call: about half a millisecond.
+constexpr std::size_t slice_bytes = 256UL << 10;
+constexpr std::size_t slice_records = 1024;
 
 // Writes the next rows after `last`. True when the table has ended.
 template <class Key, class Row, class Write>

@@ -1,6 +1,6 @@
 // SnapshotExport: a view of the store as etcd's snapshot file: a bbolt database, and then its SHA-256. Nothing is
 // written to a disk. It reads the view twice, because the file begins with its size (bolt_writer.hpp). Holds the leases,
-// users and roles in memory, and no key. Pure; each call does bounded work on the view's thread.
+// users and roles in memory, and no key. Pure; each call does bounded work.
 #pragma once
 
 #include <memory>

@@ -55,8 +55,8 @@ inline constexpr std::string_view damaged_store_advice =
     "member then joins again as a new one";
 
 // A backend as it was when the view was opened, for a reader that takes its time while writes, erases and flushes go
-// on. Owned by whoever opened it, used on the backend's thread, and destroyed before the backend. Records that are
-// erased meanwhile keep their disk space until the view is destroyed.
+// on. Any thread may read it. Owned by whoever opened it, and destroyed on the backend's thread before the backend.
+// Records that are erased meanwhile keep their disk space until the view is destroyed.
 class BackendView {
  public:
   virtual ~BackendView() = default;

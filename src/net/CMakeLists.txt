@@ -18,6 +18,7 @@ ww_library(ww_net_probe SOURCES reactor_probe.cpp LINK PkgConfig::LIBURING)
 ww_reactor_library(ww_net_io
   SOURCES asio_sources.cpp asio_ssl_sources.cpp beast_sources.cpp event.cpp launcher.cpp listener.cpp pacer.cpp reactor.cpp
           silent_connections.cpp socket_file.cpp socket_util.cpp stream.cpp task_group.cpp tls_engine.cpp turn_meter.cpp watchdog.cpp
+          worker_thread.cpp
           http/client.cpp http/client_connection.cpp http/local_door.cpp http/parser.cpp http/parted_answer.cpp http/server.cpp
           http2/connection.cpp http2/http_bridge.cpp http2/server.cpp http2/stream.cpp
           peer/frame_stream.cpp peer/peer_acceptor.cpp peer/peer_dial.cpp peer/peer_link.cpp peer/snapshot_receiver.cpp

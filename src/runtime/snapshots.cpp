@@ -207,21 +207,17 @@ struct SnapshotInstaller::Incoming {
   std::optional<base::Instant> interrupted_at;
 };
 
-SnapshotInstaller::SnapshotInstaller(net::Executor executor, StoreSlots& slots, kv::RocksdbOptions store_options,
+SnapshotInstaller::SnapshotInstaller(StoreSlots& slots, kv::RocksdbOptions store_options,
                                      std::function<ReplicaLoop*()> member, std::function<bool()> is_reading,
                                      base::LogSink& sink, SnapshotCounters& counters)
-    : executor_(executor),
-      slots_(slots),
+    : slots_(slots),
       store_options_(std::move(store_options)),
       member_(std::move(member)),
       is_reading_(std::move(is_reading)),
       sink_(sink),
       counters_(counters) {}
 
-SnapshotInstaller::~SnapshotInstaller() {
-  if (opener_.joinable()) opener_.join();
-  if (closer_.joinable()) closer_.join();
-}
+SnapshotInstaller::~SnapshotInstaller() = default;
 
 net::Awaitable<base::Result<std::string>> SnapshotInstaller::on_offer(net::PeerInfo from, net::SnapshotOffer offer) {
   const ReplicaLoop* member = member_();
@@ -259,31 +255,10 @@ net::Awaitable<base::Result<void>> SnapshotInstaller::begin(net::PeerInfo from, 
   const auto backend = std::make_shared<std::unique_ptr<kv::Backend>>();
   kv::RocksdbOptions options = store_options_;
   options.directory = incoming->folder;
-  co_await run_blocking(&opener_, [backend, options] { *backend = std::make_unique<kv::RocksdbBackend>(options); });
+  co_await opener_.run([backend, options] { *backend = std::make_unique<kv::RocksdbBackend>(options); });
   incoming->writer = std::make_unique<kv::SnapshotWriter>(std::move(*backend), *header);
   incoming_ = std::move(incoming);
   co_return base::Result<void>{};
-}
-
-net::Awaitable<void> SnapshotInstaller::run_blocking(std::thread* thread, std::function<void()> work) {
-  if (thread->joinable()) thread->join();
-  // Shared, because the waiting coroutine may be cancelled while the work goes on.
-  struct Finished {
-    explicit Finished(const net::Executor& executor) : event(executor) {}
-    net::Event event;
-    std::exception_ptr failure;
-  };
-  const auto finished = std::make_shared<Finished>(executor_);
-  *thread = std::thread([executor = executor_, finished, work = std::move(work)] {
-    try {
-      work();
-    } catch (...) {
-      finished->failure = std::current_exception();
-    }
-    boost::asio::post(executor, [finished] { finished->event.notify(); });
-  });
-  co_await finished->event.wait();
-  if (finished->failure) std::rethrow_exception(finished->failure);
 }
 
 void SnapshotInstaller::give_up() {
@@ -371,7 +346,7 @@ net::Awaitable<void> SnapshotInstaller::run() {
     }
     if (unused_.empty()) continue;
     const auto unused = std::make_shared<std::vector<Unused>>(std::exchange(unused_, {}));
-    co_await run_blocking(&closer_, [unused] {
+    co_await closer_.run([unused] {
       for (Unused& one : *unused) {
         one.store.reset();
         StoreSlots::remove(one.folder);

@@ -9,12 +9,12 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <thread>
 
 #include "kv/rocksdb_backend.hpp"
 #include "kv/snapshot.hpp"
 #include "net/peer/snapshot_receiver.hpp"
 #include "net/peer/snapshot_sender.hpp"
+#include "net/worker_thread.hpp"
 #include "runtime/peers.hpp"
 #include "runtime/replica_loop.hpp"
 #include "runtime/store_slots.hpp"
@@ -65,9 +65,8 @@ class SnapshotInstaller final : public net::SnapshotHandler {
  public:
   // `member` gives null until this process belongs to a cluster. `is_reading` tells whether the present store is still
   // read by a SnapshotSender, which it must outlive.
-  SnapshotInstaller(net::Executor executor, StoreSlots& slots, kv::RocksdbOptions store_options,
-                    std::function<ReplicaLoop*()> member, std::function<bool()> is_reading, base::LogSink& sink,
-                    SnapshotCounters& counters);
+  SnapshotInstaller(StoreSlots& slots, kv::RocksdbOptions store_options, std::function<ReplicaLoop*()> member,
+                    std::function<bool()> is_reading, base::LogSink& sink, SnapshotCounters& counters);
   ~SnapshotInstaller() override;
   SnapshotInstaller(const SnapshotInstaller&) = delete;
   SnapshotInstaller& operator=(const SnapshotInstaller&) = delete;
@@ -95,13 +94,9 @@ class SnapshotInstaller final : public net::SnapshotHandler {
   };
 
   net::Awaitable<base::Result<void>> begin(net::PeerInfo from, net::SnapshotOffer offer);
-  // Runs `work` on a thread of its own; the reactor goes on meanwhile. One at a time for each thread. An exception ends
-  // the process.
-  net::Awaitable<void> run_blocking(std::thread* thread, std::function<void()> work);
   void give_up();
   [[nodiscard]] base::Result<base::Index> install();
 
-  net::Executor executor_;
   StoreSlots& slots_;
   kv::RocksdbOptions store_options_;
   std::function<ReplicaLoop*()> member_;
@@ -111,8 +106,8 @@ class SnapshotInstaller final : public net::SnapshotHandler {
   std::unique_ptr<Incoming> incoming_;
   std::vector<Replaced> replaced_;  // a SnapshotSender or a client's long read may still need them
   std::vector<Unused> unused_;
-  std::thread opener_;  // opening and closing a store waits for its disk
-  std::thread closer_;
+  net::WorkerThread opener_;  // opening and closing a store waits for its disk
+  net::WorkerThread closer_;
 };
 
 }  // namespace whitewater::runtime

@@ -87,8 +87,7 @@ void make_discovery(Parts& parts) {
 
 void make_peers(Parts& parts) {
   parts.snapshot_installer = std::make_unique<runtime::SnapshotInstaller>(
-      parts.executor, *parts.disk.slots, store_options(parts),
-      [&parts] { return parts.member ? &parts.member->replica : nullptr; },
+      *parts.disk.slots, store_options(parts), [&parts] { return parts.member ? &parts.member->replica : nullptr; },
       [&parts] { return parts.member && parts.member->snapshots.is_sending(); }, parts.sink, parts.snapshot_counters);
   net::PeerAcceptorOptions acceptor;
   acceptor.gate = parts.gate.get();

@@ -3,6 +3,7 @@
 #include "api/version.hpp"
 #include "backup/increment.hpp"
 #include "net/timeout.hpp"
+#include "net/worker_thread.hpp"
 #include "service/guard.hpp"
 #include "service/read_pacer.hpp"
 
@@ -66,11 +67,17 @@ net::Awaitable<StreamEnd> BackupService::snapshot(SnapshotStream* stream, CallCo
   ++saves_;
   co_await wait_until_persisted();
   backup::SnapshotExport file(host_.replica()->store().open_view());
-  while (!file.is_measured()) co_await pace(file.measure_some() / measuring_discount);
   api::SnapshotResponse response{.revision = file.meta().current, .version = api::emulated_storage_version};
+  std::size_t measured_bytes = 0;
+  // Most of a large store is in no cache, and the reactor must not wait for the disk.
+  net::WorkerThread reader;
+  while (!file.is_measured()) {
+    co_await reader.run([&] { measured_bytes = file.measure_some(); });
+    co_await pace(measured_bytes / measuring_discount);
+  }
   while (!save.is_whole) {
     const bool is_last = file.remaining_bytes() == 0;
-    response.blob = is_last ? file.take_digest() : file.take(snapshot_blob_bytes);
+    co_await reader.run([&] { response.blob = is_last ? file.take_digest() : file.take(snapshot_blob_bytes); });
     response.remaining_bytes = file.remaining_bytes();
     if (!co_await net::with_timeout(send(stream, response), stalled_save_limit)) {
       stream->abort();

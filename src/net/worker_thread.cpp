@@ -1,0 +1,38 @@
+#include "net/worker_thread.hpp"
+
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/this_coro.hpp>
+
+#include "net/event.hpp"
+
+namespace whitewater::net {
+
+WorkerThread::~WorkerThread() {
+  if (thread_) thread_->join();
+}
+
+Awaitable<void> WorkerThread::run(std::function<void()> work) {
+  // Shared, because the waiting coroutine may be cancelled while the work goes on.
+  struct Finished {
+    explicit Finished(const Executor& executor) : event(executor) {}
+    Event event;
+    std::exception_ptr failure;
+  };
+  const Executor executor = co_await asio::this_coro::executor;
+  const auto finished = std::make_shared<Finished>(executor);
+  if (!thread_) thread_.emplace(1);
+  // The work guard keeps the reactor running until the work is back.
+  asio::post(*thread_, [executor, finished, work = std::move(work), running = asio::make_work_guard(executor)] {
+    try {
+      work();
+    } catch (...) {
+      finished->failure = std::current_exception();
+    }
+    asio::post(executor, [finished] { finished->event.notify(); });
+  });
+  co_await finished->event.wait();
+  if (finished->failure) std::rethrow_exception(finished->failure);
+}
+
+}  // namespace whitewater::net

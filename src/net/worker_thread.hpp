@@ -1,0 +1,28 @@
+// WorkerThread: runs work that waits for a disk beside the reactor, one piece after the other. The thread begins with
+// the first piece. Called on the reactor's thread.
+#pragma once
+
+#include <boost/asio/thread_pool.hpp>
+#include <functional>
+#include <optional>
+
+#include "net/reactor.hpp"
+
+namespace whitewater::net {
+
+class WorkerThread {
+ public:
+  WorkerThread() = default;
+  // Waits for the work that it was given. So declare it after everything that the work refers to.
+  ~WorkerThread();
+  WorkerThread(const WorkerThread&) = delete;
+  WorkerThread& operator=(const WorkerThread&) = delete;
+
+  // Ends when `work` has, and throws what it threw. If the call is cancelled, the work goes on.
+  Awaitable<void> run(std::function<void()> work);
+
+ private:
+  std::optional<asio::thread_pool> thread_;
+};
+
+}  // namespace whitewater::net
