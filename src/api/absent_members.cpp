@@ -47,6 +47,7 @@ AbsentMembers judge_lost_majority(const DoctorInput& in) {
     absent.finding = {Severity::problem, "members", who + " were stopped and are not back; a majority is needed",
                       "start them again; if their StatefulSet was scaled in, " + scale_back(in) + " does it"};
   }
+  absent.finding->next_step += std::string(". ") + lost_volumes_step;
   return absent;
 }
 

@@ -13,6 +13,13 @@ namespace whitewater::api {
 // 30 s.
 inline constexpr std::int64_t absent_ms_min = 60'000;
 
+// The end of each next step for a lost majority.
+inline constexpr const char* lost_volumes_step =
+    "Only if the volumes of a majority are gone for good: run `whitewater force-new-cluster` beside the member with "
+    "the highest commit index (`whitewater members`), or start its `etcd` with --force-new-cluster. That member goes "
+    "on alone with its data, and its last writes may be missing. The runbook WhitewaterInsufficientMembers has the "
+    "steps";
+
 struct AbsentMembers {
   std::optional<Finding> finding;
   std::vector<const DoctorInput::Peer*> members;  // the members that the finding is about

@@ -111,11 +111,8 @@ void explain_lost_majority(const DoctorInput& in, Finding& finding) {
   if (2 * answering > voters) return;
   finding.text +=
       ": " + std::to_string(answering) + " of " + std::to_string(voters) + " voters answer, and a majority is needed";
-  finding.next_step =
-      "start the others again with their volumes: the cluster goes on by itself, and nothing is lost. Only if the "
-      "volumes of a majority are gone for good: run `whitewater force-new-cluster` beside the member with the highest "
-      "commit index (`whitewater members`), or start its `etcd` with --force-new-cluster. That member goes on alone "
-      "with its data, and its last writes may be missing. The runbook WhitewaterInsufficientMembers has the steps";
+  finding.next_step = "start the others again with their volumes: the cluster goes on by itself, and nothing is lost. ";
+  finding.next_step += lost_volumes_step;
 }
 
 const CheckRow* row_of(std::string_view check) {

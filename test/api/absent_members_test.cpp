@@ -78,6 +78,7 @@ TEST_CASE("when a majority has no pods, the first finding says how to start them
   }
   CHECK(api::diagnose(in).front().text == "2 of 3 members were stopped and are not back; a majority is needed");
   CHECK(tells(api::diagnose(in).front().next_step, "`kubectl scale --replicas=3 statefulset/ww`"));
+  CHECK(tells(api::diagnose(in).front().next_step, "`whitewater force-new-cluster`"));
 }
 
 TEST_CASE("silence alone is no sign of a member that is scaled in") {

@@ -294,7 +294,7 @@ TEST_CASE("a lost majority has a next step, also when its volumes are gone") {
   CHECK(contains(of_leader().text, "no leader: 1 of 3 voters answer"));
   CHECK(contains(of_leader().next_step, "start the others again with their volumes"));
   CHECK(contains(of_leader().next_step, "WhitewaterInsufficientMembers"));
-  CHECK(contains(of_leader().next_step, "write them into a new cluster"));
+  CHECK(contains(of_leader().next_step, "whitewater force-new-cluster"));
   // Learners are no majority.
   in.peers.push_back({"whitewater-3", "whitewater-3.x:8090", "learner", true, "", {}});
   CHECK(contains(of_leader().text, "1 of 3 voters"));
