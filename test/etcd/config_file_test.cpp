@@ -45,7 +45,7 @@ socket-options: {reuse-address: true}
                  "--cipher-suites=A,B", "--log-outputs=stdout", "--watch-progress-notify-interval=5s", "--cert-file=c",
                  "--key-file=k", "--client-cert-auth", "--trusted-ca-file=ca", "--client-cert-allowed-hostname=app",
                  "--peer-cert-file=pc", "--peer-key-file=pk", "--peer-client-cert-file=dc", "--peer-client-key-file=dk",
-                 "--peer-trusted-ca-file=ca", "--peer-cert-allowed-cn=x,y"},
+                 "--peer-trusted-ca-file=ca", "--peer-cert-allowed-cn=x,y", "--force-new-cluster=false"},
                 {});
   CHECK(file.refusal.empty());
   CHECK(file.warnings.empty());
