@@ -2,7 +2,7 @@ apiVersion: v2
 name: whitewater
 description: A replicated, linearizable key-value store that forms its own cluster
 type: application
-version: 0.3.0
+version: 0.4.0
 appVersion: "0.1.0"
 kubeVersion: ">=1.20.0-0"
 keywords: [key-value store, raft, consensus, etcd, database]
@@ -16,6 +16,4 @@ annotations:
       image: whitewater:1
   artifacthub.io/changes: |
     - kind: added
-      description: Strict ports, and port 2379 of the client service
-    - kind: fixed
-      description: A shrink that Helm 4 could not finish after kubectl scale is refused before any member is removed
+      description: A continuous backup, and a restore to any of its revisions

@@ -169,6 +169,50 @@ persistence:
     # -- `Retain` or `Delete` the volume of a member that is removed
     whenScaled: Retain
 
+backup:
+  # -- Keep a [continuous backup](#back-up-and-restore) on a volume of its own, from which any recent revision can be restored
+  enabled: false
+  # -- How far back a restore can go
+  keep: 3d
+  # -- Time between two full snapshots
+  fullEvery: 1d
+  persistence:
+    # -- Size of the backup's volume: `keep` / `fullEvery` + 2 snapshots, and all that is written in that time. It outlasts `helm uninstall`
+    size: 30Gi
+    # -- Storage class; empty: the cluster's default. Take one that does not fail together with the members' volumes
+    storageClass: ""
+    # -- A volume claim that exists, instead of a new one
+    existingClaim: ""
+  # -- Resources of the backup's container
+  resources:
+    requests: {cpu: 10m, memory: 64Mi}
+  rclone:
+    # -- Also copy the backup to this place of rclone, such as `s3:bucket/folder`. Nothing is deleted there: give the bucket a lifecycle rule
+    remote: ""
+    # -- Secret with the variables that define the remote, such as `RCLONE_CONFIG_S3_TYPE`; also for a restore from it
+    existingSecret: ""
+    # -- Image with `rclone` and `sh`
+    image: rclone/rclone:1.71
+    # -- Pause between two copies
+    intervalSeconds: 60
+    # -- Resources of rclone's containers
+    resources:
+      requests: {cpu: 10m, memory: 64Mi}
+
+restore:
+  # -- Found the cluster from a backup instead of empty: `/backup` for the backup's volume, a snapshot of Whitewater or etcd below it, or a place of
+  # rclone (a folder, or a file that ends in `.db`). No effect on a cluster that exists ([runbook](../../docs/runbooks/restore.md))
+  from: ""
+  # -- The state at this revision, instead of the newest
+  revision:
+  # -- The state at this time, such as `2026-03-01T12:00:00Z`
+  time: ""
+  # -- Keep revisions and history exactly, for a move from an etcd that takes no more writes. Otherwise the revision moves ahead
+  keepRevisions: false
+  # -- Resources of the restore's Job. It holds all keys in memory, without their values
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+
 # -- If a removed member's pod comes back with its old volume, it joins as a new member and keeps the old data in `removed-<node id>`. With `false` it
 # stays not ready
 rejoinRemoved: true
@@ -415,6 +459,12 @@ patches:
   roleBinding: {}
   # -- For the Job that removes members
   scaleInJob: {}
+  # -- For the Deployment of the backup
+  backupDeployment: {}
+  # -- For the backup's volume claim
+  backupClaim: {}
+  # -- For the Job that restores
+  restoreJob: {}
   # -- For the Job that generates secrets where the chart is rendered without a cluster
   secretsJob: {}
   # -- For cert-manager's Certificates of members and clients

@@ -43,7 +43,7 @@ def cluster(changes):
                "process_max_fds": "1024", "whitewater_discovery_stale_seconds": "5", "whitewater_data_volatile": "0", "whitewater_config_invalid": "0",
                "whitewater_certificate_expires_timestamp_seconds": "0", "whitewater_peer_certificate_expires_timestamp_seconds": "0",
                "whitewater_peer_tls_enabled": "1", "whitewater_peers_closed": "1",
-               "process_start_time_seconds": "1700000000"}
+               "whitewater_backup_verified_timestamp_seconds": "0+60", "process_start_time_seconds": "1700000000"}
     all_series = []
     for pod in PODS:
         of = {**healthy, "etcd_server_is_leader": "1" if pod == PODS[0] else "0"}
@@ -100,6 +100,7 @@ FIRING = {  # alert: the changes, and when it fires; not a minute earlier where 
     "WhitewaterCertificateExpires": ({("whitewater_certificate_expires_timestamp_seconds", B): "1000000"}, 60),
     "WhitewaterPeerCertificateExpires": ({("whitewater_peer_certificate_expires_timestamp_seconds", B): "1000000"}, 60),
     "WhitewaterPeersOpen": ({("whitewater_peers_closed", None): "0"}, 90),
+    "WhitewaterBackupTooOld": ({("whitewater_backup_verified_timestamp_seconds", None): "1"}, 21),
     "WhitewaterRestarts": ({("process_start_time_seconds", B): "1 1 2 2 3 3 4 4 4 4"}, 9),
     "WhitewaterVersionsDiffer": ({("version", B): "0.2.0"}, 60),
 }

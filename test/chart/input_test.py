@@ -123,7 +123,7 @@ class Input(unittest.TestCase):
         keys = yaml.safe_load((helm.CHART / "values.yaml").read_text())["patches"]
         patches = helm.with_values({f"patches.{key}": {"metadata": {"annotations": {"patch": key}}} for key in keys})
         with helm.Cluster(6) as cluster:  # more than are wanted, so that there is the Job too
-            texts = [cluster.upgrade(*EVERYTHING, *patches, "--set", "service.perPod.enabled=true"),
+            texts = [cluster.upgrade(*EVERYTHING, *patches, "--set", "service.perPod.enabled=true,backup.enabled=true,restore.from=/backup"),
                      cluster.upgrade(*patches, "--set", "metrics.podMonitor.enabled=true",
                                      *helm.with_values({"tls.clients.certificates": [{"certManager": "a", "issuerRef": {"name": "own"}}]}))]
         objects = [one for text in texts for one in yaml.safe_load_all(text) if one] + [one for one in render(*patches) if one["kind"] == "Job"]

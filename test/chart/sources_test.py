@@ -14,12 +14,12 @@ SET_BY_CHART = {"name", "pod_ip", "pod_uid", "zone", "node_name", "data_dir", "l
                 "kubernetes_folder", "service_name", "service_port_name", "namespace", "bootstrap_expect", "bootstrap_first", "bootstrap_token",
                 "bootstrap_single", "drain_delay_ms", "rejoin_removed", "listen_metrics", "refuse_plain_text", "root_password_file",
                 "peer_secret_file", "peer_cert_file", "peer_key_file", "peer_trusted_ca_file", "peer_crl_file", "peer_cert_allowed_hostname",
-                "peer_refuse_plain_text", "separate_ports", "trust_loopback"}
+                "peer_refuse_plain_text", "separate_ports", "trust_loopback", "await_restore"}
 # The chart has one port and one certificate for members, lets them join by themselves, and its hooks are administrators by the members' secret.
-# They need the JSON API, and Kubernetes keeps the log.
+# They need the JSON API, and Kubernetes keeps the log. An option of the chart reaches all members, and only one may be forced to a new cluster.
 NOT_FOR_THE_CHART = {"listen_peer", "advertise_peer_urls", "peer_client_cert_file", "peer_client_key_file", "manual_membership",
                      "listen_client_http", "peer_admin", "peer_skip_client_san_verification", "json_api", "log_outputs", "log_rotation_bytes",
-                     "log_rotation_files"}
+                     "log_rotation_files", "import_etcd", "force_new_cluster"}
 
 
 def read(path):
@@ -156,10 +156,11 @@ class Sources(unittest.TestCase):
 
     def test_verbs_and_flags(self):
         verbs = set(re.findall(r'verb\("([a-z]+)"|add_subcommand\("([a-z]+)"', read("cli/arguments.cpp")))
-        verbs = {a or b for a, b in verbs} | {"serve", "discover", "create-secret"}
+        verbs = {a or b for a, b in verbs} | {"serve", "discover", "create-secret", "backup", "snapshot"}
         lines = [container["args"] for container in self.containers() if "args" in container and "command" not in container]
         lines += [container["lifecycle"]["preStop"]["exec"]["command"][1:] for container in self.containers() if "lifecycle" in container]
-        self.assertEqual({"serve", "discover", "scale", "drain", "put", "get", "del", "doctor", "create-secret"}, {line[0] for line in lines})
+        self.assertEqual({"serve", "discover", "scale", "drain", "put", "get", "del", "doctor", "create-secret", "backup", "snapshot"},
+                         {line[0] for line in lines})
         self.assertLessEqual({line[0] for line in lines}, verbs)
         texts = "".join(path.read_text() for path in (SOURCES / "cli").glob("*.cpp"))
         for line in lines:

@@ -1,5 +1,6 @@
 # The alerts, without what depends on the release: SELECTOR stands for the labels that choose its members, MEMBERS for replicaCount, QUORUM for
-# its majority, LEARNERS for the members that rightly have no vote. Aggregations drop `instance` and `pod`: a pod that restarts gets another one.
+# its majority, LEARNERS for the members that rightly have no vote. EARLIEST_BACKUP is 0 if the chart runs the backup, so that a backup that
+# never succeeded counts too, and 1 otherwise. Aggregations drop `instance` and `pod`: a pod that restarts gets another one.
 - alert: WhitewaterMemberDown
   expr: up{SELECTOR} == 0
   for: 3m
@@ -169,6 +170,11 @@
   for: 90m  # longer than the hour of `whitewater peers open`
   labels: {severity: warning}
   summary: "{{ $value }} members have a secret or certificate, but the cluster is still open to members without one"
+- alert: WhitewaterBackupTooOld
+  expr: time() - max by (namespace) (whitewater_backup_verified_timestamp_seconds{SELECTOR} >= EARLIEST_BACKUP) > 300
+  for: 15m
+  labels: {severity: warning}
+  summary: The continuous backup stands still; newer writes would be lost with the volumes
 - alert: WhitewaterRestarts
   expr: changes(process_start_time_seconds{SELECTOR}[30m]) > 2
   labels: {severity: warning}

@@ -71,6 +71,9 @@
 - {name: WHITEWATER_DRAIN_DELAY_MS, value: {{ mul .Values.drain.delaySeconds 1000 | toString | quote }}}
 - {name: WHITEWATER_REJOIN_REMOVED, value: {{ .Values.rejoinRemoved | toString | quote }}}
 {{- include "whitewater.firstFounderEnv" . }}
+{{- if (.Values.restore).from }}
+- {name: WHITEWATER_AWAIT_RESTORE, value: "true"}
+{{- end }}
 {{- if .Values.bootstrap.existingSecret.name }}
 - name: WHITEWATER_BOOTSTRAP_TOKEN
   valueFrom:

@@ -34,7 +34,7 @@
 {{- ternary list (list "localhost" "127.0.0.1" "::1") $isForMembers | concat $hosts | toJson -}}
 {{- end -}}
 
-{{/* (list root "member"|"tool"): the files that a pod needs, each as (option Secret key). Tools are the scale-in Job and the tests. No pod gets a CA's key. */}}
+{{/* (list root "member"|"tool"): the files that a pod needs, each as (option Secret key). Tools are the Jobs, the backup and the tests. No pod gets a CA's key. */}}
 {{- define "whitewater.credentialFiles" -}}
 {{- $all := include "whitewater.credentials" (index . 0) | fromJson -}}
 {{- $files := list -}}

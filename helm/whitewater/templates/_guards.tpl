@@ -4,6 +4,7 @@
 {{- include "whitewater.optionsGuards" . -}}
 {{- include "whitewater.scalingGuards" . -}}
 {{- include "whitewater.credentialsGuards" . -}}
+{{- include "whitewater.backupGuards" . -}}
 {{- $n := int .Values.replicaCount -}}
 {{- $expect := int (include "whitewater.expect" .) -}}
 {{- $stated := int .Values.bootstrap.expect -}}

@@ -15,7 +15,7 @@ spec:
             matchLabels:
               {{- include "whitewater.selector" (list . "member") | nindent 14 }}
         {{- if .Values.separatePorts }}
-        {{- range list "scale-in" "test" }}
+        {{- range list "scale-in" "test" (ternary "" "backup" (empty (.Values.backup).enabled)) (ternary "" "restore" (empty (.Values.restore).from)) | compact }}
         - podSelector:
             matchLabels:
               {{- include "whitewater.selector" (list $ .) | nindent 14 }}
@@ -28,7 +28,7 @@ spec:
         - {port: 2379, protocol: TCP}
       {{- if $policy.clients }}
       from:
-        # The Job that scales in, and the pods of helm test.
+        # The chart's Jobs, the backup, and the pods of helm test.
         - podSelector:
             matchLabels:
               app.kubernetes.io/name: {{ include "whitewater.name" . | quote }}

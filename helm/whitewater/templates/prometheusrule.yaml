@@ -7,6 +7,8 @@
 {{- $voters := min $n (default 7 .Values.config.max_voters | int) -}}
 {{- if eq (mod $voters 2) 0 }}{{ $voters = sub $voters 1 }}{{ end -}}
 {{- $text = $text | replace "QUORUM" (add (div $n 2) 1 | toString) | replace "LEARNERS" (sub $n $voters | toString) -}}
+{{- /* A backup outside of the chart counts once it has reported. */ -}}
+{{- $text = $text | replace "EARLIEST_BACKUP" (empty (.Values.backup).enabled | ternary "1" "0") -}}
 {{- $rules := list -}}
 {{- range fromYamlArray $text -}}
 {{- if not (has .alert $rule.disabled) -}}

@@ -10,7 +10,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
   name: kv
   namespace: kv
@@ -74,7 +74,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
   name: kv
   namespace: kv
@@ -100,7 +100,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
   name: kv-secrets
   namespace: kv
@@ -118,7 +118,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
   name: kv
   namespace: kv
@@ -137,7 +137,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
   name: kv-live
   namespace: kv
@@ -161,7 +161,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
   name: kv-secrets
   namespace: kv
@@ -185,7 +185,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
   name: kv-secrets
   namespace: kv
@@ -210,7 +210,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
     whitewater.io/service: headless
   name: kv-headless
@@ -248,7 +248,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
     whitewater.io/service: client
   name: kv
@@ -284,7 +284,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
     whitewater.io/service: pod
   name: kv-0
@@ -316,7 +316,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
     whitewater.io/service: pod
   name: kv-1
@@ -348,7 +348,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
     whitewater.io/service: pod
   name: kv-2
@@ -380,7 +380,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
     whitewater.io/service: pod
   name: kv-3
@@ -412,7 +412,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
     whitewater.io/service: pod
   name: kv-4
@@ -445,7 +445,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
   name: kv
   namespace: kv
@@ -724,7 +724,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
   name: kv-secrets-c07b5205
   namespace: kv
@@ -788,7 +788,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     release: prometheus
     team: orders
   name: kv
@@ -825,7 +825,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
   name: kv-test-write-read
   namespace: kv
@@ -955,7 +955,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
   name: kv-test-members
   namespace: kv
@@ -1030,7 +1030,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     team: orders
   name: kv-test-discovery
   namespace: kv

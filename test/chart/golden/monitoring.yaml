@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -63,7 +63,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -86,7 +86,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-secrets
   namespace: kv
 ---
@@ -101,7 +101,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -117,7 +117,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-live
   namespace: kv
 ---
@@ -136,7 +136,7 @@ metadata:
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
     grafana_dashboard: '1'
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-dashboard
   namespace: kv
 ---
@@ -150,7 +150,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-secrets
   namespace: kv
 rules:
@@ -171,7 +171,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-secrets
   namespace: kv
 roleRef:
@@ -193,7 +193,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -227,7 +227,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -262,7 +262,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -468,7 +468,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-secrets-f1458238
   namespace: kv
 spec:
@@ -520,7 +520,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     release: prometheus
   name: ww-whitewater
   namespace: kv
@@ -901,6 +901,17 @@ spec:
         release: ww
         severity: warning
         team: storage
+    - alert: WhitewaterBackupTooOld
+      annotations:
+        runbook_url: https://example.com/runbooks/WhitewaterBackupTooOld.md
+        summary: The continuous backup stands still; newer writes would be lost with the volumes
+      expr: time() - max by (namespace) (whitewater_backup_verified_timestamp_seconds{namespace="kv",pod=~"ww-whitewater-[0-9]+"} >= 1) > 300
+      for: 15m
+      labels:
+        namespace: kv
+        release: ww
+        severity: warning
+        team: storage
     - alert: WhitewaterRestarts
       annotations:
         runbook_url: https://example.com/runbooks/WhitewaterRestarts.md
@@ -935,7 +946,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     release: prometheus
   name: ww-whitewater
   namespace: kv
@@ -969,7 +980,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -1089,7 +1100,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -1154,7 +1165,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:

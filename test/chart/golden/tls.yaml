@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -88,7 +88,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -111,7 +111,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-secrets
   namespace: kv
 ---
@@ -126,7 +126,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -142,7 +142,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-live
   namespace: kv
 ---
@@ -156,7 +156,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-secrets
   namespace: kv
 rules:
@@ -177,7 +177,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-secrets
   namespace: kv
 roleRef:
@@ -199,7 +199,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -238,7 +238,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -273,7 +273,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -571,7 +571,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-secrets-724b3766
   namespace: kv
 spec:
@@ -640,7 +640,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-members-issued-a
   namespace: kv
 spec:
@@ -677,7 +677,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-members-issued-a-ca
   namespace: kv
 spec:
@@ -707,7 +707,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-clients-issued-b
   namespace: kv
 spec:
@@ -752,7 +752,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-members-issued-a-self-signed
   namespace: kv
 spec:
@@ -768,7 +768,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-members-issued-a-ca
   namespace: kv
 spec:
@@ -785,7 +785,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -817,7 +817,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -981,7 +981,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -1074,7 +1074,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.3.0
+    helm.sh/chart: whitewater-0.4.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:
