@@ -7,7 +7,7 @@
 kind_name=whitewater
 kind_config=$run_dir/kind/kubeconfig # of the cluster that is ours; its presence says that there is one
 
-kind_usage="kind: up, down, test discovery, test chart, test tls, test control-plane, or bench (with --help each of the last five tells more)"
+kind_usage="kind: up, down, test discovery, test chart, test tls, test backup, test control-plane, test move, or bench (each test and bench tell more with --help)"
 
 require_tool() { # NAME WHERE
   command -v "$1" >/dev/null || die "$1 is missing: $2"
@@ -54,14 +54,14 @@ kind_test() {
   local -a program
   case "$what" in
     discovery) program=(test/kind/run.py discovery) ;;
-    chart | tls | control-plane) program=("test/kind/${what/-/_}.py") ;;
+    chart | tls | backup | control-plane | move) program=("test/kind/${what/-/_}.py") ;;
     *) die "$kind_usage" ;;
   esac
   shift
   case " $* " in
     *" --help "* | *" --list "*) exec python3 "${program[@]}" "$@" ;;
   esac
-  if [ "$what" = control-plane ]; then require_docker; else use_cluster; fi
+  if [ "$what" = control-plane ] || [ "$what" = move ]; then require_docker; else use_cluster; fi
   [ "$what" != discovery ] || build_judge
   python3 "${program[@]}" "$@"
 }

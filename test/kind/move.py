@@ -1,0 +1,138 @@
+#!/usr/bin/env python3
+"""A control plane that was born on etcd moves to Whitewater and back, as docs/backup.md says, with its workloads intact.
+
+Makes one node of its own in this machine's Docker, as control_plane.py does, and removes it."""
+import argparse
+import json
+import signal
+import sys
+
+sys.dont_write_bytecode = True
+import chart as runner  # noqa: E402, it also makes tools/kind importable
+import control_plane  # noqa: E402
+import docker_images  # noqa: E402
+from kube import Failure, check, run, say, wait_for  # noqa: E402
+from kubeadm_node import CREDENTIALS, NETWORK, remove_nodes  # noqa: E402
+
+MANIFESTS = "/etc/kubernetes/manifests"
+IMAGE = f"{control_plane.REPOSITORY}/etcd:moved"
+CTR = ("ctr", "--namespace=k8s.io")
+ETCDUTL = docker_images.ROOT / ".deps/compat/etcdutl"
+
+
+class Moving(control_plane.ControlPlane):
+    def __init__(self):
+        super().__init__(is_etcd=True)
+        self.pods = {}
+
+
+def pods_of(node):
+    """The uid and the restarts of each running pod of the workload."""
+    pods = json.loads(node.kubectl("get", "pods", "--selector=app=workload", "--output=json"))["items"]
+    return {pod["metadata"]["uid"]: pod["status"]["containerStatuses"][0]["restartCount"] for pod in pods if pod["status"]["phase"] == "Running"}
+
+
+def grow_workload(plane):
+    """One more pod proves that the controllers, the scheduler and the kubelet go on. The others must be the same as before."""
+    node, count = plane.nodes[0], len(plane.pods) + 1
+    image = next(name for name in node.run(*CTR, "images", "list", "--quiet").stdout.split() if "/pause:" in name)
+    labels = {"app": "workload"}
+    pod = {"hostNetwork": True, "automountServiceAccountToken": False, "tolerations": [{"operator": "Exists"}],
+           "containers": [{"name": "pause", "image": image}]}
+    node.kubectl("apply", "--filename=-", stdin=json.dumps({
+        "apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "workload"},
+        "spec": {"replicas": count, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod}}}))
+    wait_for(f"{count} pods run", lambda: len(pods_of(node)) == count, 300, 2)
+    now = pods_of(node)
+    check(plane.pods.items() <= now.items(), f"pods were replaced or restarted: {plane.pods} became {now}")
+    plane.pods = now
+
+
+def born_on_etcd(plane):
+    control_plane.init(plane)
+    grow_workload(plane)
+
+
+def running_containers(node, name):
+    """By containerd, which also answers while the API server is stopped."""
+    named = node.run(*CTR, "containers", "list", "--quiet", f'labels."io.kubernetes.container.name"=={name}').stdout.split()
+    return [one for one in node.run(*CTR, "tasks", "list", "--quiet").stdout.split() if one in named]
+
+
+def stop_static_pod(node, name):
+    node.run("mv", f"{MANIFESTS}/{name}.yaml", f"/root/{name}.yaml")
+    wait_for(f"{name} has stopped", lambda: not running_containers(node, name), 180, 1)
+
+
+def stop_writers(plane):
+    node = plane.nodes[0]
+    plane.load.stop(node)
+    stop_static_pod(node, "kube-apiserver")
+    return node
+
+
+def start_and_verify(plane, is_etcd):
+    node = plane.nodes[0]
+    node.run("mv", "/root/etcd.yaml", "/root/kube-apiserver.yaml", MANIFESTS)
+    wait_for("the API server is ready", lambda: node.kubectl("get", "--raw=/readyz"), 300, 2)
+    control_plane.wait_store(node)
+    version = wait_for("the store's version", lambda: node.kubectl("exec", f"etcd-{node.name}", "--", "etcd", "--version"), 120, 2)
+    check(("Whitewater" in version) != is_etcd, f"the wrong store runs: {version}")
+    say(f"  it has all {plane.load.verify(node)} acknowledged writes, each with its resourceVersion")
+    plane.load.start(node)
+    plane.load.burst([node], control_plane.BURST_BYTES)
+    grow_workload(plane)
+
+
+def to_whitewater(plane):
+    """Only the image of the static pod changes."""
+    node = stop_writers(plane)
+    stop_static_pod(node, "etcd")
+    node.load_image(control_plane.STORE_IMAGE, IMAGE)
+    node.run("sed", "--in-place=.original", f"s|image: .*|image: {IMAGE}|", "/root/etcd.yaml")
+    start_and_verify(plane, is_etcd=False)
+
+
+def back_to_etcd(plane):
+    node = stop_writers(plane)
+    store, = running_containers(node, "etcd")
+    node.run(*CTR, "tasks", "exec", "--exec-id=save", store, "etcdctl", *CREDENTIALS, "snapshot", "save", "/var/lib/etcd/back.db")
+    stop_static_pod(node, "etcd")
+    run(["docker", "cp", str(ETCDUTL), f"{node.name}:/root/etcdutl"], 60)
+    node.run("mv", "/var/lib/etcd", "/var/lib/whitewater")
+    peer = f"https://{node.address}:2380"
+    node.run("/root/etcdutl", "snapshot", "restore", "/var/lib/whitewater/back.db", "--data-dir=/var/lib/etcd", f"--name={node.name}",
+             f"--initial-cluster={node.name}={peer}", f"--initial-advertise-peer-urls={peer}")
+    node.run("mv", "/root/etcd.yaml.original", "/root/etcd.yaml")
+    start_and_verify(plane, is_etcd=True)
+
+
+STEPS = {"born-on-etcd": (born_on_etcd, 1200), "to-whitewater": (to_whitewater, 900), "back-to-etcd": (back_to_etcd, 900)}
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--list", action="store_true", help="the steps")
+    parser.add_argument("--keep", action="store_true", help="leave the node running; the next run removes it")
+    arguments = parser.parse_args()
+    if arguments.list:
+        print("\n".join(STEPS))
+        return 0
+    check(docker_images.has(control_plane.STORE_IMAGE), f"there is no image {control_plane.STORE_IMAGE}: ./dev image builds it")
+    run([str(docker_images.ROOT / "tools/fetch_compat"), str(ETCDUTL.parent)], 1800)
+    remove_nodes()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    plane = Moving()
+    run(["docker", "network", "create", NETWORK], 30)
+    try:
+        return runner.run_in_order("move", STEPS, plane, plane.diagnose)
+    finally:
+        if not arguments.keep:
+            remove_nodes()
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except Failure as failure:
+        sys.exit(f"kind: {failure}")
