@@ -101,7 +101,7 @@ void add_backup_flags(CLI::App& app, BackupValues& values, BackupCommand& comman
 // Also in days, such as 7d.
 std::optional<std::string> read_period(const std::string& flag, std::string text, std::chrono::milliseconds& period) {
   constexpr std::int64_t hours_a_day = 24;
-  const std::string problem = flag + ": \"" + text + "\" is not a time from 1s on, such as 90m, 12h or 7d";
+  std::string problem = flag + ": \"" + text + "\" is not a time from 1s on, such as 90m, 12h or 7d";
   const bool is_days = text.ends_with('d');
   if (is_days) text.back() = 'h';
   const auto duration = options::parse_duration(text);
