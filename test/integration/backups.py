@@ -15,8 +15,8 @@ PASSWORDS = {"root": "of root", "reader": "of the reader"}
 def run(context, *arguments, code=0, stdin=None, seconds=120):
     """What `whitewater ARGUMENTS` prints, which must end with this exit code."""
     done = subprocess.run([context.binary, *map(str, arguments)], input=stdin or b"", capture_output=True, timeout=seconds, env=ENVIRONMENT)
-    text = (done.stdout[-4000:] + done.stderr).decode(errors="replace")
-    check(done.returncode == code, f"whitewater {' '.join(map(str, arguments))}: exit code {done.returncode}: {text}")
+    text = (done.stdout + done.stderr).decode(errors="replace")
+    check(done.returncode == code, f"whitewater {' '.join(map(str, arguments))}: exit code {done.returncode}: {text[-4000:]}")
     return text
 
 
