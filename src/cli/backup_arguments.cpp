@@ -174,18 +174,22 @@ std::vector<CLI::App*> add_backup_verbs(CLI::App& app, BackupValues& values, Bac
   return {save, status, restore, backup, force};
 }
 
+// As with etcdctl, the flags of the client may stand before the command.
+bool is_no_client_flag(const std::string& word) {
+  return !word.starts_with("--") || word.find('=') == std::string::npos;
+}
+
 }  // namespace
 
-std::optional<std::variant<BackupCommand, CliText>> parse_backup_command(std::vector<std::string> arguments,
-                                                                         const Environment& environment,
-                                                                         const std::string& data_dir) {
-  // As with etcdctl, the flags of the client may stand before the command.
-  const auto word = std::ranges::find_if(
-      arguments, [](const std::string& one) { return !one.starts_with("--") || one.find('=') == std::string::npos; });
-  if (word == arguments.end()) return std::nullopt;
-  if (*word != "snapshot" && *word != "restore" && *word != "backup" && *word != "force-new-cluster")
-    return std::nullopt;
-  std::rotate(arguments.begin(), word, arguments.end());
+bool is_backup_command(const std::vector<std::string>& arguments) {
+  const auto word = std::ranges::find_if(arguments, is_no_client_flag);
+  if (word == arguments.end()) return false;
+  return *word == "snapshot" || *word == "restore" || *word == "backup" || *word == "force-new-cluster";
+}
+
+std::variant<BackupCommand, CliText> parse_backup_command(std::vector<std::string> arguments,
+                                                          const Environment& environment, const std::string& data_dir) {
+  std::ranges::rotate(arguments, std::ranges::find_if(arguments, is_no_client_flag));
   if (arguments.front() == "restore") arguments.insert(arguments.begin(), "snapshot");
 
   BackupValues values;

@@ -30,8 +30,11 @@ struct BackupCommand {
   bool is_once = false;
 };
 
-// `arguments` without the program's name. Nothing for another command. `data_dir` is that of `serve`.
-[[nodiscard]] std::optional<std::variant<BackupCommand, CliText>> parse_backup_command(
-    std::vector<std::string> arguments, const Environment& environment, const std::string& data_dir);
+// `arguments` without the program's name.
+[[nodiscard]] bool is_backup_command(const std::vector<std::string>& arguments);
+// Only of a backup command. `data_dir` is that of `serve`.
+[[nodiscard]] std::variant<BackupCommand, CliText> parse_backup_command(std::vector<std::string> arguments,
+                                                                        const Environment& environment,
+                                                                        const std::string& data_dir);
 
 }  // namespace whitewater::cli

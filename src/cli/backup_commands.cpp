@@ -96,17 +96,17 @@ CliExit exit_for(base::ExitCode code) {
 }  // namespace
 
 std::optional<int> run_backup_command(int argc, char** argv) {
-  if (argc < 2 || std::string_view(argv[1]) == "serve") return std::nullopt;
+  if (argc < 2) return std::nullopt;
+  const std::vector<std::string> arguments(argv + 1, argv + argc);
+  if (!is_backup_command(arguments)) return std::nullopt;
   const options::OptionInputs inputs = options::gather_option_inputs({});
-  auto parsed =
-      parse_backup_command({argv + 1, argv + argc}, inputs.environment, load_options(inputs).options.data_dir);
-  if (!parsed) return std::nullopt;
-  if (const auto* text = std::get_if<CliText>(&*parsed)) {
+  auto parsed = parse_backup_command(arguments, inputs.environment, load_options(inputs).options.data_dir);
+  if (const auto* text = std::get_if<CliText>(&parsed)) {
     (void)std::fputs(text->text.c_str(), text->is_error ? stderr : stdout);
     return text->is_error ? text->exit : 0;
   }
   try {
-    run_verb(std::get<BackupCommand>(*parsed));
+    run_verb(std::get<BackupCommand>(parsed));
     return 0;
   } catch (const base::FatalError& error) {
     return complain(exit_for(error.code()), error.what());
