@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "backup/proto_fields.hpp"
+#include "base/big_endian.hpp"
+#include "kv/leases.hpp"
 
 namespace whitewater::backup {
 namespace {
@@ -15,21 +17,13 @@ std::int64_t signed_of(const ProtoField& field) { return static_cast<std::int64_
 
 }  // namespace
 
-std::string to_big_endian(std::uint64_t number) {
-  std::string bytes(number_bytes, '\0');
-  for (std::size_t i = number_bytes; i-- > 0; number >>= 8U) bytes[i] = static_cast<char>(number & 0xffU);
-  return bytes;
-}
-
 std::optional<std::uint64_t> from_big_endian(std::string_view bytes) {
   if (bytes.size() != number_bytes) return std::nullopt;
-  std::uint64_t number = 0;
-  for (const char byte : bytes) number = number << 8U | static_cast<std::uint8_t>(byte);
-  return number;
+  return base::get_big_endian<std::uint64_t>(bytes);
 }
 
 std::string encode_revision(kv::RecordId id, bool is_tombstone) {
-  std::string bytes = to_big_endian(static_cast<std::uint64_t>(id.main)) + '_' + to_big_endian(id.sub);
+  std::string bytes = base::to_big_endian(static_cast<std::uint64_t>(id.main)) + '_' + base::to_big_endian(id.sub);
   if (is_tombstone) bytes += tombstone_mark;
   return bytes;
 }
@@ -90,7 +84,7 @@ std::optional<kv::Lease> decode_etcd_lease(std::string_view value) {
     if (field.number == 2) lease.ttl_seconds = signed_of(field);
     if (field.number == 3) lease.remaining_seconds = signed_of(field);
   });
-  if (!is_message || lease.id == 0 || lease.ttl_seconds <= 0 || lease.ttl_seconds > lease_seconds_max)
+  if (!is_message || lease.id == 0 || lease.ttl_seconds <= 0 || lease.ttl_seconds > kv::ttl_seconds_max)
     return std::nullopt;
   lease.remaining_seconds = std::clamp<std::int64_t>(lease.remaining_seconds, 0, lease.ttl_seconds);
   return lease;

@@ -38,9 +38,7 @@ inline constexpr std::string_view scheduled_compaction_key = "scheduledCompactRe
 
 // Leaves room to move any revision forward.
 inline constexpr kv::Revision revision_max = 1LL << 62;
-inline constexpr std::int64_t lease_seconds_max = 9'000'000'000;
 
-[[nodiscard]] std::string to_big_endian(std::uint64_t number);
 [[nodiscard]] std::optional<std::uint64_t> from_big_endian(std::string_view bytes);
 
 [[nodiscard]] std::string encode_revision(kv::RecordId id, bool is_tombstone = false);

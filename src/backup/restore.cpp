@@ -11,6 +11,7 @@
 #include "base/crc32c.hpp"
 #include "kv/auth_table.hpp"
 #include "kv/command_codec.hpp"
+#include "kv/leases.hpp"
 #include "kv/snapshot.hpp"
 
 namespace whitewater::backup {
@@ -147,7 +148,7 @@ void Restore::encode_tables(Tables tables, const Survey& survey) {
   std::size_t lost_leases = 0;
   for (const auto& [key, state] : survey.alive) {
     // etcd keeps such a key for ever. The store needs the lease, so it gets the longest time there is.
-    const kv::Lease lasting{.id = state.lease, .ttl_seconds = lease_seconds_max};
+    const kv::Lease lasting{.id = state.lease, .ttl_seconds = kv::ttl_seconds_max};
     if (state.lease != 0 && tables.leases.emplace(static_cast<std::uint64_t>(state.lease), lasting).second)
       ++lost_leases;
   }

@@ -4,6 +4,7 @@
 
 #include "backup/etcd_records.hpp"
 #include "base/assert.hpp"
+#include "base/big_endian.hpp"
 
 namespace whitewater::backup {
 namespace {
@@ -68,7 +69,7 @@ std::optional<BoltMeta> SnapshotExport::write_some() {
     pass_.stage = next;
   };
   const auto add_lease = [&](std::uint64_t id, const kv::Lease& lease) {
-    writer.add(to_big_endian(id), encode_etcd_lease(lease));
+    writer.add(base::to_big_endian(id), encode_etcd_lease(lease));
   };
   const auto add_user = [&](const std::string& name, const kv::User& user) {
     writer.add(name, encode_etcd_user(user));
@@ -129,9 +130,9 @@ bool SnapshotExport::write_keys() {
 void SnapshotExport::write_rest() {
   BoltWriter& writer = pass_.writer;
   writer.add(auth_enabled_key, std::string(1, tables_.auth.is_enabled ? 1 : 0));
-  writer.add(auth_revision_key, to_big_endian(tables_.auth.revision));
+  writer.add(auth_revision_key, base::to_big_endian(tables_.auth.revision));
   writer.end_bucket(bucket::auth);
-  writer.add(applied_index_key, to_big_endian(meta_.applied.value));
+  writer.add(applied_index_key, base::to_big_endian(meta_.applied.value));
   if (meta_.compaction_finished >= 0)
     writer.add(finished_compaction_key, encode_revision({meta_.compaction_finished, 0}));
   if (meta_.compacted >= 0) writer.add(scheduled_compaction_key, encode_revision({meta_.compacted, 0}));

@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include "base/assert.hpp"
+#include "base/big_endian.hpp"
 #include "base/codec.hpp"
 #include "discovery/candidate.hpp"
 
@@ -22,12 +23,8 @@ constexpr std::uint8_t founder_set_version = 1;
 // In the year 2001. A smaller number is a count of attempts, by an earlier version.
 constexpr std::uint32_t founding_time_min = 1'000'000'000;
 
-void put_big_endian(std::string& out, std::uint64_t value) {
-  for (int shift = 56; shift >= 0; shift -= 8) out.push_back(static_cast<char>((value >> shift) & 0xff));
-}
-
 void put_text(std::string& out, std::string_view text) {
-  put_big_endian(out, text.size());
+  out += base::to_big_endian(text.size());
   out.append(text);
 }
 
@@ -77,10 +74,10 @@ std::uint64_t set_hash(const FounderSet& set) {
   std::string input;
   put_text(input, "whitewater founders 1");
   put_text(input, set.token);
-  put_big_endian(input, set.founders.size());
+  input += base::to_big_endian(set.founders.size());
   for (const auto& founder : set.founders) {
     put_text(input, founder.name);
-    put_big_endian(input, founder.node_id.value);
+    input += base::to_big_endian(founder.node_id.value);
     put_text(input, founder.advertise);
   }
   return first_64_bits_of_sha256(input);
@@ -92,10 +89,10 @@ std::uint64_t member_hash(const FounderSet& set) {
   std::string input;
   put_text(input, "whitewater observed 1");
   put_text(input, set.token);
-  put_big_endian(input, members.size());
+  input += base::to_big_endian(members.size());
   for (const auto& [name, id] : members) {
     put_text(input, name);
-    put_big_endian(input, id);
+    input += base::to_big_endian(id);
   }
   return first_64_bits_of_sha256(input);
 }
@@ -106,7 +103,7 @@ base::ClusterId cluster_id_of(const FounderSet& set) {
   std::sort(ids.begin(), ids.end());
   std::string input;
   put_text(input, set.token);
-  for (const auto id : ids) put_big_endian(input, id.value);
+  for (const auto id : ids) input += base::to_big_endian(id.value);
   return base::ClusterId(first_64_bits_of_sha256(input));
 }
 

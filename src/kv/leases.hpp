@@ -12,6 +12,9 @@
 
 namespace whitewater::kv {
 
+// As in etcd.
+inline constexpr std::int64_t ttl_seconds_max = 9'000'000'000;
+
 class AuthTable;
 class IndexEntry;
 class KeyIndex;

@@ -1,6 +1,7 @@
 #include "kv/record.hpp"
 
 #include "base/assert.hpp"
+#include "base/big_endian.hpp"
 #include "base/codec.hpp"
 
 namespace whitewater::kv {
@@ -12,33 +13,20 @@ constexpr std::uint8_t meta_version_without_level = 1;
 constexpr std::uint8_t meta_version = 2;
 constexpr std::uint8_t meta_version_closed = 3;
 
-template <class T>
-void put_big_endian(char* out, T value) {
-  for (std::size_t i = 0; i < sizeof(T); ++i) {
-    out[i] = static_cast<char>(value >> (8 * (sizeof(T) - 1 - i)) & 0xff);
-  }
-}
-template <class T>
-T get_big_endian(std::string_view in) {
-  T value = 0;
-  for (std::size_t i = 0; i < sizeof(T); ++i) value = static_cast<T>(value << 8 | static_cast<std::uint8_t>(in[i]));
-  return value;
-}
-
 }  // namespace
 
 std::array<char, record_name_bytes> encode_name(RecordId id) {
   WW_ASSERT(id.main > 0);
   std::array<char, record_name_bytes> out{};
-  put_big_endian(out.data(), static_cast<std::uint64_t>(id.main));
-  put_big_endian(out.data() + sizeof(std::uint64_t), id.sub);
+  base::put_big_endian(out.data(), static_cast<std::uint64_t>(id.main));
+  base::put_big_endian(out.data() + sizeof(std::uint64_t), id.sub);
   return out;
 }
 
 RecordId decode_name(std::string_view name) {
   WW_ASSERT(name.size() == record_name_bytes);
-  return {static_cast<Revision>(get_big_endian<std::uint64_t>(name.substr(0, 8))),
-          get_big_endian<std::uint32_t>(name.substr(8))};
+  return {static_cast<Revision>(base::get_big_endian<std::uint64_t>(name.substr(0, 8))),
+          base::get_big_endian<std::uint32_t>(name.substr(8))};
 }
 
 std::string encode_record(const RecordView& record) {

@@ -15,7 +15,6 @@
 namespace whitewater::service {
 namespace {
 
-constexpr std::int64_t ttl_seconds_max = 9'000'000'000;
 // Requests of one stream that wait for their answer.
 constexpr std::size_t waiting_renewals_max = 4096;
 
@@ -56,7 +55,7 @@ net::Awaitable<Answer<api::LeaseGrantResponse>> LeaseService::grant(api::LeaseGr
   if (auto refused = co_await host_.guard().admit(&context->caller, any_user("LeaseGrant", Reach::cluster))) {
     co_return std::move(*refused);
   }
-  if (request.ttl_seconds > ttl_seconds_max) co_return api::to_status(api::Error::lease_ttl_too_large);
+  if (request.ttl_seconds > kv::ttl_seconds_max) co_return api::to_status(api::Error::lease_ttl_too_large);
   if (host_.replica()->is_space_used_up()) co_return refuse_without_space(host_);
   if (!are_there_leases()) {
     if (const auto enabled = co_await host_.raise_level("leases"); !enabled) co_return enabled.error();

@@ -99,7 +99,7 @@ TEST_CASE("what etcd tolerates is restored: a key without its lease, and the del
   const auto store = store_of(restore);
   store->check_invariants();
   CHECK(store->current_revision() == 3);
-  CHECK(store->leases().find(7)->lease.ttl_seconds == lease_seconds_max);
+  CHECK(store->leases().find(7)->lease.ttl_seconds == kv::ttl_seconds_max);
 }
 
 TEST_CASE("a restored store uses no more levels than its content needs") {
