@@ -16,8 +16,6 @@ namespace {
 
 constexpr const char* restoring_name = "restoring";
 constexpr std::int64_t restore_bytes_per_second = 1L << 30;
-constexpr auto restore_pause = std::chrono::milliseconds(2);
-constexpr auto restore_stall_limit = std::chrono::seconds(30);
 
 bool is_of_store(const std::string& name) {
   return name == "store" || name.starts_with("store-") || name.starts_with("store.");

@@ -5,6 +5,7 @@
 // The file `restoring` exists until the store is whole. No member starts meanwhile, and the next restore begins anew.
 #pragma once
 
+#include <chrono>
 #include <string>
 
 #include "backup/restore.hpp"
@@ -17,6 +18,10 @@ namespace whitewater::runtime {
 // A restored store has applied the entry that founds its cluster. No log holds that entry, so a member that joins later
 // gets a snapshot.
 inline constexpr core::TermRun restored_end{core::Index(1), core::Term(1)};
+
+// While a RestoreReceiver is busy: the time between two steps, and after which its volume counts as full.
+inline constexpr auto restore_pause = std::chrono::milliseconds(2);
+inline constexpr auto restore_stall_limit = std::chrono::seconds(30);
 
 // For a store that is filled while nothing else needs the disk.
 [[nodiscard]] kv::RocksdbOptions options_for_restore(std::string directory);

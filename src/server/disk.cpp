@@ -150,6 +150,10 @@ void take_assigned_id(const options::Options& options, base::NodeId id, base::Lo
   log::DataDir::open({options.data_dir, options.name, options.allow_unsafe_fs, false}).begin_anew_as(id);
 }
 
+bool holds_entries(const Disk& disk) {
+  return !disk.recovered.last_index.is_zero() || !disk.store->applied_index().is_zero();
+}
+
 bool is_log_behind_snapshot(const Disk& disk) {
   return replica::is_log_behind_snapshot(disk.recovered, disk.store->applied_index(), disk.slots->installed());
 }

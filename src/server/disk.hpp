@@ -25,9 +25,9 @@ struct Disk {
   std::string origin;  // of a restored store that has not founded its cluster yet
 };
 
-// Data that copy_as or force_new_cluster turns into a cluster of its own is renamed first. `store_options` state everything but the folder;
-// `about` is added to the line that says who this member is. Throws FatalError with the exit code for data that cannot
-// be used.
+// Data that copy_as or force_new_cluster turns into a cluster of its own is renamed first. `store_options` state
+// everything but the folder; `about` is added to the line that says who this member is. Throws FatalError with the exit
+// code for data that cannot be used.
 [[nodiscard]] Disk open_disk(const options::Options& options, const kv::RocksdbOptions& store_options,
                              const std::vector<base::LogField>& about, base::LogSink& sink);
 
@@ -41,6 +41,8 @@ struct IdAssigned {
 // Between the two runs, while the disk is closed.
 void take_assigned_id(const options::Options& options, base::NodeId id, base::LogSink& sink);
 
+// In its log or in its store. Only until the replica takes the store.
+[[nodiscard]] bool holds_entries(const Disk& disk);
 // A stop interrupted the installation of a snapshot: the store is newer than everything in the log.
 [[nodiscard]] bool is_log_behind_snapshot(const Disk& disk);
 

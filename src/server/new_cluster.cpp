@@ -63,9 +63,8 @@ void follow_option(Disk& disk, const options::Options& options, base::LogSink& s
     if (!is_forcing) sink.warn("server", "force_new_cluster is still set and has no effect a second time: remove it");
     return;
   }
-  const bool holds_entries = !disk.recovered.last_index.is_zero() || !disk.store->applied_index().is_zero();
   const bool is_member = disk.identity->bootstrap().state == founding::MemberState::member;
-  if (is_member && holds_entries && !is_forcing) write_forcing(disk, *disk.store, disk.recovered.last_index);
+  if (is_member && holds_entries(disk) && !is_forcing) write_forcing(disk, *disk.store, disk.recovered.last_index);
   runtime::write_whole(data_dir_of(disk), forced_name, "set\n");
 }
 

@@ -73,8 +73,7 @@ void make_discovery(Parts& parts) {
       parts.executor, bootstrap, parts.disk.identity->bootstrap(), parts.peer_calls, *parts.disk.identity, parts.sink);
   // Before the first HELLO, or the leader would take a removed member for a joiner.
   const Disk& disk = parts.disk;
-  const bool holds_entries = !disk.recovered.last_index.is_zero() || !disk.store->applied_index().is_zero();
-  parts.bootstrap->on_cluster_view(cluster_view_of_disk(holds_entries, disk.store->current_revision()));
+  parts.bootstrap->on_cluster_view(cluster_view_of_disk(holds_entries(disk), disk.store->current_revision()));
   parts.search->refresher().add_listener([&parts](const discovery::PeerSet& peers) {
     // A peers file that came late may state the number of founders and the token.
     if (parts.options.bootstrap_expect == 0 && peers.expect > 1) parts.options.bootstrap_expect = peers.expect;

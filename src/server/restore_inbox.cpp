@@ -6,8 +6,6 @@
 namespace whitewater::server {
 namespace {
 
-constexpr base::Duration inbox_pause = base::milliseconds(2);
-constexpr base::Duration inbox_stall_limit = base::seconds(30);
 // For the answer to the last piece to leave.
 constexpr base::Duration switch_delay = base::milliseconds(100);
 
@@ -50,9 +48,10 @@ net::Awaitable<std::optional<api::Status>> RestoreInbox::take(std::uint64_t offs
   } const busy{is_busy_ = true};
   receiver_->add(bytes);
   received_bytes_ += bytes.size();
-  const base::Instant limit = net::now() + inbox_stall_limit;
+  const base::Instant limit = net::now() + runtime::restore_stall_limit;
   State state = State::busy;
-  while ((state = receiver_->step()) == State::busy && net::now() < limit) co_await net::sleep_for(inbox_pause);
+  while ((state = receiver_->step()) == State::busy && net::now() < limit)
+    co_await net::sleep_for(runtime::restore_pause);
   if (state == State::busy || state == State::refused) {
     give_up();
     co_return refuse_piece(state == State::busy ? "the volume of this member is full, or does not answer"

@@ -77,7 +77,7 @@ net::Awaitable<void> find_cluster(Parts* parts) {
   const bool is_restored = !disk.origin.empty();
   if (is_restored) {
     found_with_restored_store(disk, entry);
-  } else if (entry && disk.recovered.last_index.is_zero() && disk.store->applied_index().is_zero()) {
+  } else if (entry && !holds_entries(disk)) {
     co_await write_founding_entry(parts->executor, &disk, std::move(*entry));
   }
   log_outcome(*parts, outcome, was_member);
