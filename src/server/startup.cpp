@@ -83,8 +83,9 @@ net::Awaitable<void> find_cluster(Parts* parts) {
   log_outcome(*parts, outcome, was_member);
   if (!is_log_behind_snapshot(disk)) co_return;
   if (!is_restored) {
+    const core::TermRun end = *disk.slots->installed();
     parts->sink.warn("server", "the last stop interrupted the installation of a snapshot: the log now begins behind it",
-                     {{"index", disk.store->applied_index().value}});
+                     {{"index", end.first.value}, {"term", end.term.value}});
   }
   co_await begin_log_behind_snapshot(parts->executor, &disk);
 }
