@@ -149,6 +149,16 @@ STEPS = {"init": (init, 1200), "access": (access, 300), "doctor": (doctor, 120),
          "restart-and-verify": (restart_and_verify, 900)}
 
 
+def run_on_own_nodes(name, steps, plane, keeps_nodes):
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    run(["docker", "network", "create", NETWORK], 30)
+    try:
+        return runner.run_in_order(name, steps, plane, plane.diagnose)
+    finally:
+        if not keeps_nodes:
+            remove_nodes()
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--etcd", action="store_true", help="the control: the same steps on the real etcd of the node image")
@@ -163,14 +173,7 @@ def main():
     if arguments.clean:
         return 0
     check(arguments.etcd or docker_images.has(STORE_IMAGE), f"there is no image {STORE_IMAGE}: ./dev image builds it")
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    plane = ControlPlane(arguments.etcd)
-    run(["docker", "network", "create", NETWORK], 30)
-    try:
-        return runner.run_in_order("control-plane", STEPS, plane, plane.diagnose)
-    finally:
-        if not arguments.keep:
-            remove_nodes()
+    return run_on_own_nodes("control-plane", STEPS, ControlPlane(arguments.etcd), arguments.keep)
 
 
 if __name__ == "__main__":

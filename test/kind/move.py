@@ -4,15 +4,13 @@
 Makes one node of its own in this machine's Docker, as control_plane.py does, and removes it."""
 import argparse
 import json
-import signal
 import sys
 
 sys.dont_write_bytecode = True
-import chart as runner  # noqa: E402, it also makes tools/kind importable
-import control_plane  # noqa: E402
+import control_plane  # noqa: E402, it also makes tools/kind importable
 import docker_images  # noqa: E402
 from kube import Failure, check, run, say, wait_for  # noqa: E402
-from kubeadm_node import CREDENTIALS, NETWORK, remove_nodes  # noqa: E402
+from kubeadm_node import CREDENTIALS, remove_nodes  # noqa: E402
 
 MANIFESTS = "/etc/kubernetes/manifests"
 IMAGE = f"{control_plane.REPOSITORY}/etcd:moved"
@@ -121,14 +119,7 @@ def main():
     check(docker_images.has(control_plane.STORE_IMAGE), f"there is no image {control_plane.STORE_IMAGE}: ./dev image builds it")
     run([str(docker_images.ROOT / "tools/fetch_compat"), str(ETCDUTL.parent)], 1800)
     remove_nodes()
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    plane = Moving()
-    run(["docker", "network", "create", NETWORK], 30)
-    try:
-        return runner.run_in_order("move", STEPS, plane, plane.diagnose)
-    finally:
-        if not arguments.keep:
-            remove_nodes()
+    return control_plane.run_on_own_nodes("move", STEPS, Moving(), arguments.keep)
 
 
 if __name__ == "__main__":
