@@ -16,25 +16,30 @@ MAY_INCLUDE = {
     "core": {"base"},
     "log": {"base", "core"},
     "kv": {"base"},
+    "kv/rocksdb": {"base", "kv"},
     "backup": {"base", "kv", "log"},
     "replica": {"base", "core", "kv", "log"},
     "net": {"base"},
     "net/http": {"base", "net"},
     "net/http2": {"base", "net", "net/http"},
     "net/peer": {"base", "core", "net"},
-    "discovery": {"base", "core", "net", "net/http"},
-    "founding": {"base", "core", "discovery", "net"},
-    "api": {"base", "kv"},
-    "auth": {"api", "base", "net"},
-    "options": {"base", "core", "discovery", "log", "net"},
+    "discovery": {"base", "core", "discovery/dns", "net"},
+    "discovery/dns": {"base", "discovery", "net"},
+    "discovery/kubernetes": {"base", "discovery", "discovery/dns", "net", "net/http"},
+    "founding": {"base", "core", "discovery", "discovery/dns", "net"},
+    "api": {"api/json", "base", "kv"},
+    "api/json": {"base"},
+    "status": {"api", "api/json", "base"},
+    "auth": {"api/json", "base", "net"},
+    "options": {"base", "core", "discovery", "discovery/dns", "discovery/kubernetes", "log", "net"},
     "watch": {"api", "base", "kv"},
-    "service": {"api", "auth", "backup", "base", "core", "discovery", "kv", "net", "replica", "watch"},
-    "gateway": {"api", "base", "kv", "net", "net/http", "net/http2", "service"},
-    "runtime": {"backup", "base", "core", "discovery", "founding", "kv", "log", "net", "net/peer", "options", "replica", "service"},
-    "cluster": {"api", "base", "core", "discovery", "founding", "net", "net/peer", "options", "replica", "runtime"},
-    "cli": {"api", "backup", "base", "core", "discovery", "kv", "log", "net", "net/http", "options", "runtime"},
-    "etcd": {"api", "backup", "base", "discovery", "log", "net", "options"},
-    "server": {"api", "auth", "backup", "base", "cli", "cluster", "core", "discovery", "founding", "gateway", "kv", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service"},
+    "service": {"api", "api/json", "auth", "backup", "base", "core", "kv", "net", "replica", "watch"},
+    "gateway": {"api", "api/json", "base", "kv", "net", "net/http", "net/http2", "service", "status"},
+    "runtime": {"backup", "base", "core", "discovery", "founding", "kv", "kv/rocksdb", "log", "net", "net/peer", "options", "replica", "service"},
+    "cluster": {"api", "base", "core", "discovery", "discovery/dns", "founding", "net", "net/peer", "options", "replica", "runtime", "status"},
+    "cli": {"api", "api/json", "backup", "base", "core", "discovery", "discovery/kubernetes", "kv", "log", "net", "net/http", "options", "runtime", "status"},
+    "etcd": {"api", "backup", "base", "log", "net", "options"},
+    "server": {"api", "auth", "backup", "base", "cli", "cluster", "core", "discovery", "discovery/kubernetes", "founding", "gateway", "kv", "kv/rocksdb", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service", "status"},
 }
 
 # Of another layer, only these headers: the pure values that the architecture page names.
@@ -45,7 +50,6 @@ ONLY_HEADERS = {
     ("founding", "core"): re.compile(r"core/types\.hpp$"),
     ("options", "core"): re.compile(r"core/types\.hpp$"),
     ("auth", "net"): re.compile(r"net/keys\.hpp$"),
-    ("etcd", "discovery"): re.compile(r"discovery/small_file\.hpp$"),
     ("etcd", "options"): re.compile(r"options/value\.hpp$"),
     ("etcd", "log"): re.compile(r"log/etcd_data\.hpp$"),
     ("etcd", "net"): re.compile(r"net/keys\.hpp$"),
@@ -70,8 +74,8 @@ IMPURE = [
 ]
 
 # The folders that are pure as a whole, and those that do I/O as a whole.
-PURE_FOLDERS = {"core", "replica", "api", "watch"}
-IO_FOLDERS = {"gateway", "runtime", "server", "service"}
+PURE_FOLDERS = {"core", "replica", "api", "status", "watch"}
+IO_FOLDERS = {"gateway", "kv/rocksdb", "runtime", "server", "service"}
 
 # The I/O half of a folder that has both halves: one line "folder/file  reason" each, patterns allowed. Everything else in
 # such a folder is pure. Kept exact on purpose: a new I/O file is a decision, and that list is where it is taken.

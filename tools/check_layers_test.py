@@ -28,13 +28,13 @@ class CheckLayers(unittest.TestCase):
             "core/node.hpp": '#include "base/ids.hpp"\n#include "core/types.hpp"\n#include <map>\n',
             "replica/replica.hpp": '#include "core/node.hpp"\n#include "kv/store.hpp"\n',
             "net/listener.cpp": "#include <boost/asio/ip/tcp.hpp>\n",
-            "server/main.cpp": '#include "api/health.hpp"\n#include <unistd.h>\n',
+            "server/main.cpp": '#include "status/health.hpp"\n#include <unistd.h>\n',
         }, "net/listener.cpp the accept loop\n"))
 
     def test_a_lower_layer_must_not_include_a_higher_one(self):
         for name, header in (("core/a.cpp", "log/planner.hpp"), ("kv/a.cpp", "core/types.hpp"), ("base/a.cpp", "core/types.hpp"),
                              ("log/a.cpp", "kv/store.hpp"), ("replica/a.cpp", "net/peer/frame.hpp"), ("api/a.cpp", "replica/replica.hpp"),
-                             ("net/a.cpp", "options/options.hpp"), ("discovery/a.cpp", "api/health.hpp")):
+                             ("net/a.cpp", "options/options.hpp"), ("discovery/a.cpp", "status/health.hpp")):
             problems = problems_of({name: f'#include "{header}"\n'})
             self.assertEqual(1, len(problems), (name, header, problems))
             self.assertIn(f"must not include {header}", problems[0])

@@ -1,10 +1,10 @@
 // What the API layer adds to a request: reading and printing of put and range, one call of a histogram, one exposition.
 #include <benchmark/benchmark.h>
 
-#include "api/base64.hpp"
+#include "api/json/base64.hpp"
 #include "api/json_gateway.hpp"
-#include "api/metrics.hpp"
-#include "api/server_metrics.hpp"
+#include "status/metrics.hpp"
+#include "status/server_metrics.hpp"
 
 using namespace whitewater;
 
@@ -62,7 +62,7 @@ void parse_txn(benchmark::State& state) {
 BENCHMARK(parse_txn);
 
 void histogram_record(benchmark::State& state) {
-  api::Histogram histogram(api::latency_buckets_seconds());
+  status::Histogram histogram(status::latency_buckets_seconds());
   double value = 1e-6;
   for (auto _ : state) {
     value = value > 1 ? 1e-6 : value * 1.37;  // a different bucket each time: no help from branch prediction
@@ -73,7 +73,7 @@ void histogram_record(benchmark::State& state) {
 BENCHMARK(histogram_record);
 
 void counter_add(benchmark::State& state) {
-  api::Counter counter;
+  status::Counter counter;
   for (auto _ : state) {
     counter.add();
     benchmark::DoNotOptimize(counter);
@@ -82,8 +82,8 @@ void counter_add(benchmark::State& state) {
 BENCHMARK(counter_add);
 
 void exposition(benchmark::State& state) {
-  api::Registry registry;
-  api::ServerMetrics metrics(registry, {}, [] { return api::ServerSnapshot{}; });
+  status::Registry registry;
+  status::ServerMetrics metrics(registry, {}, [] { return status::ServerSnapshot{}; });
   for (auto _ : state) benchmark::DoNotOptimize(registry.expose());
 }
 BENCHMARK(exposition);

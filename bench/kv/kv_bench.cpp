@@ -14,7 +14,7 @@
 #include "kv/command_codec.hpp"
 #include "kv/index.hpp"
 #include "kv/memory_backend.hpp"
-#include "kv/rocksdb_backend.hpp"
+#include "kv/rocksdb/backend.hpp"
 #include "kv/store.hpp"
 
 namespace {

@@ -20,7 +20,7 @@ constexpr base::Duration refresh_interval = base::milliseconds(200);
 constexpr int try_timeout_ms = 1000;
 constexpr int tries = 2;
 
-Address address_of(int family, const void* ip, const discovery::HostPort& endpoint) {
+Address address_of(int family, const void* ip, const base::HostPort& endpoint) {
   if (family == AF_INET) {
     sockaddr_in v4{};
     v4.sin_family = AF_INET;
@@ -38,13 +38,13 @@ bool is_before(const Address& a, const Address& b) { return std::memcmp(&a.bytes
 
 }  // namespace
 
-Address make_address(const void* bytes, std::size_t size, const discovery::HostPort& endpoint) {
+Address make_address(const void* bytes, std::size_t size, const base::HostPort& endpoint) {
   WW_ASSERT(size <= sizeof(sockaddr_in6));
   Address address;
   std::memcpy(&address.bytes, bytes, size);
   address.bytes.sin6_port = htons(endpoint.port);  // where an IPv4 address has its port too
   address.size = static_cast<socklen_t>(size);
-  address.host = discovery::describe(endpoint);
+  address.host = describe(endpoint);
   return address;
 }
 static_assert(offsetof(sockaddr_in, sin_port) == offsetof(sockaddr_in6, sin6_port));
@@ -56,24 +56,24 @@ std::string describe(const Address& address) {
   std::memcpy(&v4, &address.bytes, sizeof v4);
   ::inet_ntop(address.bytes.sin6_family, is_v4 ? static_cast<const void*>(&v4.sin_addr) : &address.bytes.sin6_addr,
               text, sizeof text);
-  return discovery::describe(discovery::HostPort{text, ntohs(address.bytes.sin6_port)});
+  return describe(base::HostPort{text, ntohs(address.bytes.sin6_port)});
 }
 
-std::vector<discovery::HostPort> parse_endpoints(const std::vector<std::string>& texts) {
+std::vector<base::HostPort> parse_endpoints(const std::vector<std::string>& texts) {
   if (texts.empty()) throw std::runtime_error("--endpoints: none given");
   if (texts.size() > endpoints_max) {
     throw std::runtime_error("--endpoints: more than " + std::to_string(endpoints_max));
   }
-  std::vector<discovery::HostPort> endpoints;
+  std::vector<base::HostPort> endpoints;
   for (const std::string& text : texts) {
-    const auto endpoint = discovery::parse_host_port(text);
+    const auto endpoint = base::parse_host_port(text);
     if (!endpoint) throw std::runtime_error("--endpoints: \"" + text + "\" is not HOST:PORT");
     endpoints.push_back(*endpoint);
   }
   return endpoints;
 }
 
-Addresses::Addresses(const std::vector<discovery::HostPort>& endpoints, int epoll) : epoll_(epoll) {
+Addresses::Addresses(const std::vector<base::HostPort>& endpoints, int epoll) : epoll_(epoll) {
   bool has_names = false;
   for (const auto& endpoint : endpoints) {
     Name name;

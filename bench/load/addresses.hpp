@@ -25,17 +25,17 @@ struct Address {
   std::string host;  // for the request's Host field: the endpoint as it was given
 };
 
-[[nodiscard]] Address make_address(const void* bytes, std::size_t size, const discovery::HostPort& endpoint);
+[[nodiscard]] Address make_address(const void* bytes, std::size_t size, const base::HostPort& endpoint);
 [[nodiscard]] std::string describe(const Address& address);
 // Throws std::runtime_error that names the endpoint which is not "host:port", or when there is none or too many.
-[[nodiscard]] std::vector<discovery::HostPort> parse_endpoints(const std::vector<std::string>& texts);
+[[nodiscard]] std::vector<base::HostPort> parse_endpoints(const std::vector<std::string>& texts);
 
 class Addresses {
  public:
   // Readiness of c-ares' sockets arrives with these bits in the event's data, and the descriptor in the lower ones.
   static constexpr std::uint64_t event_mark = std::uint64_t{1} << 63;
 
-  Addresses(const std::vector<discovery::HostPort>& endpoints, int epoll);
+  Addresses(const std::vector<base::HostPort>& endpoints, int epoll);
   ~Addresses();
   Addresses(const Addresses&) = delete;
   Addresses& operator=(const Addresses&) = delete;
@@ -53,7 +53,7 @@ class Addresses {
  private:
   struct Name {
     Addresses* owner = nullptr;
-    discovery::HostPort endpoint;
+    base::HostPort endpoint;
     std::vector<Address> addresses;
     bool is_literal = false;
     bool is_asked = false;     // an answer is awaited

@@ -14,7 +14,7 @@
 #include <thread>
 #include <utility>
 
-#include "api/base64.hpp"
+#include "api/json/base64.hpp"
 #include "load/http_answer.hpp"
 #include "load/system.hpp"
 
@@ -55,7 +55,7 @@ std::optional<Page> parse_page(std::string_view body) {
 }
 
 // All addresses of all endpoints, as DNS has them now.
-std::vector<Address> resolve(const std::vector<discovery::HostPort>& endpoints, std::string& error) {
+std::vector<Address> resolve(const std::vector<base::HostPort>& endpoints, std::string& error) {
   std::vector<Address> addresses;
   for (const auto& endpoint : endpoints) {
     addrinfo hints{};
@@ -73,7 +73,7 @@ std::vector<Address> resolve(const std::vector<discovery::HostPort>& endpoints, 
 
 }  // namespace
 
-RangeClient::RangeClient(std::vector<discovery::HostPort> endpoints, base::Duration timeout, base::Duration patience)
+RangeClient::RangeClient(std::vector<base::HostPort> endpoints, base::Duration timeout, base::Duration patience)
     : endpoints_(std::move(endpoints)), timeout_(timeout), patience_(patience) {}
 
 RangeClient::~RangeClient() { close(); }

@@ -31,7 +31,7 @@ class CannotRead : public std::runtime_error {
 
 class RangeClient {
  public:
-  RangeClient(std::vector<discovery::HostPort> endpoints, base::Duration timeout, base::Duration patience);
+  RangeClient(std::vector<base::HostPort> endpoints, base::Duration timeout, base::Duration patience);
   ~RangeClient();
   RangeClient(const RangeClient&) = delete;
   RangeClient& operator=(const RangeClient&) = delete;
@@ -44,7 +44,7 @@ class RangeClient {
   bool connect();
   void close();
 
-  std::vector<discovery::HostPort> endpoints_;
+  std::vector<base::HostPort> endpoints_;
   base::Duration timeout_;
   base::Duration patience_;
   int fd_ = -1;

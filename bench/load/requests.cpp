@@ -3,8 +3,8 @@
 #include <boost/endian/conversion.hpp>
 #include <charconv>
 
-#include "api/base64.hpp"
-#include "gateway/proto/rpc.pb.h"
+#include "api/json/base64.hpp"
+#include "api/proto/rpc.pb.h"
 
 namespace whitewater::bench {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "api/json_writer.hpp"
+#include "api/json/writer.hpp"
 #include "base/assert.hpp"
 #include "base/error.hpp"
 

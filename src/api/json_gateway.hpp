@@ -15,7 +15,7 @@
 #include "api/errors.hpp"
 #include "api/gateway_paths.hpp"
 #include "api/http_answer.hpp"
-#include "api/json_writer.hpp"
+#include "api/json/writer.hpp"
 #include "api/lease.hpp"
 #include "api/lock.hpp"
 #include "api/outline.hpp"

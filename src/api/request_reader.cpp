@@ -7,8 +7,8 @@
 #include <optional>
 #include <span>
 
-#include "api/base64.hpp"
-#include "api/json_reader.hpp"
+#include "api/json/base64.hpp"
+#include "api/json/reader.hpp"
 
 namespace whitewater::api {
 namespace {

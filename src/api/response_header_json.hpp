@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "api/json_writer.hpp"
+#include "api/json/writer.hpp"
 #include "api/response_header.hpp"
 
 namespace whitewater::api {

@@ -1,8 +1,8 @@
 // The responses of json_gateway.hpp in etcd's JSON: fields in the order of the messages, zero values left out.
 #include <span>
 
+#include "api/json/writer.hpp"
 #include "api/json_gateway.hpp"
-#include "api/json_writer.hpp"
 #include "api/response_header_json.hpp"
 #include "base/assert.hpp"
 

@@ -1,6 +1,6 @@
 #include "api/version.hpp"
 
-#include "api/json_writer.hpp"
+#include "api/json/writer.hpp"
 #include "api/method.hpp"
 
 namespace whitewater::api {

@@ -7,8 +7,8 @@
 #include <boost/json/parse.hpp>
 #include <limits>
 
-#include "api/base64.hpp"
-#include "api/json_writer.hpp"
+#include "api/json/base64.hpp"
+#include "api/json/writer.hpp"
 #include "base/assert.hpp"
 #include "base/json_fields.hpp"
 #include "net/keys.hpp"

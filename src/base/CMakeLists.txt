@@ -1,3 +1,3 @@
-ww_library(ww_base SOURCES assert.cpp crc32c.cpp error.cpp ids.cpp)
+ww_library(ww_base SOURCES assert.cpp crc32c.cpp error.cpp host_port.cpp ids.cpp small_file.cpp utf8.cpp)
 # Boost.JSON's own sources, compiled once, and JSON that people write.
 ww_library(ww_json SOURCES boost_json.cpp json_text.cpp)

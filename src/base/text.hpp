@@ -20,4 +20,8 @@ namespace whitewater::base {
   return text.substr(first, text.find_last_not_of(blanks) - first + 1);
 }
 
+[[nodiscard]] inline bool is_digits(std::string_view text) {
+  return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
+}
+
 }  // namespace whitewater::base

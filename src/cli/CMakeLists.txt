@@ -7,7 +7,7 @@ ww_library(ww_cli_core
           api_json.cpp auth_text.cpp campaign_fsm.cpp doctor_report.cpp election_view.cpp etcdctl_fields.cpp etcdctl_json.cpp
           etcdctl_lines.cpp etcdctl_print.cpp output.cpp print.cpp protocol.cpp quoted_text.cpp scale_plan.cpp txn_text.cpp
           watch_fsm.cpp
-  LINK ww_options ww_api)
+  LINK ww_options ww_status)
 # Beast's response parser is compiled with the reactor's Asio (one definition per executable); no socket of Asio is opened.
 ww_reactor_library(ww_cli
   SOURCES access_commands.cpp call.cpp child_process.cpp client_commands.cpp connection.cpp doctor.cpp etcdctl_commands.cpp http.cpp

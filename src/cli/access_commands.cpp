@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "api/errors.hpp"
-#include "api/member_table.hpp"
 #include "cli/api_json.hpp"
 #include "cli/auth_text.hpp"
 #include "cli/call.hpp"
 #include "cli/input.hpp"
 #include "cli/output.hpp"
+#include "status/member_table.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -58,11 +58,13 @@ int print_roles(const CliCommand& command, const CallOutcome& user) {
   return report(user, text);
 }
 
-std::string peers_text(const std::vector<api::MemberRow>& rows) {
-  const auto is_shut = [](const api::MemberRow& row) { return row.peer_tls == "closed" || row.role == "unreachable"; };
+std::string peers_text(const std::vector<status::MemberRow>& rows) {
+  const auto is_shut = [](const status::MemberRow& row) {
+    return row.peer_tls == "closed" || row.role == "unreachable";
+  };
   std::string text = !rows.empty() && std::ranges::all_of(rows, is_shut) ? "closed: members must use TLS\n"
                                                                          : "open: members may use plain text\n";
-  for (const api::MemberRow& row : rows) {
+  for (const status::MemberRow& row : rows) {
     const bool lacks_tls = row.peer_tls.empty() || row.peer_tls == "off";
     const std::string state = lacks_tls ? "has no secret and no certificate" : row.peer_tls;
     text += "  " + row.name + ": " + (row.role == "unreachable" ? row.reason : state) + "\n";
@@ -99,7 +101,8 @@ int run_peers_command(const CliCommand& command) {
   }
   const CallOutcome outcome = ask({"/whitewater/members", ""});
   if (command.output != CliOutput::simple) return report(outcome, outcome.body);
-  return report(outcome, peers_text(api::parse_member_table(outcome.body).value_or(std::vector<api::MemberRow>())));
+  return report(outcome,
+                peers_text(status::parse_member_table(outcome.body).value_or(std::vector<status::MemberRow>())));
 }
 
 }  // namespace whitewater::cli

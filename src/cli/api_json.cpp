@@ -7,7 +7,7 @@
 #include <charconv>
 #include <limits>
 
-#include "api/base64.hpp"
+#include "api/json/base64.hpp"
 #include "base/json_fields.hpp"
 
 namespace whitewater::cli {

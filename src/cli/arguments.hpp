@@ -87,7 +87,7 @@ struct Login {
 };
 
 struct CliEndpoint {
-  discovery::HostPort address;
+  base::HostPort address;
   std::optional<TlsSettings> tls;          // nullopt: plain
   std::optional<MemberSettings> member{};  // in place of `tls`
   std::optional<Login> login{};

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "api/gateway_paths.hpp"
-#include "api/json_writer.hpp"
+#include "api/json/writer.hpp"
 #include "base/json_fields.hpp"
 #include "cli/api_json.hpp"
 #include "options/value.hpp"

@@ -4,9 +4,9 @@
 #include <variant>
 
 #include "api/errors.hpp"
-#include "api/member_table.hpp"
 #include "base/ids.hpp"
 #include "cli/login.hpp"
+#include "status/member_table.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -58,11 +58,11 @@ CallOutcome call_endpoints(const CliCommand& command, const CliRequest& request,
 }
 
 CallOutcome call_beside(const CliCommand& command, const CliRequest& request, CliClock::time_point deadline) {
-  CallOutcome row = call_endpoints(command, {std::string(api::own_row_target), "", false}, deadline);
+  CallOutcome row = call_endpoints(command, {std::string(status::own_row_target), "", false}, deadline);
   if (row.exit == CliExit::unreachable) return row;
-  const auto members = api::parse_member_table(row.body);
+  const auto members = status::parse_member_table(row.body);
   if (members && members->size() == 1) {
-    const api::MemberRow& member = members->front();
+    const status::MemberRow& member = members->front();
     CliRequest as_user = request;
     as_user.token = last_token();
     auto answer = http_call_beside(base::to_hex(member.id), as_user, deadline);

@@ -7,7 +7,6 @@
 #include <variant>
 #include <vector>
 
-#include "api/member_table.hpp"
 #include "cli/api_json.hpp"
 #include "cli/arguments.hpp"
 #include "cli/call.hpp"
@@ -23,6 +22,7 @@
 #include "cli/print.hpp"
 #include "cli/protocol.hpp"
 #include "options/config.hpp"
+#include "status/member_table.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -65,7 +65,7 @@ int finish_put(const CliCommand& command, const std::string& body) {
 }
 
 int finish_members(const CliCommand& command, const std::string& body) {
-  const auto members = api::parse_member_table(body);
+  const auto members = status::parse_member_table(body);
   if (!members) return complain(CliExit::failure, "the server's answer is no list of members");
   const std::string json = body.ends_with('\n') ? body : body + "\n";
   return exit_code(print(command.output == CliOutput::json ? json : format_members(command.output, *members))

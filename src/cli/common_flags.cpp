@@ -34,7 +34,7 @@ std::optional<std::string> read_tls(const CommonValues& values, const Environmen
     return key.source + ": the certificate of this key is missing; --cert or WHITEWATER_CERT names its file";
   }
   const Setting name = setting_of(values.tls_server_name, "--tls-server-name", environment, cli_server_name_variable);
-  if (!name.text.empty() && !discovery::is_host_valid(discovery::without_root(name.text))) {
+  if (!name.text.empty() && !base::is_host_valid(base::without_root(name.text))) {
     return name.source + ": \"" + name.text + "\" is neither a host name nor an IP address";
   }
   const Setting skip =
@@ -158,7 +158,7 @@ std::optional<std::string> read_endpoints(const CommonValues& values, const Envi
     if (is_plain) endpoint.erase(0, plain.size());
     if (is_secure) endpoint.erase(0, secure.size());
     while (endpoint.ends_with('/')) endpoint.pop_back();
-    const auto address = discovery::parse_host_port(endpoint, 8090);
+    const auto address = base::parse_host_port(endpoint, 8090);
     if (!address) return source + ": \"" + endpoint + "\" is not host:port";
     const bool has_tls = is_secure || (!is_plain && tls != TlsSettings{});
     if (member && (!member->are_optional || (!has_tls && !login))) {

@@ -36,7 +36,7 @@ std::string connect_to(const Socket& socket, const addrinfo& address, CliClock::
 
 bool must_wait(int code) { return code == EAGAIN || code == EWOULDBLOCK; }
 
-std::variant<Socket, HttpProblem> connect_to_host(const discovery::HostPort& endpoint, CliClock::time_point deadline) {
+std::variant<Socket, HttpProblem> connect_to_host(const base::HostPort& endpoint, CliClock::time_point deadline) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   hints.ai_flags = AI_ADDRCONFIG;

@@ -8,7 +8,7 @@
 #include "cli/api_json.hpp"
 #include "cli/output.hpp"
 #include "cli/secret_order.hpp"
-#include "discovery/kubernetes_request.hpp"
+#include "discovery/kubernetes/request.hpp"
 #include "net/keys.hpp"
 #include "net/launcher.hpp"
 #include "options/config.hpp"

@@ -1,6 +1,6 @@
 // `whitewater doctor`: asks each endpoint's member how it is, and prints findings with next steps. For an endpoint that
 // does not answer it says what to look at. Blocking; the calling thread. Judges nothing: the members do
-// (api/doctor.hpp).
+// (status/doctor.hpp).
 #pragma once
 
 #include "cli/arguments.hpp"

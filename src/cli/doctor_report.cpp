@@ -31,10 +31,10 @@ DoctorFinding discovery_finding(const options::LoadedOptions& loaded, const std:
 
 // Whether this process has the environment of the member that was asked. A pod of `helm test` has not, so its
 // environment must not be used to explain the member's silence.
-bool is_own(const discovery::HostPort& endpoint, const options::Options& options) {
+bool is_own(const base::HostPort& endpoint, const options::Options& options) {
   const std::string& host = endpoint.host;
   const bool is_loopback =
-      host == "localhost" || host == "::1" || (host.starts_with("127.") && discovery::is_ip_literal(host));
+      host == "localhost" || host == "::1" || (host.starts_with("127.") && base::is_ip_literal(host));
   return is_loopback || host == options.pod_ip || discovery::pod_name_of(host) == options.name;
 }
 
@@ -65,7 +65,7 @@ std::optional<DoctorReport> parse_doctor(std::string endpoint, std::string_view 
   return report;
 }
 
-DoctorReport report_of_silence(const discovery::HostPort& endpoint, const Silence& silence,
+DoctorReport report_of_silence(const base::HostPort& endpoint, const Silence& silence,
                                const options::LoadedOptions& loaded, const std::string& place) {
   DoctorReport report;
   report.endpoint = describe(endpoint);

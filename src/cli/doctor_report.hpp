@@ -38,7 +38,7 @@ struct Silence {
 [[nodiscard]] std::optional<DoctorReport> parse_doctor(std::string endpoint, std::string_view body);
 // The report for a member that does not answer. It says so, and if `endpoint` is this machine's or pod's own, also what
 // a member in this process's environment would do. `place` is where that would look for peers.
-[[nodiscard]] DoctorReport report_of_silence(const discovery::HostPort& endpoint, const Silence& silence,
+[[nodiscard]] DoctorReport report_of_silence(const base::HostPort& endpoint, const Silence& silence,
                                              const options::LoadedOptions& loaded, const std::string& place);
 
 [[nodiscard]] std::string format_doctor(const std::vector<DoctorReport>& reports);

@@ -2,7 +2,7 @@
 
 #include <initializer_list>
 
-#include "api/json_writer.hpp"
+#include "api/json/writer.hpp"
 #include "cli/quoted_text.hpp"
 #include "kv/command_codec.hpp"
 

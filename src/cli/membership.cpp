@@ -22,7 +22,7 @@ constexpr std::chrono::milliseconds poll_interval{200};
 constexpr std::chrono::milliseconds look_time{1500};
 
 struct MembersAnswer {
-  std::vector<api::MemberRow> members;
+  std::vector<status::MemberRow> members;
   int exit = 0;  // not 0: the reason was printed already
 };
 
@@ -30,7 +30,7 @@ MembersAnswer ask_members(CliCommand command, CliClock::time_point deadline) {
   command.verb = CliVerb::members;
   const CallOutcome outcome = call_endpoints(command, make_request(command, ""), deadline);
   if (outcome.exit != CliExit::ok) return {{}, complain(outcome.exit, outcome.problem)};
-  auto members = api::parse_member_table(outcome.body);
+  auto members = status::parse_member_table(outcome.body);
   if (!members) return {{}, complain(CliExit::failure, "the server's answer is no list of members")};
   return {std::move(*members), 0};
 }
@@ -41,7 +41,7 @@ int find_member(CliCommand& command, CliClock::time_point deadline) {
   if (answer.exit != 0) return answer.exit;
   std::vector<std::uint64_t> found;
   std::string names;
-  for (const api::MemberRow& member : answer.members) {
+  for (const status::MemberRow& member : answer.members) {
     names += (names.empty() ? "" : ", ") + member.name;
     if (member.name == command.member || base::to_hex(member.id) == command.member ||
         member.address == command.member) {

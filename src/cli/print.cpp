@@ -55,7 +55,7 @@ std::string format(CliOutput output, const std::vector<std::string>& header,
 }
 
 // For a silent member: whether it counts for the quorum, and until when it is listed.
-std::string standing_text(const api::MemberRow& member) {
+std::string standing_text(const status::MemberRow& member) {
   std::string text;
   if (member.without_vote_since != 0) text += "; without a vote since " + time_text(member.without_vote_since);
   if (member.removed_at != 0) text += "; removed at " + time_text(member.removed_at) + " if it stays silent";
@@ -110,7 +110,7 @@ std::string time_text(std::int64_t unix_seconds) {
   return {text, length};
 }
 
-std::string format_members(CliOutput output, const std::vector<api::MemberRow>& members) {
+std::string format_members(CliOutput output, const std::vector<status::MemberRow>& members) {
   const bool has_reason = std::any_of(members.begin(), members.end(), [](const auto& m) { return !m.reason.empty(); });
   std::vector<std::string> header{"NAME",    "ID",      "ROLE",         "TERM",    "COMMIT",
                                   "APPLIED", "ADDRESS", "LOG STRATEGY", "REACTOR", "HEALTHY"};

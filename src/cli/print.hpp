@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "api/member_table.hpp"
 #include "cli/protocol.hpp"
+#include "status/member_table.hpp"
 
 namespace whitewater::cli {
 
@@ -21,7 +21,7 @@ namespace whitewater::cli {
 
 // A key line and a value line for each pair, raw bytes; what is left out follows from the command.
 [[nodiscard]] std::string format_range(const CliCommand& command, const CliRange& range);
-[[nodiscard]] std::string format_members(CliOutput output, const std::vector<api::MemberRow>& members);
+[[nodiscard]] std::string format_members(CliOutput output, const std::vector<status::MemberRow>& members);
 
 struct EndpointStatus {
   std::string endpoint;

@@ -17,10 +17,10 @@ struct Ordinals {
 
 // The first ordinal as the StatefulSet states it, else the lowest one among the members. A member that is away for a
 // moment is still listed, so it counts.
-Ordinals ordinals_of(const std::vector<api::MemberRow>& members) {
+Ordinals ordinals_of(const std::vector<status::MemberRow>& members) {
   std::set<std::uint32_t> found;
   std::set<std::string_view> stems;
-  for (const api::MemberRow& member : members) {
+  for (const status::MemberRow& member : members) {
     if (member.first_ordinal) return {*member.first_ordinal, true};
     const auto ordinal = discovery::ordinal_of(member.name);
     if (!ordinal) continue;
@@ -32,16 +32,16 @@ Ordinals ordinals_of(const std::vector<api::MemberRow>& members) {
   return {*found.begin(), *found.begin() == 0 || (has_no_gap && stems.size() == 1)};
 }
 
-std::string names_of(const std::vector<api::MemberRow>& members) {
+std::string names_of(const std::vector<status::MemberRow>& members) {
   std::string names;
-  for (const api::MemberRow& member : members) names += (names.empty() ? "" : ", ") + member.name;
+  for (const status::MemberRow& member : members) names += (names.empty() ? "" : ", ") + member.name;
   return names;
 }
 
-std::string obstacle_to_removal(const std::vector<const api::MemberRow*>& staying) {
+std::string obstacle_to_removal(const std::vector<const status::MemberRow*>& staying) {
   if (staying.empty()) return "no member would be left";
   std::string unwell;
-  for (const api::MemberRow* member : staying) {
+  for (const status::MemberRow* member : staying) {
     if (!member->healthy) unwell += (unwell.empty() ? "" : "; ") + member->name + ": " + member->reason;
   }
   return unwell.empty() ? "" : "a remaining member is not healthy, so none was removed: " + unwell;
@@ -49,14 +49,14 @@ std::string obstacle_to_removal(const std::vector<const api::MemberRow*>& stayin
 
 }  // namespace
 
-ScaleStep next_scale_step(const std::vector<api::MemberRow>& members, std::uint32_t count) {
+ScaleStep next_scale_step(const std::vector<status::MemberRow>& members, std::uint32_t count) {
   const Ordinals ordinals = ordinals_of(members);
   ScaleStep step;
   step.end = ordinals.first + count;
-  std::vector<const api::MemberRow*> staying;
+  std::vector<const status::MemberRow*> staying;
   bool has_unnumbered = false;
   std::uint32_t highest = 0;
-  for (const api::MemberRow& member : members) {
+  for (const status::MemberRow& member : members) {
     const auto ordinal = discovery::ordinal_of(member.name);
     has_unnumbered |= !ordinal;
     const bool stays = !ordinal || !ordinals.are_of_one_set || (*ordinal >= ordinals.first && *ordinal < step.end);

@@ -32,7 +32,7 @@ std::variant<SecretOrder, CliText> parse_secret_order(const std::vector<std::str
     order.labels[label.substr(0, equals)] = label.substr(equals + 1);
   }
   for (const std::string& host : order.hosts) {
-    if (!discovery::is_host_valid(host.substr(host.starts_with("*.") ? 2 : 0)))
+    if (!base::is_host_valid(host.substr(host.starts_with("*.") ? 2 : 0)))
       return wrong("--certificate-for: \"" + host + "\" is neither a host name nor an IP address");
   }
   return order;

@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "base/assert.hpp"
-#include "discovery/small_file.hpp"
+#include "base/small_file.hpp"
 #include "net/member_tls.hpp"
 #include "net/pem.hpp"
 
@@ -38,7 +38,7 @@ using Context = std::unique_ptr<SSL_CTX, Freed<SSL_CTX_free>>;
 // The certificates of a file, or what is wrong with it.
 std::variant<std::vector<Certificate>, std::string> read_certificates(const std::string& flag,
                                                                       const std::string& path) {
-  const auto file = discovery::read_small_file(path, tls_file_bytes_max);
+  const auto file = base::read_small_file(path, tls_file_bytes_max);
   if (!file.problem.empty()) return flag + ": " + path + " cannot be read: " + file.problem;
   auto certificates = certificates_in(file.text);
   if (!certificates.empty()) return certificates;
@@ -63,7 +63,7 @@ std::optional<std::string> load_own_certificate(SSL_CTX* context, const TlsSetti
   if (const auto* problem = std::get_if<std::string>(&read)) return *problem;
   const auto& chain = std::get<std::vector<Certificate>>(read);
   const std::string& path = settings.key_file;
-  const auto file = discovery::read_small_file(path, tls_file_bytes_max);
+  const auto file = base::read_small_file(path, tls_file_bytes_max);
   if (!file.problem.empty()) return "--key: " + path + " cannot be read: " + file.problem;
   const net::Key key = net::private_key_in(file.text);
   if (key == nullptr) {
@@ -254,13 +254,13 @@ TlsSession::~TlsSession() = default;
 
 std::optional<std::string> TlsSession::expect_name() {
   const std::string& given = endpoint_.tls->server_name;
-  const std::string name(discovery::without_root(given.empty() ? endpoint_.address.host : given));
+  const std::string name(base::without_root(given.empty() ? endpoint_.address.host : given));
   X509_VERIFY_PARAM* wanted = SSL_get0_param(ssl_.get());
   // The subject's common name does not count, and neither do wildcards such as "ww-*.example.com".
   X509_VERIFY_PARAM_set_hostflags(wanted, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
-  const bool is_set = discovery::is_ip_literal(name) ? X509_VERIFY_PARAM_set1_ip_asc(wanted, name.c_str()) == 1
-                                                     : X509_VERIFY_PARAM_set1_host(wanted, name.c_str(), 0) == 1 &&
-                                                           SSL_set_tlsext_host_name(ssl_.get(), name.c_str()) == 1;
+  const bool is_set = base::is_ip_literal(name) ? X509_VERIFY_PARAM_set1_ip_asc(wanted, name.c_str()) == 1
+                                                : X509_VERIFY_PARAM_set1_host(wanted, name.c_str(), 0) == 1 &&
+                                                      SSL_set_tlsext_host_name(ssl_.get(), name.c_str()) == 1;
   if (is_set) return std::nullopt;
   return "no certificate can be for \"" + name + "\"; --tls-server-name gives another name to check";
 }

@@ -7,4 +7,4 @@ ww_library(ww_cluster
 ww_reactor_library(ww_cluster_io
   SOURCES bootstrap_loop.cpp data_place.cpp farewell.cpp introduction.cpp lease_questions.cpp membership.cpp removals.cpp
           attribute_exchange.cpp kept_places.cpp
-  LINK ww_api ww_cluster REACTOR_LINK ww_runtime)
+  LINK ww_cluster ww_status REACTOR_LINK ww_runtime)

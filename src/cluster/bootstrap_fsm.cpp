@@ -68,9 +68,8 @@ void BootstrapFsm::on_hello(base::Instant now, const founding::PeerInfo& sender)
   if (sender.node_id == founding_.options().node_id || sender.node_id.is_zero()) return;
   note_seen(sender);
   const bool is_founding = !roll_call_ && founding_.is_bootstrapping();
-  const auto address = discovery::parse_host_port(sender.advertise);
-  if (address && discovery::is_host_valid(sender.name) &&
-      founding::origin_in(sender.token, founding_.options().token)) {
+  const auto address = base::parse_host_port(sender.advertise);
+  if (address && base::is_host_valid(sender.name) && founding::origin_in(sender.token, founding_.options().token)) {
     book_.add_contact(now, *address, sender.name);
     if (is_founding) founding_.hasten(now, *address);
   }

@@ -25,7 +25,7 @@ class BootstrapTransport {
  public:
   virtual ~BootstrapTransport() = default;
   // The reply's payload. The address is resolved at this very dial. Every implementation has a time-out of its own.
-  virtual net::Awaitable<base::Result<std::string>> exchange(discovery::HostPort address, std::string payload) = 0;
+  virtual net::Awaitable<base::Result<std::string>> exchange(base::HostPort address, std::string payload) = 0;
 };
 
 using BootstrapOutcome = std::variant<founding::Found, founding::Join>;

@@ -24,7 +24,7 @@ bool is_short(const runtime::Place& place) {
 }  // namespace
 
 runtime::Place place_of(const options::Options& options, const std::string& advertised) {
-  const auto address = discovery::parse_host_port(advertised, discovery::raft_port_default);
+  const auto address = base::parse_host_port(advertised, base::raft_port_default);
   runtime::Place place;
   place.host = address ? address->host : std::string();
   place.name_space = name_space_of(place.host);
@@ -33,7 +33,7 @@ runtime::Place place_of(const options::Options& options, const std::string& adve
 }
 
 std::vector<std::string> names_at(const runtime::Place& place) {
-  if (place.host.empty() || discovery::is_ip_literal(place.host) || is_short(place)) return {};
+  if (place.host.empty() || base::is_ip_literal(place.host) || is_short(place)) return {};
   std::vector<std::string> names{place.host};
   const auto dot = place.host.find('.');
   if (dot != std::string::npos && place.host.find('.', dot + 1) != std::string::npos) {

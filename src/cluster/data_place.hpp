@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/log_line.hpp"
-#include "discovery/dns_query.hpp"
+#include "discovery/dns/query.hpp"
 #include "options/options.hpp"
 #include "runtime/member_notes.hpp"
 

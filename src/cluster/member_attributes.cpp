@@ -4,7 +4,7 @@
 #include <iterator>
 #include <tuple>
 
-#include "discovery/url.hpp"
+#include "base/url.hpp"
 
 namespace whitewater::cluster {
 namespace {
@@ -66,7 +66,7 @@ const MemberAttributes* AttributeTable::find(base::NodeId id) const {
 std::optional<core::Member> AttributeTable::place_kept_at(const std::string& address, const core::Node& node) const {
   for (const core::Member& learner : node.configuration().learners) {
     const MemberAttributes* row = find(learner.id);
-    if (row == nullptr || row->has_started() || !discovery::names_address(row->peer_urls, address)) continue;
+    if (row == nullptr || row->has_started() || !base::names_address(row->peer_urls, address)) continue;
     const auto progress = node.progress().find(learner.id);
     if (progress == node.progress().end() || progress->second.match().is_zero()) return learner;
   }

@@ -3,7 +3,7 @@
 #include "base/assert.hpp"
 #include "base/codec.hpp"
 #include "base/crc32c.hpp"
-#include "discovery/url.hpp"
+#include "base/url.hpp"
 #include "founding/bootstrap_messages.hpp"
 
 namespace whitewater::cluster {
@@ -14,7 +14,7 @@ constexpr std::uint8_t attributes_kind = 8;
 constexpr std::uint8_t assignment_kind = 9;
 
 constexpr std::size_t row_bytes_max =
-    32 + core::member_name_bytes_max + 2 * (discovery::urls_bytes_max + 4 * discovery::urls_max);
+    32 + core::member_name_bytes_max + 2 * (base::urls_bytes_max + 4 * base::urls_max);
 static_assert(16 + attributes_max * row_bytes_max <= attributes_bytes_max);
 
 std::string head_of(std::uint8_t kind) {
@@ -22,16 +22,16 @@ std::string head_of(std::uint8_t kind) {
 }
 
 void write_urls(base::ByteWriter& writer, const std::vector<std::string>& urls) {
-  WW_ASSERT(discovery::fit_url_limits(urls));
+  WW_ASSERT(base::fit_url_limits(urls));
   writer.u8(static_cast<std::uint8_t>(urls.size()));
   for (const std::string& url : urls) writer.blob(url);
 }
 
 bool read_urls(base::ByteReader& reader, std::vector<std::string>& urls) {
   for (std::size_t left = reader.u8(); left > 0 && reader.ok(); --left) {
-    urls.emplace_back(reader.blob(discovery::urls_bytes_max));
+    urls.emplace_back(reader.blob(base::urls_bytes_max));
   }
-  return discovery::fit_url_limits(urls);
+  return base::fit_url_limits(urls);
 }
 
 }  // namespace

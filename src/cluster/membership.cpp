@@ -18,14 +18,14 @@ std::string whole_address(const std::string& address) { return address; }
 }  // namespace
 
 std::string slot_of(const std::string& address) {
-  const auto place = discovery::parse_host_port(address, discovery::raft_port_default);
-  if (!place || discovery::is_ip_literal(place->host)) return address;
+  const auto place = base::parse_host_port(address, base::raft_port_default);
+  if (!place || base::is_ip_literal(place->host)) return address;
   return discovery::pod_name_of(place->host);
 }
 
 Membership::Membership(AutopilotOptions options, std::string own_name, runtime::ReplicaLoop& member,
                        runtime::Peers& peers, const AttributeExchange& attributes, KeptPlaces& places,
-                       const std::string& history_path, api::Registry& registry, base::LogSink& sink)
+                       const std::string& history_path, status::Registry& registry, base::LogSink& sink)
     : autopilot_(options, options.is_manual ? whole_address : slot_of),
       own_name_(std::move(own_name)),
       member_(member),

@@ -9,7 +9,6 @@
 #include <string>
 #include <vector>
 
-#include "api/metrics.hpp"
 #include "base/log_line.hpp"
 #include "cluster/attribute_exchange.hpp"
 #include "cluster/autopilot_fsm.hpp"
@@ -21,6 +20,7 @@
 #include "net/peer/handshake.hpp"
 #include "runtime/peers.hpp"
 #include "runtime/replica_loop.hpp"
+#include "status/metrics.hpp"
 
 namespace whitewater::cluster {
 
@@ -31,7 +31,7 @@ class Membership {
  public:
   Membership(AutopilotOptions options, std::string own_name, runtime::ReplicaLoop& member, runtime::Peers& peers,
              const AttributeExchange& attributes, KeptPlaces& places, const std::string& history_path,
-             api::Registry& registry, base::LogSink& sink);
+             status::Registry& registry, base::LogSink& sink);
 
   // Several looks a second; ends only by cancellation.
   net::Awaitable<void> run();
@@ -83,7 +83,7 @@ class Membership {
   KeptPlaces& places_;
   bool knows_own_attributes_;  // whether it was added as a voter
   MembershipHistory history_;
-  api::Registry& registry_;
+  status::Registry& registry_;
   base::LogSink& sink_;
   RemovalFsm removal_;
   std::function<void(std::string)> removed_;

@@ -117,7 +117,7 @@ void RollCallFsm::on_hello(base::Instant now, const PeerInfo& sender) {
 bool RollCallFsm::on_reply(base::Instant now, std::uint64_t exchange_id, const founding::BootstrapReply& reply) {
   const auto it = pending_.find(exchange_id);
   if (it == pending_.end()) return false;
-  const discovery::HostPort address = it->second.address;
+  const base::HostPort address = it->second.address;
   pending_.erase(it);
   if (const auto* hello = std::get_if<founding::HelloReply>(&reply)) on_answer(now, address, hello->info);
   return true;
@@ -140,7 +140,7 @@ void RollCallFsm::on_member_heard(base::ClusterId cluster_id) {
   if (cluster_id != self_.cluster_id && !other_clusters_.contains(cluster_id)) is_ask_wanted_ = true;
 }
 
-void RollCallFsm::on_answer(base::Instant now, const discovery::HostPort& address, const PeerInfo& info) {
+void RollCallFsm::on_answer(base::Instant now, const base::HostPort& address, const PeerInfo& info) {
   if (info.node_id == self_.node_id) return;
   note_configured(now, info);
   if (info.members.empty()) {
@@ -169,13 +169,13 @@ founding::ClusterFacts RollCallFsm::own_facts() const {
 // True only if discovery names the sender, at the address that it advertises. Pods' addresses are used again, so a
 // member of another release may speak from an old address of this pod, or this pod may have an old one of that release.
 bool RollCallFsm::is_of_this_service(const PeerInfo& info) const {
-  const auto address = discovery::parse_host_port(info.advertise);
+  const auto address = base::parse_host_port(info.advertise);
   if (!address || info.token != self_.token) return false;
   if (const auto known = book_.discovered.find(*address); known != book_.discovered.end())
     return known->second.is_current;
-  const auto own = discovery::parse_host_port(self_.advertise);
+  const auto own = base::parse_host_port(self_.advertise);
   WW_ASSERT(own.has_value());
-  if (discovery::is_ip_literal(address->host) || discovery::is_ip_literal(own->host) ||
+  if (base::is_ip_literal(address->host) || base::is_ip_literal(own->host) ||
       domain_of(address->host) != domain_of(own->host)) {
     return false;
   }
@@ -273,7 +273,7 @@ void RollCallFsm::maybe_ask(base::Instant now) {
   if (now < next_ask()) return;
   asked_at_ = now;
   is_ask_wanted_ = false;
-  std::set<discovery::HostPort> under_way;
+  std::set<base::HostPort> under_way;
   for (const auto& [id, pending] : pending_) under_way.insert(pending.address);
   for (const auto& [address, name] : targets(now)) {
     if (under_way.contains(address)) continue;
@@ -283,7 +283,7 @@ void RollCallFsm::maybe_ask(base::Instant now) {
   }
 }
 
-std::map<discovery::HostPort, std::string> RollCallFsm::targets(base::Instant now) {
+std::map<base::HostPort, std::string> RollCallFsm::targets(base::Instant now) {
   std::erase_if(answered_, [&](const auto& item) { return now - item.second >= answered_keep; });
   std::erase_if(book_.contacts,
                 [&](const auto& item) { return now - item.second.heard_at > discovery::candidate_keep; });
@@ -292,8 +292,8 @@ std::map<discovery::HostPort, std::string> RollCallFsm::targets(base::Instant no
   // these questions tell it of its removal.
   if (!view_.is_in_configuration || view_.is_without_leader) {
     for (const auto& member : view_.is_in_configuration ? view_.members : witnessed_) {
-      const auto address = discovery::parse_host_port(member.name);
-      if (address && *address != discovery::parse_host_port(self_.advertise).value()) {
+      const auto address = base::parse_host_port(member.name);
+      if (address && *address != base::parse_host_port(self_.advertise).value()) {
         out.emplace(*address, discovery::pod_name_of(address->host));
       }
     }
@@ -302,7 +302,7 @@ std::map<discovery::HostPort, std::string> RollCallFsm::targets(base::Instant no
   // Raft itself dials the addresses of the configuration. While no member is silent, skip other addresses at which a
   // member has answered.
   for (const auto& member : view_.members) {
-    if (const auto address = discovery::parse_host_port(member.name)) out.erase(*address);
+    if (const auto address = base::parse_host_port(member.name)) out.erase(*address);
   }
   if (!view_.has_silent_members) {
     for (const auto& [address, at] : answered_) out.erase(address);

@@ -51,7 +51,7 @@ class RollCallFsm {
 
  private:
   struct Pending {
-    discovery::HostPort address;
+    base::HostPort address;
     base::Instant deadline;
   };
   // A cluster that is not this member's.
@@ -62,7 +62,7 @@ class RollCallFsm {
     std::optional<base::Instant> rival_at;  // when a member spoke that discovery finds under this very service
   };
 
-  void on_answer(base::Instant now, const discovery::HostPort& address, const founding::PeerInfo& info);
+  void on_answer(base::Instant now, const base::HostPort& address, const founding::PeerInfo& info);
   [[nodiscard]] founding::ClusterFacts own_facts() const;
   [[nodiscard]] bool is_of_this_service(const founding::PeerInfo& info) const;
   void note_other_cluster(base::Instant now, const founding::PeerInfo& info);
@@ -75,7 +75,7 @@ class RollCallFsm {
   [[nodiscard]] bool is_deserted(base::Instant now) const;
   void maybe_ask(base::Instant now);
   [[nodiscard]] base::Instant next_ask() const;
-  [[nodiscard]] std::map<discovery::HostPort, std::string> targets(base::Instant now);
+  [[nodiscard]] std::map<base::HostPort, std::string> targets(base::Instant now);
 
   RollCallOptions options_;
   founding::PeerInfo self_;
@@ -91,14 +91,14 @@ class RollCallFsm {
   bool has_view_ = false;
   std::vector<core::Member> witnessed_;  // its cluster's, as the newest answer of another member has them
   base::Index witnessed_commit_;
-  std::map<discovery::HostPort, base::Instant> answered_;  // where a configured member answered, and when
-  founding::ClusterFacts told_;                            // of the own cluster, by its other members
+  std::map<base::HostPort, base::Instant> answered_;  // where a configured member answered, and when
+  founding::ClusterFacts told_;                       // of the own cluster, by its other members
   std::map<base::ClusterId, OtherCluster> other_clusters_;
   base::Instant begun_;
   // For a joiner that was never added: when a member that has the configuration spoke last, and which addresses
   // answered without one.
   base::Instant configured_heard_at_;
-  std::map<discovery::HostPort, base::Instant> empty_answers_;
+  std::map<base::HostPort, base::Instant> empty_answers_;
   bool is_orphaned_ = false;
 };
 

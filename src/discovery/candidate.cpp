@@ -1,9 +1,6 @@
 #include "discovery/candidate.hpp"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <set>
 
@@ -18,108 +15,14 @@ using base::Result;
 namespace {
 
 constexpr std::size_t ordinal_digits_max = 6;
-constexpr std::size_t label_bytes_max = 63;
-
-bool is_digits(std::string_view text) {
-  return !text.empty() && std::all_of(text.begin(), text.end(), [](char c) { return c >= '0' && c <= '9'; });
-}
-
-bool is_label_character(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
-}
-
-Result<std::uint16_t> parse_port(std::string_view text) {
-  unsigned value = 0;
-  if (!is_digits(text) || text.size() > 5) return Errc::malformed;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  if (value == 0 || value > 65535) return Errc::malformed;
-  return static_cast<std::uint16_t>(value);
-}
 
 }  // namespace
-
-std::string_view without_root(std::string_view host) {
-  while (host.ends_with('.')) host.remove_suffix(1);
-  return host;
-}
-
-std::strong_ordering HostPort::operator<=>(const HostPort& other) const {
-  const auto order = without_root(host) <=> without_root(other.host);
-  return order != std::strong_ordering::equal ? order : port <=> other.port;
-}
-
-bool is_ip_literal(std::string_view host) {
-  const std::string text(host);
-  std::array<unsigned char, sizeof(in6_addr)> buffer{};
-  return inet_pton(AF_INET, text.c_str(), buffer.data()) == 1 || inet_pton(AF_INET6, text.c_str(), buffer.data()) == 1;
-}
-
-bool is_host_valid(std::string_view host) {
-  if (host.empty() || host.size() > host_name_bytes_max) return false;
-  if (is_ip_literal(host)) return true;
-  std::size_t label = 0;
-  for (const char c : host) {
-    if (c == '.') {
-      if (label == 0) return false;
-      label = 0;
-      continue;
-    }
-    if (!is_label_character(c) || ++label > label_bytes_max) return false;
-  }
-  return label > 0;
-}
-
-bool is_member_name_valid(std::string_view name) {
-  if (name.empty() || name.size() > host_name_bytes_max) return false;
-  return is_ip_literal(name) || std::ranges::all_of(name, [](char c) { return c == '.' || is_label_character(c); });
-}
-
-Result<HostPort> parse_host_port(std::string_view text, std::uint16_t default_port) {
-  if (text.size() > host_name_bytes_max + 9) return Errc::limit_exceeded;
-  std::string_view host = text;
-  std::string_view port;
-  bool has_port = false;
-  if (text.starts_with('[')) {
-    const auto end = text.find(']');
-    if (end == std::string_view::npos) return Errc::malformed;
-    host = text.substr(1, end - 1);
-    if (!is_ip_literal(host)) return Errc::malformed;
-    const auto rest = text.substr(end + 1);
-    if (!rest.empty()) {
-      if (!rest.starts_with(':')) return Errc::malformed;
-      has_port = true;
-      port = rest.substr(1);
-    }
-  } else if (const auto colon = text.find(':'); colon != std::string_view::npos) {
-    // A second colon makes it an IPv6 address, which needs brackets to carry a port.
-    if (text.find(':', colon + 1) == std::string_view::npos) {
-      has_port = true;
-      host = text.substr(0, colon);
-      port = text.substr(colon + 1);
-    }
-  }
-  const auto name = host.ends_with('.') ? host.substr(0, host.size() - 1) : host;
-  if (!is_host_valid(name)) return Errc::malformed;
-  if (is_ip_literal(name)) host = name;
-  if (!has_port) {
-    if (default_port == 0) return Errc::malformed;
-    return HostPort{std::string(host), default_port};
-  }
-  const auto number = parse_port(port);
-  if (!number) return number.error();
-  return HostPort{std::string(host), *number};
-}
-
-std::string describe(const HostPort& address) {
-  const bool needs_brackets = address.host.find(':') != std::string::npos;
-  return (needs_brackets ? "[" + address.host + "]" : address.host) + ":" + std::to_string(address.port);
-}
 
 std::optional<std::uint32_t> ordinal_of(std::string_view name) {
   const auto dash = name.rfind('-');
   if (dash == std::string_view::npos || dash == 0) return std::nullopt;
   const auto digits = name.substr(dash + 1);
-  if (!is_digits(digits) || digits.size() > ordinal_digits_max) return std::nullopt;
+  if (!base::is_digits(digits) || digits.size() > ordinal_digits_max) return std::nullopt;
   if (digits.size() > 1 && digits.front() == '0') return std::nullopt;
   std::uint32_t value = 0;
   std::from_chars(digits.data(), digits.data() + digits.size(), value);
@@ -129,11 +32,11 @@ std::optional<std::uint32_t> ordinal_of(std::string_view name) {
 std::string_view stem_of(std::string_view name) { return ordinal_of(name) ? name.substr(0, name.rfind('-')) : name; }
 
 std::string pod_name_of(std::string_view host) {
-  if (is_ip_literal(host)) return std::string(host);
+  if (base::is_ip_literal(host)) return std::string(host);
   return std::string(host.substr(0, host.find('.')));
 }
 
-Candidate make_candidate(std::string name, HostPort address, std::vector<std::string> addresses) {
+Candidate make_candidate(std::string name, base::HostPort address, std::vector<std::string> addresses) {
   auto ordinal = ordinal_of(name);
   Candidate candidate;
   candidate.name = std::move(name);
@@ -151,7 +54,7 @@ std::set<std::string> wanted_places(const PeerSet& peers, const std::optional<Re
   std::uint32_t first = is_stated ? replicas->first_ordinal : 0;
   std::uint32_t end = is_stated ? first + replicas->count : 0;
   for (const Candidate& peer : peers.peers) {
-    const bool is_literal = is_ip_literal(peer.address.host);
+    const bool is_literal = base::is_ip_literal(peer.address.host);
     if (is_literal) places.insert(describe(peer.address));
     if (is_stated && stem_of(peer.name) == stem) continue;
     places.insert(peer.name);
@@ -174,9 +77,9 @@ bool CandidateBook::on_answer(base::Instant now, std::vector<Candidate> peers, b
     on_failure("the answer held no peer");
     return false;
   }
-  std::set<HostPort> before;
+  std::set<base::HostPort> before;
   for (const auto& [address, known] : known_) before.insert(address);
-  std::set<HostPort> in_answer;
+  std::set<base::HostPort> in_answer;
   for (auto& peer : peers) {
     if (in_answer.size() == candidates_max) break;
     in_answer.insert(peer.address);
@@ -197,7 +100,7 @@ bool CandidateBook::on_answer(base::Instant now, std::vector<Candidate> peers, b
   set_.next_step.clear();
   set_.ttl = ttl;
   rebuild(now);
-  std::set<HostPort> after;
+  std::set<base::HostPort> after;
   for (const auto& [address, known] : known_) after.insert(address);
   WW_ASSERT(!set_.peers.empty());
   return before != after;
@@ -231,13 +134,13 @@ Result<std::vector<Candidate>> parse_peer_list(std::string_view text, std::uint1
     if (const auto equals = entry.find('='); equals != std::string_view::npos) {
       name = base::trimmed(entry.substr(0, equals));
       entry = base::trimmed(entry.substr(equals + 1));
-      if (!is_member_name_valid(name)) return Errc::malformed;
+      if (!base::is_member_name_valid(name)) return Errc::malformed;
     }
-    auto address = parse_host_port(entry, default_port);
+    auto address = base::parse_host_port(entry, default_port);
     if (!address) return address.error();
     if (name.empty()) name = pod_name_of(address->host);
     // Entries without a name may share an address if their ports differ. Named ones must have different names.
-    if (is_ip_literal(name)) name = describe(*address);
+    if (base::is_ip_literal(name)) name = describe(*address);
     if (!names.insert(name).second) return Errc::malformed;
     if (peers.size() == candidates_max) return Errc::limit_exceeded;
     peers.push_back(make_candidate(std::move(name), std::move(*address)));

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/error.hpp"
+#include "base/host_port.hpp"
 #include "base/time.hpp"
 
 namespace whitewater::discovery {
@@ -22,26 +23,9 @@ namespace whitewater::discovery {
 inline constexpr std::size_t candidates_max = 256;
 // Keeps apart two clusters whose members could meet: all members of one are given the same token.
 inline constexpr std::size_t token_bytes_max = 256;
-inline constexpr std::uint16_t raft_port_default = 8090;
-inline constexpr std::size_t host_name_bytes_max = 253;  // RFC 1035, without the root's dot
 inline constexpr std::size_t addresses_per_candidate_max = 16;
 // How long a name is kept that is missing in good answers: longer than any rolling restart of one pod.
 inline constexpr base::Duration candidate_keep = base::seconds(600);
-
-// A place to dial. The host is a name, or an address without brackets. A name that was written with the root's dot
-// keeps it, so that DNS is asked for exactly this name; in comparisons the dot does not count.
-struct HostPort {
-  std::string host;
-  std::uint16_t port = 0;
-  std::strong_ordering operator<=>(const HostPort& other) const;
-  bool operator==(const HostPort& other) const { return (*this <=> other) == std::strong_ordering::equal; }
-};
-// "host:port", "[v6]:port", or only a host where `default_port` is not 0. Errc::malformed or limit_exceeded.
-[[nodiscard]] base::Result<HostPort> parse_host_port(std::string_view text, std::uint16_t default_port = 0);
-[[nodiscard]] std::string describe(const HostPort& address);  // brackets around an IPv6 address
-
-// "node-1.example.com." -> "node-1.example.com"
-[[nodiscard]] std::string_view without_root(std::string_view host);
 
 // "whitewater-2" -> 2. The number after the last '-', without leading zeros, at most 6 digits.
 [[nodiscard]] std::optional<std::uint32_t> ordinal_of(std::string_view name);
@@ -49,11 +33,6 @@ struct HostPort {
 [[nodiscard]] std::string_view stem_of(std::string_view name);
 // "whitewater-2.whitewater-headless.default.svc.cluster.local" -> "whitewater-2"; an IP address stays whole.
 [[nodiscard]] std::string pod_name_of(std::string_view host);
-[[nodiscard]] bool is_ip_literal(std::string_view host);
-// Letters, digits, '-', '_' and '.', labels of 1 to 63, at most 253 bytes; or an IP literal.
-[[nodiscard]] bool is_host_valid(std::string_view host);
-// A member may be called as its host, or by a longer word.
-[[nodiscard]] bool is_member_name_valid(std::string_view name);
 
 // How many pods the own StatefulSet wants, and the ordinal of the first (spec.replicas, spec.ordinals.start).
 struct Replicas {
@@ -69,7 +48,7 @@ struct Replicas {
 
 struct Candidate {
   std::string name;                    // pod name ("whitewater-0") or what the list calls it; a label, not an identity
-  HostPort address;                    // resolved again at every dial
+  base::HostPort address;              // resolved again at every dial
   std::vector<std::string> addresses;  // IP literals that came with the answer, if any
   std::optional<std::uint32_t> ordinal;
   std::string uid;  // the pod's uid, another one for each pod of the same name; empty where the source does not tell
@@ -78,7 +57,8 @@ struct Candidate {
   bool is_current = true;       // held by the newest good answer; else kept from an older one
   bool operator==(const Candidate&) const = default;
 };
-[[nodiscard]] Candidate make_candidate(std::string name, HostPort address, std::vector<std::string> addresses = {});
+[[nodiscard]] Candidate make_candidate(std::string name, base::HostPort address,
+                                       std::vector<std::string> addresses = {});
 
 // The known candidates, ordered by address.
 struct PeerSet {
@@ -121,7 +101,7 @@ class CandidateBook {
   };
   void rebuild(base::Instant now);
 
-  std::map<HostPort, Known> known_;
+  std::map<base::HostPort, Known> known_;
   PeerSet set_;
   std::size_t newest_count_ = 0;
 };

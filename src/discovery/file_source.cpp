@@ -19,7 +19,7 @@ FileSource::FileSource(net::Executor executor, FileSourceOptions options, base::
 }
 
 net::Awaitable<base::Result<PeerSet>> FileSource::discover() {
-  auto file = read_small_file(options_.path, peers_file_bytes_max);
+  auto file = base::read_small_file(options_.path, peers_file_bytes_max);
   if (file.problem.empty()) {
     take(parse_peers_file(file.text, options_.default_port));
   } else {

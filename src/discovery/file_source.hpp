@@ -8,10 +8,10 @@
 #include <string>
 
 #include "base/log_line.hpp"
+#include "base/small_file.hpp"
+#include "discovery/dns/resolver.hpp"
 #include "discovery/peer_source.hpp"
 #include "discovery/peers_file.hpp"
-#include "discovery/resolver.hpp"
-#include "discovery/small_file.hpp"
 
 namespace whitewater::discovery {
 

@@ -46,7 +46,7 @@ net::Awaitable<void> PeerRefresher::run() {
 
 void PeerRefresher::report(const base::Result<PeerSet>& result) {
   const auto& set = source_.last_known();
-  std::vector<HostPort> addresses;
+  std::vector<base::HostPort> addresses;
   for (const auto& peer : set.peers) addresses.push_back(peer.address);
   if (result && set.last_error.empty()) {
     fsm_.on_answer(set.ttl, addresses != last_addresses_);

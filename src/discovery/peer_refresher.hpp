@@ -43,7 +43,7 @@ class PeerRefresher {
   net::Timer timer_;
   bool is_woken_ = false;
   std::optional<base::Instant> asked_at_;
-  std::vector<HostPort> last_addresses_;
+  std::vector<base::HostPort> last_addresses_;
   std::string last_logged_;
 };
 

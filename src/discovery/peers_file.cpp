@@ -74,17 +74,17 @@ std::string without_empty_elements(std::string_view text) {
 
 // Some scripts put no brackets around an IPv6 address: "fd00::5:8090". The last group is then taken for the port: the
 // whole text would be a very unlikely address, and with nine groups it is not an address at all.
-Result<HostPort> parse_place(std::string_view text, std::uint16_t default_port) {
+Result<base::HostPort> parse_place(std::string_view text, std::uint16_t default_port) {
   const auto colon = text.rfind(':');
   if (colon != std::string_view::npos && !text.starts_with('[')) {
     const auto host = text.substr(0, colon);
     const auto port = text.substr(colon + 1);
-    const bool is_meant = port == std::to_string(default_port) || !is_ip_literal(text);
-    if (host.find(':') != std::string_view::npos && is_ip_literal(host) && is_meant) {
-      return parse_host_port("[" + std::string(host) + "]:" + std::string(port));
+    const bool is_meant = port == std::to_string(default_port) || !base::is_ip_literal(text);
+    if (host.find(':') != std::string_view::npos && base::is_ip_literal(host) && is_meant) {
+      return base::parse_host_port("[" + std::string(host) + "]:" + std::string(port));
     }
   }
-  return parse_host_port(text, default_port);
+  return base::parse_host_port(text, default_port);
 }
 
 // Also takes a number in quotes, as some tools write it.
@@ -103,7 +103,7 @@ std::optional<std::uint32_t> number_of(const json::value& value) {
 struct PeersReader {
   std::uint16_t default_port;
   PeersFile file;
-  std::set<HostPort> addresses;
+  std::set<base::HostPort> addresses;
   std::size_t bad_count = 0;
   std::string examples;  // of bad entries
 
@@ -121,7 +121,7 @@ struct PeersReader {
     if (const auto equals = text.find('='); equals != std::string_view::npos) {
       name = text.substr(0, equals);
       place = text.substr(equals + 1);
-      if (!is_member_name_valid(name)) return complain(text, "is not host:port or name=host:port");
+      if (!base::is_member_name_valid(name)) return complain(text, "is not host:port or name=host:port");
     }
     if (place.empty() || place.starts_with(':')) {
       return complain(text, "has no host: the pod had no address yet when the file was written");
@@ -137,7 +137,7 @@ struct PeersReader {
     if (file.peers.size() == candidates_max) return complain(text, "is above the limit of 256 entries");
     if (!addresses.insert(*address).second) return;
     auto label = name.empty() ? pod_name_of(address->host) : std::string(name);
-    if (is_ip_literal(label)) label = describe(*address);
+    if (base::is_ip_literal(label)) label = describe(*address);
     file.peers.push_back(make_candidate(std::move(label), std::move(*address)));
   }
 
@@ -206,8 +206,8 @@ std::string format_peers_file(const std::vector<Candidate>& peers, std::uint32_t
   json::array list;
   for (const auto& peer : peers) {
     const auto place = describe(peer.address);
-    const bool is_named = is_ip_literal(peer.address.host) ? peer.name != place && peer.name != peer.address.host
-                                                           : peer.name != pod_name_of(peer.address.host);
+    const bool is_named = base::is_ip_literal(peer.address.host) ? peer.name != place && peer.name != peer.address.host
+                                                                 : peer.name != pod_name_of(peer.address.host);
     list.emplace_back(is_named ? peer.name + "=" + place : place);
   }
   json::object document{{"peers", std::move(list)}};

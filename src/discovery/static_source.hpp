@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "discovery/dns/resolver.hpp"
 #include "discovery/peer_source.hpp"
-#include "discovery/resolver.hpp"
 
 namespace whitewater::discovery {
 

@@ -3,5 +3,5 @@ ww_library(ww_etcd SOURCES config_file.cpp flags.cpp listeners.cpp logging.cpp m
   LINK ww_json ww_option_values PkgConfig::YAML_CPP)
 add_executable(etcd auto_tls.cpp main.cpp)
 ww_common(etcd)
-target_link_libraries(etcd PRIVATE ww_api ww_backup_io ww_etcd ww_etcd_data ww_small_file ww_tls)
+target_link_libraries(etcd PRIVATE ww_api ww_backup_io ww_etcd ww_etcd_data ww_tls)
 set_target_properties(etcd PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/compat")

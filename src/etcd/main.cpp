@@ -11,7 +11,7 @@
 
 #include "api/version.hpp"
 #include "backup/etcd_directory.hpp"
-#include "discovery/small_file.hpp"
+#include "base/small_file.hpp"
 #include "etcd/auto_tls.hpp"
 #include "etcd/flags.hpp"
 #include "etcd/translate.hpp"
@@ -62,7 +62,7 @@ std::optional<std::vector<std::string>> read_founders(const std::string& data_di
 int main(int argc, char** argv) {
   using namespace whitewater;
   const auto read_file = [](const std::string& path) {
-    auto [text, problem] = discovery::read_small_file(path, config_file_bytes_max);
+    auto [text, problem] = base::read_small_file(path, config_file_bytes_max);
     return etcd::ConfigFile{std::move(text), std::move(problem)};
   };
   etcd::Translation translation = etcd::translate({argv + 1, argv + argc}, environment(), read_file, read_founders);

@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "discovery/guesses.hpp"
+#include "discovery/dns/guesses.hpp"
 #include "founding/founding_fsm.hpp"
 
 // The next steps of the status: what a person can do while founding waits.
@@ -39,7 +39,7 @@ std::string FoundingFsm::step_for_first(const Round& round, const std::string& f
 
 // For a founder that answers, but not at the address that it advertises.
 std::string FoundingFsm::step_for_address(const std::string& name, const std::string& advertise) {
-  const auto address = discovery::parse_host_port(advertise);
+  const auto address = base::parse_host_port(advertise);
   const auto pod = address ? discovery::guess_basis_of(address->host) : std::nullopt;
   if (!pod) {
     return "correct --advertise (WHITEWATER_ADVERTISE) of " + name + ": every member must reach it at that address";
@@ -51,9 +51,9 @@ std::string FoundingFsm::step_for_address(const std::string& name, const std::st
 }
 
 // Where a founder has answered in this round, if not at the address that it advertises.
-std::optional<discovery::HostPort> FoundingFsm::other_address_of(const Founder& founder) const {
-  const auto advertised = discovery::parse_host_port(founder.advertise);
-  std::optional<discovery::HostPort> other;
+std::optional<base::HostPort> FoundingFsm::other_address_of(const Founder& founder) const {
+  const auto advertised = base::parse_host_port(founder.advertise);
+  std::optional<base::HostPort> other;
   for (const auto& [address, answer] : answers_) {
     if (!answer.info || answer.info->node_id != founder.node_id) continue;
     if (advertised && address == *advertised) return std::nullopt;

@@ -5,13 +5,13 @@
 namespace whitewater::founding {
 
 std::string refusal_of(const BootstrapOptions& options) {
-  if (!discovery::is_member_name_valid(options.name)) {
+  if (!base::is_member_name_valid(options.name)) {
     return "the member's name is empty, too long, or has other characters than a host name";
   }
   if (options.node_id.is_zero()) return "the member has no node id";
   if (options.expect > founders_max) return "expect is above " + std::to_string(founders_max);
   if (options.token.size() > token_bytes_max) return "the token is longer than " + std::to_string(token_bytes_max);
-  if (options.advertise.size() > advertise_bytes_max || !discovery::parse_host_port(options.advertise)) {
+  if (options.advertise.size() > advertise_bytes_max || !base::parse_host_port(options.advertise)) {
     return "the advertised address is not host:port";
   }
   if (options.poll_min <= base::Duration(0) || options.poll_max < options.poll_min)

@@ -83,7 +83,7 @@ struct ClusterView {
 // Ask `address` and hand the answer to on_reply, or its absence to on_exchange_failed, with the same id.
 struct SendExchange {
   std::uint64_t id = 0;
-  discovery::HostPort address;
+  base::HostPort address;
   BootstrapRequest request;
 };
 // Make `meta` durable, then call on_persisted(id). At most one is under way.

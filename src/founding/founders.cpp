@@ -139,8 +139,8 @@ std::string refusal_of(const FounderSet& set) {
     const auto& founder = set.founders[i];
     if (founder.node_id.is_zero()) return founder.name + " has no node id";
     if (!ids.insert(founder.node_id).second) return "two founders have the node id " + base::to_hex(founder.node_id);
-    if (!discovery::is_member_name_valid(founder.name)) return "a founder's name is not usable";
-    if (founder.advertise.size() > advertise_bytes_max || !discovery::parse_host_port(founder.advertise)) {
+    if (!base::is_member_name_valid(founder.name)) return "a founder's name is not usable";
+    if (founder.advertise.size() > advertise_bytes_max || !base::parse_host_port(founder.advertise)) {
       return founder.name + " advertises an address that is not host:port";
     }
     if (i > 0 && !is_name_before(set.founders[i - 1].name, founder.name)) {

@@ -32,7 +32,7 @@ class FoundingFsm {
   // A peer said HELLO.
   void on_hello(base::Instant now, const PeerInfo& sender);
   // A peer that can be dialled there has contacted this member: the next round comes sooner.
-  void hasten(base::Instant now, const discovery::HostPort& address);
+  void hasten(base::Instant now, const base::HostPort& address);
   // PREPARE, COMMIT or ABORT; the answer is a SendReply with the same id, at once or after a Persist.
   void on_request(base::Instant now, std::uint64_t request_id, const BootstrapRequest& request);
   void on_persisted(base::Instant now, std::uint64_t persist_id);
@@ -64,7 +64,7 @@ class FoundingFsm {
   // One exchange under way.
   struct Pending {
     enum class Kind : std::uint8_t { hello, prepare, commit, abort } kind = Kind::hello;
-    discovery::HostPort address;
+    base::HostPort address;
     base::NodeId node;  // of prepare, commit, abort
     base::Instant deadline;
   };
@@ -165,13 +165,13 @@ class FoundingFsm {
   [[nodiscard]] std::uint32_t first_ordinal() const;
   [[nodiscard]] Basis basis_of(const FounderSet& set) const;
   // A member answers there in the current round, which may be this one itself.
-  [[nodiscard]] bool has_answered(const discovery::HostPort& address) const;
+  [[nodiscard]] bool has_answered(const base::HostPort& address) const;
 
   // advice.cpp: what a person can do
   [[nodiscard]] std::string step_for_silent(const std::vector<std::string>& names) const;
   [[nodiscard]] std::string step_for_first(const Round& round, const std::string& first) const;
   [[nodiscard]] static std::string step_for_address(const std::string& name, const std::string& advertise);
-  [[nodiscard]] std::optional<discovery::HostPort> other_address_of(const Founder& founder) const;
+  [[nodiscard]] std::optional<base::HostPort> other_address_of(const Founder& founder) const;
   void report_drives();
   void report_coordinator(const Round& round, const Founder& coordinator, const std::string& who,
                           const std::string& remark);
@@ -225,7 +225,7 @@ class FoundingFsm {
 
   std::map<base::ClusterId, Heard> heard_;
   std::map<std::uint64_t, Pending> pending_;
-  std::map<discovery::HostPort, Answer> answers_;
+  std::map<base::HostPort, Answer> answers_;
   bool is_round_open_ = false;
   base::Instant round_started_;
   base::Instant next_round_;

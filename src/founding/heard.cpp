@@ -23,16 +23,15 @@ void FoundingFsm::on_hello(base::Instant now, const PeerInfo& sender) {
 void FoundingFsm::on_member_heard(base::Instant now, base::ClusterId cluster_id, const std::string& name,
                                   const std::string& advertise) {
   hear_member(now, cluster_id, name, advertise);
-  if (const auto address = discovery::parse_host_port(advertise)) {
-    book_.add_contact(now, *address,
-                      discovery::is_member_name_valid(name) ? name : discovery::pod_name_of(address->host));
+  if (const auto address = base::parse_host_port(advertise)) {
+    book_.add_contact(now, *address, base::is_member_name_valid(name) ? name : discovery::pod_name_of(address->host));
     hasten(now, *address);
   }
 }
 
 // A peer that dials this member can probably be dialled by now, so the next round comes sooner. At most once a second,
 // because connections may work in one direction only.
-void FoundingFsm::hasten(base::Instant now, const discovery::HostPort& address) {
+void FoundingFsm::hasten(base::Instant now, const base::HostPort& address) {
   const auto known = answers_.find(address);
   const bool answers_already = known != answers_.end() && (known->second.info || known->second.is_pending);
   if (answers_already || now - hastened_at_ < hasten_pause) return;

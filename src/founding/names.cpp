@@ -210,7 +210,7 @@ FoundingFsm::Basis FoundingFsm::basis_of(const FounderSet& set) const {
   return book_.is_list || counts_from(set, first_ordinal()) ? Basis::stated : Basis::seen;
 }
 
-bool FoundingFsm::has_answered(const discovery::HostPort& address) const {
+bool FoundingFsm::has_answered(const base::HostPort& address) const {
   const auto answer = answers_.find(address);
   return answer != answers_.end() && (answer->second.info || answer->second.is_self);
 }

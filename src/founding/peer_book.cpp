@@ -13,7 +13,7 @@ bool PeerBook::take(const discovery::PeerSet& peers) {
   if (!peers.last_error.empty()) absence += "; last question: " + peers.last_error;
   if (peers.peers.empty()) return is_new;  // an empty set is no information
   const auto ordinal = discovery::ordinal_of(name);
-  std::map<discovery::HostPort, Known> next;
+  std::map<base::HostPort, Known> next;
   for (const auto& peer : peers.peers) {
     const bool is_of_this_set = peer.name != name && discovery::ordinal_of(peer.name) && ordinal &&
                                 discovery::stem_of(peer.name) == discovery::stem_of(name);
@@ -28,7 +28,7 @@ bool PeerBook::take(const discovery::PeerSet& peers) {
   return is_new;
 }
 
-void PeerBook::add_contact(base::Instant now, const discovery::HostPort& address, const std::string& peer_name) {
+void PeerBook::add_contact(base::Instant now, const base::HostPort& address, const std::string& peer_name) {
   own_addresses.erase(address);  // another peer has it now
   if (discovered.contains(address)) return;
   if (!contacts.contains(address) && contacts.size() == contacts_max) {
@@ -39,14 +39,14 @@ void PeerBook::add_contact(base::Instant now, const discovery::HostPort& address
   contacts.insert_or_assign(address, Contact{peer_name, now});
 }
 
-void PeerBook::note_own_address(const discovery::HostPort& address) {
-  if (discovery::is_ip_literal(address.host) && own_addresses.size() < discovery::candidates_max) {
+void PeerBook::note_own_address(const base::HostPort& address) {
+  if (base::is_ip_literal(address.host) && own_addresses.size() < discovery::candidates_max) {
     own_addresses.insert(address);
   }
 }
 
-std::map<discovery::HostPort, std::string> PeerBook::targets() const {
-  std::map<discovery::HostPort, std::string> out;
+std::map<base::HostPort, std::string> PeerBook::targets() const {
+  std::map<base::HostPort, std::string> out;
   for (const auto& [address, known] : discovered) out.emplace(address, known.name);
   for (const auto& [address, contact] : contacts) out.emplace(address, contact.name);
   std::erase_if(out, [this](const auto& item) { return is_own(item.first, item.second); });
@@ -55,8 +55,8 @@ std::map<discovery::HostPort, std::string> PeerBook::targets() const {
 
 // A peer with this member's name is this member itself, unless two addresses have that name: then the answers tell
 // which one it is.
-bool PeerBook::is_own(const discovery::HostPort& address, const std::string& peer_name) const {
-  if (own_addresses.contains(address) || address == discovery::parse_host_port(advertise).value()) return true;
+bool PeerBook::is_own(const base::HostPort& address, const std::string& peer_name) const {
+  if (own_addresses.contains(address) || address == base::parse_host_port(advertise).value()) return true;
   return peer_name == name && std::count_if(discovered.begin(), discovered.end(), [&](const auto& item) {
                                 return item.second.name == peer_name && item.second.may_exist;
                               }) <= 1;
@@ -67,7 +67,7 @@ bool PeerBook::is_discovered(const std::string& peer_name) const {
                      [&](const auto& item) { return item.second.name == peer_name; });
 }
 
-bool PeerBook::may_exist(const discovery::HostPort& address, base::Instant now) const {
+bool PeerBook::may_exist(const base::HostPort& address, base::Instant now) const {
   if (const auto known = discovered.find(address); known != discovered.end()) return known->second.may_exist;
   const auto contact = contacts.find(address);
   return contact != contacts.end() && now - contact->second.heard_at <= discovery::candidate_keep;

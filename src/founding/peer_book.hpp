@@ -37,22 +37,22 @@ struct PeerBook {
 
   // True when discovery answered for the first time, or knows an address that it did not know before.
   bool take(const discovery::PeerSet& peers);
-  void add_contact(base::Instant now, const discovery::HostPort& address, const std::string& peer_name);
+  void add_contact(base::Instant now, const base::HostPort& address, const std::string& peer_name);
   // An IP address that leads to this member does so as long as this process runs; a name may lead elsewhere next time.
-  void note_own_address(const discovery::HostPort& address);
+  void note_own_address(const base::HostPort& address);
 
   // The peers to ask, by address; this member is not among them.
-  [[nodiscard]] std::map<discovery::HostPort, std::string> targets() const;
-  [[nodiscard]] bool is_own(const discovery::HostPort& address, const std::string& peer_name) const;
+  [[nodiscard]] std::map<base::HostPort, std::string> targets() const;
+  [[nodiscard]] bool is_own(const base::HostPort& address, const std::string& peer_name) const;
   [[nodiscard]] bool is_discovered(const std::string& peer_name) const;
   // A peer that discovery named or that contacted this member, and that is not known to be gone.
-  [[nodiscard]] bool may_exist(const discovery::HostPort& address, base::Instant now) const;
+  [[nodiscard]] bool may_exist(const base::HostPort& address, base::Instant now) const;
 
   std::string name;
   std::string advertise;
-  std::map<discovery::HostPort, Known> discovered;
-  std::map<discovery::HostPort, Contact> contacts;     // with our token, or members that dialled for Raft
-  std::set<discovery::HostPort> own_addresses;         // beside the advertised one
+  std::map<base::HostPort, Known> discovered;
+  std::map<base::HostPort, Contact> contacts;          // with our token, or members that dialled for Raft
+  std::set<base::HostPort> own_addresses;              // beside the advertised one
   std::string absence = "not found by discovery yet";  // why a peer has no address
   std::string next_step;      // how to repair discovery, where that is known; has to be done before anything else
   bool has_answered = false;  // discovery has come back at least once, also with an error

@@ -200,7 +200,7 @@ void FoundingFsm::start_drives(base::Instant now) {
 // PREPARE goes to the address that the configuration will hold, so that a set whose members cannot be reached there is
 // never founded.
 void FoundingFsm::send_drive(base::Instant now, const Founder& founder, Drive& drive) {
-  const auto address = discovery::parse_host_port(founder.advertise);
+  const auto address = base::parse_host_port(founder.advertise);
   WW_ASSERT(address.has_value());
   drive.is_pending = true;
   ++drive.attempts;
@@ -226,7 +226,7 @@ void FoundingFsm::drive_founders(base::Instant now) {
 void FoundingFsm::send_aborts(base::Instant now, const FounderSet& set) {
   const auto hash = set_hash(set);
   for (const auto& founder : set.founders) {
-    const auto address = discovery::parse_host_port(founder.advertise);
+    const auto address = base::parse_host_port(founder.advertise);
     if (founder.node_id == options_.node_id || !address) continue;
     // Sent once: a founder that misses it sees at the next HELLO that the coordinator has moved on.
     send(now, {.kind = Pending::Kind::abort, .address = *address, .node = founder.node_id, .deadline = {}},

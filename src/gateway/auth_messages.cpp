@@ -1,7 +1,7 @@
 // The messages of Auth.
+#include "api/proto/auth.pb.h"
 #include "gateway/grpc_messages.hpp"
 #include "gateway/message_parts.hpp"
-#include "gateway/proto/auth.pb.h"
 
 namespace whitewater::gateway {
 namespace {

@@ -3,10 +3,10 @@
 #include <map>
 #include <string_view>
 
+#include "api/proto/descriptor_names.pb.h"
 #include "base/assert.hpp"
-#include "gateway/proto/descriptor_names.pb.h"
 
-// The descriptors of src/gateway/proto, as protoc writes them.
+// The descriptors of src/api/proto, as protoc writes them.
 extern const std::string_view whitewater_proto_descriptors;
 
 namespace whitewater::gateway {

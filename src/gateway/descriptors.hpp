@@ -1,4 +1,4 @@
-// What protoc says of the files in src/gateway/proto. The lite runtime of protobuf keeps no descriptors of its own.
+// What protoc says of the files in src/api/proto. The lite runtime of protobuf keeps no descriptors of its own.
 // Read once and constant from then on; any thread.
 #pragma once
 

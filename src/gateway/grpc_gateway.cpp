@@ -200,7 +200,7 @@ bool lacks_wanted_leader(const net::Http2Stream& stream, service::Host& host) {
 
 }  // namespace
 
-GrpcGateway::GrpcGateway(Services services, service::Host& host, OperatorView& view, api::ServerMetrics& metrics,
+GrpcGateway::GrpcGateway(Services services, service::Host& host, OperatorView& view, status::ServerMetrics& metrics,
                          net::Watchdog& watchdog, net::MemoryShare& bodies, net::Http2Handler* others)
     : services_(services),
       host_(host),
@@ -230,7 +230,7 @@ net::Awaitable<void> GrpcGateway::serve_call(net::Http2Stream* stream) {
     co_return call.end(api::refuse_unserved(rpc));
   }
   struct Handled {
-    api::ServerMetrics& metrics;
+    status::ServerMetrics& metrics;
     std::string_view rpc;
     GrpcCode code = GrpcCode::canceled;
     ~Handled() { metrics.on_handled(rpc, code); }

@@ -1,6 +1,6 @@
 #include "gateway/grpc_health.hpp"
 
-#include "gateway/proto/health.pb.h"
+#include "api/proto/health.pb.h"
 
 namespace whitewater::gateway {
 namespace {
@@ -24,11 +24,11 @@ net::Awaitable<api::Status> GrpcHealth::serve(GrpcCall* call) {
   }
   // The member as a whole is what can be asked for.
   if (!request.service().empty()) co_return api::Status{api::GrpcCode::not_found, "unknown service"};
-  bool was_ready = api::is_ready(view_.health());
+  bool was_ready = status::is_ready(view_.health());
   write_status(*call, was_ready);
   while (call->stream().path() == watch_path) {
     co_await net::sleep_for(watch_interval);
-    if (api::is_ready(view_.health()) == was_ready) continue;
+    if (status::is_ready(view_.health()) == was_ready) continue;
     was_ready = !was_ready;
     write_status(*call, was_ready);
     co_await call->stream().wait_for_room(0);

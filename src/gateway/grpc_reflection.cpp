@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
+#include "api/proto/reflection.pb.h"
 #include "gateway/descriptors.hpp"
 #include "gateway/message_parts.hpp"
-#include "gateway/proto/reflection.pb.h"
 
 namespace whitewater::gateway {
 namespace {

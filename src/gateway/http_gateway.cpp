@@ -43,7 +43,7 @@ std::string server_timing(const service::StageClock& clock, base::Instant answer
 }  // namespace
 
 HttpGateway::HttpGateway(std::string version, Services services, service::Host& host, OperatorView& view,
-                         api::Registry& registry, api::ServerMetrics& metrics)
+                         status::Registry& registry, status::ServerMetrics& metrics)
     : version_(std::move(version)),
       calls_(services, metrics),
       backup_(services.backup),
@@ -60,10 +60,10 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
   service::CallContext context;
   context.clock.received = request.received_at;
   context.caller = caller_of(request.headers, request.origin);
-  api::Route route = api::route(request.method, request.target, version_);
+  status::Route route = status::route(request.method, request.target, version_);
   const bool is_api = std::holds_alternative<const api::GatewayPath*>(route) ||
-                      std::holds_alternative<api::ChangesRequest>(route) ||
-                      std::holds_alternative<api::RestoreRequest>(route);
+                      std::holds_alternative<status::ChangesRequest>(route) ||
+                      std::holds_alternative<status::RestoreRequest>(route);
   if ((is_api && (request.is_local || !serves_api_)) || (request.origin && request.origin->is_grpc_only)) {
     co_return to_response(api::to_answer(api::Status{api::GrpcCode::not_found, "not served at this address"}));
   }
@@ -74,13 +74,13 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
       co_return std::move(*stream);
     }
     answer = co_await calls_.answer(*method, &request, &context);
-  } else if (auto* wanted_probe = std::get_if<api::Probe>(&route)) {
+  } else if (auto* wanted_probe = std::get_if<status::Probe>(&route)) {
     answer = co_await probe(std::move(*wanted_probe));
-  } else if (std::holds_alternative<api::MetricsPage>(route)) {
-    answer = api::answer_metrics(registry_.expose());
-  } else if (std::holds_alternative<api::ChangesRequest>(route)) {
+  } else if (std::holds_alternative<status::MetricsPage>(route)) {
+    answer = status::answer_metrics(registry_.expose());
+  } else if (std::holds_alternative<status::ChangesRequest>(route)) {
     answer = co_await changes(std::move(request.body), &context);
-  } else if (const auto* wanted_restore = std::get_if<api::RestoreRequest>(&route)) {
+  } else if (const auto* wanted_restore = std::get_if<status::RestoreRequest>(&route)) {
     answer = co_await restore(*wanted_restore, &request, &context.caller);
   } else if (auto* ready = std::get_if<api::HttpAnswer>(&route)) {
     answer = std::move(*ready);
@@ -101,18 +101,19 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
   co_return response;
 }
 
-net::Awaitable<std::optional<api::Status>> HttpGateway::admit(const api::Route* route, const net::HttpRequest* request,
+net::Awaitable<std::optional<api::Status>> HttpGateway::admit(const status::Route* route,
+                                                              const net::HttpRequest* request,
                                                               service::Caller* caller) {
-  if (std::holds_alternative<api::ClosureRequest>(*route))
+  if (std::holds_alternative<status::ClosureRequest>(*route))
     co_return co_await host_.guard().admit(caller, service::administrator("Peers", service::Reach::cluster));
   // The other pages are about this process, and tell why it has not caught up. A member's credential needs no store.
   const service::ReplicaAccess* replica = host_.replica();
   const bool is_member = request->origin && request->origin->is_member && caller->token.empty();
   if (is_member || replica == nullptr || !replica->store().auth().is_enabled()) co_return std::nullopt;
-  if (std::holds_alternative<api::DrainRequest>(*route))
+  if (std::holds_alternative<status::DrainRequest>(*route))
     co_return co_await host_.guard().admit(caller, service::administrator("Drain"));
   // Members ask each other for this, and have nothing to prove themselves with before the cluster is closed.
-  const bool is_own_row = std::holds_alternative<api::MemberTablePage>(*route) && request->query() == "self=1";
+  const bool is_own_row = std::holds_alternative<status::MemberTablePage>(*route) && request->query() == "self=1";
   if (is_own_row && view_.own_row().peer_tls != "closed") co_return std::nullopt;
   // `doctor` is needed most when no login is possible.
   const bool takes_logins = replica->has_caught_up() && !replica->node().leader().is_zero();
@@ -120,14 +121,14 @@ net::Awaitable<std::optional<api::Status>> HttpGateway::admit(const api::Route* 
   co_return co_await host_.guard().admit(caller, service::any_user(request->path()));
 }
 
-net::Awaitable<api::HttpAnswer> HttpGateway::operator_page(api::Route route, const net::HttpRequest* request,
+net::Awaitable<api::HttpAnswer> HttpGateway::operator_page(status::Route route, const net::HttpRequest* request,
                                                            service::Caller* caller) {
   if (const auto refused = co_await admit(&route, request, caller)) co_return api::to_answer(*refused);
-  if (std::holds_alternative<api::MemberTablePage>(route)) co_return co_await member_table(request);
-  if (std::holds_alternative<api::MembershipPage>(route)) co_return api::answer_json(view_.membership_history());
-  if (const auto* report = std::get_if<api::DoctorPage>(&route)) co_return co_await doctor(*report);
+  if (std::holds_alternative<status::MemberTablePage>(route)) co_return co_await member_table(request);
+  if (std::holds_alternative<status::MembershipPage>(route)) co_return status::answer_json(view_.membership_history());
+  if (const auto* report = std::get_if<status::DoctorPage>(&route)) co_return co_await doctor(*report);
   const bool is_member = request->origin && request->origin->is_member;
-  if (const auto* wanted = std::get_if<api::DrainRequest>(&route)) {
+  if (const auto* wanted = std::get_if<status::DrainRequest>(&route)) {
     caller->is_beside = request->is_local || is_member || view_.is_command_beside(request->connection);
     co_return co_await drain(*wanted, *caller);
   }
@@ -140,30 +141,30 @@ net::Awaitable<api::HttpAnswer> HttpGateway::operator_page(api::Route route, con
     host_.guard().note_refusal(*caller, "Peers", refusal);
     co_return api::to_answer(refusal);
   }
-  const bool closes = std::get<api::ClosureRequest>(route).closes;
+  const bool closes = std::get<status::ClosureRequest>(route).closes;
   service::Audit audit(host_.guard(), *caller, closes ? "PeersClose" : "PeersOpen");
   const auto refused = co_await view_.set_peers_closed(closes);
   audit.set_outcome(refused);
-  co_return refused ? api::to_answer(*refused) : api::answer_json("{}\n");
+  co_return refused ? api::to_answer(*refused) : status::answer_json("{}\n");
 }
 
 net::Awaitable<api::HttpAnswer> HttpGateway::member_table(const net::HttpRequest* request) {
-  std::vector<api::MemberRow> rows;
+  std::vector<status::MemberRow> rows;
   if (request->query() == "self=1") {
     rows.push_back(view_.own_row());
   } else {
     rows = co_await view_.all_rows();
   }
-  co_return api::answer_json(api::encode_member_table(rows));
+  co_return status::answer_json(status::encode_member_table(rows));
 }
 
-net::Awaitable<api::HttpAnswer> HttpGateway::doctor(api::DoctorPage page) {
-  api::DoctorInput facts = co_await view_.doctor();
+net::Awaitable<api::HttpAnswer> HttpGateway::doctor(status::DoctorPage page) {
+  status::DoctorInput facts = co_await view_.doctor();
   facts.members_wanted = page.members_wanted;
-  co_return api::answer_json(api::encode_doctor(facts, api::diagnose(facts)));
+  co_return status::answer_json(status::encode_doctor(facts, status::diagnose(facts)));
 }
 
-net::Awaitable<api::HttpAnswer> HttpGateway::drain(api::DrainRequest request, service::Caller caller) {
+net::Awaitable<api::HttpAnswer> HttpGateway::drain(status::DrainRequest request, service::Caller caller) {
   // Only a process beside this one may drain it: otherwise every client could take all members out of service until
   // they are restarted. The client's address proves nothing, because a sidecar proxy and a port-forward make it one of
   // this machine. The holder of the members' credentials counts as beside.
@@ -174,7 +175,7 @@ net::Awaitable<api::HttpAnswer> HttpGateway::drain(api::DrainRequest request, se
         "Kubernetes `kubectl exec POD -- whitewater drain`"});
   }
   const bool is_drained = co_await host_.drain(base::milliseconds(request.timeout_ms));
-  if (is_drained) co_return api::answer_json("{\"drained\":true}\n");
+  if (is_drained) co_return status::answer_json("{\"drained\":true}\n");
   co_return api::to_answer(api::Status{
       api::GrpcCode::unavailable, "this member is not ready any more, but nobody took over its leadership in time"});
 }
@@ -186,7 +187,7 @@ net::Awaitable<api::HttpAnswer> HttpGateway::changes(std::string question, servi
 }
 
 // Restored data decides who the users are, so no user can vouch for it. Whoever may speak as a member may bring it.
-net::Awaitable<api::HttpAnswer> HttpGateway::restore(api::RestoreRequest wanted, const net::HttpRequest* request,
+net::Awaitable<api::HttpAnswer> HttpGateway::restore(status::RestoreRequest wanted, const net::HttpRequest* request,
                                                      const service::Caller* caller) {
   if (view_.has_member_credentials() && !(request->origin && request->origin->is_member)) {
     const api::Status refusal{api::GrpcCode::permission_denied,
@@ -201,24 +202,24 @@ net::Awaitable<api::HttpAnswer> HttpGateway::restore(api::RestoreRequest wanted,
   co_return api::HttpAnswer{.body = encode(view_.restore_state()), .headers = {}};
 }
 
-net::Awaitable<api::HttpAnswer> HttpGateway::probe(api::Probe wanted) {
-  api::HealthInput input = view_.health();
-  if (wanted.need != api::ProbeNeed::nothing) {
+net::Awaitable<api::HttpAnswer> HttpGateway::probe(status::Probe wanted) {
+  status::HealthInput input = view_.health();
+  if (wanted.need != status::ProbeNeed::nothing) {
     service::ReplicaAccess* replica = host_.replica();
     if (replica == nullptr) {
       input.proof_error = host_.reason_without_replica();
     } else if (!input.is_leader_known) {
       // A probe does not wait for an election: its caller would give up first and learn nothing.
       input.proof_error = api::to_status(api::Error::no_leader).message;
-    } else if (wanted.need == api::ProbeNeed::linearizable_read) {
+    } else if (wanted.need == status::ProbeNeed::linearizable_read) {
       const auto barrier = co_await replica->read_barrier();
       input.proof_error = barrier ? "" : api::to_status(barrier.error()).message;
     } else {
       input.proof_error = co_await commit_probe_.prove(replica);
     }
   }
-  const api::HttpAnswer answer = api::answer_probe(wanted, input);
-  if (wanted.kind == api::ProbeKind::health) {
+  const api::HttpAnswer answer = status::answer_probe(wanted, input);
+  if (wanted.kind == status::ProbeKind::health) {
     (answer.status == 200 ? metrics_.health_success : metrics_.health_failures).add();
   }
   co_return answer;

@@ -6,14 +6,14 @@
 #include <string>
 #include <vector>
 
-#include "api/doctor.hpp"
-#include "api/member_table.hpp"
 #include "api/restore_state.hpp"
-#include "api/router.hpp"
-#include "api/server_metrics.hpp"
 #include "gateway/commit_probe.hpp"
 #include "gateway/json_calls.hpp"
 #include "net/http/server.hpp"
+#include "status/doctor.hpp"
+#include "status/member_table.hpp"
+#include "status/router.hpp"
+#include "status/server_metrics.hpp"
 
 namespace whitewater::gateway {
 
@@ -21,13 +21,13 @@ namespace whitewater::gateway {
 class OperatorView {
  public:
   virtual ~OperatorView() = default;
-  [[nodiscard]] virtual api::HealthInput health() = 0;
+  [[nodiscard]] virtual status::HealthInput health() = 0;
   // This member as one row of the table.
-  [[nodiscard]] virtual api::MemberRow own_row() = 0;
+  [[nodiscard]] virtual status::MemberRow own_row() = 0;
   // All members' rows, each asked from the member itself.
-  virtual net::Awaitable<std::vector<api::MemberRow>> all_rows() = 0;
+  virtual net::Awaitable<std::vector<status::MemberRow>> all_rows() = 0;
   // What there is to know about this member's condition; asks the other members.
-  virtual net::Awaitable<api::DoctorInput> doctor() = 0;
+  virtual net::Awaitable<status::DoctorInput> doctor() = 0;
   // What changed in the membership, as JSON.
   [[nodiscard]] virtual std::string membership_history() = 0;
   // Returns when the cluster is closed to plain text between members, or when every member has opened.
@@ -43,33 +43,33 @@ class OperatorView {
 
 class HttpGateway final : public net::HttpHandler {
  public:
-  HttpGateway(std::string version, Services services, service::Host& host, OperatorView& view, api::Registry& registry,
-              api::ServerMetrics& metrics);
+  HttpGateway(std::string version, Services services, service::Host& host, OperatorView& view,
+              status::Registry& registry, status::ServerMetrics& metrics);
 
   net::Awaitable<net::HttpResponse> handle(net::HttpRequest request) override;
   // False: the pages alone, and etcd's API only over gRPC.
   void set_serves_api(bool serves) { serves_api_ = serves; }
 
  private:
-  net::Awaitable<api::HttpAnswer> operator_page(api::Route route, const net::HttpRequest* request,
+  net::Awaitable<api::HttpAnswer> operator_page(status::Route route, const net::HttpRequest* request,
                                                 service::Caller* caller);
-  net::Awaitable<std::optional<api::Status>> admit(const api::Route* route, const net::HttpRequest* request,
+  net::Awaitable<std::optional<api::Status>> admit(const status::Route* route, const net::HttpRequest* request,
                                                    service::Caller* caller);
   net::Awaitable<api::HttpAnswer> member_table(const net::HttpRequest* request);
-  net::Awaitable<api::HttpAnswer> doctor(api::DoctorPage page);
-  net::Awaitable<api::HttpAnswer> drain(api::DrainRequest request, service::Caller caller);
+  net::Awaitable<api::HttpAnswer> doctor(status::DoctorPage page);
+  net::Awaitable<api::HttpAnswer> drain(status::DrainRequest request, service::Caller caller);
   net::Awaitable<api::HttpAnswer> changes(std::string question, service::CallContext* context);
-  net::Awaitable<api::HttpAnswer> restore(api::RestoreRequest wanted, const net::HttpRequest* request,
+  net::Awaitable<api::HttpAnswer> restore(status::RestoreRequest wanted, const net::HttpRequest* request,
                                           const service::Caller* caller);
-  net::Awaitable<api::HttpAnswer> probe(api::Probe probe);
+  net::Awaitable<api::HttpAnswer> probe(status::Probe probe);
 
   std::string version_;
   JsonCalls calls_;
   service::BackupService& backup_;
   service::Host& host_;
   OperatorView& view_;
-  api::Registry& registry_;
-  api::ServerMetrics& metrics_;
+  status::Registry& registry_;
+  status::ServerMetrics& metrics_;
   CommitProbe commit_probe_;
   bool serves_api_ = true;
 };

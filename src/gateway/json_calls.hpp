@@ -6,7 +6,6 @@
 #include <variant>
 
 #include "api/json_gateway.hpp"
-#include "api/server_metrics.hpp"
 #include "net/http/message.hpp"
 #include "service/auth_service.hpp"
 #include "service/backup_service.hpp"
@@ -18,6 +17,7 @@
 #include "service/maintenance_service.hpp"
 #include "service/stream.hpp"
 #include "service/watch_service.hpp"
+#include "status/server_metrics.hpp"
 
 namespace whitewater::gateway {
 
@@ -42,7 +42,7 @@ using JsonAnswer = std::variant<api::HttpAnswer, net::HttpResponse>;
 
 class JsonCalls {
  public:
-  JsonCalls(Services services, api::ServerMetrics& metrics) : services_(services), metrics_(metrics) {}
+  JsonCalls(Services services, status::ServerMetrics& metrics) : services_(services), metrics_(metrics) {}
 
   // `request` and `context` live until this returns.
   net::Awaitable<JsonAnswer> answer(const api::GatewayPath* path, const net::HttpRequest* request,
@@ -63,7 +63,7 @@ class JsonCalls {
                                        const api::GatewayPath& path, net::HttpRequest& request);
 
   Services services_;
-  api::ServerMetrics& metrics_;
+  status::ServerMetrics& metrics_;
 };
 
 }  // namespace whitewater::gateway

@@ -1,6 +1,6 @@
 #include "gateway/json_stream.hpp"
 
-#include "api/json_writer.hpp"
+#include "api/json/writer.hpp"
 
 namespace whitewater::gateway {
 namespace {

@@ -14,10 +14,10 @@
 
 #include "api/json_gateway.hpp"
 #include "api/request_reader.hpp"
-#include "api/server_metrics.hpp"
 #include "net/byte_source.hpp"
 #include "net/http/body.hpp"
 #include "service/stream.hpp"
+#include "status/server_metrics.hpp"
 
 namespace whitewater::gateway {
 
@@ -96,7 +96,7 @@ class JsonStreamCall final : public net::HttpBody {
  public:
   using Method = service::StreamMethod<Service, Request, Response>;
   JsonStreamCall(Service& service, Method method, std::string_view rpc, std::string messages,
-                 api::ServerMetrics& metrics)
+                 status::ServerMetrics& metrics)
       : service_(service), method_(method), rpc_(rpc), messages_(std::move(messages)), metrics_(metrics) {}
 
   net::Awaitable<void> write_to(net::HttpBodyWriter* writer) override {
@@ -119,7 +119,7 @@ class JsonStreamCall final : public net::HttpBody {
   Method method_;
   std::string_view rpc_;
   std::string messages_;
-  api::ServerMetrics& metrics_;
+  status::ServerMetrics& metrics_;
 };
 
 // The head of such an answer; its body is `call`.

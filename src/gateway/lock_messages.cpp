@@ -1,10 +1,10 @@
 // The messages of Lock and Election.
 #include <utility>
 
+#include "api/proto/election.pb.h"
+#include "api/proto/lock.pb.h"
 #include "gateway/grpc_messages.hpp"
 #include "gateway/message_parts.hpp"
-#include "gateway/proto/election.pb.h"
-#include "gateway/proto/lock.pb.h"
 
 namespace whitewater::gateway {
 namespace {

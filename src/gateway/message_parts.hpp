@@ -7,9 +7,9 @@
 #include <string_view>
 #include <utility>
 
+#include "api/proto/rpc.pb.h"
 #include "api/response_header.hpp"
 #include "gateway/descriptors.hpp"
-#include "gateway/proto/rpc.pb.h"
 #include "kv/command_codec.hpp"
 #include "kv/types.hpp"
 

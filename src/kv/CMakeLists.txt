@@ -29,12 +29,12 @@ ww_library(ww_kv
 
 ww_library(ww_kv_rocksdb
   SOURCES
-    rocksdb_backend.cpp
-    rocksdb_bulk.cpp
-    rocksdb_errors.cpp
-    rocksdb_folder.cpp
-    rocksdb_listener.cpp
-    rocksdb_records.cpp
-    rocksdb_repair.cpp
-    rocksdb_tuning.cpp
+    rocksdb/backend.cpp
+    rocksdb/bulk.cpp
+    rocksdb/errors.cpp
+    rocksdb/folder.cpp
+    rocksdb/listener.cpp
+    rocksdb/records.cpp
+    rocksdb/repair.cpp
+    rocksdb/tuning.cpp
   LINK ww_kv ${WHITEWATER_ROCKSDB})

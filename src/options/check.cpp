@@ -4,9 +4,9 @@
 #include <map>
 #include <set>
 
+#include "base/url.hpp"
 #include "core/types.hpp"
 #include "discovery/candidate.hpp"
-#include "discovery/url.hpp"
 #include "options/auth_token.hpp"
 #include "options/check_listeners.hpp"
 #include "options/choices.hpp"
@@ -27,7 +27,7 @@ bool is_given(const LoadedOptions& loaded, std::string_view name) {
 void mark_derived(LoadedOptions& loaded, std::string_view name) { loaded.sources[name] = OptionSource::derived; }
 
 void check_address(const std::string& option, const std::string& value, std::vector<std::string>& errors) {
-  if (!discovery::parse_host_port(value))
+  if (!base::parse_host_port(value))
     errors.push_back(option + ": \"" + value + "\" is not host:port (IPv6: [address]:port)");
 }
 
@@ -38,8 +38,8 @@ void check_addresses(const Options& options, std::vector<std::string>& errors) {
     errors.push_back("advertise: longer than " + std::to_string(core::member_name_bytes_max) + " bytes with its port");
   }
   for (const auto& server : options.dns_servers) {
-    const auto place = discovery::parse_host_port(server, 53);
-    if (!place || !discovery::is_ip_literal(place->host))
+    const auto place = base::parse_host_port(server, 53);
+    if (!place || !base::is_ip_literal(place->host))
       errors.push_back("dns_servers: \"" + server + "\" is not address:port");
   }
 }
@@ -51,13 +51,11 @@ void check_peers(const Options& options, std::vector<std::string>& errors) {
   for (const auto& peer : options.peers) {
     const auto equals = peer.find('=');
     const bool is_pair = equals != std::string::npos && equals > 0;
-    if (!is_pair ||
-        !discovery::parse_host_port(std::string_view(peer).substr(equals + 1), discovery::raft_port_default)) {
+    if (!is_pair || !base::parse_host_port(std::string_view(peer).substr(equals + 1), base::raft_port_default)) {
       errors.push_back("peers: \"" + peer + "\" is not name=host:port");
       continue;
     }
-    const auto place =
-        discovery::parse_host_port(std::string_view(peer).substr(equals + 1), discovery::raft_port_default);
+    const auto place = base::parse_host_port(std::string_view(peer).substr(equals + 1), base::raft_port_default);
     const auto [other, is_new] = owners.emplace(describe(*place), peer.substr(0, equals));
     if (!is_new && other->second != peer.substr(0, equals)) {
       errors.push_back("peers: " + other->second + " and " + peer.substr(0, equals) + " have the same address, " +
@@ -208,13 +206,13 @@ void check_request_limit(const Options& options, std::vector<std::string>& error
 
 void check_advertised_urls(const std::string& option, const std::vector<std::string>& urls, bool takes_sockets,
                            std::vector<std::string>& errors) {
-  if (!discovery::fit_url_limits(urls)) {
-    errors.push_back(option + ": more than " + std::to_string(discovery::urls_max) + " URLs, or more than " +
-                     std::to_string(discovery::urls_bytes_max) + " bytes");
+  if (!base::fit_url_limits(urls)) {
+    errors.push_back(option + ": more than " + std::to_string(base::urls_max) + " URLs, or more than " +
+                     std::to_string(base::urls_bytes_max) + " bytes");
   }
   for (const std::string& url : urls) {
     if (takes_sockets && (url.starts_with("unix://") || url.starts_with("unixs://"))) continue;
-    if (discovery::has_scheme(url) && discovery::address_of_url(url)) continue;
+    if (base::has_scheme(url) && base::address_of_url(url)) continue;
     errors.push_back(option + ": \"" + url + "\" is not http://HOST:PORT or https://HOST:PORT");
   }
 }
@@ -352,8 +350,7 @@ void derive_defaults(const OptionInputs& inputs, LoadedOptions& loaded) {
     mark_derived(loaded, "name");
   }
   if (options.listen.empty()) {
-    options.listen =
-        describe(discovery::HostPort{options.pod_ip.empty() ? "::" : options.pod_ip, discovery::raft_port_default});
+    options.listen = describe(base::HostPort{options.pod_ip.empty() ? "::" : options.pod_ip, base::raft_port_default});
     options.is_listen_derived = true;
     mark_derived(loaded, "listen");
   }

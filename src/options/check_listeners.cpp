@@ -10,7 +10,7 @@ namespace whitewater::options {
 namespace {
 
 // Whether one socket would take the connections of both. "[::]" means every address, 0.0.0.0 every IPv4 address.
-bool overlap(const discovery::HostPort& a, const discovery::HostPort& b) {
+bool overlap(const base::HostPort& a, const base::HostPort& b) {
   if (a.port != b.port || a.port == 0) return false;
   const auto covers = [](const std::string& any, const std::string& other) {
     return any == "::" || (any == "0.0.0.0" && other.find(':') == std::string::npos);
@@ -19,12 +19,12 @@ bool overlap(const discovery::HostPort& a, const discovery::HostPort& b) {
 }
 
 // With port 0 the kernel chooses one. A socket file has none.
-std::optional<discovery::HostPort> listen_place(const net::ListenUrl& url) {
+std::optional<base::HostPort> listen_place(const net::ListenUrl& url) {
   std::string text(url.place);
-  if (url.is_file) return text.empty() ? std::nullopt : std::optional(discovery::HostPort{text, 0});
+  if (url.is_file) return text.empty() ? std::nullopt : std::optional(base::HostPort{text, 0});
   const bool is_any_port = text.ends_with(":0");
   if (is_any_port) text.back() = '1';
-  auto place = discovery::parse_host_port(text);
+  auto place = base::parse_host_port(text);
   if (!place) return std::nullopt;
   if (is_any_port) place->port = 0;
   return *place;
@@ -46,7 +46,7 @@ void complete_listen_addresses(Options& options) {
 }
 
 void check_listeners(const Options& options, std::vector<std::string>& errors) {
-  std::vector<std::pair<std::string, discovery::HostPort>> taken;
+  std::vector<std::pair<std::string, base::HostPort>> taken;
   const auto check = [&](const std::string& option, const std::string& address, bool is_for_members) {
     const net::ListenUrl url = net::split_listen_url(address);
     const auto place = listen_place(url);

@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "base/error.hpp"
-#include "discovery/dns_source.hpp"
+#include "discovery/dns/guessing_source.hpp"
+#include "discovery/dns/resolv_conf.hpp"
+#include "discovery/dns/source.hpp"
 #include "discovery/file_source.hpp"
-#include "discovery/guessing_source.hpp"
-#include "discovery/kubernetes_source.hpp"
-#include "discovery/resolv_conf.hpp"
+#include "discovery/kubernetes/source.hpp"
 #include "discovery/static_source.hpp"
 #include "net/listen_url.hpp"
 #include "options/check.hpp"
@@ -23,14 +23,11 @@ constexpr std::uint16_t https_port = 443;
 constexpr base::Duration own_record_delay = base::milliseconds(1500);
 
 std::uint16_t listen_port(const Options& options) {
-  const auto place =
-      discovery::parse_host_port(net::split_listen_url(options.listen).place, discovery::raft_port_default);
-  return place ? place->port : discovery::raft_port_default;
+  const auto place = base::parse_host_port(net::split_listen_url(options.listen).place, base::raft_port_default);
+  return place ? place->port : base::raft_port_default;
 }
 
-std::string place_text(const std::string& host, std::uint16_t port) {
-  return discovery::describe(discovery::HostPort{host, port});
-}
+std::string place_text(const std::string& host, std::uint16_t port) { return describe(base::HostPort{host, port}); }
 
 discovery::ServiceName service_name(const Options& options) {
   return {options.service_name, options.service_port_name, options.kube_namespace, options.cluster_domain};
@@ -38,13 +35,13 @@ discovery::ServiceName service_name(const Options& options) {
 
 // The search list of resolv.conf names the cluster's domain.
 base::Result<discovery::ResolvedServiceName> resolved_service(const Options& options) {
-  const auto resolv_conf = discovery::read_small_file("/etc/resolv.conf", discovery::resolv_conf_bytes_max);
+  const auto resolv_conf = base::read_small_file("/etc/resolv.conf", discovery::resolv_conf_bytes_max);
   return discovery::resolve_service_name(service_name(options), discovery::parse_resolv_conf(resolv_conf.text).search);
 }
 
 // This pod's line in the hosts file, as Kubernetes wrote it.
 discovery::HostsEntry own_hosts_entry(const Options& options) {
-  const auto hosts = discovery::read_small_file(options.hosts_file, discovery::hosts_file_bytes_max);
+  const auto hosts = base::read_small_file(options.hosts_file, discovery::hosts_file_bytes_max);
   return discovery::find_in_hosts(hosts.text, options.name, options.pod_ip);
 }
 
@@ -62,7 +59,7 @@ std::string own_entry(const Options& options) {
   const auto own = std::find_if(peers->begin(), peers->end(), [&](const discovery::Candidate& peer) {
     return discovery::pod_name_of(peer.name) == options.name;
   });
-  return own == peers->end() ? std::string() : discovery::describe(own->address);
+  return own == peers->end() ? std::string() : describe(own->address);
 }
 
 std::unique_ptr<discovery::PeerSource> make_static(net::Executor executor, const Options& options) {
@@ -161,7 +158,7 @@ std::optional<discovery::GuessBasis> guess_basis(const Options& options) {
 
 void adopt_peers_file(Options& options, base::LogSink& log) {
   if (effective_discovery(options) != DiscoveryMethod::file) return;
-  const auto text = discovery::read_small_file(options.peers_file, discovery::peers_file_bytes_max);
+  const auto text = base::read_small_file(options.peers_file, discovery::peers_file_bytes_max);
   if (!text.problem.empty()) return;
   const auto file = discovery::parse_peers_file(text.text, listen_port(options));
   // A single founder needs the operator's consent (bootstrap_single), so the file's number does not count.
@@ -191,8 +188,8 @@ std::string advertised_address(const Options& options) {
   if (method == DiscoveryMethod::static_list) {
     for (const std::string& peer : options.peers) {
       if (!peer.starts_with(options.name + "=")) continue;
-      const auto place = discovery::parse_host_port(peer.substr(options.name.size() + 1), port);
-      if (place) return discovery::describe(*place);
+      const auto place = base::parse_host_port(peer.substr(options.name.size() + 1), port);
+      if (place) return describe(*place);
     }
   }
   // The hosts file is right for this address: it has the full name, or a short one if the pod has no name in DNS.
@@ -207,9 +204,9 @@ std::string advertised_address(const Options& options) {
     }
   }
   if (!options.pod_ip.empty()) return place_text(options.pod_ip, port);
-  const auto listen = discovery::parse_host_port(net::split_listen_url(options.listen).place, port);
+  const auto listen = base::parse_host_port(net::split_listen_url(options.listen).place, port);
   const bool is_any = !listen || listen->host.empty() || listen->host == "0.0.0.0" || listen->host == "::";
-  if (!is_any) return discovery::describe(*listen);
+  if (!is_any) return describe(*listen);
   const auto own_place = own_entry(options);
   return own_place.empty() ? place_text(options.name, port) : own_place;
 }
@@ -244,7 +241,7 @@ void log_search(const Options& options, base::LogSink& log) {
 }
 
 discovery::KubernetesClientOptions kubernetes_api_of(const Options& options) {
-  const auto api = discovery::parse_host_port(options.kubernetes_api, https_port);
+  const auto api = base::parse_host_port(options.kubernetes_api, https_port);
   if (!api) throw FatalError(ExitCode::usage, "kubernetes_api: \"" + options.kubernetes_api + "\" is not host:port");
   return {.host = api->host, .port = api->port};
 }

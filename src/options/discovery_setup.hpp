@@ -7,9 +7,9 @@
 
 #include "base/log_line.hpp"
 #include "base/rng.hpp"
-#include "discovery/guesses.hpp"
-#include "discovery/kubernetes_client.hpp"
-#include "discovery/kubernetes_source.hpp"
+#include "discovery/dns/guesses.hpp"
+#include "discovery/kubernetes/client.hpp"
+#include "discovery/kubernetes/source.hpp"
 #include "discovery/peer_source.hpp"
 #include "discovery/refresh_fsm.hpp"
 #include "options/options.hpp"

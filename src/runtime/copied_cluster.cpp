@@ -25,8 +25,8 @@ std::uint64_t id_from(const std::string& seed) {
 
 // What follows the pod's name in an address; empty for an IP address and for a name of one label.
 std::string domain_of(const std::string& address) {
-  const auto place = discovery::parse_host_port(address, discovery::raft_port_default);
-  if (!place || discovery::is_ip_literal(place->host)) return {};
+  const auto place = base::parse_host_port(address, base::raft_port_default);
+  if (!place || base::is_ip_literal(place->host)) return {};
   const auto dot = place->host.find('.');
   return dot == std::string::npos ? std::string() : place->host.substr(dot);
 }
@@ -51,8 +51,8 @@ base::NodeId CopiedCluster::node(base::NodeId original) const {
 }
 
 std::string CopiedCluster::address(base::NodeId node, const std::string& original) const {
-  const auto place = discovery::parse_host_port(original, discovery::raft_port_default);
-  const std::uint16_t port = place ? place->port : discovery::raft_port_default;
+  const auto place = base::parse_host_port(original, base::raft_port_default);
+  const std::uint16_t port = place ? place->port : base::raft_port_default;
   const bool is_in_domain = place && !old_domain_.empty() && !new_domain_.empty() && place->host.ends_with(old_domain_);
   if (!is_in_domain) return "copy-" + base::to_hex(node) + ".invalid:" + std::to_string(port);
   return place->host.substr(0, place->host.size() - old_domain_.size()) + new_domain_ + ":" + std::to_string(port);

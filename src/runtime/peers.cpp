@@ -59,7 +59,7 @@ void Peers::set_configuration(const core::Configuration& configuration) {
 
 void Peers::answer(base::NodeId node, const std::string& address) {
   if (links_.contains(node) || links_.size() >= links_max) return;
-  if (!discovery::parse_host_port(address, discovery::raft_port_default)) return;
+  if (!base::parse_host_port(address, base::raft_port_default)) return;
   begin_links({node, address});
   links_.at(node)->left_since = net::now();
 }
@@ -97,7 +97,7 @@ void Peers::close_left_links(base::Instant now, const std::set<base::NodeId>& co
 }
 
 void Peers::note_address(base::NodeId node, const std::string& address, base::Incarnation incarnation) {
-  if (!discovery::parse_host_port(address, discovery::raft_port_default)) return;
+  if (!base::parse_host_port(address, base::raft_port_default)) return;
   const auto known = announced_.find(node);
   if (known == announced_.end() && announced_.size() >= announced_max) {
     // Members of other clusters say hello too.
@@ -115,7 +115,7 @@ void Peers::note_address(base::NodeId node, const std::string& address, base::In
 void Peers::note_source(const net::PeerInfo& peer) {
   const auto links = links_.find(peer.node);
   if (links != links_.end()) links->second->version = peer.version;
-  const auto advertised = discovery::parse_host_port(peer.address, discovery::raft_port_default);
+  const auto advertised = base::parse_host_port(peer.address, base::raft_port_default);
   boost::system::error_code error;
   const auto address = net::asio::ip::make_address(peer.source, error);
   if (links == links_.end() || !advertised || error) return;
@@ -174,7 +174,7 @@ std::map<base::NodeId, PeerTraffic> Peers::traffic() const {
 }
 
 net::Awaitable<base::Result<std::vector<net::Endpoint>>> Peers::resolve(core::Member peer) {
-  const auto place = discovery::parse_host_port(address_of(peer), discovery::raft_port_default);
+  const auto place = base::parse_host_port(address_of(peer), base::raft_port_default);
   if (!place) co_return place.error();
   auto endpoints = co_await source_.resolve(place->host, place->port);
   const auto links = links_.find(peer.id);

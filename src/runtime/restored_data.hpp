@@ -10,7 +10,7 @@
 
 #include "backup/restore.hpp"
 #include "core/log_view.hpp"
-#include "kv/rocksdb_backend.hpp"
+#include "kv/rocksdb/backend.hpp"
 #include "log/executor.hpp"
 
 namespace whitewater::runtime {

@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-#include "kv/rocksdb_backend.hpp"
+#include "kv/rocksdb/backend.hpp"
 #include "kv/snapshot.hpp"
 #include "net/peer/snapshot_receiver.hpp"
 #include "net/peer/snapshot_sender.hpp"

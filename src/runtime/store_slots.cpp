@@ -24,7 +24,7 @@ using base::FatalError;
 
 constexpr const char* first_name = "store";
 constexpr const char* prefix = "store-";
-constexpr const char* damaged_suffix = ".damaged";  // kv/rocksdb_repair.cpp
+constexpr const char* damaged_suffix = ".damaged";  // kv/rocksdb/repair.cpp
 constexpr const char* record_name = "/store.current";
 // u32 magic, u16 version, blob name, u64 index, u64 term, u32 CRC-32C of all before it; little-endian.
 constexpr std::uint32_t record_magic = 0x54535757;

@@ -29,7 +29,7 @@ net::Awaitable<void> watch_overload(Parts* parts) {
   }
 }
 
-api::DoctorInput::Clients client_facts(const Parts& parts) {
+status::DoctorInput::Clients client_facts(const Parts& parts) {
   const net::ClientShare::Evictions& evictions = parts.clients.evictions();
   const bool is_recent = net::now() - evictions.last_at < eviction_report_time;
   return {parts.clients.is_crowded(), parts.clients.describe_largest(), is_recent ? evictions.last_client : ""};

@@ -2,8 +2,8 @@
 // parts; reactor thread. The shares themselves enforce their bounds.
 #pragma once
 
-#include "api/doctor.hpp"
 #include "net/reactor.hpp"
+#include "status/doctor.hpp"
 
 namespace whitewater::server {
 
@@ -11,6 +11,6 @@ struct Parts;
 
 // Keeps Condition::overload up to date, until cancelled.
 net::Awaitable<void> watch_overload(Parts* parts);
-[[nodiscard]] api::DoctorInput::Clients client_facts(const Parts& parts);
+[[nodiscard]] status::DoctorInput::Clients client_facts(const Parts& parts);
 
 }  // namespace whitewater::server

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "kv/rocksdb_backend.hpp"
+#include "kv/rocksdb/backend.hpp"
 #include "kv/store.hpp"
 #include "log/raft_log.hpp"
 #include "options/options.hpp"

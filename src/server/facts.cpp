@@ -9,10 +9,10 @@ namespace {
 
 std::int64_t milliseconds_of(base::Duration duration) { return duration / base::milliseconds(1); }
 
-api::Standing state_of(const Facts& facts) {
-  if (facts.replica->configuration.is_voter(facts.node)) return api::Standing::voter;
-  if (facts.replica->configuration.is_learner(facts.node)) return api::Standing::learner;
-  return api::Standing::none;
+status::Standing state_of(const Facts& facts) {
+  if (facts.replica->configuration.is_voter(facts.node)) return status::Standing::voter;
+  if (facts.replica->configuration.is_learner(facts.node)) return status::Standing::learner;
+  return status::Standing::none;
 }
 
 std::string space_error_of(const Facts& facts) {
@@ -35,8 +35,8 @@ std::string space_error_of(const Facts& facts) {
 
 }  // namespace
 
-api::HealthInput health_of(const Facts& facts) {
-  api::HealthInput input;
+status::HealthInput health_of(const Facts& facts) {
+  status::HealthInput input;
   input.phase = facts.phase;
   input.is_draining = facts.is_draining;
   input.overload = facts.overload;
@@ -50,8 +50,8 @@ api::HealthInput health_of(const Facts& facts) {
   }
   const Facts::Replica& replica = *facts.replica;
   input.member = state_of(facts);
-  if (input.member == api::Standing::none) input.phase_text = facts.bootstrap.reason;
-  input.is_learner_by_intent = input.member == api::Standing::learner && !replica.waits_for_vote;
+  if (input.member == status::Standing::none) input.phase_text = facts.bootstrap.reason;
+  input.is_learner_by_intent = input.member == status::Standing::learner && !replica.waits_for_vote;
   input.fatal = replica.fatal;
   input.store_error = replica.store_error;
   input.has_corrupt_alarm = replica.has_damage;
@@ -70,15 +70,15 @@ api::HealthInput health_of(const Facts& facts) {
 
 std::string unreadiness_of(const Facts& facts) {
   std::string reason;
-  for (const api::CheckResult& check : api::run_checks(api::ProbeKind::readyz, health_of(facts))) {
+  for (const status::CheckResult& check : status::run_checks(status::ProbeKind::readyz, health_of(facts))) {
     if (check.error.empty()) continue;
     reason += (reason.empty() ? "" : "; ") + std::string(check.name) + ": " + check.error;
   }
   return reason;
 }
 
-api::MemberRow row_of(const Facts& facts) {
-  api::MemberRow row;
+status::MemberRow row_of(const Facts& facts) {
+  status::MemberRow row;
   row.name = facts.name;
   row.id = facts.node.value;
   row.address = facts.address;
@@ -92,14 +92,14 @@ api::MemberRow row_of(const Facts& facts) {
   row.unix_ms = facts.unix_ms;
   if (facts.replica) {
     const Facts::Replica& replica = *facts.replica;
-    const api::Standing state = state_of(facts);
-    if (state == api::Standing::learner) row.role = "learner";
-    if (state == api::Standing::voter) row.role = core::describe(replica.role);
+    const status::Standing state = state_of(facts);
+    if (state == status::Standing::learner) row.role = "learner";
+    if (state == status::Standing::voter) row.role = core::describe(replica.role);
     row.term = replica.term.value;
     row.commit_index = replica.committed.value;
     row.applied_index = replica.applied.value;
     row.leader = replica.leader.value;
-    row.votes = state == api::Standing::voter;
+    row.votes = state == status::Standing::voter;
     row.removals = replica.removals;
   }
   row.reason = unreadiness_of(facts);
@@ -132,8 +132,8 @@ founding::ClusterView cluster_view_of(const Facts& facts) {
   return view;
 }
 
-api::History history_of(const Facts::Replica& replica, const kv::StoreSize& size) {
-  api::History history;
+status::History history_of(const Facts::Replica& replica, const kv::StoreSize& size) {
+  status::History history;
   history.revisions = replica.revision - std::max<kv::Revision>(replica.compact_revision, 1);
   history.keys = size.keys;
   history.bytes = size.in_use_bytes;
@@ -145,8 +145,8 @@ api::History history_of(const Facts::Replica& replica, const kv::StoreSize& size
   return history;
 }
 
-api::ServerSnapshot metrics_of(const Facts& facts, const Usage& usage) {
-  api::ServerSnapshot metrics;
+status::ServerSnapshot metrics_of(const Facts& facts, const Usage& usage) {
+  status::ServerSnapshot metrics;
   metrics.log_bytes_written = facts.log.written_bytes;
   metrics.log_batches = facts.log.batches;
   metrics.log_segments_used = facts.log.segments - facts.log.segments_free;
@@ -201,7 +201,7 @@ api::ServerSnapshot metrics_of(const Facts& facts, const Usage& usage) {
   metrics.current_revision = replica.revision;
   metrics.compact_revision = replica.compact_revision;
   metrics.keys = usage.store.keys;
-  metrics.is_history_unattended = api::is_unattended(history_of(replica, usage.store));
+  metrics.is_history_unattended = status::is_unattended(history_of(replica, usage.store));
   metrics.log_entries = replica.counters.entries_logged;
   metrics.puts = replica.store.puts;
   metrics.deletes = replica.store.deletes;

@@ -9,10 +9,6 @@
 #include <string>
 #include <vector>
 
-#include "api/health.hpp"
-#include "api/history.hpp"
-#include "api/member_table.hpp"
-#include "api/server_metrics.hpp"
 #include "founding/bootstrap.hpp"
 #include "kv/store.hpp"
 #include "log/raft_log.hpp"
@@ -21,6 +17,10 @@
 #include "net/peer/peer_acceptor.hpp"
 #include "replica/member_fsm.hpp"
 #include "runtime/snapshots.hpp"
+#include "status/health.hpp"
+#include "status/history.hpp"
+#include "status/member_table.hpp"
+#include "status/server_metrics.hpp"
 
 namespace whitewater::server {
 
@@ -33,16 +33,16 @@ struct Facts {
   std::string node_name;
   std::string preferred_leader_zone;
   std::string_view reactor;
-  std::string peer_tls;  // as api::MemberRow has it
+  std::string peer_tls;  // as status::MemberRow has it
   base::Duration disk_stall_limit{0};
   std::uint64_t quota_bytes = 0;   // of the store; 0: none is set
   bool is_data_volatile = false;   // the data directory is gone with the pod
   bool is_config_invalid = false;  // the next start would fail with the options file
 
   std::int64_t unix_ms = 0;
-  api::StartupPhase phase = api::StartupPhase::reading_metadata;
+  status::StartupPhase phase = status::StartupPhase::reading_metadata;
   bool is_draining = false;
-  std::string overload;      // api::HealthInput
+  std::string overload;      // status::HealthInput
   std::string foreign_data;  // why this member does not begin: its data belongs elsewhere
   founding::BootstrapStatus bootstrap;
   std::string discovery_error;  // of the newest question
@@ -67,7 +67,7 @@ struct Facts {
     bool holds_entries = false;
     std::set<core::NodeId> connected;  // members that a connection leads to
     // A silent member that the leader is going to remove, and when.
-    std::vector<api::FutureRemoval> removals;
+    std::vector<status::FutureRemoval> removals;
     bool waits_for_vote = true;  // false: a learner that is meant to stay one
     bool has_caught_up = false;
     base::Duration applied_lag{0};
@@ -105,12 +105,12 @@ struct Usage {
   kv::StoreSize store;  // of a member of a cluster
 };
 
-[[nodiscard]] api::HealthInput health_of(const Facts& facts);
+[[nodiscard]] status::HealthInput health_of(const Facts& facts);
 // Why this member is not ready, in words; empty: it is.
 [[nodiscard]] std::string unreadiness_of(const Facts& facts);
-[[nodiscard]] api::MemberRow row_of(const Facts& facts);
-[[nodiscard]] api::History history_of(const Facts::Replica& replica, const kv::StoreSize& size);
-[[nodiscard]] api::ServerSnapshot metrics_of(const Facts& facts, const Usage& usage);
+[[nodiscard]] status::MemberRow row_of(const Facts& facts);
+[[nodiscard]] status::History history_of(const Facts::Replica& replica, const kv::StoreSize& size);
+[[nodiscard]] status::ServerSnapshot metrics_of(const Facts& facts, const Usage& usage);
 // What the disk alone tells. A member says this in HELLO until its replica has started.
 [[nodiscard]] founding::ClusterView cluster_view_of_disk(bool holds_entries, kv::Revision revision);
 // Of a member of a cluster.

@@ -120,9 +120,9 @@ std::vector<net::ListenAddress> listen_addresses(const options::Options& options
   return addresses;
 }
 
-api::DoctorInput::EtcdPort report_listener(const net::Listener& listener, base::LogSink& sink) {
+status::DoctorInput::EtcdPort report_listener(const net::Listener& listener, base::LogSink& sink) {
   const auto join = [](std::string& list, const std::string& text) { list += (list.empty() ? "" : ", ") + text; };
-  api::DoctorInput::EtcdPort port;
+  status::DoctorInput::EtcdPort port;
   for (const net::Endpoint& endpoint : listener.endpoints()) {
     if (endpoint.port() == etcd_port) join(port.open_at, net::describe(endpoint));
   }

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "api/doctor.hpp"
 #include "net/listener.hpp"
 #include "options/options.hpp"
+#include "status/doctor.hpp"
 
 namespace whitewater::server {
 
@@ -25,6 +25,6 @@ namespace whitewater::server {
 // Where etcd's users look first. A member with a network of its own opens it by itself, if nobody else has it.
 inline constexpr std::uint16_t etcd_port = 2379;
 // Whether it is open, and why not. Logs that, and which other optional addresses could not be bound.
-[[nodiscard]] api::DoctorInput::EtcdPort report_listener(const net::Listener& listener, base::LogSink& sink);
+[[nodiscard]] status::DoctorInput::EtcdPort report_listener(const net::Listener& listener, base::LogSink& sink);
 
 }  // namespace whitewater::server

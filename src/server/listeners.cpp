@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "discovery/small_file.hpp"
+#include "base/small_file.hpp"
 #include "net/server_tls.hpp"
 #include "options/discovery_setup.hpp"
 #include "server/listen_addresses.hpp"
@@ -14,14 +14,14 @@ namespace {
 constexpr std::size_t silent_connection_bytes = 16UL << 10;
 
 net::Page page_of(const Parts& parts, std::string_view method, std::string_view target) {
-  if (target == api::own_row_target && parts.gate->may_dial_plain()) return net::Page::open_row;
+  if (target == status::own_row_target && parts.gate->may_dial_plain()) return net::Page::open_row;
   if (target == "/version") return net::Page::version;
-  const api::Route route = api::route(method, target, {});
-  if (std::holds_alternative<api::Probe>(route) || std::holds_alternative<api::MetricsPage>(route)) {
+  const status::Route route = status::route(method, target, {});
+  if (std::holds_alternative<status::Probe>(route) || std::holds_alternative<status::MetricsPage>(route)) {
     return net::Page::monitoring;
   }
   const bool is_of_members =
-      std::holds_alternative<api::MemberTablePage>(route) || std::holds_alternative<api::ClosureRequest>(route);
+      std::holds_alternative<status::MemberTablePage>(route) || std::holds_alternative<status::ClosureRequest>(route);
   return is_of_members ? net::Page::of_members : net::Page::other;
 }
 
@@ -44,7 +44,7 @@ void set_access(Parts& parts, net::ListenerOptions& listener) {
 }  // namespace
 
 void make_listeners(Parts& parts) {
-  const auto hosts = discovery::read_small_file(parts.options.hosts_file, discovery::hosts_file_bytes_max);
+  const auto hosts = base::read_small_file(parts.options.hosts_file, discovery::hosts_file_bytes_max);
   net::ListenerOptions listener;
   listener.client_connections_max = parts.options.max_connections;
   listener.clients = &parts.clients;
@@ -54,9 +54,9 @@ void make_listeners(Parts& parts) {
       std::min(parts.options.max_connections / 4, parts.budget.reserve_bytes / silent_connection_bytes));
   listener.is_probe = [](std::string_view method, std::string_view target) {
     // An operator needs the metrics and `doctor` most when clients have taken every connection.
-    const api::Route route = api::route(method, target, {});
-    return api::parse_probe(method, target).has_value() || std::holds_alternative<api::MetricsPage>(route) ||
-           std::holds_alternative<api::DoctorPage>(route) || target == api::own_row_target;
+    const status::Route route = status::route(method, target, {});
+    return status::parse_probe(method, target).has_value() || std::holds_alternative<status::MetricsPage>(route) ||
+           std::holds_alternative<status::DoctorPage>(route) || target == status::own_row_target;
   };
   set_access(parts, listener);
   parts.listener = std::make_unique<net::Listener>(
@@ -68,12 +68,12 @@ void make_listeners(Parts& parts) {
   parts.local_door = std::make_unique<net::LocalDoor>(parts.executor, parts.node(), *parts.http, parts.sink);
 }
 
-std::vector<api::DoctorInput::Listener> listener_facts(const Parts& parts) {
+std::vector<status::DoctorInput::Listener> listener_facts(const Parts& parts) {
   const net::PortCredentials credentials{.has_client_tls = parts.client_tls != nullptr,
                                          .asks_client_certificate = !parts.options.trusted_ca_file.empty(),
                                          .has_member_tls = parts.gate->tls() != nullptr,
                                          .accepts_plain_peers = parts.gate->may_dial_plain()};
-  std::vector<api::DoctorInput::Listener> facts;
+  std::vector<status::DoctorInput::Listener> facts;
   for (const net::ListenAddress& address : parts.listener->addresses()) {
     // A socket file is guarded by its permissions.
     const bool is_plain =

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "api/doctor.hpp"
+#include "status/doctor.hpp"
 
 namespace whitewater::server {
 
@@ -12,6 +12,6 @@ struct Parts;
 // Called once, when the gateways exist. Throws FatalError for an address or a certificate that cannot be used.
 void make_listeners(Parts& parts);
 // Who gets in at each address, as of now.
-[[nodiscard]] std::vector<api::DoctorInput::Listener> listener_facts(const Parts& parts);
+[[nodiscard]] std::vector<status::DoctorInput::Listener> listener_facts(const Parts& parts);
 
 }  // namespace whitewater::server

@@ -91,7 +91,7 @@ std::vector<std::string> MemberGate::known_hosts() const {
   for (const core::Member& member : members) addresses.insert(member.name);
   std::vector<std::string> hosts = discovered_;
   for (const std::string& address : addresses) {
-    if (const auto place = discovery::parse_host_port(address)) hosts.push_back(place->host);
+    if (const auto place = base::parse_host_port(address)) hosts.push_back(place->host);
   }
   return hosts;
 }
@@ -126,10 +126,10 @@ net::Awaitable<void> MemberGate::learn_members() {
   options.tls = {{}, {}, tls()};
   net::HttpClient client(parts_.executor, endpoints->front(), asked.name, options);
   const auto reply = co_await client.call({.method = "GET", .target = "/whitewater/members"});
-  const auto rows = reply && reply->status == 200 ? api::parse_member_table(reply->body) : std::nullopt;
+  const auto rows = reply && reply->status == 200 ? status::parse_member_table(reply->body) : std::nullopt;
   if (!rows) co_return;
   learned_.clear();
-  for (const api::MemberRow& row : *rows) learned_.insert(row.address);
+  for (const status::MemberRow& row : *rows) learned_.insert(row.address);
 }
 
 std::string MemberGate::members_without_tls() const {
@@ -180,7 +180,7 @@ net::Awaitable<std::optional<api::Status>> MemberGate::open() {
   do {
     co_await net::sleep_for(4 * follow_interval);
     missing.clear();
-    for (const api::MemberRow& row : co_await ask_all_rows(&parts_)) {
+    for (const status::MemberRow& row : co_await ask_all_rows(&parts_)) {
       const bool is_ready = row.role != "unreachable" && row.peer_tls != "closed" && row.peer_tls != "opening";
       if (!is_ready) missing += (missing.empty() ? "" : ", ") + row.name;
     }
@@ -199,8 +199,8 @@ std::string MemberGate::state() const {
   return store != nullptr && store->durable_applied_index() < store->closure_index() ? "opening" : "open";
 }
 
-api::DoctorInput::Security MemberGate::facts() const {
-  api::DoctorInput::Security facts;
+status::DoctorInput::Security MemberGate::facts() const {
+  status::DoctorInput::Security facts;
   facts.peer_tls = state();
   if (files_) facts.of_members = files_->state();
   if (net::now() - distrusted_at_ < distrust_shown) facts.distrust = distrust_;

@@ -46,9 +46,9 @@ class MemberGate final : public net::PeerGate {
 
   // Null without credentials.
   [[nodiscard]] WatchedTls* files() { return files_ ? &*files_ : nullptr; }
-  // api::MemberRow::peer_tls.
+  // status::MemberRow::peer_tls.
   [[nodiscard]] std::string state() const;
-  [[nodiscard]] api::DoctorInput::Security facts() const;
+  [[nodiscard]] status::DoctorInput::Security facts() const;
   // Whether a client's certificate could pass as a member's by its host names.
   [[nodiscard]] bool shares_authority_with_clients() const;
 

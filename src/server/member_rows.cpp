@@ -16,7 +16,7 @@ net::Awaitable<void> ask_replicas(Parts* parts, std::optional<discovery::Replica
   *replicas = co_await parts->search->ask_replicas(row_timeout);
 }
 
-net::Awaitable<void> ask_row(Parts* parts, core::Member member, api::MemberRow* row) {
+net::Awaitable<void> ask_row(Parts* parts, core::Member member, status::MemberRow* row) {
   row->id = member.id.value;
   row->name = parts->search->name_at(member.name);
   row->address = member.name;
@@ -39,10 +39,10 @@ net::Awaitable<void> ask_row(Parts* parts, core::Member member, api::MemberRow* 
     net::HttpClient client(parts->executor, endpoint, member.name, options);
     net::HttpCall question;
     question.method = "GET";
-    question.target = api::own_row_target;
+    question.target = status::own_row_target;
     const std::int64_t asked_ms = unix_ms_now();
     const auto reply = co_await client.call(std::move(question));
-    auto told = reply && reply->status == 200 ? api::parse_member_table(reply->body) : std::nullopt;
+    auto told = reply && reply->status == 200 ? status::parse_member_table(reply->body) : std::nullopt;
     if (!reply) {
       row->reason = "does not answer: " + reply.error().message();
     } else if (!told || told->empty() || told->front().id != row->id) {
@@ -64,8 +64,8 @@ std::optional<std::uint32_t> first_ordinal(const Parts& parts, const std::option
 }
 
 // What is known here about a member that may be silent.
-void add_standing(const Parts& parts, const std::vector<api::MemberRow>& rows,
-                  const std::optional<discovery::Replicas>& replicas, api::MemberRow& row) {
+void add_standing(const Parts& parts, const std::vector<status::MemberRow>& rows,
+                  const std::optional<discovery::Replicas>& replicas, status::MemberRow& row) {
   row.votes = parts.member->replica.node().configuration().is_voter(base::NodeId(row.id));
   if (replicas) {
     const auto ordinal = discovery::ordinal_of(row.name);
@@ -74,9 +74,9 @@ void add_standing(const Parts& parts, const std::vector<api::MemberRow>& rows,
   }
   if (row.role != "unreachable") return;
   if (!row.votes) row.without_vote_since = parts.member->membership.history().without_vote_since(row.id);
-  for (const api::MemberRow& other : rows) {
+  for (const status::MemberRow& other : rows) {
     if (other.role != "leader") continue;
-    for (const api::FutureRemoval& removal : other.removals) {
+    for (const status::FutureRemoval& removal : other.removals) {
       if (removal.id == row.id) row.removed_at = removal.unix_seconds;
     }
   }
@@ -84,11 +84,11 @@ void add_standing(const Parts& parts, const std::vector<api::MemberRow>& rows,
 
 }  // namespace
 
-net::Awaitable<std::vector<api::MemberRow>> ask_all_rows(Parts* parts) {
+net::Awaitable<std::vector<status::MemberRow>> ask_all_rows(Parts* parts) {
   std::vector<core::Member> members;
   if (parts->member) members = parts->member->replica.node().configuration().members();
   if (members.empty()) co_return std::vector{row_of(facts_of(*parts))};
-  std::vector<api::MemberRow> rows(members.size());
+  std::vector<status::MemberRow> rows(members.size());
   net::TaskGroup questions(parts->executor);
   for (std::size_t i = 0; i < members.size(); ++i) {
     if (members[i].id == parts->node()) {
@@ -101,11 +101,12 @@ net::Awaitable<std::vector<api::MemberRow>> ask_all_rows(Parts* parts) {
   if (parts->search->kubernetes() != nullptr) questions.spawn(ask_replicas(parts, &replicas));
   co_await questions.join();
   const auto first = first_ordinal(*parts, replicas);
-  for (api::MemberRow& row : rows) {
+  for (status::MemberRow& row : rows) {
     row.first_ordinal = first;
     add_standing(*parts, rows, replicas, row);
   }
-  std::sort(rows.begin(), rows.end(), [](const api::MemberRow& a, const api::MemberRow& b) { return a.name < b.name; });
+  std::sort(rows.begin(), rows.end(),
+            [](const status::MemberRow& a, const status::MemberRow& b) { return a.name < b.name; });
   co_return rows;
 }
 

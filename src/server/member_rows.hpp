@@ -4,14 +4,14 @@
 
 #include <vector>
 
-#include "api/member_table.hpp"
 #include "net/reactor.hpp"
+#include "status/member_table.hpp"
 
 namespace whitewater::server {
 
 struct Parts;
 
 // Sorted by name. Before this process belongs to a cluster: its own row alone.
-net::Awaitable<std::vector<api::MemberRow>> ask_all_rows(Parts* parts);
+net::Awaitable<std::vector<status::MemberRow>> ask_all_rows(Parts* parts);
 
 }  // namespace whitewater::server

@@ -11,9 +11,9 @@
 namespace whitewater::server {
 namespace {
 
-api::DoctorInput::Bootstrap bootstrap_facts(const Parts& parts) {
+status::DoctorInput::Bootstrap bootstrap_facts(const Parts& parts) {
   const founding::BootstrapStatus& status = parts.bootstrap->status();
-  api::DoctorInput::Bootstrap facts;
+  status::DoctorInput::Bootstrap facts;
   facts.expect = parts.options.bootstrap_expect;
   facts.next_step = status.next_step;
   facts.is_refused = status.phase == founding::BootstrapPhase::refused;
@@ -28,10 +28,10 @@ api::DoctorInput::Bootstrap bootstrap_facts(const Parts& parts) {
   return facts;
 }
 
-api::DoctorInput::Disk disk_facts(const Parts& parts) {
+status::DoctorInput::Disk disk_facts(const Parts& parts) {
   const log::DataDir& directory = parts.disk.identity->directory();
   const log::LogStats& log = parts.disk.log->stats();
-  api::DoctorInput::Disk facts;
+  status::DoctorInput::Disk facts;
   facts.path = directory.filesystem_path();
   facts.filesystem = directory.filesystem().name;
   facts.is_volatile = directory.filesystem().is_volatile;
@@ -49,11 +49,11 @@ api::DoctorInput::Disk disk_facts(const Parts& parts) {
   return facts;
 }
 
-api::DoctorInput::Peer peer_facts(const Parts& parts, api::MemberRow row) {
+status::DoctorInput::Peer peer_facts(const Parts& parts, status::MemberRow row) {
   const auto to_ms = [](std::optional<base::Duration> time) {
     return time ? std::optional<std::int64_t>(*time / base::milliseconds(1)) : std::nullopt;
   };
-  api::DoctorInput::Peer peer;
+  status::DoctorInput::Peer peer;
   if (discovery::stem_of(row.name) == discovery::stem_of(parts.options.name)) {
     peer.ordinal = discovery::ordinal_of(row.name);
   }
@@ -74,16 +74,16 @@ api::DoctorInput::Peer peer_facts(const Parts& parts, api::MemberRow row) {
 
 }  // namespace
 
-api::HealthInput OperatorPages::health() { return health_of(facts_of(parts_)); }
+status::HealthInput OperatorPages::health() { return health_of(facts_of(parts_)); }
 
-api::MemberRow OperatorPages::own_row() { return row_of(facts_of(parts_)); }
+status::MemberRow OperatorPages::own_row() { return row_of(facts_of(parts_)); }
 
-net::Awaitable<std::vector<api::MemberRow>> OperatorPages::all_rows() { return ask_all_rows(&parts_); }
+net::Awaitable<std::vector<status::MemberRow>> OperatorPages::all_rows() { return ask_all_rows(&parts_); }
 
-net::Awaitable<api::DoctorInput> OperatorPages::doctor() {
-  std::vector<api::MemberRow> rows = co_await all_rows();
+net::Awaitable<status::DoctorInput> OperatorPages::doctor() {
+  std::vector<status::MemberRow> rows = co_await all_rows();
   const options::Options& options = parts_.options;
-  api::DoctorInput facts;
+  status::DoctorInput facts;
   facts.name = options.name;
   facts.address = parts_.advertise;
   facts.ordinal = discovery::ordinal_of(options.name);
@@ -109,7 +109,7 @@ net::Awaitable<api::DoctorInput> OperatorPages::doctor() {
   facts.listeners = listener_facts(parts_);
   facts.unix_s = unix_ms_now() / 1000;
   facts.voters = voter_places(parts_, rows);
-  for (api::MemberRow& row : rows) {
+  for (status::MemberRow& row : rows) {
     if (row.id == parts_.node().value) {
       facts.role = std::move(row.role);
       continue;

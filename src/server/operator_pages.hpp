@@ -12,10 +12,10 @@ class OperatorPages final : public gateway::OperatorView {
  public:
   explicit OperatorPages(Parts& parts) : parts_(parts) {}
 
-  api::HealthInput health() override;
-  api::MemberRow own_row() override;
-  net::Awaitable<std::vector<api::MemberRow>> all_rows() override;
-  net::Awaitable<api::DoctorInput> doctor() override;
+  status::HealthInput health() override;
+  status::MemberRow own_row() override;
+  net::Awaitable<std::vector<status::MemberRow>> all_rows() override;
+  net::Awaitable<status::DoctorInput> doctor() override;
   std::string membership_history() override;
   net::Awaitable<std::optional<api::Status>> set_peers_closed(bool is_closed) override;
   bool is_command_beside(int connection) override;

@@ -1,7 +1,7 @@
 #include "server/own_attributes.hpp"
 
+#include "base/url.hpp"
 #include "cluster/attribute_exchange.hpp"
-#include "discovery/url.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -28,33 +28,33 @@ void recall_advertised_address(const Disk& disk, options::Options& options) {
   options.advertise = configured_address(disk);
   for (const cluster::MemberAttributes& row : cluster::stored_attributes(*disk.identity)) {
     if (row.id != disk.identity->node()) continue;
-    options.advertise = discovery::address_of_url(row.peer_urls.front()).value_or(options.advertise);
+    options.advertise = base::address_of_url(row.peer_urls.front()).value_or(options.advertise);
     if (options.advertise_peer_urls.empty()) options.advertise_peer_urls = row.peer_urls;
   }
 }
 
 void recall_peer_addresses(const Disk& disk, runtime::Peers& peers) {
   for (const cluster::MemberAttributes& row : cluster::stored_attributes(*disk.identity)) {
-    const auto address = discovery::address_of_url(row.peer_urls.front());
+    const auto address = base::address_of_url(row.peer_urls.front());
     if (address && row.has_started()) peers.note_address(row.id, *address, base::Incarnation());
   }
 }
 
 std::string peer_url_of(const options::Options& options, const std::string& url) {
-  if (discovery::has_scheme(url)) return url;
+  if (base::has_scheme(url)) return url;
   const bool has_tls = !options.peer_cert_file.empty() || !options.peer_secret_file.empty();
   return (has_tls ? "https://" : "http://") + url;
 }
 
 std::vector<std::string> client_urls_of(const options::Options& options, const std::string& advertise) {
   if (!options.advertise_client_urls.empty()) return options.advertise_client_urls;
-  const std::string own_host = discovery::parse_host_port(advertise, discovery::raft_port_default).value().host;
+  const std::string own_host = base::parse_host_port(advertise, base::raft_port_default).value().host;
   std::vector<std::string> local;
   for (const std::string& url : options.listen_client) {
-    auto place = discovery::parse_host_port(discovery::address_of_url(url).value_or(""));
+    auto place = base::parse_host_port(base::address_of_url(url).value_or(""));
     if (!place) continue;
     if (place->host == "::" || place->host == "0.0.0.0" || place->host == options.pod_ip) place->host = own_host;
-    const std::string scheme = discovery::has_scheme(url) ? url.substr(0, url.find('/') + 2) : "";
+    const std::string scheme = base::has_scheme(url) ? url.substr(0, url.find('/') + 2) : "";
     if (is_loopback_host(own_host) || !is_loopback_host(place->host)) return {scheme + describe(*place)};
     local = {scheme + describe(*place)};
   }

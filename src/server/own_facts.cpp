@@ -79,7 +79,7 @@ Facts facts_of(const Parts& parts) {
   facts.is_data_volatile = parts.disk.identity->directory().filesystem().is_volatile;
   facts.is_config_invalid = !parts.config.problem().empty();
   facts.unix_ms = unix_ms_now();
-  facts.phase = parts.member ? api::StartupPhase::serving : api::StartupPhase::waiting_for_peers;
+  facts.phase = parts.member ? status::StartupPhase::serving : status::StartupPhase::waiting_for_peers;
   facts.is_draining = parts.condition.is_draining;
   facts.overload = parts.condition.overload;
   facts.foreign_data = parts.condition.foreign_data;
@@ -96,8 +96,8 @@ Facts facts_of(const Parts& parts) {
   return facts;
 }
 
-api::ServerSnapshot take_metrics(Parts& parts) {
-  api::ServerMetrics& metrics = *parts.metrics;
+status::ServerSnapshot take_metrics(Parts& parts) {
+  status::ServerMetrics& metrics = *parts.metrics;
   for (const auto& [peer, traffic] : parts.peers->traffic()) {
     metrics.peer_sent_bytes(base::to_hex(peer)).set(static_cast<double>(traffic.sent_bytes));
     metrics.peer_sent_failures(base::to_hex(peer)).set(static_cast<double>(traffic.dropped_messages));
@@ -108,9 +108,9 @@ api::ServerSnapshot take_metrics(Parts& parts) {
   Usage usage = usage_now(parts.disk.identity->directory().path());
   usage.start_time_seconds = std::chrono::duration<double>(parts.started_at.time_since_epoch()).count();
   if (parts.member) usage.store = parts.member->replica.store().size();
-  api::ServerSnapshot snapshot = metrics_of(facts_of(parts), usage);
+  status::ServerSnapshot snapshot = metrics_of(facts_of(parts), usage);
   if (parts.client_tls) snapshot.certificate_expires_unix_s = parts.client_tls->state().expires_unix_s;
-  const api::DoctorInput::Security security = parts.gate->facts();
+  const status::DoctorInput::Security security = parts.gate->facts();
   snapshot.peer_certificate_expires_unix_s = security.of_members.expires_unix_s;
   snapshot.has_peer_tls = parts.gate->tls() != nullptr;
   snapshot.are_peers_closed = !parts.gate->may_dial_plain();

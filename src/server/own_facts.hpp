@@ -11,6 +11,6 @@ struct Parts;
 [[nodiscard]] std::int64_t unix_ms_now();
 [[nodiscard]] Facts facts_of(const Parts& parts);
 // Also takes over the counters of each peer.
-[[nodiscard]] api::ServerSnapshot take_metrics(Parts& parts);
+[[nodiscard]] status::ServerSnapshot take_metrics(Parts& parts);
 
 }  // namespace whitewater::server

@@ -109,7 +109,7 @@ void make_peers(Parts& parts) {
 
 void add_share_metrics(Parts& parts) {
   const auto add = [&](std::string name, std::size_t limit_bytes, auto used_bytes) {
-    const api::Labels labels{{"share", std::move(name)}};
+    const status::Labels labels{{"share", std::move(name)}};
     parts.registry.gauge_callback(
         "whitewater_memory_share_used_bytes", "What a share of the memory holds now.",
         [used_bytes] { return static_cast<double>(used_bytes()); }, labels);
@@ -142,10 +142,10 @@ void add_backup_metrics(Parts& parts) {
 }
 
 void make_metrics(Parts& parts) {
-  parts.metrics = std::make_unique<api::ServerMetrics>(
+  parts.metrics = std::make_unique<status::ServerMetrics>(
       parts.registry,
-      api::ServerFacts{base::to_hex(parts.node()), parts.about.version, std::string(net::reactor_name()),
-                       std::string(log::describe(parts.disk.log->stats().strategy)), parts.about.reactor_reason},
+      status::ServerFacts{base::to_hex(parts.node()), parts.about.version, std::string(net::reactor_name()),
+                          std::string(log::describe(parts.disk.log->stats().strategy)), parts.about.reactor_reason},
       [&parts] { return take_metrics(parts); });
   add_share_metrics(parts);
   add_backup_metrics(parts);

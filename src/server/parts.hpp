@@ -8,7 +8,6 @@
 #include <optional>
 #include <string>
 
-#include "api/server_metrics.hpp"
 #include "cluster/bootstrap_loop.hpp"
 #include "cluster/introduction.hpp"
 #include "gateway/grpc_gateway.hpp"
@@ -32,6 +31,7 @@
 #include "server/process_host.hpp"
 #include "server/restore_inbox.hpp"
 #include "server/running_member.hpp"
+#include "status/server_metrics.hpp"
 
 namespace whitewater::server {
 
@@ -55,7 +55,7 @@ struct Condition {
   std::size_t waiting_for_own_removal = 0;  // requests that are answered when this member is removed
   bool is_orphaned = false;                 // the cluster that it waited to be added to is gone
   std::string foreign_data;                 // why this member does not begin: its data belongs elsewhere
-  std::string overload;                     // api::HealthInput
+  std::string overload;                     // status::HealthInput
   std::string returned_disk;                // what happened to it, for the rest of this run
 };
 
@@ -81,8 +81,8 @@ struct Parts {
   base::RunId run;
   Condition condition;
 
-  api::Registry registry;
-  std::unique_ptr<api::ServerMetrics> metrics;
+  status::Registry registry;
+  std::unique_ptr<status::ServerMetrics> metrics;
   Disk disk;
   std::string advertise;  // host:port at which others reach this member
 
@@ -126,7 +126,7 @@ struct Parts {
   std::unique_ptr<net::Http2Server> http2;
   std::unique_ptr<net::PeerAcceptor> acceptor;
   std::unique_ptr<net::Listener> listener;
-  api::DoctorInput::EtcdPort etcd_port;
+  status::DoctorInput::EtcdPort etcd_port;
   std::unique_ptr<net::LocalDoor> local_door;
   net::TaskGroup tasks;
 };

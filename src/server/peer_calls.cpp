@@ -93,7 +93,7 @@ void PeerCalls::on_own_original(const net::PeerInfo& original) { end_copied(part
 
 core::Testimony PeerCalls::testimony_for(base::NodeId peer) { return server::testimony_for(parts_, peer); }
 
-net::Awaitable<base::Result<std::string>> PeerCalls::exchange(discovery::HostPort address, std::string payload) {
+net::Awaitable<base::Result<std::string>> PeerCalls::exchange(base::HostPort address, std::string payload) {
   auto endpoints = co_await parts_.search->source().resolve(address.host, address.port);
   if (!endpoints) co_return endpoints.error();
   co_return co_await exchange_at(std::move(*endpoints), base::NodeId{}, std::move(payload));

@@ -26,7 +26,7 @@ class PeerCalls final : public net::PeerHandler, public cluster::BootstrapTransp
   void on_own_original(const net::PeerInfo& original) override;
   core::Testimony testimony_for(base::NodeId peer) override;
   // BootstrapTransport and MemberTransport
-  net::Awaitable<base::Result<std::string>> exchange(discovery::HostPort address, std::string payload) override;
+  net::Awaitable<base::Result<std::string>> exchange(base::HostPort address, std::string payload) override;
   net::Awaitable<base::Result<std::string>> exchange_at(std::vector<net::Endpoint> endpoints, base::NodeId receiver,
                                                         std::string payload) override;
   // Tells the member that has just been made of those that have connected before. They do not say hello again, and a

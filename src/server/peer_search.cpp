@@ -53,8 +53,8 @@ base::Duration PeerSearch::age() const {
   return kubernetes_ != nullptr ? kubernetes_->stale_for(now) : now - set.as_of;
 }
 
-api::DoctorInput::Discovery PeerSearch::facts(bool is_member) const {
-  api::DoctorInput::Discovery facts;
+status::DoctorInput::Discovery PeerSearch::facts(bool is_member) const {
+  status::DoctorInput::Discovery facts;
   const options::DiscoveryMethod method = effective_discovery(options_);
   facts.reason = reason_of_method(options_);
   if (method == options::DiscoveryMethod::automatic) return facts;
@@ -76,8 +76,8 @@ api::DoctorInput::Discovery PeerSearch::facts(bool is_member) const {
 }
 
 std::string PeerSearch::name_at(const std::string& address) const {
-  const auto place = discovery::parse_host_port(address);
-  if (place && discovery::is_ip_literal(place->host)) {
+  const auto place = base::parse_host_port(address);
+  if (place && base::is_ip_literal(place->host)) {
     for (const discovery::Candidate& peer : source_->last_known().peers) {
       if (peer.address == *place) return peer.name;
     }

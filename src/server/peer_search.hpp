@@ -5,10 +5,10 @@
 #include <memory>
 #include <optional>
 
-#include "api/doctor.hpp"
-#include "discovery/kubernetes_source.hpp"
+#include "discovery/kubernetes/source.hpp"
 #include "discovery/peer_refresher.hpp"
 #include "options/options.hpp"
+#include "status/doctor.hpp"
 
 namespace whitewater::server {
 
@@ -28,7 +28,7 @@ class PeerSearch {
 
   // How old the newest answer is.
   [[nodiscard]] base::Duration age() const;
-  [[nodiscard]] api::DoctorInput::Discovery facts(bool is_member) const;
+  [[nodiscard]] status::DoctorInput::Discovery facts(bool is_member) const;
   // The name that discovery has for this address: a list may name members that advertise mere IP addresses.
   [[nodiscard]] std::string name_at(const std::string& address) const;
 

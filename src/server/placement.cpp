@@ -12,18 +12,18 @@ namespace {
 constexpr base::Duration watch_placement_interval = base::seconds(10);
 constexpr base::Duration patience_max = base::seconds(600);
 
-const api::MemberRow* row_of(const std::vector<api::MemberRow>& rows, base::NodeId id) {
+const status::MemberRow* row_of(const std::vector<status::MemberRow>& rows, base::NodeId id) {
   const auto row = std::find_if(rows.begin(), rows.end(), [id](const auto& one) { return one.id == id.value; });
   return row == rows.end() ? nullptr : &*row;
 }
 
 // The voters of the preferred zone that prefer it themselves. A new preference reaches the members one after the other,
 // and a leader that does not have it yet would hand the leadership back.
-std::set<base::NodeId> preferred_leaders(const Parts& parts, const std::vector<api::MemberRow>& rows) {
+std::set<base::NodeId> preferred_leaders(const Parts& parts, const std::vector<status::MemberRow>& rows) {
   const std::string& zone = parts.options.preferred_leader_zone;
   std::set<base::NodeId> preferred;
   for (const core::Member& voter : parts.member->replica.node().configuration().voters) {
-    const api::MemberRow* row = row_of(rows, voter.id);
+    const status::MemberRow* row = row_of(rows, voter.id);
     const bool is_there = row != nullptr && row->zone == zone;
     if (is_there && row->healthy && row->preferred_leader_zone == zone) preferred.insert(voter.id);
   }
@@ -32,12 +32,12 @@ std::set<base::NodeId> preferred_leaders(const Parts& parts, const std::vector<a
 
 }  // namespace
 
-std::vector<api::VoterPlace> voter_places(const Parts& parts, const std::vector<api::MemberRow>& rows) {
-  std::vector<api::VoterPlace> places;
+std::vector<status::VoterPlace> voter_places(const Parts& parts, const std::vector<status::MemberRow>& rows) {
+  std::vector<status::VoterPlace> places;
   if (!parts.member) return places;
   for (const core::Member& voter : parts.member->replica.node().configuration().voters) {
-    const api::MemberRow* row = row_of(rows, voter.id);
-    places.push_back(row == nullptr ? api::VoterPlace{} : api::VoterPlace{row->zone, row->node_name});
+    const status::MemberRow* row = row_of(rows, voter.id);
+    places.push_back(row == nullptr ? status::VoterPlace{} : status::VoterPlace{row->zone, row->node_name});
   }
   return places;
 }
@@ -53,11 +53,11 @@ net::Awaitable<void> watch_placement(Parts* parts) {
     if (!parts->member->replica.replica().is_leader() ||
         (!knows_places && parts->options.preferred_leader_zone.empty()))
       continue;
-    const std::vector<api::MemberRow> rows = co_await ask_all_rows(parts);
+    const std::vector<status::MemberRow> rows = co_await ask_all_rows(parts);
     // Judge the placement only when all members answer: the zone of a silent one is not known here.
     const bool all_answer = std::all_of(rows.begin(), rows.end(), [](const auto& row) { return row.unix_ms != 0; });
     if (all_answer) {
-      std::vector<std::string> risks = api::placement_risks(voter_places(*parts, rows));
+      std::vector<std::string> risks = status::placement_risks(voter_places(*parts, rows));
       if (risks != told) {
         for (const std::string& risk : risks) parts->sink.warn("server", risk);
       }

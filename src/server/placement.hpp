@@ -4,16 +4,17 @@
 
 #include <vector>
 
-#include "api/member_table.hpp"
-#include "api/placement.hpp"
 #include "net/reactor.hpp"
+#include "status/member_table.hpp"
+#include "status/placement.hpp"
 
 namespace whitewater::server {
 
 struct Parts;
 
 // The rows' places, by the voters of the configuration.
-[[nodiscard]] std::vector<api::VoterPlace> voter_places(const Parts& parts, const std::vector<api::MemberRow>& rows);
+[[nodiscard]] std::vector<status::VoterPlace> voter_places(const Parts& parts,
+                                                           const std::vector<status::MemberRow>& rows);
 // Until cancelled.
 net::Awaitable<void> watch_placement(Parts* parts);
 

@@ -1,6 +1,6 @@
 #include "server/process_host.hpp"
 
-#include "discovery/url.hpp"
+#include "base/url.hpp"
 #include "server/large_requests.hpp"
 #include "server/own_attributes.hpp"
 #include "server/own_facts.hpp"
@@ -49,7 +49,7 @@ cluster::MemberAttributes attributes_of(const Parts& parts, const core::Member& 
 // Another member has one of the addresses of `row`, or was added at one.
 bool is_taken(const Parts& parts, const cluster::MemberAttributes& row) {
   const auto is_of_row = [&](const std::string& url) {
-    return discovery::names_address(row.peer_urls, discovery::address_of_url(url).value_or(""));
+    return base::names_address(row.peer_urls, base::address_of_url(url).value_or(""));
   };
   return std::ranges::any_of(parts.member->replica.node().configuration().members(), [&](const core::Member& other) {
     return other.id != row.id &&
@@ -62,7 +62,7 @@ bool set_peer_urls(cluster::MemberAttributes& row, const options::Options& optio
                    const std::vector<std::string>& urls) {
   row.peer_urls.clear();
   for (const std::string& url : urls) row.peer_urls.push_back(peer_url_of(options, url));
-  return discovery::fit_url_limits(row.peer_urls);
+  return base::fit_url_limits(row.peer_urls);
 }
 
 }  // namespace
@@ -112,7 +112,7 @@ net::Awaitable<std::vector<api::Member>> ProcessHost::members() {
 }
 
 net::Awaitable<base::Result<base::NodeId>> ProcessHost::invite(std::string address, api::MemberAddRequest request) {
-  const auto place = discovery::parse_host_port(address, discovery::raft_port_default);
+  const auto place = base::parse_host_port(address, base::raft_port_default);
   if (!place) co_return place.error();
   const bool is_manual = parts_.options.manual_membership;
   cluster::MemberAttributes row{.id = base::NodeId(parts_.rng.next()), .is_to_vote = is_manual && !request.is_learner};
@@ -154,7 +154,7 @@ net::Awaitable<base::Result<void>> ProcessHost::update_member(base::NodeId id, s
   const core::Member* member = configuration.find(id);
   if (member == nullptr) co_return base::Errc::member_not_found;
   cluster::MemberAttributes row = attributes_of(parts_, *member);
-  const bool moves = !discovery::names_address(row.peer_urls, address);
+  const bool moves = !base::names_address(row.peer_urls, address);
   if (!set_peer_urls(row, parts_.options, peer_urls)) co_return base::Errc::limit_exceeded;
   if (moves && is_taken(parts_, row)) co_return base::Errc::member_exists;
   ++row.edit;

@@ -6,10 +6,10 @@
 #include <functional>
 #include <string>
 
-#include "api/doctor.hpp"
 #include "base/log_line.hpp"
 #include "net/tls_review.hpp"
 #include "options/secret_files.hpp"
+#include "status/doctor.hpp"
 
 namespace whitewater::server {
 
@@ -23,7 +23,7 @@ class WatchedTls {
   // Once a second: reads them again, and ends the connections that they do not trust.
   void look();
   [[nodiscard]] const net::SharedContext& context() const { return in_force_.context; }
-  [[nodiscard]] api::DoctorInput::Certificate state() const { return {in_force_.expires_unix_s, problem_}; }
+  [[nodiscard]] status::DoctorInput::Certificate state() const { return {in_force_.expires_unix_s, problem_}; }
   [[nodiscard]] const std::string& authorities() const { return texts_.authorities; }
 
  private:

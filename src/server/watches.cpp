@@ -23,7 +23,7 @@ constexpr base::Duration late_write_min = base::milliseconds(100);
 // a member catches up.
 void log_readiness(const Parts& parts, const Facts& facts, std::string& last_failing) {
   std::string failing;
-  for (const api::CheckResult& check : api::run_checks(api::ProbeKind::readyz, health_of(facts))) {
+  for (const status::CheckResult& check : status::run_checks(status::ProbeKind::readyz, health_of(facts))) {
     if (!check.error.empty()) failing += std::string(check.name) + " ";
   }
   if (failing == last_failing) return;

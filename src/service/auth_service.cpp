@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "api/base64.hpp"
+#include "api/json/base64.hpp"
 #include "auth/password.hpp"
 #include "kv/command_codec.hpp"
 #include "net/keys.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "discovery/url.hpp"
+#include "base/url.hpp"
 #include "service/guard.hpp"
 
 namespace whitewater::service {
@@ -12,13 +12,13 @@ namespace {
 // "host:port" of the first peer URL, at which the member is dialled. Nothing unless each is an address of a member.
 std::optional<std::string> address_of(const std::vector<std::string>& peer_urls) {
   const auto is_valid = [](const std::string& url) {
-    const auto address = discovery::address_of_url(url);
+    const auto address = base::address_of_url(url);
     return address && address->size() <= core::member_name_bytes_max;
   };
-  if (peer_urls.empty() || !discovery::fit_url_limits(peer_urls) || !std::ranges::all_of(peer_urls, is_valid)) {
+  if (peer_urls.empty() || !base::fit_url_limits(peer_urls) || !std::ranges::all_of(peer_urls, is_valid)) {
     return std::nullopt;
   }
-  return discovery::address_of_url(peer_urls.front());
+  return base::address_of_url(peer_urls.front());
 }
 
 }  // namespace
@@ -29,7 +29,7 @@ net::Awaitable<std::vector<api::Member>> ClusterService::members(Caller caller) 
   std::vector<api::Member> members = co_await host_.members();
   for (api::Member& member : members) {
     for (std::string& url : member.client_urls) {
-      if (!discovery::has_scheme(url)) url.insert(0, uses_tls ? "https://" : "http://");
+      if (!base::has_scheme(url)) url.insert(0, uses_tls ? "https://" : "http://");
     }
   }
   co_return members;

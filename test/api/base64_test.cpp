@@ -1,5 +1,5 @@
 // Base64 as etcd's gateway takes it. The accepted and refused texts were measured on etcd 3.7.3.
-#include "api/base64.hpp"
+#include "api/json/base64.hpp"
 
 #include "base/rng.hpp"
 #include "catch.hpp"

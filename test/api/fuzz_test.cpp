@@ -2,10 +2,10 @@
 #include <boost/json.hpp>
 
 #include "api/call.hpp"
-#include "api/json_reader.hpp"
-#include "api/router.hpp"
+#include "api/json/reader.hpp"
 #include "base/rng.hpp"
 #include "catch.hpp"
+#include "status/router.hpp"
 
 using namespace whitewater;
 
@@ -101,9 +101,9 @@ TEST_CASE("random bytes as body, target and method never do harm") {
     const std::size_t size = rng.next() % 64;
     for (std::size_t j = 0; j < size; ++j) bytes.push_back(static_cast<char>(rng.next()));
     (void)api::parse_call("POST", "/v3/kv/txn", bytes);
-    (void)api::route("GET", "/" + bytes, "0");
-    (void)api::route(bytes, bytes, "0");
-    (void)api::route("GET", "/readyz?" + bytes, "0");
+    (void)status::route("GET", "/" + bytes, "0");
+    (void)status::route(bytes, bytes, "0");
+    (void)status::route("GET", "/readyz?" + bytes, "0");
   }
   SUCCEED();
 }

@@ -1,6 +1,6 @@
 // Sizes: what etcd counts as protobuf, measured on etcd 3.7.3, and what bounds our own memory and stack.
-#include "api/base64.hpp"
 #include "api/call.hpp"
+#include "api/json/base64.hpp"
 #include "api/message_size.hpp"
 #include "catch.hpp"
 

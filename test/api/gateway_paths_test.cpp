@@ -1,9 +1,9 @@
 // Which path and method gets which answer (etcd's v3 API), each row measured on etcd 3.7.3.
 #include "api/gateway_paths.hpp"
 #include "api/call.hpp"
-#include "api/router.hpp"
 #include "api/target.hpp"
 #include "catch.hpp"
+#include "status/router.hpp"
 
 using namespace whitewater;
 using api::Call;
@@ -79,22 +79,27 @@ TEST_CASE(
 }
 
 TEST_CASE("drain and the history have one method each, and a bounded time-out") {
-  const auto routed = [](std::string_view method, std::string_view target) { return api::route(method, target, "1"); };
-  CHECK(std::get<api::DrainRequest>(routed("POST", "/whitewater/drain?timeout_ms=250")).timeout_ms == 250);
+  const auto routed = [](std::string_view method, std::string_view target) {
+    return status::route(method, target, "1");
+  };
+  CHECK(std::get<status::DrainRequest>(routed("POST", "/whitewater/drain?timeout_ms=250")).timeout_ms == 250);
   CHECK(std::get<HttpAnswer>(routed("GET", "/whitewater/drain")).status == 405);
   for (const std::string_view query : {"0", "x", "600001", "-1", "99999999999999999999"}) {
     CHECK(std::get<HttpAnswer>(routed("POST", "/whitewater/drain?timeout_ms=" + std::string(query))).status == 400);
   }
-  CHECK(std::holds_alternative<api::MembershipPage>(routed("GET", "/whitewater/membership")));
+  CHECK(std::holds_alternative<status::MembershipPage>(routed("GET", "/whitewater/membership")));
   CHECK(std::get<HttpAnswer>(routed("POST", "/whitewater/membership")).status == 405);
 }
 
 TEST_CASE("the routes of backup and restore take their own methods, and a piece names its offset") {
-  const auto routed = [](std::string_view method, std::string_view target) { return api::route(method, target, "1"); };
-  CHECK(std::holds_alternative<api::ChangesRequest>(routed("POST", "/whitewater/changes")));
+  const auto routed = [](std::string_view method, std::string_view target) {
+    return status::route(method, target, "1");
+  };
+  CHECK(std::holds_alternative<status::ChangesRequest>(routed("POST", "/whitewater/changes")));
   CHECK(std::get<HttpAnswer>(routed("GET", "/whitewater/changes")).status == 405);
-  CHECK_FALSE(std::get<api::RestoreRequest>(routed("GET", "/whitewater/restore")).is_piece);
-  CHECK(std::get<api::RestoreRequest>(routed("POST", "/whitewater/restore?offset=5000000000")).offset == 5'000'000'000);
+  CHECK_FALSE(std::get<status::RestoreRequest>(routed("GET", "/whitewater/restore")).is_piece);
+  CHECK(std::get<status::RestoreRequest>(routed("POST", "/whitewater/restore?offset=5000000000")).offset ==
+        5'000'000'000);
   CHECK(std::get<HttpAnswer>(routed("POST", "/whitewater/restore?offset=-1")).status == 400);
   CHECK(std::get<HttpAnswer>(routed("PUT", "/whitewater/restore")).status == 405);
 }
@@ -142,10 +147,10 @@ TEST_CASE("OPTIONS is 200 with an empty body on every path") {
     CHECK(answer.status == 200);
     CHECK(answer.body.empty());
     CHECK(answer.content_type.empty());
-    CHECK(std::holds_alternative<HttpAnswer>(api::route("OPTIONS", target, "0")));
+    CHECK(std::holds_alternative<HttpAnswer>(status::route("OPTIONS", target, "0")));
   }
   CHECK(api::cors_headers().size() == 3);
-  CHECK(std::holds_alternative<api::Probe>(api::route("OPTIONS", "/", "0")));
+  CHECK(std::holds_alternative<status::Probe>(status::route("OPTIONS", "/", "0")));
 }
 
 TEST_CASE("an unclean path is redirected with 307") {
@@ -173,7 +178,7 @@ TEST_CASE("an unclean path is redirected with 307") {
     const auto get = answer_to("GET", target);
     CHECK(get.body == "<a href=\"" + std::string(location) + "\">Temporary Redirect</a>.\n\n");
     CHECK(get.content_type == api::content_type_html);
-    CHECK(std::get<HttpAnswer>(api::route("GET", target, "0")).status == 307);
+    CHECK(std::get<HttpAnswer>(status::route("GET", target, "0")).status == 307);
   }
   CHECK(answer_to("GET", "//x?a=<b>&'\"").body ==
         "<a href=\"/x?a=&lt;b&gt;&amp;&#39;&#34;\">Temporary Redirect</a>.\n\n");
@@ -218,36 +223,36 @@ TEST_CASE("HEAD is answered wherever GET is") {
         "/whitewater/members", "/whitewater/members?self=1", "/whitewater/doctor", "/whitewater/membership", "/nope",
         "/whitewater/drain", "//health"}) {
     INFO(target);
-    const auto get = api::route("GET", target, "0");
-    const auto head = api::route("HEAD", target, "0");
+    const auto get = status::route("GET", target, "0");
+    const auto head = status::route("HEAD", target, "0");
     REQUIRE(head.index() == get.index());
     if (const auto* answer = std::get_if<HttpAnswer>(&get)) {
       CHECK(std::get<HttpAnswer>(head).status == answer->status);
       CHECK(std::get<HttpAnswer>(head).headers == answer->headers);
     }
   }
-  CHECK(std::get<HttpAnswer>(api::route("HEAD", "/v3/kv/range", "0")).status == 501);
+  CHECK(std::get<HttpAnswer>(status::route("HEAD", "/v3/kv/range", "0")).status == 501);
 }
 
 TEST_CASE("the router tells gateway, probes and pages apart") {
-  CHECK(std::holds_alternative<const api::GatewayPath*>(api::route("POST", "/v3/kv/put", "0")));
-  CHECK(std::holds_alternative<api::Probe>(api::route("GET", "/health", "0")));
-  CHECK(std::holds_alternative<api::Probe>(api::route("GET", "/readyz/leader?verbose", "0")));
-  CHECK(std::holds_alternative<api::MetricsPage>(api::route("GET", "/metrics", "0")));
-  CHECK(std::holds_alternative<api::MetricsPage>(api::route("GET", "/metrics?name=x", "0")));
-  CHECK(std::holds_alternative<api::MemberTablePage>(api::route("GET", "/whitewater/members", "0")));
-  CHECK(std::get<HttpAnswer>(api::route("POST", "/whitewater/members", "0")).status == 405);
-  const auto version = std::get<HttpAnswer>(api::route("GET", "/version", "0.1.0"));
+  CHECK(std::holds_alternative<const api::GatewayPath*>(status::route("POST", "/v3/kv/put", "0")));
+  CHECK(std::holds_alternative<status::Probe>(status::route("GET", "/health", "0")));
+  CHECK(std::holds_alternative<status::Probe>(status::route("GET", "/readyz/leader?verbose", "0")));
+  CHECK(std::holds_alternative<status::MetricsPage>(status::route("GET", "/metrics", "0")));
+  CHECK(std::holds_alternative<status::MetricsPage>(status::route("GET", "/metrics?name=x", "0")));
+  CHECK(std::holds_alternative<status::MemberTablePage>(status::route("GET", "/whitewater/members", "0")));
+  CHECK(std::get<HttpAnswer>(status::route("POST", "/whitewater/members", "0")).status == 405);
+  const auto version = std::get<HttpAnswer>(status::route("GET", "/version", "0.1.0"));
   CHECK(version.status == 200);
   CHECK(version.body == R"({"etcdserver":"3.6.17","etcdcluster":"3.6.0","storage":"3.6.0","whitewater":"0.1.0"})");
-  const auto post = std::get<HttpAnswer>(api::route("POST", "/version", "0.1.0"));
+  const auto post = std::get<HttpAnswer>(status::route("POST", "/version", "0.1.0"));
   CHECK(post.status == 405);
   CHECK(post.body == "Method Not Allowed\n");
   CHECK(header_of(post, "Allow") == "GET");
-  CHECK(std::get<api::Probe>(api::route("GET", "/", "0")).kind == api::ProbeKind::root);
-  CHECK(std::get<HttpAnswer>(api::route("POST", "/", "0")).body == "404 page not found\n");
-  CHECK(std::get<HttpAnswer>(api::route("GET", "/nope", "0")).body == "404 page not found\n");
-  CHECK(std::get<HttpAnswer>(api::route("GET", "/health/", "0")).status == 404);
-  CHECK(api::answer_metrics("x").content_type == "text/plain; version=0.0.4; charset=utf-8");
-  CHECK(api::answer_json("[]\n").body == "[]\n");
+  CHECK(std::get<status::Probe>(status::route("GET", "/", "0")).kind == status::ProbeKind::root);
+  CHECK(std::get<HttpAnswer>(status::route("POST", "/", "0")).body == "404 page not found\n");
+  CHECK(std::get<HttpAnswer>(status::route("GET", "/nope", "0")).body == "404 page not found\n");
+  CHECK(std::get<HttpAnswer>(status::route("GET", "/health/", "0")).status == 404);
+  CHECK(status::answer_metrics("x").content_type == "text/plain; version=0.0.4; charset=utf-8");
+  CHECK(status::answer_json("[]\n").body == "[]\n");
 }

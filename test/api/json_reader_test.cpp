@@ -1,6 +1,6 @@
 // The pull reader on its own: numbers, strings, structure. What it accepts is compared with Boost.JSON in
 // fuzz_test.cpp.
-#include "api/json_reader.hpp"
+#include "api/json/reader.hpp"
 
 #include "catch.hpp"
 

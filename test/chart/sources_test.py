@@ -148,7 +148,7 @@ class Sources(unittest.TestCase):
             self.assertEqual(defaults[name], default, name)
 
     def test_probe_paths(self):
-        served = set(re.findall(r'ProbePath\{"(/[a-z]+)"', read("api/health.cpp")))
+        served = set(re.findall(r'ProbePath\{"(/[a-z]+)"', read("status/health.cpp")))
         used = {container[probe]["httpGet"]["path"] for container in self.containers()
                 for probe in ("startupProbe", "livenessProbe", "readinessProbe") if probe in container}
         self.assertEqual({"/startupz", "/livez", "/readyz"}, used)

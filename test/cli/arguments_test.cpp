@@ -3,7 +3,7 @@
 #include "catch.hpp"
 
 using namespace whitewater::cli;
-using whitewater::discovery::HostPort;
+using whitewater::base::HostPort;
 using namespace std::chrono_literals;
 
 namespace {

@@ -34,7 +34,7 @@ TEST_CASE("pairs are printed raw, a line each, and only the parts that were aske
 }
 
 TEST_CASE("the members' table shows a reason column only when a member has one") {
-  whitewater::api::MemberRow member;
+  whitewater::status::MemberRow member;
   member.name = "whitewater-0";
   member.id = 0xab;
   member.role = "leader";
@@ -58,7 +58,7 @@ TEST_CASE("the members' table shows a reason column only when a member has one")
 }
 
 TEST_CASE("a silent member's row says since when it has no vote, and until when it is listed") {
-  whitewater::api::MemberRow member;
+  whitewater::status::MemberRow member;
   member.name = "whitewater-4";
   member.role = "unreachable";
   member.reason = "its name does not resolve";

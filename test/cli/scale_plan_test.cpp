@@ -7,10 +7,10 @@ using namespace whitewater::cli;
 
 namespace {
 
-std::vector<whitewater::api::MemberRow> members(const std::vector<std::string>& names) {
-  std::vector<whitewater::api::MemberRow> all;
+std::vector<whitewater::status::MemberRow> members(const std::vector<std::string>& names) {
+  std::vector<whitewater::status::MemberRow> all;
   for (const std::string& name : names) {
-    whitewater::api::MemberRow member;
+    whitewater::status::MemberRow member;
     member.name = name;
     member.healthy = true;
     all.push_back(member);
@@ -18,7 +18,7 @@ std::vector<whitewater::api::MemberRow> members(const std::vector<std::string>& 
   return all;
 }
 
-std::string leaving(const std::vector<whitewater::api::MemberRow>& all, std::uint32_t count) {
+std::string leaving(const std::vector<whitewater::status::MemberRow>& all, std::uint32_t count) {
   const ScaleStep step = next_scale_step(all, count);
   CHECK(step.refusal.empty());
   return step.leaving == nullptr ? "" : step.leaving->name;

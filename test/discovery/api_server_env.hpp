@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "api_server.hpp"
-#include "discovery/kubernetes_source.hpp"
+#include "discovery/kubernetes/source.hpp"
 #include "reactor_env.hpp"
 
 namespace whitewater::discovery {

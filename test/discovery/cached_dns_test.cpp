@@ -9,7 +9,7 @@
 #include <fstream>
 
 #include "catch.hpp"
-#include "discovery/dns_source.hpp"
+#include "discovery/dns/source.hpp"
 #include "discovery/peer_refresher.hpp"
 #include "responder_env.hpp"
 

@@ -33,13 +33,13 @@ TEST_CASE("a name's ordinal is the number behind its last dash", "[discovery]") 
 
 TEST_CASE("addresses are read with and without brackets and ports", "[discovery]") {
   const auto text = [](std::string_view in, std::uint16_t port = 0) {
-    const auto out = parse_host_port(in, port);
+    const auto out = base::parse_host_port(in, port);
     return out ? describe(*out) : std::string("refused");
   };
   REQUIRE(text("a.b:1") == "a.b:1");
   REQUIRE(text("a.b.:65535") == "a.b.:65535");  // absolute, and the same place as without the dot
-  REQUIRE(*parse_host_port("a.b.:1") == *parse_host_port("a.b:1"));
-  REQUIRE(*parse_host_port("a.b.:1") < *parse_host_port("a.b:2"));
+  REQUIRE(*base::parse_host_port("a.b.:1") == *base::parse_host_port("a.b:1"));
+  REQUIRE(*base::parse_host_port("a.b.:1") < *base::parse_host_port("a.b:2"));
   REQUIRE(text("10.0.0.1.:1") == "10.0.0.1:1");
   REQUIRE(text("[::1]:8090") == "[::1]:8090");
   REQUIRE(text("[::1]", 7) == "[::1]:7");
@@ -49,7 +49,7 @@ TEST_CASE("addresses are read with and without brackets and ports", "[discovery]
                           "a b:1", "a..b:1", "NXDOMAIN:"}) {
     REQUIRE(text(bad) == "refused");
   }
-  REQUIRE(parse_host_port(std::string(400, 'a')).error() == Errc::limit_exceeded);
+  REQUIRE(base::parse_host_port(std::string(400, 'a')).error() == Errc::limit_exceeded);
 }
 
 TEST_CASE("a list of peers is read, and every broken entry refused", "[discovery]") {
@@ -64,7 +64,7 @@ TEST_CASE("a list of peers is read, and every broken entry refused", "[discovery
   // No host could be called so.
   const std::string long_name(100, 'a');
   REQUIRE(parse_peer_list(long_name + "=b:1")->front().name == long_name);
-  REQUIRE(parse_peer_list(std::string(host_name_bytes_max + 1, 'a') + "=b:1").error() == Errc::malformed);
+  REQUIRE(parse_peer_list(std::string(base::host_name_bytes_max + 1, 'a') + "=b:1").error() == Errc::malformed);
   for (const auto* bad : {"", " , ", "a=", "=b:1", "a=b", "a=b:1,a=c:1", "a b=c:1", "a=b=c:1"}) {
     REQUIRE(parse_peer_list(bad).error() == Errc::malformed);
   }

@@ -1,4 +1,4 @@
-#include "discovery/dns_answer.hpp"
+#include "discovery/dns/answer.hpp"
 
 #include "base/rng.hpp"
 #include "catch.hpp"
@@ -115,7 +115,7 @@ TEST_CASE("random and damaged DNS bytes never crash and stay within the limits",
     if (rng.chance(1, 4)) damaged.resize(rng.in_range(0, damaged.size()));
     if (const auto answer = decode_srv_answer(damaged)) {
       REQUIRE(answer->peers.size() <= 3);
-      for (const auto& peer : answer->peers) REQUIRE(is_host_valid(peer.address.host));
+      for (const auto& peer : answer->peers) REQUIRE(base::is_host_valid(peer.address.host));
     }
   }
 }

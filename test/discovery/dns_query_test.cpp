@@ -1,5 +1,5 @@
 // Names, servers and their failures as a program of a pod meets them, against DNS servers of the test's own.
-#include "discovery/dns_query.hpp"
+#include "discovery/dns/query.hpp"
 
 #include <unistd.h>
 

@@ -1,4 +1,4 @@
-#include "discovery/dns_source.hpp"
+#include "discovery/dns/source.hpp"
 
 #include <cstdio>
 #include <fstream>

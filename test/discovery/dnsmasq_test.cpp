@@ -6,7 +6,7 @@
 #include <fstream>
 
 #include "catch.hpp"
-#include "discovery/dns_source.hpp"
+#include "discovery/dns/source.hpp"
 #include "dns_responder.hpp"
 #include "reactor_env.hpp"
 

@@ -1,4 +1,4 @@
-#include "discovery/guesses.hpp"
+#include "discovery/dns/guesses.hpp"
 
 #include "catch.hpp"
 

@@ -1,4 +1,4 @@
-#include "discovery/guessing_source.hpp"
+#include "discovery/dns/guessing_source.hpp"
 
 #include "catch.hpp"
 #include "responder_env.hpp"

@@ -1,9 +1,9 @@
 // What is read of the API's JSON, in the shapes that a real server sends, and what is refused.
-#include "discovery/kubernetes_objects.hpp"
+#include "discovery/kubernetes/objects.hpp"
 
 #include "api_store.hpp"
 #include "catch.hpp"
-#include "discovery/kubernetes_request.hpp"
+#include "discovery/kubernetes/request.hpp"
 
 using namespace whitewater;
 using namespace whitewater::discovery;

@@ -1,5 +1,5 @@
 // The Kubernetes source against the API server for tests: every way in which a real one can be difficult.
-#include "discovery/kubernetes_source.hpp"
+#include "discovery/kubernetes/source.hpp"
 
 #include "api_server_env.hpp"
 #include "catch.hpp"
@@ -24,7 +24,7 @@ TEST_CASE("the pods of the selector are listed, and known within a moment when t
     REQUIRE(set->peers[1].name == "whitewater-1");
     REQUIRE(set->peers[1].uid == "uid-1");
     REQUIRE(set->peers[1].ordinal == 1);
-    REQUIRE(set->peers[1].address == HostPort{"127.8.91.1", 8090});
+    REQUIRE(set->peers[1].address == base::HostPort{"127.8.91.1", 8090});
     REQUIRE(co_await eventually([&] { return env.server.watch_count() == 1; }));
     REQUIRE(co_await eventually([&] { return running.source.stale_for(net::now()) == seconds(0); }));
     int news = 0;

@@ -1,11 +1,11 @@
 // The state machine of list and watch, rule by rule, and against a model server with random faults.
-#include "discovery/kubernetes_watch_fsm.hpp"
+#include "discovery/kubernetes/watch_fsm.hpp"
 
 #include <set>
 
 #include "api_store.hpp"
 #include "catch.hpp"
-#include "discovery/kubernetes_request.hpp"
+#include "discovery/kubernetes/request.hpp"
 
 using namespace whitewater;
 using namespace whitewater::discovery;
@@ -199,10 +199,10 @@ TEST_CASE("candidates are pods with an address that are not over, ready or not",
   REQUIRE(candidates.size() == 3);
   REQUIRE(candidates[0].name == "ww-0");
   REQUIRE(candidates[0].uid == "a");
-  REQUIRE(candidates[0].address == HostPort{"10.0.0.1", 8090});
+  REQUIRE(candidates[0].address == base::HostPort{"10.0.0.1", 8090});
   REQUIRE(candidates[0].ordinal == 0);
   REQUIRE_FALSE(candidates[0].is_terminating);
-  REQUIRE(candidates[1].address == HostPort{"10.0.0.4", 9000});
+  REQUIRE(candidates[1].address == base::HostPort{"10.0.0.4", 9000});
   REQUIRE(candidates[1].is_terminating);
   REQUIRE(candidates[2].name == "ww-4");
 }

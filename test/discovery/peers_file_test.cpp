@@ -34,7 +34,8 @@ TEST_CASE("the whole output of the guide's scripts yields every peer with its na
   REQUIRE(busybox.peers.size() == 2);
   REQUIRE(busybox.peers[1].name == "whitewater-1");
   REQUIRE(busybox.peers[1].ordinal == 1U);
-  REQUIRE(busybox.peers[1].address == HostPort{"whitewater-1.whitewater-headless.default.svc.cluster.local", port});
+  REQUIRE(busybox.peers[1].address ==
+          whitewater::base::HostPort{"whitewater-1.whitewater-headless.default.svc.cluster.local", port});
   REQUIRE_FALSE(busybox.peers[1].is_guess);
   const auto kubectl = parse_peers_file(kubectl_whole, port);
   REQUIRE(places_of(kubectl) == Places{"10.244.1.5:8090", "10.244.2.4:8090", "10.244.3.3:8090"});

@@ -1,6 +1,6 @@
 #include "discovery/refresh_fsm.hpp"
 #include "catch.hpp"
-#include "discovery/service_name.hpp"
+#include "discovery/dns/service_name.hpp"
 
 using namespace whitewater;
 using namespace whitewater::discovery;

@@ -1,8 +1,8 @@
 // Names as libc completes them, and what a pod's files tell about its DNS.
-#include "discovery/resolv_conf.hpp"
+#include "discovery/dns/resolv_conf.hpp"
 
 #include "catch.hpp"
-#include "discovery/dns_trouble.hpp"
+#include "discovery/dns/trouble.hpp"
 
 using namespace whitewater;
 using namespace whitewater::discovery;

@@ -163,7 +163,7 @@ void BootstrapWorld::dial_founders(std::size_t i, std::uint64_t run) {
   view.is_in_configuration = true;
   member.fsm->on_cluster_view(std::move(view));
   for (const auto& founder : set->founders) {
-    const auto to = find(*discovery::parse_host_port(founder.advertise));
+    const auto to = find(*base::parse_host_port(founder.advertise));
     if (founder.node_id == member.node_id || !to || *to == i || isolated_[i] != isolated_[*to]) continue;
     if (chance(options_.lost_percent)) continue;
     at(delay(20), [this, to = *to, run_to = members_[*to].run, id = member.disk.cluster_id, name = member.name,
@@ -177,7 +177,7 @@ void BootstrapWorld::dial_founders(std::size_t i, std::uint64_t run) {
   at(base::seconds(1), [this, i, run] { dial_founders(i, run); });
 }
 
-std::optional<std::size_t> BootstrapWorld::find(const discovery::HostPort& address) {
+std::optional<std::size_t> BootstrapWorld::find(const base::HostPort& address) {
   std::vector<std::size_t> at_address;
   for (std::size_t k = 0; k < members_.size(); ++k) {
     if (address.host == members_[k].host && !is_ended(k)) at_address.push_back(k);

@@ -109,7 +109,7 @@ class BootstrapWorld {
   void read_replicas(std::size_t i, std::uint64_t run);
   [[nodiscard]] std::vector<discovery::Candidate> answer_of_discovery();
   void dial_founders(std::size_t i, std::uint64_t run);
-  [[nodiscard]] std::optional<std::size_t> find(const discovery::HostPort& address);
+  [[nodiscard]] std::optional<std::size_t> find(const base::HostPort& address);
   [[nodiscard]] std::string free_host();
   base::Duration delay(std::uint64_t max_ms);
   bool chance(std::uint32_t percent) { return percent > 0 && rng_.chance(percent, 100); }

@@ -28,7 +28,7 @@ class Disk final : public MetaStore {
 class Switchboard final : public cluster::BootstrapTransport {
  public:
   std::map<std::string, cluster::BootstrapLoop*> members;
-  net::Awaitable<base::Result<std::string>> exchange(discovery::HostPort address, std::string payload) override {
+  net::Awaitable<base::Result<std::string>> exchange(base::HostPort address, std::string payload) override {
     co_await net::sleep_for(milliseconds(1));
     const auto it = members.find(discovery::pod_name_of(address.host));
     if (it == members.end()) co_return Errc::connection_lost;

@@ -10,13 +10,13 @@ set(fuzz_flags -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize=null,vp
     -fno-omit-frame-pointer -O1 -g1)
 # The pure layers are here as a whole, so that a function may move from one file to another. Of the others, the files that read.
 file(GLOB pure CONFIGURE_DEPENDS "${CMAKE_SOURCE_DIR}/src/api/*.cpp" "${CMAKE_SOURCE_DIR}/src/base/*.cpp"
-    "${CMAKE_SOURCE_DIR}/src/core/*.cpp" "${CMAKE_SOURCE_DIR}/src/kv/*.cpp")
-list(FILTER pure EXCLUDE REGEX "/rocksdb_")
+    "${CMAKE_SOURCE_DIR}/src/core/*.cpp" "${CMAKE_SOURCE_DIR}/src/kv/*.cpp" "${CMAKE_SOURCE_DIR}/src/api/json/*.cpp"
+    "${CMAKE_SOURCE_DIR}/src/status/*.cpp")
 set(sources
   auth/jwt
   cluster/removal_message
-  discovery/candidate discovery/dns_answer discovery/kubernetes_objects discovery/kubernetes_request
-  discovery/kubernetes_watch_fsm discovery/peers_file discovery/pod_set
+  discovery/candidate discovery/dns/answer discovery/kubernetes/objects discovery/kubernetes/request
+  discovery/kubernetes/watch_fsm discovery/peers_file discovery/kubernetes/pod_set
   founding/bootstrap_messages founding/founders
   log/batch_index log/format log/recovery
   net/keys net/member_tls net/revocations net/server_tls net/sniff net/tls_context
@@ -33,7 +33,7 @@ target_link_libraries(fuzz_code PUBLIC fmt::fmt OpenSSL::SSL)
 target_precompile_headers(fuzz_code PRIVATE ${WHITEWATER_PCH_STANDARD} <fmt/format.h>)
 
 # What clients send over gRPC, and the server's side of their connections.
-add_subdirectory("${CMAKE_SOURCE_DIR}/src/gateway/proto" "${CMAKE_BINARY_DIR}/gateway")
+add_subdirectory("${CMAKE_SOURCE_DIR}/src/api/proto" "${CMAKE_BINARY_DIR}/gateway")
 set(grpc_sources
   gateway/descriptors gateway/grpc_call gateway/grpc_messages gateway/gzip gateway/long_messages gateway/message_parts
   net/asio_sources net/asio_ssl_sources net/event net/reactor net/socket_util net/stream net/task_group net/tls_engine net/watchdog

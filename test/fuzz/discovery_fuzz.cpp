@@ -1,8 +1,8 @@
 // What members hear before there is a cluster: bootstrap messages, sets of founders, DNS answers, what a Kubernetes API
 // server sends, and peers files. The first byte chooses.
-#include "discovery/dns_answer.hpp"
-#include "discovery/kubernetes_request.hpp"
-#include "discovery/kubernetes_watch_fsm.hpp"
+#include "discovery/dns/answer.hpp"
+#include "discovery/kubernetes/request.hpp"
+#include "discovery/kubernetes/watch_fsm.hpp"
 #include "discovery/peers_file.hpp"
 #include "founding/bootstrap_messages.hpp"
 #include "fuzz/fuzz.hpp"

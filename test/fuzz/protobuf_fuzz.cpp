@@ -2,10 +2,10 @@
 // that are written in parts are messages of protobuf. The first byte chooses.
 #include <fmt/format.h>
 
+#include "api/proto/rpc.pb.h"
 #include "fuzz/fuzz.hpp"
 #include "gateway/grpc_messages.hpp"
 #include "gateway/long_messages.hpp"
-#include "gateway/proto/rpc.pb.h"
 
 namespace whitewater::fuzz {
 namespace {

@@ -3,11 +3,11 @@
 
 #include <boost/endian/conversion.hpp>
 
+#include "api/proto/election.pb.h"
+#include "api/proto/lock.pb.h"
+#include "api/proto/reflection.pb.h"
+#include "api/proto/rpc.pb.h"
 #include "gateway/grpc_call.hpp"
-#include "gateway/proto/election.pb.h"
-#include "gateway/proto/lock.pb.h"
-#include "gateway/proto/reflection.pb.h"
-#include "gateway/proto/rpc.pb.h"
 #include "net/http2_client.hpp"
 #include "service/solo_host.hpp"
 
@@ -29,17 +29,17 @@ std::string frame(std::string_view message) {
 class View final : public OperatorView {
  public:
   net::Awaitable<std::optional<api::Status>> set_peers_closed(bool) override { co_return std::nullopt; }
-  api::HealthInput health() override {
-    api::HealthInput input;
-    input.phase = api::StartupPhase::serving;
-    input.member = api::Standing::voter;
+  status::HealthInput health() override {
+    status::HealthInput input;
+    input.phase = status::StartupPhase::serving;
+    input.member = status::Standing::voter;
     input.is_leader_known = input.has_caught_up = true;
     input.is_draining = is_draining;
     return input;
   }
-  api::MemberRow own_row() override { return {}; }
-  net::Awaitable<std::vector<api::MemberRow>> all_rows() override { co_return std::vector<api::MemberRow>(); }
-  net::Awaitable<api::DoctorInput> doctor() override { co_return api::DoctorInput(); }
+  status::MemberRow own_row() override { return {}; }
+  net::Awaitable<std::vector<status::MemberRow>> all_rows() override { co_return std::vector<status::MemberRow>(); }
+  net::Awaitable<status::DoctorInput> doctor() override { co_return status::DoctorInput(); }
   std::string membership_history() override { return {}; }
   bool is_command_beside(int) override { return false; }
   bool has_member_credentials() override { return false; }
@@ -55,7 +55,7 @@ struct Rig {
   explicit Rig(net::Executor executor)
       : watch(executor, {}, host),
         tasks(executor),
-        metrics(registry, {}, [] { return api::ServerSnapshot{}; }),
+        metrics(registry, {}, [] { return status::ServerSnapshot{}; }),
         gateway({kv, cluster, maintenance, watch, lease, lock, election, auth, backup}, host, view, metrics, watchdog,
                 bodies),
         http(executor, gateway) {
@@ -77,8 +77,8 @@ struct Rig {
   service::ElectionService election{turns, kv, watch};
   service::AuthService auth{4, host};
   service::BackupService backup{host};
-  api::Registry registry;
-  api::ServerMetrics metrics;
+  status::Registry registry;
+  status::ServerMetrics metrics;
   net::Watchdog watchdog;
   GrpcGateway gateway;
   net::fixture::Http2Rig http;
@@ -438,7 +438,7 @@ TEST_CASE("reflection names the services, and the file of each message and metho
       REQUIRE(found.file_descriptor_response().file_descriptor_proto_size() == 1);
       CHECK(found.file_descriptor_response().file_descriptor_proto(0).find(row.method) != std::string::npos);
     }
-    request.set_file_by_filename("gateway/proto/kv.proto");
+    request.set_file_by_filename("api/proto/kv.proto");
     const auto file = co_await call<reflection::ServerReflectionResponse>(client.get(), path, request);
     CHECK(file.file_descriptor_response().file_descriptor_proto(0).find("mvccpb") != std::string::npos);
     request.set_file_containing_symbol("etcdserverpb.KVs");

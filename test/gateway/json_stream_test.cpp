@@ -69,8 +69,8 @@ struct StreamPort {
   }
 
   EchoService echo;
-  api::Registry registry;
-  api::ServerMetrics metrics{registry, {}, [] { return api::ServerSnapshot(); }};
+  status::Registry registry;
+  status::ServerMetrics metrics{registry, {}, [] { return status::ServerSnapshot(); }};
   HttpPort http;
 };
 

@@ -5,9 +5,9 @@
 
 #include "api/json_gateway.hpp"
 #include "api/message_size.hpp"
+#include "api/proto/rpc.pb.h"
 #include "catch.hpp"
 #include "gateway/grpc_messages.hpp"
-#include "gateway/proto/rpc.pb.h"
 
 namespace whitewater::gateway {
 namespace {

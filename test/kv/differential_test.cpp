@@ -4,7 +4,7 @@
 #include "kv/check.hpp"
 #include "kv/leases.hpp"
 #include "kv/range_read.hpp"
-#include "kv/rocksdb_backend.hpp"
+#include "kv/rocksdb/backend.hpp"
 #include "kv/snapshot.hpp"
 #include "naive_model.hpp"
 #include "random_request.hpp"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/rng.hpp"
-#include "kv/rocksdb_backend.hpp"
+#include "kv/rocksdb/backend.hpp"
 #include "small_volume.hpp"
 #include "store_harness.hpp"
 

@@ -3,8 +3,8 @@
 #include <thread>
 
 #include "base/rng.hpp"
-#include "kv/rocksdb_backend.hpp"
-#include "kv/rocksdb_folder.hpp"
+#include "kv/rocksdb/backend.hpp"
+#include "kv/rocksdb/folder.hpp"
 #include "kv/snapshot.hpp"
 #include "store_harness.hpp"
 #include "temporary_folder.hpp"

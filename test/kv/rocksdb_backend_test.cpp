@@ -1,4 +1,4 @@
-#include "kv/rocksdb_backend.hpp"
+#include "kv/rocksdb/backend.hpp"
 
 #include <fcntl.h>
 #include <signal.h>

@@ -1,5 +1,5 @@
 // What RocksDB has to say when the disk is full.
-#include "kv/rocksdb_log.hpp"
+#include "kv/rocksdb/log.hpp"
 
 #include <unistd.h>
 

@@ -11,7 +11,7 @@
 #include "base/crc32c.hpp"
 #include "base/rng.hpp"
 #include "kv/leases.hpp"
-#include "kv/rocksdb_backend.hpp"
+#include "kv/rocksdb/backend.hpp"
 #include "store_harness.hpp"
 #include "temporary_folder.hpp"
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "kv/rocksdb_backend.hpp"
+#include "kv/rocksdb/backend.hpp"
 #include "kv/store_files.hpp"
 #include "store_harness.hpp"
 #include "temporary_folder.hpp"

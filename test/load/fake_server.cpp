@@ -12,9 +12,9 @@
 #include <stdexcept>
 #include <vector>
 
-#include "api/base64.hpp"
 #include "api/errors.hpp"
-#include "gateway/proto/rpc.pb.h"
+#include "api/json/base64.hpp"
+#include "api/proto/rpc.pb.h"
 
 namespace whitewater::bench {
 namespace {

@@ -16,7 +16,7 @@ Facts healthy() {
   facts.name = "ww-1";
   facts.node = base::NodeId(1);
   facts.address = "ww-1:8090";
-  facts.phase = api::StartupPhase::serving;
+  facts.phase = status::StartupPhase::serving;
   facts.disk_stall_limit = base::seconds(5);
   facts.unix_ms = 1'000'000;
   Facts::Replica replica;
@@ -36,7 +36,7 @@ Facts healthy() {
 TEST_CASE("a follower that is in step is ready, and its row says what it is") {
   const Facts facts = healthy();
   CHECK(unreadiness_of(facts).empty());
-  const api::MemberRow row = row_of(facts);
+  const status::MemberRow row = row_of(facts);
   CHECK(row.healthy);
   CHECK(row.role == "follower");
   CHECK(row.leader == 2);
@@ -48,7 +48,7 @@ TEST_CASE("a follower that is in step is ready, and its row says what it is") {
 TEST_CASE("before there is a cluster a member is not ready, and says what it waits for and what hinders discovery") {
   Facts facts = healthy();
   facts.replica.reset();
-  facts.phase = api::StartupPhase::waiting_for_peers;
+  facts.phase = status::StartupPhase::waiting_for_peers;
   facts.bootstrap.reason = "waiting for 3 peers";
   facts.discovery_error = "DNS refuses";
   CHECK(health_of(facts).phase_text == "waiting for 3 peers; DNS refuses");
@@ -82,7 +82,7 @@ TEST_CASE("each thing that keeps clients away makes a member not ready") {
 TEST_CASE("a store that cannot be written ends the process, and the probes know why") {
   Facts facts = healthy();
   facts.replica->fatal = "the disk is gone";
-  const auto checks = api::run_checks(api::ProbeKind::livez, health_of(facts));
+  const auto checks = status::run_checks(status::ProbeKind::livez, health_of(facts));
   CHECK(std::any_of(checks.begin(), checks.end(), [](const auto& check) { return check.error == "the disk is gone"; }));
 }
 
@@ -110,7 +110,7 @@ TEST_CASE("the history counts from the last compaction, and an empty store has n
   Facts facts = healthy();
   facts.replica->revision = 500;
   facts.replica->compact_revision = -1;
-  api::History history = history_of(*facts.replica, {.keys = 3, .in_use_bytes = 70});
+  status::History history = history_of(*facts.replica, {.keys = 3, .in_use_bytes = 70});
   CHECK(history.revisions == 499);
   CHECK(history.keys == 3);
   CHECK(history.bytes == 70);
@@ -147,7 +147,7 @@ TEST_CASE("metrics are the facts of one moment") {
   Usage usage;
   usage.open_fds = 40;
   usage.store.keys = 12;
-  const api::ServerSnapshot metrics = metrics_of(facts, usage);
+  const status::ServerSnapshot metrics = metrics_of(facts, usage);
   CHECK(metrics.log_segments_used == 5);
   CHECK(metrics.heartbeat_send_failures == 3);
   CHECK(metrics.is_leader);
@@ -167,7 +167,7 @@ TEST_CASE("metrics count what was refused at the port, before there is a cluster
   facts.acceptor.bad_frames = 5;
   facts.acceptor.misrouted_messages = 6;
   facts.acceptor.evicted_strangers = 7;
-  const api::ServerSnapshot metrics = metrics_of(facts, {});
+  const status::ServerSnapshot metrics = metrics_of(facts, {});
   CHECK(metrics.http_bad_requests == 1);
   CHECK(metrics.connections_timed_out == 2);
   CHECK(metrics.connections_silent == 3);

@@ -177,7 +177,8 @@ void BootstrapPhase::discover(std::size_t i) {
   std::vector<discovery::Candidate> peers;
   for (std::size_t k = 0; k < nodes_.size(); ++k) {
     if (!is_healed_ && rng_.chance(missing_percent, 100)) continue;
-    peers.push_back(make_candidate(nodes_[k].options.name, *discovery::parse_host_port(SimMember::address_of(k))));
+    peers.push_back(
+        discovery::make_candidate(nodes_[k].options.name, *base::parse_host_port(SimMember::address_of(k))));
   }
   discovery::CandidateBook book("sim", "hidden");
   book.on_answer(now(), std::move(peers), base::seconds(5));

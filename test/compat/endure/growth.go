@@ -28,7 +28,7 @@ type growthRule struct {
 
 const (
 	// RocksDB may keep erased records until its levels 0 to 2 are full: 16 + 16 + 160 MiB, and 32 MiB for a compaction
-	// (src/kv/rocksdb_tuning.cpp).
+	// (src/kv/rocksdb/tuning.cpp).
 	storeBoundMiB = 224
 	// A shorter phase writes so fast that write buffers and queues make the memory swing.
 	steadyPhase = 10 * time.Minute

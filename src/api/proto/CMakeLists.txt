@@ -1,0 +1,25 @@
+# etcd's messages in protobuf: the generated code. A folder of its own, because the fuzz targets have a build of theirs.
+set(proto_files api/proto/auth.proto api/proto/descriptor_names.proto api/proto/election.proto api/proto/health.proto
+  api/proto/kv.proto api/proto/lock.proto api/proto/reflection.proto api/proto/rpc.proto)
+set(proto_dir "${CMAKE_BINARY_DIR}/proto")
+foreach(file ${proto_files})
+  string(REPLACE ".proto" ".pb" generated "${proto_dir}/${file}")
+  list(APPEND proto_inputs "${CMAKE_SOURCE_DIR}/src/${file}")
+  list(APPEND proto_sources "${generated}.cc")
+  list(APPEND proto_headers "${generated}.h")
+endforeach()
+file(MAKE_DIRECTORY "${proto_dir}")
+set(descriptors "${proto_dir}/descriptors")
+add_custom_command(OUTPUT ${proto_sources} ${proto_headers} "${descriptors}.cpp"
+  COMMAND protobuf::protoc "--proto_path=${CMAKE_SOURCE_DIR}/src" "--cpp_out=${proto_dir}"
+          "--descriptor_set_out=${descriptors}.bin" ${proto_files}
+  COMMAND "${CMAKE_COMMAND}" "-DINPUT=${descriptors}.bin" "-DOUTPUT=${descriptors}.cpp"
+          -DNAME=whitewater_proto_descriptors -P "${CMAKE_SOURCE_DIR}/cmake/embed_file.cmake"
+  DEPENDS ${proto_inputs} "${CMAKE_SOURCE_DIR}/cmake/embed_file.cmake" VERBATIM)
+# For checks that read the sources without building them.
+add_custom_target(generated_sources DEPENDS ${proto_headers})
+add_library(ww_proto STATIC ${proto_sources} ${proto_headers} "${descriptors}.cpp")
+target_include_directories(ww_proto SYSTEM PUBLIC "${proto_dir}")
+target_link_libraries(ww_proto PUBLIC protobuf::libprotobuf-lite)
+target_compile_options(ww_proto PRIVATE -w)
+set_target_properties(ww_proto PROPERTIES UNITY_BUILD OFF)

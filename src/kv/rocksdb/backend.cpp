@@ -1,0 +1,422 @@
+#include "kv/rocksdb/backend.hpp"
+
+#include <rocksdb/db.h>
+#include <rocksdb/options.h>
+#include <rocksdb/snapshot.h>
+#include <rocksdb/write_batch.h>
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <chrono>
+#include <filesystem>
+#include <future>
+#include <system_error>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "base/error.hpp"
+#include "kv/rocksdb/bulk.hpp"
+#include "kv/rocksdb/errors.hpp"
+#include "kv/rocksdb/folder.hpp"
+#include "kv/rocksdb/listener.hpp"
+#include "kv/rocksdb/records.hpp"
+#include "kv/rocksdb/repair.hpp"
+#include "kv/rocksdb/tuning.hpp"
+#include "kv/store_files.hpp"
+
+namespace whitewater::kv {
+
+namespace fs = std::filesystem;
+using base::ExitCode;
+using base::FatalError;
+
+namespace {
+
+// Keys of one MultiGet: enough to share block look-ups, few enough to stay on the stack.
+constexpr std::size_t multi_get_keys = 64;
+// A bulk write that found no room has to begin anew, which is too dear to try at every turn.
+constexpr auto bulk_retry_pause = std::chrono::seconds(2);
+
+using Job = std::shared_future<rocksdb::Status>;
+using SharedSnapshot = std::shared_ptr<rocksdb::ManagedSnapshot>;
+
+BackgroundWork state_of(const Job& job, const char* failure) {
+  if (!job.valid()) return BackgroundWork::done;
+  if (job.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return BackgroundWork::running;
+  if (is_to_be_tried_again(job.get()) || job.get().IsTryAgain()) return BackgroundWork::no_room;
+  if (!job.get().ok()) fail(failure, job.get());
+  return BackgroundWork::done;
+}
+
+void visit_after(rocksdb::DB& db, const rocksdb::ReadOptions& options, RecordId after,
+                 const std::function<bool(RecordId, std::string_view)>& visit) {
+  const std::unique_ptr<rocksdb::Iterator> records(db.NewIterator(options));
+  if (after == RecordId{}) {
+    records->SeekToFirst();
+  } else {
+    records->Seek(slice(encode_name(after)));
+  }
+  for (; records->Valid(); records->Next()) {
+    const RecordId id = checked_name(db, records->key());
+    if (id <= after || id.sub == record_sub_meta) continue;
+    if (!visit(id, view(records->value()))) return;
+  }
+  if (!records->status().ok()) fail("cannot read", records->status());
+}
+
+class RocksdbView final : public BackendView {
+ public:
+  // `open_views` counts this one while it lives.
+  RocksdbView(rocksdb::DB& db, SharedSnapshot snapshot, StoreMeta meta, std::size_t& open_views)
+      : db_(db), snapshot_(std::move(snapshot)), meta_(std::move(meta)), open_views_(open_views) {
+    ++open_views_;
+  }
+  ~RocksdbView() override { --open_views_; }
+  RocksdbView(const RocksdbView&) = delete;
+  RocksdbView& operator=(const RocksdbView&) = delete;
+
+  [[nodiscard]] StoreMeta meta() const override { return meta_; }
+  // An iterator of its own for each call: one kept from call to call would keep memtables and files from being
+  // released.
+  void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override {
+    rocksdb::ReadOptions options;
+    options.snapshot = snapshot_->snapshot();
+    options.fill_cache = false;
+    visit_after(db_, options, after, visit);
+  }
+
+ private:
+  rocksdb::DB& db_;
+  SharedSnapshot snapshot_;
+  StoreMeta meta_;
+  std::size_t& open_views_;
+};
+
+}  // namespace
+
+struct RocksdbBackend::State {
+  std::shared_ptr<FlushTracker> tracker = std::make_shared<FlushTracker>();
+  std::shared_ptr<BackgroundListener> listener = std::make_shared<BackgroundListener>(tracker);
+  std::unique_ptr<rocksdb::DB> db;
+  StoreMeta meta;
+  bool has_meta = false;
+  rocksdb::WriteBatch batch;  // kept for its memory
+  // A flush was asked for while writes were stopped (all write buffers waiting to be flushed); it is due after the next
+  // write.
+  bool is_flush_due = false;
+  std::function<void(base::Duration)> on_write;
+  bool has_records_without_meta = false;
+  std::size_t open_views = 0;
+  std::string damaged_folder;  // what a repair has set aside; empty: nothing
+  // During a bulk write: the state that `meta` speaks of. RocksDB shows the new table before this thread hears of it.
+  SharedSnapshot before_bulk;
+  std::chrono::steady_clock::time_point next_bulk;
+  std::atomic<bool> is_closing = false;
+  Job defragmentation;
+  Job rewrite;
+  std::optional<RecordId> rewrite_from;  // the first record of the tables that wait for it
+
+  [[nodiscard]] rocksdb::Status open(const RocksdbOptions& options) {
+    rocksdb::Options all = make_options(options);
+    all.listeners.push_back(listener);
+    rocksdb::DB* opened = nullptr;
+    const auto status = rocksdb::DB::Open(all, options.directory, &opened);
+    db.reset(opened);
+    return status;
+  }
+
+  void add_puts(std::span<const RecordWrite> puts) {
+    for (const auto& put : puts) {
+      batch.Put(slice(encode_name(put.id)), rocksdb::Slice(put.bytes.data(), put.bytes.size()));
+    }
+  }
+
+  [[nodiscard]] bool write_batch(WriteMode mode) {
+    rocksdb::WriteOptions options;
+    options.disableWAL = true;
+    options.no_slowdown = mode == WriteMode::may_refuse;
+    const auto status = db->Write(options, &batch);
+    if (is_to_be_tried_again(status)) return false;
+    if (!status.ok()) fail("cannot write", status);
+    return true;
+  }
+
+  // Writes every table with such records anew.
+  [[nodiscard]] Job start_compaction(RecordId first, RecordId last) {
+    return std::async(std::launch::async, [this, first_name = encode_name(first), last_name = encode_name(last)] {
+      if (listener->lacks_room()) return rocksdb::Status::NoSpace();
+      rocksdb::CompactRangeOptions options;
+      options.exclusive_manual_compaction = false;
+      options.allow_write_stall = true;  // otherwise it may wait for ever under a steady load
+      options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
+      options.canceled = &is_closing;
+      const rocksdb::Slice begin = slice(first_name);
+      const rocksdb::Slice end = slice(last_name);
+      return db->CompactRange(options, &begin, &end);
+    });
+  }
+
+  // A repair cannot use the table of a bulk write until RocksDB has written it anew.
+  void maybe_rewrite() {
+    if (!rewrite_from || state_of(rewrite, "cannot compact") == BackgroundWork::running) return;
+    rewrite = start_compaction(*std::exchange(rewrite_from, std::nullopt), meta_id(meta));
+  }
+
+  void start_flush() {
+    is_flush_due = listener->lacks_room() || before_bulk;
+    if (is_flush_due) return;
+    tracker->on_written(db->GetLatestSequenceNumber(), meta.applied, true);
+    rocksdb::FlushOptions options;
+    options.wait = false;
+    options.allow_write_stall = true;  // otherwise the call waits until a flush would not stall any write
+    const auto status = db->Flush(options);
+    is_flush_due = status.IsTryAgain() || is_to_be_tried_again(status);
+    if (!status.ok() && !is_flush_due) fail("cannot start a flush", status);
+  }
+};
+
+class RocksdbBackend::Bulk final : public BulkWrite {
+ public:
+  Bulk(State& state, std::span<const RecordId> erases, StoreMeta meta)
+      : state_(state), meta_(std::move(meta)), table_(*state.db, erases) {
+    state_.before_bulk = std::make_shared<rocksdb::ManagedSnapshot>(state_.db.get());
+  }
+  ~Bulk() override {
+    if (job_.valid()) job_.wait();
+    state_.before_bulk.reset();
+  }
+  Bulk(const Bulk&) = delete;
+  Bulk& operator=(const Bulk&) = delete;
+
+  void add(RecordWrite put) override { table_.add(put); }
+
+  BackgroundWork finish() override {
+    if (!job_.valid()) {
+      table_.add({meta_id(meta_), encode_meta(meta_)});
+      job_ = std::async(std::launch::async, [this] {
+        rocksdb::Status status = table_.ingest();
+        if (status.ok()) state_.listener->note_inventory(*state_.db);
+        return status;
+      });
+    }
+    const BackgroundWork work = state_of(job_, "cannot write a table");
+    if (work == BackgroundWork::no_room) state_.next_bulk = std::chrono::steady_clock::now() + bulk_retry_pause;
+    if (work != BackgroundWork::done) return work;
+    state_.meta = meta_;
+    state_.has_meta = true;
+    state_.before_bulk.reset();
+    state_.tracker->reset(state_.db->GetLatestSequenceNumber(), meta_.applied);
+    if (!state_.rewrite_from) state_.rewrite_from = {meta_.current, 0};
+    state_.maybe_rewrite();
+    return BackgroundWork::done;
+  }
+
+ private:
+  State& state_;
+  StoreMeta meta_;
+  BulkTable table_;
+  Job job_;
+};
+
+RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make_unique<State>()) {
+  State& state = *state_;
+  const std::string& directory = options.directory;
+  state.on_write = options.on_write;
+  try {
+    if (!fs::exists(directory)) take_back_repair(directory);
+    std::string damage = problem_of(look_at(directory));
+    rocksdb::Status status;
+    if (damage.empty()) {
+      status = state.open(options);
+      const bool lacks_file = status.IsPathNotFound() && !look_at(directory).tables.empty();
+      if (status.IsCorruption() || lacks_file) damage = status.ToString();
+    }
+    if (!damage.empty()) {
+      const std::string repaired = repair(directory, damage);
+      if (options.on_repair) options.on_repair(repaired);
+      status = state.open(options);
+    }
+    if (!status.ok()) {
+      const auto code = status.IsNotSupported() ? ExitCode::newer_format : ExitCode::data_directory;
+      throw FatalError(code, "store: cannot open " + directory + ": " + status.ToString());
+    }
+    if (const auto meta = read_meta(*state.db)) {
+      state.meta = *meta;
+      state.has_meta = true;
+    }
+    if (fs::exists(damaged_folder(directory))) state.damaged_folder = damaged_folder(directory);
+  } catch (const Damage& damage) {
+    refuse_damaged(directory + " is damaged: " + damage.what());
+  } catch (const fs::filesystem_error& error) {
+    throw FatalError(ExitCode::data_directory, std::string("store: ") + error.what());
+  }
+  BulkTable::remove_leftover(directory);
+  state.listener->note_inventory(*state.db);
+  // There is no write-ahead log: all that the store holds when it opens is in files, and so is durable.
+  state.tracker->reset(state.db->GetLatestSequenceNumber(), state.meta.applied);
+}
+
+RocksdbBackend::~RocksdbBackend() {
+  WW_ASSERT_MSG(state_->open_views == 0, "a view outlives its backend");
+  state_->is_closing = true;
+  if (state_->defragmentation.valid()) state_->defragmentation.wait();
+  if (state_->rewrite.valid()) state_->rewrite.wait();
+  // The log still holds whatever this flush fails to write. RocksDB calls no listener for a flush while it closes.
+  rocksdb::FlushOptions options;
+  options.allow_write_stall = true;
+  if (!state_->listener->lacks_room()) state_->db->Flush(options).PermitUncheckedError();
+  state_->listener->note_inventory(*state_->db);
+  state_->db->Close().PermitUncheckedError();
+}
+
+StoreMeta RocksdbBackend::meta() const { return state_->meta; }
+
+// A database with records and without a meta record does not open.
+bool RocksdbBackend::is_empty() const { return !state_->has_meta && !state_->has_records_without_meta; }
+
+std::unique_ptr<BackendView> RocksdbBackend::open_view() const {
+  SharedSnapshot snapshot = state_->before_bulk;
+  if (!snapshot) snapshot = std::make_shared<rocksdb::ManagedSnapshot>(state_->db.get());
+  return std::make_unique<RocksdbView>(*state_->db, std::move(snapshot), state_->meta, state_->open_views);
+}
+
+void RocksdbBackend::for_each(const std::function<void(RecordId, std::string_view)>& visit) const {
+  rocksdb::ReadOptions options;
+  options.readahead_size = open_readahead_bytes;
+  options.fill_cache = false;
+  const std::unique_ptr<rocksdb::Iterator> records(state_->db->NewIterator(options));
+  for (records->SeekToFirst(); records->Valid(); records->Next()) {
+    const RecordId id = checked_name(*state_->db, records->key());
+    if (id.sub != record_sub_meta) visit(id, view(records->value()));
+  }
+  if (!records->status().ok()) fail("cannot read", records->status());
+}
+
+void RocksdbBackend::for_each_after(RecordId after,
+                                    const std::function<bool(RecordId, std::string_view)>& visit) const {
+  rocksdb::ReadOptions options;
+  if (state_->before_bulk) options.snapshot = state_->before_bulk->snapshot();
+  visit_after(*state_->db, options, after, visit);
+}
+
+void RocksdbBackend::read(std::span<const RecordId> ids,
+                          const std::function<void(std::size_t, std::string_view)>& visit) const {
+  const rocksdb::ReadOptions options;
+  auto* family = state_->db->DefaultColumnFamily();
+  if (ids.size() == 1) {
+    rocksdb::PinnableSlice value;
+    const auto name = encode_name(ids[0]);
+    const auto status = state_->db->Get(options, family, slice(name), &value);
+    if (!status.ok()) fail("cannot read a record", status);
+    visit(0, view(value));
+    return;
+  }
+  std::array<std::array<char, record_name_bytes>, multi_get_keys> names;
+  std::array<rocksdb::Slice, multi_get_keys> keys;
+  std::array<rocksdb::PinnableSlice, multi_get_keys> values;
+  std::array<rocksdb::Status, multi_get_keys> statuses;
+  for (std::size_t begin = 0; begin < ids.size(); begin += multi_get_keys) {
+    const std::size_t count = std::min(multi_get_keys, ids.size() - begin);
+    for (std::size_t i = 0; i < count; ++i) {
+      names[i] = encode_name(ids[begin + i]);
+      keys[i] = slice(names[i]);
+    }
+    state_->db->MultiGet(options, family, count, keys.data(), values.data(), statuses.data());
+    for (std::size_t i = 0; i < count; ++i) {
+      if (!statuses[i].ok()) fail("cannot read a record", statuses[i]);
+      visit(begin + i, view(values[i]));
+      values[i].Reset();
+    }
+  }
+}
+
+bool RocksdbBackend::write(const WriteGroup& group, WriteMode mode) {
+  State& state = *state_;
+  WW_ASSERT(!state.before_bulk);
+  WW_ASSERT(group.meta.applied >= state.meta.applied);
+  WW_ASSERT(group.meta.current >= state.meta.current);
+  state.batch.Clear();
+  state.add_puts(group.puts);
+  // A record is written once and never again, which is what SingleDelete asks for: both vanish when they meet.
+  for (const auto id : group.erases) state.batch.SingleDelete(slice(encode_name(id)));
+  if (state.has_meta && meta_id(state.meta) != meta_id(group.meta)) {
+    state.batch.Delete(slice(encode_name(meta_id(state.meta))));
+  }
+  state.batch.Put(slice(encode_name(meta_id(group.meta))), encode_meta(group.meta));
+
+  const auto begin = std::chrono::steady_clock::now();
+  if (!state.write_batch(mode)) return false;
+  if (state.on_write) state.on_write(std::chrono::steady_clock::now() - begin);
+  // The last erases of a compaction are written.
+  const bool has_garbage = group.meta.compaction_finished > state.meta.compaction_finished;
+  state.meta = group.meta;
+  state.has_meta = true;
+  state.tracker->on_written(state.db->GetLatestSequenceNumber(), group.meta.applied, false);
+  if (state.is_flush_due || (has_garbage && is_room_short(state.db->GetName()))) state.start_flush();
+  state.maybe_rewrite();
+  if (!state.damaged_folder.empty()) {
+    std::error_code ignored;  // the next start tries again
+    fs::remove_all(std::exchange(state.damaged_folder, {}), ignored);
+  }
+  return true;
+}
+
+std::unique_ptr<BulkWrite> RocksdbBackend::begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) {
+  State& state = *state_;
+  WW_ASSERT(!state.before_bulk);
+  WW_ASSERT(meta.current > state.meta.current);
+  if (state.listener->lacks_room() || std::chrono::steady_clock::now() < state.next_bulk) return nullptr;
+  if (state.has_meta) erases.push_back(meta_id(state.meta));
+  return std::make_unique<Bulk>(state, erases, meta);
+}
+
+bool RocksdbBackend::write_without_meta(std::span<const RecordWrite> puts, WriteMode mode) {
+  State& state = *state_;
+  WW_ASSERT(!state.has_meta);
+  state.batch.Clear();
+  state.add_puts(puts);
+  if (!state.write_batch(mode)) return false;
+  state.has_records_without_meta = true;
+  return true;
+}
+
+bool RocksdbBackend::flush_async() {
+  state_->start_flush();
+  return !state_->is_flush_due;
+}
+
+void RocksdbBackend::flush() {
+  if (state_->listener->lacks_room()) return;
+  const auto sequence = state_->db->GetLatestSequenceNumber();
+  state_->tracker->on_written(sequence, state_->meta.applied, true);
+  rocksdb::FlushOptions options;
+  options.allow_write_stall = true;
+  const auto status = state_->db->Flush(options);
+  if (is_to_be_tried_again(status)) return;
+  if (!status.ok()) fail("cannot flush", status);
+  state_->listener->note_inventory(*state_->db);
+  state_->tracker->on_flushed(sequence);
+}
+
+void RocksdbBackend::start_defragmentation() {
+  if (defragmentation() == BackgroundWork::running) return;
+  state_->defragmentation = state_->start_compaction({1, 0}, meta_id(state_->meta));
+}
+
+BackgroundWork RocksdbBackend::defragmentation() { return state_of(state_->defragmentation, "cannot defragment"); }
+
+Index RocksdbBackend::flushed_index() const { return state_->tracker->flushed(); }
+
+std::optional<BackendFailure> RocksdbBackend::failure() const { return state_->tracker->failure(); }
+
+std::uint64_t RocksdbBackend::size_bytes() const {
+  const auto property = [&](const std::string& name) {
+    std::uint64_t value = 0;
+    return state_->db->GetIntProperty(name, &value) ? value : 0;
+  };
+  return property(rocksdb::DB::Properties::kTotalSstFilesSize) +
+         property(rocksdb::DB::Properties::kCurSizeAllMemTables);
+}
+
+}  // namespace whitewater::kv

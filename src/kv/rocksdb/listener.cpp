@@ -1,0 +1,53 @@
+#include "kv/rocksdb/listener.hpp"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/crc32c.hpp"
+#include "kv/rocksdb/folder.hpp"
+#include "kv/store_files.hpp"
+
+namespace whitewater::kv {
+
+void BackgroundListener::OnFlushCompleted(rocksdb::DB* db, const rocksdb::FlushJobInfo& info) {
+  note_inventory(*db);
+  tracker_->on_flushed(info.largest_seqno);
+}
+
+void BackgroundListener::OnBackgroundError(rocksdb::BackgroundErrorReason, rocksdb::Status* error) {
+  if (error->severity() < rocksdb::Status::kHardError) return;
+  if (error->IsNoSpace()) {
+    lacks_room_ = true;
+    return;
+  }
+  tracker_->set_failure(BackendFailure{"store: background work failed: " + error->ToString(), error->IsCorruption()});
+}
+
+void BackgroundListener::OnErrorRecoveryEnd(const rocksdb::BackgroundErrorRecoveryInfo& info) {
+  if (!info.new_bg_error.ok()) return;
+  lacks_room_ = false;
+  tracker_->set_failure(std::nullopt);
+}
+
+void BackgroundListener::OnCompactionCompleted(rocksdb::DB* db, const rocksdb::CompactionJobInfo&) {
+  note_inventory(*db);
+}
+
+void BackgroundListener::note_inventory(rocksdb::DB& db) {
+  const std::lock_guard lock(inventory_mutex_);
+  std::vector<std::string> files;
+  StoreInventory inventory;
+  if (!db.GetLiveFiles(files, &inventory.manifest_bytes, false).ok()) return;
+  for (const std::string& file : files) {
+    const std::string_view name = std::string_view(file).substr(1);  // after a slash
+    if (const auto table = number_in(name, "", table_suffix)) inventory.tables.insert(*table);
+    if (const auto manifest = number_in(name, manifest_prefix, "")) inventory.manifest = *manifest;
+  }
+  const std::string list = read_file(db.GetName() + "/" + manifest_name(inventory.manifest));
+  if (list.size() < inventory.manifest_bytes) return;
+  inventory.manifest_checksum = base::crc32c(std::string_view(list).substr(0, inventory.manifest_bytes));
+  (void)replace_file(db.GetName(), inventory_name, encode_inventory(inventory));
+}
+
+}  // namespace whitewater::kv

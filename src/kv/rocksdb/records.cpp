@@ -1,0 +1,72 @@
+#include "kv/rocksdb/records.hpp"
+
+#include <memory>
+#include <string>
+
+#include "base/error.hpp"
+#include "kv/auth_table.hpp"
+#include "kv/index.hpp"
+#include "kv/leases.hpp"
+#include "kv/rocksdb/errors.hpp"
+
+namespace whitewater::kv {
+
+using base::ExitCode;
+using base::FatalError;
+
+RecordId checked_name(const rocksdb::DB& db, const rocksdb::Slice& name) {
+  if (name.size() != record_name_bytes) {
+    throw FatalError(ExitCode::corrupt, "store: a record's name in " + db.GetName() + " is malformed");
+  }
+  return decode_name(view(name));
+}
+
+std::optional<StoreMeta> read_meta(rocksdb::DB& db) {
+  const std::unique_ptr<rocksdb::Iterator> last(db.NewIterator(rocksdb::ReadOptions()));
+  last->SeekToLast();
+  if (!last->status().ok()) tell_damage(last->status());
+  if (!last->Valid()) return std::nullopt;
+  const auto name = view(last->key());
+  if (name.size() != record_name_bytes || decode_name(name).sub != record_sub_meta) {
+    throw Damage("it holds records but no meta record");
+  }
+  const auto found = decode_meta(view(last->value()));
+  if (!found && found.error() == base::Errc::unsupported_version) {
+    throw FatalError(ExitCode::newer_format, "store: " + db.GetName() + " was written by a newer version");
+  }
+  if (!found || meta_id(*found) != decode_name(name)) throw Damage("its meta record does not decode");
+  return *found;
+}
+
+StoreMeta check_everything(rocksdb::DB& db) {
+  const auto meta = read_meta(db);
+  if (!meta) throw Damage("it holds no meta record");
+  rocksdb::ReadOptions options;
+  options.readahead_size = open_readahead_bytes;
+  options.fill_cache = false;
+  const std::unique_ptr<rocksdb::Iterator> records(db.NewIterator(options));
+  RecordId last;
+  KeyIndex keys;
+  LeaseTable leases;
+  AuthTable auth;
+  std::size_t meta_count = 0;
+  for (records->SeekToFirst(); records->Valid(); records->Next()) {
+    if (records->key().size() != record_name_bytes) throw Damage("it holds a malformed name");
+    const RecordId id = decode_name(view(records->key()));
+    if (id.sub == record_sub_meta) {
+      ++meta_count;
+      continue;
+    }
+    const auto checked = check_record(*meta, last, id, view(records->value()));
+    const char* problem = checked.problem;
+    if (problem == nullptr) problem = restore(checked, id, meta->compacted, keys, leases, auth);
+    if (problem != nullptr) throw Damage(std::string("it holds ") + problem);
+    last = id;
+  }
+  if (!records->status().ok()) tell_damage(records->status());
+  if (meta_count != 1) throw Damage("its tables are of different ages");
+  if (const char* problem = leases.check_restored()) throw Damage(std::string("it holds ") + problem);
+  return *meta;
+}
+
+}  // namespace whitewater::kv

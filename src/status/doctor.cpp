@@ -1,0 +1,525 @@
+#include "status/doctor.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+
+#include "api/json/writer.hpp"
+#include "status/absent_members.hpp"
+#include "status/security.hpp"
+
+namespace whitewater::status {
+namespace {
+
+using Findings = std::vector<Finding>;
+
+constexpr std::string_view bootstrap_subject = "bootstrap";
+constexpr std::string_view discovery_subject = "discovery";
+constexpr std::string_view disk_subject = "disk";
+constexpr std::string_view clock_subject = "clock";
+constexpr std::string_view members_subject = "members";
+constexpr std::string_view reactor_subject = "reactor";
+constexpr std::string_view options_subject = "options";
+constexpr std::string_view placement_subject = "placement";
+constexpr std::string_view addresses_subject = "addresses";
+constexpr std::string_view history_subject = "history";
+constexpr std::string_view clients_subject = "clients";
+constexpr std::string_view crowd_step =
+    "look for watches, streams or connections that this client opens and never closes; if it needs them all, give the "
+    "members more memory";
+
+std::string joined(const std::vector<std::string>& names) {
+  std::string text;
+  for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
+  return text;
+}
+
+bool is_waiting_for_cluster(const DoctorInput& in) { return in.health.phase == StartupPhase::waiting_for_peers; }
+
+std::size_t wanted_peers(const DoctorInput& in) {
+  return in.bootstrap.members != 0 ? in.bootstrap.members : static_cast<std::size_t>(in.bootstrap.expect);
+}
+
+// Whether bootstrap itself names the next step; if not, the cause may be that discovery finds no peers.
+bool has_cause_of_its_own(const DoctorInput& in) {
+  const auto& bootstrap = in.bootstrap;
+  return !bootstrap.next_step.empty() || bootstrap.is_foreign || bootstrap.is_removed || bootstrap.is_refused;
+}
+
+std::string bootstrap_step(const DoctorInput& in) {
+  if (!in.bootstrap.next_step.empty()) return in.bootstrap.next_step;
+  if (in.bootstrap.is_foreign) {
+    return "choose one of the two, with the same option on all members; until then this member speaks to no other";
+  }
+  if (in.bootstrap.is_removed) {
+    return "to bring it back, delete its pod where rejoin_removed is set (the chart sets it); else empty its data "
+           "directory, or start it once with --rejoin-removed. If it is not to come back, delete it";
+  }
+  if (in.bootstrap.is_refused) {
+    return "this does not pass by itself. All members need the same --bootstrap-expect and --bootstrap-token, a name "
+           "of their own, and one cluster under their service; `whitewater config` at each shows what it has";
+  }
+  if (!in.discovery.next_step.empty()) return in.discovery.next_step;
+  const std::string there =
+      "run `whitewater doctor` at the members that it waits for: it tells why they do not answer; a network "
+      "policy must allow the port from pod to pod";
+  if (in.bootstrap.expect != 0) {
+    return there + ". A cluster forms only when all " + std::to_string(in.bootstrap.expect) +
+           " are there: is --bootstrap-expect the number of replicas?";
+  }
+  return there + ". --bootstrap-expect N states how many members found the cluster, for less waiting and more safety";
+}
+
+// What to do about a check that fails; `about` and the step.
+struct CheckRow {
+  std::string_view check;
+  std::string_view about;
+  std::string_view next_step;
+};
+constexpr CheckRow check_rows[] = {
+    {"event_loop", "process",
+     "is the process starved of CPU (limits, a busy node) or stopped? The liveness probe restarts it"},
+    {"disk_watchdog", disk_subject, "look at the volume and its node: the liveness probe restarts this member"},
+    {"fatal", "process", "the log of this member says what failed; it ends by itself"},
+    {"data_corruption", disk_subject,
+     "if a majority of the other members is ready: copy the data directory, then empty it; the member joins again as a "
+     "new one"},
+    {"serializable_read", disk_subject,
+     "the store cannot be read: look at the volume. If a majority of the other members is ready: copy the data "
+     "directory, then empty it; the member joins again as a new one"},
+    {"non_learner", members_subject,
+     "it gets its vote once it keeps up with the leader; `whitewater member promote` gives it now"},
+    {"member", members_subject,
+     "the leader adds a member that asks, within seconds. `whitewater members` and `whitewater membership history` at "
+     "another member tell what it does instead; `whitewater member add ADDRESS` asks it to"},
+    {"leader", members_subject,
+     "an election takes seconds. If it stays so, the members do not reach each other: a "
+     "network policy must allow their port from pod to pod"},
+    {"applied", members_subject,
+     "wait while the numbers grow; when they stand still, look at the disk here and at the network to the leader"},
+    {"disk", disk_subject, "look at the volume and its node (`iostat`)"},
+    {"space", disk_subject, "look at the volume (`df`), and at `whitewater members` for a member that is away"},
+    {"not_draining", "process", "it was asked to stop or to drain; a restart makes it ready again"},
+};
+
+// Without a majority nobody can be elected, and no member can be added or removed. Does nothing while there is one.
+void explain_lost_majority(const DoctorInput& in, Finding& finding) {
+  const auto votes = [](const DoctorInput::Peer& peer) { return peer.is_reachable && peer.role != "learner"; };
+  const auto others = static_cast<std::size_t>(std::count_if(in.peers.begin(), in.peers.end(), votes));
+  const std::size_t answering = others + (in.health.member == Standing::voter ? 1 : 0);
+  const std::size_t voters = in.voters.empty() ? in.bootstrap.members : in.voters.size();
+  if (2 * answering > voters) return;
+  finding.text +=
+      ": " + std::to_string(answering) + " of " + std::to_string(voters) + " voters answer, and a majority is needed";
+  finding.next_step = "start the others again with their volumes: the cluster goes on by itself, and nothing is lost. ";
+  finding.next_step += lost_volumes_step;
+}
+
+const CheckRow* row_of(std::string_view check) {
+  const auto* row = std::find_if(std::begin(check_rows), std::end(check_rows),
+                                 [check](const CheckRow& one) { return one.check == check; });
+  return row == std::end(check_rows) ? nullptr : row;
+}
+
+// Checks that fail only because of another failure are left out.
+bool is_consequence(std::string_view check, const DoctorInput& in, const AbsentMembers& absent) {
+  if (check == "leader" && absent.explains_no_leader) return true;
+  if (check == "applied" && !in.health.is_leader_known) return true;  // only a leader tells how far the cluster is
+  const bool is_of_membership = check == "member" || check == "non_learner" || check == "leader" || check == "applied";
+  if (in.health.phase != StartupPhase::serving) return is_of_membership;
+  return in.health.member == Standing::none && is_of_membership && check != "member";
+}
+
+void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findings& findings) {
+  std::vector<std::string> told;
+  for (const CheckResult& result : run_checks(ProbeKind::healthz, in.health)) {
+    if (result.error.empty() || is_consequence(result.name, in, absent)) continue;
+    if (std::find(told.begin(), told.end(), result.error) != told.end()) continue;
+    told.push_back(result.error);
+    Finding finding{Severity::problem, "process", result.error, {}};
+    if (const CheckRow* row = row_of(result.name)) {
+      finding.about = row->about;
+      finding.next_step = row->next_step;
+    } else if (in.health.phase == StartupPhase::serving && !in.health.outranked.empty()) {
+      finding.about = bootstrap_subject;
+      finding.next_step = "`whitewater members` at both shows who belongs to which";
+    } else if (result.error == in.health.overload) {
+      finding.about = clients_subject;
+      finding.text += "; the largest client is " + in.clients.largest;
+      finding.next_step = crowd_step;
+    } else if (is_waiting_for_cluster(in)) {
+      finding.about = bootstrap_subject;
+      finding.next_step = bootstrap_step(in);
+    } else {
+      finding.next_step = "wait: this member's log shows the progress";
+    }
+    if (result.name == "member" && !in.health.phase_text.empty()) finding.text += ": " + in.health.phase_text;
+    if (result.name == "leader") explain_lost_majority(in, finding);
+    findings.push_back(std::move(finding));
+  }
+}
+
+void add_clients(const DoctorInput& in, Findings& findings) {
+  if (in.clients.is_crowded && in.health.overload.empty()) {  // else a check says it
+    findings.push_back(
+        {Severity::warning, clients_subject,
+         "the memory for connections, streams and watches runs out, and large clients get no more; the largest is " +
+             in.clients.largest,
+         std::string(crowd_step)});
+  }
+  if (in.clients.evicted.empty()) return;
+  findings.push_back(
+      {Severity::warning, clients_subject,
+       "a call of " + in.clients.evicted + " was cut off: that client took nothing while others needed the memory",
+       "look whether that client is paused, short of CPU, or behind a slow network", true});
+}
+
+void add_bootstrap(const DoctorInput& in, Findings& findings) {
+  if (!in.bootstrap.other_cluster.empty() && in.health.outranked.empty()) {  // else a check says it
+    findings.push_back({Severity::problem, bootstrap_subject,
+                        in.bootstrap.rivalry.empty()
+                            ? "another cluster, " + in.bootstrap.other_cluster + ", answers under this service"
+                            : in.bootstrap.rivalry,
+                        "find its members with `whitewater members --endpoints` at each pod; stop those of the wrong "
+                        "one and empty their data directories"});
+  }
+  if (in.bootstrap.expect != 0 && in.bootstrap.members > in.bootstrap.expect) {
+    const std::string members = std::to_string(in.bootstrap.members);
+    findings.push_back({Severity::warning, bootstrap_subject,
+                        "the cluster has " + members + " members, and after the loss of disks " +
+                            std::to_string(in.bootstrap.expect) + " of them could found a second one",
+                        "state --bootstrap-expect " + members +
+                            " on all members; with the chart, `helm upgrade` with replicaCount=" + members +
+                            " does it, and restarts nobody"});
+  }
+  if (!in.bootstrap.is_inferred) return;
+  const std::string count = in.bootstrap.members != 0 ? std::to_string(in.bootstrap.members) : "N";
+  findings.push_back({Severity::warning, bootstrap_subject,
+                      "the number of founders is not stated; it is inferred from who answers",
+                      "--bootstrap-expect " + count + " (WHITEWATER_BOOTSTRAP_EXPECT) states it on all members"});
+}
+
+std::string discovery_step(const DoctorInput& in) {
+  if (!in.discovery.next_step.empty()) return in.discovery.next_step;
+  std::string look = "`whitewater discover` asks now and says what to check";
+  if (in.discovery.method == "dns") {
+    return look +
+           "; `kubectl get endpoints SERVICE` shows what the records are made of, and the headless service "
+           "needs publishNotReadyAddresses: true for members that are not ready yet";
+  }
+  return look;
+}
+
+void add_discovery(const DoctorInput& in, Findings& findings) {
+  const auto& discovery = in.discovery;
+  if (discovery.method.empty()) {
+    findings.push_back({Severity::ok, discovery_subject, "no discovery: " + discovery.reason, {}});
+    return;
+  }
+  // A formed cluster knows its members. It needs discovery only for members that move or join.
+  const Severity severity = is_waiting_for_cluster(in) ? Severity::problem : Severity::warning;
+  for (const std::string& problem : discovery.access_problems) {
+    findings.push_back({discovery.is_known ? Severity::warning : severity, discovery_subject, problem,
+                        "`kubectl auth can-i --list --as=system:serviceaccount:NAMESPACE:NAME` shows what it may do"});
+  }
+  const std::string where = discovery.method + " (" + discovery.reason + "), " + discovery.place;
+  const std::string count = std::to_string(discovery.found);
+  const std::size_t wanted = wanted_peers(in);
+  const std::string since = std::to_string(discovery.stale_ms / 1000) + " s";
+  const std::string error = discovery.last_error.empty() ? "" : ": " + discovery.last_error;
+  if (!discovery.is_known) {
+    findings.push_back(
+        {severity, discovery_subject, "no answer for " + since + " from " + where + error, discovery_step(in)});
+  } else if (discovery.names_everybody && discovery.found < wanted && discovery.is_settling) {
+    findings.push_back({Severity::ok,
+                        discovery_subject,
+                        "names " + count + " of " + std::to_string(wanted) + " members so far: " + where,
+                        {}});
+  } else if (discovery.names_everybody && discovery.found < wanted) {
+    findings.push_back(
+        {severity, discovery_subject,
+         "records are missing: " + count + " of " + std::to_string(wanted) + " members are named by " + where + error,
+         discovery_step(in)});
+  } else if (!discovery.last_error.empty()) {
+    findings.push_back(
+        {Severity::warning, discovery_subject,
+         "the last good answer is " + since + " old, from " + where + error + "; what was known stays in use",
+         discovery_step(in)});
+  } else {
+    findings.push_back({Severity::ok, discovery_subject, "names " + count + " members: " + where, {}});
+  }
+}
+
+void add_disk(const DoctorInput& in, Findings& findings) {
+  const auto& disk = in.disk;
+  const std::string log = "log written by " + disk.log_strategy + " (" + disk.log_reason + ")";
+  Findings found;
+  if (disk.is_volatile) {
+    found.push_back({Severity::warning, disk_subject,
+                     "no volume: " + disk.path + " is on " + disk.filesystem + ", which is gone with the pod",
+                     "a new pod is a lost disk: the member comes back as a new one. A volumeClaimTemplate keeps what "
+                     "it holds; without one a restart of all members at once loses everything"});
+  }
+  if (!disk.sync_risk.empty()) {
+    found.push_back({Severity::warning, disk_subject, disk.sync_risk,
+                     "for data that must survive a crash use a block volume, or a folder on a disk of this machine"});
+  }
+  if (!disk.returned.empty()) {
+    found.push_back(
+        {Severity::warning, disk_subject, disk.returned,
+         "nothing, if you restored this disk; else find out who did. Do not restore the disk of a member that "
+         "the others can bring up to date: an empty one does as well"});
+  }
+  if (!disk.space_risk.empty()) {
+    found.push_back({Severity::warning, disk_subject, disk.space_risk, disk.space_advice});
+  }
+  if (disk.is_buffered) {
+    found.push_back({Severity::warning, disk_subject, log + ": it goes through the page cache",
+                     "use a file system with O_DIRECT (ext4, xfs): it is faster and more predictable", true});
+  }
+  if (disk.write_us >= slow_write_us_min) {
+    found.push_back({Severity::warning, disk_subject,
+                     "slow: one durable write took " + std::to_string(disk.write_us / 1000) +
+                         " ms at the median of the start-up probe",
+                     "every write of a client waits for it; use a faster volume (local SSD)", true});
+  }
+  if (found.empty()) {
+    found.push_back({Severity::ok, disk_subject, disk.path + " is on " + disk.filesystem + "; " + log, {}});
+  }
+  findings.insert(findings.end(), found.begin(), found.end());
+}
+
+void add_reactor(const DoctorInput& in, Findings& findings) {
+  const std::string text = in.reactor.name + ": " + in.reactor.reason;
+  if (!in.reactor.is_second_choice) {
+    findings.push_back({Severity::ok, reactor_subject, text, {}});
+    return;
+  }
+  const std::string way = in.reactor.next_step.empty() ? "" : "To use io_uring, " + in.reactor.next_step + ". ";
+  findings.push_back({Severity::warning, reactor_subject, "io_uring is not used; " + text,
+                      "nothing is broken, requests cost more CPU. " + way + "If epoll is intended, set --reactor epoll",
+                      true});
+}
+
+void add_etcd_port(const DoctorInput& in, Findings& findings) {
+  const auto& port = in.etcd_port;
+  if (!port.open_at.empty()) {
+    findings.push_back({Severity::ok, addresses_subject, "etcd's port is open at " + port.open_at, {}});
+  } else if (!port.reason.empty()) {
+    findings.push_back({Severity::ok,
+                        addresses_subject,
+                        "etcd's port 2379 is not open here: " + port.reason + "; etcd's clients use " + in.address,
+                        {}});
+  }
+}
+
+void add_history(const DoctorInput& in, Findings& findings) {
+  if (in.history.index_bytes >= in.history.index_bytes_max / 10 * 8) {
+    findings.push_back(
+        {Severity::warning, history_subject,
+         "the index takes " + std::to_string(in.history.index_bytes >> 20) + " of its " +
+             std::to_string(in.history.index_bytes_max >> 20) + " MiB of memory, for " +
+             std::to_string(in.history.keys) + " keys and " + std::to_string(in.history.revisions) +
+             " revisions; a full index refuses writes",
+         "compact (`whitewater compaction REVISION`) and set --auto-compaction-retention: deleted keys take memory until "
+         "they are compacted. If the keys are needed, give every member more memory"});
+  }
+  if (!is_unattended(in.history)) return;
+  findings.push_back(
+      {Severity::warning, history_subject,
+       "the store keeps " + std::to_string(in.history.revisions) + " revisions of " + std::to_string(in.history.keys) +
+           " keys (" + std::to_string(in.history.bytes >> 20) +
+           " MiB), and nobody compacts them: it grows with each write, on the disk and in memory",
+       "set --auto-compaction-retention, for example to 24h, on every member (in the chart "
+       "config.auto_compaction_retention); or have a client compact from time to time: `whitewater compaction REVISION`"});
+}
+
+void add_config(const DoctorInput& in, Findings& findings) {
+  const auto& config = in.config;
+  if (!config.problem.empty()) {
+    findings.push_back(
+        {Severity::problem, options_subject,
+         "the options file has changed, and the next start fails: " + config.problem,
+         "correct " + config.path +
+             " before anything restarts this member; until then it goes on with the options that it has. Members that "
+             "share the file are in the same danger"});
+    return;  // a restart is no way out now
+  }
+  if (config.waiting_for_restart.empty()) return;
+  findings.push_back({Severity::warning, options_subject,
+                      "changed in " + config.path + " and not in force yet: " + joined(config.waiting_for_restart),
+                      "restart this member"});
+}
+
+void add_placement(const DoctorInput& in, Findings& findings) {
+  for (std::string& risk : placement_risks(in.voters)) {
+    findings.push_back({Severity::warning, placement_subject, std::move(risk),
+                        "spread the members over three machines, and over three zones where there are as many; the "
+                        "chart does so by podAntiAffinityPreset and topologySpread"});
+  }
+}
+
+// Two members with one name are normal only while one replaces the other.
+void add_doubles(const DoctorInput& in, Findings& findings) {
+  std::map<std::string, std::vector<std::string>> addresses{{in.name, {in.address}}};
+  for (const auto& peer : in.peers) {
+    if (peer.is_reachable) addresses[peer.name].push_back(peer.address);
+  }
+  for (const auto& [name, places] : addresses) {
+    if (places.size() < 2) continue;
+    std::string list;
+    for (const std::string& place : places) list += (list.empty() ? "" : " and ") + place;
+    findings.push_back({Severity::problem, members_subject,
+                        std::to_string(places.size()) + " members that run are called " + name + ": " + list,
+                        "each member needs a name (POD_NAME) and a data directory of its own; stop the wrong one, then "
+                        "`whitewater member remove` takes it out by id"});
+  }
+}
+
+void add_peers(const DoctorInput& in, const AbsentMembers& absent, Findings& findings) {
+  for (const auto& peer : in.peers) {
+    const bool is_told = std::find(absent.members.begin(), absent.members.end(), &peer) != absent.members.end();
+    if (peer.is_reachable || is_told) continue;
+    findings.push_back({Severity::warning, members_subject, peer.name + " (" + peer.address + "): " + peer.reason,
+                        "`kubectl get pod " + peer.name +
+                            "` and its log; a member that stays away is replaced by a "
+                            "new one of its name"});
+  }
+  add_doubles(in, findings);
+  for (const auto& peer : in.peers) {
+    const std::int64_t offset = peer.clock_offset_ms.value_or(0);
+    if (offset <= clock_offset_ms_max && offset >= -clock_offset_ms_max) continue;
+    const std::string amount = std::to_string((offset < 0 ? -offset : offset) / 1000) + " s";
+    findings.push_back({Severity::warning, clock_subject,
+                        "the clock of " + peer.name + " is " + amount + (offset < 0 ? " behind" : " ahead"),
+                        "consensus does not depend on it; certificates, tokens and the times of log lines do: look at "
+                        "the time service of both nodes"});
+  }
+}
+
+std::vector<std::string> names_with_role(const DoctorInput& in, std::string_view role) {
+  std::vector<std::string> names;
+  if (in.role == role) names.push_back(in.name);
+  for (const auto& peer : in.peers) {
+    if (peer.role == role) names.push_back(peer.name);
+  }
+  return names;
+}
+
+// Compares the number of members that was asked for with the configuration and with the members' own reports.
+void add_wanted(const DoctorInput& in, Findings& findings) {
+  if (in.members_wanted == 0 || in.bootstrap.members == 0) return;  // without a cluster there is a problem already
+  Findings found;
+  const std::string wanted = std::to_string(in.members_wanted);
+  if (in.bootstrap.members != in.members_wanted) {
+    std::vector<std::string> names{in.name};
+    for (const auto& peer : in.peers) names.push_back(peer.name);
+    found.push_back({Severity::problem, members_subject,
+                     "the cluster has " + std::to_string(in.bootstrap.members) + " members instead of " + wanted +
+                         ": " + joined(names),
+                     in.bootstrap.members > in.members_wanted
+                         ? "`whitewater scale --to " + wanted +
+                               "` takes out the highest ordinals, `whitewater member remove NAME` any other"
+                         : "a missing member joins once it runs and finds the others: run `whitewater doctor` there"});
+  }
+  // The number of voters is kept odd and has a limit. Further members hold the data without a vote.
+  const std::uint64_t voters_most = std::min(in.members_wanted, in.max_voters);
+  const std::uint64_t voters = voters_most % 2 == 0 ? voters_most - 1 : voters_most;
+  const auto learners = names_with_role(in, "learner");
+  if (learners.size() > in.members_wanted - voters) {
+    found.push_back({Severity::problem, members_subject, "without a vote: " + joined(learners),
+                     "learners that keep up vote within seconds; `whitewater membership history` tells what happened"});
+  }
+  const auto leaders = names_with_role(in, "leader");
+  if (leaders.size() != 1) {
+    found.push_back({Severity::problem, members_subject,
+                     leaders.empty() ? "nobody says that it leads" : "several say that they lead: " + joined(leaders),
+                     "an election may be running: ask again in some seconds"});
+  }
+  if (found.empty()) {
+    found.push_back(
+        {Severity::ok, members_subject, wanted + " members as asked for, " + leaders.front() + " leads", {}});
+  }
+  findings.insert(findings.end(), found.begin(), found.end());
+}
+
+std::string role_text(const DoctorInput& in) {
+  if (in.health.is_leader) return "leads";
+  return in.health.member == Standing::learner ? "is a learner in" : "is a voter in";
+}
+
+}  // namespace
+
+std::string_view describe(Severity severity) {
+  switch (severity) {
+    case Severity::ok:
+      return "ok";
+    case Severity::warning:
+      return "warning";
+    case Severity::problem:
+      return "problem";
+  }
+  return "unknown";
+}
+
+std::vector<Finding> diagnose(const DoctorInput& input) {
+  Findings findings;
+  const AbsentMembers absent = judge_absent_members(input);
+  if (absent.explains_no_leader) findings.push_back(*absent.finding);
+  add_failed_checks(input, absent, findings);
+  if (findings.empty()) {
+    findings.push_back({Severity::ok,
+                        members_subject,
+                        "ready: " + role_text(input) + " a cluster of " + std::to_string(input.bootstrap.members),
+                        {}});
+  }
+  if (absent.finding && !absent.explains_no_leader) findings.push_back(*absent.finding);
+  Findings discovery;
+  add_discovery(input, discovery);
+  const bool is_first = is_waiting_for_cluster(input) && !has_cause_of_its_own(input);
+  if (is_first) findings.insert(findings.begin(), discovery.begin(), discovery.end());
+  add_bootstrap(input, findings);
+  add_peers(input, absent, findings);
+  add_wanted(input, findings);
+  add_config(input, findings);
+  add_disk(input, findings);
+  add_history(input, findings);
+  add_clients(input, findings);
+  if (!is_first) findings.insert(findings.end(), discovery.begin(), discovery.end());
+  add_placement(input, findings);
+  add_reactor(input, findings);
+  add_etcd_port(input, findings);
+  add_security(input, findings);
+  Findings ordered;
+  for (const Severity severity : {Severity::problem, Severity::warning, Severity::ok}) {
+    for (const bool can_wait : {false, true}) {
+      std::copy_if(findings.begin(), findings.end(), std::back_inserter(ordered),
+                   [=](const Finding& one) { return one.severity == severity && one.can_wait == can_wait; });
+    }
+  }
+  return ordered;
+}
+
+std::string encode_doctor(const DoctorInput& input, std::span<const Finding> findings) {
+  std::string out;
+  api::JsonWriter json(out);
+  json.begin_object();
+  json.key("name").string(input.name);
+  json.key("address").string(input.address);
+  json.key("ready").boolean(is_ready(input.health));
+  json.key("findings").begin_array();
+  for (const Finding& finding : findings) {
+    json.begin_object();
+    json.key("severity").string(describe(finding.severity));
+    json.key("about").string(finding.about);
+    json.key("text").string(finding.text);
+    json.key("next_step").string(finding.next_step);
+    json.end_object();
+  }
+  json.end_array();
+  json.end_object();
+  out += '\n';
+  return out;
+}
+
+}  // namespace whitewater::status

@@ -1,0 +1,62 @@
+// The table of members behind `whitewater members`, GET /whitewater/members: rows of JSON, written by the member that is
+// asked, and read by other members and by the client commands. One list of the fields serves both. Pure, any thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace whitewater::status {
+
+// Asks a member for its own row alone.
+inline constexpr std::string_view own_row_target = "/whitewater/members?self=1";
+
+// A silent member that the leader is going to remove.
+struct FutureRemoval {
+  std::uint64_t id = 0;
+  std::int64_t unix_seconds = 0;
+  bool operator==(const FutureRemoval&) const = default;
+};
+
+// One line of the members' table. Numbers are JSON numbers; ids are 16 hexadecimal digits.
+struct MemberRow {
+  std::string name;
+  std::uint64_t id = 0;
+  std::string role;  // leader, follower, candidate, learner, unreachable, ...
+  std::uint64_t term = 0;
+  std::uint64_t commit_index = 0;
+  std::uint64_t applied_index = 0;
+  std::string address;
+  std::string log_strategy;  // uring, thread, buffered
+  std::string reactor;       // io_uring, epoll
+  std::string zone;          // where it runs; empty: not known
+  std::string node_name;
+  std::string preferred_leader_zone;  // as this member knows it
+  std::uint64_t leader = 0;           // the leader as this member sees it; 0 prints as ""
+  bool healthy = false;
+  std::string reason;                   // why it is not healthy, in words; empty when it is
+  std::int64_t unix_ms = 0;             // its clock when it made the row; 0: it was not reached
+  bool votes = false;                   // by the configuration of the member that was asked
+  std::int64_t without_vote_since = 0;  // seconds since 1970; 0: it votes, or it is not known
+  std::int64_t removed_at = 0;  // when a silent member is removed if it stays silent: seconds since 1970; 0: it is kept
+  std::optional<std::uint32_t> first_ordinal;  // of the StatefulSet, if the member that was asked may read it
+  std::vector<FutureRemoval> removals;         // as the leader plans them, in its own row
+  // off: no credentials. open: plain text too. closed: TLS alone. opening: open, but its disk does not say so yet.
+  std::string peer_tls{};
+  bool is_scaled_in = false;  // the StatefulSet has no place for it; not part of the table
+  // Its clock minus the asking member's; not part of the table.
+  std::optional<std::int64_t> clock_offset_ms;
+};
+// [{"name":…,"id":…,"role":…,"term":…,"commit_index":…,"applied_index":…,"address":…,"log_strategy":…,"reactor":…,
+//   "zone":…,"node_name":…,"preferred_leader_zone":…,"leader":…,"healthy":…,"reason":…,"unix_ms":…,"votes":…,
+//   "without_vote_since":…,"removed_at":…,"first_ordinal":"…","removals":[{"id":…,"unix_seconds":…},…],"peer_tls":…},…]
+//   followed by a newline. Every key is always there; an ordinal that is not known is "".
+[[nodiscard]] std::string encode_member_table(std::span<const MemberRow> rows);
+// Nothing for a body that is no such table. Keys that are missing or of another kind read as empty, zero or false: the
+// writer may be of another version.
+[[nodiscard]] std::optional<std::vector<MemberRow>> parse_member_table(std::string_view body);
+
+}  // namespace whitewater::status

@@ -1,0 +1,114 @@
+#include "status/router.hpp"
+
+#include <charconv>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "api/method.hpp"
+#include "api/restore_state.hpp"
+#include "api/target.hpp"
+#include "api/version.hpp"
+
+namespace whitewater::status {
+namespace {
+
+constexpr std::uint64_t drain_timeout_ms_max = 600'000;
+constexpr std::uint64_t members_wanted_max = 64;
+
+// Reads a number from 1 to `max` out of the query into `number`, which stays as it is when the query lacks the name.
+// Returns a refusal when the value is not such a number.
+std::optional<api::HttpAnswer> read_number(std::string_view query, std::string_view wanted, std::uint64_t max,
+                                           std::uint64_t& number) {
+  for (const auto& [name, value] : api::parse_query(query)) {
+    if (name != wanted) continue;
+    const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);
+    if (error == std::errc{} && end == value.data() + value.size() && number != 0 && number <= max) continue;
+    return api::to_answer(api::Status{api::GrpcCode::invalid_argument,
+                                      std::string(wanted) + " is not a number from 1 to " + std::to_string(max)});
+  }
+  return std::nullopt;
+}
+
+Route drain_request(std::string_view query) {
+  DrainRequest request;
+  if (auto refusal = read_number(query, "timeout_ms", drain_timeout_ms_max, request.timeout_ms)) return *refusal;
+  return request;
+}
+
+Route restore_request(std::string_view method, std::string_view query) {
+  if (method != "GET" && method != "POST") return api::method_not_allowed("GET, POST");
+  RestoreRequest request{method == "POST"};
+  if (auto refusal = read_number(query, "offset", UINT64_MAX, request.offset)) return *refusal;
+  return request;
+}
+
+Route doctor_page(std::string_view query) {
+  DoctorPage page;
+  if (auto refusal = read_number(query, "members", members_wanted_max, page.members_wanted)) return *refusal;
+  return page;
+}
+
+}  // namespace
+
+Route route(std::string_view method, std::string_view target, std::string_view whitewater_version) {
+  // HAProxy's default health check is "OPTIONS /".
+  const bool is_for_gateway = target.starts_with("/v3/") || (method == "OPTIONS" && target != "/");
+  if (!is_for_gateway) {
+    // The server leaves the body out.
+    if (method == "HEAD") method = "GET";
+    if (auto probe = parse_probe(method, target)) {
+      if (auto* answer = std::get_if<api::HttpAnswer>(&*probe)) return std::move(*answer);
+      return std::get<Probe>(std::move(*probe));
+    }
+    const auto parsed = api::parse_target(target);
+    if (parsed && parsed->raw_path == parsed->path) {
+      if (parsed->path == "/version") return api::answer_version(method, whitewater_version);
+      if (parsed->path == "/metrics") return MetricsPage{};
+      if (parsed->path == "/whitewater/members") {
+        if (method != "GET") return api::method_not_allowed();
+        return MemberTablePage{};
+      }
+      if (parsed->path == "/whitewater/doctor") {
+        if (method != "GET") return api::method_not_allowed();
+        return doctor_page(parsed->query);
+      }
+      if (parsed->path == "/whitewater/membership") {
+        if (method != "GET") return api::method_not_allowed();
+        return MembershipPage{};
+      }
+      if (parsed->path == "/whitewater/peers/open" || parsed->path == "/whitewater/peers/close") {
+        if (method != "POST") return api::method_not_allowed("POST");
+        return ClosureRequest{parsed->path.ends_with("close")};
+      }
+      if (parsed->path == api::changes_path) {
+        if (method != "POST") return api::method_not_allowed("POST");
+        return ChangesRequest{};
+      }
+      if (parsed->path == api::restore_path) return restore_request(method, parsed->query);
+      if (parsed->path == "/whitewater/drain") {
+        if (method != "POST") return api::method_not_allowed("POST");
+        return drain_request(parsed->query);
+      }
+    }
+  }
+  auto found = api::find_method(method, target);
+  if (auto* answer = std::get_if<api::HttpAnswer>(&found)) return std::move(*answer);
+  return std::get<const api::GatewayPath*>(found);
+}
+
+api::HttpAnswer answer_metrics(std::string exposition) {
+  api::HttpAnswer answer;
+  answer.content_type = api::content_type_metrics;
+  answer.body = std::move(exposition);
+  return answer;
+}
+
+api::HttpAnswer answer_json(std::string text) {
+  api::HttpAnswer answer;
+  answer.content_type = api::content_type_json;
+  answer.body = std::move(text);
+  return answer;
+}
+
+}  // namespace whitewater::status
