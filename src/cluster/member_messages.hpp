@@ -1,5 +1,6 @@
 // ATTRIBUTES and ASSIGN, which members send on the discovery channel from peer protocol 4 on, and the file that keeps
-// the attributes. Bounded codecs; docs/wire-protocol.md and docs/data-directory.md have the bytes. Decides nothing.
+// the attributes. Bounded codecs; docs/internals/wire-protocol.md and docs/data-directory.md have the bytes. Decides
+// nothing.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// The bytes of the Raft log, format 1: segment header block, batch header, records (docs/log-format.md is the long
-// form). Everything is little-endian; the structs below are the bytes. Pure functions; lengths are bounded before
+// The bytes of the Raft log, format 1: segment header block, batch header, records (docs/internals/log-format.md is the
+// long form). Everything is little-endian; the structs below are the bytes. Pure functions; lengths are bounded before
 // anything is read by them. Writing order and places are the planner's business, judging what is missing is recovery's.
 //
 //   segment := header block | batch | batch | ...        every part starts on a block

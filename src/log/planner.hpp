@@ -6,7 +6,7 @@
 //
 // Rules: a batch is written once; at most `writes_in_flight_max` are in flight; durable is the contiguous prefix of
 // completed batches; batches of a new segment wait for its header; a slot is reused only after a durable batch said
-// that it is no longer needed. docs/log-format.md has the reasons.
+// that it is no longer needed. docs/internals/log-format.md has the reasons.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // The TLS by which members prove themselves to each other: version 1.3, both sides with a certificate. A shared secret
 // stands for a key that follows from it, so there is nothing to renew. ALPN names the credentials that a side has, so
-// two members can talk as long as they share one (docs/wire-protocol.md). One context serves both roles. Reads no file
-// and opens no socket.
+// two members can talk as long as they share one (docs/internals/wire-protocol.md). One context serves both roles.
+// Reads no file and opens no socket.
 #pragma once
 
 #include <functional>

@@ -8,7 +8,7 @@
 using namespace whitewater;
 using namespace whitewater::cluster;
 
-TEST_CASE("questions about leases survive their codec, and their bytes are those of docs/wire-protocol.md") {
+TEST_CASE("questions about leases survive their codec, and have the bytes of docs/internals/wire-protocol.md") {
   const LeaseQuestion question{LeaseStep::remaining, 0x0102};
   CHECK(encode(question) == std::string("\x02\x07\x02\x02\x01\0\0\0\0\0\0", 11));
   CHECK(*decode_lease_question(encode(question)) == question);

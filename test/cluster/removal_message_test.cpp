@@ -7,7 +7,7 @@
 using namespace whitewater;
 using namespace whitewater::cluster;
 
-TEST_CASE("the messages of a removal survive their codec, and their bytes are those of docs/wire-protocol.md") {
+TEST_CASE("the messages of a removal survive their codec, and have the bytes of docs/internals/wire-protocol.md") {
   const Removal removal{RemovalStep::leave, base::NodeId(0x0102), base::milliseconds(8000)};
   CHECK(encode(removal) == std::string("\x02\x06\x02\x02\x01\0\0\0\0\0\0\x40\x1f\0\0", 15));
   CHECK(*decode_removal(encode(removal)) == removal);

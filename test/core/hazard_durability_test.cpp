@@ -1,5 +1,5 @@
-// Hazards of the catalogue that concern terms, votes and the durability of the log. docs/hazards.md names the mutation
-// that each of these catches.
+// Hazards of the catalogue that concern terms, votes and the durability of the log. docs/internals/hazards.md names the
+// mutation that each of these catches.
 #include "catch.hpp"
 #include "core/cluster_env.hpp"
 #include "core/solo_env.hpp"

@@ -1,5 +1,5 @@
-// Hazards of the catalogue that concern replication, truncation, configurations and reads. docs/hazards.md names the
-// mutation that each of these catches.
+// Hazards of the catalogue that concern replication, truncation, configurations and reads. docs/internals/hazards.md
+// names the mutation that each of these catches.
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>

@@ -22,7 +22,8 @@ std::string encode_list(const std::vector<core::Message>& messages) {
   return out;
 }
 
-// Reserved bytes and those behind the known fields are a later version's, and ignored (docs/wire-protocol.md).
+// Reserved bytes and those behind the known fields are a later version's, and ignored
+// (docs/internals/wire-protocol.md).
 template <class Decode>
 void check_handshake(std::string_view bytes, const Decode& decode) {
   const auto value = decode(bytes);

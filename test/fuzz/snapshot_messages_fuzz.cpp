@@ -1,5 +1,5 @@
 // The frames of a snapshot transfer: what decodes encodes to the same bytes, behind which a later version may have put
-// fields of its own (docs/wire-protocol.md). The first byte chooses the kind.
+// fields of its own (docs/internals/wire-protocol.md). The first byte chooses the kind.
 #include "fuzz/fuzz.hpp"
 #include "net/peer/snapshot_message.hpp"
 

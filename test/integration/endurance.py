@@ -1,4 +1,4 @@
-"""The members and the faults of ./dev endure (docs/endurance.md). The clients and the verdicts are test/compat/endure."""
+"""The members and the faults of ./dev endure (docs/internals/endurance.md). The clients and the verdicts are test/compat/endure."""
 import contextlib
 import itertools
 import json

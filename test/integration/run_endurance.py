@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Runs real clients against three members for a long time: two thirds calm, one third with kills and partitions. Fails on a lost
-write, event or session, on a failed call in the calm phase, and on memory, descriptors or disk that keep growing (docs/endurance.md)."""
+write, event or session, on a failed call in the calm phase, and on memory, descriptors or disk that keep growing (docs/internals/endurance.md)."""
 import argparse
 import contextlib
 import pathlib

@@ -206,7 +206,7 @@ def crc32c(data):
 
 
 def with_version(file, version):
-    """The identity record (docs/log-format.md) as a newer version would write it: magic u64, version u16, zero u16, body length
+    """The identity record (docs/internals/log-format.md) as a newer version would write it: magic u64, version u16, zero u16, body length
     u32, body, CRC-32C of all that; two copies of 4 KiB."""
     copies = []
     for copy in (file[:4096], file[4096:8192]):

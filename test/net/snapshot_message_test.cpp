@@ -51,7 +51,7 @@ TEST_CASE("every frame of a snapshot transfer survives encoding") {
   }
 }
 
-TEST_CASE("the frames of a snapshot transfer have the bytes that docs/wire-protocol.md gives") {
+TEST_CASE("the frames of a snapshot transfer have the bytes that docs/internals/wire-protocol.md gives") {
   const std::string number("\x02\x00\x00\x00\x00\x00\x00\x00", 8);
   CHECK(encode(SnapshotChunk{.sequence = 2, .bytes = "ab"}) == number + "ab");
   CHECK(encode(SnapshotAck{2}) == number);

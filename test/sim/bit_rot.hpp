@@ -1,6 +1,6 @@
 // Bit rot on the disk of a member that is down: what was synced and acknowledged comes back with other bits. Only where
-// the log's format promises to notice it (docs/log-format.md, "What cannot be noticed"): the header blocks and batches
-// that some later batch or header vouches for. Pure; the member owns the disk.
+// the log's format promises to notice it (docs/internals/log-format.md, "What cannot be noticed"): the header blocks
+// and batches that some later batch or header vouches for. Pure; the member owns the disk.
 #pragma once
 
 #include <optional>

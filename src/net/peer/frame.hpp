@@ -1,4 +1,4 @@
-// Frames: the unit of the peer protocol (docs/wire-protocol.md). A fixed header of 20 bytes, little-endian:
+// Frames: the unit of the peer protocol (docs/internals/wire-protocol.md). A fixed header of 20 bytes, little-endian:
 //   0 magic  ab 57 57 52   4 type u8   5 flags u8   6 reserved u16 = 0   8 payload length u32
 //   12 CRC-32C of the payload   16 CRC-32C of header bytes 0..15
 // then the payload. The header's own checksum is proved before its length is believed, and the length is bounded before

@@ -1,7 +1,7 @@
 // core::Message to bytes and back. Decoding accepts any bytes: every count and length is held against core/messages.hpp
 // before memory is taken, and what comes out satisfies what the types promise (contiguous entries, known enumerators).
-// Payloads of decoded entries are slices of one shared buffer per frame. The formats are in docs/wire-protocol.md.
-// Pure.
+// Payloads of decoded entries are slices of one shared buffer per frame. The formats are in
+// docs/internals/wire-protocol.md. Pure.
 #pragma once
 
 #include <memory>

@@ -1,7 +1,7 @@
-// The frames of a snapshot transfer, on a connection of its own (Channel::snapshot, docs/wire-protocol.md): an offer,
-// its answer, numbered chunks with cumulative acknowledgements, an end and its outcome. Header, chunks, trailer and
-// resume position are opaque here. Pure; decoding accepts any bytes and holds every length against its bound before
-// memory is taken. Does not know the order of the frames: that is snapshot_fsm.hpp.
+// The frames of a snapshot transfer, on a connection of its own (Channel::snapshot, docs/internals/wire-protocol.md):
+// an offer, its answer, numbered chunks with cumulative acknowledgements, an end and its outcome. Header, chunks,
+// trailer and resume position are opaque here. Pure; decoding accepts any bytes and holds every length against its
+// bound before memory is taken. Does not know the order of the frames: that is snapshot_fsm.hpp.
 #pragma once
 
 #include <cstddef>

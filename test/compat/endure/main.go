@@ -1,4 +1,4 @@
-// The clients and the verdicts of ./dev endure (docs/endurance.md). test/integration/endurance.py starts the members and this
+// The clients and the verdicts of ./dev endure (docs/internals/endurance.md). test/integration/endurance.py starts the members and this
 // program. It begins its faults when this program has printed readyForFaults, and sends SIGUSR1 when the last one is healed.
 package main
 
