@@ -28,7 +28,7 @@ MAY_INCLUDE = {
     "discovery/kubernetes": {"base", "discovery", "discovery/dns", "net", "net/http"},
     "founding": {"base", "core", "discovery", "discovery/dns", "net"},
     "api": {"api/json", "base", "kv"},
-    "api/json": {"base"},
+    "api/json": {"api", "base"},
     "status": {"api", "api/json", "base"},
     "auth": {"api/json", "base", "net"},
     "options": {"base", "core", "discovery", "discovery/dns", "discovery/kubernetes", "log", "net"},

@@ -15,6 +15,7 @@
 #include "api/errors.hpp"
 #include "api/gateway_paths.hpp"
 #include "api/http_answer.hpp"
+#include "api/json/codec.hpp"
 #include "api/json/writer.hpp"
 #include "api/lease.hpp"
 #include "api/lock.hpp"
@@ -36,8 +37,6 @@ inline constexpr std::size_t message_bytes_max = message_bytes_for(proposal_byte
 // Where the HTTP server stops reading a body: room for base64 (4/3) of the largest message, its names and some escapes.
 // A longer one is answered by body_too_large() without being read.
 [[nodiscard]] constexpr std::size_t http_body_bytes_for(std::size_t message_bytes) { return 2 * message_bytes; }
-// Levels of objects and arrays in a body. 128 nested transactions, more than any valid request, need 386.
-inline constexpr std::size_t json_depth_max = 512;
 
 // The method that a request asks for, which is served, or an answer that needs none. `target` is the request line's
 // (origin or absolute form). Covers every path: what is not the gateway's is answered "404 page not found", OPTIONS

@@ -1,6 +1,6 @@
 # etcd's messages in protobuf: the generated code, and the way from it to the services' types.
 ww_library(ww_grpc_messages
-  SOURCES auth_messages.cpp descriptors.cpp grpc_messages.cpp lock_messages.cpp long_messages.cpp message_parts.cpp
+  SOURCES auth_messages.cpp grpc_messages.cpp lock_messages.cpp long_messages.cpp message_parts.cpp
   LINK ww_api ww_proto)
 
 # From HTTP and gRPC to the services and back, and the operator's pages.

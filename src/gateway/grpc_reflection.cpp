@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
+#include "api/descriptors.hpp"
 #include "api/proto/reflection.pb.h"
-#include "gateway/descriptors.hpp"
 #include "gateway/message_parts.hpp"
 
 namespace whitewater::gateway {
@@ -17,7 +17,7 @@ bool is_in(std::string_view symbol, std::string_view name) {
   return symbol.starts_with(name) && (symbol.size() == name.size() || symbol[name.size()] == '.');
 }
 
-bool holds(const DescribedFile& file, std::string_view symbol) {
+bool holds(const api::DescribedFile& file, std::string_view symbol) {
   for (const auto* names : {&file.services, &file.types}) {
     for (const std::string& name : *names) {
       if (is_in(symbol, name)) return true;
@@ -33,9 +33,9 @@ void refuse(reflection::ServerReflectionResponse& response, api::GrpcCode code, 
 
 template <class IsWanted>
 void find_file(reflection::ServerReflectionResponse& response, const std::string& what, IsWanted is_wanted) {
-  for (const DescribedFile& file : described_files()) {
+  for (const api::DescribedFile& file : api::described_files()) {
     if (!is_wanted(file)) continue;
-    response.mutable_file_descriptor_response()->add_file_descriptor_proto(file.descriptor);
+    response.mutable_file_descriptor_response()->add_file_descriptor_proto(std::string(file.descriptor));
     return;
   }
   refuse(response, api::GrpcCode::not_found, "not found: " + what);
@@ -46,16 +46,16 @@ reflection::ServerReflectionResponse answer(const reflection::ServerReflectionRe
   response.set_valid_host(request.host());
   *response.mutable_original_request() = request;
   if (request.has_list_services()) {
-    for (const DescribedFile& file : described_files()) {
+    for (const api::DescribedFile& file : api::described_files()) {
       for (const std::string& name : file.services)
         response.mutable_list_services_response()->add_service()->set_name(name);
     }
   } else if (request.has_file_by_filename()) {
     const std::string& name = request.file_by_filename();
-    find_file(response, name, [&](const DescribedFile& file) { return file.name == name; });
+    find_file(response, name, [&](const api::DescribedFile& file) { return file.name == name; });
   } else if (request.has_file_containing_symbol()) {
     const std::string& symbol = request.file_containing_symbol();
-    find_file(response, symbol, [&](const DescribedFile& file) { return holds(file, symbol); });
+    find_file(response, symbol, [&](const api::DescribedFile& file) { return holds(file, symbol); });
   } else {
     refuse(response, api::GrpcCode::not_found, "no message here has extensions");
   }

@@ -62,11 +62,12 @@ std::size_t count_txn_elements(std::string_view txn, int depth) {
 
 }  // namespace
 
-bool holds_its_fields(std::string_view bytes, const MessageType& type, int depth) {
+bool holds_its_fields(std::string_view bytes, const api::MessageType& type, int depth) {
   if (depth > message_depth_max) return false;
   bool do_inner_hold = true;
   const bool holds = visit_fields(bytes, [&](std::uint32_t number, std::string_view content) {
-    const MessageType* inner = type.inner(number);
+    const api::FieldType* field = type.field(number);
+    const api::MessageType* inner = field != nullptr ? field->message : nullptr;
     if (inner != nullptr && do_inner_hold) do_inner_hold = holds_its_fields(content, *inner, depth + 1);
   });
   return holds && do_inner_hold;

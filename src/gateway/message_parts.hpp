@@ -7,9 +7,9 @@
 #include <string_view>
 #include <utility>
 
+#include "api/descriptors.hpp"
 #include "api/proto/rpc.pb.h"
 #include "api/response_header.hpp"
-#include "gateway/descriptors.hpp"
 #include "kv/command_codec.hpp"
 #include "kv/types.hpp"
 
@@ -20,11 +20,11 @@ inline constexpr int message_depth_max = 2 * static_cast<int>(kv::txn_depth_max)
 
 // False when a field is longer than what follows it, in this message or in one within it. Protobuf would take up to 50 MB
 // of memory for such a field before it finds out.
-[[nodiscard]] bool holds_its_fields(std::string_view bytes, const MessageType& type, int depth = 0);
+[[nodiscard]] bool holds_its_fields(std::string_view bytes, const api::MessageType& type, int depth = 0);
 
 template <class Message>
 [[nodiscard]] bool parse_message(std::string_view bytes, Message& message) {
-  static const MessageType& type = message_type(message.GetTypeName());
+  static const api::MessageType& type = api::message_type(message.GetTypeName());
   if (!holds_its_fields(bytes, type)) return false;
   google::protobuf::io::CodedInputStream input(reinterpret_cast<const std::uint8_t*>(bytes.data()),
                                                static_cast<int>(bytes.size()));

@@ -25,17 +25,17 @@ set(sources
 list(TRANSFORM sources PREPEND "${CMAKE_SOURCE_DIR}/src/")
 list(TRANSFORM sources APPEND ".cpp")
 
+add_subdirectory("${CMAKE_SOURCE_DIR}/src/api/proto" "${CMAKE_BINARY_DIR}/api")
 add_library(fuzz_code STATIC ${pure} ${sources})
 ww_common(fuzz_code)
 target_include_directories(fuzz_code PUBLIC "${CMAKE_SOURCE_DIR}/test")
 target_compile_options(fuzz_code PUBLIC ${fuzz_flags})
-target_link_libraries(fuzz_code PUBLIC fmt::fmt OpenSSL::SSL)
+target_link_libraries(fuzz_code PUBLIC fmt::fmt OpenSSL::SSL ww_proto)
 target_precompile_headers(fuzz_code PRIVATE ${WHITEWATER_PCH_STANDARD} <fmt/format.h>)
 
 # What clients send over gRPC, and the server's side of their connections.
-add_subdirectory("${CMAKE_SOURCE_DIR}/src/api/proto" "${CMAKE_BINARY_DIR}/gateway")
 set(grpc_sources
-  gateway/descriptors gateway/grpc_call gateway/grpc_messages gateway/gzip gateway/long_messages gateway/message_parts
+  gateway/grpc_call gateway/grpc_messages gateway/gzip gateway/long_messages gateway/message_parts
   net/asio_sources net/asio_ssl_sources net/event net/reactor net/socket_util net/stream net/task_group net/tls_engine net/watchdog
   net/tls_review net/http/message net/client_share net/http2/connection net/http2/server net/http2/stream)
 list(TRANSFORM grpc_sources PREPEND "${CMAKE_SOURCE_DIR}/src/")

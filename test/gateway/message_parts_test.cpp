@@ -15,7 +15,7 @@ std::string field(int number, const std::string& content) {
 std::string overlong(int number) { return static_cast<char>(number << 3 | 2) + std::string("\x80\x80\x80\x40"); }
 
 bool holds(const std::string& type, const std::string& bytes) {
-  return holds_its_fields(bytes, message_type("etcdserverpb." + type));
+  return holds_its_fields(bytes, api::message_type("etcdserverpb." + type));
 }
 
 TEST_CASE("a length beyond the end is found at every depth of a request") {

@@ -1,5 +1,5 @@
 # etcd's messages in protobuf: the generated code. A folder of its own, because the fuzz targets have a build of theirs.
-set(proto_files api/proto/auth.proto api/proto/descriptor_names.proto api/proto/election.proto api/proto/health.proto
+set(proto_files api/proto/auth.proto api/proto/election.proto api/proto/health.proto
   api/proto/kv.proto api/proto/lock.proto api/proto/reflection.proto api/proto/rpc.proto)
 set(proto_dir "${CMAKE_BINARY_DIR}/proto")
 foreach(file ${proto_files})
@@ -8,14 +8,15 @@ foreach(file ${proto_files})
   list(APPEND proto_sources "${generated}.cc")
   list(APPEND proto_headers "${generated}.h")
 endforeach()
-file(MAKE_DIRECTORY "${proto_dir}")
+# The generated headers include one for each import. The options are in no message, and theirs would need all of libprotobuf.
+file(CONFIGURE OUTPUT "${proto_dir}/api/proto/options.pb.h" CONTENT "")
 set(descriptors "${proto_dir}/descriptors")
 add_custom_command(OUTPUT ${proto_sources} ${proto_headers} "${descriptors}.cpp"
-  COMMAND protobuf::protoc "--proto_path=${CMAKE_SOURCE_DIR}/src" "--cpp_out=${proto_dir}"
-          "--descriptor_set_out=${descriptors}.bin" ${proto_files}
+  COMMAND protobuf::protoc "--proto_path=${CMAKE_SOURCE_DIR}/src" "--proto_path=${Protobuf_INCLUDE_DIR}" "--cpp_out=${proto_dir}"
+          --include_imports "--descriptor_set_out=${descriptors}.bin" ${proto_files}
   COMMAND "${CMAKE_COMMAND}" "-DINPUT=${descriptors}.bin" "-DOUTPUT=${descriptors}.cpp"
           -DNAME=whitewater_proto_descriptors -P "${CMAKE_SOURCE_DIR}/cmake/embed_file.cmake"
-  DEPENDS ${proto_inputs} "${CMAKE_SOURCE_DIR}/cmake/embed_file.cmake" VERBATIM)
+  DEPENDS ${proto_inputs} options.proto "${CMAKE_SOURCE_DIR}/cmake/embed_file.cmake" VERBATIM)
 # For checks that read the sources without building them.
 add_custom_target(generated_sources DEPENDS ${proto_headers})
 add_library(ww_proto STATIC ${proto_sources} ${proto_headers} "${descriptors}.cpp")

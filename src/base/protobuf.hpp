@@ -1,0 +1,103 @@
+// Protobuf's wire format, field by field, for what generated classes cannot do: look into a message without copying it,
+// and write one in parts. Pure, any thread.
+#pragma once
+
+#include <bit>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace whitewater::base {
+
+enum class WireType : std::uint8_t { varint, fixed64, bytes, group_begin, group_end, fixed32 };
+
+struct WireField {
+  std::uint32_t number = 0;
+  WireType type = WireType::varint;
+  std::uint64_t integer = 0;  // a varint; else zero
+  std::string_view bytes{};   // within the message; empty unless the field has a length
+};
+
+[[nodiscard]] constexpr std::size_t varint_bytes(std::uint64_t value) {
+  return (static_cast<std::size_t>(std::bit_width(value | 1U)) + 6) / 7;
+}
+
+inline void append_varint(std::string& out, std::uint64_t value) {
+  for (; value >= 0x80; value >>= 7U) out.push_back(static_cast<char>(value | 0x80U));
+  out.push_back(static_cast<char>(value));
+}
+
+inline void append_tag(std::string& out, std::uint32_t number, WireType type) {
+  append_varint(out, number << 3U | static_cast<std::uint32_t>(type));
+}
+
+// Leaves out a zero, as protobuf does.
+inline void append_field(std::string& out, std::uint32_t number, std::int64_t integer) {
+  if (integer == 0) return;
+  append_tag(out, number, WireType::varint);
+  append_varint(out, static_cast<std::uint64_t>(integer));
+}
+
+// What stands before the content of a field that has a length.
+inline void append_length(std::string& out, std::uint32_t number, std::size_t size_bytes) {
+  append_tag(out, number, WireType::bytes);
+  append_varint(out, size_bytes);
+}
+
+// Also writes what is empty, which may be a message.
+inline void append_field(std::string& out, std::uint32_t number, std::string_view bytes) {
+  append_length(out, number, bytes.size());
+  out += bytes;
+}
+
+// Nothing when `wire` ends within the number, or the number has more than ten bytes.
+[[nodiscard]] inline std::optional<std::uint64_t> take_varint(std::string_view& wire) {
+  std::uint64_t value = 0;
+  for (unsigned shift = 0; shift < 64 && !wire.empty(); shift += 7) {
+    const auto byte = static_cast<std::uint8_t>(wire.front());
+    wire.remove_prefix(1);
+    value |= static_cast<std::uint64_t>(byte & 0x7FU) << shift;
+    if (byte < 0x80) return value;
+  }
+  return std::nullopt;
+}
+
+// Nothing unless `wire` begins with a whole field.
+[[nodiscard]] inline std::optional<WireField> take_field(std::string_view& wire) {
+  const auto tag = take_varint(wire);
+  if (!tag) return std::nullopt;
+  WireField field{static_cast<std::uint32_t>(*tag) >> 3U, static_cast<WireType>(*tag & 7U)};
+  if (field.number == 0 || field.type > WireType::fixed32) return std::nullopt;
+  std::optional<std::uint64_t> size_bytes = field.type == WireType::fixed64   ? 8
+                                            : field.type == WireType::fixed32 ? 4
+                                                                              : 0;
+  if (field.type == WireType::varint) {
+    const auto integer = take_varint(wire);
+    if (!integer) return std::nullopt;
+    field.integer = *integer;
+  }
+  if (field.type == WireType::bytes) size_bytes = take_varint(wire);
+  if (!size_bytes || *size_bytes > wire.size()) return std::nullopt;
+  if (field.type == WireType::bytes) field.bytes = wire.substr(0, *size_bytes);
+  wire.remove_prefix(*size_bytes);
+  return field;
+}
+
+// False unless all bytes are whole fields. Fields in a group are left out: no message here has groups, so protobuf skips
+// them too.
+template <class Visit>
+[[nodiscard]] bool for_each_field(std::string_view message, const Visit& visit) {
+  int open_groups = 0;
+  while (!message.empty()) {
+    const auto field = take_field(message);
+    if (!field) return false;
+    if (field->type == WireType::group_begin) ++open_groups;
+    if (open_groups == 0 && field->type == WireType::group_end) return false;
+    if (open_groups == 0) visit(*field);
+    if (field->type == WireType::group_end) --open_groups;
+  }
+  return open_groups == 0;
+}
+
+}  // namespace whitewater::base
