@@ -7,7 +7,8 @@ METHOD = """\
 
 `./dev kind bench --record` wrote this file. It installs Whitewater with the chart and no values, and etcd as a StatefulSet of the same shape, in one namespace with
 Pod Security `restricted`, and runs every scenario below; a bar that is not met says MISSED. All nodes share one machine: **ratios between the two systems and counts mean
-something, absolute times belong to the machine of the day.** What the guide's manifests do under failures is in [kubernetes-results.md](kubernetes-results.md).
+something, absolute times belong to the machine of the day.** What the example manifests do under failures is in [kubernetes-results.md](kubernetes-results.md),
+and the figures without Kubernetes are in [performance.md](performance.md).
 
 ## Method
 
@@ -19,21 +20,8 @@ something, absolute times belong to the machine of the day.** What the guide's m
 - Disturbances: an open loop through the client service, which leads new connections to ready pods. *Longest write gap*: the longest time in which no write was acknowledged on any connection, from the disturbance on; of several
   rounds the worst is judged. *Not served*: refused, without an answer within 3 s, or never sent since all connections were waiting.
 - *Lost*: every acknowledged write is kept and read back, linearizably, when the disturbance is over.
-- Voters over time: asked through the API server about three times a second; a line for each change, members by ordinal.
+- The voters are asked for through the API server about three times a second. A run leaves their changes in its `run.json`.
 - The start of a container is known in whole seconds, so a time from there may be up to a second too long.
-"""
-ELSEWHERE = """\
-## Measured elsewhere
-
-What needs faults that a cluster of containers cannot make on demand is tried with real processes by `./dev test` ([HACKING.md](../HACKING.md)); `test/integration/run.py --only NAME` runs it alone.
-
-| What | Where |
-|---|---|
-| bootstrap storms: random starts, late members, partial and empty answers, a wiped disk, new addresses | `storms`, and the seeds of the simulator |
-| a partition, one-way loss | `network` |
-| a disk that stalls under the leader or a follower | `stall` |
-| stale reads during a rolling restart: every history is judged for linearizability | `restart` |
-| names that DNS denies for 30 s | `bootstrap`, and the unit tests of discovery with a real caching resolver |
 """
 HEADERS = ("Scenario", "What must hold", "Bar", "Seen", "")
 
@@ -76,7 +64,7 @@ def as_markdown(scenarios, run, pictures):
         data = run["scenarios"].get(scenario.name)
         if data:
             lines += section(scenario, data, pictures.get(scenario.name, []))
-    return "\n".join([*lines, ELSEWHERE]).rstrip("\n") + "\n"
+    return "\n".join(lines).rstrip("\n") + "\n"
 
 
 def section(scenario, data, pictures):
@@ -86,8 +74,6 @@ def section(scenario, data, pictures):
     if data["figures"]:
         lines += ["", row("What", "Seen"), "|---|---|", *(row(what, text) for what, text in data["figures"])]
     lines += [part for file, what in pictures for part in ("", f"![{what}]({file})")]
-    for title, changes in data["memberships"]:
-        lines += ["", f"Voters, {title}:", "", *(f"- {line}" for line in changes)]
     return [*lines, ""]
 
 

@@ -180,9 +180,10 @@ class Reporting(unittest.TestCase):
         text, markdown = report.as_text(self.graceful, data), report.as_markdown(self.graceful, data, {"graceful": [("a/b.svg", "time")]})
         self.assertIn("MISSED", text)
         self.assertIn("| graceful | longest write gap (the worst round) | at most 100 ms | 140 ms | **MISSED** |", markdown)
-        for part in ("| graceful | acknowledged writes lost | exactly 0 | 0 | met |", "![time](a/b.svg)", "a \\| b", "load average 1.5", "- 0.0 s: 3 pods",
+        for part in ("| graceful | acknowledged writes lost | exactly 0 | 0 | met |", "![time](a/b.svg)", "a \\| b", "load average 1.5",
                      "a machine; 2026-01-02", "kubernetes-results.md"):
             self.assertIn(part, markdown)
+        self.assertNotIn("0.0 s: 3 pods", markdown)
 
     def test_who_missed(self):
         good = {"gap_ms": 40, "lost": 0}

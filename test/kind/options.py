@@ -56,9 +56,9 @@ def with_volumes(text):
 
 
 OPTIONS = [
-    Option("dns", "option 1, DNS SRV", "dns", "dns"),
-    Option("kubernetes", "option 2, Kubernetes API", "kubernetes", "kubernetes", has_account=True),
-    Option("file", "option 3, peers file by busybox", "file", "file", init_image=images.BUSYBOX),
-    Option("file-kubectl", "option 3, peers file by kubectl", "file-kubectl", "file", has_account=True, init_image=images.KUBECTL),
-    Option("volumes", "option 1 with volumes", "dns", "dns", has_volumes=True),
+    Option("dns", "DNS SRV", "dns", "dns"),
+    Option("kubernetes", "Kubernetes API", "kubernetes", "kubernetes", has_account=True),
+    Option("file", "peers file by busybox", "file", "file", init_image=images.BUSYBOX),
+    Option("file-kubectl", "peers file by kubectl", "file-kubectl", "file", has_account=True, init_image=images.KUBECTL),
+    Option("volumes", "DNS SRV, with volumes", "dns", "dns", has_volumes=True),
 ]

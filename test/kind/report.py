@@ -6,9 +6,8 @@ from machine import load_average, machine
 METHOD = """\
 # Results on Kubernetes
 
-`./dev kind test discovery` applies the manifests of the Kubernetes guide as they are written there (`test/kind/manifests`), one way
-after the other, and disturbs each cluster while a load runs. This file is what it wrote (`--record`). The figures show what happens and in which order
-of magnitude; they are not a benchmark of speed, which is [kubernetes-bench.md](kubernetes-bench.md).
+`./dev kind test discovery --record` wrote this file. It applies [the example manifests](../test/kind/manifests), one method of discovery after the
+other, and disturbs each cluster while a load runs. The figures show the order of magnitude; [kubernetes-bench.md](kubernetes-bench.md) measures speed.
 
 ## Method
 
@@ -18,8 +17,8 @@ of magnitude; they are not a benchmark of speed, which is [kubernetes-bench.md](
 - *Longest write gap*: another client writes one key every 10 ms and tries the next pod at once when one fails or is silent for 0.4 s; the longest time between two acknowledged writes.
 - *Failed*: refused or without an answer. Both figures cover the time from the disturbance until the membership is whole again, and 5 s more.
 - In the end every acknowledged write must be there on every pod and the history of all clients must be linearizable.
-- Membership is what the pods answer to `/v3/cluster/member/list` and `/v3/maintenance/status`, asked four times a second; a line for each change. Pods are named by their ordinals.
-- The manifests mount no volumes: a pod that was deleted comes back with an empty disk, as a new member, which takes the place of the old one after it caught up as a learner.
+- Membership is what the pods answer to `/v3/cluster/member/list` and `/v3/maintenance/status`, asked four times a second. A run prints its changes.
+- Unless a section says otherwise, the manifests mount no volumes: a pod that was deleted comes back with an empty disk, as a new member, which takes the place of the old one after it caught up as a learner.
 """
 
 
@@ -28,15 +27,13 @@ def as_markdown(kube, results):
     for result in results:
         trial = result["trial"]
         lines += [f"## {trial.option.title[0].upper()}{trial.option.title[1:]}", ""]
-        lines += ["| Step | Result |", "|---|---|"]
-        lines += [f"| {name} | {outcome} |" for name, outcome in result["steps"]]
+        others = [(name, outcome) for name, outcome in result["steps"] if not outcome.startswith("ok")]
+        lines += ["| What | Seen |", "|---|---|", f"| steps that passed | {len(result['steps']) - len(others)} of {len(result['steps'])} |"]
+        lines += [f"| step {name} | {outcome} |" for name, outcome in others]
         lines += [f"| {what} | {value} |" for what, value in trial.figures] + [""]
         if trial.disturbances:
             lines += ["| Under load | operations | failed | longest write gap | median write | until whole again |", "|---|---:|---:|---:|---:|---:|"]
-            lines += [row(entry) for entry in trial.disturbances] + ["", "Membership over time:", ""]
-            for entry in trial.disturbances:
-                lines += [f"- {entry['title']}"] + [f"  - {line}" for line in entry["membership"]]
-            lines.append("")
+            lines += [row(entry) for entry in trial.disturbances] + [""]
     return "\n".join(lines).rstrip("\n") + "\n"
 
 

@@ -71,7 +71,7 @@ class Trial:
     def _measure(self, title, since):
         seen = self.kube.ask("window", since=since, until=self.pod_clock(), seconds=60)
         history = [f"{when - since:.1f} s: {short(sample)}" for when, sample in seen.pop("samples")]
-        entry = {"title": title, "seconds": self.pod_clock() - since, "membership": history, **seen}
+        entry = {"title": title, "seconds": self.pod_clock() - since, **seen}
         self.disturbances.append(entry)
         failed = seen["failed"] + seen["unknown"]
         say(f"    {seen['operations']} operations, {seen['failed']} refused, {seen['unknown']} without an answer"
