@@ -63,24 +63,24 @@ bootstrap:
 
 tls:
   members:
-    # -- Members prove themselves to each other and encrypt. To turn it off in a running cluster, see [TLS](#tls)
+    # -- Members authenticate each other and encrypt. To turn it off in a running cluster, see [TLS](#tls)
     enabled: true
     # -- Shared secrets, each `{generated: ID}` or `{existingSecret: NAME, key: secret}`. Members that share one of them accept each other
     secrets: [{generated: a}]
-    # -- Certificates, each `{generated: ID}`, `{certManager: ID}` or `{existingSecret: NAME}`. Members show the first and trust the authorities of all
+    # -- Certificates, each `{generated: ID}`, `{certManager: ID}` or `{existingSecret: NAME}`. Members show the first and trust the CAs of all
     certificates: []
-    # -- Secret whose key `ca.crl` lists withdrawn certificates of members
+    # -- Secret whose key `ca.crl` lists revoked certificates of members
     crlSecret: ""
     # -- Never accept plain text from members: not before the cluster has closed, and not after `whitewater peers open`
     refusePlainText: false
     # -- Confirms an upgrade that may lock members out: the number of its revision. The refusal names it
     confirmRevision:
   clients:
-    # -- Certificates, written as those of the members. Clients see the first; further ones are made in advance, for a change of the authority
+    # -- Certificates, written as those of the members. Clients see the first; further ones are made in advance, for a change of the CA
     certificates: []
-    # -- Secrets whose key `ca.crt` holds authorities of clients. Each client that uses TLS then needs a certificate from one of them
+    # -- Secrets whose key `ca.crt` holds CAs of clients, for mTLS. Each client that uses TLS then needs a certificate from one of them
     caSecrets: []
-    # -- Secret whose key `ca.crl` lists withdrawn certificates of clients
+    # -- Secret whose key `ca.crl` lists revoked certificates of clients
     crlSecret: ""
     # -- Refuse clients without TLS. Probes and metrics stay open
     refusePlainText: false
@@ -91,7 +91,7 @@ tls:
 separatePorts: false
 
 auth:
-  # -- Create the user root and require users, if that was never on in this cluster ([more](#users-and-rights))
+  # -- Create the user root and require users, if that was never on in this cluster ([more](#authentication))
   enabled: false
   rootPassword:
     # -- Secret with root's first password. A later change of it has no effect

@@ -8,8 +8,7 @@ MARKER = "<!-- ./dev compat writes what follows -->"
 # The heading of each part of the page, and how a row of it names its suite.
 SECTIONS = [("| Tests of | Version | Passed | Failed | Skipped |\n|---|---|---|---|---|", r"\| (\w+) \| v"),
             ("## Failed\n\n| Test | Reason |\n|---|---|", r"\| (\w+): `"),
-            ("## Skipped\n\n| Reason | Tests |\n|---|---|", r"\|.* \| (\w+): `"),
-            ("## Passed\n\nThe number of subtests stands in brackets.\n", r"- (\w+): ")]
+            ("## Skipped\n\n| Reason | Tests |\n|---|---|", r"\|.* \| (\w+): `")]
 
 LOG_LINES = re.compile(r"\s+(logger|testing|leak|feature_gate)\.go:\d+: ")
 # Why a test fails or is skipped, where its own words do not say it: "suite/test".
@@ -98,8 +97,7 @@ def rows(suite, part):
     return ([f"| {suite} | {part['version']} | {numbers} |"],
             [f"| {suite}: `{name}` | {cell(reason)} |" for _, name, reason in tests_with(results, "failed")],
             [f"| {cell(reason)} | {suite}: {functions_of([test for test in skipped if test[2] == reason])} |"
-             for reason in sorted({reason for _, _, reason in skipped})],
-            [f"- {suite}: {functions_of(tests_with(results, 'passed'))}"])
+             for reason in sorted({reason for _, _, reason in skipped})])
 
 
 def recorded_rows(text):

@@ -1,0 +1,58 @@
+"""The reference pages against the executable. test/tools/test_docs.py holds their names to the sources."""
+import re
+import subprocess
+
+from harness import Cluster, check, wait_for
+from manual import code, differences, rows
+
+
+def help_of(context, *command):
+    return subprocess.run([context.binary, *command, "--help"], capture_output=True, text=True, timeout=30, check=True).stdout
+
+
+def check_agree(page, documented, real):
+    faults = differences(f"docs/{page}", documented, real)
+    check(not faults, "\n".join(faults))
+
+
+def scenario_values_of_options(context):
+    """configuration.md has the type, range or choices of each option as `serve --help` has them."""
+    words = {"TEXT": "text", "TEXT,...": "list"}
+    real = [(flag, words.get(values, values.replace("|", ", ").replace("..", " to ")))
+            for flag, values in re.findall(r"^  (--[a-z-]+) (.+)$", help_of(context, "serve"), re.MULTILINE)]
+    check_agree("configuration.md", [(row["Flag"].strip("`"), row["Values"]) for _, row in rows("configuration.md", "Flag")], real)
+
+
+def scenario_commands(context):
+    """cli.md has the commands of `whitewater --help`."""
+    real = re.findall(r"^  ([a-z][a-z-]*)", help_of(context).partition("\nFlags of")[0], re.MULTILINE)
+    # Of `lease grant`, `revoke` only the first is a command. Of `user`, `role` each is.
+    cells = [code(row["Command"]) for _, row in rows("cli.md", "Command")]
+    documented = {name.split()[0] for names in cells for name in names if " " in name or " " not in names[0]}
+    check_agree("cli.md", [(name, None) for name in documented], [(name, None) for name in real])
+
+
+def exported(member):
+    """By family: its type and its labels."""
+    text, families = member.get("/metrics").body.decode(), {}
+    for name, kind in re.findall(r"^# TYPE (\w+) (\w+)$", text, re.MULTILINE):
+        sample = re.search(rf"^{name}{'_count' if kind == 'histogram' else ''}(\{{.*\}})? ", text, re.MULTILINE)
+        families[name] = (kind, re.findall(r'(\w+)="(?:[^"\\]|\\.)*"', sample[1] or ""))
+    return families
+
+
+def scenario_types_and_labels_of_metrics(context):
+    """monitoring.md has exactly the families that members export once they have served a write and added a member."""
+    documented = [(row["Metric"].strip("`"), (row["Type"], code(row["Labels"]))) for _, row in rows("monitoring.md", "Metric")]
+    with Cluster(context, count=4, expect=3) as cluster:
+        founders, real = cluster.members[:3], {}
+        cluster.start(founders)
+        cluster.put("key", "value")
+        cluster.start(cluster.members[3:])
+
+        def has_late_families():
+            for member in founders:
+                real.update(exported(member))
+            return {"whitewater_autopilot_changes_total", "etcd_network_peer_round_trip_time_seconds"} <= set(real)
+        wait_for("a change of the members and a round trip are counted", has_late_families, 20, interval=0.2)
+    check_agree("monitoring.md", documented, real.items())
