@@ -14,6 +14,12 @@ if(WHITEWATER_FUZZ)
 endif()
 
 add_subdirectory(src)
+add_executable(reactor_probe tools/dev/reactor_probe.cpp)
+target_link_libraries(reactor_probe PRIVATE ww_net_probe)
+
+# The anonymous namespaces of tests and benchmarks repeat each other's names, so few of them are compiled together.
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 6)
+# ./dev up turns these off: they alone need Catch2 and google-benchmark.
 option(WHITEWATER_TESTS "Build the tests" ON)
 option(WHITEWATER_BENCH "Build the benchmarks" ON)
 if(WHITEWATER_TESTS)

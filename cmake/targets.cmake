@@ -3,6 +3,11 @@
 set(WHITEWATER_REACTORS "uring;epoll" CACHE STRING "Reactors to build: uring, epoll or both")
 set(WHITEWATER_uring_DEFINITIONS BOOST_ASIO_HAS_IO_URING=1 BOOST_ASIO_DISABLE_EPOLL=1)
 set(WHITEWATER_epoll_DEFINITIONS "")
+# For tests whose result does not depend on the backend: epoll where it is built, since every machine allows it.
+set(WHITEWATER_TEST_REACTOR uring)
+if("epoll" IN_LIST WHITEWATER_REACTORS)
+  set(WHITEWATER_TEST_REACTOR epoll)
+endif()
 
 # Precompiled headers: one per set of flags, shared by all targets with these flags; a third of a clean build's time. They hold
 # nothing of our own, so that a changed header rebuilds only who includes it, and nothing that some targets define macros for.
@@ -80,16 +85,18 @@ function(ww_reactor_executable name)
   endforeach()
 endfunction()
 
-# A Catch2 test executable, one ctest entry.   ww_test(NAME SOURCES ... LINK ... [REACTOR_LINK ...])
-# With REACTOR_LINK it is built and run once per reactor.
+# A Catch2 test executable, one ctest entry.   ww_test(NAME [EACH_REACTOR] SOURCES ... LINK ... [REACTOR_LINK ...])
+# With REACTOR_LINK it is NAME_epoll or NAME_uring, see WHITEWATER_TEST_REACTOR; with EACH_REACTOR it is built and run for each.
 function(ww_test name)
-  cmake_parse_arguments(ARG "" "TIMEOUT" "SOURCES;LINK;REACTOR_LINK" ${ARGN})
+  cmake_parse_arguments(ARG "EACH_REACTOR" "TIMEOUT" "SOURCES;LINK;REACTOR_LINK" ${ARGN})
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 120)
   endif()
   set(variants plain)
-  if(ARG_REACTOR_LINK)
+  if(ARG_EACH_REACTOR)
     set(variants ${WHITEWATER_REACTORS})
+  elseif(ARG_REACTOR_LINK)
+    set(variants ${WHITEWATER_TEST_REACTOR})
   endif()
   foreach(variant ${variants})
     set(target ${name})

@@ -18,7 +18,8 @@ FROM tools AS build
 ARG PREBUILT=
 COPY . .
 RUN if [ -n "$PREBUILT" ]; then mv collected /collected; else \
-      cmake --preset release -DWHITEWATER_TESTS=OFF -DWHITEWATER_BENCH=OFF && ./dev build release whitewater whitewater-epoll etcd && \
+      cmake --preset release -DWHITEWATER_TESTS=OFF -DWHITEWATER_BENCH=OFF && \
+      cmake --build build/release --target whitewater whitewater-epoll etcd && \
       docker/collect_root build/release/bin /collected build/release/compat/etcd; fi
 
 # The executables, their libraries, CA certificates and a user.

@@ -6,8 +6,23 @@ import shutil
 import subprocess
 import time
 
+import under_profile
 from harness import DEV_NET as NET
 from harness import ROOT, check, wait_for
+from scenarios_seccomp import require_seccomp
+
+# In place of the project's build: a target copies the executable that is under test.
+COPYING_BUILD = """cmake_minimum_required(VERSION 3.25)
+project(copying LANGUAGES NONE)
+option(WHITEWATER_TESTS "" ON)
+add_custom_target(reactor_probe)
+add_custom_target(etcd)
+foreach(name whitewater whitewater-epoll)
+  set(copy "${{CMAKE_BINARY_DIR}}/bin/${{name}}")
+  add_custom_command(OUTPUT "${{copy}}" COMMAND cp --remove-destination "{bin}/${{name}}" "${{copy}}")
+  add_custom_target(${{name}} DEPENDS "${{copy}}")
+endforeach()
+"""
 
 
 class Dev:
@@ -18,9 +33,10 @@ class Dev:
         shutil.copy(ROOT / "dev", self.folder / "dev")
         shutil.copytree(ROOT / "tools", self.folder / "tools")
         self.build_dir = context.build_dir
+        self.launcher = []
 
     def run(self, *arguments, code=0):
-        done = subprocess.run(["./dev", *arguments], cwd=self.folder, capture_output=True, text=True, timeout=100,
+        done = subprocess.run([*self.launcher, "./dev", *arguments], cwd=self.folder, capture_output=True, text=True, timeout=100,
                               env={**os.environ, "WHITEWATER_DEV_NET": NET}, stdin=subprocess.DEVNULL)
         output = done.stdout + done.stderr
         check(code is None or done.returncode == code, f"./dev {' '.join(arguments)}: exit {done.returncode}, expected {code}\n{output}")
@@ -28,6 +44,20 @@ class Dev:
 
     def up(self, *arguments, code=0):
         return self.run("up", "--build-dir", str(self.build_dir), *arguments, code=code)
+
+    def build_without_io_uring(self, context, probe):
+        """Lets ./dev up build, on a machine that refuses io_uring. `probe` is the script that answers for reactor_probe."""
+        require_seccomp()
+        self.launcher = [under_profile.__file__, str(ROOT / "docker/seccomp/no-io-uring.json")]
+        shutil.copy(ROOT / "CMakePresets.json", self.folder)
+        (self.folder / "CMakeLists.txt").write_text(COPYING_BUILD.format(bin=context.program.resolve().parent))
+        with open(self.folder / "tools/dev/install.sh", "a") as script:
+            script.write('install_packages() { say "would install: $*"; }\n')
+        build = self.folder / "build/release"
+        build.mkdir(parents=True)
+        (build / "reactor_probe").write_text(f"#!/bin/sh\n{probe}\n")
+        (build / "reactor_probe").chmod(0o755)
+        return build
 
     def __enter__(self):
         return self
@@ -122,6 +152,27 @@ def scenario_why_a_member_ended(context):
         check("whitewater-0 has ended: cannot make the data directory" in output, output)
         check("an old problem" not in output and '"msg"' not in output, output)
         check("whitewater-0.log" in output, output)
+
+
+def scenario_builds_for_epoll_alone(context):
+    """Where io_uring is refused, ./dev up builds only whitewater-epoll. bin/whitewater works, and the members name the cause."""
+    with Dev(context) as dev:
+        build = dev.build_without_io_uring(context, "echo the cause; echo the next step; exit 1")
+        output = dev.run("up", "--members", "1")
+        check("would install: --minimal" in output and "Written and read" in output, output)
+        check((build / "bin/whitewater").resolve().name == "whitewater-epoll", "bin/whitewater is not the executable for epoll")
+        check('"the cause"' in (dev.folder / ".run/whitewater-0.log").read_text(), "the member's log does not name the cause")
+        check("WHITEWATER_TESTS:BOOL=OFF" in (build / "CMakeCache.txt").read_text(), "./dev up has configured the tests")
+        dev.run("build", "release", "etcd")
+        check("WHITEWATER_TESTS:BOOL=ON" in (build / "CMakeCache.txt").read_text(), "./dev build has not configured the tests")
+
+
+def scenario_builds_for_epoll_on_demand(context):
+    """A member that is refused io_uring although the probe was not gets its whitewater-epoll, and starts again."""
+    with Dev(context) as dev:
+        dev.build_without_io_uring(context, "exit 0")
+        output = dev.run("up")
+        check("needs the executable for epoll" in output and "Written and read" in output, output)
 
 
 def scenario_down_spares_strangers(context):

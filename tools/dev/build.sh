@@ -3,22 +3,31 @@
 
 : "${log_dir:?this file is sourced by ./dev}"
 
+# configure_preset PRESET [CMAKE ARGUMENT...]. Without arguments a folder that ./dev up has configured gets its tests and benchmarks;
+# that changes no command of the product, so nothing is built again.
 configure_preset() {
   local preset=$1 log=$log_dir/configure-$1.log
-  [ -f "build/$preset/build.ninja" ] && return 0
+  shift
+  if [ -f "build/$preset/build.ninja" ]; then
+    { [ $# -eq 0 ] && grep -q '^WHITEWATER_TESTS:BOOL=OFF' "build/$preset/CMakeCache.txt"; } || return 0
+  fi
   mkdir -p "$log_dir"
   step "Configuring the preset $preset"
-  cmake --preset "$preset" >"$log" 2>&1 || {
+  cmake --preset "$preset" "$@" >"$log" 2>&1 || {
     tail -n 25 "$log" >&2
     die "CMake failed; all of its output is in $log. If a package is missing: ./dev install. To start over: rm -r build/$preset"
   }
 }
 
-# build_targets PRESET TARGET...: ninja's own counter on a terminal, every tenth line of it elsewhere.
-build_targets() {
+build_targets() { # PRESET TARGET...
+  configure_preset "$1"
+  run_ninja "$@"
+}
+
+# run_ninja PRESET TARGET...: ninja's own counter on a terminal, every tenth line of it elsewhere.
+run_ninja() {
   local preset=$1
   shift
-  configure_preset "$preset"
   export NINJA_STATUS='[%f/%t] '
   local started
   started=$(now_ms)
@@ -47,6 +56,36 @@ every_tenth_step() {
 build_failed() {
   die "the build failed. The first error above is the one to read; if it names a missing header, run ./dev install.
   Killed without an error: too little memory; build with fewer jobs: ninja -C build/$1 -j1"
+}
+
+# build_product TARGET...: in build/release, with the packages of a cluster alone. Silent when there is nothing to do.
+build_product() {
+  configure_preset release -DWHITEWATER_TESTS=OFF -DWHITEWATER_BENCH=OFF
+  [[ $(ninja -C build/release -n "$@" 2>/dev/null) == *'no work to do'* ]] || run_ninja release "$@"
+}
+
+# The executable of the reactor that members will use here, and the etcd program. An executable that an earlier build has made is kept
+# up to date too. Sets reactor_environment.
+build_for_this_machine() {
+  local bin=build/release/bin answer
+  local -a targets=(etcd) refusal
+  build_product reactor_probe
+  if answer=$(build/release/reactor_probe); then
+    [ ! -L "$bin/whitewater" ] || rm "$bin/whitewater"
+    [ ! -f "$bin/whitewater-epoll" ] || targets+=(whitewater-epoll)
+    build_product whitewater "${targets[@]}"
+  elif [ -f "$bin/whitewater" ] && [ ! -L "$bin/whitewater" ]; then
+    build_product whitewater whitewater-epoll etcd
+  else
+    mapfile -t refusal <<<"$answer"
+    say "${refusal[0]}"
+    build_product whitewater-epoll etcd
+    # Both executables have the same commands. The linker replaces this link when the one for io_uring is built.
+    ln -sfn whitewater-epoll "$bin/whitewater"
+    # What that one would pass on (src/net/launcher.cpp), so that the log and `whitewater doctor` name the cause.
+    # shellcheck disable=SC2034 # start_member reads it
+    reactor_environment=("_WHITEWATER_REACTOR_REASON=${refusal[0]}" "_WHITEWATER_REACTOR_NEXT_STEP=${refusal[1]:-}")
+  fi
 }
 
 build_preset() {

@@ -62,7 +62,7 @@ check_layering() { python3 tools/check_layers_test.py 2>&1 | tail -n 3 && python
 
 check_formatting() {
   local -a files
-  mapfile -t files < <(git ls-files 'src/*.hpp' 'src/*.cpp' 'test/*.hpp' 'test/*.cpp' 'bench/*.hpp' 'bench/*.cpp')
+  mapfile -t files < <(git ls-files 'src/*.hpp' 'src/*.cpp' 'test/*.hpp' 'test/*.cpp' 'bench/*.hpp' 'bench/*.cpp' 'tools/*.cpp')
   clang-format-19 --dry-run -Werror "${files[@]}" || {
     say "To fix it: clang-format-19 -i FILE"
     return 1

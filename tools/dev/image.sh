@@ -124,6 +124,10 @@ $image_usage" ;; esac
     return
   fi
   if [ -n "$build" ]; then
+    # An image holds both reactors, and ./dev up builds one.
+    if [ "$build" -ef build/release ] && { [ -L "$build/bin/whitewater" ] || [ ! -x "$build/bin/whitewater-epoll" ]; }; then
+      build_product whitewater whitewater-epoll
+    fi
     if [ ${#targets[@]} -gt 1 ] && [ ! -x "$build/compat/etcd" ]; then
       say "$tag-etcd is left out, because $build/compat/etcd is missing: ./dev build release etcd"
       targets=(minimal default)

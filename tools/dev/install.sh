@@ -15,21 +15,18 @@ debian_version() {
   return 0
 }
 
-# Lines "package: why".
-wanted_packages() {
+# Lines "package: why": what building and running a cluster needs. CMake uses ccache and lld if it finds them, so they belong here:
+# installed later, they would change every command, and all would be built again.
+cluster_packages() {
   cat <<'LIST'
 ca-certificates: downloads over https
 clang-19: the compiler (GCC 12 of Debian 12 miscompiles coroutines)
 lld-19: a linker that is fast enough for many small test programs
 libstdc++-12-dev: the C++ library's headers
-libclang-rt-19-dev: sanitizers and libFuzzer, for the presets asan, tsan and fuzz
-clang-format-19: check of the formatting
-clang-tidy-19: static analysis
 cmake: the build
 ninja-build: the build
 pkg-config: finds liburing and c-ares
 ccache: a second build takes seconds
-git: the version that the executables report
 liburing-dev: writing the log by io_uring
 libc-ares-dev: DNS SRV queries
 libnghttp2-dev: HTTP/2, which gRPC needs
@@ -44,12 +41,23 @@ libcrypt-dev: bcrypt, for passwords
 libcli11-dev: command lines
 libfmt-dev: formatting
 libspdlog-dev: log lines
+dnsmasq-base: a real DNS server for ./dev up and the tests (the program alone, no service)
+curl: readiness checks and examples
+etcd-client: etcdctl, for the README's tour and the compatibility tests
+LIST
+}
+
+# The same for the checks, the tests and the benchmarks.
+test_packages() {
+  cat <<'LIST'
+libclang-rt-19-dev: sanitizers and libFuzzer, for the presets asan, tsan and fuzz
+clang-format-19: check of the formatting
+clang-tidy-19: static analysis
+git: the files that the checks read, and the commit that the simulator reports
 catch2: unit tests
 libbenchmark-dev: benchmarks
-dnsmasq-base: a real DNS server for ./dev up and the tests (the program alone, no service)
 nsd: a real authoritative DNS server for the tests of discovery (the program; its service is kept off)
 unbound: a real DNS cache in front of it, with its negative caching (the program; its service is kept off)
-curl: readiness checks and examples
 iproute2: network namespaces whose links fail, for the integration tests
 e2fsprogs: a file system on a disk that can stop answering, for the integration tests
 btrfs-progs: a copy-on-write file system that is full, for the tests of the log
@@ -63,7 +71,6 @@ libseccomp2: members under the seccomp profiles of containers, without container
 prometheus: promtool, which tests the chart's alerts (the program; its service is kept off)
 python3-etcd3: a client of etcd over gRPC that users have, for the compatibility tests
 python3-etcd3gw: the same over JSON
-etcd-client: an older etcdctl, for the compatibility tests
 shellcheck: check of the scripts
 flake8: check of the Python files
 mypy: check of the types in Python files that are no tests
@@ -73,25 +80,25 @@ openssl: certificates for the integration tests
 LIST
 }
 
-# Boost >= 1.86 comes from the release itself on Debian 13, from tools/fetch_boost on Debian 12.
+# release_packages minimal|all. Boost >= 1.86 comes from the release itself on Debian 13, from tools/fetch_boost on Debian 12.
 release_packages() {
   case "$(debian_version)" in
-    12*) wanted_packages ;;
     13*)
-      wanted_packages | sed 's/^libstdc++-12-dev:/libstdc++-14-dev:/; s/(GCC 12 of Debian 12 miscompiles coroutines)/(the release'\''s own)/'
+      cluster_packages | sed 's/^libstdc++-12-dev:/libstdc++-14-dev:/; s/(GCC 12 of Debian 12 miscompiles coroutines)/(the release'\''s own)/'
       echo "libboost1.88-dev: Asio, Beast and JSON"
       ;;
-    *) wanted_packages ;;
+    *) cluster_packages ;;
   esac
+  [ "$1" = minimal ] || test_packages
 }
 
 is_installed() { [ "$(dpkg-query -W -f='${db:Status-Status}' "$1" 2>/dev/null || true)" = installed ]; }
 
-missing_packages() {
+missing_packages() { # minimal|all
   local package
   while IFS=: read -r package _; do
     is_installed "$package" || echo "$package"
-  done < <(release_packages)
+  done < <(release_packages "$1")
 }
 
 as_root() {
@@ -172,15 +179,17 @@ add_packages() {
   fi
 }
 
-install_packages() {
-  local only_print=0
-  case "${1:-}" in
-    "") ;;
-    --print) only_print=1 ;;
-    *) die "install: unknown argument \"$1\" (--print lists the packages)" ;;
-  esac
+install_packages() { # [--minimal] [--print]
+  local only_print=0 scope=all argument
+  for argument in "$@"; do
+    case "$argument" in
+      --minimal) scope=minimal ;;
+      --print) only_print=1 ;;
+      *) die "install: unknown argument \"$argument\" (--minimal leaves out what only tests need, --print lists the packages)" ;;
+    esac
+  done
   if [ "$only_print" = 1 ]; then
-    release_packages
+    release_packages "$scope"
     return
   fi
   check_machine
@@ -192,10 +201,10 @@ install_packages() {
       ;;
   esac
   local -a missing
-  mapfile -t missing < <(missing_packages)
+  mapfile -t missing < <(missing_packages "$scope")
   if [ ${#missing[@]} -gt 0 ]; then
     step "Installing ${#missing[@]} Debian packages"
-    release_packages | while IFS=: read -r package why; do
+    release_packages "$scope" | while IFS=: read -r package why; do
       is_installed "$package" || printf '  %-20s%s\n' "$package" "$why"
     done
     add_packages "${missing[@]}"
