@@ -37,7 +37,8 @@ MAY_INCLUDE = {
     "gateway": {"api", "api/json", "base", "kv", "net", "net/http", "net/http2", "service", "status"},
     "runtime": {"backup", "base", "core", "discovery", "founding", "kv", "kv/rocksdb", "log", "net", "net/peer", "options", "replica", "service"},
     "cluster": {"api", "base", "core", "discovery", "discovery/dns", "founding", "net", "net/peer", "options", "replica", "runtime", "status"},
-    "cli": {"api", "api/json", "backup", "base", "core", "discovery", "discovery/kubernetes", "kv", "log", "net", "net/http", "options", "runtime", "status"},
+    "client": {"api", "api/json", "base", "net", "options", "status"},
+    "cli": {"api", "api/json", "backup", "base", "client", "core", "discovery", "discovery/kubernetes", "kv", "log", "net", "options", "runtime", "status"},
     "etcd": {"api", "backup", "base", "log", "net", "options"},
     "server": {"api", "auth", "backup", "base", "cli", "cluster", "core", "discovery", "discovery/kubernetes", "founding", "gateway", "kv", "kv/rocksdb", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service", "status"},
 }

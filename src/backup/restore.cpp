@@ -9,6 +9,7 @@
 #include "backup/sha256.hpp"
 #include "base/codec.hpp"
 #include "base/crc32c.hpp"
+#include "base/text.hpp"
 #include "kv/auth_table.hpp"
 #include "kv/command_codec.hpp"
 #include "kv/leases.hpp"
@@ -24,12 +25,9 @@ constexpr std::size_t shown_name_bytes = 100;
 
 // Keys and names may hold any bytes.
 std::string shown(std::string_view name) {
-  std::string text = "\"";
-  for (const char c : name.substr(0, shown_name_bytes)) {
-    const bool is_plain = c >= ' ' && c <= '~' && c != '"' && c != '\\';
-    text += is_plain ? std::string(1, c) : fmt::format("\\x{:02x}", static_cast<std::uint8_t>(c));
-  }
-  return text + (name.size() > shown_name_bytes ? "\"..." : "\"");
+  const auto is_plain = [](unsigned char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+  return "\"" + base::hex_escaped(name.substr(0, shown_name_bytes), is_plain) +
+         (name.size() > shown_name_bytes ? "\"..." : "\"");
 }
 
 std::size_t encoded_bytes(const kv::RecordView& record) {

@@ -22,4 +22,11 @@ std::size_t utf8_sequence_length(std::string_view text) {
   return 0;
 }
 
+std::uint32_t code_point_of(std::string_view sequence) {
+  const auto lead = static_cast<unsigned char>(sequence.front());
+  std::uint32_t point = sequence.size() == 1 ? lead : lead & (0x7fU >> sequence.size());
+  for (const char c : sequence.substr(1)) point = (point << 6) | (static_cast<unsigned char>(c) & 0x3fU);
+  return point;
+}
+
 }  // namespace whitewater::base

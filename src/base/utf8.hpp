@@ -1,7 +1,8 @@
-// The one rule of UTF-8 that the reader and the writer of JSON share. Pure, any thread.
+// The rules of UTF-8 that JSON and quoted texts share. Pure, any thread.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string_view>
 
 namespace whitewater::base {
@@ -9,5 +10,7 @@ namespace whitewater::base {
 // Length of the well-formed sequence (no overlong form, no surrogate, up to U+10FFFF: Unicode 15, table 3-7) at the
 // start of `text`, which begins with a byte over 0x7f; 0 when it is malformed or cut.
 [[nodiscard]] std::size_t utf8_sequence_length(std::string_view text);
+// Of a whole well-formed sequence, or of one byte up to 0x7f.
+[[nodiscard]] std::uint32_t code_point_of(std::string_view sequence);
 
 }  // namespace whitewater::base

@@ -1,12 +1,9 @@
 #include "cli/campaign_fsm.hpp"
 
-#include <boost/json/array.hpp>
-#include <boost/json/serialize.hpp>
 #include <charconv>
 #include <utility>
 
-#include "base/json_fields.hpp"
-#include "cli/api_json.hpp"
+#include "client/messages.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -18,18 +15,8 @@ std::string short_hex(std::int64_t lease) {
   return {text, end};
 }
 
-CliRequest request_of_key(const std::string& key) {
-  return {"/v3/kv/range", boost::json::serialize(boost::json::object{{"key", encode_base64(key)}}), false};
-}
-
-const boost::json::object* first_pair(const boost::json::object& answer) {
-  const auto* pairs = array_of(answer, "kvs");
-  return pairs != nullptr && !pairs->empty() ? pairs->front().if_object() : nullptr;
-}
-
-std::int64_t revision_of_answer(const boost::json::object& answer) {
-  const auto* header = object_of(answer, "header");
-  return header != nullptr ? int64_of(*header, "revision") : 0;
+CampaignFsm::Step ask_range(const etcdserverpb::RangeRequest& range) {
+  return {CampaignFsm::Next::ask, request_of(client::reading("/etcdserverpb.KV/Range"), range)};
 }
 
 }  // namespace
@@ -39,43 +26,51 @@ CampaignFsm::CampaignFsm(const std::string& name, std::int64_t lease, std::strin
 
 // The key is written unless it exists. So the request may be repeated when its answer was lost.
 CampaignFsm::Step CampaignFsm::begin() const {
-  const std::string key = encode_base64(key_);
-  const boost::json::object body{
-      {"compare", {{{"result", "EQUAL"}, {"target", "CREATE"}, {"key", key}, {"create_revision", "0"}}}},
-      {"success",
-       {{{"request_put", {{"key", key}, {"value", encode_base64(value_)}, {"lease", std::to_string(lease_)}}}}}},
-      {"failure", {{{"request_range", {{"key", key}}}}}}};
-  return {Next::ask, {"/v3/kv/txn", boost::json::serialize(body), false}};
+  etcdserverpb::TxnRequest txn;
+  etcdserverpb::Compare& is_new = *txn.add_compare();
+  is_new.set_target(etcdserverpb::Compare::CREATE);
+  is_new.set_key(key_);
+  is_new.set_create_revision(0);
+  etcdserverpb::PutRequest& put = *txn.add_success()->mutable_request_put();
+  put.set_key(key_);
+  put.set_value(value_);
+  put.set_lease(lease_);
+  txn.add_failure()->mutable_request_range()->set_key(key_);
+  return {Next::ask, request_of(client::reading("/etcdserverpb.KV/Txn"), txn)};
 }
 
-CampaignFsm::Step CampaignFsm::on_answer(boost::json::object answer) {
-  const boost::json::object* pair = first_pair(answer);
-  switch (phase_) {
-    case Phase::entering: {
-      own_revision_ = revision_of_answer(answer);
-      if (!base::flag_of(answer, "succeeded")) {
-        const auto* responses = array_of(answer, "responses");
-        const auto* response = responses != nullptr && !responses->empty() ? responses->front().if_object() : nullptr;
-        const auto* range = response != nullptr ? object_of(*response, "response_range") : nullptr;
-        const auto* own = range != nullptr ? first_pair(*range) : nullptr;
-        if (own == nullptr) return {Next::lost};
-        own_revision_ = int64_of(*own, "create_revision");
-      }
-      return look();
-    }
-    case Phase::looking:
-      if (pair != nullptr) {
-        has_waited_ = true;
-        return {Next::wait_for_rival, {}, bytes_of(*pair, "key"), revision_of_answer(answer)};
-      }
-      phase_ = Phase::checking;
-      return {Next::ask, request_of_key(key_)};
-    case Phase::checking:
-      if (pair == nullptr) return {Next::lost};
-      const std::int64_t since = has_waited_ ? revision_of_answer(answer) : own_revision_;
-      return {Next::held, {}, {}, since, std::move(answer)};
+std::optional<CampaignFsm::Step> CampaignFsm::on_answer(std::string_view body) {
+  if (phase_ == Phase::entering) {
+    const auto txn = client::message_in<etcdserverpb::TxnResponse>(body);
+    return txn ? std::optional(on_entered(*txn)) : std::nullopt;
   }
-  return {Next::lost};
+  auto range = client::message_in<etcdserverpb::RangeResponse>(body);
+  return range ? std::optional(on_range(std::move(*range))) : std::nullopt;
+}
+
+CampaignFsm::Step CampaignFsm::on_entered(const etcdserverpb::TxnResponse& txn) {
+  own_revision_ = txn.header().revision();
+  if (!txn.succeeded()) {
+    if (txn.responses().empty() || txn.responses(0).response_range().kvs().empty()) return {Next::lost};
+    own_revision_ = txn.responses(0).response_range().kvs(0).create_revision();
+  }
+  return look();
+}
+
+CampaignFsm::Step CampaignFsm::on_range(etcdserverpb::RangeResponse range) {
+  const std::int64_t revision = range.header().revision();
+  if (phase_ == Phase::checking) {
+    if (range.kvs().empty()) return {Next::lost};
+    return {Next::held, {}, {}, has_waited_ ? revision : own_revision_, std::move(range)};
+  }
+  if (!range.kvs().empty()) {
+    has_waited_ = true;
+    return {Next::wait_for_rival, {}, range.kvs(0).key(), revision};
+  }
+  phase_ = Phase::checking;
+  etcdserverpb::RangeRequest own;
+  own.set_key(key_);
+  return ask_range(own);
 }
 
 CampaignFsm::Step CampaignFsm::on_rival_gone() { return look(); }
@@ -83,13 +78,14 @@ CampaignFsm::Step CampaignFsm::on_rival_gone() { return look(); }
 // Everybody waits for the one directly before. So a release wakes one client and not all.
 CampaignFsm::Step CampaignFsm::look() {
   phase_ = Phase::looking;
-  const boost::json::object body{{"key", encode_base64(prefix_)},
-                                 {"range_end", encode_base64(prefix_range_end(prefix_))},
-                                 {"limit", "1"},
-                                 {"sort_order", "DESCEND"},
-                                 {"sort_target", "CREATE"},
-                                 {"max_create_revision", std::to_string(own_revision_ - 1)}};
-  return {Next::ask, {"/v3/kv/range", boost::json::serialize(body), false}};
+  etcdserverpb::RangeRequest before;
+  before.set_key(prefix_);
+  before.set_range_end(client::prefix_range_end(prefix_));
+  before.set_limit(1);
+  before.set_sort_order(etcdserverpb::RangeRequest::DESCEND);
+  before.set_sort_target(etcdserverpb::RangeRequest::CREATE);
+  before.set_max_create_revision(own_revision_ - 1);
+  return ask_range(before);
 }
 
 }  // namespace whitewater::cli

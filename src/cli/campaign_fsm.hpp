@@ -1,13 +1,14 @@
 // How a client of etcd waits for a lock or an office: it writes NAME/LEASE, with the lease's id in hexadecimal, and waits
-// until no older key of NAME is left. Every client that does so waits in the same queue. Pure: lock_command.hpp sends and
+// until no older key of NAME is left. Every client that does so waits in the same queue. Pure: lock_commands.cpp sends and
 // watches.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <cstdint>
+#include <optional>
 #include <string>
 
-#include "cli/protocol.hpp"
+#include "api/proto/rpc.pb.h"
+#include "client/request.hpp"
 
 namespace whitewater::cli {
 
@@ -23,20 +24,23 @@ class CampaignFsm {
   };
   struct Step {
     Next next = Next::ask;
-    CliRequest request{};
+    client::Request request{};
     std::string rival{};
     std::int64_t revision = 0;
-    boost::json::object answer{};
+    etcdserverpb::RangeResponse answer{};
   };
 
   [[nodiscard]] Step begin() const;
-  [[nodiscard]] Step on_answer(boost::json::object answer);
+  // The body of the answer to `ask`. Nothing if it is not that of etcd's API.
+  [[nodiscard]] std::optional<Step> on_answer(std::string_view body);
   [[nodiscard]] Step on_rival_gone();
 
   [[nodiscard]] const std::string& key() const { return key_; }
 
  private:
   enum class Phase : std::uint8_t { entering, looking, checking };
+  [[nodiscard]] Step on_entered(const etcdserverpb::TxnResponse& txn);
+  [[nodiscard]] Step on_range(etcdserverpb::RangeResponse range);
   [[nodiscard]] Step look();
 
   std::string prefix_;

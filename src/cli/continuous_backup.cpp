@@ -1,10 +1,9 @@
-#include "cli/continuous_backup.hpp"
-
 #include <fmt/format.h>
 
 #include <future>
 
 #include "backup/backup_folder.hpp"
+#include "cli/backup_commands.hpp"
 #include "cli/increment_source.hpp"
 #include "cli/long_work.hpp"
 #include "cli/snapshot_download.hpp"
@@ -38,7 +37,7 @@ Cursor verify_snapshot(const std::string& path, base::ClusterId cluster) {
   return Cursor::after(cluster, revision, file.applied_index());
 }
 
-BackupFile take_snapshot(const CliCommand& client, const backup::BackupFolder& folder) {
+BackupFile take_snapshot(const client::Target& client, const backup::BackupFolder& folder) {
   std::optional<backup::OutputFile> part;
   const SnapshotSink sink{[&] { return part.emplace(folder.part_path()), true; },
                           [&](std::string_view bytes) { part->append(bytes); }};
@@ -54,7 +53,7 @@ class ContinuousBackup {
  public:
   explicit ContinuousBackup(const BackupCommand& command)
       : command_(command), folder_(command.path), source_(command.client) {}
-  ~ContinuousBackup() { stop_work(); }
+  ~ContinuousBackup() { work_stop().request(); }
   ContinuousBackup(const ContinuousBackup&) = delete;
   ContinuousBackup& operator=(const ContinuousBackup&) = delete;
 
@@ -64,7 +63,7 @@ class ContinuousBackup {
   void resume();
   // True when more waits.
   bool follow();
-  bool take(const std::string& encoded, CliClock::time_point asked_at);
+  bool take(const std::string& encoded, Clock::time_point asked_at);
   void tend_snapshots();
   void tend_files();
   void on_trouble(const FatalError& error);
@@ -73,15 +72,15 @@ class ContinuousBackup {
   backup::BackupFolder folder_;
   IncrementSource source_;
   Cursor cursor_;
-  Cursor unbroken_from_;                               // the increments have no gap from here to the cursor
-  std::optional<BackupFile> base_;                     // a verified snapshot that they continue
-  std::optional<CliClock::time_point> up_to_date_at_;  // the increments hold everything from before
-  backup::Time followed_since_ = time_of_day();        // since the start, or the last gap
+  Cursor unbroken_from_;                            // the increments have no gap from here to the cursor
+  std::optional<BackupFile> base_;                  // a verified snapshot that they continue
+  std::optional<Clock::time_point> up_to_date_at_;  // the increments hold everything from before
+  backup::Time followed_since_ = time_of_day();     // since the start, or the last gap
   bool has_been_served_ = false;
   std::future<BackupFile> snapshot_;  // being taken or verified
-  CliClock::time_point next_snapshot_try_;
-  CliClock::time_point next_expiry_;
-  std::optional<CliClock::time_point> troubled_at_;  // of the last line about it
+  Clock::time_point next_snapshot_try_;
+  Clock::time_point next_expiry_;
+  std::optional<Clock::time_point> troubled_at_;  // of the last line about it
 };
 
 // Goes on where the folder ends.
@@ -107,7 +106,7 @@ void ContinuousBackup::resume() {
 }
 
 bool ContinuousBackup::follow() {
-  const auto asked_at = CliClock::now();
+  const auto asked_at = Clock::now();
   backup::Question question{cursor_, std::nullopt};
   if (base_ && up_to_date_at_)
     question.verified_age = std::chrono::ceil<std::chrono::milliseconds>(asked_at - *up_to_date_at_);
@@ -129,7 +128,7 @@ bool ContinuousBackup::follow() {
   return true;
 }
 
-bool ContinuousBackup::take(const std::string& encoded, CliClock::time_point asked_at) {
+bool ContinuousBackup::take(const std::string& encoded, Clock::time_point asked_at) {
   const auto increment = backup::decode_increment(encoded);
   const bool is_first = cursor_ == Cursor();
   if (!increment || (!is_first && increment->from != cursor_)) {
@@ -162,31 +161,31 @@ void ContinuousBackup::tend_snapshots() {
       const BackupFile full = snapshot_.get();
       // A gap may have come meanwhile, or a member without a leader may have served an older state.
       if (cursor_ != Cursor() && full.at.covers(unbroken_from_)) base_ = full;
-      if (base_ != full && full.time >= followed_since_) next_snapshot_try_ = CliClock::now() + full_retry_pause;
+      if (base_ != full && full.time >= followed_since_) next_snapshot_try_ = Clock::now() + full_retry_pause;
       next_expiry_ = {};
     } catch (const FatalError& error) {
       if (command_.is_once && error.code() != ExitCode::corrupt) throw;
       if (!is_stopped()) tell("error", std::string("no full snapshot: ") + error.what());
-      next_snapshot_try_ = CliClock::now() + full_retry_pause;
+      next_snapshot_try_ = Clock::now() + full_retry_pause;
     }
   }
   const bool is_due = !base_ || time_of_day() - base_->time >= command_.full_every;
-  if (!is_due || snapshot_.valid() || cursor_ == Cursor() || CliClock::now() < next_snapshot_try_) return;
+  if (!is_due || snapshot_.valid() || cursor_ == Cursor() || Clock::now() < next_snapshot_try_) return;
   snapshot_ = std::async(std::launch::async, take_snapshot, std::cref(command_.client), std::cref(folder_));
 }
 
 void ContinuousBackup::tend_files() {
   folder_.maybe_close(time_of_day());
-  if (!base_ || CliClock::now() < next_expiry_) return;
-  next_expiry_ = CliClock::now() + expiry_interval;
+  if (!base_ || Clock::now() < next_expiry_) return;
+  next_expiry_ = Clock::now() + expiry_interval;
   const std::size_t deleted = folder_.delete_expired(cursor_.cluster, time_of_day() - command_.keep);
   if (deleted != 0) tell("info", fmt::format("deleted {} files that --keep does not need", deleted));
 }
 
 void ContinuousBackup::on_trouble(const FatalError& error) {
   if (command_.is_once || (error.code() == ExitCode::corrupt && !has_been_served_)) throw error;
-  if (!troubled_at_ || CliClock::now() - *troubled_at_ >= repeat_line_after) {
-    troubled_at_ = CliClock::now();
+  if (!troubled_at_ || Clock::now() - *troubled_at_ >= repeat_line_after) {
+    troubled_at_ = Clock::now();
     tell("error", std::string("the backup stands still: ") + error.what());
   }
 }

@@ -5,9 +5,8 @@
 #include <exception>
 
 #include "base/json_fields.hpp"
-#include "cli/api_json.hpp"
 #include "cli/output.hpp"
-#include "cli/secret_order.hpp"
+#include "client/request.hpp"
 #include "discovery/kubernetes/request.hpp"
 #include "net/keys.hpp"
 #include "net/launcher.hpp"
@@ -40,7 +39,7 @@ std::string make_secret(const SecretOrder& order) {
   return serialize(secret);
 }
 
-net::Awaitable<int> create_secret(net::Executor executor, SecretOrder order, options::Options options) {
+net::Awaitable<int> post_secret(net::Executor executor, SecretOrder order, options::Options options) {
   discovery::ServiceAccount account(options.kubernetes_folder);
   const auto name_space = account.name_space();
   if (!name_space || options.kubernetes_api.empty()) {
@@ -53,32 +52,26 @@ net::Awaitable<int> create_secret(net::Executor executor, SecretOrder order, opt
   const std::string target = "/api/v1/namespaces/" + discovery::url_encoded(*name_space) + "/secrets";
   const auto answer = co_await client.call("POST", target, make_secret(order));
   if (!answer) co_return complain(CliExit::unreachable, "the Kubernetes API: " + client.error_text());
-  const boost::json::object status = parse_json_object(answer->body).value_or(boost::json::object());
+  const boost::json::object status = client::object_in(answer->body);
   const bool exists = base::text_of(status, "reason") == "AlreadyExists";
   if (answer->status / 100 != 2 && !exists) {
     co_return complain(CliExit::refused, "the Kubernetes API answers " + std::to_string(answer->status) + ": " +
                                              base::text_of(status, "message"));
   }
   const bool is_printed = print("secret " + order.name + (exists ? " exists, and stays as it is\n" : " created\n"));
-  co_return exit_code(is_printed ? CliExit::ok : CliExit::failure);
+  co_return is_printed ? CliExit::ok : CliExit::failure;
 }
 
 }  // namespace
 
-std::optional<int> run_create_secret_command(int argc, char** argv) {
-  if (argc < 2 || std::string_view(argv[1]) != "create-secret") return std::nullopt;
-  const auto parsed = parse_secret_order({argv + 2, argv + argc});
-  if (const auto* text = std::get_if<CliText>(&parsed)) {
-    std::fputs(text->text.c_str(), text->is_error ? stderr : stdout);
-    return text->is_error ? text->exit : 0;
-  }
+int create_secret(const SecretOrder& order, char** argv) {
   // Of a member's options only the way to the API counts, so that the others need not be complete.
   const options::Options options = load_options(options::gather_option_inputs({"--bootstrap-single=true"})).options;
   try {
     const net::Reactor reactor = choose_reactor(options.reactor, argv);
     const net::Executor executor = reactor.context->get_executor();
     int code = 0;
-    boost::asio::co_spawn(executor, create_secret(executor, std::get<SecretOrder>(parsed), options),
+    boost::asio::co_spawn(executor, post_secret(executor, order, options),
                           [&](const std::exception_ptr& failure, int exit) {
                             if (failure) std::rethrow_exception(failure);
                             code = exit;

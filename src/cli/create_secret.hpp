@@ -2,11 +2,19 @@
 // rendered without one and so cannot keep a random value. Never reads or replaces a Secret. Runs a reactor of its own.
 #pragma once
 
-#include <optional>
+#include <map>
+#include <string>
+#include <vector>
 
 namespace whitewater::cli {
 
-// The exit code; nothing when the line is about another command.
-[[nodiscard]] std::optional<int> run_create_secret_command(int argc, char** argv);
+struct SecretOrder {
+  std::string name;
+  std::map<std::string, std::string> labels;
+  std::vector<std::string> hosts;  // of a certificate; empty: a random secret
+};
+
+// Returns the exit code. May replace this process by the executable for epoll.
+[[nodiscard]] int create_secret(const SecretOrder& order, char** argv);
 
 }  // namespace whitewater::cli

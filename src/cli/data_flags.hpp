@@ -1,35 +1,22 @@
-// put, get and del: their flags and what these mean. One place for the command line and for the requests of a transaction.
-// Pure.
+// put, get and del: their arguments and flags, and the requests that these mean. One place for the command line and for
+// the text of a transaction. Pure; a line that is wrong leaves as WrongLine.
 #pragma once
 
-#include <optional>
-#include <string>
-#include <variant>
-#include <vector>
-
-#include "cli/arguments.hpp"
-
-namespace CLI {
-class App;
-}  // namespace CLI
+#include "api/proto/rpc.pb.h"
+#include "cli/command.hpp"
 
 namespace whitewater::cli {
 
-// As they were typed.
-struct DataValues {
-  std::optional<std::string> key, value, range_end;
-  std::string revision = "0", limit = "0", consistency = "l", order, sort_by, lease = "0";
-  std::string mod_min = "0", mod_max = "0", create_min = "0", create_max = "0";
-};
+// Rows without a text, a function or the client's flags.
+[[nodiscard]] Command put_row();
+[[nodiscard]] Command get_row();
+[[nodiscard]] Command del_row();
 
-void add_put_flags(CLI::App& app, DataValues& values, CliCommand& command);
-void add_get_flags(CLI::App& app, DataValues& values, CliCommand& command);
-void add_del_flags(CLI::App& app, DataValues& values, CliCommand& command);
+[[nodiscard]] etcdserverpb::PutRequest put_request_of(const Line& line);
+[[nodiscard]] etcdserverpb::RangeRequest range_request_of(const Line& line);
+[[nodiscard]] etcdserverpb::DeleteRangeRequest delete_request_of(const Line& line);
 
-// Completes the command, whose verb is known. Returns what is wrong.
-[[nodiscard]] std::optional<std::string> read_data_values(const DataValues& values, CliCommand& command);
-
-// A request in the text of a transaction: put, get or del with its arguments. The text says what is wrong.
-[[nodiscard]] std::variant<CliCommand, std::string> parse_data_words(const std::vector<std::string>& words);
+// A request in the text of a transaction: put, get or del with its arguments.
+[[nodiscard]] etcdserverpb::RequestOp request_of_words(const Words& words);
 
 }  // namespace whitewater::cli

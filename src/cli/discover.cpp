@@ -10,7 +10,6 @@
 #include <cstring>
 #include <exception>
 
-#include "cli/client_commands.hpp"
 #include "cli/discover_report.hpp"
 #include "discovery/peers_file.hpp"
 #include "net/launcher.hpp"
@@ -81,76 +80,8 @@ net::Awaitable<void> look(net::Executor executor, const DiscoverCommand* command
   co_await background.join();
 }
 
-int finish(const DiscoverCommand& command, const options::Options& options, const std::vector<DiscoverView>& views) {
-  const DiscoverView* chosen = nullptr;
-  for (const auto& view : views) {
-    if (view.is_chosen) chosen = &view;
-    std::fputs(format_view(view).c_str(), stdout);
-  }
-  if (std::fflush(stdout) != 0) return static_cast<int>(CliExit::failure);
-  if (chosen == nullptr) return static_cast<int>(CliExit::ok);
-  const auto peers = counted_peers(chosen->set);
-  if (peers.size() < command.wanted()) {
-    std::fprintf(stderr, "whitewater discover: %s%s\n", format_progress(*chosen, command.wanted()).c_str(),
-                 command.output.empty() ? "" : "; no file was written");
-    return static_cast<int>(CliExit::not_found);
-  }
-  if (command.output.empty()) return static_cast<int>(CliExit::ok);
-  const auto expect = options.bootstrap_expect > 1 ? options.bootstrap_expect : 0;
-  const auto problem =
-      write_whole_file(command.output, discovery::format_peers_file(peers, static_cast<std::uint32_t>(expect)));
-  if (!problem.empty()) {
-    std::fprintf(stderr, "whitewater discover: %s: %s\n", command.output.c_str(), problem.c_str());
-    return static_cast<int>(CliExit::failure);
-  }
-  std::printf("wrote %zu peers to %s\n", peers.size(), command.output.c_str());
-  return static_cast<int>(CliExit::ok);
-}
-
-std::vector<DiscoverView> views_of(const DiscoverCommand& command, const options::Options& options) {
-  const auto chosen = effective_discovery(options);
-  std::vector<DiscoverView> views;
-  const auto add = [&](options::DiscoveryMethod method) {
-    options::Options as_method = options;
-    as_method.discovery = method;
-    DiscoverView view;
-    view.method = method;
-    view.is_chosen = method == chosen;
-    view.reason = view.is_chosen ? reason_of_method(options) : "could be used: --discovery chooses it";
-    view.place = describe_place(as_method);
-    views.push_back(std::move(view));
-  };
-  add(chosen);
-  if (command.method || !command.output.empty()) return views;
-  for (const auto method : usable_methods(options)) {
-    // Outside a Kubernetes cluster there is no API server to ask.
-    const bool has_api = method != options::DiscoveryMethod::kubernetes || !options.kubernetes_api.empty();
-    if (method != chosen && has_api) add(method);
-  }
-  return views;
-}
-
-int discover(const DiscoverCommand& command, const options::Options& options, char** argv) {
-  const net::Reactor reactor = choose_reactor(options.reactor, argv);
-  net::IoContext& context = *reactor.context;
-  auto views = views_of(command, options);
-  net::TaskGroup tasks(context.get_executor());
-  for (auto& view : views) {
-    options::Options as_method = options;
-    as_method.discovery = view.method;
-    const bool is_waiting = command.is_waiting() && view.is_chosen;
-    tasks.spawn(look(context.get_executor(), &command, std::move(as_method), &view, is_waiting));
-  }
-  std::exception_ptr failure;
-  boost::asio::co_spawn(context.get_executor(), tasks.join(),
-                        [&](const std::exception_ptr& error) { failure = error; });
-  context.run();
-  if (failure) std::rethrow_exception(failure);
-  return finish(command, options, views);
-}
-
-}  // namespace
-
+// Writes `text` under `path` so that a reader sees the old file or the whole new one: a temporary file in the same
+// folder, fsync, rename, fsync of the folder. Empty, or what went wrong; then the old file is untouched.
 std::string write_whole_file(const std::string& path, const std::string& text) {
   const auto slash = path.rfind('/');
   const std::string folder = slash == std::string::npos ? "." : slash == 0 ? "/" : path.substr(0, slash);
@@ -186,24 +117,88 @@ std::string write_whole_file(const std::string& path, const std::string& text) {
   return {};
 }
 
-std::optional<int> run_discover_command(int argc, char** argv) {
-  if (argc < 2 || std::strcmp(argv[1], "discover") != 0) return std::nullopt;
-  const auto parsed = parse_discover({argv + 2, argv + argc});
-  if (const auto* text = std::get_if<CliText>(&parsed)) {
-    std::fputs(text->text.c_str(), text->is_error ? stderr : stdout);
-    return static_cast<int>(text->is_error ? CliExit::usage : CliExit::ok);
+int report_views(const DiscoverCommand& command, const options::Options& options,
+                 const std::vector<DiscoverView>& views) {
+  const DiscoverView* chosen = nullptr;
+  for (const auto& view : views) {
+    if (view.is_chosen) chosen = &view;
+    std::fputs(format_view(view).c_str(), stdout);
   }
-  const auto& command = std::get<DiscoverCommand>(parsed);
+  if (std::fflush(stdout) != 0) return CliExit::failure;
+  if (chosen == nullptr) return CliExit::ok;
+  const auto peers = counted_peers(chosen->set);
+  if (peers.size() < command.wanted()) {
+    std::fprintf(stderr, "whitewater discover: %s%s\n", format_progress(*chosen, command.wanted()).c_str(),
+                 command.output.empty() ? "" : "; no file was written");
+    return CliExit::not_found;
+  }
+  if (command.output.empty()) return CliExit::ok;
+  const auto expect = options.bootstrap_expect > 1 ? options.bootstrap_expect : 0;
+  const auto problem =
+      write_whole_file(command.output, discovery::format_peers_file(peers, static_cast<std::uint32_t>(expect)));
+  if (!problem.empty()) {
+    std::fprintf(stderr, "whitewater discover: %s: %s\n", command.output.c_str(), problem.c_str());
+    return CliExit::failure;
+  }
+  std::printf("wrote %zu peers to %s\n", peers.size(), command.output.c_str());
+  return CliExit::ok;
+}
+
+std::vector<DiscoverView> views_of(const DiscoverCommand& command, const options::Options& options) {
+  const auto chosen = effective_discovery(options);
+  std::vector<DiscoverView> views;
+  const auto add = [&](options::DiscoveryMethod method) {
+    options::Options as_method = options;
+    as_method.discovery = method;
+    DiscoverView view;
+    view.method = method;
+    view.is_chosen = method == chosen;
+    view.reason = view.is_chosen ? reason_of_method(options) : "could be used: --discovery chooses it";
+    view.place = describe_place(as_method);
+    views.push_back(std::move(view));
+  };
+  add(chosen);
+  if (command.method || !command.output.empty()) return views;
+  for (const auto method : usable_methods(options)) {
+    // Outside a Kubernetes cluster there is no API server to ask.
+    const bool has_api = method != options::DiscoveryMethod::kubernetes || !options.kubernetes_api.empty();
+    if (method != chosen && has_api) add(method);
+  }
+  return views;
+}
+
+int look_and_report(const DiscoverCommand& command, const options::Options& options, char** argv) {
+  const net::Reactor reactor = choose_reactor(options.reactor, argv);
+  net::IoContext& context = *reactor.context;
+  auto views = views_of(command, options);
+  net::TaskGroup tasks(context.get_executor());
+  for (auto& view : views) {
+    options::Options as_method = options;
+    as_method.discovery = view.method;
+    const bool is_waiting = command.is_waiting() && view.is_chosen;
+    tasks.spawn(look(context.get_executor(), &command, std::move(as_method), &view, is_waiting));
+  }
+  std::exception_ptr failure;
+  boost::asio::co_spawn(context.get_executor(), tasks.join(),
+                        [&](const std::exception_ptr& error) { failure = error; });
+  context.run();
+  if (failure) std::rethrow_exception(failure);
+  return report_views(command, options, views);
+}
+
+}  // namespace
+
+int discover(const DiscoverCommand& command, char** argv) {
   auto arguments = command.arguments;
   if (command.method) arguments.push_back("--discovery=" + std::string(choice_name(*command.method)));
   const options::LoadedOptions loaded = load_options(options::gather_option_inputs(std::move(arguments)));
   for (const auto& error : loaded.errors) std::fprintf(stderr, "whitewater discover: %s\n", error.c_str());
-  if (!loaded.errors.empty()) return static_cast<int>(CliExit::usage);
+  if (!loaded.errors.empty()) return CliExit::usage;
   try {
-    return discover(command, loaded.options, argv);
+    return look_and_report(command, loaded.options, argv);
   } catch (const std::exception& failure) {
     std::fprintf(stderr, "whitewater discover: %s\n", failure.what());
-    return static_cast<int>(CliExit::failure);
+    return CliExit::failure;
   }
 }
 

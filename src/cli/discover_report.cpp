@@ -157,17 +157,29 @@ std::string format_progress(const DiscoverView& view, std::uint64_t wanted) {
   return text;
 }
 
+Flags discover_flags() {
+  return {{"--method", "METHOD",
+           "dns, kubernetes, file or static (default: what a member would use is waited for, all are shown)"},
+          {"--min", "N", "wait until that many peers are seen (default 1)"},
+          {"--timeout", "TIME", "longest wait (default 60s)"},
+          {"--output", "FILE",
+           R"(write {"peers":["host:port",...]} for PEERS_FILE: at once and whole, never fewer than --min peers)"}};
+}
+
 std::string discover_help() {
+  std::string flags;
+  for (const Flag& flag : discover_flags()) {
+    std::string name = "  " + flag.name + " " + flag.value;
+    name.resize(20, ' ');
+    flags += name + flag.help + "\n";
+  }
   return R"(Usage: whitewater discover [--method METHOD] [--min N] [--timeout TIME] [--output FILE] [options of serve]
 
 Shows which peers each way of finding them sees now: every one for which the environment holds enough, or the one of
 --method. Needs no running member. With --min, --timeout or --output it waits.
 
-  --method METHOD   dns, kubernetes, file or static (default: what a member would use is waited for, all are shown)
-  --min N           wait until that many peers are seen (default 1)
-  --timeout TIME    longest wait (default 60s)
-  --output FILE     write {"peers":["host:port",...]} for PEERS_FILE: at once and whole, never fewer than --min peers
-
+)" + flags +
+         R"(
 Examples
   whitewater discover
   whitewater discover --method dns --min 3 --timeout 2m --output /config/peers.json        (an init container)

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/error.hpp"
-#include "cli/arguments.hpp"
+#include "cli/parser.hpp"
 #include "discovery/candidate.hpp"
 #include "options/options.hpp"
 
@@ -30,6 +30,7 @@ struct DiscoverCommand {
 };
 // `arguments` without the program's name and "discover".
 [[nodiscard]] std::variant<DiscoverCommand, CliText> parse_discover(const std::vector<std::string>& arguments);
+[[nodiscard]] Flags discover_flags();
 [[nodiscard]] std::string discover_help();
 
 // What one method saw.

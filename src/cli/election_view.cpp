@@ -1,52 +1,35 @@
 #include "cli/election_view.hpp"
 
-#include <algorithm>
-#include <boost/json/array.hpp>
-
-#include "base/json_fields.hpp"
-#include "cli/api_json.hpp"
-
 namespace whitewater::cli {
 namespace {
 
-boost::json::object shown_holder(const boost::json::object& answer, const boost::json::object& kv) {
-  boost::json::object shown;
-  if (const auto* header = object_of(answer, "header")) shown["header"] = *header;
-  shown["kvs"] = boost::json::array{kv};
+etcdserverpb::RangeResponse shown_holder(const auto& answer, const mvccpb::KeyValue& kv) {
+  etcdserverpb::RangeResponse shown;
+  if (answer.has_header()) *shown.mutable_header() = answer.header();
+  *shown.add_kvs() = kv;
   return shown;
 }
 
 }  // namespace
 
-std::vector<boost::json::object> ElectionView::on_range(const boost::json::object& answer) {
+ElectionView::Holders ElectionView::on_range(const etcdserverpb::RangeResponse& answer) {
   candidates_.clear();
-  if (const auto* pairs = array_of(answer, "kvs")) {
-    for (const auto& pair : *pairs) {
-      if (const auto* kv = pair.if_object()) candidates_[int64_of(*kv, "create_revision")] = *kv;
-    }
-  }
+  for (const mvccpb::KeyValue& kv : answer.kvs()) candidates_[kv.create_revision()] = kv;
   if (candidates_.empty()) return {};
   return {shown_holder(answer, candidates_.begin()->second)};
 }
 
-std::vector<boost::json::object> ElectionView::on_watch(const boost::json::object& response) {
-  std::vector<boost::json::object> shown;
-  const auto* events = array_of(response, "events");
-  if (events == nullptr) return shown;
-  for (const auto& event : *events) {
-    const auto* object = event.if_object();
-    const auto* kv = object != nullptr ? object_of(*object, "kv") : nullptr;
-    if (kv == nullptr) continue;
+ElectionView::Holders ElectionView::on_watch(const etcdserverpb::WatchResponse& response) {
+  Holders shown;
+  for (const mvccpb::Event& event : response.events()) {
+    if (!event.has_kv()) continue;
     const std::int64_t holder = candidates_.empty() ? 0 : candidates_.begin()->first;
-    std::int64_t changed = int64_of(*kv, "create_revision");
-    if (base::text_of(*object, "type") == "DELETE") {
-      const std::string key = base::text_of(*kv, "key");
-      const auto gone = std::ranges::find_if(
-          candidates_, [&](const auto& candidate) { return base::text_of(candidate.second, "key") == key; });
-      if (gone != candidates_.end()) candidates_.erase(gone);
-      changed = 0;
+    std::int64_t changed = 0;
+    if (event.type() == mvccpb::Event::DELETE) {
+      std::erase_if(candidates_, [&](const auto& candidate) { return candidate.second.key() == event.kv().key(); });
     } else {
-      candidates_[changed] = *kv;
+      changed = event.kv().create_revision();
+      candidates_[changed] = event.kv();
     }
     if (candidates_.empty()) continue;
     const auto& [first, holding] = *candidates_.begin();

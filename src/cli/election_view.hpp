@@ -1,22 +1,25 @@
 // Who holds an office, seen from outside: the value of the oldest key of the election. Pure.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <cstdint>
 #include <map>
 #include <vector>
+
+#include "api/proto/rpc.pb.h"
 
 namespace whitewater::cli {
 
 class ElectionView {
  public:
+  using Holders = std::vector<etcdserverpb::RangeResponse>;
+
   // What was there when the view began, and then the responses of a watch from the next revision on. Returns what is to be
   // shown: an answer with one key for each holder and each new proposal of the holder.
-  [[nodiscard]] std::vector<boost::json::object> on_range(const boost::json::object& answer);
-  [[nodiscard]] std::vector<boost::json::object> on_watch(const boost::json::object& response);
+  [[nodiscard]] Holders on_range(const etcdserverpb::RangeResponse& answer);
+  [[nodiscard]] Holders on_watch(const etcdserverpb::WatchResponse& response);
 
  private:
-  std::map<std::int64_t, boost::json::object> candidates_;  // by the revision in which their keys were created
+  std::map<std::int64_t, mvccpb::KeyValue> candidates_;  // by the revision in which their keys were created
 };
 
 }  // namespace whitewater::cli

@@ -1,9 +1,8 @@
-#include "cli/force_new_cluster.hpp"
-
 #include <cstring>
 #include <filesystem>
 
 #include "backup/files.hpp"
+#include "cli/backup_commands.hpp"
 #include "cli/long_work.hpp"
 #include "cli/output.hpp"
 #include "runtime/new_cluster_files.hpp"
@@ -30,7 +29,8 @@ void check_member_runs(const std::string& data_dir) {
 
 }  // namespace
 
-void force_new_cluster(const std::string& data_dir) {
+void force_new_cluster(const BackupCommand& command) {
+  const std::string& data_dir = command.data_dir;
   check_member_runs(data_dir);
   const auto read = [&](const char* name) {
     return runtime::read_whole(data_dir + "/" + name, runtime::new_cluster_answer_bytes_max);
@@ -39,10 +39,10 @@ void force_new_cluster(const std::string& data_dir) {
   runtime::remove_whole(data_dir, runtime::new_cluster_answer_name);
   runtime::write_whole(data_dir, runtime::new_cluster_request_name, {});
   complain(CliExit::ok, "asking the member, which makes sure that it has no leader");
-  const auto asked_at = CliClock::now();
+  const auto asked_at = Clock::now();
   std::string answer;
   while (answer.empty() && !is_stopped() &&
-         CliClock::now() - asked_at < (is_requested() ? request_taken_limit : new_cluster_limit)) {
+         Clock::now() - asked_at < (is_requested() ? request_taken_limit : new_cluster_limit)) {
     pause_for(look_for_answer_interval);
     answer = read(runtime::new_cluster_answer_name);
   }

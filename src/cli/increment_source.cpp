@@ -3,9 +3,8 @@
 #include "api/errors.hpp"
 #include "api/restore_state.hpp"
 #include "base/json_fields.hpp"
-#include "cli/api_json.hpp"
-#include "cli/login.hpp"
 #include "cli/long_work.hpp"
+#include "client/login.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -15,19 +14,18 @@ constexpr std::size_t gap_rounds = 4;
 
 }  // namespace
 
-IncrementSource::Answer IncrementSource::ask_member(const CliEndpoint& endpoint,
+IncrementSource::Answer IncrementSource::ask_member(const client::Endpoint& endpoint,
                                                     const backup::Question& question) const {
-  auto answer =
-      call_as_user(endpoint, {std::string(api::changes_path), encode(question)}, CliClock::now() + client_.timeout);
-  if (const auto* problem = std::get_if<HttpProblem>(&answer)) return Failure{problem->text};
-  auto& reply = std::get<HttpReply>(answer);
+  auto answer = call_as_user(endpoint, {std::string(api::changes_path), encode(question)}, client_.deadline());
+  if (const auto* problem = std::get_if<client::HttpProblem>(&answer)) return Failure{problem->text};
+  auto& reply = std::get<client::HttpReply>(answer);
   if (reply.status == 200) return std::move(reply.body);
   if (reply.status == 404)
     return Failure{"it gives no increments: it is an etcd or an earlier version, or serves no JSON", true};
-  const ServerAnswer judged = judge_answer(false, reply.status, reply.body);
-  const std::uint64_t code = base::number_of(parse_json_object(reply.body).value_or(boost::json::object()), "code");
+  const client::ServerAnswer judged = client::judge_answer(false, reply.status, reply.body);
+  const std::uint64_t code = base::number_of(client::object_in(reply.body), "code");
   if (code == static_cast<std::uint64_t>(api::GrpcCode::out_of_range)) return backup::Gap{judged.message};
-  return Failure{judged.message, judged.meaning == AnswerMeaning::refused};
+  return Failure{judged.message, judged.meaning == client::AnswerMeaning::refused};
 }
 
 IncrementSource::Answer IncrementSource::ask(const backup::Question& question) {
@@ -35,7 +33,7 @@ IncrementSource::Answer IncrementSource::ask(const backup::Question& question) {
   Failure all{"", true};
   std::optional<backup::Gap> gap;
   for (std::size_t asked = 0; asked < (gap ? gap_rounds * count : count) && !is_stopped(); ++asked) {
-    const CliEndpoint& endpoint = client_.endpoints[current_];
+    const client::Endpoint& endpoint = client_.endpoints[current_];
     Answer answer = ask_member(endpoint, question);
     if (std::holds_alternative<std::string>(answer)) return answer;
     if (auto* found = std::get_if<backup::Gap>(&answer)) gap = std::move(*found);

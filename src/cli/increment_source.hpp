@@ -6,7 +6,7 @@
 #include <variant>
 
 #include "backup/increment.hpp"
-#include "cli/arguments.hpp"
+#include "cli/command.hpp"
 
 namespace whitewater::cli {
 
@@ -18,15 +18,15 @@ class IncrementSource {
   };
   using Answer = std::variant<std::string, backup::Gap, Failure>;
 
-  explicit IncrementSource(const CliCommand& client) : client_(client) {}
+  explicit IncrementSource(const client::Target& client) : client_(client) {}
 
   // An encoded increment. A gap only when no member has been able to go on for some time.
   [[nodiscard]] Answer ask(const backup::Question& question);
 
  private:
-  [[nodiscard]] Answer ask_member(const CliEndpoint& endpoint, const backup::Question& question) const;
+  [[nodiscard]] Answer ask_member(const client::Endpoint& endpoint, const backup::Question& question) const;
 
-  const CliCommand& client_;
+  const client::Target& client_;
   std::size_t current_ = 0;
 };
 

@@ -1,14 +1,8 @@
 #include "cli/lease_keeper.hpp"
 
 #include <algorithm>
-#include <boost/json/serialize.hpp>
-#include <utility>
-
-#include "base/json_fields.hpp"
-#include "cli/api_json.hpp"
 
 namespace whitewater::cli {
-
 namespace {
 
 constexpr std::int64_t ttl_seconds_max = 3 * 86'400;
@@ -23,54 +17,43 @@ std::chrono::milliseconds renewal_interval(std::int64_t ttl_seconds) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(bounded_ttl(ttl_seconds)) / 3;
 }
 
-// A renewal is a stream with one message, so its answer has the form of a stream.
-CallOutcome renew_lease(const CliCommand& command, CliClock::time_point deadline) {
-  CliCommand renewal = command;
-  renewal.verb = CliVerb::lease_keep_alive;
-  CallOutcome outcome = call_endpoints(renewal, make_request(renewal, ""), deadline);
-  if (outcome.exit != CliExit::ok) return outcome;
-  const auto answer = parse_json_object(outcome.body);
-  const auto* result = answer ? object_of(*answer, "result") : nullptr;
-  if (result != nullptr) return {CliExit::ok, boost::json::serialize(*result), ""};
-  const auto* error = answer ? object_of(*answer, "error") : nullptr;
-  return {CliExit::refused, "", error != nullptr ? base::text_of(*error, "message") : "the answer is no renewal"};
+// A renewal is a stream with one message, so its answer has the form of a stream. It may be repeated, as a read may.
+client::Outcome renew_lease(const client::Target& target, std::int64_t lease, client::Clock::time_point deadline,
+                            etcdserverpb::LeaseKeepAliveResponse& response) {
+  etcdserverpb::LeaseKeepAliveRequest request;
+  request.set_id(lease);
+  client::Outcome outcome =
+      call(target, request_of(client::reading("/etcdserverpb.Lease/LeaseKeepAlive"), request), deadline);
+  if (!outcome.is_done() || client::read_result(outcome.body, response)) return outcome;
+  const auto error = client::error_in(outcome.body);
+  return {client::Fate::refused, "", error ? error->message : "the answer is no renewal"};
 }
 
-LeaseKeeper::LeaseKeeper(CliCommand command, WatchControl& control)
-    : command_(std::move(command)), control_(control), thread_([this] { run(); }) {}
+LeaseKeeper::LeaseKeeper(const client::Target& target, std::int64_t lease, std::int64_t ttl_seconds, Stop& owner)
+    : thread_(&LeaseKeeper::run, this, target, lease, ttl_seconds, std::ref(owner)) {}
 
 LeaseKeeper::~LeaseKeeper() {
-  {
-    const std::lock_guard lock(mutex_);
-    must_stop_ = true;
-  }
-  stopped_.notify_all();
+  stop_.request();
   thread_.join();
 }
 
-void LeaseKeeper::run() {
-  const auto ttl = bounded_ttl(command_.ttl_seconds);
-  const auto interval = renewal_interval(command_.ttl_seconds);
-  auto end = CliClock::now() + ttl;
-  std::unique_lock lock(mutex_);
-  auto next = CliClock::now() + interval;
-  while (!stopped_.wait_until(lock, next, [this] { return must_stop_; })) {
-    lock.unlock();
+void LeaseKeeper::run(const client::Target& target, std::int64_t lease, std::int64_t ttl_seconds, Stop& owner) {
+  const auto ttl = bounded_ttl(ttl_seconds);
+  const auto interval = renewal_interval(ttl_seconds);
+  auto end = client::Clock::now() + ttl;
+  stop_.wait(interval);
+  while (!stop_.is_wanted) {
     // The server counts from a moment after this one, so the lease holds at least as long as is thought here.
-    const auto asked = CliClock::now();
-    const CallOutcome outcome = renew_lease(command_, std::min(end, asked + interval));
-    const auto answer = parse_json_object(outcome.body);
-    const bool is_gone = outcome.exit == CliExit::ok && answer && int64_of(*answer, "TTL") <= 0;
-    if (outcome.exit == CliExit::ok) end = asked + ttl;
-    if (is_gone || CliClock::now() >= end) {
+    const auto asked = client::Clock::now();
+    etcdserverpb::LeaseKeepAliveResponse renewal;
+    const bool is_renewed = renew_lease(target, lease, std::min(end, asked + interval), renewal).is_done();
+    if (is_renewed) end = asked + ttl;
+    if ((is_renewed && renewal.ttl() <= 0) || client::Clock::now() >= end) {
       has_ended_ = true;
-      control_.must_stop = true;
-      control_.wakeup.notify();
-      return;
+      return owner.request();
     }
     // After a failure soon again: the time is running.
-    next = CliClock::now() + (outcome.exit == CliExit::ok ? interval : interval / 4);
-    lock.lock();
+    stop_.wait(is_renewed ? interval : interval / 4);
   }
 }
 

@@ -2,25 +2,26 @@
 #pragma once
 
 #include <atomic>
-#include <condition_variable>
-#include <mutex>
 #include <thread>
 
-#include "cli/call.hpp"
-#include "cli/watch_loop.hpp"
+#include "api/proto/rpc.pb.h"
+#include "cli/stop.hpp"
+#include "client/call.hpp"
 
 namespace whitewater::cli {
 
 // After which part of its time a lease is renewed: a third, as etcd's clients do. At least once a day.
 [[nodiscard]] std::chrono::milliseconds renewal_interval(std::int64_t ttl_seconds);
 
-// `command.lease` is renewed once. When ok, the body is the API's answer; its TTL is missing if there is no such lease.
-[[nodiscard]] CallOutcome renew_lease(const CliCommand& command, CliClock::time_point deadline);
+// Renews it once. The response has no TTL if there is no such lease.
+[[nodiscard]] client::Outcome renew_lease(const client::Target& target, std::int64_t lease,
+                                          client::Clock::time_point deadline,
+                                          etcdserverpb::LeaseKeepAliveResponse& response);
 
 class LeaseKeeper {
  public:
-  // `command` holds the lease and the seconds that the server has granted. `control` is stopped when the lease has ended.
-  LeaseKeeper(CliCommand command, WatchControl& control);
+  // `ttl_seconds` is what the server has granted. `owner` is stopped when the lease has ended.
+  LeaseKeeper(const client::Target& target, std::int64_t lease, std::int64_t ttl_seconds, Stop& owner);
   ~LeaseKeeper();
   LeaseKeeper(const LeaseKeeper&) = delete;
   LeaseKeeper& operator=(const LeaseKeeper&) = delete;
@@ -28,14 +29,10 @@ class LeaseKeeper {
   [[nodiscard]] bool has_ended() const { return has_ended_; }
 
  private:
-  void run();
+  void run(const client::Target& target, std::int64_t lease, std::int64_t ttl_seconds, Stop& owner);
 
-  CliCommand command_;
-  WatchControl& control_;
   std::atomic<bool> has_ended_ = false;
-  std::mutex mutex_;
-  std::condition_variable stopped_;
-  bool must_stop_ = false;
+  Stop stop_;
   std::thread thread_;
 };
 

@@ -1,13 +1,9 @@
 #include "cli/long_work.hpp"
 
 #include <fmt/format.h>
-#include <poll.h>
 #include <unistd.h>
 
-#include <atomic>
-#include <csignal>
-
-#include "cli/connection.hpp"
+#include <utility>
 
 namespace whitewater::cli {
 namespace {
@@ -15,37 +11,15 @@ namespace {
 constexpr auto terminal_interval = std::chrono::milliseconds(250);
 constexpr auto line_interval = std::chrono::seconds(5);
 
-std::atomic<bool> is_work_stopped = false;
-
 }  // namespace
 
-const Wakeup& stop_wakeup() {
-  static const Wakeup wakeup;
-  return wakeup;
+Stop& work_stop() {
+  static Stop stop;
+  return stop;
 }
-
-void stop_work() {
-  is_work_stopped = true;
-  stop_wakeup().notify();
-}
-
-void stop_on_signals() {
-  (void)stop_wakeup();  // a handler must not make it
-  struct sigaction action{};
-  action.sa_handler = [](int) { stop_work(); };
-  action.sa_flags = static_cast<int>(SA_RESETHAND);
-  ::sigaction(SIGINT, &action, nullptr);
-  ::sigaction(SIGTERM, &action, nullptr);
-}
-
-bool is_stopped() { return is_work_stopped; }
 
 void check_not_stopped() {
   if (is_stopped()) throw base::FatalError(base::ExitCode::failure, "interrupted");
-}
-
-void pause_for(std::chrono::milliseconds time) {
-  (void)wait_until_ready(stop_wakeup().fd(), POLLIN, CliClock::now() + time);
 }
 
 ProgressLine::ProgressLine() : is_terminal_(::isatty(STDERR_FILENO) == 1) {}
@@ -53,7 +27,7 @@ ProgressLine::ProgressLine() : is_terminal_(::isatty(STDERR_FILENO) == 1) {}
 backup::Progress ProgressLine::callback() {
   return [this](const char* step, std::uint64_t done_bytes, std::uint64_t total_bytes) {
     check_not_stopped();
-    const auto now = CliClock::now();
+    const auto now = Clock::now();
     if (now - shown_at_ < (is_terminal_ ? terminal_interval : line_interval)) return;
     shown_at_ = now;
     is_shown_ = is_terminal_;

@@ -1,25 +1,22 @@
-// What a command does beside work that takes long: it shows its progress on standard error, and it ends in order on
-// SIGINT and SIGTERM, so that nothing half-done is left. A second signal ends the process at once.
+// What a command does beside work that takes long: it shows its progress on standard error, and it looks whether the
+// work is to stop.
 #pragma once
 
 #include <string>
 
 #include "backup/input.hpp"
-#include "cli/http.hpp"
-#include "cli/wakeup.hpp"
+#include "cli/command.hpp"
+#include "cli/stop.hpp"
 
 namespace whitewater::cli {
 
-void stop_on_signals();
-// As a signal does.
-void stop_work();
-// Readable once the work is to stop.
-[[nodiscard]] const Wakeup& stop_wakeup();
-[[nodiscard]] bool is_stopped();
+// Of all threads of the process.
+[[nodiscard]] Stop& work_stop();
+[[nodiscard]] inline bool is_stopped() { return work_stop().is_wanted; }
 // Throws base::FatalError once the work is to stop.
 void check_not_stopped();
 // Ends early when the work is to stop.
-void pause_for(std::chrono::milliseconds time);
+inline void pause_for(std::chrono::milliseconds time) { work_stop().wait(time); }
 
 // One line that changes on a terminal; elsewhere a line every few seconds. Short work shows nothing.
 class ProgressLine {
@@ -37,7 +34,7 @@ class ProgressLine {
  private:
   bool is_terminal_;
   bool is_shown_ = false;
-  CliClock::time_point shown_at_ = CliClock::now();
+  Clock::time_point shown_at_ = Clock::now();
 };
 
 // "1.5 GiB"

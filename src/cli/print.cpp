@@ -1,28 +1,16 @@
 #include "cli/print.hpp"
 
 #include <algorithm>
-#include <array>
 #include <ctime>
 
 #include "base/ids.hpp"
-#include "options/value.hpp"
+#include "base/text.hpp"
 
 namespace whitewater::cli {
 namespace {
 
 std::string shown(std::string_view text) {
-  static constexpr std::string_view digits = "0123456789abcdef";
-  std::string out;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte >= 0x20 && byte != 0x7F) {
-      out.push_back(c);
-    } else {
-      out.append("\\x").push_back(digits[byte >> 4]);
-      out.push_back(digits[byte & 0xF]);
-    }
-  }
-  return out;
+  return base::hex_escaped(text, [](unsigned char byte) { return byte >= 0x20 && byte != 0x7F; });
 }
 
 std::size_t width_of(std::string_view text) {
@@ -44,14 +32,6 @@ std::string joined(const std::vector<std::string>& cells) {
   std::string line;
   for (const auto& cell : cells) line.append(line.empty() ? "" : ", ").append(shown(cell));
   return line + "\n";
-}
-
-std::string format(CliOutput output, const std::vector<std::string>& header,
-                   const std::vector<std::vector<std::string>>& rows) {
-  if (output == CliOutput::table) return format_table(header, rows);
-  std::string lines;
-  for (const auto& row : rows) lines.append(joined(row));
-  return lines;
 }
 
 // For a silent member: whether it counts for the quorum, and until when it is listed.
@@ -83,22 +63,11 @@ std::string format_table(const std::vector<std::string>& header, const std::vect
   return out;
 }
 
-std::string format_range(const CliCommand& command, const CliRange& range) {
-  if (command.count_only) return std::to_string(range.count) + "\n";
-  std::string out;
-  if (command.output == CliOutput::table) {
-    std::vector<std::vector<std::string>> rows;
-    for (const auto& kv : range.kvs) {
-      rows.push_back({kv.key, kv.value, std::to_string(kv.version), std::to_string(kv.create_revision),
-                      std::to_string(kv.mod_revision)});
-    }
-    return format_table({"KEY", "VALUE", "VERSION", "CREATED", "MODIFIED"}, rows);
-  }
-  for (const auto& kv : range.kvs) {
-    if (!command.values_only) out.append(kv.key).append("\n");
-    if (!command.keys_only) out.append(kv.value).append("\n");
-  }
-  return out;
+std::string format_rows(Output output, const Words& header, const std::vector<Words>& rows) {
+  if (output == Output::table) return format_table(header, rows);
+  std::string lines;
+  for (const auto& row : rows) lines.append(joined(row));
+  return lines;
 }
 
 std::string time_text(std::int64_t unix_seconds) {
@@ -110,7 +79,7 @@ std::string time_text(std::int64_t unix_seconds) {
   return {text, length};
 }
 
-std::string format_members(CliOutput output, const std::vector<status::MemberRow>& members) {
+std::string format_members(Output output, const std::vector<status::MemberRow>& members) {
   const bool has_reason = std::any_of(members.begin(), members.end(), [](const auto& m) { return !m.reason.empty(); });
   std::vector<std::string> header{"NAME",    "ID",      "ROLE",         "TERM",    "COMMIT",
                                   "APPLIED", "ADDRESS", "LOG STRATEGY", "REACTOR", "HEALTHY"};
@@ -125,26 +94,7 @@ std::string format_members(CliOutput output, const std::vector<status::MemberRow
     if (has_zone) rows.back().push_back(or_dash(m.zone));
     if (has_reason) rows.back().push_back(m.reason + standing_text(m));
   }
-  return format(output, header, rows);
-}
-
-std::string format_statuses(CliOutput output, const std::vector<EndpointStatus>& statuses) {
-  std::vector<std::vector<std::string>> rows;
-  for (const auto& [endpoint, status, problem] : statuses) {
-    if (!status) {
-      rows.push_back({endpoint, "-", "-", "-", "-", "-", "-", "-", problem});
-      continue;
-    }
-    std::string errors;
-    for (const auto& error : status->errors) errors.append(errors.empty() ? "" : "; ").append(error);
-    const bool is_leader = !status->leader.empty() && status->leader == status->member_id;
-    rows.push_back({endpoint, status->member_id, status->version,
-                    options::format_bytes(static_cast<std::uint64_t>(status->db_size_bytes)), is_leader ? "yes" : "no",
-                    std::to_string(status->raft_term), std::to_string(status->raft_index),
-                    std::to_string(status->raft_applied_index), errors});
-  }
-  return format(output, {"ENDPOINT", "ID", "API VERSION", "SIZE", "LEADER", "TERM", "INDEX", "APPLIED", "ERRORS"},
-                rows);
+  return format_rows(output, header, rows);
 }
 
 }  // namespace whitewater::cli

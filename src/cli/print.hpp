@@ -1,12 +1,11 @@
-// How the client commands show what the server answered: plain lines as etcdctl prints them, or aligned tables. Pure;
-// the JSON form is the server's own body and needs no printer.
+// Aligned tables, and the table of members. Pure; the JSON form is the server's own body and needs no printer.
 #pragma once
 
 #include <cstdint>
 #include <string>
 #include <vector>
 
-#include "cli/protocol.hpp"
+#include "cli/command.hpp"
 #include "status/member_table.hpp"
 
 namespace whitewater::cli {
@@ -15,19 +14,12 @@ namespace whitewater::cli {
 // code points, which is right for everything but wide scripts.
 [[nodiscard]] std::string format_table(const std::vector<std::string>& header,
                                        const std::vector<std::vector<std::string>>& rows);
+// A table, or in the simple form a line with commas for each row.
+[[nodiscard]] std::string format_rows(Output output, const Words& header, const std::vector<Words>& rows);
 
 // In UTC: 2026-01-31T12:00:00Z
 [[nodiscard]] std::string time_text(std::int64_t unix_seconds);
 
-// A key line and a value line for each pair, raw bytes; what is left out follows from the command.
-[[nodiscard]] std::string format_range(const CliCommand& command, const CliRange& range);
-[[nodiscard]] std::string format_members(CliOutput output, const std::vector<status::MemberRow>& members);
-
-struct EndpointStatus {
-  std::string endpoint;
-  std::optional<CliStatus> status;
-  std::string problem;  // why there is none
-};
-[[nodiscard]] std::string format_statuses(CliOutput output, const std::vector<EndpointStatus>& statuses);
+[[nodiscard]] std::string format_members(Output output, const std::vector<status::MemberRow>& members);
 
 }  // namespace whitewater::cli

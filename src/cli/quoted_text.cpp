@@ -1,39 +1,19 @@
 #include "cli/quoted_text.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <iterator>
+
+#include "base/ids.hpp"
+#include "base/text.hpp"
+#include "base/utf8.hpp"
 
 namespace whitewater::cli {
 namespace {
 
-constexpr std::string_view hex_digits = "0123456789abcdef";
 constexpr std::string_view escaped_as = "abfnrtv\\\"";
 constexpr std::string_view escape_of = "\a\b\f\n\r\t\v\\\"";
 constexpr std::uint32_t code_point_max = 0x10FFFF;
-
-struct CodePoint {
-  std::uint32_t value = 0;
-  std::size_t size = 0;  // 0: no UTF-8
-};
-
-CodePoint code_point_at(std::string_view text) {
-  const auto first = static_cast<unsigned char>(text.front());
-  if (first < 0x80) return {first, 1};
-  const std::size_t size = first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : 2;
-  if (first < 0xC2 || first > 0xF4 || text.size() < size) return {};
-  std::uint32_t value = first & (0xFFU >> (size + 1));
-  for (std::size_t i = 1; i < size; ++i) {
-    const auto byte = static_cast<unsigned char>(text[i]);
-    if ((byte & 0xC0) != 0x80) return {};
-    value = (value << 6) | (byte & 0x3FU);
-  }
-  const bool is_surrogate = value >= 0xD800 && value <= 0xDFFF;
-  const bool is_too_long = (size == 3 && value < 0x800) || (size == 4 && value < 0x10000);
-  if (is_surrogate || is_too_long || value > code_point_max) return {};
-  return {value, size};
-}
 
 // Blanks other than the space, marks without a shape, and private use. Code points that Unicode has not assigned count as
 // printable here.
@@ -44,10 +24,6 @@ bool is_printable(std::uint32_t point) {
       {0xFEFF, 0xFEFF}, {0xFFF0, 0xFFFB}, {0xFFFE, 0xFFFF}, {0xE0000, 0xE00FF}, {0xF0000, code_point_max}};
   return std::ranges::none_of(unprintable,
                               [&](const auto& range) { return point >= range.first && point <= range.second; });
-}
-
-void append_hex(std::string& out, std::uint32_t value, int digits) {
-  for (int shift = 4 * (digits - 1); shift >= 0; shift -= 4) out.push_back(hex_digits[(value >> shift) & 0xF]);
 }
 
 void append_utf8(std::string& out, std::uint32_t point) {
@@ -82,9 +58,9 @@ bool take_escape(std::string_view& rest, std::string& out) {
   const std::size_t digits = is_octal ? 3 : kind == 'x' ? 2 : kind == 'u' ? 4 : kind == 'U' ? 8 : 0;
   if (!is_octal) rest.remove_prefix(1);
   if (digits == 0 || rest.size() < digits) return false;
-  std::uint32_t value = 0;
-  const auto read = std::from_chars(rest.data(), rest.data() + digits, value, is_octal ? 8 : 16);
-  if (read.ec != std::errc() || read.ptr != rest.data() + digits) return false;
+  const auto read = base::whole_number<std::uint32_t>(rest.substr(0, digits), is_octal ? 8 : 16);
+  if (!read) return false;
+  const std::uint32_t value = *read;
   rest.remove_prefix(digits);
   if (is_octal || kind == 'x') {
     if (value > 0xFF) return false;
@@ -103,19 +79,20 @@ bool is_blank(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
 std::string quote(std::string_view text) {
   std::string out = "\"";
   while (!text.empty()) {
-    const CodePoint point = code_point_at(text);
+    const std::size_t size = static_cast<unsigned char>(text.front()) < 0x80 ? 1 : base::utf8_sequence_length(text);
+    const std::string_view sequence = text.substr(0, std::max<std::size_t>(size, 1));
+    const std::uint32_t point = size == 0 ? 0 : base::code_point_of(sequence);
     const auto escape = escape_of.find(text.front());
     if (escape != std::string_view::npos) {
       out.append("\\").push_back(escaped_as[escape]);
-    } else if (point.size == 0 || (point.value < 0x80 && !is_printable(point.value))) {
-      append_hex(out.append("\\x"), static_cast<unsigned char>(text.front()), 2);
-    } else if (!is_printable(point.value)) {
-      const bool is_long = point.value > 0xFFFF;
-      append_hex(out.append(is_long ? "\\U" : "\\u"), point.value, is_long ? 8 : 4);
+    } else if (is_printable(point)) {
+      out.append(sequence);
+    } else if (size <= 1) {
+      out.append(base::hex_escaped(sequence, [](unsigned char) { return false; }));
     } else {
-      out.append(text.substr(0, point.size));
+      out.append(point > 0xFFFF ? "\\U" + base::to_hex(point).substr(8) : "\\u" + base::to_hex(point).substr(12));
     }
-    text.remove_prefix(std::max<std::size_t>(point.size, 1));
+    text.remove_prefix(sequence.size());
   }
   return out + "\"";
 }

@@ -5,6 +5,7 @@
 #include "api/restore_state.hpp"
 #include "cli/long_work.hpp"
 #include "cli/output.hpp"
+#include "client/http.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -20,28 +21,28 @@ constexpr auto restore_ask_interval = std::chrono::milliseconds(250);
 constexpr auto reopening_limit = std::chrono::minutes(5);
 
 // The member's state, or why it does not answer. Throws its refusal.
-std::variant<api::RestoreState, std::string> call_restore(const CliEndpoint& endpoint, const CliRequest& request,
-                                                          std::chrono::seconds limit) {
-  const auto answer = http_call(endpoint, request, CliClock::now() + limit);
-  if (const auto* problem = std::get_if<HttpProblem>(&answer)) return describe(endpoint) + ": " + problem->text;
-  const auto& reply = std::get<HttpReply>(answer);
+std::variant<api::RestoreState, std::string> call_restore(const client::Endpoint& endpoint,
+                                                          const client::Request& request, std::chrono::seconds limit) {
+  const auto answer = http_call(endpoint, request, Clock::now() + limit);
+  if (const auto* problem = std::get_if<client::HttpProblem>(&answer)) return describe(endpoint) + ": " + problem->text;
+  const auto& reply = std::get<client::HttpReply>(answer);
   if (const auto state = api::decode_restore_state(reply.body); state && reply.status == 200) return *state;
   const std::string why = reply.status == 404 ? "it is no member of this version, or serves no JSON"
-                                              : judge_answer(false, reply.status, reply.body).message;
+                                              : client::judge_answer(false, reply.status, reply.body).message;
   throw base::FatalError(base::ExitCode::corrupt, describe(endpoint) + " takes no restored data: " + why);
 }
 
-std::variant<api::RestoreState, std::string> ask_restore_state(const CliEndpoint& endpoint) {
+std::variant<api::RestoreState, std::string> ask_restore_state(const client::Endpoint& endpoint) {
   check_not_stopped();
   return call_restore(endpoint, {std::string(api::restore_path), ""}, restore_state_limit);
 }
 
-void send_piece(const std::vector<CliEndpoint>& members, std::uint64_t offset, std::string piece) {
+void send_piece(const std::vector<client::Endpoint>& members, std::uint64_t offset, std::string piece) {
   const std::string query = offset == 0 ? "" : "?offset=" + std::to_string(offset);
-  const CliRequest request{std::string(api::restore_path) + query, std::move(piece), true};
+  const client::Request request{std::string(api::restore_path) + query, std::move(piece), true};
   std::vector<std::future<std::variant<api::RestoreState, std::string>>> answers;
   answers.reserve(members.size());
-  for (const CliEndpoint& member : members) {
+  for (const client::Endpoint& member : members) {
     answers.push_back(
         std::async(std::launch::async, call_restore, std::cref(member), std::cref(request), restore_piece_limit));
   }
@@ -53,9 +54,8 @@ void send_piece(const std::vector<CliEndpoint>& members, std::uint64_t offset, s
   }
 }
 
-void wait_until_held(const CliEndpoint& member, const std::string& origin) {
-  for (const auto give_up = CliClock::now() + reopening_limit; CliClock::now() < give_up;
-       pause_for(restore_ask_interval)) {
+void wait_until_held(const client::Endpoint& member, const std::string& origin) {
+  for (const auto give_up = Clock::now() + reopening_limit; Clock::now() < give_up; pause_for(restore_ask_interval)) {
     const auto answer = ask_restore_state(member);
     const auto* state = std::get_if<api::RestoreState>(&answer);
     if (state != nullptr && (state->origin == origin || state->phase == RestorePhase::member)) return;
@@ -66,11 +66,11 @@ void wait_until_held(const CliEndpoint& member, const std::string& origin) {
 
 }  // namespace
 
-std::optional<std::string> find_member_with_cluster(const CliCommand& client) {
-  const auto give_up = CliClock::now() + client.timeout;
+std::optional<std::string> find_member_with_cluster(const client::Target& client) {
+  const auto give_up = Clock::now() + client.timeout;
   for (std::string told;; pause_for(restore_ask_interval)) {
     std::string obstacle;
-    for (const CliEndpoint& endpoint : client.endpoints) {
+    for (const client::Endpoint& endpoint : client.endpoints) {
       const auto answer = ask_restore_state(endpoint);
       const auto* state = std::get_if<api::RestoreState>(&answer);
       if (state != nullptr && state->phase == RestorePhase::member) return describe(endpoint);
@@ -80,16 +80,16 @@ std::optional<std::string> find_member_with_cluster(const CliCommand& client) {
         obstacle = describe(endpoint) + " was not started with --await-restore";
     }
     if (obstacle.empty()) return std::nullopt;
-    if (CliClock::now() >= give_up)
+    if (Clock::now() >= give_up)
       throw base::FatalError(base::ExitCode::network, "not every member waits for restored data: " + obstacle);
     if (std::exchange(told, obstacle) != obstacle) complain(CliExit::ok, "waiting for " + obstacle);
   }
 }
 
-void push_restore(const CliCommand& client, const backup::Restore& restore) {
+void push_restore(const client::Target& client, const backup::Restore& restore) {
   const std::string& origin = restore.summary().origin;
-  std::vector<CliEndpoint> members = client.endpoints;
-  std::erase_if(members, [&](const CliEndpoint& member) {
+  std::vector<client::Endpoint> members = client.endpoints;
+  std::erase_if(members, [&](const client::Endpoint& member) {
     const auto answer = ask_restore_state(member);
     return std::holds_alternative<api::RestoreState>(answer) && std::get<api::RestoreState>(answer).origin == origin;
   });
@@ -106,7 +106,7 @@ void push_restore(const CliCommand& client, const backup::Restore& restore) {
     while (pending.size() > restore_piece_bytes) send(restore_piece_bytes);
   });
   send(pending.size());
-  for (const CliEndpoint& member : members) wait_until_held(member, origin);
+  for (const client::Endpoint& member : members) wait_until_held(member, origin);
 }
 
 }  // namespace whitewater::cli

@@ -7,14 +7,14 @@
 #include <string>
 
 #include "backup/restore.hpp"
-#include "cli/arguments.hpp"
+#include "cli/command.hpp"
 
 namespace whitewater::cli {
 
 // Waits until every endpoint answers, or until one belongs to a cluster already: then it returns that one.
-[[nodiscard]] std::optional<std::string> find_member_with_cluster(const CliCommand& client);
+[[nodiscard]] std::optional<std::string> find_member_with_cluster(const client::Target& client);
 
 // Returns when every endpoint holds the data.
-void push_restore(const CliCommand& client, const backup::Restore& restore);
+void push_restore(const client::Target& client, const backup::Restore& restore);
 
 }  // namespace whitewater::cli

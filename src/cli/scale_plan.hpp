@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "cli/protocol.hpp"
 #include "status/member_table.hpp"
 
 namespace whitewater::cli {

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "backup/catalog.hpp"
-#include "cli/arguments.hpp"
+#include "cli/command.hpp"
 
 namespace whitewater::cli {
 
@@ -25,7 +25,7 @@ struct Downloaded {
 };
 
 // Tries one endpoint after the other.
-[[nodiscard]] Downloaded download_snapshot(const CliCommand& client, const SnapshotSink& sink,
+[[nodiscard]] Downloaded download_snapshot(const client::Target& client, const SnapshotSink& sink,
                                            const backup::Progress& progress);
 
 [[nodiscard]] inline backup::Time time_of_day() {

@@ -1,14 +1,12 @@
-#include "cli/snapshot_restore.hpp"
-
 #include <fmt/format.h>
 
 #include <filesystem>
 
 #include "backup/files.hpp"
+#include "cli/backup_commands.hpp"
 #include "cli/long_work.hpp"
 #include "cli/output.hpp"
 #include "cli/restore_push.hpp"
-#include "cli/snapshot_status.hpp"
 #include "runtime/restored_data.hpp"
 
 namespace whitewater::cli {

@@ -1,5 +1,3 @@
-#include "cli/snapshot_status.hpp"
-
 #include <fmt/format.h>
 
 #include <boost/json/array.hpp>
@@ -8,6 +6,7 @@
 #include <filesystem>
 
 #include "backup/files.hpp"
+#include "cli/backup_commands.hpp"
 #include "cli/long_work.hpp"
 #include "cli/output.hpp"
 
@@ -15,7 +14,7 @@ namespace whitewater::cli {
 namespace {
 
 void print_status(const BackupCommand& command, const boost::json::value& json, const std::string& text) {
-  if (print(command.client.output == CliOutput::json ? serialize(json) + "\n" : text)) return;
+  if (print(command.is_json ? serialize(json) + "\n" : text)) return;
   throw base::FatalError(base::ExitCode::failure, "cannot write the output");
 }
 

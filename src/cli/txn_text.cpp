@@ -1,35 +1,32 @@
 #include "cli/txn_text.hpp"
 
-#include <boost/json/object.hpp>
-#include <boost/json/serialize.hpp>
-#include <charconv>
-#include <utility>
-#include <variant>
-
 #include "base/text.hpp"
-#include "cli/api_json.hpp"
 #include "cli/data_flags.hpp"
 #include "cli/quoted_text.hpp"
+#include "client/messages.hpp"
 
 namespace whitewater::cli {
 namespace {
 
-struct Target {
+using etcdserverpb::Compare;
+
+struct Compared {
   std::string_view word, short_word;
-  const char* name;   // in the API
-  const char* field;  // that holds the value to compare with
+  Compare::CompareTarget target;
+  void (Compare::*set_number)(std::int64_t);  // null: it is compared with bytes
 };
-constexpr Target targets[] = {{"value", "val", "VALUE", "value"},
-                              {"version", "ver", "VERSION", "version"},
-                              {"create", "c", "CREATE", "create_revision"},
-                              {"mod", "m", "MOD", "mod_revision"},
-                              {"lease", "lease", "LEASE", "lease"}};
+constexpr Compared targets[] = {{"value", "val", Compare::VALUE, nullptr},
+                                {"version", "ver", Compare::VERSION, &Compare::set_version},
+                                {"create", "c", Compare::CREATE, &Compare::set_create_revision},
+                                {"mod", "m", Compare::MOD, &Compare::set_mod_revision},
+                                {"lease", "lease", Compare::LEASE, &Compare::set_lease}};
 
 struct Operator {
   std::string_view sign;
-  const char* name;
+  Compare::CompareResult result;
 };
-constexpr Operator operators[] = {{"=", "EQUAL"}, {"!=", "NOT_EQUAL"}, {">", "GREATER"}, {"<", "LESS"}};
+constexpr Operator operators[] = {
+    {"=", Compare::EQUAL}, {"!=", Compare::NOT_EQUAL}, {">", Compare::GREATER}, {"<", Compare::LESS}};
 
 constexpr std::string_view condition_example = "write a condition like value(\"key\") = \"text\"";
 
@@ -53,8 +50,8 @@ std::optional<std::string> TxnText::on_line(std::string_view line) {
 
 std::optional<std::string> TxnText::on_condition(std::string_view line) {
   const auto open = line.find('(');
-  const Target* target = nullptr;
-  for (const Target& known : targets) {
+  const Compared* target = nullptr;
+  for (const Compared& known : targets) {
     if (line.substr(0, open) == known.word || line.substr(0, open) == known.short_word) target = &known;
   }
   if (open == std::string_view::npos) return not_understood(line, condition_example);
@@ -75,42 +72,34 @@ std::optional<std::string> TxnText::on_condition(std::string_view line) {
   if (chosen == nullptr) return not_understood(line, "compare with =, !=, < or >");
   if (value->end != line.size()) return not_understood(line, "write one condition a line");
 
-  boost::json::object condition{{"result", chosen->name}, {"target", target->name}, {"key", encode_base64(key->text)}};
-  if (target->word == "value") {
-    condition[target->field] = encode_base64(value->text);
+  Compare condition;
+  condition.set_result(chosen->result);
+  condition.set_target(target->target);
+  condition.set_key(key->text);
+  if (target->set_number == nullptr) {
+    condition.set_value(value->text);
   } else {
-    const int number_base = target->word == "lease" ? 16 : 10;
-    std::int64_t number = 0;
-    const char* end = value->text.data() + value->text.size();
-    const auto read = std::from_chars(value->text.data(), end, number, number_base);
-    if (value->text.empty() || read.ec != std::errc() || read.ptr != end) {
-      return not_understood(line, quote(value->text) + " is not a number");
-    }
-    condition[target->field] = std::to_string(number);
+    const auto number = base::whole_number<std::int64_t>(value->text, target->target == Compare::LEASE ? 16 : 10);
+    if (!number) return not_understood(line, quote(value->text) + " is not a number");
+    (condition.*target->set_number)(*number);
   }
-  conditions_.push_back(std::move(condition));
+  *txn_.add_compare() = std::move(condition);
   return std::nullopt;
 }
 
 std::optional<std::string> TxnText::on_request(std::string_view line) {
   const auto words = split_words(line);
   if (!words) return not_understood(line, "a quoted text has no end or a wrong escape");
-  auto parsed = parse_data_words(*words);
-  if (const auto* problem = std::get_if<std::string>(&parsed)) return not_understood(line, *problem);
-  const auto& command = std::get<CliCommand>(parsed);
-  const char* kind = command.verb == CliVerb::put   ? "request_put"
-                     : command.verb == CliVerb::get ? "request_range"
-                                                    : "request_delete_range";
-  const CliRequest request = make_request(command, command.value);
-  is_write_ = is_write_ || request.is_write;
-  boost::json::array& requests = part_ == Part::success ? success_ : failure_;
-  requests.push_back(boost::json::object{{kind, *parse_json_object(request.body)}});
-  return std::nullopt;
+  try {
+    etcdserverpb::RequestOp request = request_of_words(*words);
+    is_write_ = is_write_ || !request.has_request_range();
+    *(part_ == Part::success ? txn_.add_success() : txn_.add_failure()) = std::move(request);
+    return std::nullopt;
+  } catch (const WrongLine& wrong) {
+    return not_understood(line, wrong.problem);
+  }
 }
 
-CliRequest TxnText::request() const {
-  const boost::json::object body{{"compare", conditions_}, {"success", success_}, {"failure", failure_}};
-  return {"/v3/kv/txn", boost::json::serialize(body), is_write_};
-}
+client::Request TxnText::request() const { return client::request_of({"/etcdserverpb.KV/Txn", is_write_}, txn_); }
 
 }  // namespace whitewater::cli

@@ -2,13 +2,13 @@
 // ends each part. Pure: gets line after line.
 #pragma once
 
-#include <boost/json/array.hpp>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "cli/protocol.hpp"
+#include "api/proto/rpc.pb.h"
+#include "client/request.hpp"
 
 namespace whitewater::cli {
 
@@ -20,7 +20,7 @@ class TxnText {
   // Returns what is wrong with the line.
   [[nodiscard]] std::optional<std::string> on_line(std::string_view line);
   // Once it is complete.
-  [[nodiscard]] CliRequest request() const;
+  [[nodiscard]] client::Request request() const;
 
  private:
   [[nodiscard]] std::optional<std::string> on_condition(std::string_view line);
@@ -28,7 +28,7 @@ class TxnText {
 
   Part part_ = Part::conditions;
   bool is_write_ = false;
-  boost::json::array conditions_, success_, failure_;
+  etcdserverpb::TxnRequest txn_;
 };
 
 }  // namespace whitewater::cli

@@ -2,13 +2,13 @@
 // behind the last event that was shown, so that none is lost or repeated. Pure: watch_loop.hpp sends and receives.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "cli/protocol.hpp"
+#include "api/proto/rpc.pb.h"
+#include "client/request.hpp"
 
 namespace whitewater::cli {
 
@@ -31,24 +31,24 @@ class WatchFsm {
   };
   struct Step {
     Next next = Next::wait;
-    std::optional<boost::json::object> response{};  // to show
-    std::string problem{};                          // why there is no more
+    std::optional<etcdserverpb::WatchResponse> response{};  // to show
+    std::string problem{};                                  // why there is no more
   };
 
   // `with_progress`: the member is also asked how far the watch has come.
-  [[nodiscard]] CliRequest request(bool with_progress) const;
+  [[nodiscard]] client::Request request(bool with_progress) const;
   // A line of an answer with this HTTP status.
   [[nodiscard]] Step on_line(unsigned status, std::string_view line);
 
  private:
-  [[nodiscard]] Step on_response(boost::json::object response);
+  [[nodiscard]] Step on_response(etcdserverpb::WatchResponse response);
 
   WatchRange range_;
 };
 
-// The range that `watch` was asked for.
-[[nodiscard]] WatchRange watch_range_of(const CliCommand& command);
+// An empty key is the first of all keys.
+[[nodiscard]] WatchRange watch_range_of(const std::string& key, bool is_prefix);
 // True if the response only says how far the watch has come.
-[[nodiscard]] bool is_progress(const boost::json::object& response);
+[[nodiscard]] bool is_progress(const etcdserverpb::WatchResponse& response);
 
 }  // namespace whitewater::cli

@@ -1,14 +1,12 @@
 #include "cli/watch_loop.hpp"
 
-#include <poll.h>
-
 #include <algorithm>
 #include <cstdio>
 #include <utility>
 
 #include "base/backoff.hpp"
-#include "cli/http_stream.hpp"
-#include "cli/login.hpp"
+#include "client/http_stream.hpp"
+#include "client/login.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -31,51 +29,51 @@ struct Visit {
 };
 
 // Empty if the member answers.
-std::string silence_problem(const CliEndpoint& endpoint) {
-  auto answer = http_call(endpoint, {"/version", "", false}, CliClock::now() + check_timeout);
-  auto* problem = std::get_if<HttpProblem>(&answer);
+std::string silence_problem(const client::Endpoint& endpoint) {
+  auto answer = http_call(endpoint, {"/version"}, Clock::now() + check_timeout);
+  auto* problem = std::get_if<client::HttpProblem>(&answer);
   return problem != nullptr ? std::move(problem->text) : "";
 }
 
 // Watches at one member until that ends.
-Visit visit(const CliEndpoint& endpoint, WatchFsm& fsm, WatchControl& control,
-            const std::function<bool(const boost::json::object&)>& on_response) {
+Visit visit(const client::Endpoint& endpoint, WatchFsm& fsm, WatchControl& control,
+            const OnWatchResponse& on_response) {
   Visit result;
-  CliRequest request = fsm.request(control.wants_progress.exchange(false));
-  if (const auto refused = log_in(endpoint, request, CliClock::now() + first_answer_timeout)) {
-    const auto* reply = std::get_if<HttpReply>(&*refused);
+  client::Request request = fsm.request(control.wants_progress.exchange(false));
+  if (const auto refused = log_in(endpoint, request, Clock::now() + first_answer_timeout)) {
+    const auto* reply = std::get_if<client::HttpReply>(&*refused);
     if (reply != nullptr) result.next = WatchFsm::Next::finished;
-    result.problem = reply != nullptr ? judge_answer(false, reply->status, reply->body).message
-                                      : std::get<HttpProblem>(*refused).text;
+    result.problem = reply != nullptr ? client::judge_answer(false, reply->status, reply->body).message
+                                      : std::get<client::HttpProblem>(*refused).text;
     return result;
   }
-  const auto begin = CliClock::now();
-  auto opened = HttpStream::open(endpoint, request, begin + first_answer_timeout);
-  if (auto* problem = std::get_if<HttpProblem>(&opened)) {
+  const auto begin = Clock::now();
+  auto opened = client::HttpStream::open(endpoint, request, begin + first_answer_timeout);
+  if (auto* problem = std::get_if<client::HttpProblem>(&opened)) {
     result.problem = std::move(problem->text);
     return result;
   }
-  auto& stream = std::get<HttpStream>(opened);
+  auto& stream = std::get<client::HttpStream>(opened);
   while (true) {
-    auto read =
-        stream.next(control.wakeup, result.has_answered ? CliClock::now() + silence_max : begin + first_answer_timeout);
-    if (std::holds_alternative<HttpStream::Silent>(read)) {
+    auto read = stream.next(control.stop.wakeup,
+                            result.has_answered ? Clock::now() + silence_max : begin + first_answer_timeout);
+    if (std::holds_alternative<client::HttpStream::Silent>(read)) {
       result.problem = result.has_answered ? silence_problem(endpoint) : "no answer in time";
       if (result.problem.empty()) continue;
       return result;
     }
-    if (auto* problem = std::get_if<HttpProblem>(&read)) {
+    if (auto* problem = std::get_if<client::HttpProblem>(&read)) {
       result.problem = std::move(problem->text);
       return result;
     }
-    if (std::holds_alternative<HttpStream::Woken>(read)) {
-      control.wakeup.clear();
-      result.is_stopped = control.must_stop;
+    if (std::holds_alternative<client::HttpStream::Woken>(read)) {
+      control.stop.wakeup.clear();
+      result.is_stopped = control.stop.is_wanted;
       result.is_asked = control.wants_progress;
       if (!result.is_stopped && !result.is_asked) continue;
       return result;
     }
-    const auto& line = std::get<HttpStream::Line>(read);
+    const auto& line = std::get<client::HttpStream::Line>(read);
     WatchFsm::Step step = fsm.on_line(line.status, line.text);
     result.has_answered = result.has_answered || step.next == WatchFsm::Next::wait;
     if (step.response && !on_response(*step.response)) {
@@ -91,40 +89,38 @@ Visit visit(const CliEndpoint& endpoint, WatchFsm& fsm, WatchControl& control,
 
 // False if the watch is to stop.
 bool pause(WatchControl& control, base::Duration time) {
-  pollfd entry{control.wakeup.fd(), POLLIN, 0};
-  if (::poll(&entry, 1, static_cast<int>(std::chrono::duration_cast<std::chrono::milliseconds>(time).count())) > 0) {
-    control.wakeup.clear();
-  }
-  return !control.must_stop;
+  control.stop.wait(time);
+  control.stop.wakeup.clear();
+  return !control.stop.is_wanted;
 }
 
 }  // namespace
 
-WatchEnd run_watch(const CliCommand& command, WatchRange range, WatchControl& control,
-                   const std::function<bool(const boost::json::object&)>& on_response) {
+WatchEnd run_watch(const client::Target& target, WatchRange range, WatchControl& control,
+                   const OnWatchResponse& on_response) {
   WatchFsm fsm(std::move(range));
   base::Backoff backoff(std::chrono::milliseconds(100), std::chrono::seconds(2));
   std::size_t at = 0;
   std::size_t silent = 0;  // members in a row that did not serve the watch
   std::string last_problem;
-  while (!control.must_stop) {
-    const CliEndpoint& endpoint = command.endpoints[at % command.endpoints.size()];
-    const auto begin = CliClock::now();
+  while (!control.stop.is_wanted) {
+    const client::Endpoint& endpoint = target.endpoints[at % target.endpoints.size()];
+    const auto begin = Clock::now();
     Visit visited = visit(endpoint, fsm, control, on_response);
     if (visited.is_stopped) return {true, ""};
     if (visited.next == WatchFsm::Next::finished) return {false, std::move(visited.problem)};
     if (visited.is_asked) continue;
     ++at;
-    const bool was_useful = visited.has_answered && CliClock::now() - begin > useful_time;
+    const bool was_useful = visited.has_answered && Clock::now() - begin > useful_time;
     silent = was_useful ? 1 : silent + 1;
     if (was_useful) backoff.reset();
     std::string problem = describe(endpoint) + ": " + visited.problem;
     // A member that stops is no news if the next one goes on.
-    if (silent >= command.endpoints.size() && problem != last_problem) {
+    if (silent >= target.endpoints.size() && problem != last_problem) {
       std::fprintf(stderr, "whitewater: %s; trying again until Ctrl-C\n", problem.c_str());
       last_problem = std::move(problem);
     }
-    if (silent >= command.endpoints.size() && !pause(control, backoff.take_wait())) break;
+    if (silent >= target.endpoints.size() && !pause(control, backoff.take_wait())) break;
   }
   return {true, ""};
 }

@@ -5,16 +5,15 @@
 #include <functional>
 #include <string>
 
-#include "cli/arguments.hpp"
-#include "cli/wakeup.hpp"
+#include "cli/command.hpp"
+#include "cli/stop.hpp"
 #include "cli/watch_fsm.hpp"
 
 namespace whitewater::cli {
 
-// What the owner of a watch asks of it, from another thread or from a signal handler. Notify the wakeup after each change.
+// What the owner of a watch asks of it, from another thread. Notify the wakeup after asking for progress.
 struct WatchControl {
-  Wakeup wakeup;
-  std::atomic<bool> must_stop = false;
+  Stop stop;
   std::atomic<bool> wants_progress = false;
 };
 
@@ -23,9 +22,11 @@ struct WatchEnd {
   std::string problem;      // why the cluster has ended the watch
 };
 
+using OnWatchResponse = std::function<bool(const etcdserverpb::WatchResponse&)>;
+
 // Gives each response that is to be shown to `on_response`, until that returns false. Between members it waits, longer from
 // time to time, and says on stderr why.
-[[nodiscard]] WatchEnd run_watch(const CliCommand& command, WatchRange range, WatchControl& control,
-                                 const std::function<bool(const boost::json::object&)>& on_response);
+[[nodiscard]] WatchEnd run_watch(const client::Target& target, WatchRange range, WatchControl& control,
+                                 const OnWatchResponse& on_response);
 
 }  // namespace whitewater::cli

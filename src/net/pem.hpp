@@ -4,6 +4,7 @@
 #include <openssl/bio.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
+#include <openssl/ssl.h>
 #include <openssl/x509.h>
 
 #include <memory>
@@ -43,6 +44,20 @@ inline Key private_key_in(const std::string& pem) {
   Key key(PEM_read_bio_PrivateKey(bio_of(pem).get(), nullptr, no_password, nullptr));
   ERR_clear_error();
   return key;
+}
+
+// `chain` begins with the certificate of `key`. last_reason() explains a failure.
+inline bool use_chain(SSL_CTX* context, const std::vector<Certificate>& chain, const Key& key) {
+  bool is_used = SSL_CTX_use_cert_and_key(context, chain.front().get(), key.get(), nullptr, 1) == 1;
+  for (std::size_t i = 1; is_used && i < chain.size(); ++i)
+    is_used = SSL_CTX_add1_chain_cert(context, chain[i].get()) == 1;
+  return is_used;
+}
+
+// Each is trusted by itself, as in Go: an intermediate CA may stand there without its root.
+inline void trust_each(X509_STORE* store, const std::vector<Certificate>& authorities) {
+  for (const Certificate& authority : authorities) X509_STORE_add_cert(store, authority.get());
+  X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
 }
 
 // What OpenSSL prints into memory.

@@ -66,18 +66,13 @@ std::string use_certificate(SSL_CTX* context, const TlsTexts& texts) {
   if (!key) return "the private key: the file holds none in PEM form and without a password";
   if (X509_check_private_key(chain.front().get(), key.get()) != 1)
     return "the private key: it is another certificate's";
-  bool is_used = SSL_CTX_use_cert_and_key(context, chain.front().get(), key.get(), nullptr, 1) == 1;
-  for (std::size_t i = 1; is_used && i < chain.size(); ++i)
-    is_used = SSL_CTX_add1_chain_cert(context, chain[i].get()) == 1;
-  return is_used ? std::string() : "the certificate: " + last_reason();
+  return use_chain(context, chain, key) ? std::string() : "the certificate: " + last_reason();
 }
 
 std::string use_authorities(X509_STORE* store, const std::string& pem) {
   const auto authorities = certificates_in(pem);
   if (authorities.empty()) return "the authorities: the files hold none in PEM form, or a damaged one";
-  for (const Certificate& authority : authorities) X509_STORE_add_cert(store, authority.get());
-  // Each is trusted by itself, as in Go: an intermediate authority may stand there without its root.
-  X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
+  trust_each(store, authorities);
   return {};
 }
 

@@ -5,13 +5,12 @@
 #include <exception>
 #include <iostream>
 
-#include "cli/backup_commands.hpp"
-#include "cli/client_commands.hpp"
+#include "cli/commands.hpp"
 #include "cli/create_secret.hpp"
 #include "cli/discover.hpp"
-#include "cli/log_dump.hpp"
 #include "net/launcher.hpp"
 #include "options/config.hpp"
+#include "options/discovery_setup.hpp"
 #include "server/log_sink.hpp"
 #include "server/parts.hpp"
 #include "server/process.hpp"
@@ -97,10 +96,10 @@ int serve(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   using namespace whitewater;
-  if (const auto exit_code = cli::run_discover_command(argc, argv)) return *exit_code;
-  if (const auto exit_code = cli::run_create_secret_command(argc, argv)) return *exit_code;
-  if (const auto exit_code = cli::run_log_command(argc, argv)) return *exit_code;
-  if (const auto exit_code = cli::run_backup_command(argc, argv)) return *exit_code;
-  if (const auto exit_code = cli::run_client_command(argc, argv)) return *exit_code;
-  return server::serve(argc, argv);
+  cli::Process process = cli::this_process();
+  process.serve = [&] { return server::serve(argc, argv); };
+  process.discover = [&](const cli::DiscoverCommand& command) { return cli::discover(command, argv); };
+  process.create_secret = [&](const cli::SecretOrder& order) { return cli::create_secret(order, argv); };
+  process.describe_place = options::describe_place;
+  return cli::run_command_line({argv + std::min(argc, 1), argv + argc}, process);
 }

@@ -155,8 +155,8 @@ class Sources(unittest.TestCase):
         self.assertLessEqual(used, served)
 
     def test_verbs_and_flags(self):
-        verbs = set(re.findall(r'verb\("([a-z]+)"|add_subcommand\("([a-z]+)"', read("cli/arguments.cpp")))
-        verbs = {a or b for a, b in verbs} | {"serve", "discover", "create-secret", "backup", "snapshot"}
+        overview = read("cli/commands.cpp")  # a unit test holds it to the table of commands
+        verbs = set(re.findall(r"^  ([a-z][a-z-]+) ", overview, re.MULTILINE))
         lines = [container["args"] for container in self.containers() if "args" in container and "command" not in container]
         lines += [container["lifecycle"]["preStop"]["exec"]["command"][1:] for container in self.containers() if "lifecycle" in container]
         self.assertEqual({"serve", "discover", "scale", "drain", "put", "get", "del", "doctor", "create-secret", "backup", "snapshot"},
@@ -169,7 +169,7 @@ class Sources(unittest.TestCase):
 
     def test_exit_code_of_a_refusal(self):
         """With which the Job that removes members is not tried again."""
-        code = re.search(r"refused = (\d+),", read("cli/client_commands.hpp"))[1]
+        code = re.search(r"refused = (\d+),", read("cli/command.hpp"))[1]
         jobs = [one["spec"] for one in self.renders if one["kind"] == "Job" and one["metadata"]["name"].endswith("-scale-in")]
         self.assertTrue(jobs)
         for job in jobs:

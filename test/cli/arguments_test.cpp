@@ -1,88 +1,95 @@
-#include "cli/arguments.hpp"
+#include <set>
 
 #include "catch.hpp"
+#include "cli/data_flags.hpp"
+#include "run_command.hpp"
 
 using namespace whitewater::cli;
 using whitewater::base::HostPort;
+using whitewater::client::TlsSettings;
 using namespace std::chrono_literals;
 
 namespace {
 
-using Environment = std::map<std::string, std::string>;
-
-CliCommand command_of(const std::vector<std::string>& arguments, const Environment& environment = {}) {
-  const auto parsed = parse_cli(arguments, environment);
+Line command_of(const Words& arguments, const Environment& environment = {}) {
+  const auto parsed = parse_line(command_table(), arguments, test_process(environment));
   if (const auto* text = std::get_if<CliText>(&parsed)) FAIL(text->text);
-  return std::get<CliCommand>(parsed);
+  return std::get<Line>(parsed);
 }
 
-CliText text_of(const std::vector<std::string>& arguments, const Environment& environment = {}) {
-  const auto parsed = parse_cli(arguments, environment);
-  REQUIRE(std::holds_alternative<CliText>(parsed));
-  return std::get<CliText>(parsed);
+// Of a line that is answered before anything is sent.
+CliText text_of(const Words& arguments, Environment environment = {}) {
+  ScriptedServer server({answer(200, "{}")});
+  environment.emplace("WHITEWATER_ENDPOINTS", server.endpoint());
+  const Run ran = run(arguments, environment);
+  REQUIRE(server.connections() == 0);
+  return {ran.exit != 0, ran.exit != 0 ? ran.err : ran.out, ran.exit};
 }
 
-std::vector<HostPort> addresses_of(const CliCommand& command) {
+std::vector<HostPort> addresses_of(const Line& command) {
   std::vector<HostPort> addresses;
-  for (const auto& endpoint : command.endpoints) addresses.push_back(endpoint.address);
+  for (const auto& endpoint : command.target.endpoints) addresses.push_back(endpoint.address);
   return addresses;
 }
 
 }  // namespace
 
 TEST_CASE("no flag of a command swallows the next one") {
-  CHECK(command_of({"get", "a", "--user=", "--prefix"}).prefix);
-  CHECK(command_of({"put", "--", "--user=", "--prefix"}).key == "--user=");
+  CHECK(command_of({"get", "a", "--user=", "--prefix"}).is_on("--prefix"));
+  CHECK(put_request_of(command_of({"put", "--", "--user=", "--prefix"})).key() == "--user=");
   CHECK(text_of({"get", "a", "--limit", "--prefix"}).text.find("--limit: needs a value") != std::string::npos);
   CHECK(text_of({"watch", "a", "--user", "--prefix"}).text.find("--user: needs a value") != std::string::npos);
 }
 
 TEST_CASE("each command is taken apart") {
   auto command = command_of({"put", "greeting", "hello"});
-  CHECK(command.verb == CliVerb::put);
-  CHECK(command.key == "greeting");
-  CHECK(command.value == "hello");
-  CHECK(command.output == CliOutput::simple);
-  CHECK(command.timeout == 10s);
+  CHECK(command.command->name == "put");
+  CHECK(put_request_of(command).key() == "greeting");
+  CHECK(put_request_of(command).value() == "hello");
+  CHECK(command.output == Output::simple);
+  CHECK(command.target.timeout == 10s);
   CHECK(addresses_of(command) == std::vector<HostPort>{{"127.0.0.1", 8090}});
 
   command = command_of({"get", "k", "--prefix", "--rev", "7", "--limit", "3", "--keys-only", "--serializable"});
-  CHECK(command.verb == CliVerb::get);
-  CHECK(command.prefix);
-  CHECK(command.revision == 7);
-  CHECK(command.limit == 3);
-  CHECK(command.keys_only);
-  CHECK(command.serializable);
-  CHECK_FALSE(command.count_only);
+  CHECK(command.command->name == "get");
+  CHECK(range_request_of(command).range_end() == "l");
+  CHECK(range_request_of(command).revision() == 7);
+  CHECK(range_request_of(command).limit() == 3);
+  CHECK(range_request_of(command).keys_only());
+  CHECK(range_request_of(command).serializable());
+  CHECK_FALSE(range_request_of(command).count_only());
 
-  CHECK(command_of({"del", "--prefix", "k"}).verb == CliVerb::del);
-  CHECK(command_of({"members"}).output == CliOutput::table);
-  CHECK(command_of({"status"}).verb == CliVerb::status);
-  CHECK(command_of({"doctor"}).verb == CliVerb::doctor);
-  CHECK(command_of({"doctor", "--output", "json"}).output == CliOutput::json);
-  CHECK(command_of({"version"}).verb == CliVerb::version);
+  CHECK(command_of({"del", "--prefix", "k"}).command->name == "del");
+  CHECK(command_of({"members"}).output == Output::table);
+  CHECK(command_of({"status"}).command->name == "status");
+  CHECK(command_of({"doctor"}).command->name == "doctor");
+  CHECK(command_of({"doctor", "--output", "json"}).output == Output::json);
+  CHECK(command_of({"version"}).command->name == "version");
 }
 
 TEST_CASE("--members and --expect are checked against their bounds and their command") {
-  CHECK(command_of({"doctor"}).members_wanted == 0);
-  CHECK(command_of({"doctor", "--members", "64"}).members_wanted == 64);
-  CHECK(command_of({"doctor", "--members", "1 "}).members_wanted == 1);
+  CHECK(sent_by({"doctor"}) == "GET /whitewater/doctor ");
+  CHECK(sent_by({"doctor", "--members", "64"}) == "GET /whitewater/doctor?members=64 ");
+  CHECK(sent_by({"doctor", "--members", "1 "}) == "GET /whitewater/doctor?members=1 ");
   for (const char* wrong : {"0", "65", "many", "1.5"}) {
     CHECK(text_of({"doctor", "--members", wrong}).text.find("not a number from 1 to 64") != std::string::npos);
   }
-  CHECK_FALSE(command_of({"get", "k"}).value_expected);
-  CHECK(command_of({"get", "k", "--expect", ""}).value_expected == "");
-  CHECK(command_of({"get", "k", "--expect", "v", "--value-only"}).value_expected == "v");
+  CHECK_FALSE(command_of({"get", "k"}).has("--expect"));
+  CHECK(run_against(R"({"kvs":[{"key":"aw==","value":"dg=="}]})", {"get", "k", "--expect", ""}).exit == 1);
+  CHECK(run_against(R"({"kvs":[{"key":"aw==","value":"dg=="}]})", {"get", "k", "--expect", "v", "--value-only"}).exit ==
+        0);
   for (const char* other : {"--prefix", "--keys-only", "--count-only"}) {
     CHECK(text_of({"get", "k", "--expect", "v", other}).text.find("--expect: is for the value") != std::string::npos);
   }
 }
 
 TEST_CASE("values that look like flags, and empty ones, are kept") {
-  CHECK(command_of({"put", "k", "-"}).value == "-");
-  CHECK(command_of({"put", "k", ""}).value.empty());
-  CHECK(command_of({"put", "--", "k", "--prefix"}).value == "--prefix");
-  CHECK(command_of({"get", "--prefix", ""}).key == std::string(1, '\0'));
+  CHECK(put_request_of(command_of({"put", "k", "-"})).value() == "-");
+  CHECK(put_request_of(command_of({"put", "k", ""})).value().empty());
+  CHECK(put_request_of(command_of({"put", "--", "k", "--prefix"})).value() == "--prefix");
+  for (const char* value : {"-5", "- item", "-----BEGIN", "[a,b]"})
+    CHECK(put_request_of(command_of({"put", "k", value})).value() == value);
+  CHECK(range_request_of(command_of({"get", "--prefix", ""})).key() == std::string(1, '\0'));
 }
 
 TEST_CASE("endpoints come from the flag, else from the environment") {
@@ -91,7 +98,7 @@ TEST_CASE("endpoints come from the flag, else from the environment") {
   CHECK(addresses_of(command_of({"get", "k", "--endpoints", "http://c:3/,[::1]:4,d"}, environment)) ==
         std::vector<HostPort>{{"c", 3}, {"::1", 4}, {"d", 8090}});
   CHECK(addresses_of(command_of({"--endpoints", "e:5", "get", "k"})) == std::vector<HostPort>{{"e", 5}});
-  CHECK(command_of({"get", "k"}, {{"WHITEWATER_ENDPOINTS", ""}}).endpoints.size() == 1);
+  CHECK(command_of({"get", "k"}, {{"WHITEWATER_ENDPOINTS", ""}}).target.endpoints.size() == 1);
   CHECK(text_of({"get", "k"}, {{"WHITEWATER_ENDPOINTS", "a:b:c"}}).text.find("WHITEWATER_ENDPOINTS: \"a:b:c\"") !=
         std::string::npos);
   CHECK(text_of({"get", "k", "--endpoints", ","}).is_error);
@@ -101,7 +108,7 @@ TEST_CASE("an endpoint has TLS if it says so, or if any setting of TLS is given"
   const auto has_tls = [](std::vector<std::string> arguments, const Environment& environment = {}) {
     arguments.insert(arguments.begin(), {"get", "k"});
     std::string text;
-    for (const auto& endpoint : command_of(arguments, environment).endpoints) text += endpoint.tls ? 'y' : 'n';
+    for (const auto& endpoint : command_of(arguments, environment).target.endpoints) text += endpoint.tls ? 'y' : 'n';
     return text;
   };
   const std::string mixed = "a:1,http://b:2,https://c:3/";
@@ -133,12 +140,12 @@ TEST_CASE("what TLS needs comes from the flags, else from the environment, for e
                                                     {"drain"},    {"doctor"},     {"member", "remove", "x"}};
   for (const auto& line : lines) {
     CAPTURE(line.front());
-    CHECK(command_of(line, environment).endpoints.front().tls == from_environment);
+    CHECK(command_of(line, environment).target.endpoints.front().tls == from_environment);
     auto before = flags, behind = line;
     before.insert(before.end(), line.begin(), line.end());
     behind.insert(behind.end(), flags.begin(), flags.end());
-    CHECK(command_of(before, environment).endpoints.front().tls == from_flags);
-    CHECK(command_of(behind, environment).endpoints.front().tls == from_flags);
+    CHECK(command_of(before, environment).target.endpoints.front().tls == from_flags);
+    CHECK(command_of(behind, environment).target.endpoints.front().tls == from_flags);
   }
   for (const char* command : {"get", "watch", "members", "lock"}) {
     const std::string help = text_of({command, "--help"}).text;
@@ -163,9 +170,9 @@ TEST_CASE("settings of TLS that do not go together name their flag or variable")
 }
 
 TEST_CASE("the form of output comes from the flag, else from the environment, else from the command") {
-  CHECK(command_of({"get", "k"}, {{"WHITEWATER_OUTPUT", "json"}}).output == CliOutput::json);
-  CHECK(command_of({"get", "k", "--output=table"}, {{"WHITEWATER_OUTPUT", "json"}}).output == CliOutput::table);
-  CHECK(command_of({"members", "--output", "simple"}).output == CliOutput::simple);
+  CHECK(command_of({"get", "k"}, {{"WHITEWATER_OUTPUT", "json"}}).output == Output::json);
+  CHECK(command_of({"get", "k", "--output=table"}, {{"WHITEWATER_OUTPUT", "json"}}).output == Output::table);
+  CHECK(command_of({"members", "--output", "simple"}).output == Output::simple);
   CHECK(text_of({"get", "k", "--output", "xml"}).text.find("\"xml\" is not simple|table|json") != std::string::npos);
 }
 
@@ -199,32 +206,32 @@ TEST_CASE("an unknown command names the nearest one") {
 
 TEST_CASE("help is help, and no command is an error with the same text") {
   CHECK_FALSE(text_of({"--help"}).is_error);
-  CHECK(text_of({"--help"}).text == cli_help());
+  CHECK(text_of({"--help"}).text == command_table().overview);
   CHECK(text_of({}).is_error);
-  CHECK(text_of({}).text == cli_help());
+  CHECK(text_of({}).text == command_table().overview);
   for (const char* verb : {"put", "get", "del", "members", "status", "version"}) {
     const auto text = text_of({verb, "--help"});
     CHECK_FALSE(text.is_error);
     CHECK(text.text.find("--endpoints") != std::string::npos);
-    CHECK(cli_help().find(verb) != std::string::npos);
+    CHECK(command_table().overview.find(verb) != std::string::npos);
   }
 }
 
 TEST_CASE("put, get and del take the flags of etcdctl") {
   auto command = command_of({"put", "k", "v", "--lease", "ff", "--prev-kv"});
-  CHECK(command.lease == 255);
-  CHECK(command.prev_kv);
-  CHECK(command_of({"put", "k", "--ignore-value", "--lease", "1"}).ignore_value);
-  CHECK(command_of({"put", "k", "v", "--ignore-lease"}).ignore_lease);
+  CHECK(put_request_of(command).lease() == 255);
+  CHECK(put_request_of(command).prev_kv());
+  CHECK(put_request_of(command_of({"put", "k", "--ignore-value", "--lease", "1"})).ignore_value());
+  CHECK(put_request_of(command_of({"put", "k", "v", "--ignore-lease"})).ignore_lease());
 
   command = command_of({"get", "a", "b", "--range", "--order", "descend", "--sort-by", "MODIFY", "--consistency=s"});
-  CHECK(command.range_end == "b");
-  CHECK(command.sort_order == "descend");
-  CHECK(command.sort_by == "modify");
-  CHECK(command.serializable);
-  CHECK(command_of({"get", "", "--from-key", "--print-value-only"}).values_only);
-  CHECK(command_of({"get", "k", "-w", "fields"}).output == CliOutput::fields);
-  CHECK(command_of({"del", "a", "b", "--range", "--prev-kv"}).range_end == "b");
+  CHECK(range_request_of(command).range_end() == "b");
+  CHECK(range_request_of(command).sort_order() == etcdserverpb::RangeRequest::DESCEND);
+  CHECK(range_request_of(command).sort_target() == etcdserverpb::RangeRequest::MOD);
+  CHECK(range_request_of(command).serializable());
+  CHECK(command_of({"get", "", "--from-key", "--print-value-only"}).is_on("--value-only"));
+  CHECK(command_of({"get", "k", "-w", "fields"}).output == Output::fields);
+  CHECK(delete_request_of(command_of({"del", "a", "b", "--range", "--prev-kv"})).range_end() == "b");
 
   const std::vector<std::vector<std::string>> wrong{{"put", "k", "v", "--ignore-value"},
                                                     {"put", "k", "v", "--lease", "x"},
@@ -242,5 +249,46 @@ TEST_CASE("put, get and del take the flags of etcdctl") {
     INFO(text.text);
     CHECK(text.is_error);
     CHECK(text.exit == 2);
+  }
+}
+
+TEST_CASE("a flag behind the command's name replaces the same one before it") {
+  CHECK(command_of({"--timeout", "1s", "get", "k", "--timeout", "2s"}).target.timeout == 2s);
+  CHECK(addresses_of(command_of({"--endpoints", "a:1", "get", "k", "--endpoints", "b:2"})) ==
+        std::vector<HostPort>{{"b", 2}});
+}
+
+TEST_CASE("every command words the same mistake in the same way") {
+  for (const Words& line : {Words{"member", "add"}, {"lease", "grant"}, {"snapshot", "save"}, {"create-secret"}}) {
+    const auto problem_with = [&](const Words& more) {
+      Words words = line;
+      words.insert(words.end(), more.begin(), more.end());
+      return text_of(words).text;
+    };
+    CAPTURE(line.front());
+    CHECK(problem_with({}).find(" is required\n") != std::string::npos);
+    CHECK(problem_with({"1", "more"}).find("was not expected: more\n") != std::string::npos);
+    CHECK(problem_with({"1", "--nope"}).find("there is no flag --nope;") != std::string::npos);
+  }
+  CHECK(text_of({"alarm", "x"}).text.find("alarm has the commands list and disarm\n") != std::string::npos);
+  CHECK(text_of({"member"}).text.find("member has the commands add, remove and promote\n") != std::string::npos);
+  CHECK(text_of({"scale"}).text.find("--to is required") != std::string::npos);
+}
+
+TEST_CASE("each row of the table has a name of its own, a summary, a help and a place in the overview") {
+  std::set<std::string> names;
+  for (const Command& command : command_table().commands) {
+    CAPTURE(command.name);
+    CHECK(names.insert(command.name).second);
+    CHECK_FALSE(command.summary.empty());
+    const auto blank = command.name.find(' ');
+    Words line{command.name.substr(0, blank)};
+    // The overview shows "compact" for both names.
+    if (command.name != "compaction") CHECK(command_table().overview.find("\n  " + line[0] + " ") != std::string::npos);
+    if (blank != std::string::npos) line.push_back(command.name.substr(blank + 1));
+    line.emplace_back("--help");
+    const CliText help = text_of(line);
+    CHECK_FALSE(help.is_error);
+    for (const Flag& flag : command.flags) CHECK(help.text.find(flag.name) != std::string::npos);
   }
 }

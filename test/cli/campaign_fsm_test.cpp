@@ -1,7 +1,6 @@
 #include "cli/campaign_fsm.hpp"
 
 #include "catch.hpp"
-#include "cli/api_json.hpp"
 
 using namespace whitewater::cli;
 
@@ -9,7 +8,7 @@ namespace {
 
 using Next = CampaignFsm::Next;
 
-CampaignFsm::Step answered(CampaignFsm& fsm, const char* answer) { return fsm.on_answer(*parse_json_object(answer)); }
+CampaignFsm::Step answered(CampaignFsm& fsm, const char* answer) { return fsm.on_answer(answer).value(); }
 
 constexpr const char* entered = R"({"header":{"revision":"9"},"succeeded":true})";
 constexpr const char* nobody = R"({"header":{"revision":"12"}})";
@@ -24,7 +23,7 @@ TEST_CASE("the key is the name and the lease as etcd's clients write them") {
   CHECK_FALSE(step.request.is_write);  // it may be repeated
   CHECK(
       step.request.body ==
-      R"({"compare":[{"result":"EQUAL","target":"CREATE","key":"bG9jay9mZg==","create_revision":"0"}],"success":[{"request_put":{"key":"bG9jay9mZg==","value":"dg==","lease":"255"}}],"failure":[{"request_range":{"key":"bG9jay9mZg=="}}]})");
+      R"({"compare":[{"target":"CREATE","key":"bG9jay9mZg==","create_revision":"0"}],"success":[{"request_put":{"key":"bG9jay9mZg==","value":"dg==","lease":"255"}}],"failure":[{"request_range":{"key":"bG9jay9mZg=="}}]})");
 }
 
 TEST_CASE("a free lock is held since the revision in which its key was written") {

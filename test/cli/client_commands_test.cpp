@@ -1,9 +1,7 @@
-#include "cli/client_commands.hpp"
-
 #include <string>
 
 #include "catch.hpp"
-#include "scripted_server.hpp"
+#include "run_command.hpp"
 
 using namespace whitewater::cli;
 
@@ -29,7 +27,7 @@ TEST_CASE("get prints the pair, and an absent key has an exit code of its own") 
   const auto hit = run({"get", "k", "--endpoints", server.endpoint()});
   CHECK(hit.exit == 0);
   CHECK(hit.out == "k\nv\n");
-  CHECK(run({"get", "k", "--endpoints", server.endpoint()}).exit == static_cast<int>(CliExit::not_found));
+  CHECK(run({"get", "k", "--endpoints", server.endpoint()}).exit == CliExit::not_found);
   CHECK(run({"get", "k", "--output", "json", "--endpoints", server.endpoint()}).out == found + "\n");
   const auto none = run({"get", "k", "--prefix", "--count-only", "--endpoints", server.endpoint()});
   CHECK(none.exit == 0);
@@ -40,10 +38,9 @@ TEST_CASE("get fails where the value is another than the expected one, and print
   ScriptedServer server({answer(200, found), answer(200, found), answer(200, R"({"header":{}})")});
   CHECK(run({"get", "k", "--expect", "v", "--endpoints", server.endpoint()}).exit == 0);
   const auto other = run({"get", "k", "--expect", "w", "--endpoints", server.endpoint()});
-  CHECK(other.exit == static_cast<int>(CliExit::not_found));
+  CHECK(other.exit == CliExit::not_found);
   CHECK(other.out == "k\nv\n");
-  CHECK(run({"get", "k", "--expect", "", "--endpoints", server.endpoint()}).exit ==
-        static_cast<int>(CliExit::not_found));
+  CHECK(run({"get", "k", "--expect", "", "--endpoints", server.endpoint()}).exit == CliExit::not_found);
 }
 
 TEST_CASE("put and del report what was done") {
@@ -51,7 +48,7 @@ TEST_CASE("put and del report what was done") {
       {answer(200, R"({"header":{}})"), answer(200, R"({"header":{},"deleted":"2"})"), answer(200, "{}")});
   CHECK(run({"put", "k", "v", "--endpoints", server.endpoint()}).out == "OK\n");
   CHECK(run({"del", "k", "--prefix", "--endpoints", server.endpoint()}).out == "2\n");
-  CHECK(run({"del", "k", "--endpoints", server.endpoint()}).exit == static_cast<int>(CliExit::not_found));
+  CHECK(run({"del", "k", "--endpoints", server.endpoint()}).exit == CliExit::not_found);
 }
 
 TEST_CASE("an answer in chunks without a length is understood") {
@@ -67,8 +64,8 @@ TEST_CASE("a connection that cannot be made moves on to the next endpoint, write
   ScriptedServer server({answer(200, "{}"), answer(200, found)});
   CHECK(run({"put", "k", "v", "--endpoints", dead.endpoint() + "," + server.endpoint()}).exit == 0);
   CHECK(run({"get", "k", "--endpoints", dead.endpoint() + "," + server.endpoint()}).exit == 0);
-  CHECK(run({"get", "k", "--endpoints", dead.endpoint()}).exit == static_cast<int>(CliExit::unreachable));
-  CHECK(run({"put", "k", "v", "--endpoints", dead.endpoint()}).exit == static_cast<int>(CliExit::unreachable));
+  CHECK(run({"get", "k", "--endpoints", dead.endpoint()}).exit == CliExit::unreachable);
+  CHECK(run({"put", "k", "v", "--endpoints", dead.endpoint()}).exit == CliExit::unreachable);
 }
 
 TEST_CASE("a read whose connection breaks moves on, a write stops and says that its outcome is unknown") {
@@ -76,8 +73,8 @@ TEST_CASE("a read whose connection breaks moves on, a write stops and says that 
   ScriptedServer good({answer(200, found)});
   const std::string both = broken.endpoint() + "," + good.endpoint();
   CHECK(run({"get", "k", "--endpoints", both}).exit == 0);
-  CHECK(run({"put", "k", "v", "--endpoints", both}).exit == static_cast<int>(CliExit::outcome_unknown));
-  CHECK(run({"put", "k", "v", "--endpoints", both}).exit == static_cast<int>(CliExit::outcome_unknown));
+  CHECK(run({"put", "k", "v", "--endpoints", both}).exit == CliExit::outcome_unknown);
+  CHECK(run({"put", "k", "v", "--endpoints", both}).exit == CliExit::outcome_unknown);
   CHECK(good.connections() == 1);
 }
 
@@ -87,25 +84,23 @@ TEST_CASE("no leader moves on, a refusal does not, a timed-out write has an unkn
   ScriptedServer second({answer(200, "{}"), answer(200, found)});
   const std::string both = first.endpoint() + "," + second.endpoint();
   CHECK(run({"put", "k", "v", "--endpoints", both}).exit == 0);
-  CHECK(run({"put", "k", "v", "--endpoints", both}).exit == static_cast<int>(CliExit::outcome_unknown));
+  CHECK(run({"put", "k", "v", "--endpoints", both}).exit == CliExit::outcome_unknown);
   CHECK(run({"get", "k", "--endpoints", both}).exit == 0);
-  CHECK(run({"get", "k", "--endpoints", both}).exit == static_cast<int>(CliExit::refused));
+  CHECK(run({"get", "k", "--endpoints", both}).exit == CliExit::refused);
   CHECK(second.connections() == 2);
 }
 
 TEST_CASE("a server that never answers ends at the time-out") {
   const LoopbackPort silent;
-  CHECK(run({"get", "k", "--timeout", "50ms", "--endpoints", silent.endpoint()}).exit ==
-        static_cast<int>(CliExit::unreachable));
-  CHECK(run({"put", "k", "v", "--timeout", "50ms", "--endpoints", silent.endpoint()}).exit ==
-        static_cast<int>(CliExit::outcome_unknown));
+  CHECK(run({"get", "k", "--timeout", "50ms", "--endpoints", silent.endpoint()}).exit == CliExit::unreachable);
+  CHECK(run({"put", "k", "v", "--timeout", "50ms", "--endpoints", silent.endpoint()}).exit == CliExit::outcome_unknown);
 }
 
 TEST_CASE("an answer that is no HTTP or no JSON is a failure, not a crash") {
   ScriptedServer server({"SSH-2.0-OpenSSH_9\r\n", answer(200, "<html>"), answer(200, "{}")});
-  CHECK(run({"get", "k", "--endpoints", server.endpoint()}).exit == static_cast<int>(CliExit::unreachable));
-  CHECK(run({"get", "k", "--endpoints", server.endpoint()}).exit == static_cast<int>(CliExit::failure));
-  CHECK(run({"members", "--endpoints", server.endpoint()}).exit == static_cast<int>(CliExit::failure));
+  CHECK(run({"get", "k", "--endpoints", server.endpoint()}).exit == CliExit::unreachable);
+  CHECK(run({"get", "k", "--endpoints", server.endpoint()}).exit == CliExit::failure);
+  CHECK(run({"members", "--endpoints", server.endpoint()}).exit == CliExit::failure);
 }
 
 TEST_CASE("status asks every endpoint and fails if one is silent") {
@@ -113,17 +108,18 @@ TEST_CASE("status asks every endpoint and fails if one is silent") {
   ScriptedServer server(
       {answer(200, R"({"header":{"member_id":"171"},"version":"3.6.14","leader":"171"})"), answer(200, "{}")});
   const auto both = run({"status", "--endpoints", server.endpoint() + "," + dead.endpoint()});
-  CHECK(both.exit == static_cast<int>(CliExit::unreachable));
+  CHECK(both.exit == CliExit::unreachable);
   CHECK(both.out.find("00000000000000ab") != std::string::npos);
+  CHECK(both.out.find("yes") != std::string::npos);
   CHECK(both.out.find("Connection refused") != std::string::npos);
   CHECK(run({"status", "--endpoints", server.endpoint()}).exit == 0);
 }
 
 TEST_CASE("wrong usage has its own exit code and version prints one line") {
-  CHECK(run({"put", "k"}).exit == static_cast<int>(CliExit::usage));
-  CHECK(run({}).exit == static_cast<int>(CliExit::usage));
+  CHECK(run({"put", "k"}).exit == CliExit::usage);
+  CHECK(run({}).exit == CliExit::usage);
   CHECK(run({"--help"}).exit == 0);
-  CHECK(run({"config", "--output", "xml"}).exit == static_cast<int>(CliExit::usage));
+  CHECK(run({"config", "--output", "xml"}).exit == CliExit::usage);
   CHECK(run({"version"}).out.starts_with("whitewater "));
   CHECK(run({"--version"}).exit == 0);
 }
@@ -146,4 +142,54 @@ TEST_CASE("the doctor's exit code tells a problem from a warning, from silence a
   CHECK(silent.out.find(R"("text":"slow")") != std::string::npos);
   CHECK(run({"doctor", "--endpoints", server.endpoint()}).exit == 6);
   CHECK(run({"doctor", "--endpoints", server.endpoint()}).exit == 4);
+}
+
+TEST_CASE("commands become requests of the JSON API") {
+  CHECK(sent_by({"put", "k", "v"}) == R"(POST /v3/kv/put {"key":"aw==","value":"dg=="})");
+  CHECK(sent_by({"get", "k"}) == R"(POST /v3/kv/range {"key":"aw=="})");
+  CHECK(
+      sent_by(
+          {"get", "k", "--prefix", "--keys-only", "--count-only", "--serializable", "--rev", "7", "--limit", "3"}) ==
+      R"(POST /v3/kv/range {"key":"aw==","range_end":"bA==","limit":"3","revision":"7","serializable":true,"keys_only":true,"count_only":true})");
+  CHECK(sent_by({"del", "k", "--prefix"}) == R"(POST /v3/kv/deleterange {"key":"aw==","range_end":"bA=="})");
+  CHECK(sent_by({"doctor"}) == "GET /whitewater/doctor ");
+  CHECK(sent_by({"doctor", "--members", "3"}) == "GET /whitewater/doctor?members=3 ");
+  CHECK(sent_by({"members"}) == "GET /whitewater/members ");
+  CHECK(sent_by({"status"}) == "POST /v3/maintenance/status {}");
+  CHECK(sent_by({"member", "add", "a:1"}) == R"(POST /v3/cluster/member/add {"peerURLs":["a:1"],"mustRun":true})");
+}
+
+TEST_CASE("only a command that writes has an unknown outcome when its connection breaks") {
+  ScriptedServer broken({"", "", ""});
+  CHECK(run({"del", "k", "--endpoints", broken.endpoint()}).exit == CliExit::outcome_unknown);
+  CHECK(run({"member", "add", "a:1", "--endpoints", broken.endpoint()}).exit == CliExit::outcome_unknown);
+  CHECK(run({"doctor", "--endpoints", broken.endpoint()}).exit == CliExit::unreachable);
+}
+
+TEST_CASE("pairs are printed raw, a line each, and only the parts that were asked for") {
+  const std::string range =
+      R"({"kvs":[{"key":"aw==","value":"dgB3","create_revision":"2","mod_revision":"5","version":"3"},{"key":"bA==","create_revision":"4","mod_revision":"4","version":"1"}],"count":"2"})";
+  CHECK(run_against(range, {"get", "k"}).out == std::string("k\nv\0w\nl\n\n", 9));
+  CHECK(run_against(range, {"get", "k", "--keys-only"}).out == "k\nl\n");
+  CHECK(run_against(range, {"get", "k", "--value-only"}).out == std::string("v\0w\n\n", 5));
+  CHECK(run_against(range, {"get", "k", "--count-only"}).out == "2\n");
+  CHECK(run_against(range, {"get", "k", "--output", "table"}).out ==
+        "KEY  VALUE   VERSION  CREATED  MODIFIED\n"
+        "k    v\\x00w  3        2        5\n"
+        "l            1        4        4\n");
+}
+
+TEST_CASE("status and delete answers are read") {
+  const auto status = [](const std::string& body) { return run_against(body, {"status", "--output", "simple"}).out; };
+  CHECK(
+      status(
+          R"({"header":{"cluster_id":"1","member_id":"171"},"version":"3.6.14","dbSize":"4096","leader":"171","raftIndex":"17","raftTerm":"4","raftAppliedIndex":"16","errors":["e"]})")
+          .ends_with(", 00000000000000ab, 3.6.14, 4KiB, yes, 4, 17, 16, e\n"));
+  CHECK(status(R"({"header":{"member_id":"18446744073709551615"}})").find("ffffffffffffffff") != std::string::npos);
+  CHECK(status("{}").find(", no, ") != std::string::npos);
+  CHECK(status("x").ends_with("the answer is no status\n"));
+
+  CHECK(run_against(R"({"deleted":"3"})", {"del", "k"}).out == "3\n");
+  CHECK(run_against("{}", {"del", "k"}).out == "0\n");
+  CHECK(run_against("nonsense", {"del", "k"}).exit == CliExit::failure);
 }

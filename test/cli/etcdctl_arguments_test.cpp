@@ -1,45 +1,35 @@
-#include "cli/etcdctl_arguments.hpp"
-
 #include "catch.hpp"
+#include "run_command.hpp"
 
 using namespace whitewater::cli;
 
 namespace {
 
-using Words = std::vector<std::string>;
-
-CliCommand etcdctl_command(const Words& arguments) {
-  const auto parsed = parse_cli(arguments, {});
-  if (const auto* text = std::get_if<CliText>(&parsed)) FAIL(text->text);
-  return std::get<CliCommand>(parsed);
-}
+Line line_of(const Words& arguments) { return std::get<Line>(parse_line(command_table(), arguments, test_process())); }
 
 int wrong_code(const Words& arguments) {
-  const auto parsed = parse_cli(arguments, {});
-  const auto* text = std::get_if<CliText>(&parsed);
-  return text != nullptr && text->is_error ? text->exit : 0;
+  const Exchange ran = run_against("{}", arguments);
+  return ran.request.empty() && ran.err.find("\nTry: whitewater ") != std::string::npos ? ran.exit : 0;
 }
 
 }  // namespace
 
 TEST_CASE("the commands of etcdctl are taken apart") {
-  auto command = etcdctl_command({"watch", "a", "b", "--rev", "7", "--prev-kv", "--", "sh", "-c", "x"});
-  CHECK(command.verb == CliVerb::watch);
-  CHECK(command.key == "a");
-  CHECK(command.range_end == "b");
-  CHECK(command.revision == 7);
-  CHECK(command.prev_kv);
-  CHECK(command.child == Words{"sh", "-c", "x"});
+  const Words watch{"watch", "a", "b", "--rev", "7", "--prev-kv", "--", "sh", "-c", "x"};
+  CHECK(
+      run_against(R"({"result":{"canceled":true}})", watch).request ==
+      R"(POST /v3/watch {"create_request":{"key":"YQ==","range_end":"Yg==","start_revision":"7","progress_notify":true,"prev_kv":true}})");
+  CHECK(line_of(watch).child == Words{"sh", "-c", "x"});
 
-  CHECK(etcdctl_command({"--endpoints", "watch:1", "txn", "-i"}).is_interactive);
-  CHECK(etcdctl_command({"compact", "5", "--physical"}).is_physical);
-  CHECK(etcdctl_command({"compaction", "--", "-5"}).revision == -5);
-  CHECK(etcdctl_command({"alarm", "disarm"}).verb == CliVerb::alarm_disarm);
-  CHECK(etcdctl_command({"lease", "grant", "60"}).ttl_seconds == 60);
-  CHECK(etcdctl_command({"lease", "timetolive", "ff", "--keys"}).lease == 255);
-  CHECK(etcdctl_command({"lease", "keep-alive", "--once", "ff"}).is_once);
-  CHECK(etcdctl_command({"lease", "list", "-w", "json"}).output == CliOutput::etcd_json);
-  CHECK(etcdctl_command({"put", "watch", "--", "-5"}).verb == CliVerb::put);
+  CHECK(line_of({"--endpoints", "watch:1", "txn", "-i"}).is_on("--interactive"));
+  CHECK(sent_by({"compact", "5", "--physical"}) == R"(POST /v3/kv/compaction {"revision":"5","physical":true})");
+  CHECK(sent_by({"compaction", "--", "-5"}) == R"(POST /v3/kv/compaction {"revision":"-5"})");
+  CHECK(line_of({"alarm", "disarm"}).command->name == "alarm disarm");
+  CHECK(sent_by({"lease", "grant", "60"}) == R"(POST /v3/lease/grant {"TTL":"60"})");
+  CHECK(sent_by({"lease", "timetolive", "ff", "--keys"}) == R"(POST /v3/lease/timetolive {"ID":"255","keys":true})");
+  CHECK(line_of({"lease", "keep-alive", "--once", "ff"}).is_on("--once"));
+  CHECK(line_of({"lease", "list", "-w", "json"}).output == Output::etcd_json);
+  CHECK(line_of({"put", "watch", "--", "-5"}).command->name == "put");
 }
 
 TEST_CASE("a wrong line has the exit code that etcdctl gives it") {
@@ -77,7 +67,7 @@ TEST_CASE("each command has a help with an example") {
                             {"elect"}}) {
     Words with_help = line;
     with_help.emplace_back("--help");
-    const auto parsed = parse_cli(with_help, {});
+    const auto parsed = parse_line(command_table(), with_help, {});
     const auto* text = std::get_if<CliText>(&parsed);
     REQUIRE(text != nullptr);
     CHECK_FALSE(text->is_error);
@@ -85,8 +75,8 @@ TEST_CASE("each command has a help with an example") {
     CHECK(text->text.find("  whitewater " + line.front()) != std::string::npos);
   }
   for (const char* name : {"watch", "txn", "compact", "alarm", "lease", "lock", "elect"}) {
-    CHECK(cli_help().find(std::string("  ") + name + " ") != std::string::npos);
+    CHECK(command_table().overview.find(std::string("  ") + name + " ") != std::string::npos);
   }
-  const auto group = parse_cli({"lease"}, {});
+  const auto group = parse_line(command_table(), {"lease"}, {});
   CHECK(std::get<CliText>(group).text.find("keep-alive") != std::string::npos);
 }

@@ -1,7 +1,5 @@
-#include "cli/etcdctl_commands.hpp"
-
 #include "catch.hpp"
-#include "scripted_server.hpp"
+#include "run_command.hpp"
 
 using namespace whitewater::cli;
 

@@ -4,7 +4,6 @@
 
 #include "catch.hpp"
 #include "cli/entry_line.hpp"
-#include "cli/log_arguments.hpp"
 #include "kv/command_codec.hpp"
 #include "log/data_dir.hpp"
 #include "log/format.hpp"
@@ -12,6 +11,7 @@
 #include "log/log_reader.hpp"
 #include "log/raft_log.hpp"
 #include "log/temp_dir.hpp"
+#include "run_command.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -201,10 +201,12 @@ TEST_CASE("log dump names the flag that is wrong") {
       {{"dump", "--output", "table"}, "simple|json"},
       {{"dump", "/data"}, "/data"}};
   for (const auto& [arguments, words] : lines) {
-    const auto text = std::get<CliText>(parse_log_command(arguments, "/default"));
-    INFO(text.text);
-    CHECK(text.is_error);
-    CHECK(text.text.find(words) != std::string::npos);
+    Words line = arguments;
+    line.insert(line.begin(), "log");
+    const Run ran = run(line);
+    INFO(ran.err);
+    CHECK(ran.exit == CliExit::usage);
+    CHECK(ran.err.find(words) != std::string::npos);
   }
 }
 

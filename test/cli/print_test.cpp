@@ -13,26 +13,6 @@ TEST_CASE("a table has columns as wide as their widest cell and no trailing blan
   CHECK(format_table({"A"}, {{"line\nbreak"}}) == "A\nline\\x0abreak\n");
 }
 
-TEST_CASE("pairs are printed raw, a line each, and only the parts that were asked for") {
-  CliRange range{{{"k", std::string("v\0w", 3), 2, 5, 3}, {"l", "", 4, 4, 1}}, 2, false};
-  CliCommand command;
-  CHECK(format_range(command, range) == std::string("k\nv\0w\nl\n\n", 9));
-  command.keys_only = true;
-  CHECK(format_range(command, range) == "k\nl\n");
-  command = {};
-  command.values_only = true;
-  CHECK(format_range(command, range) == std::string("v\0w\n\n", 5));
-  command = {};
-  command.count_only = true;
-  CHECK(format_range(command, range) == "2\n");
-  command = {};
-  command.output = CliOutput::table;
-  CHECK(format_range(command, range) ==
-        "KEY  VALUE   VERSION  CREATED  MODIFIED\n"
-        "k    v\\x00w  3        2        5\n"
-        "l            1        4        4\n");
-}
-
 TEST_CASE("the members' table shows a reason column only when a member has one") {
   whitewater::status::MemberRow member;
   member.name = "whitewater-0";
@@ -42,18 +22,18 @@ TEST_CASE("the members' table shows a reason column only when a member has one")
   member.commit_index = 17;
   member.address = "127.8.90.1:8090";
   member.healthy = true;
-  CHECK(format_members(CliOutput::table, {member}).find("REASON") == std::string::npos);
-  CHECK(format_members(CliOutput::table, {member}).find("ZONE") == std::string::npos);
+  CHECK(format_members(Output::table, {member}).find("REASON") == std::string::npos);
+  CHECK(format_members(Output::table, {member}).find("ZONE") == std::string::npos);
   member.zone = "eu-1a";
-  CHECK(format_members(CliOutput::table, {member, {}}).find("  ZONE\n") != std::string::npos);
-  CHECK(format_members(CliOutput::simple, {member}).ends_with(", yes, eu-1a\n"));
+  CHECK(format_members(Output::table, {member, {}}).find("  ZONE\n") != std::string::npos);
+  CHECK(format_members(Output::simple, {member}).ends_with(", yes, eu-1a\n"));
   member.zone.clear();
   member.healthy = false;
   member.reason = "unreachable for 3 s";
-  const auto table = format_members(CliOutput::table, {member});
+  const auto table = format_members(Output::table, {member});
   CHECK(table.find("REASON") != std::string::npos);
   CHECK(table.find("unreachable for 3 s") != std::string::npos);
-  CHECK(format_members(CliOutput::simple, {member}) ==
+  CHECK(format_members(Output::simple, {member}) ==
         "whitewater-0, 00000000000000ab, leader, 4, 17, 0, 127.8.90.1:8090, -, -, no, unreachable for 3 s\n");
 }
 
@@ -64,17 +44,7 @@ TEST_CASE("a silent member's row says since when it has no vote, and until when 
   member.reason = "its name does not resolve";
   member.without_vote_since = 1767225600;
   member.removed_at = 1767226200;
-  CHECK(format_members(CliOutput::simple, {member})
+  CHECK(format_members(Output::simple, {member})
             .ends_with("no, its name does not resolve; without a vote since 2026-01-01T00:00:00Z; removed at "
                        "2026-01-01T00:10:00Z if it stays silent\n"));
-}
-
-TEST_CASE("an endpoint that does not answer has its problem in the table") {
-  CliStatus status;
-  status.member_id = status.leader = "00000000000000ab";
-  status.version = "3.6.14";
-  const auto table =
-      format_statuses(CliOutput::table, {{"a:1", status, ""}, {"b:2", std::nullopt, "b:2: Connection refused"}});
-  CHECK(table.find("yes") != std::string::npos);
-  CHECK(table.find("Connection refused") != std::string::npos);
 }

@@ -1,4 +1,4 @@
-#include "cli/tls.hpp"
+#include "client/tls.hpp"
 
 #include <netinet/in.h>
 #include <openssl/pem.h>
@@ -20,9 +20,11 @@
 #include "discovery/test_certificates.hpp"
 #include "log/temp_dir.hpp"
 #include "net/pem.hpp"
-#include "scripted_server.hpp"
+#include "run_command.hpp"
 
 using namespace whitewater::cli;
+using whitewater::client::ServedClient;
+using whitewater::client::tls_file_bytes_max;
 using whitewater::discovery::IssuedCertificate;
 using whitewater::discovery::TestAuthority;
 using whitewater::net::bio_of;
@@ -144,7 +146,7 @@ TEST_CASE("a certificate for another name is refused, with the names that it has
     return run(arguments);
   };
   const auto refused = get({});
-  CHECK(refused.exit == static_cast<int>(CliExit::unreachable));
+  CHECK(refused.exit == CliExit::unreachable);
   CHECK(contains(refused.err, "is for ww-0.example, 10.0.0.9, *.ww.example, not for 127.0.0.1"));
   CHECK_FALSE(contains(refused.err, "Is a member running"));
   CHECK(get({"--tls-server-name", "ww-0.example"}).exit == 0);
@@ -162,7 +164,7 @@ TEST_CASE("a certificate from an authority that is not trusted is refused, also 
   for (const TestAuthority* trusted : {&namesake, &other}) {
     const auto ca = folder.write("ca.pem", trusted->certificate_pem());
     const auto refused = run({"get", "k", "--cacert", ca, "--endpoints", server.endpoint()});
-    CHECK(refused.exit == static_cast<int>(CliExit::unreachable));
+    CHECK(refused.exit == CliExit::unreachable);
     CHECK(contains(refused.err, "from an authority that is not trusted (CN=ca); --cacert names"));
   }
   // The authorities of the system do not know it either.
@@ -201,7 +203,7 @@ TEST_CASE("a write without the certificate that the server wants was not applied
       return run(arguments);
     };
     const auto refused = put(strict.endpoint(), nullptr);
-    CHECK(refused.exit == static_cast<int>(CliExit::unreachable));
+    CHECK(refused.exit == CliExit::unreachable);
     CAPTURE(refused.err);
     CHECK(contains(refused.err, "wants a certificate of the client; --cert and --key give one"));
     CHECK(put(strict.endpoint() + "," + open.endpoint(), nullptr).exit == 0);
@@ -232,7 +234,7 @@ TEST_CASE("a server without TLS is recognised, whether it answers, hangs up or w
   });
   for (const auto* server : {&answering, &closing, &waiting}) {
     const auto put = run({"put", "k", "v", "--timeout", "300ms", "--endpoints", "https://" + server->endpoint()});
-    CHECK(put.exit == static_cast<int>(CliExit::unreachable));
+    CHECK(put.exit == CliExit::unreachable);
     CHECK(contains(put.err, "write the endpoint as http://" + server->endpoint()));
   }
 }
@@ -254,7 +256,7 @@ TEST_CASE("a server that refuses a long request in TLS and closes does not end t
   });
   const auto put = run({"put", "k", std::string(12'000'000, 'v'), "--cacert",
                         folder.write("ca.pem", authority.certificate_pem()), "--endpoints", server.endpoint()});
-  CHECK(put.exit == static_cast<int>(CliExit::refused));
+  CHECK(put.exit == CliExit::refused);
   CHECK(contains(put.err, "too large"));
 }
 

@@ -36,19 +36,19 @@ TEST_CASE("conditions and requests become the request of the API") {
   const auto text =
       text_of_lines({R"(value("k") = "v")", R"(ver("k")>"3")", R"(lease("k") != "ff")", R"(c("k") < "9")",
                      R"(mod("k") = "-1")", "", "put k \"a b\" --prev-kv", "get k --prefix --limit 2", "del k", "", ""});
-  const CliRequest request = text.request();
+  const auto request = text.request();
   CHECK(request.path == "/v3/kv/txn");
   CHECK(request.is_write);
+  // What is zero is left out: the result EQUAL and the target VERSION.
   CHECK(boost::json::parse(request.body) == boost::json::parse(R"({
-    "compare":[{"result":"EQUAL","target":"VALUE","key":"aw==","value":"dg=="},
-               {"result":"GREATER","target":"VERSION","key":"aw==","version":"3"},
+    "compare":[{"target":"VALUE","key":"aw==","value":"dg=="},
+               {"result":"GREATER","key":"aw==","version":"3"},
                {"result":"NOT_EQUAL","target":"LEASE","key":"aw==","lease":"255"},
                {"result":"LESS","target":"CREATE","key":"aw==","create_revision":"9"},
-               {"result":"EQUAL","target":"MOD","key":"aw==","mod_revision":"-1"}],
+               {"target":"MOD","key":"aw==","mod_revision":"-1"}],
     "success":[{"request_put":{"key":"aw==","value":"YSBi","prev_kv":true}},
                {"request_range":{"key":"aw==","range_end":"bA==","limit":"2"}},
-               {"request_delete_range":{"key":"aw=="}}],
-    "failure":[]})"));
+               {"request_delete_range":{"key":"aw=="}}]})"));
 }
 
 TEST_CASE("a transaction that only reads may be sent again") {

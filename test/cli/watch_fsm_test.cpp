@@ -1,7 +1,5 @@
 #include "cli/watch_fsm.hpp"
 
-#include <boost/json/array.hpp>
-
 #include "catch.hpp"
 
 using namespace whitewater::cli;
@@ -24,9 +22,7 @@ std::string events(const std::vector<int>& revisions) {
   return R"({"result":{"header":{"revision":"99"},"events":[)" + list + "]}}";
 }
 
-std::size_t count(const WatchFsm::Step& step) {
-  return step.response ? step.response->at("events").as_array().size() : 0;
-}
+int count(const WatchFsm::Step& step) { return step.response ? step.response->events_size() : 0; }
 
 }  // namespace
 
@@ -95,11 +91,7 @@ TEST_CASE("a watch of a history that is gone ends and says where the history beg
 }
 
 TEST_CASE("the range of a watch is that of get") {
-  CliCommand command;
-  command.key = "k";
-  CHECK(watch_range_of(command).range_end.empty());
-  command.prefix = true;
-  CHECK(watch_range_of(command).range_end == "l");
-  command.key.clear();
-  CHECK(watch_range_of(command).range_end == std::string(1, '\0'));
+  CHECK(watch_range_of("k", false).range_end.empty());
+  CHECK(watch_range_of("k", true).range_end == "l");
+  CHECK(watch_range_of("", true).range_end == std::string(1, '\0'));
 }

@@ -1,0 +1,20 @@
+// The families of commands. Each is one file with the rows, the functions and the output of its commands, and
+// commands.cpp joins them to the table.
+#pragma once
+
+#include "cli/command.hpp"
+
+namespace whitewater::cli {
+
+[[nodiscard]] Commands kv_commands();          // put, get, del, txn, compact
+[[nodiscard]] Commands watch_commands();       // watch
+[[nodiscard]] Commands lease_commands();       // lease
+[[nodiscard]] Commands lock_commands();        // lock, elect
+[[nodiscard]] Commands status_commands();      // members, status, doctor, alarm
+[[nodiscard]] Commands membership_commands();  // member, membership, scale, drain
+[[nodiscard]] Commands access_commands();      // auth, user, role, peers
+[[nodiscard]] Commands backup_commands();      // snapshot, backup, force-new-cluster
+[[nodiscard]] Commands local_commands();       // serve, config, discover, create-secret, version
+[[nodiscard]] Commands log_commands();         // log dump
+
+}  // namespace whitewater::cli

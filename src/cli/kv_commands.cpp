@@ -1,0 +1,167 @@
+// The commands put, get, del, txn and compact. The flags of the first three are in data_flags.cpp, which txn shares.
+#include "cli/ask.hpp"
+#include "cli/client_flags.hpp"
+#include "cli/data_flags.hpp"
+#include "cli/etcdctl_print.hpp"
+#include "cli/families.hpp"
+#include "cli/input.hpp"
+#include "cli/output.hpp"
+#include "cli/print.hpp"
+#include "cli/txn_text.hpp"
+
+namespace whitewater::cli {
+namespace {
+
+constexpr const char* unknown_write = "The write may or may not have been applied; read the key to find out.";
+
+int run_put(const Line& line) {
+  etcdserverpb::PutRequest put = put_request_of(line);
+  const client::Target target = connect(line);
+  if (put.value() == "-") {
+    auto value = read_standard_input();
+    if (!value) return complain(CliExit::usage, "standard input cannot be read, or holds more than 16MiB");
+    put.set_value(std::move(*value));
+  }
+  const std::string body = body_of(line, call(target, writing("/etcdserverpb.KV/Put"), put), unknown_write);
+  // The write is done, whatever the body holds.
+  const auto response = client::message_in<etcdserverpb::PutResponse>(body).value_or(etcdserverpb::PutResponse());
+  return finish(line, format_answer(line.output, response, body));
+}
+
+// Raw bytes, or a table.
+std::string format_range(const Line& line, const etcdserverpb::RangeResponse& range) {
+  if (line.is_on("--count-only")) return std::to_string(range.count()) + "\n";
+  if (line.output == Output::table) {
+    std::vector<Words> rows;
+    for (const auto& kv : range.kvs()) {
+      rows.push_back({kv.key(), kv.value(), std::to_string(kv.version()), std::to_string(kv.create_revision()),
+                      std::to_string(kv.mod_revision())});
+    }
+    return format_table({"KEY", "VALUE", "VERSION", "CREATED", "MODIFIED"}, rows);
+  }
+  std::string out;
+  for (const auto& kv : range.kvs()) {
+    if (!line.is_on("--value-only")) out.append(kv.key()).append("\n");
+    if (!line.is_on("--keys-only")) out.append(kv.value()).append("\n");
+  }
+  return out;
+}
+
+int run_get(const Line& line) {
+  const etcdserverpb::RangeRequest request = range_request_of(line);
+  const bool is_range = !request.range_end().empty() || line.words.size() > 1;
+  if (line.has("--expect") && (is_range || request.keys_only() || request.count_only())) {
+    throw WrongLine{"--expect: is for the value of one key; leave --prefix, --keys-only and --count-only out"};
+  }
+  const std::string body = body_of(line, call(connect(line), reading("/etcdserverpb.KV/Range"), request));
+  const auto range =
+      response_in<etcdserverpb::RangeResponse>(body, CliExit::failure, "the server's answer is not a range response");
+  const bool is_plain = line.output == Output::simple || line.output == Output::table;
+  if (!print(is_plain ? format_range(line, range) : format_answer(line.output, range, body))) return CliExit::failure;
+  if (range.kvs().empty() && !request.count_only()) return CliExit::not_found;
+  if (line.has("--expect") && range.kvs(0).value() != line.text("--expect")) {
+    return complain(CliExit::not_found, "the key holds another value than --expect");
+  }
+  return CliExit::ok;
+}
+
+int run_del(const Line& line) {
+  const etcdserverpb::DeleteRangeRequest request = delete_request_of(line);
+  const std::string body =
+      body_of(line, call(connect(line), writing("/etcdserverpb.KV/DeleteRange"), request), unknown_write);
+  const auto response = response_in<etcdserverpb::DeleteRangeResponse>(body, CliExit::failure,
+                                                                       "the server's answer is no delete response");
+  if (!print(format_answer(line.output, response, body))) return CliExit::failure;
+  return response.deleted() == 0 ? CliExit::not_found : CliExit::ok;
+}
+
+int run_txn(const Line& line) {
+  const client::Target target = connect(line);
+  TxnText text;
+  auto prompted = TxnText::Part::complete;
+  std::size_t size = 0;
+  while (text.part() != TxnText::Part::complete) {
+    if (line.is_on("--interactive") && prompted != text.part()) {
+      prompted = text.part();
+      const char* prompt = prompted == TxnText::Part::conditions ? "compares:\n"
+                           : prompted == TxnText::Part::success  ? "success requests (get, put, del):\n"
+                                                                 : "failure requests (get, put, del):\n";
+      if (!print(prompt)) return EtcdctlExit::error;
+    }
+    const auto input = next_input_line();
+    if (!input) {
+      return complain(EtcdctlExit::input,
+                      "standard input ends too early: each of the three parts needs an empty line at its end");
+    }
+    size += input->size();
+    if (size > input_bytes_max) return complain(EtcdctlExit::input, "standard input holds more than 16MiB");
+    if (const auto problem = text.on_line(*input)) return complain(EtcdctlExit::input, *problem);
+  }
+  const std::string body = body_of(line, call(target, text.request(), target.deadline()),
+                                   "The transaction may or may not have been applied; read its keys to find out.");
+  return finish(line, format_answer(line.output, response_in<etcdserverpb::TxnResponse>(body), body));
+}
+
+int run_compact(const Line& line) {
+  etcdserverpb::CompactionRequest request;
+  request.set_revision(read_signed("REVISION", line.words[0], "a number"));
+  request.set_physical(line.is_on("--physical"));
+  const std::string body =
+      body_of(line, call(connect(line), writing("/etcdserverpb.KV/Compact"), request), safe_to_repeat);
+  (void)response_in<etcdserverpb::CompactionResponse>(body);
+  return finish(
+      line, (line.output == Output::json ? body : "compacted revision " + std::to_string(request.revision())) + "\n");
+}
+
+Command data_command(Command row, int (*run)(const Line&), const char* summary, const char* examples,
+                     const Flags& more = {}) {
+  return client_command(
+      {row.name, summary, examples, run, row.arguments, std::move(row.flags) + Flags{write_out_flag()} + more});
+}
+
+Command compact_command(const std::string& name) {
+  return etcdctl_command(
+      {name,
+       "Removes the history before a revision.",
+       "Values that are current stay. Watches and reads of earlier revisions are refused afterwards.\n"
+       "Example:\n  whitewater " +
+           name + " 1000",
+       run_compact,
+       {{"REVISION"}},
+       {{"--physical", "", "wait until the history is gone from the disk"}}});
+}
+
+}  // namespace
+
+Commands kv_commands() {
+  return {
+      data_command(put_row(), run_put, "Writes a value under a key. VALUE \"-\" reads it from standard input.",
+                   "Examples:\n  whitewater put greeting hello\n  whitewater put config - <config.json\n"
+                   "  whitewater put delta -- -5        (a value that starts with a dash)\n"
+                   "Exit code 5 means: sent, no clear answer; read the key to see whether it was applied."),
+      data_command(get_row(), run_get,
+                   "Reads a key, or all keys that start with a prefix: a line with the key, a line with the value.",
+                   "Examples:\n  whitewater get greeting\n  whitewater get --prefix /users/ --limit 10\n"
+                   "  whitewater get --prefix '' --count-only       (how many keys there are)\n"
+                   "  whitewater get greeting --rev 7 --output json\n"
+                   "  whitewater get greeting --expect hello        (for scripts)\n"
+                   "Exit code 1: no such key, or another value than --expect.",
+                   {{"--expect", "VALUE", "exit code 1 unless the key holds exactly this value"}}),
+      data_command(
+          del_row(), run_del, "Deletes a key, or all keys that start with a prefix; prints how many were deleted.",
+          "Examples:\n  whitewater del greeting\n  whitewater del --prefix /users/\nExit code 1: nothing to delete."),
+      etcdctl_command(
+          {"txn",
+           "Carries out requests from standard input together, or others if a condition fails.",
+           "Standard input has three parts, each with an empty line at its end: conditions, requests if all of them hold,\n"
+           "requests otherwise. Conditions compare value, version, create, mod or lease with =, !=, < or >.\n"
+           "Example:\n  whitewater txn <<END\n  value(\"door\") = \"closed\"\n\n  put door open\n  get --prefix room/\n\n"
+           "  get door\n\n  END",
+           run_txn,
+           {},
+           {{"--interactive", "", "say what the next lines are for", "-i"}}}),
+      compact_command("compact"),
+      compact_command("compaction")};
+}
+
+}  // namespace whitewater::cli

@@ -1,0 +1,41 @@
+// One call of a client, sent to one endpoint after the other as long as that is safe. Blocking; any thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "client/endpoint.hpp"
+#include "client/messages.hpp"
+
+namespace whitewater::client {
+
+enum class Fate : std::uint8_t {
+  done,
+  unreachable,  // no endpoint could be connected to, or a read found none that answers
+  refused,      // the server answered with an error; nothing was changed
+  unknown,      // a write was sent and no clear answer came
+};
+
+struct Outcome {
+  Fate fate = Fate::done;
+  std::string body{};         // when it is done
+  std::string problem{};      // one line otherwise
+  bool may_pass = false;      // no endpoint serves it now; nothing was changed
+  bool is_explained = false;  // the problem has its next step
+
+  [[nodiscard]] bool is_done() const { return fate == Fate::done; }
+};
+
+// A read may always go to the next endpoint, a write only if the last one certainly did nothing with it.
+[[nodiscard]] Outcome call(const Target& target, const Request& request, Clock::time_point deadline);
+// A method of the API, within the target's time-out. message_in() reads the body.
+[[nodiscard]] inline Outcome call(const Target& target, Method method, const Message& request) {
+  return call(target, request_of(method, request), target.deadline());
+}
+
+// A request that a member accepts only from its own machine or pod, for the member behind the endpoint. It goes by the
+// member's local socket. If the member runs elsewhere, or an earlier version has no such socket, it goes over the
+// network, and the member judges it by the source address.
+[[nodiscard]] Outcome call_beside(const Target& target, const Request& request, Clock::time_point deadline);
+
+}  // namespace whitewater::client

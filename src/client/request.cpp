@@ -1,0 +1,71 @@
+#include "client/request.hpp"
+
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <iterator>
+#include <utility>
+
+#include "base/json_fields.hpp"
+#include "base/text.hpp"
+
+namespace whitewater::client {
+namespace {
+
+struct Refusal {
+  std::string message;
+  std::string reason;  // a member's own addition to etcd's message
+};
+
+Refusal refusal_of(unsigned status, std::string_view body) {
+  const boost::json::object object = object_in(body);
+  auto message = base::text_of(object, "message");
+  if (message.empty()) message = base::text_of(object, "error");
+  if (!message.empty()) return {std::move(message), base::text_of(object, "reason")};
+  if (base::trimmed(body).starts_with('<')) {
+    return {"HTTP " + std::to_string(status) + " with a web page: no member of a cluster answers there, but another " +
+                "program. --endpoints or WHITEWATER_ENDPOINTS says where the members are",
+            ""};
+  }
+  constexpr std::size_t shown_bytes_max = 200;
+  std::string text = "HTTP " + std::to_string(status);
+  if (!body.empty()) text.append(": ").append(body.substr(0, shown_bytes_max));
+  while (text.ends_with('\n')) text.pop_back();
+  return {std::move(text), ""};
+}
+
+}  // namespace
+
+std::string prefix_range_end(std::string_view prefix) {
+  std::string end(prefix);
+  if (end == std::string_view("\0", 1)) return end;  // the whole store
+  while (!end.empty() && static_cast<unsigned char>(end.back()) == 0xFF) end.pop_back();
+  if (end.empty()) return std::string(1, '\0');
+  end.back() = static_cast<char>(static_cast<unsigned char>(end.back()) + 1);
+  return end;
+}
+
+ServerAnswer judge_answer(bool is_write, unsigned status, std::string_view body) {
+  if (status == 200) return {AnswerMeaning::success, ""};
+  const auto [message, reason] = refusal_of(status, body);
+  ServerAnswer answer{AnswerMeaning::refused, reason.empty() ? message : message + ": " + reason};
+  // These refusals come before anything is proposed, and a member with a leader can still serve the request.
+  static constexpr std::string_view refused_here_only[] = {"etcdserver: no leader", "etcdserver: not leader",
+                                                           "etcdserver: too many requests",
+                                                           "etcdserver: authentication is being enabled; try again"};
+  if (std::find(std::begin(refused_here_only), std::end(refused_here_only), message) != std::end(refused_here_only)) {
+    answer.meaning = AnswerMeaning::try_another;
+  } else if (message == "etcdserver: unhealthy cluster") {
+    answer.meaning = AnswerMeaning::refused;  // a change of the members that was refused: nothing was appended
+  } else if (status >= 500 && status != 501) {
+    answer.meaning = is_write ? AnswerMeaning::outcome_unknown : AnswerMeaning::try_another;
+  }
+  return answer;
+}
+
+boost::json::object object_in(std::string_view body) {
+  boost::system::error_code error;
+  boost::json::value document = boost::json::parse(body, error);
+  return document.is_object() ? std::move(document.get_object()) : boost::json::object();
+}
+
+}  // namespace whitewater::client

@@ -1,0 +1,41 @@
+// One HTTP request of a client, and what its answer means: whether anything was changed, and whether the next endpoint
+// may be tried. Pure; messages.hpp makes the requests of the API, and http.hpp sends them.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace whitewater::client {
+
+struct Request {
+  std::string path;
+  std::string body{};  // empty: GET
+  bool is_write = false;
+  std::string token{};  // of a login
+};
+
+enum class AnswerMeaning : std::uint8_t {
+  success,
+  refused,          // final: every member would say the same, and nothing was changed
+  try_another,      // nothing was changed and another member may do better
+  outcome_unknown,  // a write that may have been applied
+};
+
+struct ServerAnswer {
+  AnswerMeaning meaning = AnswerMeaning::success;
+  std::string message;  // the server's own words, unless it is a success
+};
+
+// What an HTTP answer means for a read or a write. An answer to a write counts as a refusal only if the server is known
+// to send its message before it proposes anything.
+[[nodiscard]] ServerAnswer judge_answer(bool is_write, unsigned status, std::string_view body);
+
+// Empty if the body is not one JSON object.
+[[nodiscard]] boost::json::object object_in(std::string_view body);
+
+// The end of the range of all keys that start with `prefix`; one zero byte when the range has no end.
+[[nodiscard]] std::string prefix_range_end(std::string_view prefix);
+
+}  // namespace whitewater::client
