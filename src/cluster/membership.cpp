@@ -1,6 +1,8 @@
 #include "cluster/membership.hpp"
 
+#include <algorithm>
 #include <ctime>
+#include <set>
 #include <utility>
 
 #include "options/options.hpp"
@@ -9,7 +11,6 @@ namespace whitewater::cluster {
 namespace {
 
 constexpr base::Duration look_interval = base::milliseconds(100);
-constexpr std::size_t joiner_protocols_max = 1024;
 constexpr base::Duration leave_poll_interval = base::milliseconds(10);
 
 // An operator may put several members on one host, or on hosts whose names differ only in their domains.
@@ -26,7 +27,7 @@ std::string slot_of(const std::string& address) {
 Membership::Membership(AutopilotOptions options, std::string own_name, runtime::ReplicaLoop& member,
                        runtime::Peers& peers, const AttributeExchange& attributes, KeptPlaces& places,
                        const std::string& history_path, status::Registry& registry, base::LogSink& sink)
-    : autopilot_(options, options.is_manual ? whole_address : slot_of),
+    : fsm_(options, options.is_manual ? whole_address : slot_of, attributes.table()),
       own_name_(std::move(own_name)),
       member_(member),
       peers_(peers),
@@ -48,28 +49,23 @@ Membership::Membership(AutopilotOptions options, std::string own_name, runtime::
 // The history begins here: no entry that this member applies tells of earlier changes.
 void Membership::on_base(const core::Configuration& configuration) {
   history_.on_base(configuration);
-  removal_.on_base(member_.node(), configuration);
+  fsm_.removal().on_base(member_.node(), configuration);
 }
 
 net::Awaitable<void> Membership::run() {
   while (true) {
     co_await net::sleep_for(look_interval);
     const core::Node& node = member_.node();
-    removal_.on_look(net::now(), node);
-    if (!removal_.how().empty()) {
-      if (auto observer = std::exchange(removed_, nullptr)) observer(removal_.how());
+    auto decision = fsm_.on_look(net::now(), node);
+    if (const std::string& how = fsm_.removal().how(); !how.empty()) {
+      if (auto observer = std::exchange(removed_, nullptr)) observer(how);
     }
     const bool is_in_step = node.configuration().is_learner(node.id()) && member_.has_caught_up();
     if (!is_in_step) in_step_since_.reset();
     if (is_in_step && !in_step_since_) in_step_since_ = net::now();
     knows_own_attributes_ = knows_own_attributes_ || (is_in_step && attributes_.is_settled());
-    autopilot_.on_added_as_voters(attributes_.table().added_as_voters());
-    auto decision = autopilot_.decide(net::now(), node);
-    note_leaving();
-    if (const std::string& warning = autopilot_.warning(); warning != last_warning_) {
-      if (!warning.empty()) sink_.warn("membership", warning);
-      last_warning_ = warning;
-    }
+    member_.set_leaving(fsm_.leaving());
+    log_warnings();
     if (decision) co_await propose(std::move(*decision));
   }
 }
@@ -88,47 +84,19 @@ net::Awaitable<void> Membership::propose(AutopilotDecision decision) {
   }
 }
 
-void Membership::on_peer_seen(const founding::PeerInfo& peer, base::ClusterId cluster) {
-  const core::Node& node = member_.node();
-  if (peer.cluster_id != cluster || peer.node_id == node.id() || peer.node_id.is_zero()) return;
-  if (peer.state != founding::MemberState::member) return;
-  autopilot_.on_heard(peer.node_id, peer.incarnation);
-  if (node.configuration().contains(peer.node_id)) {
-    peers_.note_address(peer.node_id, peer.advertise, peer.incarnation);
-  } else if (peer.commit.is_zero() && may_join(peer)) {
-    // The peer has committed nothing, so it waits to be added. A peer with a commit index is a former member: do not
-    // add it again. It learns of its removal by RemovalFsm.
-    const core::Member joiner{peer.node_id, peer.advertise};
-    const auto protocol = joiner_protocols_.find(joiner.id);
-    const bool is_met = protocol != joiner_protocols_.end();  // it says HELLO every second
-    const bool may_take_id = !is_met || protocol->second >= net::protocol_version_attributes;
-    if (!may_take_id || !attributes_.table().place_kept_at(joiner.name, node)) {
-      autopilot_.on_joiner(net::now(), joiner);
-    } else if (is_met) {
-      places_.offer(joiner);
-    }
-  }
-  removal_.on_told(net::now(), node, {peer.node_id, peer.name, peer.commit, peer.members});
+void Membership::log_warnings() {
+  for (const std::string& warning : fsm_.take_warnings()) sink_.warn("membership", warning);
 }
 
-bool Membership::may_join(const founding::PeerInfo& peer) {
-  const std::uint16_t needed = member_.protocol_needed();
-  const auto protocol = joiner_protocols_.find(peer.node_id);
-  if (needed == net::protocol_version_min) return true;
-  if (protocol == joiner_protocols_.end()) return false;  // it says HELLO every second
-  if (protocol->second >= needed) return true;
-  const std::string warning = peer.name + " cannot join: it speaks peer protocol " + std::to_string(protocol->second) +
-                              ", and this cluster uses what members know from " + std::to_string(needed) +
-                              " on; start it with the version of whitewater that the members run";
-  if (warning != joiner_warning_) sink_.warn("membership", warning);
-  joiner_warning_ = warning;
-  return false;
+void Membership::on_peer_seen(const founding::PeerInfo& peer, base::ClusterId cluster) {
+  const PeerAction action = fsm_.on_peer_seen(net::now(), member_.node(), peer, cluster, member_.protocol_needed());
+  if (action == PeerAction::note_address) peers_.note_address(peer.node_id, peer.advertise, peer.incarnation);
+  if (action == PeerAction::offer_place) places_.offer({peer.node_id, peer.advertise});
+  log_warnings();
 }
 
 void Membership::on_hello(const net::PeerInfo& peer) {
-  if (joiner_protocols_.size() >= joiner_protocols_max) joiner_protocols_.clear();
-  if (!member_.node().configuration().contains(peer.node)) joiner_protocols_[peer.node] = peer.version;
-  autopilot_.on_heard(peer.node, peer.incarnation);
+  fsm_.on_handshake(member_.node(), peer.node, peer.incarnation, peer.version);
   peers_.note_address(peer.node, peer.address, peer.incarnation);
   if (peer.channel == net::Channel::raft || peer.channel == net::Channel::control) {
     peers_.answer(peer.node, peer.address);
@@ -139,12 +107,12 @@ void Membership::on_peers(const discovery::PeerSet& peers) {
   if (peers.source != "dns" && peers.source != "kubernetes") return;
   note_absent(peers);
   if (!peers.is_known || peers.is_stale) return;
-  autopilot_.on_places(discovery::wanted_places(peers, replicas_, own_name_));
+  fsm_.autopilot().on_places(discovery::wanted_places(peers, replicas_, own_name_));
 }
 
 void Membership::on_departures(const std::vector<core::Departure>& departures) {
-  for (const core::Departure& departure : departures) autopilot_.on_departure(departure);
-  note_leaving();
+  fsm_.on_departures(net::now(), departures);
+  member_.set_leaving(fsm_.leaving());
 }
 
 // Discovery keeps a name for a while after good answers have ceased to hold it, so look at is_current.
@@ -173,44 +141,29 @@ std::optional<base::Duration> Membership::absent_for(base::NodeId node) const {
   return since == absent_since_.end() ? std::nullopt : std::optional(net::now() - since->second);
 }
 
-std::optional<base::Duration> Membership::stopped_for(base::NodeId node) const {
-  const auto since = stopped_since_.find(node);
-  return since == stopped_since_.end() ? std::nullopt : std::optional(net::now() - since->second);
-}
-
 std::optional<base::Instant> Membership::gives_up_at(base::NodeId node) const {
-  return autopilot_.gives_up_at(net::now(), member_.node(), node);
-}
-
-void Membership::note_leaving() {
-  std::set<base::NodeId> leaving;
-  for (const core::Departure& departure : autopilot_.departures()) leaving.insert(departure.node);
-  std::erase_if(stopped_since_, [&](const auto& item) { return !leaving.contains(item.first); });
-  for (const base::NodeId node : leaving) stopped_since_.emplace(node, net::now());
-  member_.set_leaving(std::move(leaving));
+  return fsm_.autopilot().gives_up_at(net::now(), member_.node(), node);
 }
 
 bool Membership::is_left_alone() const {
   const core::Node& node = member_.node();
   if (!node.leader().is_zero()) return false;
-  std::set<base::NodeId> staying;
-  for (const core::Member& member : node.configuration().members()) {
-    if (member.id != node.id() && peers_.is_connected(member.id)) staying.insert(member.id);
-  }
-  for (const core::Departure& departure : autopilot_.departures()) staying.erase(departure.node);
-  return staying.empty();
+  const std::set<base::NodeId> leaving = fsm_.leaving();
+  return std::ranges::none_of(node.configuration().members(), [&](const core::Member& member) {
+    return member.id != node.id() && peers_.is_connected(member.id) && !leaving.contains(member.id);
+  });
 }
 
 bool Membership::waits_for_vote() const {
   if (!knows_own_attributes_) return member_.node().configuration().is_learner(member_.node().id());
   const base::Duration in_step = in_step_since_ ? net::now() - *in_step_since_ : base::Duration{0};
-  return autopilot_.waits_for_vote(member_.node().id(), member_.node().configuration(), in_step);
+  return fsm_.autopilot().waits_for_vote(member_.node().id(), member_.node().configuration(), in_step);
 }
 
 net::Awaitable<bool> Membership::wait_until_may_leave(base::NodeId leaver, base::Duration limit) {
   const base::Instant give_up = net::now() + limit;
   while (member_.replica().is_leader()) {
-    if (autopilot_.may_leave(net::now(), leaver, member_.node())) co_return true;
+    if (fsm_.autopilot().may_leave(net::now(), leaver, member_.node())) co_return true;
     if (net::now() >= give_up) co_return false;
     co_await net::sleep_for(leave_poll_interval);
   }
@@ -231,7 +184,7 @@ void Membership::on_applied(const replica::AppliedConfiguration& applied) {
                  {{"kind", event.kind}})
         .add();
   }
-  removal_.on_applied(member_.node(), applied.configuration);
+  fsm_.removal().on_applied(member_.node(), applied.configuration);
 }
 
 }  // namespace whitewater::cluster

@@ -1,20 +1,18 @@
-// Membership: the loop around AutopilotFsm. Brings it what this member hears (HELLO, handshakes, good-byes, what
+// Membership: the loop around MembershipFsm. Brings it what this member hears (HELLO, handshakes, good-byes, what
 // discovery knows), proposes what it decides, and keeps the history. Owned by the server once this process belongs to a
 // cluster; reactor thread. Decides nothing.
 #pragma once
 
 #include <functional>
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "base/log_line.hpp"
 #include "cluster/attribute_exchange.hpp"
-#include "cluster/autopilot_fsm.hpp"
 #include "cluster/kept_places.hpp"
+#include "cluster/membership_fsm.hpp"
 #include "cluster/membership_history.hpp"
-#include "cluster/removal_fsm.hpp"
 #include "discovery/candidate.hpp"
 #include "founding/bootstrap_messages.hpp"
 #include "net/peer/handshake.hpp"
@@ -48,12 +46,14 @@ class Membership {
   void on_departures(const std::vector<core::Departure>& departures);
   // True once AutopilotFsm::may_leave() is; false when `limit` has passed or this member does not lead.
   net::Awaitable<bool> wait_until_may_leave(base::NodeId leaver, base::Duration limit);
-  [[nodiscard]] std::vector<core::Departure> departures() const { return autopilot_.departures(); }
+  [[nodiscard]] std::vector<core::Departure> departures() const { return fsm_.autopilot().departures(); }
   // There is no leader, and every other member has said good-bye or does not answer.
   [[nodiscard]] bool is_left_alone() const;
 
   // How long ago this member said good-bye, if it is not back; nothing for any other.
-  [[nodiscard]] std::optional<base::Duration> stopped_for(base::NodeId node) const;
+  [[nodiscard]] std::optional<base::Duration> stopped_for(base::NodeId node) const {
+    return fsm_.stopped_for(net::now(), node);
+  }
   // For how long discovery, which names others, has not named this member; nothing while it does, or does not answer.
   [[nodiscard]] std::optional<base::Duration> absent_for(base::NodeId node) const;
   // See AutopilotFsm::gives_up_at().
@@ -66,15 +66,13 @@ class Membership {
   void on_removed_call(std::function<void(std::string)> observer) { removed_ = std::move(observer); }
 
  private:
-  // False for a process that does not know all that this cluster uses.
-  [[nodiscard]] bool may_join(const founding::PeerInfo& peer);
   void on_base(const core::Configuration& configuration);
   void on_applied(const replica::AppliedConfiguration& applied);
-  void note_leaving();
+  void log_warnings();
   void note_absent(const discovery::PeerSet& peers);
   net::Awaitable<void> propose(AutopilotDecision decision);
 
-  AutopilotFsm autopilot_;
+  MembershipFsm fsm_;
   std::string own_name_;
   std::optional<discovery::Replicas> replicas_;
   runtime::ReplicaLoop& member_;
@@ -85,14 +83,9 @@ class Membership {
   MembershipHistory history_;
   status::Registry& registry_;
   base::LogSink& sink_;
-  RemovalFsm removal_;
   std::function<void(std::string)> removed_;
-  std::map<base::NodeId, base::Instant> stopped_since_;
   std::map<base::NodeId, base::Instant> absent_since_;
   std::optional<base::Instant> in_step_since_;  // as a learner
-  std::string last_warning_;
-  std::string joiner_warning_;
-  std::map<base::NodeId, std::uint16_t> joiner_protocols_;  // that processes outside the configuration speak
 };
 
 }  // namespace whitewater::cluster

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "kv/txn.hpp"
+#include "net/peer/handshake.hpp"
 #include "replica/log_start.hpp"
 #include "sim/failure.hpp"
 
@@ -60,7 +61,7 @@ const replica::Replica& SimMember::replica() const {
 
 cluster::AutopilotFsm& SimMember::autopilot() {
   WW_ASSERT(is_up());
-  return *process_->autopilot;
+  return process_->membership->autopilot();
 }
 
 watch::Hub& SimMember::hub() {
@@ -296,9 +297,9 @@ void SimMember::run(Starting starting) {
       std::move(node_start), std::move(store));
   process_->replica = &process_->fsm->replica();
   process_->replica->on_told(local_now(), starting.introduction.testimony());
-  process_->autopilot = std::make_unique<cluster::AutopilotFsm>(autopilot_options(o), slot_of);
+  process_->membership = std::make_unique<cluster::MembershipFsm>(autopilot_options(o), slot_of, process_->attributes);
   const core::Node& node = process_->replica->node();
-  process_->removal.on_base(node, node.committed_configuration());
+  process_->membership->removal().on_base(node, node.committed_configuration());
   give_after(base::microseconds(rng_.in_range(0, o.tick_us)), [this] { tick(); });
   if (o.autopilot != 0) give_after(base::Duration(0), [this] { look_after_members(); });
   give_after(base::milliseconds(rng_.in_range(1, o.flush_interval_ms)), [this] { keep_house(); });
@@ -429,7 +430,7 @@ void SimMember::step() {
   gate_.check(position_, world_.checker.closed_since());
   check_catch_up();
   // Without an autopilot nobody would take the new member in.
-  if (world_.options.autopilot == 0 || process_->removal.how().empty()) return;
+  if (world_.options.autopilot == 0 || process_->membership->removal().how().empty()) return;
   if (process_->has_applied_removal) world_.checker.on_removal_applied(position_);
   world_.on_removed(position_);
 }
@@ -489,9 +490,9 @@ void SimMember::perform(replica::MemberEffects effects) {
     callback(done.outcome);
   }
   for (const replica::AppliedConfiguration& applied : effects.configurations) {
-    const bool was_told = !process_->removal.how().empty();
-    process_->removal.on_applied(process_->replica->node(), applied.configuration);
-    if (!was_told && !process_->removal.how().empty()) process_->has_applied_removal = true;
+    const bool was_told = !process_->membership->removal().how().empty();
+    process_->membership->removal().on_applied(process_->replica->node(), applied.configuration);
+    if (!was_told && !process_->membership->removal().how().empty()) process_->has_applied_removal = true;
   }
   for (const core::LogRead& read : effects.log_reads) serve_log_read(read);
   for (const core::SnapshotWanted& wanted : effects.snapshots) {
@@ -547,11 +548,12 @@ void SimMember::change_members(core::ConfigurationChange change) {
   });
 }
 
-// What cluster::Membership and the bootstrap's loop do for a member.
+// The loop around MembershipFsm, and the HELLOs of the bootstrap's loop.
 void SimMember::look_after_members() {
-  process_->removal.on_look(local_now(), process_->replica->node());
-  auto decision = process_->autopilot->decide(local_now(), process_->replica->node());
-  note_leaving();
+  cluster::MembershipFsm& membership = *process_->membership;
+  auto decision = membership.on_look(local_now(), process_->replica->node());
+  process_->replica->set_leaving(membership.leaving());
+  for (const std::string& warning : membership.take_warnings()) trace([&] { return "warns: " + warning; });
   if (decision) {
     trace([&] { return fmt::format("{}: {}", cluster::describe(decision->kind), decision->change.reason); });
     change_members(std::move(decision->change));
@@ -562,22 +564,23 @@ void SimMember::look_after_members() {
   give_after(stabilization / hellos_per_stabilization, [this] { look_after_members(); });
 }
 
-void SimMember::note_leaving() {
-  std::set<core::NodeId> leaving;
-  for (const core::Departure& departure : process_->autopilot->departures()) leaving.insert(departure.node);
-  process_->replica->set_leaving(std::move(leaving));
-}
-
 // As the server has it in cluster_view_of().
-cluster::CommittedMembers SimMember::committed_members() const {
+founding::PeerInfo SimMember::own_info() const {
   const core::Node& node = process_->replica->node();
-  const core::Index least(node.log().last_index().is_zero() ? 0 : 1);
-  return {node.id(), address_of(place_), std::max(node.committed(), least), node.committed_configuration().members()};
+  founding::PeerInfo info;
+  info.name = info.advertise = address_of(place_);
+  info.node_id = node.id();
+  info.incarnation = base::Incarnation(incarnation_);
+  info.cluster_id = cluster_id;
+  info.state = founding::MemberState::member;
+  info.commit = std::max(node.committed(), core::Index(node.log().last_index().is_zero() ? 0 : 1));
+  info.members = node.committed_configuration().members();
+  return info;
 }
 
 void SimMember::say_hello() {
-  Hello hello{{id_of(position_), address_of(place_)}, base::Incarnation(incarnation_), committed_members(), {}};
-  if (process_->is_leaving) hello.departures = process_->autopilot->departures();
+  Hello hello{own_info(), {}};
+  if (process_->is_leaving) hello.departures = autopilot().departures();
   for (std::size_t to = 0; to < world_.member_count(); ++to) {
     if (to != position_) world_.network.call(position_, to, [this, to, hello] { world_.hear(to, hello); });
   }
@@ -585,14 +588,13 @@ void SimMember::say_hello() {
 
 void SimMember::hear(const Hello& hello) {
   give([this, hello] {
-    cluster::AutopilotFsm& autopilot = *process_->autopilot;
-    autopilot.on_heard(hello.member.id, hello.incarnation);
+    cluster::MembershipFsm& membership = *process_->membership;
     const core::Node& node = process_->replica->node();
-    const bool is_member = node.configuration().contains(hello.member.id);
-    if (!is_member && hello.committed.commit.is_zero()) autopilot.on_joiner(local_now(), hello.member);
-    process_->removal.on_told(local_now(), node, hello.committed);
-    for (const core::Departure& departure : hello.departures) autopilot.on_departure(departure);
-    note_leaving();
+    // Each HELLO has a handshake of its own. All members speak the newest protocol, and addresses never change.
+    membership.on_handshake(node, hello.sender.node_id, hello.sender.incarnation, net::protocol_version_max);
+    (void)membership.on_peer_seen(local_now(), node, hello.sender, cluster_id, net::protocol_version_max);
+    membership.on_departures(local_now(), hello.departures);
+    process_->replica->set_leaving(membership.leaving());
   });
 }
 
@@ -600,7 +602,8 @@ void SimMember::say_goodbye() {
   give([this] {
     trace([] { return "says good-bye"; });
     process_->is_leaving = true;
-    process_->autopilot->on_departure({id_of(position_), base::Incarnation(incarnation_)});
+    process_->membership->on_departures(local_now(), {{id_of(position_), base::Incarnation(incarnation_)}});
+    process_->replica->set_leaving(process_->membership->leaving());
     say_hello();
   });
 }
@@ -622,7 +625,7 @@ void SimMember::install_snapshot(core::SnapshotPoint point, std::unique_ptr<kv::
   installed_ = core::TermRun{point.index, point.term};
   world_.checker.on_snapshot_installed(position_, *installed_);
   process_->backend = nullptr;
-  process_->removal.on_base(process_->replica->node(), point.configuration);
+  process_->membership->removal().on_base(process_->replica->node(), point.configuration);
   (void)process_->replica->install_snapshot(local_now(), std::move(point), std::move(store));
   request_step();
 }

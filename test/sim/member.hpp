@@ -11,9 +11,8 @@
 #include <memory>
 #include <optional>
 
-#include "cluster/autopilot_fsm.hpp"
 #include "cluster/introduction_fsm.hpp"
-#include "cluster/removal_fsm.hpp"
+#include "cluster/membership_fsm.hpp"
 #include "kv/memory_backend.hpp"
 #include "log/crash_disk.hpp"
 #include "log/planner.hpp"
@@ -31,9 +30,7 @@ namespace whitewater::sim {
 
 // What a member says of itself to all others, as HELLO and GOODBYE do.
 struct Hello {
-  core::Member member;
-  base::Incarnation incarnation;
-  cluster::CommittedMembers committed;  // commit 0: it holds no entry, and waits to be added
+  founding::PeerInfo sender;  // commit 0: it holds no entry, and waits to be added
   std::vector<core::Departure> departures;
 };
 
@@ -171,8 +168,7 @@ class SimMember {
   [[nodiscard]] std::vector<core::Entry> read_log(core::Index first, std::size_t bytes_max);
   void tick();
   void look_after_members();
-  [[nodiscard]] cluster::CommittedMembers committed_members() const;
-  void note_leaving();
+  [[nodiscard]] founding::PeerInfo own_info() const;
   void say_hello();
   void keep_house();
   [[nodiscard]] base::Duration draw_write_time();

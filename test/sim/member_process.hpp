@@ -25,9 +25,9 @@ struct SimMember::Process {
   bool has_growth_failed = false;
   kv::MemoryBackend* backend = nullptr;
   std::unique_ptr<replica::MemberFsm> fsm;
-  replica::Replica* replica = nullptr;  // inside fsm
-  std::unique_ptr<cluster::AutopilotFsm> autopilot;
-  cluster::RemovalFsm removal;
+  replica::Replica* replica = nullptr;         // inside fsm
+  cluster::AttributeTable attributes{{}, {}};  // stays empty: no place is kept by `member add` here
+  std::unique_ptr<cluster::MembershipFsm> membership;
   bool is_slice_due = false;
   bool has_applied_removal = false;  // its log has told it, not another member
   bool is_leaving = false;
