@@ -6,6 +6,8 @@ if(Catch2_VERSION VERSION_GREATER_EQUAL 3)
   target_compile_definitions(ww_test_main PUBLIC WHITEWATER_CATCH2_V3)
 endif()
 ww_test_pch()
+# The store's backend in memory, which tests of many folders use. Every test is offered it; one that takes it links ww_kv too.
+ww_test_library(ww_memory_backend SOURCES kv/memory_backend.cpp)
 
 foreach(folder ${WHITEWATER_FOLDERS} sim load)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")

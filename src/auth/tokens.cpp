@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/sha256.hpp"
 #include "net/keys.hpp"
 
 namespace whitewater::auth {
@@ -18,7 +19,7 @@ const JwtKey& Tokens::key(const std::string& cluster_key) {
 
 const Claims* Tokens::verify(std::string_view token, const std::string& cluster_key, std::int64_t unix_s) {
   const JwtKey& verifier = key(cluster_key);
-  std::string hash = net::sha256(token);
+  std::string hash = base::sha256(token);
   auto found = verified_.find(hash);
   if (found == verified_.end()) {
     auto claims = verifier.verify(token);

@@ -34,7 +34,7 @@ class BackupFolder {
 
  private:
   Directory directory_;
-  log::UniqueFd lock_;
+  base::UniqueFd lock_;
   BackupFile open_name_;
   std::optional<OutputFile> open_;
 };

@@ -10,6 +10,8 @@
 #include <cstring>
 #include <filesystem>
 
+#include "base/small_file.hpp"
+
 namespace whitewater::backup {
 namespace {
 
@@ -32,9 +34,9 @@ struct stat status_of(int fd, const std::string& path) {
 
 void sync_parent(const std::string& path) {
   const std::string parent = fs::absolute(path).parent_path();
-  const log::UniqueFd folder(::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  const int error = base::sync_directory(parent);
   // Some network file systems have no such sync.
-  if (!folder.is_open() || (::fsync(folder.get()) != 0 && errno != EINVAL)) fail_on("sync", parent);
+  if (error != 0 && error != EINVAL) fail_on("sync", parent, error);
 }
 
 // False while another process holds it. A file system without locks cannot tell.
@@ -42,14 +44,14 @@ bool try_flock(int fd, int kind) { return ::flock(fd, kind | LOCK_NB) == 0 || er
 
 }  // namespace
 
-InputFile::InputFile(std::string name, log::UniqueFd fd) : name_(std::move(name)), fd_(std::move(fd)) {
+InputFile::InputFile(std::string name, base::UniqueFd fd) : name_(std::move(name)), fd_(std::move(fd)) {
   const struct stat status = status_of(fd_.get(), name_);
   if (!S_ISREG(status.st_mode)) refuse("is no regular file; a pipe is given as -");
   size_bytes_ = static_cast<std::uint64_t>(status.st_size);
 }
 
 std::unique_ptr<InputFile> InputFile::open(const std::string& path) {
-  log::UniqueFd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  base::UniqueFd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (!fd.is_open()) fail_on("open", path);
   return std::make_unique<InputFile>(path, std::move(fd));
 }
@@ -57,9 +59,9 @@ std::unique_ptr<InputFile> InputFile::open(const std::string& path) {
 std::unique_ptr<InputFile> InputFile::of_standard_input(const std::string& spool_folder, const Progress& progress) {
   const std::string name = "standard input";
   if (S_ISREG(status_of(STDIN_FILENO, name).st_mode))
-    return std::make_unique<InputFile>(name, log::UniqueFd(::dup(STDIN_FILENO)));
+    return std::make_unique<InputFile>(name, base::UniqueFd(::dup(STDIN_FILENO)));
   std::string path = spool_folder + "/.whitewater-XXXXXX";
-  log::UniqueFd spool(::mkostemp(path.data(), O_CLOEXEC));
+  base::UniqueFd spool(::mkostemp(path.data(), O_CLOEXEC));
   if (!spool.is_open() || ::unlink(path.c_str()) != 0) fail_on("keep standard input in", spool_folder);
   std::string bytes(pipe_read_bytes, '\0');
   for (std::uint64_t done_bytes = 0;;) {
@@ -96,7 +98,7 @@ std::vector<std::string> Directory::list() const {
 
 std::unique_ptr<Input> Directory::open(const std::string& file) const {
   const std::string path = path_ + "/" + file;
-  log::UniqueFd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  base::UniqueFd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (!fd.is_open() && errno != ENOENT) fail_on("open", path);
   return fd.is_open() ? std::make_unique<InputFile>(path, std::move(fd)) : nullptr;
 }
@@ -153,22 +155,22 @@ void rename_durably(const std::string& from, const std::string& to) {
 }
 
 void truncate_durably(const std::string& path, std::uint64_t size_bytes) {
-  const log::UniqueFd file(::open(path.c_str(), O_WRONLY | O_CLOEXEC));
+  const base::UniqueFd file(::open(path.c_str(), O_WRONLY | O_CLOEXEC));
   if (!file.is_open() || ::ftruncate(file.get(), static_cast<off_t>(size_bytes)) != 0 || ::fsync(file.get()) != 0) {
     fail_on("shorten", path);
   }
 }
 
-log::UniqueFd lock_folder(const std::string& path) {
+base::UniqueFd lock_folder(const std::string& path) {
   std::error_code error;
   if (fs::create_directories(path, error)) {
     fs::permissions(path, fs::perms::owner_all, error);
     sync_parent(fs::canonical(path));
   }
   if (!fs::is_directory(path)) fail_on("make the folder", path, error ? error.value() : ENOTDIR);
-  log::UniqueFd lock(::open((path + "/lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  base::UniqueFd lock(::open((path + "/lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (!lock.is_open()) fail_on("write to", path);
-  return try_flock(lock.get(), LOCK_EX) ? std::move(lock) : log::UniqueFd();
+  return try_flock(lock.get(), LOCK_EX) ? std::move(lock) : base::UniqueFd();
 }
 
 }  // namespace whitewater::backup

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "backup/input.hpp"
-#include "log/executor.hpp"
+#include "base/unique_fd.hpp"
 
 namespace whitewater::backup {
 
@@ -18,7 +18,7 @@ class InputFile final : public Input {
   // A pipe is copied into a file without a name in `spool_folder` first.
   [[nodiscard]] static std::unique_ptr<InputFile> of_standard_input(const std::string& spool_folder,
                                                                     const Progress& progress);
-  InputFile(std::string name, log::UniqueFd fd);
+  InputFile(std::string name, base::UniqueFd fd);
 
   // False while a program such as etcd has the file open for writing. Keeps such programs out from then on.
   [[nodiscard]] bool try_lock() const;
@@ -29,7 +29,7 @@ class InputFile final : public Input {
 
  private:
   std::string name_;
-  log::UniqueFd fd_;
+  base::UniqueFd fd_;
   std::uint64_t size_bytes_ = 0;
 };
 
@@ -65,7 +65,7 @@ class OutputFile {
 
  private:
   std::string path_;
-  log::UniqueFd fd_;
+  base::UniqueFd fd_;
   std::uint64_t size_bytes_ = 0;
   std::uint64_t unflushed_bytes_ = 0;
   bool is_kept_ = false;
@@ -77,6 +77,6 @@ void rename_durably(const std::string& from, const std::string& to);
 // Cuts a file off, durably.
 void truncate_durably(const std::string& path, std::uint64_t size_bytes);
 // Makes the folder if it is missing, and holds its file `lock`. Not open while another process does.
-[[nodiscard]] log::UniqueFd lock_folder(const std::string& path);
+[[nodiscard]] base::UniqueFd lock_folder(const std::string& path);
 
 }  // namespace whitewater::backup

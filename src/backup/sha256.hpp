@@ -1,27 +1,10 @@
-// SHA-256 of bytes that arrive in pieces, by OpenSSL. Pure; any thread.
+// The checksum at the end of a snapshot file.
 #pragma once
 
-#include <cstddef>
-#include <memory>
-#include <string>
-#include <string_view>
-
-struct evp_md_ctx_st;
+#include "base/sha256.hpp"
 
 namespace whitewater::backup {
 
-inline constexpr std::size_t digest_bytes = 32;
-
-class Sha256 {
- public:
-  Sha256();
-
-  void add(std::string_view bytes);
-  // Once, at the end.
-  [[nodiscard]] std::string take_digest();
-
- private:
-  std::unique_ptr<evp_md_ctx_st, void (*)(evp_md_ctx_st*)> context_;
-};
+using base::Sha256;
 
 }  // namespace whitewater::backup

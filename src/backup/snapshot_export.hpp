@@ -9,7 +9,7 @@
 
 #include "backup/bolt_writer.hpp"
 #include "backup/history.hpp"
-#include "backup/sha256.hpp"
+#include "base/sha256.hpp"
 #include "kv/backend.hpp"
 
 namespace whitewater::backup {
@@ -53,7 +53,7 @@ class SnapshotExport {
   std::optional<BoltMeta> layout_;
   std::uint64_t remaining_bytes_ = 0;
   std::size_t taken_bytes_ = 0;  // of the writer's output
-  Sha256 digest_;
+  base::Sha256 digest_;
 };
 
 }  // namespace whitewater::backup

@@ -4,7 +4,7 @@
 #include <charconv>
 
 #include "backup/etcd_records.hpp"
-#include "backup/sha256.hpp"
+#include "base/sha256.hpp"
 
 namespace whitewater::backup {
 namespace {
@@ -39,18 +39,18 @@ SnapshotFile::SnapshotFile(std::unique_ptr<Input> file, Digest digest, const Pro
   read_marks();
 }
 
-bool SnapshotFile::has_digest() const { return size_bytes() % sector_bytes == digest_bytes; }
+bool SnapshotFile::has_digest() const { return size_bytes() % sector_bytes == base::digest_bytes; }
 
 void SnapshotFile::check_digest(const Progress& progress) const {
-  const std::uint64_t end = size_bytes() - digest_bytes;
-  Sha256 sum;
+  const std::uint64_t end = size_bytes() - base::digest_bytes;
+  base::Sha256 sum;
   std::string bytes;
   for (std::uint64_t offset = 0; offset < end; offset += bytes.size()) {
     file_->read(offset, std::min<std::uint64_t>(digest_read_bytes, end - offset), bytes);
     sum.add(bytes);
     progress("checking the SHA-256", offset, end);
   }
-  file_->read(end, digest_bytes, bytes);
+  file_->read(end, base::digest_bytes, bytes);
   if (bytes != sum.take_digest()) file_->refuse("is damaged: its content does not match its SHA-256");
 }
 

@@ -1,8 +1,10 @@
-// Small files of the local system, read whole: the peers file, resolv.conf, the hosts file. Does not hold the reactor
-// up.
+// Small files of the local system, read or replaced as a whole. Reading does not hold the reactor up; a sync blocks
+// until the disk has answered. Any thread.
 #pragma once
 
+#include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace whitewater::base {
 
@@ -12,5 +14,14 @@ struct FileText {
   std::string problem;
 };
 [[nodiscard]] FileText read_small_file(const std::string& path, std::size_t bytes_max);
+
+// Makes the names in a folder durable. 0 or an errno.
+[[nodiscard]] int sync_directory(const std::string& path);
+
+enum class Sync : std::uint8_t { no, yes };
+// Writes NAME.new, for its owner alone, and renames it. With Sync::yes the file is synced before the rename and the
+// folder after it, so that a crash at any moment leaves the whole old content or the whole new one. 0 or an errno.
+[[nodiscard]] int replace_file(const std::string& directory, const std::string& name, std::string_view bytes,
+                               Sync sync = Sync::yes);
 
 }  // namespace whitewater::base

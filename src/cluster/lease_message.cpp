@@ -10,29 +10,19 @@ namespace {
 constexpr std::uint8_t question_kind = 7;
 constexpr std::uint8_t answer_kind = 68;
 
-bool begins_with(base::ByteReader& reader, std::uint8_t kind) {
-  const auto version = reader.u8();
-  const auto found = reader.u8();
-  return reader.ok() && version == founding::bootstrap_protocol_version && found == kind;
-}
-
 }  // namespace
 
 std::string encode(const LeaseQuestion& question) {
-  std::string out;
+  std::string out = founding::head_of(question_kind);
   base::ByteWriter writer(out);
-  writer.u8(founding::bootstrap_protocol_version);
-  writer.u8(question_kind);
   writer.u8(static_cast<std::uint8_t>(question.step));
   writer.u64(static_cast<std::uint64_t>(question.lease));
   return out;
 }
 
 std::string encode(const LeaseAnswer& answer) {
-  std::string out;
+  std::string out = founding::head_of(answer_kind);
   base::ByteWriter writer(out);
-  writer.u8(founding::bootstrap_protocol_version);
-  writer.u8(answer_kind);
   writer.u16(static_cast<std::uint16_t>(answer.refusal));
   writer.u64(static_cast<std::uint64_t>(answer.seconds));
   writer.blob(std::string_view(answer.missing).substr(0, missing_bytes_max));
@@ -41,7 +31,7 @@ std::string encode(const LeaseAnswer& answer) {
 
 base::Result<LeaseQuestion> decode_lease_question(std::string_view bytes) {
   base::ByteReader reader(bytes);
-  if (!begins_with(reader, question_kind)) return base::Errc::malformed;
+  if (reader.bytes(2) != founding::head_of(question_kind)) return base::Errc::malformed;
   const auto step = reader.u8();
   LeaseQuestion question;
   question.lease = static_cast<std::int64_t>(reader.u64());
@@ -53,7 +43,7 @@ base::Result<LeaseQuestion> decode_lease_question(std::string_view bytes) {
 
 base::Result<LeaseAnswer> decode_lease_answer(std::string_view bytes) {
   base::ByteReader reader(bytes);
-  if (!begins_with(reader, answer_kind)) return base::Errc::malformed;
+  if (reader.bytes(2) != founding::head_of(answer_kind)) return base::Errc::malformed;
   const auto refusal = reader.u16();
   LeaseAnswer answer;
   answer.seconds = static_cast<std::int64_t>(reader.u64());

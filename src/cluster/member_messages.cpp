@@ -17,10 +17,6 @@ constexpr std::size_t row_bytes_max =
     32 + core::member_name_bytes_max + 2 * (base::urls_bytes_max + 4 * base::urls_max);
 static_assert(16 + attributes_max * row_bytes_max <= attributes_bytes_max);
 
-std::string head_of(std::uint8_t kind) {
-  return {static_cast<char>(founding::bootstrap_protocol_version), static_cast<char>(kind)};
-}
-
 void write_urls(base::ByteWriter& writer, const std::vector<std::string>& urls) {
   WW_ASSERT(base::fit_url_limits(urls));
   writer.u8(static_cast<std::uint8_t>(urls.size()));
@@ -38,7 +34,7 @@ bool read_urls(base::ByteReader& reader, std::vector<std::string>& urls) {
 
 std::string encode_attributes(const std::vector<MemberAttributes>& rows) {
   WW_ASSERT(rows.size() <= attributes_max);
-  std::string out = head_of(attributes_kind);
+  std::string out = founding::head_of(attributes_kind);
   base::ByteWriter writer(out);
   writer.u16(static_cast<std::uint16_t>(rows.size()));
   for (const MemberAttributes& row : rows) {
@@ -56,7 +52,7 @@ std::string encode_attributes(const std::vector<MemberAttributes>& rows) {
 
 base::Result<std::vector<MemberAttributes>> decode_attributes(std::string_view bytes) {
   base::ByteReader reader(bytes);
-  if (reader.bytes(2) != head_of(attributes_kind)) return base::Errc::malformed;
+  if (reader.bytes(2) != founding::head_of(attributes_kind)) return base::Errc::malformed;
   const std::size_t count = reader.u16();
   if (count > attributes_max) return base::Errc::malformed;
   std::vector<MemberAttributes> rows(count);
@@ -94,14 +90,14 @@ std::vector<MemberAttributes> decode_attributes_file(base::ClusterId cluster, st
 }
 
 std::string encode_assignment(base::NodeId id) {
-  std::string out = head_of(assignment_kind);
+  std::string out = founding::head_of(assignment_kind);
   base::ByteWriter(out).u64(id.value);
   return out;
 }
 
 base::Result<base::NodeId> decode_assignment(std::string_view bytes) {
   base::ByteReader reader(bytes);
-  if (reader.bytes(2) != head_of(assignment_kind)) return base::Errc::malformed;
+  if (reader.bytes(2) != founding::head_of(assignment_kind)) return base::Errc::malformed;
   const base::NodeId id(reader.u64());
   if (!reader.at_end() || id.is_zero()) return base::Errc::malformed;
   return id;

@@ -11,21 +11,13 @@ namespace {
 constexpr std::uint8_t removal_kind = 6;
 constexpr std::uint8_t removal_reply_kind = 67;
 
-bool begins_with(base::ByteReader& reader, std::uint8_t kind) {
-  const auto version = reader.u8();
-  const auto found = reader.u8();
-  return reader.ok() && version == founding::bootstrap_protocol_version && found == kind;
-}
-
 }  // namespace
 
 std::string encode(const Removal& removal) {
   WW_ASSERT(removal.limit >= base::Duration{0});
   WW_ASSERT(removal.limit <= removal_limit_max);
-  std::string out;
+  std::string out = founding::head_of(removal_kind);
   base::ByteWriter writer(out);
-  writer.u8(founding::bootstrap_protocol_version);
-  writer.u8(removal_kind);
   writer.u8(static_cast<std::uint8_t>(removal.step));
   writer.u64(removal.node.value);
   writer.u32(static_cast<std::uint32_t>(removal.limit / base::milliseconds(1)));
@@ -33,17 +25,15 @@ std::string encode(const Removal& removal) {
 }
 
 std::string encode(const RemovalReply& reply) {
-  std::string out;
+  std::string out = founding::head_of(removal_reply_kind);
   base::ByteWriter writer(out);
-  writer.u8(founding::bootstrap_protocol_version);
-  writer.u8(removal_reply_kind);
   writer.u16(static_cast<std::uint16_t>(reply.refusal));
   return out;
 }
 
 base::Result<Removal> decode_removal(std::string_view bytes) {
   base::ByteReader reader(bytes);
-  if (!begins_with(reader, removal_kind)) return base::Errc::malformed;
+  if (reader.bytes(2) != founding::head_of(removal_kind)) return base::Errc::malformed;
   const auto step = reader.u8();
   Removal removal;
   removal.node = base::NodeId(reader.u64());
@@ -57,7 +47,7 @@ base::Result<Removal> decode_removal(std::string_view bytes) {
 
 base::Result<RemovalReply> decode_removal_reply(std::string_view bytes) {
   base::ByteReader reader(bytes);
-  if (!begins_with(reader, removal_reply_kind)) return base::Errc::malformed;
+  if (reader.bytes(2) != founding::head_of(removal_reply_kind)) return base::Errc::malformed;
   const auto refusal = reader.u16();
   if (!reader.at_end() || refusal > base::errc_wire_max) return base::Errc::malformed;
   return RemovalReply{static_cast<base::Errc>(refusal)};

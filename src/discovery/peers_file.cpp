@@ -6,11 +6,11 @@
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
-#include <charconv>
 #include <optional>
 #include <set>
 
 #include "base/json_text.hpp"
+#include "base/number.hpp"
 #include "base/text.hpp"
 #include "core/types.hpp"
 
@@ -89,14 +89,9 @@ Result<base::HostPort> parse_place(std::string_view text, std::uint16_t default_
 
 // Also takes a number in quotes, as some tools write it.
 std::optional<std::uint32_t> number_of(const json::value& value) {
-  std::uint32_t number = 0;
-  if (value.is_string()) {
-    const std::string_view text = base::trimmed(value.get_string());
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    return error == std::errc{} && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
-  }
+  if (value.is_string()) return base::parse_number<std::uint32_t>(base::trimmed(value.get_string()));
   boost::system::error_code code;
-  number = value.to_number<std::uint32_t>(code);
+  const auto number = value.to_number<std::uint32_t>(code);
   return code ? std::nullopt : std::optional(number);
 }
 

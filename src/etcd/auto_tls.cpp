@@ -6,6 +6,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "base/sha256.hpp"
 #include "net/keys.hpp"
 
 namespace whitewater::etcd {
@@ -43,7 +44,7 @@ void make_files(const Translation& translation) {
   const std::string& path = translation.secret_file;
   if (path.empty() || (!translation.replaces_secret && size_of_file(path) > 0)) return;
   std::string secrets;
-  for (const std::string& seed : translation.secret_seeds) secrets += net::hexadecimal(net::sha256(seed)) + '\n';
+  for (const std::string& seed : translation.secret_seeds) secrets += net::hexadecimal(base::sha256(seed)) + '\n';
   // A restart on a full volume must not empty the file.
   if (!file_holds(path, secrets)) write_for_owner(path, secrets);
 }

@@ -1,8 +1,8 @@
 #include "etcd/listeners.hpp"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/number.hpp"
 #include "options/value.hpp"
 
 namespace whitewater::etcd {
@@ -60,9 +60,8 @@ void warn_of_plain_urls(const Settings& settings, Translation& out, const std::s
 void add_self_signed(const Settings& settings, Translation& out) {
   if (!settings.is_on("auto-tls")) return out.refuse("an https:// URL needs --cert-file and --key-file");
   const std::string years = settings.value_of("self-signed-cert-validity", "10");
-  const auto [end, error] = std::from_chars(years.data(), years.data() + years.size(), out.self_signed_years);
-  const bool is_number = error == std::errc() && end == years.data() + years.size();
-  if (!is_number || out.self_signed_years < 1 || out.self_signed_years > self_signed_years_max) {
+  out.self_signed_years = base::parse_number<int>(years).value_or(0);
+  if (out.self_signed_years < 1 || out.self_signed_years > self_signed_years_max) {
     return out.refuse("--self-signed-cert-validity: \"" + years + "\" is no number of years from 1 to 1000");
   }
   out.self_signed_file = settings.data_dir() + "/fixtures/client.pem";

@@ -1,7 +1,5 @@
-find_package(OpenSSL REQUIRED COMPONENTS Crypto)
-
 # How empty members become one cluster. No Asio.
 ww_library(ww_founding
   SOURCES advice.cpp bootstrap.cpp bootstrap_messages.cpp evaluate.cpp founders.cpp founding_fsm.cpp heard.cpp infer.cpp
     names.cpp peer_book.cpp phases.cpp
-  LINK ww_discovery OpenSSL::Crypto)
+  LINK ww_discovery ww_sha256)

@@ -21,6 +21,11 @@ inline constexpr std::uint8_t bootstrap_protocol_version = 2;
 inline constexpr std::size_t bootstrap_message_bytes_max = 64UL << 10;
 inline constexpr std::size_t reason_bytes_max = 512;
 
+// The two bytes that every message on the discovery channel begins with.
+[[nodiscard]] inline std::string head_of(std::uint8_t kind) {
+  return {static_cast<char>(bootstrap_protocol_version), static_cast<char>(kind)};
+}
+
 enum class MemberState : std::uint8_t {
   fresh = 0,     // an empty disk that promised nothing
   prepared = 1,  // promised one set of founders; only that set may be committed

@@ -1,16 +1,13 @@
 #include "founding/founders.hpp"
 
-#include <openssl/evp.h>
-
 #include <algorithm>
-#include <array>
-#include <memory>
 #include <set>
 #include <tuple>
 
 #include "base/assert.hpp"
 #include "base/big_endian.hpp"
 #include "base/codec.hpp"
+#include "base/sha256.hpp"
 #include "discovery/candidate.hpp"
 
 namespace whitewater::founding {
@@ -28,22 +25,8 @@ void put_text(std::string& out, std::string_view text) {
   out.append(text);
 }
 
-std::uint64_t first_64_bits_of_sha256(std::string_view input) {
-  std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
-  unsigned size_bytes = 0;
-  const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> context(EVP_MD_CTX_new(), &EVP_MD_CTX_free);
-  WW_ASSERT(context != nullptr);
-  WW_ASSERT(EVP_DigestInit_ex(context.get(), EVP_sha256(), nullptr) == 1);
-  WW_ASSERT(EVP_DigestUpdate(context.get(), input.data(), input.size()) == 1);
-  WW_ASSERT(EVP_DigestFinal_ex(context.get(), digest.data(), &size_bytes) == 1);
-  WW_ASSERT(size_bytes == 32);
-  std::uint64_t value = 0;
-  for (std::size_t i = 0; i < 8; ++i) value = (value << 8) | digest[i];
-  return value == 0 ? 1 : value;  // 0 means "none"
-}
-
 std::string restored_prefix(const std::string& token) {
-  return "restored " + base::to_hex(first_64_bits_of_sha256(token)) + " ";
+  return "restored " + base::to_hex(base::id_by_sha256(token)) + " ";
 }
 
 }  // namespace
@@ -80,7 +63,7 @@ std::uint64_t set_hash(const FounderSet& set) {
     input += base::to_big_endian(founder.node_id.value);
     put_text(input, founder.advertise);
   }
-  return first_64_bits_of_sha256(input);
+  return base::id_by_sha256(input);
 }
 
 std::uint64_t member_hash(const FounderSet& set) {
@@ -94,7 +77,7 @@ std::uint64_t member_hash(const FounderSet& set) {
     put_text(input, name);
     input += base::to_big_endian(id);
   }
-  return first_64_bits_of_sha256(input);
+  return base::id_by_sha256(input);
 }
 
 base::ClusterId cluster_id_of(const FounderSet& set) {
@@ -104,7 +87,7 @@ base::ClusterId cluster_id_of(const FounderSet& set) {
   std::string input;
   put_text(input, set.token);
   for (const auto id : ids) input += base::to_big_endian(id.value);
-  return base::ClusterId(first_64_bits_of_sha256(input));
+  return base::ClusterId(base::id_by_sha256(input));
 }
 
 core::Configuration configuration_of(const FounderSet& set) {

@@ -1,4 +1,4 @@
-# ww_kv is pure (no Asio, no file): index, store, codec, in-memory backend. ww_kv_rocksdb adds the backend on disk.
+# ww_kv is pure (no Asio, no file): index, store, codec. ww_kv_rocksdb adds the backend on disk.
 ww_library(ww_kv
   SOURCES
     auth_record.cpp
@@ -12,7 +12,6 @@ ww_library(ww_kv
     index_entry.cpp
     kept_tombstones.cpp
     leases.cpp
-    memory_backend.cpp
     overlay.cpp
     range_read.cpp
     ranking.cpp

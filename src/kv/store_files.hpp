@@ -10,7 +10,6 @@
 #pragma once
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -21,6 +20,7 @@
 
 #include "base/codec.hpp"
 #include "base/crc32c.hpp"
+#include "base/number.hpp"
 
 namespace whitewater::kv {
 
@@ -72,18 +72,6 @@ inline constexpr std::uint16_t inventory_version = 1;
 inline constexpr std::string_view manifest_prefix = "MANIFEST-";
 inline constexpr std::string_view table_suffix = ".sst";
 
-// The number in a name like MANIFEST-000012 or 000034.sst.
-[[nodiscard]] inline std::optional<std::uint64_t> number_in(std::string_view name, std::string_view prefix,
-                                                            std::string_view suffix) {
-  if (name.size() <= prefix.size() + suffix.size()) return std::nullopt;
-  if (!name.starts_with(prefix) || !name.ends_with(suffix)) return std::nullopt;
-  name.remove_prefix(prefix.size());
-  name.remove_suffix(suffix.size());
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), number);
-  if (error != std::errc{} || end != name.data() + name.size()) return std::nullopt;
-  return number;
-}
 [[nodiscard]] inline std::string padded(std::uint64_t number) {
   std::string digits = std::to_string(number);
   return std::string(digits.size() < 6 ? 6 - digits.size() : 0, '0') + digits;
@@ -119,7 +107,7 @@ struct StoreFolder {
   }
   if (folder.current->empty()) return "the file CURRENT, which names the store's list of tables, is empty";
   const std::string_view line = *folder.current;
-  const auto manifest = number_in(line, manifest_prefix, "\n");
+  const auto manifest = base::number_between(manifest_prefix, line, "\n");
   if (!manifest) return "the file CURRENT, which names the store's list of tables, is damaged";
   const std::string name = manifest_name(*manifest);
   if (!folder.manifests.contains(*manifest)) return "the file " + name + ", the store's list of tables, is missing";

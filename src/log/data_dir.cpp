@@ -13,6 +13,7 @@
 
 #include "base/assert.hpp"
 #include "base/error.hpp"
+#include "base/small_file.hpp"
 #include "log/etcd_data.hpp"
 #include "log/format.hpp"
 #include "log/segment_files.hpp"
@@ -279,7 +280,7 @@ void DataDir::create_record(const DataDirOptions& options) {
   if (::fsync(meta_file_.get()) != 0) refuse("cannot sync", unfinished, errno);
   if (::rename(unfinished.c_str(), path.c_str()) != 0) refuse("cannot rename", unfinished, errno);
   if (::fsync(directory_.get()) != 0) refuse("cannot sync", path_, errno);
-  (void)sync_directory(path_ + "/..");  // may be a mount point's parent that is not ours
+  (void)base::sync_directory(path_ + "/..");  // may be a mount point's parent that is not ours
 }
 
 void DataDir::store(MetaRecord record) {
@@ -317,7 +318,7 @@ void DataDir::begin_anew_as(base::NodeId node) {
   while (::access(path_of(count).c_str(), F_OK) == 0) ++count;
   while (count-- > 0) {
     if (::unlink(path_of(count).c_str()) != 0) refuse("cannot remove", path_of(count), errno);
-    if (const int error = sync_directory(log_dir()); error != 0) refuse("cannot sync", log_dir(), error);
+    if (const int error = base::sync_directory(log_dir()); error != 0) refuse("cannot sync", log_dir(), error);
   }
   record.node = node;
   write_record(std::move(record));

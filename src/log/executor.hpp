@@ -12,35 +12,14 @@
 #include <utility>
 #include <vector>
 
+#include "base/unique_fd.hpp"
 #include "log/buffer_pool.hpp"
 #include "log/strategy.hpp"
 #include "log/types.hpp"
 
 namespace whitewater::log {
 
-class UniqueFd {
- public:
-  UniqueFd() = default;
-  explicit UniqueFd(int fd) : fd_(fd) {}
-  UniqueFd(UniqueFd&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
-  UniqueFd& operator=(UniqueFd&& other) noexcept {
-    if (this != &other) {
-      close();
-      fd_ = std::exchange(other.fd_, -1);
-    }
-    return *this;
-  }
-  ~UniqueFd() { close(); }
-  [[nodiscard]] int get() const { return fd_; }
-  [[nodiscard]] bool is_open() const { return fd_ >= 0; }
-
- private:
-  void close() {
-    if (fd_ >= 0) ::close(fd_);
-    fd_ = -1;
-  }
-  int fd_ = -1;
-};
+using base::UniqueFd;
 
 [[nodiscard]] std::string_view describe(Strategy strategy);
 

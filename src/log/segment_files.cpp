@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstdio>
 #include <cstring>
 #include <map>
@@ -15,6 +14,8 @@
 
 #include "base/assert.hpp"
 #include "base/error.hpp"
+#include "base/number.hpp"
+#include "base/small_file.hpp"
 #include "log/format.hpp"
 #include "log/volume.hpp"
 
@@ -32,13 +33,7 @@ using base::FatalError;
 boost::system::error_code os_error(int error) { return {error, boost::system::system_category()}; }
 
 std::optional<Slot> slot_of(std::string_view name) {
-  if (!name.starts_with(name_prefix) || !name.ends_with(name_suffix)) return std::nullopt;
-  name.remove_prefix(name_prefix.size());
-  name.remove_suffix(name_suffix.size());
-  Slot slot = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), slot);
-  if (error != std::errc() || end != name.data() + name.size()) return std::nullopt;
-  return slot;
+  return base::number_between<Slot>(name_prefix, name, name_suffix);
 }
 
 int open_flags(bool direct_io) { return O_RDWR | O_CLOEXEC | (direct_io ? O_DIRECT : 0); }
@@ -111,12 +106,6 @@ bool holds_segments(const std::string& dir) {
   return found;
 }
 
-int sync_directory(const std::string& dir) {
-  const UniqueFd handle(::open(dir.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!handle.is_open()) return errno;
-  return ::fsync(handle.get()) != 0 ? errno : 0;
-}
-
 SegmentFiles SegmentFiles::open(const std::string& dir, std::uint32_t segment_bytes, std::uint32_t initial_segments,
                                 bool direct_io) {
   SegmentFiles files;
@@ -162,8 +151,8 @@ SegmentFiles SegmentFiles::open(const std::string& dir, std::uint32_t segment_by
     files.files_.push_back(std::move(*made));
     made_file = true;
   }
-  int error = made_file ? sync_directory(dir) : 0;
-  if (error == 0 && made_dir) error = sync_directory(dir + "/..");
+  int error = made_file ? base::sync_directory(dir) : 0;
+  if (error == 0 && made_dir) error = base::sync_directory(dir + "/..");
   if (error != 0) refuse_dir("cannot sync", dir, error);
   return files;
 }

@@ -29,8 +29,6 @@ struct ZeroFill {
 [[nodiscard]] std::string segment_name(Slot slot);
 // Whether some segment is in this directory; false where there is no such directory.
 [[nodiscard]] bool holds_segments(const std::string& dir);
-// 0 or an errno.
-[[nodiscard]] int sync_directory(const std::string& dir);
 
 class SegmentFiles final : public LogImage {
  public:

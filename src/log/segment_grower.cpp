@@ -7,6 +7,7 @@
 #include <functional>
 
 #include "base/assert.hpp"
+#include "base/small_file.hpp"
 #include "log/segment_files.hpp"
 #include "log/volume.hpp"
 
@@ -75,7 +76,7 @@ GrownSegment SegmentGrower::make(Slot slot) {
     grown.error = made.error().value();
     return grown;
   }
-  grown.error = sync_directory(dir_);
+  grown.error = base::sync_directory(dir_);
   if (grown.error == 0) grown.file = std::move(*made);
   return grown;
 }

@@ -16,7 +16,6 @@ struct VolumeSpace {
   std::uint64_t reserve_bytes = 0;                                       // 64 MiB; an eighth of a small volume
   std::uint64_t total_bytes = std::numeric_limits<std::uint64_t>::max();
   [[nodiscard]] bool is_known() const { return total_bytes != std::numeric_limits<std::uint64_t>::max(); }
-  [[nodiscard]] bool is_low() const { return free_bytes < reserve_bytes; }
   // For file systems where even overwriting the log takes space: below this, deletes and compactions are refused too.
   // What is left is for terms, votes and no-ops.
   [[nodiscard]] bool is_for_upkeep_only() const { return free_bytes < reserve_bytes / 4; }

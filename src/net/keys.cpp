@@ -44,12 +44,6 @@ bool are_equal_secrets(std::string_view one, std::string_view other) {
   return one.size() == other.size() && CRYPTO_memcmp(one.data(), other.data(), one.size()) == 0;
 }
 
-std::string sha256(std::string_view bytes) {
-  std::string hash(SHA256_DIGEST_LENGTH, '\0');
-  WW_ASSERT(SHA256(bytes_of(bytes), bytes.size(), bytes_of(hash)) != nullptr);
-  return hash;
-}
-
 std::string derive(std::string_view secret, std::string_view purpose) {
   std::string out(SHA256_DIGEST_LENGTH, '\0');
   const auto* made = HMAC(EVP_sha256(), secret.data(), static_cast<int>(secret.size()), bytes_of(purpose),

@@ -18,7 +18,6 @@ inline unsigned char* bytes_of(std::string& text) { return reinterpret_cast<unsi
 [[nodiscard]] std::string random_secret();
 // Takes the same time wherever they differ.
 [[nodiscard]] bool are_equal_secrets(std::string_view one, std::string_view other);
-[[nodiscard]] std::string sha256(std::string_view bytes);
 // 32 bytes that follow from a secret, other ones for each purpose: HMAC-SHA-256.
 [[nodiscard]] std::string derive(std::string_view secret, std::string_view purpose);
 [[nodiscard]] std::string hexadecimal(std::string_view bytes);

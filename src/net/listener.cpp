@@ -6,11 +6,11 @@
 #include <array>
 #include <boost/asio/ip/v6_only.hpp>
 #include <boost/asio/write.hpp>
-#include <charconv>
 #include <optional>
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/number.hpp"
 #include "net/socket_file.hpp"
 #include "net/socket_util.hpp"
 #include "net/timeout.hpp"
@@ -146,10 +146,9 @@ Endpoint parse_listen_address(std::string_view address) {
   const auto colon = address.rfind(':');
   if (colon == std::string_view::npos) fail("has no port");
   auto host = address.substr(0, colon);
-  const auto digits = address.substr(colon + 1);
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
-  if (error != std::errc() || end != digits.data() + digits.size()) fail("has no valid port");
+  const auto number = base::parse_number<std::uint16_t>(address.substr(colon + 1));
+  if (!number) fail("has no valid port");
+  const std::uint16_t port = *number;
   if (host.size() >= 2 && host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
   if (host.empty()) return {asio::ip::address_v6::any(), port};
   if (host == "localhost") return {asio::ip::address_v4::loopback(), port};

@@ -13,6 +13,8 @@
 #include <fstream>
 #include <vector>
 
+#include "base/unique_fd.hpp"
+
 namespace whitewater::net {
 namespace {
 
@@ -23,20 +25,6 @@ constexpr unsigned probe_ops_max = 256;
 constexpr std::array<unsigned, 8> needed_opcodes = {
     IORING_OP_NOP,     IORING_OP_SENDMSG,      IORING_OP_RECVMSG, IORING_OP_ACCEPT,
     IORING_OP_CONNECT, IORING_OP_ASYNC_CANCEL, IORING_OP_TIMEOUT, IORING_OP_POLL_ADD,
-};
-
-class Descriptor {
- public:
-  explicit Descriptor(int fd) : fd_(fd) {}
-  ~Descriptor() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-  Descriptor(const Descriptor&) = delete;
-  Descriptor& operator=(const Descriptor&) = delete;
-  [[nodiscard]] int get() const { return fd_; }
-
- private:
-  int fd_;
 };
 
 std::string read_first_line(const char* path) {
@@ -145,8 +133,8 @@ UringProbe probe_uring() {
   const auto sysctl_value = read_first_line("/proc/sys/kernel/io_uring_disabled");
   const auto seccomp_mode = read_seccomp_mode();
   io_uring_params params{};
-  const Descriptor ring(static_cast<int>(::syscall(__NR_io_uring_setup, asio_ring_entries, &params)));
-  if (ring.get() < 0) return classify_uring_setup_error(errno, sysctl_value, seccomp_mode);
+  const base::UniqueFd ring(static_cast<int>(::syscall(__NR_io_uring_setup, asio_ring_entries, &params)));
+  if (!ring.is_open()) return classify_uring_setup_error(errno, sysctl_value, seccomp_mode);
   if (auto opcodes = check_opcodes(ring.get(), sysctl_value, seccomp_mode); !opcodes.ok()) return opcodes;
   if (auto enter = check_enter(ring.get(), sysctl_value, seccomp_mode); !enter.ok()) return enter;
   return {.cause = UringCause::ok, .text = "io_uring is available"};

@@ -1,7 +1,6 @@
 #include "options/retention.hpp"
 
-#include <charconv>
-
+#include "base/number.hpp"
 #include "options/value.hpp"
 
 namespace whitewater::options {
@@ -9,9 +8,8 @@ namespace whitewater::options {
 std::optional<Retention> retention_of(const Options& options) {
   const std::string& text = options.auto_compaction_retention;
   if (text.empty()) return Retention{};
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool is_number = error == std::errc() && end == text.data() + text.size() && number >= 0;
+  const std::int64_t number = base::parse_number<std::int64_t>(text).value_or(-1);
+  const bool is_number = number >= 0;
   if (options.auto_compaction_mode == CompactionMode::revision) {
     return is_number ? std::optional(Retention{.revisions = number}) : std::nullopt;
   }

@@ -1,6 +1,6 @@
 ww_library(ww_store_check SOURCES store_check.cpp LINK ww_kv)
 # Which folder holds the store.
-ww_library(ww_store_slots SOURCES store_slots.cpp LINK ww_log_io)
+ww_library(ww_store_slots SOURCES store_slots.cpp LINK ww_log_io ww_whole_file)
 ww_library(ww_whole_file SOURCES whole_file.cpp LINK ww_base)
 # A data directory that a restore fills.
 ww_library(ww_restored_data SOURCES restored_data.cpp LINK ww_backup_io ww_kv_rocksdb ww_store_slots ww_whole_file)

@@ -1,27 +1,14 @@
 #include "runtime/copied_cluster.hpp"
 
-#include <openssl/evp.h>
-
-#include <array>
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/sha256.hpp"
 #include "discovery/candidate.hpp"
 #include "options/options.hpp"
 
 namespace whitewater::runtime {
 namespace {
-
-// Never zero, which means "none".
-std::uint64_t id_from(const std::string& seed) {
-  std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
-  unsigned size = 0;
-  const int done = EVP_Digest(seed.data(), seed.size(), digest.data(), &size, EVP_sha256(), nullptr);
-  WW_ASSERT(done == 1 && size >= 8);
-  std::uint64_t id = 0;
-  for (std::size_t i = 0; i < 8; ++i) id = id << 8U | digest.at(i);
-  return id == 0 ? 1 : id;
-}
 
 // What follows the pod's name in an address; empty for an IP address and for a name of one label.
 std::string domain_of(const std::string& address) {
@@ -36,7 +23,7 @@ std::string domain_of(const std::string& address) {
 CopiedCluster::CopiedCluster(base::ClusterId original, const std::string& name, const std::string& old_address,
                              const std::string& own_address)
     : seed_("copy of " + base::to_hex(original) + " as " + name),
-      cluster_(id_from(seed_)),
+      cluster_(base::id_by_sha256(seed_)),
       old_domain_(domain_of(old_address)),
       new_domain_(domain_of(own_address)) {}
 
@@ -47,7 +34,7 @@ CopiedCluster CopiedCluster::of_one(const core::Member& survivor, const std::str
 }
 
 base::NodeId CopiedCluster::node(base::NodeId original) const {
-  return original.is_zero() ? original : base::NodeId(id_from(seed_ + ", member " + base::to_hex(original)));
+  return original.is_zero() ? original : base::NodeId(base::id_by_sha256(seed_ + ", member " + base::to_hex(original)));
 }
 
 std::string CopiedCluster::address(base::NodeId node, const std::string& original) const {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/crc32c.hpp"
+#include "base/small_file.hpp"
 #include "runtime/whole_file.hpp"
 
 namespace whitewater::runtime {
@@ -108,7 +109,8 @@ MemberNotes::MemberNotes(std::string directory) : directory_(std::move(directory
 
 void MemberNotes::store(std::vector<core::Acknowledged> acknowledged) {
   if (acknowledged == acknowledged_) return;
-  if (try_write_whole(directory_, acknowledged_name, encode(acknowledged))) acknowledged_ = std::move(acknowledged);
+  if (base::replace_file(directory_, acknowledged_name, encode(acknowledged), base::Sync::no) != 0) return;
+  acknowledged_ = std::move(acknowledged);
 }
 
 void MemberNotes::store(const std::optional<core::MissingEntry>& missing) {
@@ -122,7 +124,8 @@ void MemberNotes::store(const std::optional<core::MissingEntry>& missing) {
 }
 
 void MemberNotes::store(const ClosureNote& closure) {
-  if (closure != closure_ && try_write_whole(directory_, closure_name, encode(closure))) closure_ = closure;
+  if (closure == closure_) return;
+  if (base::replace_file(directory_, closure_name, encode(closure), base::Sync::no) == 0) closure_ = closure;
 }
 
 void MemberNotes::store_is_copy(bool is_copy) {

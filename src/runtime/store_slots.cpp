@@ -1,10 +1,8 @@
 #include "runtime/store_slots.hpp"
 
-#include <fcntl.h>
 #include <unistd.h>
 
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
@@ -13,8 +11,9 @@
 #include "base/codec.hpp"
 #include "base/crc32c.hpp"
 #include "base/error.hpp"
+#include "base/number.hpp"
 #include "kv/backend.hpp"
-#include "log/segment_files.hpp"
+#include "runtime/whole_file.hpp"
 
 namespace whitewater::runtime {
 namespace {
@@ -25,36 +24,17 @@ using base::FatalError;
 constexpr const char* first_name = "store";
 constexpr const char* prefix = "store-";
 constexpr const char* damaged_suffix = ".damaged";  // kv/rocksdb/repair.cpp
-constexpr const char* record_name = "/store.current";
+constexpr const char* record_name = "store.current";
 // u32 magic, u16 version, blob name, u64 index, u64 term, u32 CRC-32C of all before it; little-endian.
 constexpr std::uint32_t record_magic = 0x54535757;
 constexpr std::uint16_t record_version = 1;
 constexpr std::size_t record_bytes_max = 256;
 constexpr std::size_t name_bytes_max = 64;
 
-[[noreturn]] void fail(const std::string& what, const std::string& path) {
-  throw FatalError(ExitCode::disk, what + " " + path + ": " + std::strerror(errno));
-}
-
-void write_durably(const std::string& path, const std::string& bytes) {
-  const log::UniqueFd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  if (!file.is_open()) fail("cannot write", path);
-  if (::write(file.get(), bytes.data(), bytes.size()) != static_cast<ssize_t>(bytes.size())) fail("cannot write", path);
-  if (::fsync(file.get()) != 0) fail("cannot sync", path);
-}
-
-void sync_folder(const std::string& path) {
-  const log::UniqueFd folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!folder.is_open() || ::fsync(folder.get()) != 0) fail("cannot sync the folder", path);
-}
-
+// Folders are counted from 1.
 std::optional<std::uint64_t> number_of(std::string_view name) {
-  if (!name.starts_with(prefix)) return std::nullopt;
-  name.remove_prefix(std::strlen(prefix));
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), number);
-  if (error != std::errc{} || end != name.data() + name.size() || number == 0) return std::nullopt;
-  return number;
+  const auto number = base::number_between(prefix, name, "");
+  return number == 0U ? std::nullopt : number;
 }
 
 bool is_store(std::string_view name) { return name == first_name || number_of(name); }
@@ -82,10 +62,12 @@ StoreSlots::StoreSlots(std::string data_dir) : data_dir_(std::move(data_dir)), n
 std::string StoreSlots::active() const { return data_dir_ + "/" + name_; }
 
 void StoreSlots::read_record() {
-  const std::string path = data_dir_ + record_name;
+  const std::string path = data_dir_ + "/" + record_name;
   std::ifstream in(path, std::ios::binary);
   if (!in) {
-    if (::access(path.c_str(), F_OK) == 0) fail("cannot read", path);
+    if (::access(path.c_str(), F_OK) == 0) {
+      throw FatalError(ExitCode::disk, "cannot read " + path + ": " + std::strerror(errno));
+    }
     // Before the first exchange there is no record, and the store is where it was created.
     const auto folders = folders_with_files(data_dir_);
     if (!folders.empty() && !folders.contains(first_name)) do_without_record(path + " is missing");
@@ -152,12 +134,9 @@ void StoreSlots::activate(const std::string& folder, core::TermRun end) {
   writer.u64(end.first.value);
   writer.u64(end.term.value);
   writer.u32(base::crc32c(bytes));
-  const std::string path = data_dir_ + record_name;
   // The new folder's own name must be on the disk before anything points at it.
-  sync_folder(data_dir_);
-  write_durably(path + ".part", bytes);
-  if (::rename((path + ".part").c_str(), path.c_str()) != 0) fail("cannot rename", path + ".part");
-  sync_folder(data_dir_);
+  sync_directory(data_dir_);
+  write_whole(data_dir_, record_name, bytes);
   name_ = name;
   installed_ = end;
 }

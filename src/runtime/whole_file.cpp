@@ -1,6 +1,5 @@
 #include "runtime/whole_file.hpp"
 
-#include <fcntl.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -8,39 +7,23 @@
 #include <fstream>
 
 #include "base/error.hpp"
-#include "log/executor.hpp"
+#include "base/small_file.hpp"
 
 namespace whitewater::runtime {
 namespace {
 
-[[noreturn]] void fail(const std::string& what, const std::string& path) {
-  throw base::FatalError(base::ExitCode::disk, what + " " + path + ": " + std::strerror(errno));
-}
-
-bool replace(const std::string& path, const std::string& bytes, bool is_synced) {
-  const std::string temporary = path + ".new";
-  const log::UniqueFd fd(::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  if (!fd.is_open()) return false;
-  const bool is_written = ::write(fd.get(), bytes.data(), bytes.size()) == static_cast<ssize_t>(bytes.size()) &&
-                          (!is_synced || ::fsync(fd.get()) == 0);
-  return is_written && ::rename(temporary.c_str(), path.c_str()) == 0;
+[[noreturn]] void fail(const std::string& what, const std::string& path, int error) {
+  throw base::FatalError(base::ExitCode::disk, what + " " + path + ": " + std::strerror(error));
 }
 
 }  // namespace
 
 void sync_directory(const std::string& path) {
-  const log::UniqueFd fd(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!fd.is_open() || ::fsync(fd.get()) != 0) fail("cannot sync the directory", path);
+  if (const int error = base::sync_directory(path)) fail("cannot sync the directory", path, error);
 }
 
 void write_whole(const std::string& directory, const std::string& name, const std::string& bytes) {
-  const std::string path = directory + "/" + name;
-  if (!replace(path, bytes, true)) fail("cannot write", path);
-  sync_directory(directory);
-}
-
-bool try_write_whole(const std::string& directory, const std::string& name, const std::string& bytes) {
-  return replace(directory + "/" + name, bytes, false);
+  if (const int error = base::replace_file(directory, name, bytes)) fail("cannot write", directory + "/" + name, error);
 }
 
 std::string read_whole(const std::string& path, std::size_t bytes_max) {
@@ -54,7 +37,7 @@ std::string read_whole(const std::string& path, std::size_t bytes_max) {
 void remove_whole(const std::string& directory, const std::string& name) {
   const std::string path = directory + "/" + name;
   if (::unlink(path.c_str()) == 0) return sync_directory(directory);
-  if (errno != ENOENT) fail("cannot remove", path);
+  if (errno != ENOENT) fail("cannot remove", path, errno);
 }
 
 }  // namespace whitewater::runtime

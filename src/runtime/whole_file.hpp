@@ -8,8 +8,6 @@ namespace whitewater::runtime {
 
 // The whole content or the earlier one, also after a crash. Throws FatalError(disk).
 void write_whole(const std::string& directory, const std::string& name, const std::string& bytes);
-// The same for what may be lost. False: it was not written, for lack of space for example.
-[[nodiscard]] bool try_write_whole(const std::string& directory, const std::string& name, const std::string& bytes);
 // Empty when there is no such file; at most `bytes_max` of a longer one.
 [[nodiscard]] std::string read_whole(const std::string& path, std::size_t bytes_max);
 // Gone when the call returns. Nothing happens where there is no such file.

@@ -17,6 +17,7 @@
 
 #include "base/error.hpp"
 #include "base/line_limiter.hpp"
+#include "base/utf8.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -55,29 +56,6 @@ spdlog::level::level_enum spdlog_level(base::LogLevel level) {
   return spdlog::level::info;
 }
 
-// The length of the well-formed UTF-8 sequence at the front (RFC 3629, no surrogates, no overlong forms), 0 if there is
-// none.
-std::size_t utf8_sequence_bytes(std::string_view text) {
-  const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-  const auto is_tail = [&](std::size_t i) { return i < text.size() && (byte(i) & 0xC0) == 0x80; };
-  const unsigned char lead = byte(0);
-  if (lead < 0x80) return 1;
-  if (lead >= 0xC2 && lead <= 0xDF) return is_tail(1) ? 2 : 0;
-  if (lead >= 0xE0 && lead <= 0xEF) {
-    if (!is_tail(1) || !is_tail(2)) return 0;
-    if (lead == 0xE0 && byte(1) < 0xA0) return 0;
-    if (lead == 0xED && byte(1) > 0x9F) return 0;
-    return 3;
-  }
-  if (lead >= 0xF0 && lead <= 0xF4) {
-    if (!is_tail(1) || !is_tail(2) || !is_tail(3)) return 0;
-    if (lead == 0xF0 && byte(1) < 0x90) return 0;
-    if (lead == 0xF4 && byte(1) > 0x8F) return 0;
-    return 4;
-  }
-  return 0;
-}
-
 void append_control(std::string& out, unsigned char c) {
   constexpr std::array<char, 16> digits{'0', '1', '2', '3', '4', '5', '6', '7', '8', '9', 'a', 'b', 'c', 'd', 'e', 'f'};
   switch (c) {
@@ -100,8 +78,8 @@ void append_control(std::string& out, unsigned char c) {
 void append_escaped(std::string& out, std::string_view text) {
   if (text.size() > text_bytes_max) text = text.substr(0, text_bytes_max);
   while (!text.empty()) {
-    const std::size_t bytes = utf8_sequence_bytes(text);
     const auto c = static_cast<unsigned char>(text.front());
+    const std::size_t bytes = c < 0x80 ? 1 : base::utf8_sequence_length(text);
     if (bytes == 0) {
       out.append(replacement_character);
     } else if (c < 0x20 || c == 0x7F) {

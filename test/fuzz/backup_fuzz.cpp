@@ -5,6 +5,7 @@
 #include "backup/increment.hpp"
 #include "backup/random_store.hpp"
 #include "backup/snapshot_file.hpp"
+#include "base/sha256.hpp"
 #include "fuzz/fuzz.hpp"
 
 namespace whitewater::fuzz {
@@ -22,7 +23,7 @@ const std::string& real_database() {
     for (int left = 80; left > 0; --left) source.change();
     source.persist();
     const std::string file = export_of(source.store);
-    return file.substr(0, file.size() - digest_bytes);
+    return file.substr(0, file.size() - base::digest_bytes);
   }();
   return bytes;
 }

@@ -315,15 +315,3 @@ TEST_CASE("random bytes behind the magic never crash the acceptor") {
     co_await receiver.stop();
   });
 }
-
-TEST_CASE("the sessions of a removed member are closed") {
-  run_on_reactor([](Executor executor) -> Awaitable<void> {
-    Receiver receiver(executor, identity(22));
-    auto removed = co_await connect(receiver.endpoint(), identity(11));
-    auto kept = co_await connect(receiver.endpoint(), identity(12));
-    receiver.acceptor.close_sessions(base::NodeId(11));
-    CHECK(co_await is_closed(removed.get()));
-    CHECK(co_await eventually([&] { return receiver.acceptor.session_count() == 1; }));
-    co_await receiver.stop();
-  });
-}

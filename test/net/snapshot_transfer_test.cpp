@@ -310,7 +310,7 @@ TEST_CASE("after a broken connection a second attempt goes on where the receiver
     member.snapshots.chunk_delay = base::milliseconds(2);
     Sending first(executor, member.receiver.endpoint(), 200'000);
     CHECK(co_await eventually([&] { return member.snapshots.content.size() >= 50'000; }));
-    member.receiver.acceptor.close_sessions(base::NodeId(11));
+    member.receiver.acceptor.close_plain_sessions();
     co_await first.join();
     CHECK(first.outcome().has_error());
     CHECK(co_await eventually([&] { return member.snapshots.abort_count == 1; }));

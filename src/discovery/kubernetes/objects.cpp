@@ -5,6 +5,8 @@
 #include <limits>
 #include <utility>
 
+#include "base/json_fields.hpp"
+
 namespace whitewater::discovery {
 
 using base::Errc;
@@ -44,11 +46,6 @@ std::optional<std::int64_t> number_of(const json::object& object, std::string_vi
   const auto* value = object.if_contains(key);
   const auto* number = value == nullptr ? nullptr : value->if_int64();
   return number == nullptr ? std::nullopt : std::optional(*number);
-}
-bool flag_of(const json::object& object, std::string_view key) {
-  const auto* value = object.if_contains(key);
-  const auto* flag = value == nullptr ? nullptr : value->if_bool();
-  return flag != nullptr && *flag;
 }
 
 std::string shortened(std::string_view text) { return std::string(text.substr(0, kubernetes_text_bytes_max)); }
@@ -91,7 +88,7 @@ std::string controlling_set(const json::object& metadata) {
   const auto* owners = array_of(metadata, "ownerReferences");
   if (owners == nullptr) return {};
   for (const auto& owner : *owners) {
-    if (!owner.is_object() || !flag_of(owner.get_object(), "controller")) continue;
+    if (!owner.is_object() || !base::flag_of(owner.get_object(), "controller")) continue;
     if (text_of(owner.get_object(), "kind") == "StatefulSet") {
       const auto name = text_of(owner.get_object(), "name");
       if (base::is_host_valid(name)) return std::string(name);
@@ -213,7 +210,7 @@ Result<bool> decode_access_review(std::string_view body) {
   if (text_of(value->get_object(), "kind") != "SelfSubjectAccessReview") return Errc::malformed;
   const auto* status = object_of(value->get_object(), "status");
   if (status == nullptr) return Errc::malformed;
-  return flag_of(*status, "allowed");
+  return base::flag_of(*status, "allowed");
 }
 
 Result<Replicas> decode_replicas(std::string_view body) {

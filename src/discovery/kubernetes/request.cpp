@@ -2,7 +2,8 @@
 
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
-#include <charconv>
+
+#include "base/number.hpp"
 
 namespace whitewater::discovery {
 
@@ -81,10 +82,7 @@ std::string describe(const AccessQuestion& question) {
 }
 
 base::Duration parse_retry_after(std::string_view field) {
-  std::uint32_t seconds = 0;
-  const auto [end, error] = std::from_chars(field.data(), field.data() + field.size(), seconds);
-  if (error != std::errc() || end != field.data() + field.size()) return base::Duration(0);
-  return base::seconds(seconds);
+  return base::seconds(base::parse_number<std::uint32_t>(field).value_or(0));
 }
 
 std::string describe_failure(unsigned http_status, std::string_view body) {

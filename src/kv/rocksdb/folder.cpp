@@ -1,9 +1,5 @@
 #include "kv/rocksdb/folder.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
-#include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -11,6 +7,7 @@
 #include <utility>
 
 #include "base/crc32c.hpp"
+#include "base/number.hpp"
 
 namespace whitewater::kv {
 
@@ -23,25 +20,6 @@ std::string read_file(const std::string& path) {
   return std::move(bytes).str();
 }
 
-bool sync_folder(const std::string& path) {
-  const int folder = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  const bool is_synced = folder >= 0 && ::fsync(folder) == 0;
-  if (folder >= 0) ::close(folder);
-  return is_synced;
-}
-
-bool replace_file(const std::string& folder, const std::string& name, std::string_view bytes) {
-  const std::string part = folder + "/" + name + ".part";
-  const int file = ::open(part.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  if (file < 0) return false;
-  const bool is_written =
-      ::write(file, bytes.data(), bytes.size()) == static_cast<ssize_t>(bytes.size()) && ::fsync(file) == 0;
-  ::close(file);
-  if (is_written && ::rename(part.c_str(), (folder + "/" + name).c_str()) == 0) return sync_folder(folder);
-  ::unlink(part.c_str());
-  return false;
-}
-
 StoreFolder look_at(const std::string& directory) {
   StoreFolder folder;
   std::error_code ignored;  // RocksDB says why a folder cannot be read
@@ -49,8 +27,8 @@ StoreFolder look_at(const std::string& directory) {
     const std::string name = file.path().filename().string();
     if (name == "CURRENT") folder.current = read_file(file.path().string());
     if (name == inventory_name) folder.inventory = decode_inventory(read_file(file.path().string()));
-    if (const auto table = number_in(name, "", table_suffix)) folder.tables.insert(*table);
-    if (const auto manifest = number_in(name, manifest_prefix, "")) {
+    if (const auto table = base::number_between("", name, table_suffix)) folder.tables.insert(*table);
+    if (const auto manifest = base::number_between(manifest_prefix, name, "")) {
       folder.manifests[*manifest] = fs::file_size(file.path(), ignored);
     }
   }

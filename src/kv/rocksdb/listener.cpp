@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "base/crc32c.hpp"
+#include "base/number.hpp"
+#include "base/small_file.hpp"
 #include "kv/rocksdb/folder.hpp"
 #include "kv/store_files.hpp"
 
@@ -41,13 +43,13 @@ void BackgroundListener::note_inventory(rocksdb::DB& db) {
   if (!db.GetLiveFiles(files, &inventory.manifest_bytes, false).ok()) return;
   for (const std::string& file : files) {
     const std::string_view name = std::string_view(file).substr(1);  // after a slash
-    if (const auto table = number_in(name, "", table_suffix)) inventory.tables.insert(*table);
-    if (const auto manifest = number_in(name, manifest_prefix, "")) inventory.manifest = *manifest;
+    if (const auto table = base::number_between("", name, table_suffix)) inventory.tables.insert(*table);
+    if (const auto manifest = base::number_between(manifest_prefix, name, "")) inventory.manifest = *manifest;
   }
   const std::string list = read_file(db.GetName() + "/" + manifest_name(inventory.manifest));
   if (list.size() < inventory.manifest_bytes) return;
   inventory.manifest_checksum = base::crc32c(std::string_view(list).substr(0, inventory.manifest_bytes));
-  (void)replace_file(db.GetName(), inventory_name, encode_inventory(inventory));
+  (void)base::replace_file(db.GetName(), inventory_name, encode_inventory(inventory));
 }
 
 }  // namespace whitewater::kv

@@ -10,6 +10,7 @@
 #include <system_error>
 
 #include "base/error.hpp"
+#include "base/small_file.hpp"
 #include "kv/rocksdb/backend.hpp"
 #include "kv/rocksdb/errors.hpp"
 #include "kv/rocksdb/folder.hpp"
@@ -50,7 +51,7 @@ std::string try_remedy(const StoreRemedy& remedy, const StoreFolder& folder, con
   if (has_manifest) {
     const std::string name = manifest_name(remedy.manifest);
     link_file(directory, trial, name);
-    if (!replace_file(trial, "CURRENT", name + "\n"))
+    if (base::replace_file(trial, "CURRENT", name + "\n") != 0)
       throw FatalError(ExitCode::disk, "store: cannot write to " + trial);
   } else if (const auto status = rocksdb::RepairDB(trial, options); !status.ok()) {
     tell_damage(status);
@@ -100,10 +101,10 @@ std::string repair(const std::string& directory, std::string cause) {
       const std::string done = try_remedy(remedy, folder, directory, trial);
       // 1. The damaged folder steps aside. 2. The repaired one takes its name. A crash in between leaves no folder of
       // that name, and the next start takes step 1 back.
-      (void)sync_folder(trial);
+      (void)base::sync_directory(trial);
       fs::rename(directory, damaged_folder(directory));
       fs::rename(trial, directory);
-      (void)sync_folder(fs::path(directory).parent_path().string());
+      (void)base::sync_directory(fs::path(directory).parent_path().string());
       return cause + "; " + done;
     } catch (const Damage& damage) {
       obstacle += "; " + std::string(damage.what());

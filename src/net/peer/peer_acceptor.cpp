@@ -167,12 +167,6 @@ void PeerAcceptor::end(Session& session) {
   abort_connection(session.stream.socket());
 }
 
-void PeerAcceptor::close_sessions(base::NodeId sender) {
-  for (auto* session : sessions_) {
-    if (session->peer.node == sender) end(*session);
-  }
-}
-
 void PeerAcceptor::close_plain_sessions() {
   for (auto* session : sessions_) {
     if (session->has_shaken_hands && !session->peer.is_encrypted) end(*session);

@@ -90,8 +90,6 @@ class PeerAcceptor final : public StreamHandler {
   [[nodiscard]] std::size_t session_count() const { return session_count_; }
   // The members that are connected to this one, on any channel but discovery's.
   [[nodiscard]] std::set<base::NodeId> senders() const;
-  // Ends the connection of a member that was removed.
-  void close_sessions(base::NodeId sender);
   // The gate accepts plain text no more.
   void close_plain_sessions();
 

@@ -1,10 +1,11 @@
-#include "backup/sha256.hpp"
+#include "base/sha256.hpp"
 
 #include <openssl/evp.h>
 
 #include "base/assert.hpp"
+#include "base/big_endian.hpp"
 
-namespace whitewater::backup {
+namespace whitewater::base {
 
 Sha256::Sha256() : context_(EVP_MD_CTX_new(), &EVP_MD_CTX_free) {
   WW_ASSERT(context_ != nullptr);
@@ -24,4 +25,15 @@ std::string Sha256::take_digest() {
   return digest;
 }
 
-}  // namespace whitewater::backup
+std::string sha256(std::string_view bytes) {
+  Sha256 sum;
+  sum.add(bytes);
+  return sum.take_digest();
+}
+
+std::uint64_t id_by_sha256(std::string_view bytes) {
+  const auto id = get_big_endian<std::uint64_t>(sha256(bytes));
+  return id == 0 ? 1 : id;
+}
+
+}  // namespace whitewater::base
