@@ -6,8 +6,9 @@ if(Catch2_VERSION VERSION_GREATER_EQUAL 3)
   target_compile_definitions(ww_test_main PUBLIC WHITEWATER_CATCH2_V3)
 endif()
 ww_test_pch()
-# The store's backend in memory, which tests of many folders use. Every test is offered it; one that takes it links ww_kv too.
-ww_test_library(ww_memory_backend SOURCES kv/memory_backend.cpp)
+# What tests of many folders use. Every test is linked with it, and names the libraries of src itself.
+ww_test_library(ww_test_support SOURCES core/describe.cpp kv/memory_backend.cpp)
+target_link_libraries(ww_test_support PRIVATE fmt::fmt)
 
 foreach(folder ${WHITEWATER_FOLDERS} sim load)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")

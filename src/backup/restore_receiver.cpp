@@ -40,6 +40,4 @@ base::Result<void> RestoreReceiver::take_frame(RestoreFrame kind, std::string_vi
   return begun;
 }
 
-std::unique_ptr<kv::Store> RestoreReceiver::take_store() { return writer_->take_store(); }
-
 }  // namespace whitewater::backup

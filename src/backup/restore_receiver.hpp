@@ -25,8 +25,6 @@ class RestoreReceiver {
   // The next bytes. Call step() until it is not busy any more.
   void add(std::string_view bytes) { pending_.append(bytes); }
   [[nodiscard]] State step();
-  // Once it is done.
-  [[nodiscard]] std::unique_ptr<kv::Store> take_store();
 
  private:
   [[nodiscard]] base::Result<void> take_frame(RestoreFrame kind, std::string_view bytes);

@@ -62,7 +62,6 @@ class BootstrapFsm {
   [[nodiscard]] std::vector<core::Member> known_members() const;
   // A member that has nothing left to tell the other founders.
   [[nodiscard]] bool is_settled() const { return founding_.is_settled(); }
-  void check_basic() const { founding_.check_basic(); }
 
  private:
   void note_seen(const founding::PeerInfo& info);

@@ -60,7 +60,6 @@ class BootstrapLoop {
   void on_peer_seen(std::function<void(const founding::PeerInfo&)> observer) { observer_ = std::move(observer); }
   [[nodiscard]] const founding::BootstrapStatus& status() const { return fsm_.status(); }
   [[nodiscard]] std::vector<core::Member> known_members() const { return fsm_.known_members(); }
-  [[nodiscard]] const founding::BootstrapMeta& meta() const { return fsm_.meta(); }
 
  private:
   struct Waiter {

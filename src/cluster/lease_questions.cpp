@@ -5,14 +5,14 @@ namespace {
 
 using base::Errc;
 
-constexpr base::Duration ask_again_after = base::milliseconds(50);
+constexpr base::Duration lease_question_pause = base::milliseconds(50);
 
 LeaseAnswer refuse(boost::system::error_code error) {
   const bool is_own = error.category() == base::error_category();
   return {.refusal = is_own ? static_cast<Errc>(error.value()) : Errc::connection_lost};
 }
 
-bool is_passing(Errc refusal) {
+bool is_worth_asking_again(Errc refusal) {
   return refusal == Errc::no_leader || refusal == Errc::not_leader || refusal == Errc::connection_lost ||
          refusal == Errc::timed_out || refusal == Errc::dropped;
 }
@@ -50,8 +50,8 @@ net::Awaitable<LeaseAnswer> LeaseQuestions::ask_leader(LeaseQuestion question, b
     } else if (!leader.is_zero()) {
       answer = co_await ask(leader, question);
     }
-    if (!is_passing(answer.refusal) || net::now() >= give_up) co_return answer;
-    co_await net::sleep_for(ask_again_after);
+    if (!is_worth_asking_again(answer.refusal) || net::now() >= give_up) co_return answer;
+    co_await net::sleep_for(lease_question_pause);
   }
 }
 

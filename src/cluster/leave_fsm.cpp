@@ -13,12 +13,6 @@ namespace {
 constexpr int drain_delays_max = 5;
 }  // namespace
 
-std::string_view describe(LeaveStep step) {
-  static constexpr std::string_view names[] = {"turn-away", "hand-over", "check", "stay",
-                                               "finish",    "remove",    "end",   "give-up"};
-  return names[static_cast<std::size_t>(step)];
-}
-
 bool is_unheard(boost::system::error_code refusal) {
   return refusal.category() != base::error_category() || refusal == Errc::unsupported_version ||
          refusal == Errc::timed_out || refusal == Errc::connection_lost || refusal == Errc::not_found ||

@@ -22,7 +22,6 @@ enum class LeaveStep : std::uint8_t {
   end,        // removed, and every request is answered. The last step
   give_up,    // no leader has removed this member in time. The last step
 };
-[[nodiscard]] std::string_view describe(LeaveStep step);
 
 struct LeaveAction {
   LeaveStep step = LeaveStep::turn_away;

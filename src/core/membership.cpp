@@ -1,7 +1,5 @@
 #include "core/membership.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "base/assert.hpp"
@@ -125,16 +123,6 @@ Configuration left_joint(const Configuration& joint) {
   Configuration left{joint.voters, {}, joint.learners, {}, joint.reason};
   left.learners.insert(left.learners.end(), joint.next_learners.begin(), joint.next_learners.end());
   return normalized(std::move(left));
-}
-
-std::string describe(const ConfigurationChange& change) {
-  static constexpr const char* names[] = {"?", "add-learner", "promote", "demote", "remove"};
-  std::string text;
-  for (const MemberChange& one : change.changes) {
-    fmt::format_to(std::back_inserter(text), "{}{}({})", text.empty() ? "" : " ", names[static_cast<int>(one.kind)],
-                   base::to_hex(one.member.id));
-  }
-  return text;
 }
 
 }  // namespace whitewater::core

@@ -42,6 +42,4 @@ struct ConfigurationChange {
 // The configuration that follows a committed joint one.
 [[nodiscard]] Configuration left_joint(const Configuration& joint);
 
-[[nodiscard]] std::string describe(const ConfigurationChange& change);
-
 }  // namespace whitewater::core

@@ -104,6 +104,4 @@ struct Message {
   MessageBody body;
 };
 
-[[nodiscard]] std::string describe(const Message& message);
-
 }  // namespace whitewater::core

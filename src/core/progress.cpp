@@ -1,7 +1,5 @@
 #include "core/progress.hpp"
 
-#include <fmt/format.h>
-
 #include "base/assert.hpp"
 
 namespace whitewater::core {
@@ -97,12 +95,6 @@ void Progress::free_up_to(Index index) {
     in_flight_bytes_ -= in_flight_.front().bytes;
     in_flight_.pop_front();
   }
-}
-
-std::string describe(const Progress& p) {
-  static constexpr const char* names[] = {"probe", "replicate", "snapshot"};
-  return fmt::format("{} match={} next={} in_flight={}", names[static_cast<int>(p.state())], p.match().value,
-                     p.next().value, p.in_flight_messages());
 }
 
 }  // namespace whitewater::core

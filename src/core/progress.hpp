@@ -99,6 +99,4 @@ class Progress {
   bool reading_log_ = false;
 };
 
-[[nodiscard]] std::string describe(const Progress& progress);
-
 }  // namespace whitewater::core

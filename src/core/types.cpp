@@ -121,27 +121,6 @@ EntryType type_of_command(std::string_view command) {
   return command.starts_with(later_format) ? EntryType::later_command : EntryType::command;
 }
 
-std::string describe(EntryType type) {
-  switch (type) {
-    case EntryType::noop:
-      return "noop";
-    case EntryType::configuration:
-      return "configuration";
-    case EntryType::command:
-      return "command";
-    case EntryType::later_command:
-      return "later command";
-    case EntryType::level_command:
-      return "level command";
-  }
-  return "unknown";
-}
-
-std::string describe(const Entry& entry) {
-  return fmt::format("{}/{} {} {}B", entry.term.value, entry.index.value, describe(entry.type),
-                     entry.payload.size_bytes());
-}
-
 std::string describe(const HardState& state) {
   return fmt::format("term={} vote={}", state.term.value, state.vote.is_zero() ? "-" : base::to_hex(state.vote));
 }

@@ -114,8 +114,6 @@ struct Configuration {
 // Errors: malformed, limit_exceeded or unsupported_version.
 [[nodiscard]] base::Result<Configuration> decode_configuration(std::string_view bytes);
 
-[[nodiscard]] std::string describe(EntryType type);
-[[nodiscard]] std::string describe(const Entry& entry);
 [[nodiscard]] std::string describe(const HardState& state);
 [[nodiscard]] std::string describe(const Configuration& configuration);
 

@@ -149,12 +149,6 @@ Result<std::vector<Candidate>> parse_peer_list(std::string_view text, std::uint1
   return peers;
 }
 
-std::string describe(const Candidate& candidate) {
-  auto text = candidate.name + " at " + describe(candidate.address);
-  for (std::size_t i = 0; i < candidate.addresses.size(); ++i) text += (i == 0 ? " (" : ", ") + candidate.addresses[i];
-  return candidate.addresses.empty() ? text : text + ")";
-}
-
 std::string describe(const PeerSet& set) {
   std::string text = set.source + ": ";
   std::string names;

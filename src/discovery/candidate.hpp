@@ -111,7 +111,6 @@ class CandidateBook {
 [[nodiscard]] base::Result<std::vector<Candidate>> parse_peer_list(std::string_view text,
                                                                    std::uint16_t default_port = 0);
 
-[[nodiscard]] std::string describe(const Candidate& candidate);
 [[nodiscard]] std::string describe(const PeerSet& set);
 
 }  // namespace whitewater::discovery

@@ -6,12 +6,6 @@
 
 namespace whitewater::discovery {
 
-namespace {
-std::string describe_ms(base::Duration d) {
-  return std::to_string(std::chrono::duration_cast<base::milliseconds>(d).count()) + " ms";
-}
-}  // namespace
-
 RefreshFsm::RefreshFsm(RefreshOptions options, base::Rng rng)
     : options_(options), rng_(rng), backoff_(options.looking_min, options.looking_max) {
   WW_ASSERT(options.looking_min > base::Duration(0));
@@ -50,12 +44,5 @@ base::Duration RefreshFsm::with_jitter(base::Duration delay) {
   const auto percent = is_formed_ ? rng_.in_range(100, 100 + j) : rng_.in_range(100 - j, 100 + j);
   return delay / 100 * static_cast<std::int64_t>(percent);
 }
-
-std::string describe(const RefreshOptions& options) {
-  return "every " + describe_ms(options.looking_min) + " to " + describe_ms(options.looking_max) +
-         " while looking, every " + describe_ms(options.formed_min) + " or the TTL once formed";
-}
-
-std::string describe(const RefreshFsm& fsm) { return fsm.is_formed() ? "formed" : "looking for peers"; }
 
 }  // namespace whitewater::discovery

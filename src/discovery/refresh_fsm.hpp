@@ -33,7 +33,6 @@ class RefreshFsm {
   void on_failure();
   // How long to wait before the next question; draws the jitter.
   [[nodiscard]] base::Duration next_delay();
-  [[nodiscard]] bool is_formed() const { return is_formed_; }
 
  private:
   [[nodiscard]] base::Duration with_jitter(base::Duration delay);
@@ -46,8 +45,5 @@ class RefreshFsm {
   base::Backoff backoff_;  // its jitter is jitter_percent, as for the other waits
   base::Duration ttl_{0};
 };
-
-[[nodiscard]] std::string describe(const RefreshOptions& options);
-[[nodiscard]] std::string describe(const RefreshFsm& fsm);
 
 }  // namespace whitewater::discovery

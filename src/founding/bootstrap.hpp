@@ -146,8 +146,6 @@ struct BootstrapOutbox {
 };
 
 [[nodiscard]] std::string_view describe(BootstrapPhase phase);
-[[nodiscard]] std::string describe(const BootstrapMeta& meta);
-[[nodiscard]] std::string describe(const BootstrapAction& action);
 [[nodiscard]] std::string describe(const BootstrapStatus& status);
 
 }  // namespace whitewater::founding

@@ -292,25 +292,4 @@ std::string describe(const PeerInfo& info) {
   return text + (info.expect == 0 ? " infers" : " expect " + std::to_string(info.expect));
 }
 
-std::string describe(const BootstrapRequest& request) {
-  if (const auto* hello = std::get_if<Hello>(&request)) return "HELLO from " + describe(hello->sender);
-  if (const auto* prepare = std::get_if<Prepare>(&request)) {
-    return "PREPARE to " + base::to_hex(prepare->receiver) + " " + describe(prepare->set);
-  }
-  if (const auto* commit = std::get_if<Commit>(&request)) {
-    return "COMMIT to " + base::to_hex(commit->receiver) + " cluster " + base::to_hex(commit->cluster_id);
-  }
-  if (const auto* abort = std::get_if<Abort>(&request)) {
-    return "ABORT to " + base::to_hex(abort->receiver) + " set " + base::to_hex(abort->set_hash);
-  }
-  return "GOODBYE from " + base::to_hex(std::get<Goodbye>(request).sender);
-}
-
-std::string describe(const BootstrapReply& reply) {
-  if (const auto* hello = std::get_if<HelloReply>(&reply)) return "HELLO reply: " + describe(hello->info);
-  const auto& ack = std::get<Ack>(reply);
-  if (ack.accepted) return base::to_hex(ack.node_id) + " accepts, " + std::string(describe(ack.state));
-  return base::to_hex(ack.node_id) + " refuses: " + ack.reason;
-}
-
 }  // namespace whitewater::founding

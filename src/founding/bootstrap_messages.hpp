@@ -121,7 +121,5 @@ using BootstrapReply = std::variant<HelloReply, Ack>;
 
 [[nodiscard]] std::string_view describe(MemberState state);
 [[nodiscard]] std::string describe(const PeerInfo& info);
-[[nodiscard]] std::string describe(const BootstrapRequest& request);
-[[nodiscard]] std::string describe(const BootstrapReply& reply);
 
 }  // namespace whitewater::founding

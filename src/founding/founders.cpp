@@ -172,10 +172,4 @@ base::Result<FounderSet> decode_founder_set(std::string_view bytes) {
   return set;
 }
 
-std::string describe(const FounderSet& set) {
-  std::string text = "founders";
-  for (const auto& founder : set.founders) text += " " + founder.name + "/" + base::to_hex(founder.node_id);
-  return text;
-}
-
 }  // namespace whitewater::founding

@@ -76,6 +76,4 @@ inline constexpr std::size_t founder_set_bytes_max = 48UL << 10;
 // malformed, limit_exceeded or unsupported_version.
 [[nodiscard]] base::Result<FounderSet> decode_founder_set(std::string_view bytes);
 
-[[nodiscard]] std::string describe(const FounderSet& set);
-
 }  // namespace whitewater::founding

@@ -21,7 +21,6 @@ class BatchIndex {
   [[nodiscard]] const BatchRef* locate(Index index) const;
   [[nodiscard]] bool empty() const { return refs_.empty(); }
   [[nodiscard]] Index first() const { return refs_.front().first; }
-  [[nodiscard]] std::size_t size() const { return refs_.size(); }
   [[nodiscard]] const std::deque<BatchRef>& refs() const { return refs_; }
 
  private:

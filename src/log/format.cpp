@@ -180,20 +180,4 @@ base::Result<std::vector<core::Entry>> read_entries(const BatchRef& ref, std::ui
   return entries;
 }
 
-std::string describe(HeaderCheck check) {
-  switch (check) {
-    case HeaderCheck::valid:
-      return "valid";
-    case HeaderCheck::blank:
-      return "blank";
-    case HeaderCheck::foreign:
-      return "not a header";
-    case HeaderCheck::damaged:
-      return "damaged";
-    case HeaderCheck::newer:
-      return "of a newer format";
-  }
-  return "unknown";
-}
-
 }  // namespace whitewater::log

@@ -155,6 +155,4 @@ enum class HeaderCheck : std::uint8_t {
                                                                   Index first, const std::shared_ptr<const void>& owner,
                                                                   std::string_view batch);
 
-[[nodiscard]] std::string describe(HeaderCheck check);
-
 }  // namespace whitewater::log

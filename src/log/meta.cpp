@@ -91,24 +91,4 @@ base::Result<MetaChoice> choose_meta(std::string_view file) {
   return base::Errc::checksum_mismatch;
 }
 
-std::string describe(MetaState state) {
-  switch (state) {
-    case MetaState::fresh:
-      return "fresh";
-    case MetaState::prepared:
-      return "prepared";
-    case MetaState::member:
-      return "member";
-    case MetaState::removed:
-      return "removed";
-  }
-  return "unknown";
-}
-
-std::string describe(const MetaRecord& record) {
-  return "meta{generation " + std::to_string(record.generation) + ", cluster " + base::to_hex(record.cluster) +
-         ", node " + base::to_hex(record.node) + ", incarnation " + std::to_string(record.incarnation.value) + ", " +
-         describe(record.state) + ", name '" + record.pod_name + "'}";
-}
-
 }  // namespace whitewater::log

@@ -48,7 +48,4 @@ struct MetaChoice {
 // are damaged, malformed when two intact copies of one generation differ.
 [[nodiscard]] base::Result<MetaChoice> choose_meta(std::string_view file);
 
-[[nodiscard]] std::string describe(MetaState state);
-[[nodiscard]] std::string describe(const MetaRecord& record);
-
 }  // namespace whitewater::log

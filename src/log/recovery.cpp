@@ -472,11 +472,4 @@ std::string describe(const RecoveryRefusal& refusal) {
          std::to_string(refusal.offset_bytes) + ": " + refusal.reason;
 }
 
-std::string describe(const RecoveredLog& log) {
-  return "recovered{entries " + std::to_string(log.first_index.value) + ".." + std::to_string(log.last_index.value) +
-         ", term " + std::to_string(log.hard_state.term.value) + ", vote " + base::to_hex(log.hard_state.vote) +
-         ", batches " + std::to_string(log.batches) + ", segments " + std::to_string(log.live.size()) +
-         ", torn bytes " + std::to_string(log.torn_bytes) + "}";
-}
-
 }  // namespace whitewater::log

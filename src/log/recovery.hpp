@@ -91,6 +91,5 @@ using RecoveryResult = std::variant<RecoveredLog, RecoveryRefusal>;
 
 [[nodiscard]] std::string describe(RefusalKind kind);
 [[nodiscard]] std::string describe(const RecoveryRefusal& refusal);
-[[nodiscard]] std::string describe(const RecoveredLog& log);
 
 }  // namespace whitewater::log

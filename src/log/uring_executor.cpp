@@ -19,8 +19,6 @@ namespace {
 constexpr unsigned ring_entries = 32;  // more than writes, reads and a header can be in flight
 constexpr std::uint64_t read_flag = 1ULL << 63;
 
-boost::system::error_code os_error(int error) { return {error, boost::system::system_category()}; }
-
 class UringExecutor final : public LogExecutor {
  public:
   explicit UringExecutor(UringOptions options) : options_(std::move(options)) {
@@ -166,7 +164,8 @@ class UringExecutor final : public LogExecutor {
 
 base::Result<std::unique_ptr<LogExecutor>> make_uring_executor(const ExecutorSetup& setup, UringOptions options) {
   auto executor = std::make_unique<UringExecutor>(std::move(options));
-  if (const int error = executor->open(setup); error != 0) return os_error(error);
+  if (const int error = executor->open(setup); error != 0)
+    return boost::system::error_code(error, boost::system::system_category());
   return std::unique_ptr<LogExecutor>(std::move(executor));
 }
 

@@ -46,22 +46,4 @@ bool has_client_hello(std::string_view head) {
 
 bool offers_member_tls(std::string_view head) { return head.find(member_protocol_prefix) != std::string_view::npos; }
 
-std::string_view to_string(Protocol protocol) {
-  switch (protocol) {
-    case Protocol::need_more:
-      return "incomplete";
-    case Protocol::peer:
-      return "peer";
-    case Protocol::http2:
-      return "http2";
-    case Protocol::http1:
-      return "http1";
-    case Protocol::tls:
-      return "tls";
-    case Protocol::unknown:
-      return "unknown";
-  }
-  return "unknown";
-}
-
 }  // namespace whitewater::net

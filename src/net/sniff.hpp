@@ -33,6 +33,5 @@ static_assert(head_bytes_max >= sniff_bytes_max);
 [[nodiscard]] bool has_client_hello(std::string_view head);
 // This only chooses the context that judges the handshake, so a false claim gains nothing.
 [[nodiscard]] bool offers_member_tls(std::string_view head);
-[[nodiscard]] std::string_view to_string(Protocol protocol);
 
 }  // namespace whitewater::net

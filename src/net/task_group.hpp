@@ -38,7 +38,6 @@ class TaskGroup {
 
   [[nodiscard]] std::size_t running_count() const { return tasks_.size(); }
   [[nodiscard]] bool is_cancelled() const { return is_cancelled_; }
-  [[nodiscard]] bool has_failed() const { return first_failure_ != nullptr; }
   [[nodiscard]] Executor executor() const { return executor_; }
 
  private:

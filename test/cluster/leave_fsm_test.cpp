@@ -8,6 +8,12 @@
 namespace whitewater::cluster {
 namespace {
 
+std::string_view name_of(LeaveStep step) {
+  static constexpr std::string_view names[] = {"turn-away", "hand-over", "check", "stay",
+                                               "finish",    "remove",    "end",   "give-up"};
+  return names[static_cast<std::size_t>(step)];
+}
+
 using base::Errc;
 using base::Instant;
 using base::milliseconds;
@@ -28,7 +34,7 @@ struct Leaving {
   void run(std::size_t steps_max = 50) {
     for (std::size_t i = 0; i < steps_max; ++i) {
       last = fsm.next(now);
-      steps += std::string(describe(last.step)) + " ";
+      steps += std::string(name_of(last.step)) + " ";
       CHECK(last.limit >= milliseconds(1));
       if (last.step == LeaveStep::stay || last.step == LeaveStep::end || last.step == LeaveStep::give_up) return;
       if (last.step == LeaveStep::check) fsm.on_answer(check);

@@ -1,6 +1,6 @@
 ww_test_library(core_test_env
   SOURCES builders.cpp solo_env.cpp cluster_env.cpp transcript_env.cpp random_checker.cpp
-  LINK ww_core)
+  LINK ww_test_support ww_core)
 
 ww_test(test_core_unit
   SOURCES quorum_test.cpp log_view_test.cpp progress_test.cpp read_index_test.cpp types_test.cpp messages_test.cpp

@@ -2,6 +2,7 @@
 
 #include "catch.hpp"
 #include "core/builders.hpp"
+#include "core/describe.hpp"
 
 namespace whitewater::core::test {
 namespace {

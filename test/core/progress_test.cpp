@@ -2,6 +2,7 @@
 
 #include "base/rng.hpp"
 #include "catch.hpp"
+#include "core/describe.hpp"
 
 namespace whitewater::core::test {
 namespace {

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "core/describe.hpp"
+
 namespace whitewater::core::test {
 
 void RandomChecker::on_persist(const MemberEnv& member, const Persist& persist) {

@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "catch.hpp"
+#include "core/describe.hpp"
 #include "core/random_checker.hpp"
 
 namespace whitewater::core::test {

@@ -4,6 +4,8 @@
 
 #include <sstream>
 
+#include "core/describe.hpp"
+
 namespace whitewater::core::test {
 namespace {
 

@@ -3,6 +3,7 @@
 #include "base/codec.hpp"
 #include "catch.hpp"
 #include "core/builders.hpp"
+#include "core/describe.hpp"
 
 namespace whitewater::core::test {
 namespace {

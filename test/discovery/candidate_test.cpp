@@ -56,7 +56,9 @@ TEST_CASE("a list of peers is read, and every broken entry refused", "[discovery
   const auto list = parse_peer_list(" whitewater-0=10.0.0.1:8090, whitewater-1=host-b:8091 ,,c.d:1,[::1]:2", 0);
   REQUIRE(list.has_value());
   REQUIRE(list->size() == 4);
-  REQUIRE(describe((*list)[1]) == "whitewater-1 at host-b:8091");
+  REQUIRE((*list)[1].name == "whitewater-1");
+  REQUIRE(describe((*list)[1].address) == "host-b:8091");
+  REQUIRE((*list)[1].addresses.empty());
   REQUIRE((*list)[0].ordinal == 0U);
   REQUIRE((*list)[2].name == "c");
   REQUIRE((*list)[3].name == "[::1]:2");

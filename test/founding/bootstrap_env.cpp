@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "founding/describe.hpp"
+
 namespace whitewater::founding {
 
 BootstrapWorld::BootstrapWorld(WorldOptions options) : options_(options), rng_(options.seed) {

@@ -1,5 +1,7 @@
 #include "bootstrap_bench.hpp"
 
+#include "founding/describe.hpp"
+
 using namespace whitewater;
 using namespace whitewater::founding;
 

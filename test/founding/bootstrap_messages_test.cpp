@@ -1,6 +1,7 @@
 #include "founding/bootstrap_messages.hpp"
 #include "base/rng.hpp"
 #include "catch.hpp"
+#include "founding/describe.hpp"
 
 using namespace whitewater;
 using namespace whitewater::founding;

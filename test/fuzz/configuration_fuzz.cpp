@@ -47,7 +47,6 @@ void fuzz_one(std::string_view input) {
   const auto change = decode_change(second);
   if (change) {
     WW_ASSERT_MSG(encode(*change) == second, "what decodes encodes to the same bytes");
-    (void)describe(*change);
   }
   if (!configuration) return;
   WW_ASSERT_MSG(encode(*configuration) == first, "what decodes encodes to the same bytes");

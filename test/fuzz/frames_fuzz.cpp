@@ -2,6 +2,7 @@
 // stream; what a frame carries decodes within bounds and encodes to the same bytes.
 #include "base/codec.hpp"
 #include "fuzz/fuzz.hpp"
+#include "net/encoded_message.hpp"
 #include "net/peer/frame.hpp"
 #include "net/peer/handshake.hpp"
 #include "net/peer/message_codec.hpp"
@@ -36,7 +37,6 @@ void check_payload(const Frame& frame) {
   if (frame.type == FrameType::messages) {
     std::vector<core::Message> messages;
     if (!decode_messages(frame.payload, frame.owner, messages)) return;
-    for (const core::Message& message : messages) (void)describe(message);
     WW_ASSERT_MSG(encode_list(messages) == frame.payload, "what decodes encodes to the same bytes");
   }
   if (frame.type == FrameType::hello) check_handshake(frame.payload, decode_hello);

@@ -5,6 +5,7 @@
 
 #include "base/codec.hpp"
 #include "fuzz/fuzz.hpp"
+#include "log/describe.hpp"
 #include "log/format.hpp"
 #include "log/recovery.hpp"
 

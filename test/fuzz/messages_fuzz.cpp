@@ -1,6 +1,7 @@
 // One core message: what decodes keeps the promises of its type and encodes to the same bytes, in the size that was
 // foretold.
 #include "fuzz/fuzz.hpp"
+#include "net/encoded_message.hpp"
 #include "net/peer/message_codec.hpp"
 #include "net/samples.hpp"
 
@@ -43,7 +44,6 @@ void fuzz_one(std::string_view input) {
   const auto message = net::decode_message(input, slices);
   if (!message) return;
   std::visit(Promises{}, message->body);
-  (void)describe(*message);
   WW_ASSERT(net::encoded_size_bytes(*message) == input.size());
   WW_ASSERT_MSG(net::encode_message(*message) == input, "what decodes encodes to the same bytes");
 }

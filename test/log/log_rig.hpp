@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "log/crash_disk.hpp"
+#include "log/describe.hpp"
 #include "log/planner.hpp"
 #include "log/recovery.hpp"
 

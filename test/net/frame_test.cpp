@@ -5,6 +5,7 @@
 
 #include "base/rng.hpp"
 #include "catch.hpp"
+#include "net/encoded_message.hpp"
 #include "net/peer/frame_batch.hpp"
 #include "net/samples.hpp"
 

@@ -17,9 +17,6 @@ TEST_CASE("header fields are found whatever their case, the first of a name wins
   CHECK(!headers.contains("content"));
   CHECK(headers.count() == 3);
   CHECK(headers.at(2).second == "other");
-  headers.clear();
-  CHECK(headers.count() == 0);
-  CHECK(headers.get("Content-Type").empty());
 }
 
 TEST_CASE("a request whose end or host can be read in two ways is refused") {

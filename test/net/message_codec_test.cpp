@@ -7,6 +7,7 @@
 #include "base/codec.hpp"
 #include "base/rng.hpp"
 #include "catch.hpp"
+#include "net/encoded_message.hpp"
 #include "net/samples.hpp"
 
 using namespace whitewater;

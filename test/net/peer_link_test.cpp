@@ -1,6 +1,7 @@
 // The link to one member: delivers, reconnects, drops in a stated order, and never talks to the wrong one.
 #include "net/peer/peer_link.hpp"
 
+#include "net/encoded_message.hpp"
 #include "net/peer_fixture.hpp"
 
 using namespace whitewater;

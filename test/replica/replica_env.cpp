@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/assert.hpp"
+#include "core/describe.hpp"
 #include "kv/command_codec.hpp"
 
 namespace whitewater::replica::test {

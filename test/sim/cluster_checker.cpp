@@ -6,7 +6,9 @@
 #include <bit>
 #include <utility>
 
+#include "core/describe.hpp"
 #include "kv/command_codec.hpp"
+#include "log/describe.hpp"
 #include "sim/failure.hpp"
 #include "sim/quorum_overlap.hpp"
 

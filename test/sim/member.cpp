@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "core/describe.hpp"
 #include "kv/txn.hpp"
+#include "log/describe.hpp"
 #include "net/peer/handshake.hpp"
 #include "replica/log_start.hpp"
 #include "sim/failure.hpp"

@@ -197,10 +197,4 @@ Result<SrvAnswer> decode_srv_answer(std::string_view message) {
   return answer;
 }
 
-std::string describe(const SrvAnswer& answer) {
-  std::string text = std::to_string(answer.peers.size()) + " SRV targets";
-  for (std::size_t i = 0; i < answer.peers.size(); ++i) text += (i == 0 ? ": " : ", ") + describe(answer.peers[i]);
-  return text + (answer.is_partial ? " (partial)" : "");
-}
-
 }  // namespace whitewater::discovery

@@ -28,6 +28,4 @@ struct SrvAnswer {
 // dns_refused and dns_failed (the server answers with a failure).
 [[nodiscard]] base::Result<SrvAnswer> decode_srv_answer(std::string_view message);
 
-[[nodiscard]] std::string describe(const SrvAnswer& answer);
-
 }  // namespace whitewater::discovery

@@ -105,11 +105,4 @@ std::string describe(const PodChange& change) {
   return {};
 }
 
-std::string describe(const PodSet& pods) {
-  std::string text = std::to_string(pods.pods().size()) + " pods";
-  std::size_t count = 0;
-  for (const auto& [name, pod] : pods.pods()) text += (count++ == 0 ? ": " : ", ") + describe(pod);
-  return text;
-}
-
 }  // namespace whitewater::discovery

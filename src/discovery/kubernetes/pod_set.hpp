@@ -60,6 +60,5 @@ class PodSet {
 // Each address once. Terminating pods are marked, and left out first; the own ones are left out last.
 [[nodiscard]] std::vector<Candidate> candidates_of(const PodSet& pods, std::uint16_t default_port);
 [[nodiscard]] std::string describe(const PodChange& change);
-[[nodiscard]] std::string describe(const PodSet& pods);
 
 }  // namespace whitewater::discovery

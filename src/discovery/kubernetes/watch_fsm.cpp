@@ -132,19 +132,4 @@ void KubernetesWatchFsm::back_off(base::Duration at_least) {
   pending_wait_ = at_least + base::milliseconds(rng_.in_range(1, std::max<std::uint64_t>(bound_ms, 1)));
 }
 
-std::string describe(const PodStep& step) {
-  if (const auto* wait = std::get_if<PodWait>(&step)) return "wait " + std::to_string(in_ms(wait->delay)) + " ms";
-  if (const auto* watch = std::get_if<PodWatchRequest>(&step)) return "watch from " + watch->resource_version;
-  const auto& list = std::get<PodListRequest>(step);
-  if (!list.continue_token.empty()) return "list, the next page";
-  if (list.resource_version.empty()) return "list the newest";
-  return list.resource_version == "0" ? "list what is cached" : "list at least " + list.resource_version;
-}
-
-std::string describe(const KubernetesWatchFsm& fsm) {
-  std::string text = fsm.is_watching() ? "watching" : "listing";
-  if (fsm.failures_in_a_row() > 0) text += " after " + std::to_string(fsm.failures_in_a_row()) + " failures";
-  return text + "; " + describe(fsm.pods());
-}
-
 }  // namespace whitewater::discovery

@@ -87,7 +87,6 @@ class KubernetesWatchFsm {
   [[nodiscard]] bool is_known() const { return is_known_; }
   [[nodiscard]] const PodSet& pods() const { return pods_; }
   [[nodiscard]] std::uint64_t list_count() const { return list_count_; }
-  [[nodiscard]] std::uint32_t failures_in_a_row() const { return failures_in_a_row_; }
 
  private:
   enum class State : std::uint8_t { listing, watching };
@@ -112,8 +111,5 @@ class KubernetesWatchFsm {
   std::uint32_t failures_in_a_row_ = 0;
   std::uint64_t list_count_ = 0;
 };
-
-[[nodiscard]] std::string describe(const PodStep& step);
-[[nodiscard]] std::string describe(const KubernetesWatchFsm& fsm);
 
 }  // namespace whitewater::discovery

@@ -110,11 +110,6 @@ std::string_view HttpHeaders::get(std::string_view name) const {
 
 bool HttpHeaders::contains(std::string_view name) const { return find(name) != nullptr; }
 
-void HttpHeaders::clear() {
-  text_.clear();
-  fields_.clear();
-}
-
 std::string_view HttpRequest::path() const { return std::string_view(target).substr(0, target.find('?')); }
 
 std::string_view HttpRequest::query() const {

@@ -24,7 +24,6 @@ class HttpHeaders {
   [[nodiscard]] bool contains(std::string_view name) const;
   [[nodiscard]] std::size_t count() const { return fields_.size(); }
   [[nodiscard]] std::pair<std::string_view, std::string_view> at(std::size_t position) const;
-  void clear();
 
  private:
   struct Field {

@@ -193,16 +193,6 @@ class Encoder {
   MessageSink& sink_;
 };
 
-class StringSink final : public MessageSink {
- public:
-  std::string& inline_bytes() override { return out_; }
-  void payload(const SharedBytes& bytes) override { out_.append(bytes.view()); }
-  std::string take() { return std::move(out_); }
-
- private:
-  std::string out_;
-};
-
 // Reads one message. The first refusal wins; the caller looks at it once, at the end.
 class Decoder {
  public:
@@ -403,12 +393,6 @@ class Decoder {
 
 void encode_message(const core::Message& message, MessageSink& sink) {
   std::visit(Encoder(message, sink), message.body);
-}
-
-std::string encode_message(const core::Message& message) {
-  StringSink sink;
-  encode_message(message, sink);
-  return sink.take();
 }
 
 std::size_t encoded_size_bytes(const core::Message& message) {

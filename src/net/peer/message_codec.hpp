@@ -24,8 +24,6 @@ class MessageSink {
 };
 
 void encode_message(const core::Message& message, MessageSink& sink);
-// One contiguous string (tests, fuzzing, benchmarks).
-[[nodiscard]] std::string encode_message(const core::Message& message);
 // The encoded size, without encoding.
 [[nodiscard]] std::size_t encoded_size_bytes(const core::Message& message);
 

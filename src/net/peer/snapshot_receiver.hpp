@@ -61,7 +61,6 @@ class SnapshotReceiver {
 
   // Serves the connection to its end; the error that ended it, or nothing when everything was said.
   Awaitable<base::Result<void>> serve(SnapshotConnection connection);
-  [[nodiscard]] bool is_busy() const { return running_ != nullptr; }
 
  private:
   class Transfer;

@@ -1,4 +1,4 @@
-#include "core/messages.hpp"
+#include "core/describe.hpp"
 
 #include <fmt/format.h>
 
@@ -49,9 +49,46 @@ struct Describer {
 
 }  // namespace
 
+std::string describe(EntryType type) {
+  switch (type) {
+    case EntryType::noop:
+      return "noop";
+    case EntryType::configuration:
+      return "configuration";
+    case EntryType::command:
+      return "command";
+    case EntryType::later_command:
+      return "later command";
+    case EntryType::level_command:
+      return "level command";
+  }
+  return "unknown";
+}
+
+std::string describe(const Entry& entry) {
+  return fmt::format("{}/{} {} {}B", entry.term.value, entry.index.value, describe(entry.type),
+                     entry.payload.size_bytes());
+}
+
+std::string describe(const ConfigurationChange& change) {
+  static constexpr const char* names[] = {"?", "add-learner", "promote", "demote", "remove"};
+  std::string text;
+  for (const MemberChange& one : change.changes) {
+    fmt::format_to(std::back_inserter(text), "{}{}({})", text.empty() ? "" : " ", names[static_cast<int>(one.kind)],
+                   base::to_hex(one.member.id));
+  }
+  return text;
+}
+
 std::string describe(const Message& message) {
   return fmt::format("{}->{} term={} {}", message.from.value, message.to.value, message.term.value,
                      std::visit(Describer{}, message.body));
+}
+
+std::string describe(const Progress& p) {
+  static constexpr const char* names[] = {"probe", "replicate", "snapshot"};
+  return fmt::format("{} match={} next={} in_flight={}", names[static_cast<int>(p.state())], p.match().value,
+                     p.next().value, p.in_flight_messages());
 }
 
 }  // namespace whitewater::core
