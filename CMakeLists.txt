@@ -17,7 +17,8 @@ add_subdirectory(src)
 add_executable(reactor_probe tools/dev/reactor_probe.cpp)
 target_link_libraries(reactor_probe PRIVATE ww_net_probe)
 
-# The anonymous namespaces of tests and benchmarks repeat each other's names, so few of them are compiled together.
+# The preset `release` compiles up to 20 sources of a library as one, so that Asio's and the standard library's templates are
+# instantiated and optimised once for all of them. Tests and benchmarks repeat each other's local names, so they take fewer.
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 6)
 # ./dev up turns these off: they alone need Catch2 and google-benchmark.
 option(WHITEWATER_TESTS "Build the tests" ON)
