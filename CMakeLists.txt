@@ -7,6 +7,9 @@ include(compiler)      # the compilers that work, and why the others are refused
 include(dependencies)  # every third-party library, as an imported target
 include(targets)       # ww_library, ww_reactor_library, ww_test, ww_bench
 
+# ./dev up turns these off: they alone need Catch2 and google-benchmark.
+option(WHITEWATER_TESTS "Build the tests" ON)
+option(WHITEWATER_BENCH "Build the benchmarks" ON)
 option(WHITEWATER_FUZZ "Build the fuzz targets, and nothing else (needs clang)" OFF)
 if(WHITEWATER_FUZZ)
   add_subdirectory(test/fuzz)
@@ -20,9 +23,6 @@ target_link_libraries(reactor_probe PRIVATE ww_net_probe)
 # The preset `release` compiles up to 20 sources of a library as one, so that Asio's and the standard library's templates are
 # instantiated and optimised once for all of them. Tests and benchmarks repeat each other's local names, so they take fewer.
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 6)
-# ./dev up turns these off: they alone need Catch2 and google-benchmark.
-option(WHITEWATER_TESTS "Build the tests" ON)
-option(WHITEWATER_BENCH "Build the benchmarks" ON)
 if(WHITEWATER_TESTS)
   enable_testing()
   add_subdirectory(test)
