@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Checks that every #include of src/ respects the layers: each folder may include only what lies below it, and pure code
-includes neither Asio nor a clock, a thread or a file descriptor.
+includes neither Asio nor a clock, a thread or a file descriptor. A gateway reaches nothing that lives on the replica's thread.
 
 usage: tools/check_layers.py [--root DIR]     exit code 1 and one line per violation
 
@@ -33,14 +33,16 @@ MAY_INCLUDE = {
     "auth": {"api/json", "base", "net"},
     "options": {"base", "core", "discovery", "discovery/dns", "discovery/kubernetes", "log", "net"},
     "watch": {"api", "base", "kv"},
-    "service": {"api", "api/json", "auth", "backup", "base", "core", "kv", "net", "replica", "watch"},
-    "gateway": {"api", "api/json", "base", "kv", "net", "net/http", "net/http2", "service", "status"},
+    "service": {"api", "api/json", "auth", "backup", "base", "core", "kv", "net", "replica", "status", "watch"},
+    "gateway": {"api", "net/http", "service"},
+    "gateway/grpc": {"api", "base", "gateway", "net", "net/http2", "service"},
+    "gateway/http": {"api/json", "gateway", "net", "net/http", "service"},
     "runtime": {"backup", "base", "core", "discovery", "founding", "kv", "kv/rocksdb", "log", "net", "net/peer", "options", "replica", "service"},
     "cluster": {"api", "base", "core", "discovery", "discovery/dns", "founding", "net", "net/peer", "options", "replica", "runtime", "status"},
     "client": {"api", "api/json", "base", "net", "options", "status"},
     "cli": {"api", "api/json", "backup", "base", "client", "core", "discovery", "discovery/kubernetes", "kv", "log", "net", "options", "runtime", "status"},
     "etcd": {"api", "backup", "base", "log", "net", "options"},
-    "server": {"api", "auth", "backup", "base", "cli", "cluster", "core", "discovery", "discovery/kubernetes", "founding", "gateway", "kv", "kv/rocksdb", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service", "status"},
+    "server": {"api", "auth", "backup", "base", "cli", "cluster", "core", "discovery", "discovery/kubernetes", "founding", "gateway/grpc", "gateway/http", "kv", "kv/rocksdb", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service", "status"},
 }
 
 # Of another layer, only these headers: the pure values that the architecture page names.
@@ -62,6 +64,12 @@ ONLY_HEADERS = {
     ("cli", "log"): re.compile(r"log/log_reader\.hpp$"),
 }
 
+# Only values cross between the gateways and the services. Of the folders whose objects live on the replica's thread, a
+# gateway reaches only these headers, however many others lie between.
+BEHIND_BOUNDARY = re.compile(r"(core|kv|log|replica|service|watch)/|status/(server_)?metrics\.hpp$")
+BOUNDARY = {"kv/command_codec.hpp", "kv/types.hpp", "replica/stage_times.hpp", "service/boundary.hpp", "service/call.hpp",
+            "service/stream.hpp"}
+
 # What pure code must not see.
 IMPURE = [
     (re.compile(r"boost/(asio|beast|process)\b"), "Asio"),
@@ -75,7 +83,7 @@ IMPURE = [
 
 # The folders that are pure as a whole, and those that do I/O as a whole.
 PURE_FOLDERS = {"core", "replica", "api", "status", "watch"}
-IO_FOLDERS = {"gateway", "kv/rocksdb", "runtime", "server", "service"}
+IO_FOLDERS = {"gateway", "gateway/grpc", "gateway/http", "kv/rocksdb", "runtime", "server", "service"}
 
 # The I/O half of a folder that has both halves: one line "folder/file  reason" each, patterns allowed. Everything else in
 # such a folder is pure. Kept exact on purpose: a new I/O file is a decision, and that list is where it is taken.
@@ -148,6 +156,21 @@ def problems_of_file(root, path, exceptions, arrows):
                 yield f"{place}: pure code includes <{header}> ({what}); I/O files are listed in {EXCEPTIONS_FILE}"
 
 
+def crossings(root, path):
+    """The headers behind the boundary that a file of a gateway reaches, each with the way to it."""
+    ways, seen = [[path.relative_to(root / "src").as_posix()]], set()
+    for way in ways:
+        file = root / "src" / way[-1]
+        for _, header in included(file) if file.exists() else ():
+            if header in seen:
+                continue
+            seen.add(header)
+            if BEHIND_BOUNDARY.match(header) and header not in BOUNDARY:
+                yield f"src/{' -> '.join([*way, header])}: a gateway sees only service/boundary.hpp and the values that cross it"
+            else:
+                ways.append([*way, header])
+
+
 def unused_arrows(arrows):
     for folder, allowed in MAY_INCLUDE.items():
         for target in sorted(allowed):
@@ -161,6 +184,8 @@ def check(root):
     arrows = set()
     for path in files:
         problems.extend(problems_of_file(root, path, exceptions, arrows))
+        if path.is_relative_to(root / "src/gateway"):
+            problems.extend(crossings(root, path))
     present = {layer_of(path.relative_to(root / "src").as_posix()) for path in files}
     if present >= MAY_INCLUDE.keys():
         problems.extend(unused_arrows(arrows))

@@ -2,7 +2,9 @@
 #include <benchmark/benchmark.h>
 
 #include "api/json/base64.hpp"
-#include "api/json_gateway.hpp"
+#include "api/json/codec.hpp"
+#include "api/request.hpp"
+#include "api/response.hpp"
 #include "status/metrics.hpp"
 #include "status/server_metrics.hpp"
 
@@ -21,21 +23,33 @@ std::string base64(std::size_t size) {
   return out;
 }
 
+// As the gateway does it.
+std::string encode(const api::Method& method, const api::Response& response) {
+  std::string wire;
+  api::append_response(header, response, wire);
+  return api::to_json(*method.response, wire);
+}
+
+const api::Method& kv_method(const std::string& name) { return *api::find_method("/etcdserverpb.KV/" + name); }
+
 void parse_put(benchmark::State& state) {
   const std::string body = R"({"key":")" + base64(key_bytes) + R"(","value":")" + base64(value_bytes) + "\"}";
-  for (auto _ : state) benchmark::DoNotOptimize(api::decode_body<kv::PutRequest>(body));
+  const api::Method& method = kv_method("Put");
+  for (auto _ : state) benchmark::DoNotOptimize(api::decode_json_request(method, body));
 }
 BENCHMARK(parse_put);
 
 void encode_put(benchmark::State& state) {
-  const kv::PutResponse response{.header_revision = 123456789};
-  for (auto _ : state) benchmark::DoNotOptimize(api::to_answer(api::encode_response(header, response)));
+  const api::Method& method = kv_method("Put");
+  const api::Response response = kv::PutResponse{.header_revision = 123456789};
+  for (auto _ : state) benchmark::DoNotOptimize(encode(method, response));
 }
 BENCHMARK(encode_put);
 
 void parse_range(benchmark::State& state) {
   const std::string body = R"({"key":")" + base64(key_bytes) + R"(","range_end":"eHg=","limit":"100"})";
-  for (auto _ : state) benchmark::DoNotOptimize(api::decode_body<kv::RangeRequest>(body));
+  const api::Method& method = kv_method("Range");
+  for (auto _ : state) benchmark::DoNotOptimize(api::decode_json_request(method, body));
 }
 BENCHMARK(parse_range);
 
@@ -48,7 +62,9 @@ void encode_range(benchmark::State& state) {
                          .version = 3,
                          .value = std::string(value_bytes, 'v')});
   }
-  for (auto _ : state) benchmark::DoNotOptimize(api::encode_response(header, range));
+  const api::Method& method = kv_method("Range");
+  const api::Response response = range;
+  for (auto _ : state) benchmark::DoNotOptimize(encode(method, response));
   state.SetItemsProcessed(state.iterations() * state.range(0));
 }
 BENCHMARK(encode_range)->Arg(1)->Arg(100);
@@ -57,7 +73,8 @@ void parse_txn(benchmark::State& state) {
   const std::string body =
       R"({"compare":[{"key":"Zm9v","target":"MOD","mod_revision":"12"}],"success":[{"request_put":{"key":"Zm9v","value":")" +
       base64(value_bytes) + R"("}}],"failure":[{"request_range":{"key":"Zm9v"}}]})";
-  for (auto _ : state) benchmark::DoNotOptimize(api::decode_body<kv::TxnRequest>(body));
+  const api::Method& method = kv_method("Txn");
+  for (auto _ : state) benchmark::DoNotOptimize(api::decode_json_request(method, body));
 }
 BENCHMARK(parse_txn);
 

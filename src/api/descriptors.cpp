@@ -118,6 +118,7 @@ void Described::add_message(const std::string& scope, const Descriptor& type) {
     field.number = static_cast<std::uint32_t>(from[field_number].integer);
     field.kind = static_cast<FieldType::Kind>(from[field_kind].integer);
     field.is_repeated = from[field_label].integer == label_repeated;
+    field.json_prefix = '"' + std::string(field.name) + (field.is_repeated ? "\":[" : "\":");
     for (const auto& oneof : from.fields(field_oneof)) field.oneof = type.list(message_oneofs).at(oneof.integer).name();
     const std::string_view type_name = from[field_type_name].bytes;
     if (field.kind == FieldType::Kind::message) field.message = message_named(type_name);

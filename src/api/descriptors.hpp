@@ -33,6 +33,7 @@ struct FieldType {
 
   std::string_view name;
   std::string_view json_name;
+  std::string json_prefix;  // what stands before its value, or before the first element of its list
   std::uint32_t number = 0;
   Kind kind = Kind::bytes;
   bool is_repeated = false;

@@ -24,7 +24,6 @@ inline constexpr std::string_view content_type_metrics = "text/plain; version=0.
 struct HttpAnswer {
   int status = 200;
   std::string_view content_type = content_type_text;  // empty: send no Content-Type
-  bool is_rpc = false;  // came from a method behind the gateway: send "Grpc-Metadata-Content-Type: application/grpc"
   std::string body;
   std::vector<HttpHeader> headers;  // empty on the hot path
 };

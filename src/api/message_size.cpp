@@ -1,9 +1,10 @@
 #include "api/message_size.hpp"
 
-#include <bit>
 #include <cstdint>
 #include <string_view>
 #include <vector>
+
+#include "base/protobuf.hpp"
 
 namespace whitewater::api {
 namespace {
@@ -11,7 +12,7 @@ namespace {
 constexpr std::size_t tag_bytes = 1;       // of a field numbered up to 15
 constexpr std::size_t long_tag_bytes = 2;  // of one numbered up to 2047
 
-std::size_t varint_bytes(std::uint64_t value) { return (static_cast<std::size_t>(std::bit_width(value | 1)) + 6) / 7; }
+using base::varint_bytes;
 
 std::size_t integer_field(std::int64_t value) {
   return value == 0 ? 0 : tag_bytes + varint_bytes(static_cast<std::uint64_t>(value));

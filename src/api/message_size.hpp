@@ -1,4 +1,4 @@
-// The size that a request has as a protobuf message. etcd's limits are stated in that form, so the gateway measures it,
+// The size that a request has as a protobuf message. etcd's limits are stated in that form, so the services measure it,
 // without making the message. Pure arithmetic, any thread.
 #pragma once
 

@@ -5,59 +5,55 @@
 namespace whitewater::api {
 namespace {
 
-constexpr std::size_t outline_piece_bytes = 4UL << 10;
-
-std::size_t memory_of(const std::vector<kv::KeyValue>& pairs) {
-  std::size_t bytes = 0;
-  for (const kv::KeyValue& pair : pairs) bytes += kv::size_bytes(pair);
-  return bytes;
-}
-
-struct MemoryOf {
-  std::size_t operator()(const kv::RangeResponse& response) const { return memory_of(response.kvs); }
-  std::size_t operator()(const kv::PutResponse& response) const {
-    return response.prev_kv ? kv::size_bytes(*response.prev_kv) : 0;
-  }
-  std::size_t operator()(const HasOutline auto& response) const { return api::memory_bytes(response); }
-};
+// Small, because each stalled client holds one piece that no share of the memory counts.
+constexpr std::size_t piece_bytes = 512;
+constexpr std::size_t copied_content_bytes_max = 128;
 
 }  // namespace
 
-void Outline::add_text(std::string text) {
-  if (!text.empty()) add_list(1, [text = std::move(text)](std::size_t, std::string& out) { out += text; });
+void Outline::Output::append_content(std::string_view content) const {
+  if (loans == nullptr || content.size() <= copied_content_bytes_max) {
+    bytes += content;
+  } else {
+    loans->push_back({bytes.size(), content});
+  }
 }
 
-void Outline::add_list(std::size_t count, AppendItem append) {
+void Outline::add_bytes(std::string bytes) {
+  const std::size_t size_bytes = bytes.size();
+  if (size_bytes == 0) return;
+  add_list(1, size_bytes, [own = std::move(bytes)](std::size_t, Output out) { out.bytes += own; });
+}
+
+void Outline::add_list(std::size_t count, std::size_t size_bytes, AppendItem append) {
   if (count > 0) lists_.push_back({count, std::move(append)});
+  size_bytes_ += size_bytes;
 }
 
 void Outline::add(Outline other) {
   for (List& list : other.lists_) lists_.push_back(std::move(list));
+  size_bytes_ += other.size_bytes_;
 }
 
 std::string_view Outline::next() {
-  piece_.clear();
-  while (list_ < lists_.size() && piece_.size() < outline_piece_bytes) {
-    lists_[list_].append(item_, piece_);
+  if (taken_bytes_ == written_.size() && taken_loans_ == loans_.size()) write_items();
+  const bool has_loan = taken_loans_ < loans_.size();
+  const std::size_t end = has_loan ? loans_[taken_loans_].at : written_.size();
+  if (has_loan && end == taken_bytes_) return loans_[taken_loans_++].bytes;
+  const std::size_t begin = std::exchange(taken_bytes_, end);
+  return std::string_view(written_).substr(begin, end - begin);
+}
+
+void Outline::write_items() {
+  written_.clear();
+  loans_.clear();
+  taken_bytes_ = taken_loans_ = 0;
+  while (list_ < lists_.size() && written_.size() < piece_bytes) {
+    lists_[list_].append(item_, {written_, &loans_});
     if (++item_ < lists_[list_].count) continue;
     ++list_;
     item_ = 0;
   }
-  return piece_;
-}
-
-std::size_t memory_bytes(const kv::DeleteRangeResponse& response) { return memory_of(response.prev_kvs); }
-
-std::size_t memory_bytes(const kv::TxnResponse& response) {
-  std::size_t bytes = 0;
-  for (const kv::ResponseOp& operation : response.responses) bytes += std::visit(MemoryOf(), operation.op);
-  return bytes;
-}
-
-std::size_t memory_bytes(const LeaseTimeToLiveResponse& response) {
-  std::size_t bytes = 0;
-  for (const std::string& key : response.keys) bytes += sizeof(std::string) + key.size();
-  return bytes;
 }
 
 }  // namespace whitewater::api

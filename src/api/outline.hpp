@@ -1,6 +1,6 @@
 // Outline: an encoded response in which the lists are left out, to be encoded item by item as the client takes them. So
 // a large response is in memory once, and is never encoded in one turn. Pure; it refers to its response, which outlives
-// it. Each codec makes its own.
+// it.
 #pragma once
 
 #include <cstddef>
@@ -9,23 +9,32 @@
 #include <string_view>
 #include <vector>
 
-#include "api/lease.hpp"
-#include "kv/types.hpp"
-
 namespace whitewater::api {
 
 class Outline {
  public:
-  using AppendItem = std::function<void(std::size_t item, std::string& out)>;
+  // A key or value that is too long to copy. It stands at this offset of the items' bytes.
+  struct Loan {
+    std::size_t at;
+    std::string_view bytes;
+  };
+  // Where items are written.
+  struct Output {
+    void append_content(std::string_view content) const;
 
-  void add_text(std::string text);
-  void add_list(std::size_t count, AppendItem append);
+    std::string& bytes;
+    std::vector<Loan>* loans = nullptr;  // null: everything is copied
+  };
+  using AppendItem = std::function<void(std::size_t item, Output out)>;
+
+  void add_bytes(std::string bytes);
+  // `size_bytes` is what all items take together.
+  void add_list(std::size_t count, std::size_t size_bytes, AppendItem append);
   void add(Outline other);
 
-  // The next bytes, valid until the next call; none at the end.
+  [[nodiscard]] std::size_t size_bytes() const { return size_bytes_; }
+  // The next piece, valid until the next call; none at the end. It ends behind an item, or before or behind a loan.
   [[nodiscard]] std::string_view next();
-  // Of the buffer for those bytes, which grows to the largest item.
-  [[nodiscard]] std::size_t buffer_bytes() const { return piece_.capacity(); }
 
  private:
   struct List {
@@ -33,20 +42,16 @@ class Outline {
     AppendItem append;
   };
 
+  void write_items();
+
   std::vector<List> lists_;
-  std::size_t list_ = 0;
+  std::size_t size_bytes_ = 0;
+  std::size_t list_ = 0;  // of the next item
   std::size_t item_ = 0;
-  std::string piece_;
+  std::string written_;
+  std::vector<Loan> loans_;
+  std::size_t taken_bytes_ = 0;  // of written_
+  std::size_t taken_loans_ = 0;
 };
-
-// A response that takes more memory is sent by its outline.
-inline constexpr std::size_t plain_response_bytes_max = 64UL << 10;
-
-// What a response takes in memory, for those that can be large.
-[[nodiscard]] std::size_t memory_bytes(const kv::DeleteRangeResponse& response);
-[[nodiscard]] std::size_t memory_bytes(const kv::TxnResponse& response);
-[[nodiscard]] std::size_t memory_bytes(const LeaseTimeToLiveResponse& response);
-template <class Response>
-concept HasOutline = requires(const Response& response) { api::memory_bytes(response); };
 
 }  // namespace whitewater::api

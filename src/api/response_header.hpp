@@ -11,6 +11,7 @@ struct ResponseHeader {
   std::uint64_t member_id = 0;  // the member that answers
   std::int64_t revision = 0;  // the store's current revision; responses of kv carry their own, which is printed instead
   std::uint64_t raft_term = 0;  // never goes backwards on one member: Patroni discards answers by it
+  bool operator==(const ResponseHeader&) const = default;
 };
 
 }  // namespace whitewater::api

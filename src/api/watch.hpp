@@ -1,8 +1,6 @@
 // Watch: the messages of etcd's service Watch. Plain data; a service makes the answers, a codec writes them.
 #pragma once
 
-#include <algorithm>
-#include <array>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -37,40 +35,27 @@ using WatchRequest = std::variant<std::monostate, WatchCreateRequest, WatchCance
 
 using WatchEvent = kv::Change;
 
-// A change as all its watchers hold it. Each codec encodes its pair once, for all of them.
+// A change as all its watchers hold it. Nothing of it that a codec reads ever changes, so any thread may encode it. Its
+// last holder is on the replica's thread, where its memory is counted.
 class HeldEvent : public WatchEvent {
  public:
-  enum class Codec : std::uint8_t { protobuf, json };
-
   explicit HeldEvent(WatchEvent event) : WatchEvent(std::move(event)) {}
   ~HeldEvent() { count_in(nullptr); }
   HeldEvent(const HeldEvent&) = delete;
   HeldEvent& operator=(const HeldEvent&) = delete;
 
-  // Valid as long as the event. `encode` returns at least one byte.
-  [[nodiscard]] std::string_view encoded(Codec codec, std::string (*encode)(const kv::KeyValue&)) const {
-    std::string& bytes = encoded_[static_cast<std::size_t>(codec)];
-    if (bytes.empty()) {
-      bytes = encode(kv);
-      count_in(total_bytes_);
-    }
-    return bytes;
-  }
-  // From now on its memory is a part of this sum, which outlives it; null: of none. One encoding is counted in advance.
+  // From now on its memory is a part of this sum, which outlives it; null: of none.
   void count_in(std::size_t* total_bytes) const {
-    if (total_bytes_ != nullptr) *total_bytes_ -= bytes_;
-    const std::size_t content_bytes = kv.key.size() + kv.value.size();
-    bytes_ = overhead_bytes + content_bytes + std::max(content_bytes, encoded_[0].capacity() + encoded_[1].capacity());
+    const std::size_t bytes = overhead_bytes + kv.key.size() + kv.value.size();
+    if (total_bytes_ != nullptr) *total_bytes_ -= bytes;
     total_bytes_ = total_bytes;
-    if (total_bytes_ != nullptr) *total_bytes_ += bytes_;
+    if (total_bytes_ != nullptr) *total_bytes_ += bytes;
   }
 
  private:
   static constexpr std::size_t overhead_bytes = 288;  // the object, and what its owners keep of it
 
-  mutable std::array<std::string, 2> encoded_;
   mutable std::size_t* total_bytes_ = nullptr;
-  mutable std::size_t bytes_ = 0;
 };
 using SharedEvent = std::shared_ptr<const HeldEvent>;
 

@@ -1,11 +1,6 @@
-# etcd's messages in protobuf: the generated code, and the way from it to the services' types.
-ww_library(ww_grpc_messages
-  SOURCES auth_messages.cpp grpc_messages.cpp lock_messages.cpp long_messages.cpp message_parts.cpp
-  LINK ww_api ww_proto)
-
-# From HTTP and gRPC to the services and back, and the operator's pages.
+# From HTTP and gRPC to service::Boundary and back. It links no service.
 ww_reactor_library(ww_gateway
-  SOURCES client_presence.cpp commit_probe.cpp grpc_call.cpp grpc_gateway.cpp grpc_health.cpp grpc_range.cpp grpc_reflection.cpp
-          grpc_watch.cpp gzip.cpp http_gateway.cpp json_calls.cpp json_range.cpp json_stream.cpp stages.cpp
-  LINK fmt::fmt ww_grpc_messages ww_status ZLIB::ZLIB
-  REACTOR_LINK ww_service)
+  SOURCES context.cpp grpc/call.cpp grpc/gateway.cpp grpc/gzip.cpp grpc/reflection.cpp
+          http/client_presence.cpp http/gateway.cpp http/json_body.cpp http/json_stream.cpp
+  LINK fmt::fmt ww_status ZLIB::ZLIB
+  REACTOR_LINK ww_net_io)

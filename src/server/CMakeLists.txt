@@ -6,7 +6,7 @@ ww_reactor_library(ww_server
   SOURCES calling_command.cpp disk.cpp ending.cpp etcd_import.cpp facts.cpp introduce.cpp large_requests.cpp listen_addresses.cpp listeners.cpp log_beginning.cpp
           member_gate.cpp member_rows.cpp client_memory.cpp new_cluster.cpp operator_pages.cpp own_attributes.cpp own_facts.cpp parts.cpp peer_calls.cpp peer_search.cpp placement.cpp
           process_host.cpp restore_inbox.cpp running_member.cpp startup.cpp stop_order.cpp systemd.cpp usage.cpp users.cpp watched_tls.cpp watches.cpp
-  REACTOR_LINK ww_cluster_io ww_discovery_setup ww_gateway)
+  REACTOR_LINK ww_cluster_io ww_discovery_setup ww_gateway ww_service)
 ww_reactor_executable(whitewater SOURCES main.cpp LINK ww_cli ww_log_sink ww_process REACTOR_LINK ww_server ww_discover)
 foreach(reactor ${WHITEWATER_REACTORS})
   string(REPLACE "uring" "whitewater" target "${reactor}")

@@ -95,7 +95,7 @@ net::Awaitable<void> Ending::finish_requests(base::Duration limit) {
   (void)co_await net::with_timeout(wait_answered(parts_.http.get(), staying),
                                    std::min<base::Duration>(limit, last_answer_time));
   parts_.http->end_idle();
-  parts_.turns.end_waits();
+  parts_.services->end_waits();
   // No request may begin after this function: a removed member gets no results for the proposals that it forwards.
   const base::Instant heard_by = net::now() + std::min<base::Duration>(limit / 2, first_request_time);
   while (parts_.listener->has_silent() && net::now() < heard_by) co_await net::sleep_for(silence_poll_interval);
@@ -209,9 +209,9 @@ net::Awaitable<void> Ending::turn_clients_away(base::Duration calm, base::Durati
   const base::Instant end = net::now() + longest;
   begin_drain();
   while (true) {
-    const std::uint64_t before = parts_.kv.calls();
+    const std::uint64_t before = parts_.services->kv().calls();
     co_await net::sleep_for(std::min<base::Duration>(calm, end - net::now()));
-    if (parts_.kv.calls() == before || net::now() >= end) co_return;
+    if (parts_.services->kv().calls() == before || net::now() >= end) co_return;
   }
 }
 

@@ -17,11 +17,11 @@ net::Page page_of(const Parts& parts, std::string_view method, std::string_view 
   if (target == status::own_row_target && parts.gate->may_dial_plain()) return net::Page::open_row;
   if (target == "/version") return net::Page::version;
   const status::Route route = status::route(method, target, {});
-  if (std::holds_alternative<status::Probe>(route) || std::holds_alternative<status::MetricsPage>(route)) {
+  if (status::leads_to<status::Probe, status::MetricsPage>(route)) {
     return net::Page::monitoring;
   }
   const bool is_of_members =
-      std::holds_alternative<status::MemberTablePage>(route) || std::holds_alternative<status::ClosureRequest>(route);
+      status::leads_to<status::MemberTablePage, status::ClosureRequest>(route);
   return is_of_members ? net::Page::of_members : net::Page::other;
 }
 
@@ -55,8 +55,7 @@ void make_listeners(Parts& parts) {
   listener.is_probe = [](std::string_view method, std::string_view target) {
     // An operator needs the metrics and `doctor` most when clients have taken every connection.
     const status::Route route = status::route(method, target, {});
-    return status::parse_probe(method, target).has_value() || std::holds_alternative<status::MetricsPage>(route) ||
-           std::holds_alternative<status::DoctorPage>(route) || target == status::own_row_target;
+    return status::parse_probe(method, target).has_value() || status::leads_to<status::MetricsPage, status::DoctorPage>(route) || target == status::own_row_target;
   };
   set_access(parts, listener);
   parts.listener = std::make_unique<net::Listener>(

@@ -2,13 +2,13 @@
 // answer.
 #pragma once
 
-#include "gateway/http_gateway.hpp"
+#include "service/operator_view.hpp"
 
 namespace whitewater::server {
 
 struct Parts;
 
-class OperatorPages final : public gateway::OperatorView {
+class OperatorPages final : public service::OperatorView {
  public:
   explicit OperatorPages(Parts& parts) : parts_(parts) {}
 

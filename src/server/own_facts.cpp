@@ -115,8 +115,8 @@ status::ServerSnapshot take_metrics(Parts& parts) {
   snapshot.has_peer_tls = parts.gate->tls() != nullptr;
   snapshot.are_peers_closed = !parts.gate->may_dial_plain();
   snapshot.has_auth = security.has_auth;
-  snapshot.auth_failures = parts.guard.refusals();
-  const auto& watches = parts.watch.counts();
+  snapshot.auth_failures = parts.services->guard().refusals();
+  const auto& watches = parts.services->watch().counts();
   snapshot.watch_streams = watches.clients;
   snapshot.watches = watches.watches;
   snapshot.watches_behind = watches.behind;

@@ -121,24 +121,11 @@ void add_share_metrics(Parts& parts) {
   add("connections", parts.budget.connections_bytes, [&parts] { return parts.clients.held_bytes(); });
   add("index", parts.budget.index_bytes,
       [&parts] { return parts.member ? parts.member->replica.store().index_bytes() : 0; });
-  add("events", parts.budget.events_bytes, [&parts] { return parts.watch.events_bytes(); });
-  add("recent_changes", parts.budget.recent_changes_bytes, [&parts] { return parts.watch.recent_bytes(); });
+  add("events", parts.budget.events_bytes, [&parts] { return parts.services->watch().events_bytes(); });
+  add("recent_changes", parts.budget.recent_changes_bytes, [&parts] { return parts.services->watch().recent_bytes(); });
   parts.registry.counter_callback("whitewater_calls_evicted_total",
                                   "Calls cut off because their client took nothing while others needed the memory.",
                                   [&parts] { return static_cast<double>(parts.clients.evictions().count); });
-}
-
-void add_backup_metrics(Parts& parts) {
-  const service::BackupCounters& counters = parts.backup.counters();
-  parts.registry.counter_callback("whitewater_backup_snapshots_total",
-                                  "Snapshots that this member has sent to clients.",
-                                  [&counters] { return static_cast<double>(counters.saved); });
-  parts.registry.counter_callback("whitewater_backup_snapshot_failures_total", "Such snapshots that were cut off.",
-                                  [&counters] { return static_cast<double>(counters.failed); });
-  parts.registry.gauge_callback(
-      "whitewater_backup_verified_timestamp_seconds",
-      "Up to when `whitewater backup` holds a verified backup, as it has last told this member; 0: it has not.",
-      [&counters] { return static_cast<double>(counters.verified_unix_s); });
 }
 
 void make_metrics(Parts& parts) {
@@ -148,7 +135,6 @@ void make_metrics(Parts& parts) {
                           std::string(log::describe(parts.disk.log->stats().strategy)), parts.about.reactor_reason},
       [&parts] { return take_metrics(parts); });
   add_share_metrics(parts);
-  add_backup_metrics(parts);
   parts.registry.gauge_callback(
       "whitewater_reactor_longest_turn_cpu_seconds",
       "Upper bound of the CPU time between two looks at sockets and timers, since this member began to serve.",
@@ -156,22 +142,35 @@ void make_metrics(Parts& parts) {
   parts.disk.log->on_write_latency([&parts](base::Duration latency) { parts.metrics->on_log_written(latency); });
 }
 
+service::ServicesOptions services_options(Parts& parts) {
+  const options::Options& options = parts.options;
+  const options::MemoryBudget& budget = parts.budget;
+  return {.guard = guard_options(options),
+          .bcrypt_cost = static_cast<unsigned>(options.bcrypt_cost),
+          .kv = {options.max_request_bytes, options.max_txn_ops, {.sorted_bytes = budget.answer_pairs_bytes}},
+          .watch = {.max_request_bytes = options.max_request_bytes,
+                    .whole_bytes_max = budget.answer_pairs_bytes,
+                    .recent_bytes_max = budget.recent_changes_bytes,
+                    .events_bytes_max = budget.events_bytes,
+                    .progress_interval = base::milliseconds(options.watch_progress_interval_ms),
+                    .seed = parts.run.value,
+                    .clients = &parts.clients},
+          .election_timeout = base::milliseconds(options.election_timeout_ms),
+          .seed = parts.run.value};
+}
+
 void make_gateways(Parts& parts) {
-  const gateway::Services services{parts.kv,          parts.cluster,
-                                   parts.maintenance, parts.watch,
-                                   parts.lease,       parts.lock,
-                                   parts.election,    parts.auth,
-                                   parts.backup,      api::message_bytes_for(parts.options.max_request_bytes)};
-  parts.gateway = std::make_unique<gateway::HttpGateway>(parts.about.version, services, parts.host, parts.pages,
-                                                         parts.registry, *parts.metrics);
-  parts.gateway->set_serves_api(parts.options.json_api);
+  service::Boundary& services = parts.services->boundary();
+  const std::size_t message_bytes_max = api::message_bytes_for(parts.options.max_request_bytes);
+  parts.gateway = std::make_unique<gateway::HttpGateway>(
+      gateway::HttpGatewayOptions{parts.about.version, message_bytes_max, parts.options.json_api}, services);
   net::HttpServerOptions http;
-  http.body_bytes_max = api::http_body_bytes_for(services.message_bytes_max);
+  http.body_bytes_max = api::http_body_bytes_for(message_bytes_max);
   http.bodies_bytes_max = parts.budget.bodies_bytes;
   http.clients = &parts.clients;
   parts.http = std::make_unique<net::HttpServer>(parts.executor, *parts.gateway, parts.watchdog, parts.answers, http);
   parts.http_bridge = std::make_unique<net::HttpBridge>(*parts.gateway, parts.watchdog, parts.http->bodies(), http);
-  parts.grpc = std::make_unique<gateway::GrpcGateway>(services, parts.host, parts.pages, *parts.metrics, parts.watchdog,
+  parts.grpc = std::make_unique<gateway::GrpcGateway>(services, message_bytes_max, parts.watchdog,
                                                       parts.http->bodies(), parts.http_bridge.get());
   const net::Http2ServerOptions http2{.streams_max = static_cast<std::uint32_t>(parts.options.max_concurrent_streams),
                                       .clients = &parts.clients};
@@ -198,37 +197,21 @@ Parts::Parts(net::Executor io, options::ConfigWatch& watched, About started_as, 
       ending(*this),
       clients(budget.connections_bytes),
       answers(budget.answers_bytes),
-      guard(guard_options(options), host, sink),
-      auth(static_cast<unsigned>(options.bcrypt_cost), host),
-      kv({options.max_request_bytes, options.max_txn_ops, {.sorted_bytes = budget.answer_pairs_bytes}}, host, answers),
-      cluster(host),
-      maintenance(host),
-      backup(host),
-      watch(io,
-            {.max_request_bytes = options.max_request_bytes,
-             .whole_bytes_max = budget.answer_pairs_bytes,
-             .recent_bytes_max = budget.recent_changes_bytes,
-             .events_bytes_max = budget.events_bytes,
-             .progress_interval = base::milliseconds(options.watch_progress_interval_ms),
-             .seed = run.value,
-             .clients = &clients},
-            host),
-      lease({base::milliseconds(options.election_timeout_ms), run.value, budget.answers_bytes / 4 * 3}, host),
-      turns(tasks, kv, lease, watch),
-      lock(turns, kv),
-      election(turns, kv, watch),
       tasks(io) {
+  const service::ServicesOptions of_services = services_options(*this);
   disk = open_disk(options, store_options(*this),
                    {{"reactor", net::reactor_name()}, {"reactor_reason", about.reactor_reason}}, sink);
   sink.info("server", "memory: " + describe(budget), {{"memory_mib", options.memory_bytes >> 20}});
   rng = base::Rng(rng.next() ^ node().value);
   if (!disk.store->auth().was_ever_enabled()) root_password = read_root_password(options);
-  guard.set_waits_for_auth(!root_password.empty());
-  guard.set_serves_before_catch_up(options.serve_before_catch_up);
-  backup.set_rate(options.backup_rate_bytes);
   gate = std::make_unique<MemberGate>(*this);
   make_discovery(*this);
   make_metrics(*this);
+  services = std::make_unique<service::Services>(
+ of_services, service::ServicesContext{host, pages, registry, *metrics, answers, tasks, sink});
+  services->guard().set_waits_for_auth(!root_password.empty());
+  services->guard().set_serves_before_catch_up(options.serve_before_catch_up);
+  services->set_backup_rate(options.backup_rate_bytes);
   make_peers(*this);
   make_gateways(*this);
   make_listeners(*this);

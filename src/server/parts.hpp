@@ -10,8 +10,8 @@
 
 #include "cluster/bootstrap_loop.hpp"
 #include "cluster/introduction.hpp"
-#include "gateway/grpc_gateway.hpp"
-#include "gateway/http_gateway.hpp"
+#include "gateway/grpc/gateway.hpp"
+#include "gateway/http/gateway.hpp"
 #include "net/http/local_door.hpp"
 #include "net/http/server.hpp"
 #include "net/http2/http_bridge.hpp"
@@ -31,7 +31,7 @@
 #include "server/process_host.hpp"
 #include "server/restore_inbox.hpp"
 #include "server/running_member.hpp"
-#include "status/server_metrics.hpp"
+#include "service/services.hpp"
 
 namespace whitewater::server {
 
@@ -104,18 +104,8 @@ struct Parts {
 
   net::ClientShare clients;
   net::MemoryShare answers;  // the memory of answers that are being made or sent
-  service::Guard guard;
   std::string root_password;  // until auth has been enabled with it
-  service::AuthService auth;
-  service::KvService kv;
-  service::ClusterService cluster;
-  service::MaintenanceService maintenance;
-  service::BackupService backup;
-  service::WatchService watch;
-  service::LeaseService lease;
-  service::Turns turns;
-  service::LockService lock;
-  service::ElectionService election;
+  std::unique_ptr<service::Services> services;
   std::unique_ptr<WatchedTls> client_tls;  // where the options name a certificate
   std::unique_ptr<gateway::HttpGateway> gateway;
   net::Watchdog watchdog;

@@ -74,7 +74,7 @@ std::string ProcessHost::reason_without_replica() {
   return reason.empty() ? "this member belongs to no cluster yet" : reason;
 }
 
-service::Guard& ProcessHost::guard() { return parts_.guard; }
+service::Guard& ProcessHost::guard() { return parts_.services->guard(); }
 
 std::int64_t ProcessHost::unix_seconds() const { return unix_ms_now() / 1000; }
 
@@ -97,9 +97,9 @@ base::ClusterId ProcessHost::cluster() const { return parts_.disk.identity->clus
 
 base::NodeId ProcessHost::node() const { return parts_.node(); }
 
-net::Awaitable<std::vector<api::Member>> ProcessHost::members() {
+net::Awaitable<std::vector<service::Member>> ProcessHost::members() {
   co_await parts_.member->attributes.settle();
-  std::vector<api::Member> members;
+  std::vector<service::Member> members;
   const core::Configuration& configuration = parts_.member->replica.node().configuration();
   for (const core::Member& member : configuration.members()) {
     cluster::MemberAttributes row = attributes_of(parts_, member);
@@ -111,7 +111,7 @@ net::Awaitable<std::vector<api::Member>> ProcessHost::members() {
   co_return members;
 }
 
-net::Awaitable<base::Result<base::NodeId>> ProcessHost::invite(std::string address, api::MemberAddRequest request) {
+net::Awaitable<base::Result<base::NodeId>> ProcessHost::invite(std::string address, service::Invitation request) {
   const auto place = base::parse_host_port(address, base::raft_port_default);
   if (!place) co_return place.error();
   const bool is_manual = parts_.options.manual_membership;

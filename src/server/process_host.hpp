@@ -20,10 +20,10 @@ class ProcessHost final : public service::Host {
   bool is_steady_for_change(base::NodeId leaver) override;
   base::ClusterId cluster() const override;
   base::NodeId node() const override;
-  net::Awaitable<std::vector<api::Member>> members() override;
+  net::Awaitable<std::vector<service::Member>> members() override;
   // Says HELLO to the process at `address`. That process learns where the cluster is, and joins it like one that it has
   // found itself. A process that comes to a kept place takes its id (cluster::KeptPlaces).
-  net::Awaitable<base::Result<base::NodeId>> invite(std::string address, api::MemberAddRequest request) override;
+  net::Awaitable<base::Result<base::NodeId>> invite(std::string address, service::Invitation request) override;
   net::Awaitable<base::Result<void>> update_member(base::NodeId id, std::string address,
                                                    std::vector<std::string> peer_urls) override;
   net::Awaitable<base::Result<void>> remove(base::NodeId leaver, base::Duration limit) override;

@@ -89,7 +89,7 @@ void RunningMember::observe(Parts& parts) {
     parts.peers->set_configuration(configuration);
     log_own_role(parts, configuration, last_role);
   };
-  observers.on_revision = [&parts](kv::Revision revision) { parts.watch.on_revision(revision); };
+  observers.on_revision = [&parts](kv::Revision revision) { parts.services->watch().on_revision(revision); };
   observers.on_snapshot_wanted = [this](base::NodeId peer) { snapshots.send(peer); };
   observers.on_apply_latency = [&parts](base::Duration latency) { parts.metrics->on_applied(latency); };
   observers.on_log_batch = [&parts](std::size_t entries) {

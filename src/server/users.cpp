@@ -48,15 +48,15 @@ std::string read_root_password(const options::Options& options) {
 net::Awaitable<void> enable_auth(Parts* parts) {
   const std::string password = std::exchange(parts->root_password, {});
   std::string last_cause;
-  while (const auto refused = co_await parts->auth.enable_with_root(password)) {
+  while (const auto refused = co_await parts->services->enable_with_root(password)) {
     // During an upgrade the earlier members serve everybody in any case, and no client could log in.
-    if (has_earlier_version(*parts)) parts->guard.set_waits_for_auth(false);
+    if (has_earlier_version(*parts)) parts->services->guard().set_waits_for_auth(false);
     if (std::exchange(last_cause, refused->message) != refused->message) {
       parts->sink.info("auth", "auth is not enabled yet", {{"cause", refused->message}});
     }
     co_await net::sleep_for(enable_again_after);
   }
-  parts->guard.set_waits_for_auth(false);
+  parts->services->guard().set_waits_for_auth(false);
 }
 
 }  // namespace whitewater::server

@@ -63,9 +63,9 @@ void take_live_options(Parts& parts, const options::Options& changed) {
   }
   if (changed.bootstrap_expect == 0) options.bootstrap_expect = founders;  // a peers file may have stated it
   parts.bootstrap->on_expect_given(static_cast<std::uint32_t>(changed.bootstrap_expect), changed.bootstrap_single);
-  parts.kv.set_max_txn_ops(options.max_txn_ops);
-  parts.guard.set_serves_before_catch_up(options.serve_before_catch_up);
-  parts.backup.set_rate(options.backup_rate_bytes);
+  parts.services->kv().set_max_txn_ops(options.max_txn_ops);
+  parts.services->guard().set_serves_before_catch_up(options.serve_before_catch_up);
+  parts.services->set_backup_rate(options.backup_rate_bytes);
   parts.listener->set_client_connections_max(options.max_connections);
   if (!parts.member) return;
   parts.member->replica.set_pending_max(options.proposal_queue_requests, options.proposal_queue_bytes);
@@ -112,7 +112,7 @@ net::Awaitable<void> watch_member(Parts* parts) {
     note_missing(*parts, node.missing());
     if (net::now() - noted_at >= note_interval) {
       noted_at = net::now();
-      parts->backup.keep_house();
+      parts->services->keep_house();
       parts->disk.notes->store(member.replica.acknowledged_by_all());
       if (member.takes_part()) identity.note_run(parts->options.pod_uid);
     }

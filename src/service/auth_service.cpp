@@ -10,106 +10,38 @@
 namespace whitewater::service {
 namespace {
 
-using api::AuthMethod;
 using AuthChange = kv::ChangeAuth::Kind;
-
-// Nothing for a method that changes nothing.
-std::optional<AuthChange> change_of(AuthMethod method) {
-  switch (method) {
-    case AuthMethod::enable:
-      return AuthChange::enable;
-    case AuthMethod::disable:
-      return AuthChange::disable;
-    case AuthMethod::user_add:
-      return AuthChange::add_user;
-    case AuthMethod::user_delete:
-      return AuthChange::delete_user;
-    case AuthMethod::user_change_password:
-      return AuthChange::change_password;
-    case AuthMethod::user_grant_role:
-      return AuthChange::grant_role;
-    case AuthMethod::user_revoke_role:
-      return AuthChange::revoke_role;
-    case AuthMethod::role_add:
-      return AuthChange::add_role;
-    case AuthMethod::role_delete:
-      return AuthChange::delete_role;
-    case AuthMethod::role_grant_permission:
-      return AuthChange::grant_permission;
-    case AuthMethod::role_revoke_permission:
-      return AuthChange::revoke_permission;
-    default:
-      return std::nullopt;
-  }
-}
 
 std::vector<base::LogField> audit_fields(const kv::ChangeAuth& change) {
   const auto cut = [](std::string_view text) { return text.substr(0, kv::auth_name_bytes_max); };
-  const auto access = static_cast<std::size_t>(change.permission.access);
-  const bool has_access = change.kind == AuthChange::grant_permission && access < api::access_names.size();
+  const auto access = static_cast<int>(change.permission.access);
+  const bool has_access = change.kind == AuthChange::grant_permission && pb::Permission::Type_IsValid(access);
   return {{"user", cut(change.user)},
           {"role", cut(change.role)},
-          {"access", has_access ? api::access_names[access] : ""},
+          {"access", has_access ? pb::Permission::Type_Name(access) : ""},
           {"key", cut(change.permission.key)},
           {"range_end", cut(change.permission.range_end)}};
 }
 
-boost::system::result<api::AuthResponse, api::Error> look_up(const kv::AuthTable& table,
-                                                             const api::AuthRequest& request) {
-  api::AuthResponse response;
-  if (request.method == AuthMethod::user_get) {
-    const kv::User* user = table.find_user(user_of(request));
-    if (user == nullptr) return api::Error::user_not_found;
-    response.roles.assign(user->roles.begin(), user->roles.end());
-  } else if (request.method == AuthMethod::role_get) {
-    const auto* entry = table.find_role(role_of(request));
-    if (entry == nullptr) return api::Error::role_not_found;
-    response.permissions = entry->role.permissions;
-    if (entry->role.name == kv::root_name) response.permissions = {{kv::Access::read_write, "", std::string(1, '\0')}};
-  } else if (request.method == AuthMethod::user_list) {
-    for (const auto& [name, entry] : table.users()) response.users.push_back(name);
-  } else if (request.method == AuthMethod::role_list) {
-    for (const auto& [name, entry] : table.roles()) response.roles.push_back(name);
-  } else {
-    response.is_enabled = table.is_enabled();
-    response.auth_revision = table.settings().revision;
-  }
-  return response;
-}
-
 }  // namespace
 
-net::Awaitable<Answer<api::AuthResponse>> AuthService::call(api::AuthRequest request, CallContext* context) {
-  Caller* caller = &context->caller;
-  const std::string_view method = describe(request.method);
-  if (const auto kind = change_of(request.method)) {
-    if (auto refused = co_await host_.guard().admit(caller, administrator(method, Reach::cluster))) {
-      co_return std::move(*refused);
-    }
-    co_return co_await change(*kind, std::move(request), caller);
+AuthService::Call<pb::AuthenticateResponse> AuthService::authenticate(pb::AuthenticateRequest request,
+                                                                      CallContext* context) {
+  if (auto refused = co_await wait_for_store()) co_return to_be_repeated(std::move(*refused));
+  auto answer = co_await log_in(request.name(), request.password(), context);
+  if (!answer && table().is_enabled()) {
+    host_.guard().note_refusal({.origin = context->caller.origin, .actor = {request.name()}}, "Authenticate",
+                               answer.error());
   }
-  const bool is_login = request.method == AuthMethod::authenticate;
-  const auto refuse = [&](api::Status why) { return is_login ? to_be_repeated(std::move(why)) : why; };
-  if (host_.replica() == nullptr) co_return refuse(refuse_without_replica(host_));
-  if (const auto barrier = co_await host_.replica()->read_barrier(); !barrier)
-    co_return refuse(api::to_status(barrier.error()));
-  if (is_login) {
-    auto answer = co_await log_in(request.name, std::move(request.password), context);
-    if (!answer && table().is_enabled()) {
-      host_.guard().note_refusal({.origin = caller->origin, .actor = {std::move(request.name)}}, method,
-                                 answer.error());
-    }
-    co_return answer;
-  }
-  co_return co_await read(std::move(request), caller);
+  co_return answer;
 }
 
-net::Awaitable<Answer<api::AuthResponse>> AuthService::log_in(std::string name, std::string password,
-                                                              const CallContext* context) {
+AuthService::Call<pb::AuthenticateResponse> AuthService::log_in(std::string name, std::string password,
+                                                                const CallContext* context) {
   if (host_.guard().waits_for_auth()) co_return refuse_before_auth();
   if (table().lacks_token_key()) {
     Caller self{.actor = {.is_member = true}};
-    const auto keyed = co_await change(AuthChange::enable, {.method = AuthMethod::enable}, &self);
+    const auto keyed = co_await change({"AuthEnable", {.kind = AuthChange::enable}}, &self);
     if (!keyed) co_return to_be_repeated(keyed.error());
   }
   if (!table().is_enabled()) co_return api::to_status(api::Error::auth_not_enabled);
@@ -133,81 +65,193 @@ net::Awaitable<Answer<api::AuthResponse>> AuthService::log_in(std::string name, 
   auto token = co_await worker_.run(origin ? origin->address : "", context->deadline, work);
   if (!token) co_return to_be_repeated(api::to_status(api::Error::too_many_requests));
   if (token->empty()) co_return api::to_status(api::Error::authentication_failed);
-  co_return Reply<api::AuthResponse>{make_header(host_), {.token = std::move(*token)}};
+  Reply<pb::AuthenticateResponse> reply{make_header(host_), {}};
+  reply.response.set_token(std::move(*token));
+  co_return reply;
 }
 
-net::Awaitable<Answer<api::AuthResponse>> AuthService::read(api::AuthRequest request, Caller* caller) {
-  const auto is_own = [&](const kv::Rights& rights) {
-    if (request.method == AuthMethod::user_get) return rights.is_user(user_of(request));
-    return request.method == AuthMethod::role_get && rights.has_role(role_of(request));
-  };
-  if (request.method == AuthMethod::status) {
-    // As in etcd, a client may ask whether it needs a user.
-    if (host_.guard().waits_for_auth()) co_return refuse_before_auth();
-  } else if (auto refused = co_await host_.guard().admit(caller, {describe(request.method), is_own, false})) {
+net::Awaitable<Guard::Refusal> AuthService::wait_for_store() {
+  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
+  const auto barrier = co_await host_.replica()->read_barrier();
+  co_return barrier ? Guard::Refusal() : api::to_status(barrier.error());
+}
+
+net::Awaitable<Guard::Refusal> AuthService::admit_read(Caller* caller, std::string_view call,
+                                                       std::function<bool(const kv::Rights&)> is_own) {
+  if (auto refused = co_await wait_for_store()) co_return refused;
+  const auto is_met = [&](const kv::Rights& rights) { return is_own && is_own(rights); };
+  co_return co_await host_.guard().admit(caller, {call, is_met, false});
+}
+
+// As in etcd, any client may ask whether it needs a user.
+AuthService::Call<pb::AuthStatusResponse> AuthService::status(pb::AuthEmptyRequest /*request*/,
+                                                              CallContext* /*context*/) {
+  if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
+  if (host_.guard().waits_for_auth()) co_return refuse_before_auth();
+  Reply<pb::AuthStatusResponse> reply{make_header(host_), {}};
+  reply.response.set_enabled(table().is_enabled());
+  reply.response.set_authrevision(table().settings().revision);
+  co_return reply;
+}
+
+AuthService::Call<pb::AuthUserGetResponse> AuthService::user_get(pb::AuthUserGetRequest request, CallContext* context) {
+  const auto is_own = [&](const kv::Rights& rights) { return rights.is_user(request.name()); };
+  if (auto refused = co_await admit_read(&context->caller, "UserGet", is_own)) co_return std::move(*refused);
+  const kv::User* user = table().find_user(request.name());
+  if (user == nullptr) co_return api::to_status(api::Error::user_not_found);
+  Reply<pb::AuthUserGetResponse> reply{make_header(host_), {}};
+  for (const std::string& role : user->roles) reply.response.add_roles(role);
+  co_return reply;
+}
+
+AuthService::Call<pb::AuthUserListResponse> AuthService::user_list(pb::AuthEmptyRequest /*request*/,
+                                                                   CallContext* context) {
+  if (auto refused = co_await admit_read(&context->caller, "UserList")) co_return std::move(*refused);
+  Reply<pb::AuthUserListResponse> reply{make_header(host_), {}};
+  for (const auto& [name, entry] : table().users()) reply.response.add_users(name);
+  co_return reply;
+}
+
+AuthService::Call<pb::AuthRoleGetResponse> AuthService::role_get(pb::AuthRoleGetRequest request, CallContext* context) {
+  const auto is_own = [&](const kv::Rights& rights) { return rights.has_role(request.role()); };
+  if (auto refused = co_await admit_read(&context->caller, "RoleGet", is_own)) co_return std::move(*refused);
+  const auto* entry = table().find_role(request.role());
+  if (entry == nullptr) co_return api::to_status(api::Error::role_not_found);
+  const std::vector<kv::Permission> everything{{kv::Access::read_write, "", std::string(1, '\0')}};
+  Reply<pb::AuthRoleGetResponse> reply{make_header(host_), {}};
+  for (const kv::Permission& permission : entry->role.name == kv::root_name ? everything : entry->role.permissions) {
+    pb::Permission& to = *reply.response.add_perm();
+    to.set_permtype(static_cast<pb::Permission::Type>(permission.access));
+    to.set_key(permission.key);
+    to.set_range_end(permission.range_end);
+  }
+  co_return reply;
+}
+
+AuthService::Call<pb::AuthRoleListResponse> AuthService::role_list(pb::AuthEmptyRequest /*request*/,
+                                                                   CallContext* context) {
+  if (auto refused = co_await admit_read(&context->caller, "RoleList")) co_return std::move(*refused);
+  Reply<pb::AuthRoleListResponse> reply{make_header(host_), {}};
+  for (const auto& [name, entry] : table().roles()) reply.response.add_roles(name);
+  co_return reply;
+}
+
+AuthService::Change AuthService::enable(pb::AuthEmptyRequest /*request*/, CallContext* context) {
+  return change_by_administrator({"AuthEnable", {.kind = AuthChange::enable}}, context);
+}
+
+AuthService::Change AuthService::disable(pb::AuthEmptyRequest /*request*/, CallContext* context) {
+  return change_by_administrator({"AuthDisable", {.kind = AuthChange::disable}}, context);
+}
+
+AuthService::Change AuthService::user_add(pb::AuthUserAddRequest request, CallContext* context) {
+  Wish wish{"UserAdd", {.kind = AuthChange::add_user, .user = request.name()}};
+  if (!request.options().no_password()) wish.password = Password{request.password(), request.hashedpassword()};
+  return change_by_administrator(std::move(wish), context);
+}
+
+AuthService::Change AuthService::user_delete(pb::AuthUserDeleteRequest request, CallContext* context) {
+  return change_by_administrator({"UserDelete", {.kind = AuthChange::delete_user, .user = request.name()}}, context);
+}
+
+AuthService::Change AuthService::user_change_password(pb::AuthUserChangePasswordRequest request, CallContext* context) {
+  return change_by_administrator({"UserChangePassword",
+                                  {.kind = AuthChange::change_password, .user = request.name()},
+                                  Password{request.password(), request.hashedpassword()}},
+                                 context);
+}
+
+AuthService::Change AuthService::user_grant_role(pb::AuthUserGrantRoleRequest request, CallContext* context) {
+  return change_by_administrator(
+      {"UserGrantRole", {.kind = AuthChange::grant_role, .user = request.user(), .role = request.role()}}, context);
+}
+
+AuthService::Change AuthService::user_revoke_role(pb::AuthUserRevokeRoleRequest request, CallContext* context) {
+  return change_by_administrator(
+      {"UserRevokeRole", {.kind = AuthChange::revoke_role, .user = request.name(), .role = request.role()}}, context);
+}
+
+AuthService::Change AuthService::role_add(pb::AuthRoleAddRequest request, CallContext* context) {
+  return change_by_administrator({"RoleAdd", {.kind = AuthChange::add_role, .role = request.name()}}, context);
+}
+
+AuthService::Change AuthService::role_delete(pb::AuthRoleDeleteRequest request, CallContext* context) {
+  return change_by_administrator({"RoleDelete", {.kind = AuthChange::delete_role, .role = request.role()}}, context);
+}
+
+AuthService::Change AuthService::role_grant_permission(pb::AuthRoleGrantPermissionRequest request,
+                                                       CallContext* context) {
+  const pb::Permission& wanted = request.perm();
+  Wish wish{"RoleGrantPermission", {.kind = AuthChange::grant_permission, .role = request.name()}};
+  wish.command.permission = {static_cast<kv::Access>(wanted.permtype()), wanted.key(), wanted.range_end()};
+  wish.lacks_permission = !request.has_perm();
+  return change_by_administrator(std::move(wish), context);
+}
+
+AuthService::Change AuthService::role_revoke_permission(pb::AuthRoleRevokePermissionRequest request,
+                                                        CallContext* context) {
+  Wish wish{"RoleRevokePermission", {.kind = AuthChange::revoke_permission, .role = request.role()}};
+  wish.command.permission = {kv::Access::read, request.key(), request.range_end()};
+  return change_by_administrator(std::move(wish), context);
+}
+
+AuthService::Change AuthService::change_by_administrator(Wish wish, CallContext* context) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, administrator(wish.call, Reach::cluster))) {
     co_return std::move(*refused);
   }
-  auto found = look_up(table(), request);
-  if (!found) co_return api::to_status(found.error());
-  co_return Reply<api::AuthResponse>{make_header(host_), std::move(*found)};
+  if (wish.lacks_permission) co_return api::to_status(api::Error::permission_not_given);
+  co_return co_await change(std::move(wish), &context->caller);
 }
 
-net::Awaitable<AuthService::Hash> AuthService::hash_of(const api::AuthRequest* request) {
-  if (request->method == AuthMethod::user_add && request->has_no_password) co_return std::string();
-  if (request->password.empty() && !request->hashed_password.empty()) {
+net::Awaitable<AuthService::Hash> AuthService::hash_of(Password password, AuthChange kind) {
+  if (password.plain.empty() && !password.hashed.empty()) {
     std::string hash;
-    if (api::decode_base64(request->hashed_password, hash) && auth::is_password_hash(hash)) co_return hash;
+    if (api::decode_base64(password.hashed, hash) && auth::is_password_hash(hash)) co_return hash;
     co_return api::Status{api::GrpcCode::invalid_argument, "etcdserver: hashedPassword is not a bcrypt hash in base64"};
   }
   // As in etcd, a change to no password locks the user out: no password has this hash.
-  if (request->password.empty() && request->method == AuthMethod::user_change_password) co_return std::string("*");
-  if (!auth::is_usable_password(request->password)) {
+  if (password.plain.empty() && kind == AuthChange::change_password) co_return std::string("*");
+  if (!auth::is_usable_password(password.plain)) {
     co_return api::Status{api::GrpcCode::invalid_argument,
                           "etcdserver: a password has at most 72 bytes, and no zero byte"};
   }
   auto hash =
-      co_await worker_.run("administrators", {}, std::bind_front(auth::hash_password, request->password, bcrypt_cost_));
+      co_await worker_.run("administrators", {}, std::bind_front(auth::hash_password, password.plain, bcrypt_cost_));
   if (!hash) co_return to_be_repeated(api::to_status(api::Error::too_many_requests));
   co_return std::move(*hash);
 }
 
-net::Awaitable<Answer<api::AuthResponse>> AuthService::change(AuthChange kind, api::AuthRequest request,
-                                                              Caller* caller) {
-  kv::ChangeAuth command{.kind = kind, .user = user_of(request), .role = role_of(request)};
-  if (kind == AuthChange::grant_permission && !request.permission)
-    co_return api::to_status(api::Error::permission_not_given);
-  if (kind == AuthChange::grant_permission) command.permission = *request.permission;
-  if (kind == AuthChange::revoke_permission) command.permission = {kv::Access::read, request.key, request.range_end};
+AuthService::Change AuthService::change(Wish wish, const Caller* caller) {
+  kv::ChangeAuth& command = wish.command;
+  const AuthChange kind = command.kind;
   if (kind == AuthChange::enable || kind == AuthChange::enable_with_root) command.token_key = net::random_secret();
   if (host_.replica()->store().level() < kv::level_users) {
     // The level ends the way back to earlier versions. A change that has no effect on an empty table is not worth that.
     kv::AuthTable trial;
     const auto refused = trial.apply(command, [](kv::RecordId, const std::string&) { return kv::RecordId(); });
     if (refused) co_return api::to_status(*refused);
-    if (kind == AuthChange::disable) co_return Reply<api::AuthResponse>{make_header(host_), {}};
+    if (kind == AuthChange::disable) co_return Reply<pb::AuthEmptyResponse>{make_header(host_), {}};
     if (const auto raised = co_await host_.raise_level("users and roles"); !raised) co_return raised.error();
   }
-  if (kind == AuthChange::add_user || kind == AuthChange::change_password || kind == AuthChange::enable_with_root) {
-    Hash hash = co_await hash_of(&request);
+  if (wish.password) {
+    Hash hash = co_await hash_of(std::move(*wish.password), kind);
     if (!hash) co_return hash.error();
     command.password_hash = std::move(*hash);
   }
-  Audit audit(host_.guard(), *caller, describe(request.method), audit_fields(command));
+  Audit audit(host_.guard(), *caller, wish.call, audit_fields(command));
   const WriteOutcome outcome = co_await host_.replica()->write(net::now(), kv::encode_command(command, caller->actor));
   const Guard::Refusal refusal = refusal_in(outcome);
   audit.set_outcome(refusal);
   if (refusal) co_return *refusal;
-  co_return Reply<api::AuthResponse>{make_header(host_, std::get<kv::Done>(*outcome.response).header_revision), {}};
+  co_return Reply<pb::AuthEmptyResponse>{make_header(host_, std::get<kv::Done>(*outcome.response).header_revision), {}};
 }
 
 net::Awaitable<Guard::Refusal> AuthService::enable_with_root(std::string password) {
-  if (const auto barrier = co_await host_.replica()->read_barrier(); !barrier)
-    co_return api::to_status(barrier.error());
+  if (auto refused = co_await wait_for_store()) co_return refused;
   if (table().was_ever_enabled()) co_return std::nullopt;
   Caller self{.actor = {.is_member = true}};
-  api::AuthRequest request{
-      .method = AuthMethod::enable, .name = std::string(kv::root_name), .password = std::move(password)};
-  const auto changed = co_await change(AuthChange::enable_with_root, std::move(request), &self);
+  const kv::ChangeAuth command{.kind = AuthChange::enable_with_root, .user = std::string(kv::root_name)};
+  const auto changed = co_await change({"AuthEnable", command, Password{std::move(password), {}}}, &self);
   if (changed || table().was_ever_enabled()) co_return std::nullopt;  // another member may have been first
   co_return changed.error();
 }

@@ -2,6 +2,7 @@
 
 #include "api/version.hpp"
 #include "backup/increment.hpp"
+#include "backup/snapshot_export.hpp"
 #include "net/timeout.hpp"
 #include "net/worker_thread.hpp"
 #include "service/guard.hpp"
@@ -20,6 +21,11 @@ constexpr base::Duration persist_poll_interval = base::milliseconds(1);
 constexpr base::Duration stalled_save_limit = base::seconds(60);
 constexpr std::size_t increment_bytes = 1UL << 20;
 constexpr base::Duration history_hold_limit = base::seconds(2);  // `compact --physical` waits for it
+
+net::Awaitable<base::Result<void>> send(BackupService::SnapshotStream* stream, Reply<pb::SnapshotResponse> reply) {
+  co_await stream->write(std::move(reply));
+  co_return base::Result<void>();
+}
 
 }  // namespace
 
@@ -44,11 +50,6 @@ net::Awaitable<void> BackupService::pace(std::size_t bytes) {
   co_await wait_for_read_slice();
 }
 
-net::Awaitable<base::Result<void>> BackupService::send(SnapshotStream* stream, api::SnapshotResponse response) {
-  co_await stream->write({make_header(host_), std::move(response)});
-  co_return base::Result<void>();
-}
-
 net::Awaitable<StreamEnd> BackupService::snapshot(SnapshotStream* stream, CallContext* context) {
   co_await stream->read();
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Snapshot"))) {
@@ -67,7 +68,8 @@ net::Awaitable<StreamEnd> BackupService::snapshot(SnapshotStream* stream, CallCo
   ++saves_;
   co_await wait_until_persisted();
   backup::SnapshotExport file(host_.replica()->store().open_view());
-  api::SnapshotResponse response{.revision = file.meta().current, .version = api::emulated_storage_version};
+  // Only the first message has a header.
+  api::ResponseHeader header = make_header(host_, file.meta().current);
   std::size_t measured_bytes = 0;
   // Most of a large store is in no cache, and the reactor must not wait for the disk.
   net::WorkerThread reader;
@@ -77,13 +79,15 @@ net::Awaitable<StreamEnd> BackupService::snapshot(SnapshotStream* stream, CallCo
   }
   while (!save.is_whole) {
     const bool is_last = file.remaining_bytes() == 0;
-    co_await reader.run([&] { response.blob = is_last ? file.take_digest() : file.take(snapshot_blob_bytes); });
-    response.remaining_bytes = file.remaining_bytes();
-    if (!co_await net::with_timeout(send(stream, response), stalled_save_limit)) {
+    Reply<pb::SnapshotResponse> reply{std::exchange(header, {}), {}};
+    co_await reader.run(
+        [&] { reply.response.set_blob(is_last ? file.take_digest() : file.take(snapshot_blob_bytes)); });
+    reply.response.set_remaining_bytes(file.remaining_bytes());
+    reply.response.set_version(std::string(api::emulated_storage_version));
+    if (!co_await net::with_timeout(send(stream, std::move(reply)), stalled_save_limit)) {
       stream->abort();
       co_return api::to_status(api::Error::timed_out);
     }
-    response.revision = 0;
     save.is_whole = is_last;
     if (!is_last) co_await pace(snapshot_blob_bytes);
   }

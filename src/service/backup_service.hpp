@@ -6,11 +6,10 @@
 #include <optional>
 #include <string>
 
-#include "api/admin.hpp"
-#include "backup/snapshot_export.hpp"
 #include "kv/held_revisions.hpp"
 #include "net/token_bucket.hpp"
 #include "service/host.hpp"
+#include "service/messages.hpp"
 #include "service/stream.hpp"
 
 namespace whitewater::service {
@@ -26,7 +25,7 @@ struct BackupCounters {
 
 class BackupService {
  public:
-  using SnapshotStream = Stream<api::SnapshotRequest, api::SnapshotResponse>;
+  using SnapshotStream = Stream<pb::SnapshotRequest, pb::SnapshotResponse>;
   using Increment = boost::system::result<std::string, api::Status>;
 
   explicit BackupService(Host& host) : host_(host) {}
@@ -45,7 +44,6 @@ class BackupService {
  private:
   net::Awaitable<void> wait_until_persisted();
   net::Awaitable<void> pace(std::size_t bytes);
-  net::Awaitable<base::Result<void>> send(SnapshotStream* stream, api::SnapshotResponse response);
 
   Host& host_;
   std::optional<net::TokenBucket> bucket_;

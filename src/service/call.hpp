@@ -13,7 +13,7 @@
 #include "base/time.hpp"
 #include "net/origin.hpp"
 #include "net/reactor.hpp"
-#include "replica/pending.hpp"
+#include "replica/stage_times.hpp"
 
 namespace whitewater::service {
 
@@ -30,18 +30,22 @@ struct StageClock {
 };
 
 struct Caller {
-  bool is_beside = false;                       // a process of this machine or this pod, and through no proxy
   std::shared_ptr<const net::Origin> origin{};  // null: not known
   std::string token{};
   // Who that is, once the Guard has checked it. A call keeps its identity, also when its token expires meanwhile.
   kv::Actor actor{};
 };
 
+[[nodiscard]] inline bool is_member(const Caller& caller) { return caller.origin && caller.origin->is_member; }
+
 struct CallContext {
   StageClock clock;
   std::optional<base::Instant> deadline;  // as the caller states it
   Caller caller;
   bool requires_leader = false;  // metadata "hasleader": a stream ends while there is none
+  // The gateway does that itself, which is cheaper than a timer for each call. Otherwise the dispatcher does.
+  bool is_cancelled_at_deadline = false;
+  bool needs_size = false;  // of a long answer, before its first byte
 };
 
 // For a call that one service makes to another on behalf of its own caller.
@@ -61,5 +65,15 @@ struct Reply {
 // A refusal is what the client is told.
 template <class Response>
 using Answer = boost::system::result<Reply<Response>, api::Status>;
+
+inline constexpr std::string_view login_rpc = "/etcdserverpb.Auth/Authenticate";
+
+// etcd's Go client ends a watch for good when the stream, or the login for it, is refused with one of etcd's own texts.
+// It tries again after any other text with the code Unavailable.
+[[nodiscard]] inline api::Status to_be_repeated(api::Status refusal) {
+  refusal.code = api::GrpcCode::unavailable;
+  refusal.message += "; try again";
+  return refusal;
+}
 
 }  // namespace whitewater::service

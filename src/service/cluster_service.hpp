@@ -1,10 +1,10 @@
-// ClusterService: etcd's service Cluster: who is a member, and changes of that by command. Owned by the server; reactor
+// ClusterService: etcd's service Cluster: who is a member, and changes of that by command. Owned by Services; reactor
 // thread. The rules of a change are the cluster's own (core, cluster).
 #pragma once
 
-#include "api/admin.hpp"
 #include "service/call.hpp"
 #include "service/host.hpp"
+#include "service/messages.hpp"
 
 namespace whitewater::service {
 
@@ -12,18 +12,20 @@ class ClusterService {
  public:
   explicit ClusterService(Host& host) : host_(host) {}
 
-  net::Awaitable<Answer<api::MemberListResponse>> member_list(api::MemberListRequest request, CallContext* context);
+  net::Awaitable<Answer<pb::MemberListResponse>> member_list(pb::MemberListRequest request, CallContext* context);
   // The process at the address joins by itself once it knows of this cluster, or once it is started. It begins as a
   // learner in any case.
-  net::Awaitable<Answer<api::MemberAddResponse>> member_add(api::MemberAddRequest request, CallContext* context);
-  net::Awaitable<Answer<api::MemberListResponse>> member_remove(api::MemberRemoveRequest request, CallContext* context);
+  net::Awaitable<Answer<pb::MemberAddResponse>> member_add(pb::MemberAddRequest request, CallContext* context);
+  net::Awaitable<Answer<pb::MemberRemoveResponse>> member_remove(pb::MemberRemoveRequest request, CallContext* context);
   // Members tell each other their addresses, so this changes only that of a member that was added and has not run yet.
-  net::Awaitable<Answer<api::MemberListResponse>> member_update(api::MemberUpdateRequest request, CallContext* context);
-  net::Awaitable<Answer<api::MemberListResponse>> member_promote(api::MemberPromoteRequest request,
-                                                                 CallContext* context);
+  net::Awaitable<Answer<pb::MemberUpdateResponse>> member_update(pb::MemberUpdateRequest request, CallContext* context);
+  net::Awaitable<Answer<pb::MemberPromoteResponse>> member_promote(pb::MemberPromoteRequest request,
+                                                                   CallContext* context);
 
  private:
-  [[nodiscard]] net::Awaitable<std::vector<api::Member>> members(Caller caller);
+  // With all members but `leaver`.
+  template <class Response>
+  net::Awaitable<Reply<Response>> list(const Caller* caller, std::uint64_t leaver = 0);
 
   Host& host_;
 };

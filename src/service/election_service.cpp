@@ -9,33 +9,50 @@ const api::Status leader_key_missing{api::GrpcCode::unknown, "\"leader\" field m
 const api::Status not_leader{api::GrpcCode::unknown, "election: not leader"};
 const api::Status no_leader{api::GrpcCode::unknown, "election: no leader"};
 
-Turn turn_of(api::LeaderKey leader) { return {std::move(leader.key), leader.revision, leader.lease}; }
+Turn turn_of(const v3electionpb::LeaderKey& leader) { return {leader.key(), leader.rev(), leader.lease()}; }
+
+Reply<v3electionpb::LeaderResponse> leader_reply(const api::ResponseHeader& header, const kv::KeyValue& pair) {
+  Reply<v3electionpb::LeaderResponse> reply{header, {}};
+  mvccpb::KeyValue& to = *reply.response.mutable_kv();
+  to.set_key(pair.key);
+  to.set_create_revision(pair.create_revision);
+  to.set_mod_revision(pair.mod_revision);
+  to.set_version(pair.version);
+  to.set_value(pair.value);
+  to.set_lease(pair.lease);
+  return reply;
+}
 
 }  // namespace
 
-net::Awaitable<Answer<api::CampaignResponse>> ElectionService::campaign(api::CampaignRequest request,
-                                                                        CallContext* context) {
-  auto turn = co_await turns_.wait(request.name, request.lease, std::move(request.value), context);
+net::Awaitable<Answer<v3electionpb::CampaignResponse>> ElectionService::campaign(v3electionpb::CampaignRequest request,
+                                                                                 CallContext* context) {
+  auto turn = co_await turns_.wait(request.name(), request.lease(), request.value(), context);
   if (!turn) co_return turn.error();
-  auto& [key, revision, lease] = turn->response;
-  co_return Reply<api::CampaignResponse>{turn->header, {{std::move(request.name), std::move(key), revision, lease}}};
+  Reply<v3electionpb::CampaignResponse> reply{turn->header, {}};
+  v3electionpb::LeaderKey& leader = *reply.response.mutable_leader();
+  leader.set_name(request.name());
+  leader.set_key(turn->response.key);
+  leader.set_rev(turn->response.revision);
+  leader.set_lease(turn->response.lease);
+  co_return reply;
 }
 
-net::Awaitable<Answer<api::ProclaimResponse>> ElectionService::proclaim(api::ProclaimRequest request,
-                                                                        CallContext* context) {
-  if (!request.leader) co_return leader_key_missing;
-  const auto changed =
-      co_await turns_.set_value(turn_of(std::move(*request.leader)), std::move(request.value), context);
+net::Awaitable<Answer<v3electionpb::ProclaimResponse>> ElectionService::proclaim(v3electionpb::ProclaimRequest request,
+                                                                                 CallContext* context) {
+  if (!request.has_leader()) co_return leader_key_missing;
+  const auto changed = co_await turns_.set_value(turn_of(request.leader()), request.value(), context);
   if (!changed) co_return changed.error();
   if (!changed->response) co_return not_leader;
-  co_return Reply<api::ProclaimResponse>{changed->header, {}};
+  co_return Reply<v3electionpb::ProclaimResponse>{changed->header, {}};
 }
 
-net::Awaitable<Answer<api::ResignResponse>> ElectionService::resign(api::ResignRequest request, CallContext* context) {
-  if (!request.leader) co_return leader_key_missing;
-  const auto resigned = co_await turns_.give_back(turn_of(std::move(*request.leader)), context);
+net::Awaitable<Answer<v3electionpb::ResignResponse>> ElectionService::resign(v3electionpb::ResignRequest request,
+                                                                             CallContext* context) {
+  if (!request.has_leader()) co_return leader_key_missing;
+  const auto resigned = co_await turns_.give_back(turn_of(request.leader()), context);
   if (!resigned) co_return resigned.error();
-  co_return Reply<api::ResignResponse>{resigned->header, {}};
+  co_return Reply<v3electionpb::ResignResponse>{resigned->header, {}};
 }
 
 net::Awaitable<Answer<kv::RangeResponse>> ElectionService::read_leader(std::string name, CallContext* context) {
@@ -46,34 +63,33 @@ net::Awaitable<Answer<kv::RangeResponse>> ElectionService::read_leader(std::stri
   co_return co_await kv_.range(std::move(request), context);
 }
 
-net::Awaitable<Answer<api::LeaderResponse>> ElectionService::leader(api::LeaderRequest request, CallContext* context) {
-  auto found = co_await read_leader(std::move(request.name), context);
+net::Awaitable<Answer<v3electionpb::LeaderResponse>> ElectionService::leader(v3electionpb::LeaderRequest request,
+                                                                             CallContext* context) {
+  auto found = co_await read_leader(request.name(), context);
   if (!found) co_return found.error();
   if (found->response.kvs.empty()) co_return no_leader;
-  co_return Reply<api::LeaderResponse>{found->header, {std::move(found->response.kvs.front())}};
+  co_return leader_reply(found->header, found->response.kvs.front());
 }
 
 net::Awaitable<StreamEnd> ElectionService::observe(ObserveStream* stream, CallContext* context) {
   const auto request = co_await stream->read();
   if (!request) co_return StreamEnd();
   while (true) {
-    auto leader = co_await wait_for_leader(request->name, context);
+    auto leader = co_await wait_for_leader(request->name(), context);
     if (!leader) co_return leader.error();
-    std::string key = leader->response.kv.key;
-    const kv::Revision seen_at = leader->header.revision;
-    co_await stream->write(std::move(*leader));
-    const StreamEnd followed = co_await follow(stream, std::move(key), seen_at, context);
+    co_await stream->write(leader_reply(leader->header, leader->response));
+    const StreamEnd followed = co_await follow(stream, leader->response.key, leader->header.revision, context);
     if (!followed) co_return followed;
   }
 }
 
-net::Awaitable<Answer<api::LeaderResponse>> ElectionService::wait_for_leader(std::string name, CallContext* context) {
-  Answer<api::LeaderResponse> leader = no_leader;
+net::Awaitable<Answer<kv::KeyValue>> ElectionService::wait_for_leader(std::string name, CallContext* context) {
+  Answer<kv::KeyValue> leader = no_leader;
   while (!leader) {
     auto found = co_await read_leader(name, context);
     if (!found) co_return found.error();
     if (!found->response.kvs.empty()) {
-      leader = Reply<api::LeaderResponse>{found->header, {std::move(found->response.kvs.front())}};
+      leader = Reply<kv::KeyValue>{found->header, std::move(found->response.kvs.front())};
       break;
     }
     kv::RangeRequest all = Turns::all(name);
@@ -84,7 +100,7 @@ net::Awaitable<Answer<api::LeaderResponse>> ElectionService::wait_for_leader(std
     watch.no_delete = true;
     LocalWatch next(co_await boost::asio::this_coro::executor, watches_, context->caller, std::move(watch),
                     [&](const api::ResponseHeader& header, const api::WatchEvent& event) -> net::Awaitable<bool> {
-                      leader = Reply<api::LeaderResponse>{header, {event.kv}};
+                      leader = Reply<kv::KeyValue>{header, event.kv};
                       leader->header.revision = event.kv.mod_revision;
                       co_return false;
                     });
@@ -102,7 +118,7 @@ net::Awaitable<StreamEnd> ElectionService::follow(ObserveStream* stream, std::st
   LocalWatch changes(co_await boost::asio::this_coro::executor, watches_, context->caller, std::move(watch),
                      [&](const api::ResponseHeader& header, const api::WatchEvent& event) -> net::Awaitable<bool> {
                        if (event.is_delete) co_return false;
-                       co_await stream->write({header, {event.kv}});
+                       co_await stream->write(leader_reply(header, event.kv));
                        co_return true;
                      });
   co_return co_await changes.run();

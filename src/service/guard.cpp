@@ -7,8 +7,6 @@ namespace {
 
 constexpr base::Duration refusal_line_interval = base::seconds(60);  // of one cause, user and address
 
-bool is_member(const Caller& caller) { return caller.origin && caller.origin->is_member; }
-
 std::string source_of(const Caller& caller) { return caller.origin ? caller.origin->address : std::string(); }
 
 std::string name_of(const Caller& caller) {

@@ -1,5 +1,5 @@
 // Guard: who a caller is, and whether it may do what it asks. Every method of a service asks it. Writes the log lines of
-// refusals and the audit lines. Owned by the server; reactor thread. The rules themselves are kv::Rights.
+// refusals and the audit lines. Owned by Services; reactor thread. The rules themselves are kv::Rights.
 //
 // It admits nobody until the store has caught up once. The store of a new member is empty, and that of a restarted one
 // is as old as its last flush: either may say that auth is off, or that a key does not exist.

@@ -31,12 +31,6 @@ api::Status refuse_without_replica(Host& host) {
   return refusal;
 }
 
-api::Status to_be_repeated(api::Status refusal) {
-  refusal.code = api::GrpcCode::unavailable;
-  refusal.message += "; try again";
-  return refusal;
-}
-
 api::Status refuse_without_space(Host& host) {
   host.space_alarm().on_refused_write();
   return api::to_status(api::Error::no_space);

@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "api/admin.hpp"
 #include "api/errors.hpp"
 #include "api/response_header.hpp"
 #include "base/error.hpp"
@@ -64,6 +63,21 @@ class ReplicaAccess {
   [[nodiscard]] virtual std::vector<kv::LeaseId> leases_by_expiry() const = 0;
 };
 
+struct Member {
+  std::uint64_t id = 0;
+  std::string name;  // empty: added but never started
+  std::vector<std::string> peer_urls;
+  std::vector<std::string> client_urls;
+  bool is_learner = false;
+};
+
+// As MemberAddRequest.
+struct Invitation {
+  std::vector<std::string> peer_urls;
+  bool is_learner = false;
+  bool must_run = false;
+};
+
 class Host {
  public:
   virtual ~Host() = default;
@@ -82,10 +96,10 @@ class Host {
   [[nodiscard]] virtual base::ClusterId cluster() const = 0;
   [[nodiscard]] virtual base::NodeId node() const = 0;
   // The members of the configuration. A client URL without a scheme takes both TLS and plain text.
-  virtual net::Awaitable<std::vector<api::Member>> members() = 0;
+  virtual net::Awaitable<std::vector<Member>> members() = 0;
   // Asks the process at this address to join, and waits until it is in the configuration: its node id. Where no process
   // answers, a learner keeps the place for one that starts later, unless it `must_run`.
-  virtual net::Awaitable<base::Result<base::NodeId>> invite(std::string address, api::MemberAddRequest request) = 0;
+  virtual net::Awaitable<base::Result<base::NodeId>> invite(std::string address, Invitation request) = 0;
   // `address` is that of the first URL. not_found: this member has started, and tells its address itself.
   virtual net::Awaitable<base::Result<void>> update_member(base::NodeId id, std::string address,
                                                            std::vector<std::string> peer_urls) = 0;
@@ -112,8 +126,5 @@ class Host {
 [[nodiscard]] api::Status refuse_without_space(Host& host);
 // For a call that needs the replica before there is one.
 [[nodiscard]] api::Status refuse_without_replica(Host& host);
-// etcd's Go client ends a watch for good when the stream, or the login for it, is refused with one of etcd's own texts.
-// It tries again after any other text with the code Unavailable.
-[[nodiscard]] api::Status to_be_repeated(api::Status refusal);
 
 }  // namespace whitewater::service

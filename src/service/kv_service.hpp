@@ -1,12 +1,12 @@
 // KvService: etcd's service KV, one method for each call, whatever codec it came through. Holds the order in which a
-// call is checked, taken through the replica and answered; the rules themselves are kv's. Owned by the server; reactor
+// call is checked, taken through the replica and answered; the rules themselves are kv's. Owned by Services; reactor
 // thread.
 #pragma once
 
 #include <cstdint>
 #include <memory>
 
-#include "api/range_stream.hpp"
+#include "api/response.hpp"
 #include "kv/types.hpp"
 #include "service/call.hpp"
 #include "service/host.hpp"

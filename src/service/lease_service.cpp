@@ -7,6 +7,7 @@
 #include <limits>
 #include <utility>
 
+#include "base/protobuf.hpp"
 #include "kv/command_codec.hpp"
 #include "kv/leases.hpp"
 #include "net/task_group.hpp"
@@ -27,6 +28,14 @@ template <class Response>
 Answer<Response> reply(Host& host, const WriteOutcome& outcome, Response response) {
   const kv::Revision applied_at = std::get<kv::LeaseResponse>(*outcome.response).header_revision;
   return Reply<Response>{make_header(host, applied_at), std::move(response)};
+}
+
+template <class Response>
+Response lease_message(kv::LeaseId id, std::int64_t ttl_seconds) {
+  Response response;
+  response.set_id(id);
+  response.set_ttl(ttl_seconds);
+  return response;
 }
 
 bool fit_into(const kv::LeaseTable::Keys& keys, std::size_t bytes_max) {
@@ -50,34 +59,35 @@ net::Awaitable<std::optional<api::Status>> LeaseService::wait_for_store() {
   co_return barrier ? std::nullopt : std::optional(api::to_status(barrier.error()));
 }
 
-net::Awaitable<Answer<api::LeaseGrantResponse>> LeaseService::grant(api::LeaseGrantRequest request,
-                                                                    CallContext* context) {
+net::Awaitable<Answer<pb::LeaseGrantResponse>> LeaseService::grant(pb::LeaseGrantRequest request,
+                                                                   CallContext* context) {
   if (auto refused = co_await host_.guard().admit(&context->caller, any_user("LeaseGrant", Reach::cluster))) {
     co_return std::move(*refused);
   }
-  if (request.ttl_seconds > kv::ttl_seconds_max) co_return api::to_status(api::Error::lease_ttl_too_large);
+  if (request.ttl() > kv::ttl_seconds_max) co_return api::to_status(api::Error::lease_ttl_too_large);
   if (host_.replica()->is_space_used_up()) co_return refuse_without_space(host_);
   if (!are_there_leases()) {
     if (const auto enabled = co_await host_.raise_level("leases"); !enabled) co_return enabled.error();
   }
-  const bool is_chosen_here = request.id == 0;
-  const std::int64_t ttl_seconds = std::max(request.ttl_seconds, ttl_seconds_min_);
+  const bool is_chosen_here = request.id() == 0;
+  const std::int64_t ttl_seconds = std::max(request.ttl(), ttl_seconds_min_);
   while (true) {
-    while (request.id == 0) request.id = static_cast<kv::LeaseId>(rng_.next() >> 1U);  // never negative
+    while (request.id() == 0) request.set_id(static_cast<kv::LeaseId>(rng_.next() >> 1U));  // never negative
     WriteOutcome outcome = co_await host_.replica()->write(
-        context->clock.received, kv::encode_command(kv::GrantLease{request.id, ttl_seconds}, context->caller.actor));
+        context->clock.received, kv::encode_command(kv::GrantLease{request.id(), ttl_seconds}, context->caller.actor));
     context->clock.logged = {outcome.times, outcome.applied};
     if (!outcome.response) co_return api::to_status(outcome.response.error());
     const auto* refused = std::get_if<kv::ErrorCode>(&*outcome.response);
-    if (refused == nullptr) co_return reply(host_, outcome, api::LeaseGrantResponse{request.id, ttl_seconds});
+    if (refused == nullptr)
+      co_return reply(host_, outcome, lease_message<pb::LeaseGrantResponse>(request.id(), ttl_seconds));
     if (*refused != kv::ErrorCode::lease_exists || !is_chosen_here) co_return api::to_status(*refused);
-    request.id = 0;
+    request.set_id(0);
   }
 }
 
-net::Awaitable<Answer<api::LeaseRevokeResponse>> LeaseService::revoke(api::LeaseRevokeRequest request,
-                                                                      CallContext* context) {
-  const kv::Command command = kv::RevokeLease{request.id, 0};
+net::Awaitable<Answer<pb::LeaseRevokeResponse>> LeaseService::revoke(pb::LeaseRevokeRequest request,
+                                                                     CallContext* context) {
+  const kv::Command command = kv::RevokeLease{request.id(), 0};
   if (auto refused = co_await host_.guard().admit(&context->caller, "LeaseRevoke", &command)) {
     co_return std::move(*refused);
   }
@@ -89,41 +99,45 @@ net::Awaitable<Answer<api::LeaseRevokeResponse>> LeaseService::revoke(api::Lease
       co_await host_.replica()->write(context->clock.received, kv::encode_command(command, context->caller.actor));
   context->clock.logged = {outcome.times, outcome.applied};
   if (auto refused = refusal_in(outcome)) co_return std::move(*refused);
-  co_return reply(host_, outcome, api::LeaseRevokeResponse{});
+  co_return reply(host_, outcome, pb::LeaseRevokeResponse{});
 }
 
-net::Awaitable<Answer<api::LeaseTimeToLiveResponse>> LeaseService::time_to_live(api::LeaseTimeToLiveRequest request,
-                                                                                CallContext* context) {
+net::Awaitable<Answer<api::Encoded>> LeaseService::time_to_live(pb::LeaseTimeToLiveRequest request,
+                                                                CallContext* context) {
   if (auto refused = co_await host_.guard().admit(&context->caller, any_user("LeaseTimeToLive", Reach::cluster))) {
     co_return std::move(*refused);
   }
   if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
-  const api::LeaseTimeToLiveResponse missing{.id = request.id, .ttl_seconds = -1, .granted_ttl_seconds = 0, .keys = {}};
-  if (host_.replica()->store().leases().find(request.id) == nullptr) co_return reply(host_, missing);
-  const auto left = co_await host_.remaining_seconds(request.id);
+  const api::Encoded missing{lease_message<pb::LeaseTimeToLiveResponse>(request.id(), -1).SerializeAsString()};
+  if (host_.replica()->store().leases().find(request.id()) == nullptr) co_return reply(host_, missing);
+  const auto left = co_await host_.remaining_seconds(request.id());
   if (!left && left.error() != base::Errc::not_found) co_return api::to_status(left.error());
   // An entry that is applied in part has changed the keys of its leases already.
-  while (request.wants_keys && host_.replica()->store().is_applying()) co_await boost::asio::post(net::use_awaitable);
+  while (request.keys() && host_.replica()->store().is_applying()) co_await boost::asio::post(net::use_awaitable);
   const auto may_read = [&](const kv::Rights& rights) {
-    return !request.wants_keys || rights.allows_lease(kv::Access::read, request.id);
+    return !request.keys() || rights.allows_lease(kv::Access::read, request.id());
   };
   if (auto refused = co_await host_.guard().admit(&context->caller, {"LeaseTimeToLive", may_read})) {
     co_return std::move(*refused);
   }
-  const kv::LeaseTable::Entry* entry = host_.replica()->store().leases().find(request.id);
+  const kv::LeaseTable::Entry* entry = host_.replica()->store().leases().find(request.id());
   if (!left || entry == nullptr) co_return reply(host_, missing);
-  api::LeaseTimeToLiveResponse response{
-      .id = request.id, .ttl_seconds = *left, .granted_ttl_seconds = entry->lease.ttl_seconds, .keys = {}};
-  if (request.wants_keys && !fit_into(entry->keys, keys_bytes_max_)) {
+  if (request.keys() && !fit_into(entry->keys, keys_bytes_max_)) {
     co_return api::Status{api::GrpcCode::resource_exhausted,
                           "etcdserver: the answer is too large; ask for this lease without its keys"};
   }
-  if (request.wants_keys) response.keys.assign(entry->keys.begin(), entry->keys.end());
+  auto times = lease_message<pb::LeaseTimeToLiveResponse>(request.id(), *left);
+  times.set_grantedttl(entry->lease.ttl_seconds);
+  api::Encoded response{times.SerializeAsString()};
+  if (!request.keys()) co_return reply(host_, std::move(response));
+  for (const std::string_view key : entry->keys) {
+    base::append_field(response.bytes, pb::LeaseTimeToLiveResponse::kKeysFieldNumber, key);
+  }
   co_return reply(host_, std::move(response));
 }
 
-net::Awaitable<Answer<api::LeaseLeasesResponse>> LeaseService::leases(api::LeaseLeasesRequest /*request*/,
-                                                                      CallContext* context) {
+net::Awaitable<Answer<pb::LeaseLeasesResponse>> LeaseService::leases(pb::LeaseLeasesRequest /*request*/,
+                                                                     CallContext* context) {
   if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
   if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
   const auto may_read = [&](const kv::Rights& rights) {
@@ -133,7 +147,9 @@ net::Awaitable<Answer<api::LeaseLeasesResponse>> LeaseService::leases(api::Lease
   if (auto refused = co_await host_.guard().admit(&context->caller, {"LeaseLeases", may_read, false})) {
     co_return std::move(*refused);
   }
-  co_return reply(host_, api::LeaseLeasesResponse{host_.replica()->leases_by_expiry()});
+  pb::LeaseLeasesResponse response;
+  for (const kv::LeaseId id : host_.replica()->leases_by_expiry()) response.add_leases()->set_id(id);
+  co_return reply(host_, std::move(response));
 }
 
 // A client sends the renewals of all its leases over one stream, and does not wait for each answer. So they are read
@@ -175,7 +191,7 @@ net::Awaitable<void> LeaseService::read_renewals(Renewing* renewing) {
   } const end{*renewing};
   while (const auto request = co_await renewing->stream.read()) {
     while (renewing->waiting.size() >= waiting_renewals_max) co_await renewing->has_room.wait();
-    renewing->waiting.push_back(request->id);
+    renewing->waiting.push_back(request->id());
     renewing->has_arrived.notify();
   }
   renewing->is_read = true;
@@ -197,8 +213,8 @@ net::Awaitable<void> LeaseService::answer_renewals(Renewing* renewing, Caller* c
       co_return;
     }
     for (std::size_t i = 0; i < ids.size(); ++i) {
-      co_await renewing->stream.write(
-          {make_header(host_, renewed->header_revision), {.id = ids[i], .ttl_seconds = renewed->ttl_seconds[i]}});
+      co_await renewing->stream.write({make_header(host_, renewed->header_revision),
+                                       lease_message<pb::LeaseKeepAliveResponse>(ids[i], renewed->ttl_seconds[i])});
     }
   }
 }

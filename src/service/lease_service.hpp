@@ -1,12 +1,13 @@
 // LeaseService: etcd's service Lease. Grants, renewals and revocations go through the log; how much time a lease has
-// left, the leader tells. Owned by the server; reactor thread.
+// left, the leader tells. Owned by Services; reactor thread.
 #pragma once
 
-#include "api/lease.hpp"
+#include "api/encoded.hpp"
 #include "base/rng.hpp"
 #include "service/call.hpp"
 #include "service/host.hpp"
 #include "service/lease_renewals.hpp"
+#include "service/messages.hpp"
 #include "service/stream.hpp"
 
 namespace whitewater::service {
@@ -19,15 +20,15 @@ struct LeaseOptions {
 
 class LeaseService {
  public:
-  using KeepAliveStream = Stream<api::LeaseKeepAliveRequest, api::LeaseKeepAliveResponse>;
+  using KeepAliveStream = Stream<pb::LeaseKeepAliveRequest, pb::LeaseKeepAliveResponse>;
 
   LeaseService(LeaseOptions options, Host& host);
 
-  net::Awaitable<Answer<api::LeaseGrantResponse>> grant(api::LeaseGrantRequest request, CallContext* context);
-  net::Awaitable<Answer<api::LeaseRevokeResponse>> revoke(api::LeaseRevokeRequest request, CallContext* context);
-  net::Awaitable<Answer<api::LeaseTimeToLiveResponse>> time_to_live(api::LeaseTimeToLiveRequest request,
-                                                                    CallContext* context);
-  net::Awaitable<Answer<api::LeaseLeasesResponse>> leases(api::LeaseLeasesRequest request, CallContext* context);
+  net::Awaitable<Answer<pb::LeaseGrantResponse>> grant(pb::LeaseGrantRequest request, CallContext* context);
+  net::Awaitable<Answer<pb::LeaseRevokeResponse>> revoke(pb::LeaseRevokeRequest request, CallContext* context);
+  // A LeaseTimeToLiveResponse. Its keys may be many, so they are copied once, into the encoded message.
+  net::Awaitable<Answer<api::Encoded>> time_to_live(pb::LeaseTimeToLiveRequest request, CallContext* context);
+  net::Awaitable<Answer<pb::LeaseLeasesResponse>> leases(pb::LeaseLeasesRequest request, CallContext* context);
   // One answer for each request, in their order. Ends once the client sends no more.
   net::Awaitable<StreamEnd> keep_alive(KeepAliveStream* stream, CallContext* context);
 

@@ -4,18 +4,21 @@
 
 namespace whitewater::service {
 
-net::Awaitable<Answer<api::LockResponse>> LockService::lock(api::LockRequest request, CallContext* context) {
-  auto turn = co_await turns_.wait(std::move(request.name), request.lease, std::nullopt, context);
+net::Awaitable<Answer<v3lockpb::LockResponse>> LockService::lock(v3lockpb::LockRequest request, CallContext* context) {
+  auto turn = co_await turns_.wait(request.name(), request.lease(), std::nullopt, context);
   if (!turn) co_return turn.error();
-  co_return Reply<api::LockResponse>{turn->header, {std::move(turn->response.key)}};
+  Reply<v3lockpb::LockResponse> reply{turn->header, {}};
+  reply.response.set_key(std::move(turn->response.key));
+  co_return reply;
 }
 
-net::Awaitable<Answer<api::UnlockResponse>> LockService::unlock(api::UnlockRequest request, CallContext* context) {
+net::Awaitable<Answer<v3lockpb::UnlockResponse>> LockService::unlock(v3lockpb::UnlockRequest request,
+                                                                     CallContext* context) {
   kv::DeleteRangeRequest deletion;
-  deletion.key = std::move(request.key);
+  deletion.key = request.key();
   const auto deleted = co_await kv_.delete_range(std::move(deletion), context);
   if (!deleted) co_return deleted.error();
-  co_return Reply<api::UnlockResponse>{deleted->header, {}};
+  co_return Reply<v3lockpb::UnlockResponse>{deleted->header, {}};
 }
 
 }  // namespace whitewater::service

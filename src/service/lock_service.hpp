@@ -1,7 +1,7 @@
-// LockService: etcd's service Lock. Owned by the server; reactor thread.
+// LockService: etcd's service Lock. Owned by Services; reactor thread.
 #pragma once
 
-#include "api/lock.hpp"
+#include "api/proto/lock.pb.h"
 #include "service/turns.hpp"
 
 namespace whitewater::service {
@@ -11,8 +11,8 @@ class LockService {
   LockService(Turns& turns, KvService& kv) : turns_(turns), kv_(kv) {}
 
   // Returns when the caller holds the lock. A caller that goes while it waits gives its place up.
-  net::Awaitable<Answer<api::LockResponse>> lock(api::LockRequest request, CallContext* context);
-  net::Awaitable<Answer<api::UnlockResponse>> unlock(api::UnlockRequest request, CallContext* context);
+  net::Awaitable<Answer<v3lockpb::LockResponse>> lock(v3lockpb::LockRequest request, CallContext* context);
+  net::Awaitable<Answer<v3lockpb::UnlockResponse>> unlock(v3lockpb::UnlockRequest request, CallContext* context);
 
  private:
   Turns& turns_;

@@ -14,21 +14,15 @@ constexpr base::Duration move_leader_limit = base::seconds(5);
 constexpr base::Duration disarm_limit = base::seconds(3);
 constexpr base::Duration disarm_poll_interval = base::milliseconds(20);
 
-std::vector<api::AlarmMember> alarms_of(Host& host, api::AlarmType type) {
-  std::vector<api::AlarmMember> alarms;
-  const std::uint64_t self = host.node().value;
+// Those of this member; NONE asks for all.
+std::vector<pb::AlarmType> alarms_of(Host& host, pb::AlarmType wanted) {
+  std::vector<pb::AlarmType> alarms;
   if (host.space_alarm().list(host.replica()->is_space_used_up(), host.replica()->store().current_revision()))
-    alarms.push_back({self, api::AlarmType::no_space});
+    alarms.push_back(pb::NOSPACE);
   const auto failure = host.replica()->store().failure();
-  if (failure && failure->is_damage) alarms.push_back({self, api::AlarmType::corrupt});
-  std::erase_if(alarms, [&](const api::AlarmMember& row) { return type != api::AlarmType::none && row.alarm != type; });
+  if (failure && failure->is_damage) alarms.push_back(pb::CORRUPT);
+  std::erase_if(alarms, [&](pb::AlarmType alarm) { return wanted != pb::NONE && alarm != wanted; });
   return alarms;
-}
-
-// As etcd's servers print it.
-std::string text_of(const api::AlarmMember& row) {
-  return "memberID:" + std::to_string(row.member_id) +
-         " alarm:" + (row.alarm == api::AlarmType::no_space ? "NOSPACE " : "CORRUPT ");
 }
 
 bool is_freeing_space(const kv::Store& store) {
@@ -45,88 +39,105 @@ bool is_version(std::string_view text) {
 
 }  // namespace
 
-net::Awaitable<Answer<api::StatusResponse>> MaintenanceService::status(api::StatusRequest /*request*/,
-                                                                       CallContext* context) {
+net::Awaitable<Answer<pb::StatusResponse>> MaintenanceService::status(pb::StatusRequest /*request*/,
+                                                                      CallContext* context) {
   if (auto refused = co_await host_.guard().admit(&context->caller, any_user("Status"))) {
     co_return std::move(*refused);
   }
   const ReplicaAccess* replica = host_.replica();
   const core::Node& node = replica->node();
   const kv::StoreSize size = replica->store().size();
-  api::StatusResponse status;
-  status.version = api::emulated_etcd_version;
-  status.storage_version = api::emulated_storage_version;
-  status.db_size_bytes = static_cast<std::int64_t>(size.total_bytes);
+  pb::StatusResponse status;
+  status.set_version(std::string(api::emulated_etcd_version));
+  status.set_storageversion(std::string(api::emulated_storage_version));
+  status.set_dbsize(static_cast<std::int64_t>(size.total_bytes));
   // Never zero, which the answer would leave out: tools divide by it.
-  status.db_size_in_use_bytes = std::max<std::int64_t>(static_cast<std::int64_t>(size.in_use_bytes), 1);
-  status.leader = node.leader().value;
-  status.raft_index = node.committed().value;
-  status.raft_term = node.term().value;
-  status.raft_applied_index = replica->store().applied_index().value;
-  status.is_learner = node.configuration().is_learner(node.id());
-  status.db_size_quota_bytes = static_cast<std::int64_t>(replica->quota_bytes());
-  for (const api::AlarmMember& row : alarms_of(host_, api::AlarmType::none)) status.errors.push_back(text_of(row));
-  co_return Reply<api::StatusResponse>{make_header(host_), std::move(status)};
+  status.set_dbsizeinuse(std::max<std::int64_t>(static_cast<std::int64_t>(size.in_use_bytes), 1));
+  status.set_leader(node.leader().value);
+  status.set_raftindex(node.committed().value);
+  status.set_raftterm(node.term().value);
+  status.set_raftappliedindex(replica->store().applied_index().value);
+  status.set_islearner(node.configuration().is_learner(node.id()));
+  status.set_dbsizequota(static_cast<std::int64_t>(replica->quota_bytes()));
+  status.mutable_downgradeinfo();  // etcd sends it even when it is empty
+  for (const pb::AlarmType alarm : alarms_of(host_, pb::NONE)) {
+    // As etcd's servers print it.
+    status.add_errors("memberID:" + std::to_string(host_.node().value) + " alarm:" + pb::AlarmType_Name(alarm) + " ");
+  }
+  if (node.leader().is_zero()) status.add_errors(api::to_status(api::Error::no_leader).message);
+  co_return Reply<pb::StatusResponse>{make_header(host_), std::move(status)};
 }
 
-net::Awaitable<Answer<api::AlarmResponse>> MaintenanceService::alarm(api::AlarmRequest request, CallContext* context) {
-  const Need need = request.action == api::AlarmAction::get ? any_user("Alarm") : administrator("Alarm");
+net::Awaitable<Answer<pb::AlarmResponse>> MaintenanceService::alarm(pb::AlarmRequest request, CallContext* context) {
+  const Need need = request.action() == pb::AlarmRequest::GET ? any_user("Alarm") : administrator("Alarm");
   if (auto refused = co_await host_.guard().admit(&context->caller, need)) {
     co_return std::move(*refused);
   }
   const ReplicaAccess* replica = host_.replica();
-  if (request.action == api::AlarmAction::activate) {
+  if (request.action() == pb::AlarmRequest::ACTIVATE) {
     co_return api::Status{
         api::GrpcCode::unimplemented,
         "an alarm follows the state of a member's volume and store: it cannot be raised by a request"};
   }
-  api::AlarmResponse response{alarms_of(host_, request.alarm)};
-  if (request.action == api::AlarmAction::deactivate) {
-    std::erase_if(response.alarms, [](const api::AlarmMember& row) { return row.alarm != api::AlarmType::no_space; });
+  std::vector<pb::AlarmType> alarms = alarms_of(host_, request.alarm());
+  if (request.action() == pb::AlarmRequest::DEACTIVATE) {
+    std::erase(alarms, pb::CORRUPT);
     const base::Instant give_up = net::now() + disarm_limit;
     while (replica->is_space_used_up() && is_freeing_space(replica->store()) && net::now() < give_up) {
       co_await net::sleep_for(disarm_poll_interval);
     }
-    if (!response.alarms.empty()) host_.space_alarm().disarm(replica->store().current_revision());
+    if (!alarms.empty()) host_.space_alarm().disarm(replica->store().current_revision());
   }
-  co_return Reply<api::AlarmResponse>{make_header(host_), std::move(response)};
+  pb::AlarmResponse response;
+  for (const pb::AlarmType alarm : alarms) {
+    pb::AlarmMember& row = *response.add_alarms();
+    row.set_memberid(host_.node().value);
+    row.set_alarm(alarm);
+  }
+  co_return Reply<pb::AlarmResponse>{make_header(host_), std::move(response)};
 }
 
-net::Awaitable<Answer<api::HashResponse>> MaintenanceService::hash(api::HashRequest /*request*/, CallContext* context) {
+net::Awaitable<Answer<pb::HashResponse>> MaintenanceService::hash(pb::HashRequest /*request*/, CallContext* context) {
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Hash"))) {
     co_return std::move(*refused);
   }
   const auto found = co_await hash_store(host_.replica(), 0);
   if (!found) co_return found.error();
-  co_return Reply<api::HashResponse>{make_header(host_), {found->hash}};
+  Reply<pb::HashResponse> reply{make_header(host_), {}};
+  reply.response.set_hash(found->hash);
+  co_return reply;
 }
 
-net::Awaitable<Answer<api::HashKvResponse>> MaintenanceService::hash_kv(api::HashKvRequest request,
-                                                                        CallContext* context) {
+net::Awaitable<Answer<pb::HashKVResponse>> MaintenanceService::hash_kv(pb::HashKVRequest request,
+                                                                       CallContext* context) {
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator("HashKV"))) {
     co_return std::move(*refused);
   }
-  const auto found = co_await hash_store(host_.replica(), request.revision);
+  const auto found = co_await hash_store(host_.replica(), request.revision());
   if (!found) co_return found.error();
-  co_return Reply<api::HashKvResponse>{make_header(host_), {found->hash, found->compact_revision, found->revision}};
+  Reply<pb::HashKVResponse> reply{make_header(host_), {}};
+  reply.response.set_hash(found->hash);
+  reply.response.set_compact_revision(found->compact_revision);
+  reply.response.set_hash_revision(found->revision);
+  co_return reply;
 }
 
-net::Awaitable<Answer<api::MoveLeaderResponse>> MaintenanceService::move_leader(api::MoveLeaderRequest request,
-                                                                                CallContext* context) {
+net::Awaitable<Answer<pb::MoveLeaderResponse>> MaintenanceService::move_leader(pb::MoveLeaderRequest request,
+                                                                               CallContext* context) {
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator("MoveLeader"))) {
     co_return std::move(*refused);
   }
   const core::Node& node = host_.replica()->node();
-  const base::NodeId target(request.target_id);
+  const base::NodeId target(request.targetid());
   if (node.leader() != node.id()) co_return api::to_status(api::Error::not_leader);
   if (!node.configuration().is_voter(target)) co_return api::to_status(api::Error::bad_leader_transferee);
   const bool has_moved = target == node.id() || co_await host_.replica()->move_leadership(target, move_leader_limit);
   if (!has_moved) co_return api::to_status(api::Error::timed_out);
-  co_return Reply<api::MoveLeaderResponse>{make_header(host_), {}};
+  co_return Reply<pb::MoveLeaderResponse>{};  // etcd sends no header
 }
 
-net::Awaitable<Answer<api::DefragmentResponse>> MaintenanceService::defragment(api::DefragmentRequest /*request*/,
-                                                                               CallContext* context) {
+net::Awaitable<Answer<pb::DefragmentResponse>> MaintenanceService::defragment(pb::DefragmentRequest /*request*/,
+                                                                              CallContext* context) {
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Defragment"))) {
     co_return std::move(*refused);
   }
@@ -134,19 +145,21 @@ net::Awaitable<Answer<api::DefragmentResponse>> MaintenanceService::defragment(a
     co_return api::Status{api::GrpcCode::resource_exhausted,
                           "etcdserver: the volume is too full to defragment; free 64 MiB on it, or enlarge it"};
   }
-  co_return Reply<api::DefragmentResponse>{make_header(host_), {}};
+  co_return Reply<pb::DefragmentResponse>{};  // etcd sends no header
 }
 
-net::Awaitable<Answer<api::DowngradeResponse>> MaintenanceService::downgrade(api::DowngradeRequest request,
-                                                                             CallContext* context) {
+net::Awaitable<Answer<pb::DowngradeResponse>> MaintenanceService::downgrade(pb::DowngradeRequest request,
+                                                                            CallContext* context) {
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Downgrade"))) {
     co_return std::move(*refused);
   }
-  if (request.action == api::DowngradeAction::cancel) {
+  if (request.action() == pb::DowngradeRequest::CANCEL) {
     const std::string_view version = api::emulated_cluster_version;
-    co_return Reply<api::DowngradeResponse>{make_header(host_), {std::string(version.substr(0, version.rfind('.')))}};
+    Reply<pb::DowngradeResponse> reply{make_header(host_), {}};
+    reply.response.set_version(std::string(version.substr(0, version.rfind('.'))));
+    co_return reply;
   }
-  if (!is_version(request.version)) co_return api::to_status(api::Error::wrong_downgrade_target_format);
+  if (!is_version(request.version())) co_return api::to_status(api::Error::wrong_downgrade_target_format);
   co_return api::to_status(api::Error::invalid_downgrade_target);
 }
 

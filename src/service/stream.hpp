@@ -1,5 +1,5 @@
 // Stream: the client's side of a call in which either side sends many messages, such as a watch. Implemented by each
-// codec around the services, and by the tests. It lives until the method returns, on the reactor thread.
+// gateway, and by the tests. It lives until the method returns, on the reactor thread.
 //
 // When the client goes away, or the server stops, the codec cancels the method at the wait that it is in: that wait
 // throws operation_aborted, so the method cleans up in destructors, and awaits nothing on the way out.
@@ -33,9 +33,5 @@ class Stream {
 
 // A method returns when there is nothing more to say; a refusal is what the client is told last.
 using StreamEnd = boost::system::result<void, api::Status>;
-
-// `stream` and `context` live until the method has returned.
-template <class Service, class Request, class Response>
-using StreamMethod = net::Awaitable<StreamEnd> (Service::*)(Stream<Request, Response>* stream, CallContext* context);
 
 }  // namespace whitewater::service

@@ -51,9 +51,11 @@ kv::RangeRequest Turns::all(const std::string& name) {
 net::Awaitable<Answer<Turn>> Turns::wait(std::string name, kv::LeaseId lease, std::optional<std::string> value,
                                          CallContext* context) {
   if (lease == 0) {
-    const auto granted = co_await leases_.grant({.ttl_seconds = lone_lease_seconds, .id = 0}, context);
+    pb::LeaseGrantRequest request;
+    request.set_ttl(lone_lease_seconds);
+    const auto granted = co_await leases_.grant(std::move(request), context);
     if (!granted) co_return granted.error();
-    lease = granted->response.id;
+    lease = granted->response.id();
   }
   bool is_new = false;
   Answer<Turn> entered = co_await enter(&name, lease, std::move(value), &is_new, context);

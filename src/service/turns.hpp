@@ -1,6 +1,6 @@
 // Turns: who has the turn among those that wait under one name: the holder of a lock, or the leader of an election. Each
 // has a key "NAME/LEASE" that its lease keeps. The oldest key has the turn, and the next one gets it when that key is
-// gone. etcd's client libraries wait by the same keys. Owned by the server; reactor thread.
+// gone. etcd's client libraries wait by the same keys. Owned by Services; reactor thread.
 #pragma once
 
 #include <boost/system/result.hpp>

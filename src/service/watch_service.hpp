@@ -1,5 +1,5 @@
 // WatchService: etcd's service Watch. Runs the streams of watch::ClientWatches, whose rules these are, and keeps the hub
-// between them and the store going. Owned by the server; reactor thread.
+// between them and the store going. Owned by Services; reactor thread.
 #pragma once
 
 #include <boost/intrusive/list.hpp>

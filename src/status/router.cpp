@@ -67,7 +67,7 @@ Route route(std::string_view method, std::string_view target, std::string_view w
       if (parsed->path == "/metrics") return MetricsPage{};
       if (parsed->path == "/whitewater/members") {
         if (method != "GET") return api::method_not_allowed();
-        return MemberTablePage{};
+        return MemberTablePage{parsed->query == "self=1"};
       }
       if (parsed->path == "/whitewater/doctor") {
         if (method != "GET") return api::method_not_allowed();
@@ -92,9 +92,9 @@ Route route(std::string_view method, std::string_view target, std::string_view w
       }
     }
   }
-  auto found = api::find_method(method, target);
+  auto found = api::route_to_method(method, target);
   if (auto* answer = std::get_if<api::HttpAnswer>(&found)) return std::move(*answer);
-  return std::get<const api::GatewayPath*>(found);
+  return std::get<const api::Method*>(found);
 }
 
 api::HttpAnswer answer_metrics(std::string exposition) {

@@ -1,21 +1,22 @@
-// The client port's HTTP side in one function: tells whether a request is for the gateway, the probes, /version,
-// /metrics or /whitewater/… HEAD is treated like GET. Called by the server's connection loops on the reactor's thread;
-// pure. It answers what needs no state; everything else comes back as a value for the server to do.
+// The client port's HTTP side in one function: tells whether a request is for a method of the API, or for one of the
+// operator's pages: the probes, /version, /metrics or /whitewater/… HEAD is treated like GET. Pure, any thread. It answers
+// what needs no state; everything else comes back as a value for the services.
 #pragma once
 
 #include <string_view>
 #include <variant>
 
 #include "api/http_answer.hpp"
-#include "api/json_gateway.hpp"
+#include "api/http_routes.hpp"
 #include "status/health.hpp"
 
 namespace whitewater::status {
 
-struct MetricsPage {};      // answer with answer_metrics(registry.expose())
-struct MemberTablePage {};  // answer with answer_json(encode_member_table(rows))
-struct MembershipPage {};   // answer with answer_json of the changes of the membership
-// Answer with answer_json(encode_doctor(input, diagnose(input))).
+struct MetricsPage {};
+struct MemberTablePage {
+  bool is_own_row = false;  // "self=1": the other members are not asked
+};
+struct MembershipPage {};
 struct DoctorPage {
   std::uint64_t members_wanted = 0;  // of the query ("members=3"); 0: any number is fine
 };
@@ -34,8 +35,16 @@ struct RestoreRequest {
   bool is_piece = false;
   std::uint64_t offset = 0;
 };
-using Route = std::variant<const api::GatewayPath*, Probe, MetricsPage, MemberTablePage, DoctorPage, MembershipPage,
-                           DrainRequest, ClosureRequest, ChangesRequest, RestoreRequest, api::HttpAnswer>;
+using Page = std::variant<Probe, MetricsPage, MemberTablePage, DoctorPage, MembershipPage, DrainRequest, ClosureRequest,
+                          ChangesRequest, RestoreRequest>;
+using Route = std::variant<const api::Method*, Page, api::HttpAnswer>;
+
+// Whether the route leads to one of these pages.
+template <class... Pages>
+[[nodiscard]] bool leads_to(const Route& route) {
+  const Page* page = std::get_if<Page>(&route);
+  return page != nullptr && (std::holds_alternative<Pages>(*page) || ...);
+}
 
 [[nodiscard]] Route route(std::string_view method, std::string_view target, std::string_view whitewater_version);
 

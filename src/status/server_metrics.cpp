@@ -183,21 +183,13 @@ const Buckets& handling_buckets_seconds() {
   return buckets;
 }
 
-std::string_view grpc_type_of(std::string_view rpc) {
-  if (rpc.ends_with("/Watch") || rpc.ends_with("/LeaseKeepAlive")) return "bidi_stream";
-  return rpc.ends_with("/RangeStream") || rpc.ends_with("/Observe") || rpc.ends_with("/Snapshot") ? "server_stream"
-                                                                                                  : "unary";
-}
-
-// "/service/Method" as labels.
-Labels rpc_labels(std::string_view rpc) {
-  WW_ASSERT(rpc.starts_with('/'));
-  rpc.remove_prefix(1);
-  const std::size_t slash = rpc.find('/');
-  WW_ASSERT(slash != std::string_view::npos);
-  return {{"grpc_type", std::string(grpc_type_of(rpc))},
-          {"grpc_service", std::string(rpc.substr(0, slash))},
-          {"grpc_method", std::string(rpc.substr(slash + 1))}};
+Labels labels_of(const api::Method& method) {
+  const std::size_t slash = method.name.rfind('/');
+  return {{"grpc_type", method.takes_stream   ? "bidi_stream"
+                        : method.gives_stream ? "server_stream"
+                                              : "unary"},
+          {"grpc_service", method.name.substr(1, slash - 1)},
+          {"grpc_method", method.name.substr(slash + 1)}};
 }
 
 }  // namespace
@@ -281,15 +273,14 @@ ServerMetrics::ServerMetrics(Registry& registry, const ServerFacts& facts, std::
   }
 }
 
-MethodMetrics& ServerMetrics::method(std::string_view rpc) {
-  const auto at = methods_.find(rpc);
-  if (at != methods_.end()) return at->second;
-  MethodMetrics& made = methods_[std::string(rpc)];
-  Labels labels = rpc_labels(rpc);
+MethodMetrics& ServerMetrics::of(const api::Method& method) {
+  MethodMetrics& made = methods_[method.index];
+  if (made.started != nullptr) return made;
+  Labels labels = labels_of(method);
   made.started = &registry_.counter("grpc_server_started_total", started_help, labels);
   // etcd's dashboard counts open streams as started minus handled, and shows nothing while one of the two is missing.
-  handled(made, rpc, api::GrpcCode::ok);
-  if (grpc_type_of(rpc) == "unary") {
+  handled(method, api::GrpcCode::ok);
+  if (!method.gives_stream) {
     made.handling = &registry_.histogram("grpc_server_handling_seconds", "Time that the server took for a unary call.",
                                          handling_buckets_seconds(), labels);
   }
@@ -300,25 +291,25 @@ MethodMetrics& ServerMetrics::method(std::string_view rpc) {
   return made;
 }
 
-void ServerMetrics::on_started(std::string_view rpc) { method(rpc).started->add(); }
+void ServerMetrics::on_started(const api::Method& method) { of(method).started->add(); }
 
-Counter& ServerMetrics::handled(MethodMetrics& metrics, std::string_view rpc, api::GrpcCode code) {
-  Counter*& counter = metrics.handled[static_cast<std::size_t>(code)];
+Counter& ServerMetrics::handled(const api::Method& method, api::GrpcCode code) {
+  Counter*& counter = of(method).handled[static_cast<std::size_t>(code)];
   if (counter == nullptr) {
-    Labels labels = rpc_labels(rpc);
+    Labels labels = labels_of(method);
     labels.emplace_back("grpc_code", std::string(describe(code)));
     counter = &registry_.counter("grpc_server_handled_total", handled_help, std::move(labels));
   }
   return *counter;
 }
 
-void ServerMetrics::on_handled(std::string_view rpc, api::GrpcCode code) {
-  handled(method(rpc), rpc, code).add();
+void ServerMetrics::on_handled(const api::Method& method, api::GrpcCode code) {
+  handled(method, code).add();
   if (code == api::GrpcCode::resource_exhausted) requests_refused_.add();
 }
 
-void ServerMetrics::on_answered(std::string_view rpc, base::Duration duration) {
-  const MethodMetrics& found = method(rpc);
+void ServerMetrics::on_answered(const api::Method& method, base::Duration duration) {
+  const MethodMetrics& found = of(method);
   found.duration->record_ns(duration.count());
   if (found.handling != nullptr) found.handling->record_ns(duration.count());
 }

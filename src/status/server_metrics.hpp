@@ -6,10 +6,11 @@
 #include <array>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "api/descriptors.hpp"
 #include "api/errors.hpp"
 #include "base/time.hpp"
 #include "status/metrics.hpp"
@@ -124,10 +125,10 @@ class ServerMetrics {
   // `read` is called once per scrape, on the thread that calls expose().
   ServerMetrics(Registry& registry, const ServerFacts& facts, std::function<ServerSnapshot()> read);
 
-  // On every request: started first, handled with its outcome. `rpc` is rpc_name()'s "/service/Method".
-  void on_started(std::string_view rpc);
-  void on_handled(std::string_view rpc, api::GrpcCode code);
-  void on_answered(std::string_view rpc, base::Duration duration);  // of a unary call, from accept to reply
+  // On every request: started first, handled with its outcome.
+  void on_started(const api::Method& method);
+  void on_handled(const api::Method& method, api::GrpcCode code);
+  void on_answered(const api::Method& method, base::Duration duration);  // of a unary call, from accept to reply
 
   void on_applied(base::Duration duration);      // one batch of committed entries
   void on_log_written(base::Duration duration);  // one durable write
@@ -148,15 +149,15 @@ class ServerMetrics {
   Counter& health_failures;
 
  private:
-  MethodMetrics& method(std::string_view rpc);
-  Counter& handled(MethodMetrics& metrics, std::string_view rpc, api::GrpcCode code);
+  MethodMetrics& of(const api::Method& method);
+  Counter& handled(const api::Method& method, api::GrpcCode code);
 
   Registry& registry_;
   Histogram& log_write_;
   Histogram& apply_;
   Counter& slow_apply_;
   Counter& requests_refused_;
-  std::map<std::string, MethodMetrics, std::less<>> methods_;
+  std::vector<MethodMetrics> methods_{api::methods().size()};  // by api::Method::index
   std::array<Histogram*, stage_count> stages_{};
 };
 

@@ -1,10 +1,12 @@
 // Request bodies: one row per rule of etcd's v3 API, each measured on etcd 3.7.3.
 #include "api/call.hpp"
+#include "api/fields.hpp"
 #include "catch.hpp"
 
 using namespace whitewater;
 using api::Call;
 using api::HttpAnswer;
+using api::test::fields;
 
 namespace {
 
@@ -30,22 +32,10 @@ template <>
 std::string_view path_of<kv::CompactionRequest>() {
   return "/v3/kv/compaction";
 }
-template <>
-std::string_view path_of<api::MemberListRequest>() {
-  return "/v3/cluster/member/list";
-}
 
-template <>
-std::string_view path_of<api::LeaseGrantRequest>() {
-  return "/v3/lease/grant";
-}
-template <>
-std::string_view path_of<api::LeaseTimeToLiveRequest>() {
-  return "/v3/kv/lease/timetolive";
-}
-template <>
-std::string_view path_of<api::LeaseRevokeRequest>() {
-  return "/v3/kv/lease/revoke";
+// Of a method whose request has no struct.
+api::Encoded encoded(std::string_view path, std::string_view body) {
+  return std::get<api::Encoded>(std::get<Call>(api::parse_call("POST", path, body)));
 }
 
 template <class Request>
@@ -124,7 +114,7 @@ TEST_CASE("every field of a put, a delete and a compaction is read under both of
   const auto compaction = accepted<kv::CompactionRequest>(R"({"revision":"12","physical":true})");
   CHECK(compaction.revision == 12);
   CHECK(compaction.physical);
-  CHECK(accepted<api::MemberListRequest>(R"({"linearizable":true})").linearizable);
+  CHECK(encoded("/v3/cluster/member/list", R"({"linearizable":true})") == fields(true));
 }
 
 TEST_CASE("an empty body, white space and {} are the empty request") {
@@ -343,11 +333,11 @@ TEST_CASE("a compare counts only the member that its target names") {
 }
 
 TEST_CASE("lease requests have etcd's names, and ids as text or number") {
-  CHECK(accepted<api::LeaseGrantRequest>(R"({"TTL":"60","ID":7})") == api::LeaseGrantRequest{60, 7});
-  CHECK(accepted<api::LeaseGrantRequest>("") == api::LeaseGrantRequest{});
-  CHECK(accepted<api::LeaseRevokeRequest>(R"({"ID":"-7"})") == api::LeaseRevokeRequest{-7});
-  CHECK(accepted<api::LeaseTimeToLiveRequest>(R"({"ID":"7","keys":true})") == api::LeaseTimeToLiveRequest{7, true});
-  CHECK_FALSE(refused<api::LeaseGrantRequest>(R"({"TTL":"soon"})").empty());
+  CHECK(encoded("/v3/lease/grant", R"({"TTL":"60","ID":7})") == fields(60, 7));
+  CHECK(encoded("/v3/lease/grant", "") == fields());
+  CHECK(encoded("/v3/kv/lease/revoke", R"({"ID":"-7"})") == fields(-7));
+  CHECK(encoded("/v3/kv/lease/timetolive", R"({"ID":"7","keys":true})") == fields(7, true));
+  CHECK(std::get<HttpAnswer>(api::parse_call("POST", "/v3/lease/grant", R"({"TTL":"soon"})")).status == 400);
 }
 
 TEST_CASE("null or anything but an object is refused as an element of a list") {

@@ -39,8 +39,9 @@ TEST_CASE("a message over 2 MiB is refused with its size, as gRPC does") {
   CHECK(answer_of("/v3/kv/put", put_body(2'300'000)).body.find("(2300008 vs. 2097152)") != std::string::npos);
   const auto range = answer_of("/v3/kv/range", R"({"key":")" + base64(5'600'000) + "\"}");
   CHECK(range.body.find("(5600005 vs. 2097152)") != std::string::npos);
-  CHECK(api::body_too_large(5'000'000).status == 429);
-  CHECK(api::body_too_large(5'000'000).body.find("(5000000 vs. 2097152)") != std::string::npos);
+  CHECK(api::to_answer(api::refuse_too_large(5'000'000, api::message_bytes_max)).status == 429);
+  CHECK(api::to_answer(api::refuse_too_large(5'000'000, api::message_bytes_max)).body.find("(5000000 vs. 2097152)") !=
+        std::string::npos);
 }
 
 TEST_CASE("the size of a message is that of its protobuf form") {
@@ -66,6 +67,7 @@ TEST_CASE("128 nested transactions are read, 1000 levels are refused without a d
     return body;
   };
   CHECK(std::holds_alternative<kv::TxnRequest>(call_of("/v3/kv/txn", nested(128))));
+  CHECK(answer_of("/v3/kv/txn", nested(150)).body.find("too many operations") != std::string::npos);
   CHECK(answer_of("/v3/kv/txn", nested(1000)).body.find("nested too deeply") != std::string::npos);
   CHECK(answer_of("/v3/kv/range", R"({"x":)" + std::string(1'000'000, '[') + "}").status == 400);
 }

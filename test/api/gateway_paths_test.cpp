@@ -1,6 +1,6 @@
 // Which path and method gets which answer (etcd's v3 API), each row measured on etcd 3.7.3.
-#include "api/gateway_paths.hpp"
 #include "api/call.hpp"
+#include "api/fields.hpp"
 #include "api/target.hpp"
 #include "catch.hpp"
 #include "status/router.hpp"
@@ -50,7 +50,7 @@ TEST_CASE("the paths of the served methods lead to their requests") {
   for (const auto& [target, name] : rows) {
     INFO(target);
     REQUIRE(std::holds_alternative<Call>(api::parse_call("POST", target, "{}")));
-    CHECK(std::get<const api::GatewayPath*>(api::find_method("POST", target))->name == name);
+    CHECK(std::get<const api::Method*>(api::route_to_method("POST", target))->name == name);
   }
 }
 
@@ -63,7 +63,7 @@ TEST_CASE(
   for (const std::string_view body : {R"({"ID":"18446744073709551615"})", R"({"ID":18446744073709551615})"}) {
     const auto result = parsed(remove, body);
     REQUIRE(std::holds_alternative<Call>(result));
-    CHECK(std::get<api::MemberRemoveRequest>(std::get<Call>(result)).id == 18446744073709551615UL);
+    CHECK(std::get<api::Encoded>(std::get<Call>(result)) == api::test::fields(18446744073709551615UL));
   }
   for (const std::string_view body : {R"({"ID":"-1"})", R"({"ID":"18446744073709551616"})", R"({"ID":"5x"})",
                                       R"({"ID":""})", R"({"ID":1.5})", R"({"ID":true})"}) {
@@ -74,7 +74,7 @@ TEST_CASE(
   }
   const auto added = parsed("/v3/cluster/member/add", R"({"peerURLs":["http://a:1"],"isLearner":true})");
   REQUIRE(std::holds_alternative<Call>(added));
-  CHECK(std::get<api::MemberAddRequest>(std::get<Call>(added)) == api::MemberAddRequest{{"http://a:1"}, true});
+  CHECK(std::get<api::Encoded>(std::get<Call>(added)) == api::test::fields("http://a:1", true));
   CHECK(std::holds_alternative<HttpAnswer>(parsed("/v3/cluster/member/add", R"({"peerURLs":[7]})")));
 }
 
@@ -82,12 +82,13 @@ TEST_CASE("drain and the history have one method each, and a bounded time-out") 
   const auto routed = [](std::string_view method, std::string_view target) {
     return status::route(method, target, "1");
   };
-  CHECK(std::get<status::DrainRequest>(routed("POST", "/whitewater/drain?timeout_ms=250")).timeout_ms == 250);
+  CHECK(std::get<status::DrainRequest>(std::get<status::Page>(routed("POST", "/whitewater/drain?timeout_ms=250")))
+            .timeout_ms == 250);
   CHECK(std::get<HttpAnswer>(routed("GET", "/whitewater/drain")).status == 405);
   for (const std::string_view query : {"0", "x", "600001", "-1", "99999999999999999999"}) {
     CHECK(std::get<HttpAnswer>(routed("POST", "/whitewater/drain?timeout_ms=" + std::string(query))).status == 400);
   }
-  CHECK(std::holds_alternative<status::MembershipPage>(routed("GET", "/whitewater/membership")));
+  CHECK(status::leads_to<status::MembershipPage>(routed("GET", "/whitewater/membership")));
   CHECK(std::get<HttpAnswer>(routed("POST", "/whitewater/membership")).status == 405);
 }
 
@@ -95,11 +96,12 @@ TEST_CASE("the routes of backup and restore take their own methods, and a piece 
   const auto routed = [](std::string_view method, std::string_view target) {
     return status::route(method, target, "1");
   };
-  CHECK(std::holds_alternative<status::ChangesRequest>(routed("POST", "/whitewater/changes")));
+  CHECK(status::leads_to<status::ChangesRequest>(routed("POST", "/whitewater/changes")));
   CHECK(std::get<HttpAnswer>(routed("GET", "/whitewater/changes")).status == 405);
-  CHECK_FALSE(std::get<status::RestoreRequest>(routed("GET", "/whitewater/restore")).is_piece);
-  CHECK(std::get<status::RestoreRequest>(routed("POST", "/whitewater/restore?offset=5000000000")).offset ==
-        5'000'000'000);
+  CHECK_FALSE(std::get<status::RestoreRequest>(std::get<status::Page>(routed("GET", "/whitewater/restore"))).is_piece);
+  CHECK(
+      std::get<status::RestoreRequest>(std::get<status::Page>(routed("POST", "/whitewater/restore?offset=5000000000")))
+          .offset == 5'000'000'000);
   CHECK(std::get<HttpAnswer>(routed("POST", "/whitewater/restore?offset=-1")).status == 400);
   CHECK(std::get<HttpAnswer>(routed("PUT", "/whitewater/restore")).status == 405);
 }
@@ -150,7 +152,7 @@ TEST_CASE("OPTIONS is 200 with an empty body on every path") {
     CHECK(std::holds_alternative<HttpAnswer>(status::route("OPTIONS", target, "0")));
   }
   CHECK(api::cors_headers().size() == 3);
-  CHECK(std::holds_alternative<status::Probe>(status::route("OPTIONS", "/", "0")));
+  CHECK(status::leads_to<status::Probe>(status::route("OPTIONS", "/", "0")));
 }
 
 TEST_CASE("an unclean path is redirected with 307") {
@@ -226,6 +228,8 @@ TEST_CASE("HEAD is answered wherever GET is") {
     const auto get = status::route("GET", target, "0");
     const auto head = status::route("HEAD", target, "0");
     REQUIRE(head.index() == get.index());
+    if (const auto* page = std::get_if<status::Page>(&get))
+      CHECK(std::get<status::Page>(head).index() == page->index());
     if (const auto* answer = std::get_if<HttpAnswer>(&get)) {
       CHECK(std::get<HttpAnswer>(head).status == answer->status);
       CHECK(std::get<HttpAnswer>(head).headers == answer->headers);
@@ -235,12 +239,12 @@ TEST_CASE("HEAD is answered wherever GET is") {
 }
 
 TEST_CASE("the router tells gateway, probes and pages apart") {
-  CHECK(std::holds_alternative<const api::GatewayPath*>(status::route("POST", "/v3/kv/put", "0")));
-  CHECK(std::holds_alternative<status::Probe>(status::route("GET", "/health", "0")));
-  CHECK(std::holds_alternative<status::Probe>(status::route("GET", "/readyz/leader?verbose", "0")));
-  CHECK(std::holds_alternative<status::MetricsPage>(status::route("GET", "/metrics", "0")));
-  CHECK(std::holds_alternative<status::MetricsPage>(status::route("GET", "/metrics?name=x", "0")));
-  CHECK(std::holds_alternative<status::MemberTablePage>(status::route("GET", "/whitewater/members", "0")));
+  CHECK(std::holds_alternative<const api::Method*>(status::route("POST", "/v3/kv/put", "0")));
+  CHECK(status::leads_to<status::Probe>(status::route("GET", "/health", "0")));
+  CHECK(status::leads_to<status::Probe>(status::route("GET", "/readyz/leader?verbose", "0")));
+  CHECK(status::leads_to<status::MetricsPage>(status::route("GET", "/metrics", "0")));
+  CHECK(status::leads_to<status::MetricsPage>(status::route("GET", "/metrics?name=x", "0")));
+  CHECK(status::leads_to<status::MemberTablePage>(status::route("GET", "/whitewater/members", "0")));
   CHECK(std::get<HttpAnswer>(status::route("POST", "/whitewater/members", "0")).status == 405);
   const auto version = std::get<HttpAnswer>(status::route("GET", "/version", "0.1.0"));
   CHECK(version.status == 200);
@@ -249,7 +253,8 @@ TEST_CASE("the router tells gateway, probes and pages apart") {
   CHECK(post.status == 405);
   CHECK(post.body == "Method Not Allowed\n");
   CHECK(header_of(post, "Allow") == "GET");
-  CHECK(std::get<status::Probe>(status::route("GET", "/", "0")).kind == status::ProbeKind::root);
+  CHECK(std::get<status::Probe>(std::get<status::Page>(status::route("GET", "/", "0"))).kind ==
+        status::ProbeKind::root);
   CHECK(std::get<HttpAnswer>(status::route("POST", "/", "0")).body == "404 page not found\n");
   CHECK(std::get<HttpAnswer>(status::route("GET", "/nope", "0")).body == "404 page not found\n");
   CHECK(std::get<HttpAnswer>(status::route("GET", "/health/", "0")).status == 404);

@@ -1,6 +1,5 @@
 // The messages of etcd's service Watch in JSON.
-#include "api/json_gateway.hpp"
-#include "api/request_reader.hpp"
+#include "api/call.hpp"
 #include "catch.hpp"
 
 using namespace whitewater;
@@ -8,17 +7,20 @@ using api::WatchRequest;
 
 namespace {
 
+api::RequestOrRefusal decode(std::string_view json) {
+  return api::decode_json_request(*api::find_method_at("/v3/watch"), json);
+}
+
 WatchRequest read(std::string_view json) {
   INFO(json);
-  auto result = api::read_request<WatchRequest>(json);
-  if (const auto* error = std::get_if<api::JsonError>(&result)) FAIL("refused: " << error->message);
-  return std::get<WatchRequest>(std::move(result));
+  auto request = decode(json);
+  if (!request) FAIL("refused: " << request.error().message);
+  return std::get<WatchRequest>(std::move(*request));
 }
 
 std::string refused(std::string_view json) {
-  const auto result = api::read_request<WatchRequest>(json);
-  const auto* error = std::get_if<api::JsonError>(&result);
-  return error == nullptr ? "accepted" : error->message;
+  const auto request = decode(json);
+  return request ? "accepted" : request.error().message;
 }
 
 api::SharedEvent event(bool is_delete, kv::KeyValue kv) {
@@ -65,24 +67,25 @@ TEST_CASE("the other requests of a watch, and one without a member that is known
 
 TEST_CASE("a watch's response prints what is not zero, and a put without its type") {
   const api::ResponseHeader header{.revision = 5};
-  CHECK(api::encode_response(header, api::WatchResponse{.is_created = true}) ==
+  CHECK(api::json_of("WatchResponse", header, api::WatchResponse{.is_created = true}) ==
         R"({"header":{"revision":"5"},"created":true})");
-  CHECK(api::encode_response({}, api::WatchResponse{.watch_id = 2, .is_canceled = true, .compact_revision = 4}) ==
+  CHECK(api::json_of("WatchResponse", {},
+                     api::WatchResponse{.watch_id = 2, .is_canceled = true, .compact_revision = 4}) ==
         R"({"header":{},"watch_id":"2","canceled":true,"compact_revision":"4"})");
-  CHECK(api::encode_response(
-            header,
+  CHECK(api::json_of(
+            "WatchResponse", header,
             api::WatchResponse{.watch_id = -1, .is_created = true, .is_canceled = true, .cancel_reason = "why"}) ==
         R"({"header":{"revision":"5"},"watch_id":"-1","created":true,"canceled":true,"cancel_reason":"why"})");
   api::WatchResponse events{.watch_id = 1, .is_fragment = true};
   events.events = {event(false, {.key = "a", .create_revision = 4, .mod_revision = 4, .version = 1, .value = "x"}),
                    event(true, {.key = "b", .mod_revision = 5})};
-  CHECK(api::encode_response(header, events) ==
+  CHECK(api::json_of("WatchResponse", header, events) ==
         R"({"header":{"revision":"5"},"watch_id":"1","fragment":true,"events":[)"
         R"({"kv":{"key":"YQ==","create_revision":"4","mod_revision":"4","version":"1","value":"eA=="}},)"
         R"({"type":"DELETE","kv":{"key":"Yg==","mod_revision":"5"}}]})");
   events.is_fragment = false;
   events.previous = {nullptr, event(false, {.key = "b", .create_revision = 2, .mod_revision = 2, .version = 1})};
-  CHECK(api::encode_response(header, events) ==
+  CHECK(api::json_of("WatchResponse", header, events) ==
         R"({"header":{"revision":"5"},"watch_id":"1","events":[)"
         R"({"kv":{"key":"YQ==","create_revision":"4","mod_revision":"4","version":"1","value":"eA=="}},)"
         R"({"type":"DELETE","kv":{"key":"Yg==","mod_revision":"5"},)"

@@ -177,7 +177,7 @@ class Sources(unittest.TestCase):
                              job["podFailurePolicy"]["rules"])
 
     def test_label_of_the_leader(self):
-        sources = "".join(path.read_text() for part in ("discovery", "server") for path in (SOURCES / part).glob("*.[ch]pp"))
+        sources = "".join(path.read_text() for part in ("discovery", "server") for path in (SOURCES / part).rglob("*.[ch]pp"))
         selectors = [one["spec"]["selector"] for one in self.renders if one["kind"] == "Service"]
         roles = [one["whitewater.io/role"] for one in selectors if "whitewater.io/role" in one]
         self.assertEqual(["leader"], roles)

@@ -35,7 +35,7 @@ target_precompile_headers(fuzz_code PRIVATE ${WHITEWATER_PCH_STANDARD} <fmt/form
 
 # What clients send over gRPC, and the server's side of their connections.
 set(grpc_sources
-  gateway/grpc_call gateway/grpc_messages gateway/gzip gateway/long_messages gateway/message_parts
+  gateway/grpc/call gateway/grpc/gzip
   net/asio_sources net/asio_ssl_sources net/event net/reactor net/socket_util net/stream net/task_group net/tls_engine net/watchdog
   net/tls_review net/http/message net/client_share net/http2/connection net/http2/server net/http2/stream)
 list(TRANSFORM grpc_sources PREPEND "${CMAKE_SOURCE_DIR}/src/")

@@ -9,7 +9,7 @@
 #include <boost/asio/detached.hpp>
 
 #include "fuzz/fuzz.hpp"
-#include "gateway/grpc_call.hpp"
+#include "gateway/grpc/call.hpp"
 #include "net/http2/server.hpp"
 
 namespace whitewater::fuzz {

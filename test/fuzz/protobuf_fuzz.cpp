@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include "api/proto/rpc.pb.h"
+#include "api/request.hpp"
+#include "api/response.hpp"
 #include "fuzz/fuzz.hpp"
-#include "gateway/grpc_messages.hpp"
-#include "gateway/long_messages.hpp"
 
 namespace whitewater::fuzz {
 namespace {
@@ -253,14 +253,15 @@ std::string to_text(const kv::TxnRequest& r) {
 }
 
 template <class Request>
-void check_request(std::string_view bytes) {
+void check_request(const std::string& method, std::string_view bytes) {
   Request expected;
   const Verdict verdict = read(bytes, expected, 0);
-  Request decoded;
-  const bool is_message = gateway::decode_message(bytes, decoded);
+  const auto decoded = api::decode_request(*api::find_method("/etcdserverpb.KV/" + method), bytes);
+  const bool is_message = decoded.has_value();
   if (verdict == Verdict::unsure) return;
   WW_ASSERT_MSG(is_message == (verdict == Verdict::message), "the decoders agree on what a message is");
-  if (is_message) WW_ASSERT_MSG(to_text(decoded) == to_text(expected), "the decoders read the same request");
+  if (is_message)
+    WW_ASSERT_MSG(to_text(std::get<Request>(*decoded)) == to_text(expected), "the decoders read the same request");
 }
 
 kv::KeyValue draw_pair(Choices& choices) {
@@ -280,16 +281,16 @@ void check_range(Choices& choices) {
   response.header_revision = choices.u8();
   response.more = choices.chance(2);
   response.count = choices.u8();
-  const gateway::RangeFrame frame(header, response);
-  std::string bytes = frame.head;
+  std::string bytes;
+  api::append_header(header, bytes);
   while (!choices.empty()) {
     const kv::KeyValue pair = draw_pair(choices);
     const std::size_t before = bytes.size();
-    gateway::append_range_pair(pair, bytes);
-    WW_ASSERT_MSG(bytes.size() - before == gateway::range_pair_bytes(pair), "a pair has the size that was stated");
+    api::append_range_pair(pair, bytes);
+    WW_ASSERT_MSG(bytes.size() - before == api::range_pair_bytes(pair), "a pair has the size that was stated");
     response.kvs.push_back(pair);
   }
-  bytes += frame.tail;
+  api::append_range_end(response, bytes);
   etcdserverpb::RangeResponse message;
   WW_ASSERT(message.ParseFromString(bytes));
   WW_ASSERT_MSG(message.SerializeAsString() == bytes, "the parts are what protobuf makes of the message");
@@ -316,10 +317,11 @@ void check_events(Choices& choices) {
     const auto previous = std::make_shared<api::HeldEvent>(api::WatchEvent{false, draw_pair(choices)});
     response.previous.push_back(has_previous ? previous : nullptr);
   }
-  auto encoded = gateway::protobuf_watch_encoder({}, response);
+  const api::Response whole = response;
+  api::Outline outline = api::outline_of({}, whole);
   std::string bytes;
-  for (auto more = encoded.encoder.next(); !more.empty(); more = encoded.encoder.next()) bytes += more;
-  WW_ASSERT_MSG(bytes.size() == encoded.size_bytes, "a response has the size that was stated");
+  for (auto more = outline.next(); !more.empty(); more = outline.next()) bytes += more;
+  WW_ASSERT_MSG(bytes.size() == outline.size_bytes(), "a response has the size that was stated");
   etcdserverpb::WatchResponse message;
   WW_ASSERT(message.ParseFromString(bytes));
   WW_ASSERT(message.events_size() == count);
@@ -331,10 +333,10 @@ void check_events(Choices& choices) {
 void fuzz_one(std::string_view input) {
   Choices choices(input);
   const std::uint8_t kind = choices.u8() % 6;
-  if (kind == 0) check_request<kv::RangeRequest>(choices.rest());
-  if (kind == 1) check_request<kv::PutRequest>(choices.rest());
-  if (kind == 2) check_request<kv::DeleteRangeRequest>(choices.rest());
-  if (kind == 3) check_request<kv::TxnRequest>(choices.rest());
+  if (kind == 0) check_request<kv::RangeRequest>("Range", choices.rest());
+  if (kind == 1) check_request<kv::PutRequest>("Put", choices.rest());
+  if (kind == 2) check_request<kv::DeleteRangeRequest>("DeleteRange", choices.rest());
+  if (kind == 3) check_request<kv::TxnRequest>("Txn", choices.rest());
   if (kind == 4) check_range(choices);
   if (kind == 5) check_events(choices);
 }

@@ -1,5 +1,6 @@
 // What clients send: a request in JSON, and the command in the log that becomes of it. The first byte chooses.
-#include "api/request_reader.hpp"
+#include "api/json/codec.hpp"
+#include "api/request.hpp"
 #include "base/error.hpp"
 #include "fuzz/fuzz.hpp"
 #include "kv/check.hpp"
@@ -9,13 +10,13 @@ namespace whitewater::fuzz {
 namespace {
 
 template <class Request>
-void check_json(std::string_view json) {
-  const auto read = api::read_request<Request>(json);
-  if (const auto* error = std::get_if<api::JsonError>(&read)) {
-    WW_ASSERT(!error->message.empty());
+void check_json(std::string_view path, std::string_view json) {
+  const auto read = api::decode_json_request(*api::find_method_at(path), json);
+  if (!read) {
+    WW_ASSERT(!read.error().message.empty());
     return;
   }
-  const auto& request = std::get<Request>(read);
+  const auto& request = std::get<Request>(*read);
   if constexpr (std::is_same_v<Request, kv::RangeRequest>) {
     (void)kv::check_request(request);
   } else {
@@ -27,6 +28,17 @@ void check_json(std::string_view json) {
     WW_ASSERT(decoded.has_value());
     WW_ASSERT_MSG(kv::encode_command(*decoded) == encoded, "a command changes on its way through the log");
   }
+}
+
+// Whatever the codec accepts, as any request or response, comes back from JSON unchanged.
+void check_codec(Choices& choices) {
+  const api::Method& method = api::methods()[choices.u8() % api::methods().size()];
+  const api::MessageType& type = *(choices.chance(2) ? method.request : method.response);
+  const auto wire = api::from_json(type, choices.rest());
+  if (!wire) return;
+  const auto again = api::from_json(type, api::to_json(type, *wire));
+  WW_ASSERT(again.has_value());
+  WW_ASSERT_MSG(*again == *wire, "a message changes on its way through JSON");
 }
 
 void check_command(std::string_view bytes) {
@@ -44,15 +56,16 @@ void check_command(std::string_view bytes) {
 
 void fuzz_one(std::string_view input) {
   Choices choices(input);
-  const std::uint8_t kind = choices.u8() % 7;
+  const std::uint8_t kind = choices.u8() % 8;
+  if (kind == 7) return check_codec(choices);
   const std::string_view text = choices.rest();
-  if (kind == 0) check_json<kv::RangeRequest>(text);
-  if (kind == 1) check_json<kv::PutRequest>(text);
-  if (kind == 2) check_json<kv::DeleteRangeRequest>(text);
-  if (kind == 3) check_json<kv::TxnRequest>(text);
-  if (kind == 4) check_json<kv::CompactionRequest>(text);
+  if (kind == 0) check_json<kv::RangeRequest>("/v3/kv/range", text);
+  if (kind == 1) check_json<kv::PutRequest>("/v3/kv/put", text);
+  if (kind == 2) check_json<kv::DeleteRangeRequest>("/v3/kv/deleterange", text);
+  if (kind == 3) check_json<kv::TxnRequest>("/v3/kv/txn", text);
+  if (kind == 4) check_json<kv::CompactionRequest>("/v3/kv/compaction", text);
   if (kind == 5) check_command(text);
-  if (kind == 6) (void)api::read_request<api::WatchRequest>(text);
+  if (kind == 6) (void)api::decode_json_request(*api::find_method_at("/v3/watch"), text);
 }
 
 std::vector<std::string> fuzz_seeds() {
@@ -74,6 +87,8 @@ std::vector<std::string> fuzz_seeds() {
   seeds.push_back("\5" + kv::encode_command(request));
   seeds.push_back("\5" + kv::encode_command(kv::CompactionRequest{7, true}));
   seeds.push_back("\6" + std::string(R"({"create_request":{"key":"YQ==","filters":["NOPUT",1],"watch_id":"7"}})"));
+  const auto txn_method = static_cast<char>(api::find_method_at("/v3/kv/txn")->index);
+  for (const char side : {'\0', '\1'}) seeds.push_back(std::string{'\7', txn_method, side} + txn);
   return seeds;
 }
 

@@ -1,5 +1,5 @@
 // gRPC calls on loopback sockets, against services on a replica without a cluster.
-#include "gateway/grpc_gateway.hpp"
+#include "gateway/grpc/gateway.hpp"
 
 #include <boost/endian/conversion.hpp>
 
@@ -7,9 +7,9 @@
 #include "api/proto/lock.pb.h"
 #include "api/proto/reflection.pb.h"
 #include "api/proto/rpc.pb.h"
-#include "gateway/grpc_call.hpp"
+#include "gateway/grpc/call.hpp"
 #include "net/http2_client.hpp"
-#include "service/solo_host.hpp"
+#include "service/solo_services.hpp"
 
 namespace whitewater::gateway {
 namespace {
@@ -25,60 +25,13 @@ std::string frame(std::string_view message) {
   return out.append(message);
 }
 
-// A process that is ready or not, as a test says.
-class View final : public OperatorView {
- public:
-  net::Awaitable<std::optional<api::Status>> set_peers_closed(bool) override { co_return std::nullopt; }
-  status::HealthInput health() override {
-    status::HealthInput input;
-    input.phase = status::StartupPhase::serving;
-    input.member = status::Standing::voter;
-    input.is_leader_known = input.has_caught_up = true;
-    input.is_draining = is_draining;
-    return input;
-  }
-  status::MemberRow own_row() override { return {}; }
-  net::Awaitable<std::vector<status::MemberRow>> all_rows() override { co_return std::vector<status::MemberRow>(); }
-  net::Awaitable<status::DoctorInput> doctor() override { co_return status::DoctorInput(); }
-  std::string membership_history() override { return {}; }
-  bool is_command_beside(int) override { return false; }
-  bool has_member_credentials() override { return false; }
-  api::RestoreState restore_state() override { return {}; }
-  net::Awaitable<std::optional<api::Status>> take_restored(std::uint64_t, std::string_view) override {
-    co_return std::nullopt;
-  }
-
-  bool is_draining = false;
-};
-
-struct Rig {
+struct Rig : service::test::SoloServices {
   explicit Rig(net::Executor executor)
-      : watch(executor, {}, host),
-        tasks(executor),
-        metrics(registry, {}, [] { return status::ServerSnapshot{}; }),
-        gateway({kv, cluster, maintenance, watch, lease, lock, election, auth, backup}, host, view, metrics, watchdog,
-                bodies),
-        http(executor, gateway) {
-    host.solo->on_revision = [this](kv::Revision revision) { watch.on_revision(revision); };
-  }
+      : SoloServices(executor),
+        gateway(services.boundary(), api::message_bytes_max, watchdog, bodies),
+        http(executor, gateway) {}
 
-  service::test::SoloHost host;
-  View view;
-  net::MemoryShare answers;
   net::MemoryShare bodies;
-  service::KvService kv{{}, host, answers};
-  service::ClusterService cluster{host};
-  service::MaintenanceService maintenance{host};
-  service::WatchService watch;
-  service::LeaseService lease{{}, host};
-  net::TaskGroup tasks;
-  service::Turns turns{tasks, kv, lease, watch};
-  service::LockService lock{turns, kv};
-  service::ElectionService election{turns, kv, watch};
-  service::AuthService auth{4, host};
-  service::BackupService backup{host};
-  status::Registry registry;
-  status::ServerMetrics metrics;
   net::Watchdog watchdog;
   GrpcGateway gateway;
   net::fixture::Http2Rig http;
@@ -218,6 +171,41 @@ TEST_CASE("refusals have the code and the exact text that clients compare") {
     CHECK(co_await refusal(client, "/etcdserverpb.KV/Put", compressed,
                            {{"content-type", "application/grpc+proto"}, {"grpc-encoding", "zstd"}}) ==
           Refusal{"12", "grpc: Decompressor is not installed for grpc-encoding \"zstd\""});
+    co_await rig.http.stop();
+  });
+}
+
+TEST_CASE("every method of the .proto files has a row, and each call is counted once") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Rig rig(executor);
+    rig.host.solo = std::make_unique<service::test::SoloReplica>(false);
+    const auto client = co_await rig.http.connect();
+    Http2Client::Fields fields = grpc;
+    fields.emplace_back("hasleader", "true");
+    for (const api::Method& method : api::methods()) {
+      if (method.name.starts_with("/grpc.reflection.")) continue;
+      INFO(method.name);
+      CHECK(co_await refusal(client.get(), method.name, frame(""), fields) ==
+            std::pair<std::string, std::string>{"14", "etcdserver: no leader"});
+    }
+    (void)co_await refusal(client.get(), "/etcdserverpb.KV/Put", frame("\xff"));
+    const std::string metrics = rig.registry.expose();
+    const std::string put = R"({grpc_type="unary",grpc_service="etcdserverpb.KV",grpc_method="Put")";
+    CHECK(metrics.find("grpc_server_started_total" + put + "} 2\n") != std::string::npos);
+    CHECK(metrics.find("grpc_server_handled_total" + put + ",grpc_code=\"Internal\"} 1\n") != std::string::npos);
+    CHECK(metrics.find("grpc_server_handled_total" + put + ",grpc_code=\"Unavailable\"} 1\n") != std::string::npos);
+    co_await rig.http.stop();
+  });
+}
+
+TEST_CASE("a string that is no UTF-8 is refused, although only the services parse its message") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Rig rig(executor);
+    const auto client = co_await rig.http.connect();
+    const std::string message = frame("\x0a\x01\xff");
+    CHECK((co_await refusal(client.get(), "/etcdserverpb.Auth/UserGet", message)).first == "13");
+    const auto stream = co_await client->finish(co_await client->ask("/grpc.health.v1.Health/Watch", message, grpc));
+    CHECK(stream.trailers.at("grpc-status") == "13");
     co_await rig.http.stop();
   });
 }
@@ -429,14 +417,21 @@ TEST_CASE("reflection names the services, and the file of each message and metho
     const auto list = co_await call<reflection::ServerReflectionResponse>(client.get(), path, request);
     std::set<std::string> services;
     for (const auto& service : list.list_services_response().service()) services.insert(service.name());
-    for (const api::GatewayPath& row : api::gateway_paths()) {
-      CHECK(services.contains(std::string(row.service)));
-    }
-    for (const api::GatewayPath& row : api::gateway_paths()) {
-      request.set_file_containing_symbol(std::string(row.service) + "." + std::string(row.method));
+    for (const api::Method& method : api::methods()) {
+      const std::size_t slash = method.name.rfind('/');
+      const std::string service = method.name.substr(1, slash - 1);
+      const std::string name = method.name.substr(slash + 1);
+      CHECK(services.contains(service));
+      request.set_file_containing_symbol(service + "." + name);
       const auto found = co_await call<reflection::ServerReflectionResponse>(client.get(), path, request);
       REQUIRE(found.file_descriptor_response().file_descriptor_proto_size() == 1);
-      CHECK(found.file_descriptor_response().file_descriptor_proto(0).find(row.method) != std::string::npos);
+      CHECK(found.file_descriptor_response().file_descriptor_proto(0).find(name) != std::string::npos);
+    }
+    // A client needs every import to read a file.
+    for (const char* imported : {"api/proto/options.proto", "google/protobuf/descriptor.proto"}) {
+      request.set_file_by_filename(imported);
+      CHECK((co_await call<reflection::ServerReflectionResponse>(client.get(), path, request))
+                .has_file_descriptor_response());
     }
     request.set_file_by_filename("api/proto/kv.proto");
     const auto file = co_await call<reflection::ServerReflectionResponse>(client.get(), path, request);

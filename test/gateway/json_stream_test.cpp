@@ -1,7 +1,9 @@
 // A method that is asked and answers many times, as a client of the JSON gateway sees it.
-#include "gateway/json_stream.hpp"
+#include "gateway/http/json_stream.hpp"
 
 #include "net/http_fixture.hpp"
+#include "service/handlers.hpp"
+#include "service/solo_host.hpp"
 
 using namespace whitewater;
 using net::fixture::eventually;
@@ -55,22 +57,27 @@ class EchoService {
   }
 };
 
+// Serves it in the place of a method that takes the same request and gives a stream.
 struct StreamPort {
-  using Call = gateway::JsonStreamCall<EchoService, kv::RangeRequest, kv::PutResponse>;
+  using Function = net::Awaitable<service::StreamEnd> (EchoService::*)(EchoService::Stream*, service::CallContext*);
 
-  StreamPort(net::Executor executor, Call::Method method) : http(executor) {
-    http.handler.make_response = [this, method](net::HttpRequest request) {
-      return gateway::to_stream_response(
-          std::make_shared<Call>(echo, method, "/test.Echo/Echo", std::move(request.body), metrics));
+  StreamPort(net::Executor executor, Function function)
+      : dispatcher({service::row(method.name, echo, function)}, {}, host, metrics), http(executor) {
+    method.response = &api::message_type("etcdserverpb.PutResponse");
+    http.handler.make_response = [this](net::HttpRequest request) {
+      return gateway::open_json_stream(dispatcher, method, std::move(request.body), {});
     };
   }
   [[nodiscard]] net::Awaitable<std::string> ask(std::string body) const {
     return http.talk("POST /made HTTP/1.0\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body);
   }
 
+  api::Method method = *api::find_method("/etcdserverpb.KV/RangeStream");
   EchoService echo;
+  service::test::SoloHost host;
   status::Registry registry;
   status::ServerMetrics metrics{registry, {}, [] { return status::ServerSnapshot(); }};
+  service::Dispatcher dispatcher;
   HttpPort http;
 };
 

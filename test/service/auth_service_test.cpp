@@ -3,6 +3,7 @@
 
 #include <future>
 
+#include "api/fields.hpp"
 #include "catch.hpp"
 #include "kv/memory_backend.hpp"
 #include "net/reactor_fixture.hpp"
@@ -15,7 +16,7 @@
 namespace whitewater::service {
 namespace {
 
-using api::AuthMethod;
+using api::test::fields;
 const std::string denied = "etcdserver: permission denied";
 
 struct Guarded {
@@ -24,27 +25,22 @@ struct Guarded {
   }
   net::Awaitable<Caller> log_in(std::string name) {
     CallContext context;
-    const auto answer =
-        co_await auth.call({.method = AuthMethod::authenticate, .name = name, .password = "open sesame"}, &context);
+    const auto answer = co_await auth.authenticate(fields(name, "open sesame"), &context);
     REQUIRE(answer.has_value());
-    co_return Caller{.token = answer->response.token};
+    co_return Caller{.token = answer->response.token()};
   }
   // The user "app" may read and write a/. Lease 1 holds a key of others.
   net::Awaitable<void> begin() {
     REQUIRE_FALSE(co_await auth.enable_with_root("open sesame"));
     root.caller = co_await log_in("root");
-    co_await change({.method = AuthMethod::user_add, .name = "app", .password = "open sesame"});
-    co_await change({.method = AuthMethod::role_add, .name = "a"});
-    co_await change({.method = AuthMethod::user_grant_role, .user = "app", .role = "a"});
-    co_await change({.method = AuthMethod::role_grant_permission,
-                     .name = "a",
-                     .permission = {{kv::Access::read_write, "a/", "a0"}}});
-    REQUIRE((co_await lease.grant({10, 1}, &root)).has_value());
+    REQUIRE((co_await auth.user_add(fields("app", "open sesame"), &root)).has_value());
+    REQUIRE((co_await auth.role_add(fields("a"), &root)).has_value());
+    REQUIRE((co_await auth.user_grant_role(fields("app", "a"), &root)).has_value());
+    const auto permission = fields(pb::Permission::READWRITE, "a/", "a0");
+    REQUIRE((co_await auth.role_grant_permission(fields("a", permission), &root)).has_value());
+    REQUIRE((co_await lease.grant(fields(10, 1), &root)).has_value());
     REQUIRE((co_await kv.put({"b", "", 1}, &root)).has_value());
     app.caller = co_await log_in("app");
-  }
-  net::Awaitable<void> change(api::AuthRequest request) {
-    REQUIRE((co_await auth.call(std::move(request), &root)).has_value());
   }
 
   test::SoloHost host;
@@ -107,14 +103,14 @@ TEST_CASE("every write answers with the revision of its own apply, not with that
     };
     CallContext context;
     std::vector<kv::Revision> lags;
-    lags.push_back(lag(co_await all.lease.grant({10, 1}, &context)));
+    lags.push_back(lag(co_await all.lease.grant(fields(10, 1), &context)));
     lags.push_back(lag(co_await all.kv.put({"a", "", 1}, &context)));
-    lags.push_back(lag(co_await all.lock.lock({"lock", 1}, &context)));
-    lags.push_back(lag(co_await all.lock.unlock({"lock/1"}, &context)));
-    lags.push_back(lag(co_await all.lease.revoke({1}, &context)));
+    lags.push_back(lag(co_await all.lock.lock(fields("lock", 1), &context)));
+    lags.push_back(lag(co_await all.lock.unlock(fields("lock/1"), &context)));
+    lags.push_back(lag(co_await all.lease.revoke(fields(1), &context)));
     lags.push_back(lag(co_await all.kv.delete_range({"other", ""}, &context)));
     lags.push_back(lag(co_await all.kv.compact({2}, &context)));
-    lags.push_back(lag(co_await all.auth.call({.method = AuthMethod::role_add, .name = "a"}, &context)));
+    lags.push_back(lag(co_await all.auth.role_add(fields("a"), &context)));
     CHECK(lags == std::vector<kv::Revision>(8, 1));
   });
 }
@@ -135,43 +131,53 @@ TEST_CASE("S66 (CVE-2026-33413): every call needs a user, and what is not its ow
       CHECK(verdict_of(co_await g.cluster.member_list({}, who)) == of_users);
       CHECK(verdict_of(co_await g.maintenance.status({}, who)) == of_users);
       CHECK(verdict_of(co_await g.maintenance.alarm({}, who)) == of_users);
-      CHECK(verdict_of(co_await g.lease.grant({10, 0}, who)) == of_users);
-      CHECK(verdict_of(co_await g.lease.time_to_live({1, false}, who)) == of_users);
-      CHECK(verdict_of(co_await g.lock.lock({"a", 0}, who)) == of_users);
-      OneRequest<api::LeaseKeepAliveRequest, api::LeaseKeepAliveResponse> renewal({1});
+      CHECK(verdict_of(co_await g.lease.grant(fields(10, 0), who)) == of_users);
+      CHECK(verdict_of(co_await g.lease.time_to_live(fields(1, false), who)) == of_users);
+      CHECK(verdict_of(co_await g.lock.lock(fields("a", 0), who)) == of_users);
+      OneRequest<pb::LeaseKeepAliveRequest, pb::LeaseKeepAliveResponse> renewal(fields(1));
       OneRequest<kv::RangeRequest, api::RangeStreamResponse> parts(others);
-      OneRequest<api::LeaderRequest, api::LeaderResponse> observer({"b"});
+      OneRequest<v3electionpb::LeaderRequest, v3electionpb::LeaderResponse> observer(fields("b"));
       CHECK(verdict_of(co_await g.kv.range(others, who)) == refused);
       CHECK(verdict_of(co_await g.kv.range_stream(&parts, who)) == refused);
       CHECK(verdict_of(co_await g.kv.txn({{}, {{others}}, {}}, who)) == refused);
       CHECK(verdict_of(co_await g.kv.put({"b", ""}, who)) == refused);
       CHECK(verdict_of(co_await g.kv.delete_range({"b", ""}, who)) == refused);
       CHECK(verdict_of(co_await g.kv.compact({1}, who)) == refused);
-      CHECK(verdict_of(co_await g.lease.revoke({1}, who)) == refused);
+      CHECK(verdict_of(co_await g.lease.revoke(fields(1), who)) == refused);
       CHECK(verdict_of(co_await g.lease.keep_alive(&renewal, who)) == refused);
-      CHECK(verdict_of(co_await g.lease.time_to_live({1, true}, who)) == refused);
+      CHECK(verdict_of(co_await g.lease.time_to_live(fields(1, true), who)) == refused);
       CHECK(verdict_of(co_await g.lease.leases({}, who)) == refused);
-      CHECK(verdict_of(co_await g.lock.lock({"b", 0}, who)) == refused);
-      CHECK(verdict_of(co_await g.lock.unlock({"b"}, who)) == refused);
-      CHECK(verdict_of(co_await g.election.campaign({"b", 0, ""}, who)) == refused);
-      CHECK(verdict_of(co_await g.election.leader({"b"}, who)) == refused);
+      CHECK(verdict_of(co_await g.lock.lock(fields("b", 0), who)) == refused);
+      CHECK(verdict_of(co_await g.lock.unlock(fields("b"), who)) == refused);
+      CHECK(verdict_of(co_await g.election.campaign(fields("b", 0, ""), who)) == refused);
+      CHECK(verdict_of(co_await g.election.leader(fields("b"), who)) == refused);
       CHECK(verdict_of(co_await g.election.observe(&observer, who)) == refused);
       CHECK(verdict_of(co_await g.cluster.member_add({}, who)) == refused);
       CHECK(verdict_of(co_await g.cluster.member_remove({}, who)) == refused);
       CHECK(verdict_of(co_await g.cluster.member_update({}, who)) == refused);
       CHECK(verdict_of(co_await g.cluster.member_promote({}, who)) == refused);
-      CHECK(verdict_of(co_await g.maintenance.alarm({api::AlarmAction::deactivate}, who)) == refused);
+      CHECK(verdict_of(co_await g.maintenance.alarm(fields(pb::AlarmRequest::DEACTIVATE), who)) == refused);
       CHECK(verdict_of(co_await g.maintenance.hash({}, who)) == refused);
       CHECK(verdict_of(co_await g.maintenance.hash_kv({}, who)) == refused);
       CHECK(verdict_of(co_await g.maintenance.move_leader({}, who)) == refused);
       CHECK(verdict_of(co_await g.maintenance.defragment({}, who)) == refused);
       CHECK(verdict_of(co_await g.maintenance.downgrade({}, who)) == refused);
-      for (int number = 0; number <= static_cast<int>(AuthMethod::role_revoke_permission); ++number) {
-        const auto method = static_cast<AuthMethod>(number);
-        if (method == AuthMethod::authenticate) continue;
-        CHECK(verdict_of(co_await g.auth.call({method, "root", "app", "root"}, who)) ==
-              (method == AuthMethod::status ? "ok" : refused));
-      }
+      CHECK(verdict_of(co_await g.auth.status({}, who)) == "ok");
+      CHECK(verdict_of(co_await g.auth.enable({}, who)) == refused);
+      CHECK(verdict_of(co_await g.auth.disable({}, who)) == refused);
+      CHECK(verdict_of(co_await g.auth.user_list({}, who)) == refused);
+      CHECK(verdict_of(co_await g.auth.role_list({}, who)) == refused);
+      CHECK(verdict_of(co_await g.auth.user_add(fields("root"), who)) == refused);
+      CHECK(verdict_of(co_await g.auth.user_get(fields("root"), who)) == refused);
+      CHECK(verdict_of(co_await g.auth.user_delete(fields("root"), who)) == refused);
+      CHECK(verdict_of(co_await g.auth.user_change_password(fields("root"), who)) == refused);
+      CHECK(verdict_of(co_await g.auth.user_grant_role(fields("app", "root"), who)) == refused);
+      CHECK(verdict_of(co_await g.auth.user_revoke_role(fields("root", "root"), who)) == refused);
+      CHECK(verdict_of(co_await g.auth.role_add(fields("root"), who)) == refused);
+      CHECK(verdict_of(co_await g.auth.role_get(fields("root"), who)) == refused);
+      CHECK(verdict_of(co_await g.auth.role_delete(fields("root"), who)) == refused);
+      CHECK(verdict_of(co_await g.auth.role_grant_permission(fields("root"), who)) == refused);
+      CHECK(verdict_of(co_await g.auth.role_revoke_permission(fields("root"), who)) == refused);
     }
   });
 }
@@ -189,10 +195,10 @@ TEST_CASE("S66 (GHSA-xg4h-6gfc-h4m8): a watch needs the right to its whole range
     CHECK(wide.responses.at(0).cancel_reason == "rpc error: code = PermissionDenied desc = " + denied);
     // Neither the end of its token nor a change for others disturbs it.
     g.host.unix_s += 1000;
-    co_await g.change({.method = AuthMethod::role_add, .name = "other"});
+    REQUIRE((co_await g.auth.role_add(fields("other"), &g.root)).has_value());
     (void)co_await g.kv.put({"a/1", "seen"}, &g.root);
     CHECK(co_await net::fixture::eventually([&] { return own.responses.size() == 2; }));
-    co_await g.change({.method = AuthMethod::role_delete, .role = "a"});
+    REQUIRE((co_await g.auth.role_delete(fields("a"), &g.root)).has_value());
     (void)co_await g.kv.put({"a/1", "not seen"}, &g.root);
     CHECK(co_await net::fixture::eventually([&] { return !end; }));
     CHECK(own.responses.size() == 2);
@@ -205,11 +211,8 @@ TEST_CASE("S68 (CVE-2021-28235): no password and no token is in the Raft log or 
   net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     Guarded g(executor);
     co_await g.begin();
-    CHECK(verdict_of(co_await g.auth.call({.method = AuthMethod::user_add, .name = "x", .password = "sesame"},
-                                          &g.app)) == denied);
-    CHECK_FALSE(
-        (co_await g.auth.call({.method = AuthMethod::authenticate, .name = "app", .password = "sesame"}, &g.app))
-            .has_value());
+    CHECK(verdict_of(co_await g.auth.user_add(fields("x", "sesame"), &g.app)) == denied);
+    CHECK_FALSE((co_await g.auth.authenticate(fields("app", "sesame"), &g.app)).has_value());
     const std::string written = g.host.solo->proposed + g.host.lines.text;
     CHECK(written.find("audit UserAdd user=app by=root outcome=done") != std::string::npos);
     CHECK(written.find("call=Authenticate user=app") != std::string::npos);
@@ -242,21 +245,20 @@ TEST_CASE("S71: a member that has not caught up serves nobody, whatever its stor
     CHECK(verdict_of(co_await g.kv.range(local, &g.app)) == refused);
     CHECK(verdict_of(co_await g.kv.txn({{}, {{local}}, {}}, &g.app)) == refused);
     CHECK(verdict_of(co_await g.kv.put({"a", ""}, &g.app)) == refused);
-    CHECK(verdict_of(co_await g.lease.grant({10, 0}, &g.app)) == refused);
+    CHECK(verdict_of(co_await g.lease.grant(fields(10, 0), &g.app)) == refused);
     CHECK(verdict_of(co_await g.maintenance.status({}, &g.app)) == refused);
     CHECK(verdict_of(co_await g.maintenance.hash({}, &g.app)) == refused);
     CHECK(verdict_of(co_await g.cluster.member_list({}, &g.app)) == refused);
-    CHECK(verdict_of(co_await g.cluster.member_remove({2}, &g.app)) == refused);
+    CHECK(verdict_of(co_await g.cluster.member_remove(fields(2), &g.app)) == refused);
     // With etcd's own texts, its Go client would end the watch for good.
     CHECK(verdict_of(co_await g.watch.watch(&watcher, &g.app)) == refused + "; try again");
-    CHECK(verdict_of(co_await g.auth.call({AuthMethod::authenticate}, &g.app)) ==
-          "etcdserver: request timed out; try again");
+    CHECK(verdict_of(co_await g.auth.authenticate({}, &g.app)) == "etcdserver: request timed out; try again");
     CHECK(g.host.solo->proposed.empty());
     CHECK(g.host.removed.is_zero());
 
     g.host.guard().set_serves_before_catch_up(true);
     CHECK(verdict_of(co_await g.kv.range(local, &g.app)) == "ok");
-    CHECK_FALSE((co_await g.cluster.member_remove({2}, &g.app)).has_value());
+    CHECK_FALSE((co_await g.cluster.member_remove(fields(2), &g.app)).has_value());
     g.host.guard().set_serves_before_catch_up(false);
 
     // A call waits for a catch-up that succeeds.
@@ -273,10 +275,10 @@ TEST_CASE("S71: a member that has missed that auth was enabled lets nobody chang
     CallContext nobody;
     g.host.solo->installed = &behind.store();
     g.host.solo->barrier_outcome = base::Errc::timed_out;
-    CHECK_FALSE((co_await g.cluster.member_remove({2}, &nobody)).has_value());
+    CHECK_FALSE((co_await g.cluster.member_remove(fields(2), &nobody)).has_value());
     g.host.solo->barrier_outcome = {};
     g.host.solo->on_barrier = [&] { g.host.solo->installed = nullptr; };
-    CHECK(verdict_of(co_await g.cluster.member_remove({2}, &nobody)) == "etcdserver: user name is empty");
+    CHECK(verdict_of(co_await g.cluster.member_remove(fields(2), &nobody)) == "etcdserver: user name is empty");
     CHECK(g.host.removed.is_zero());
   });
 }
@@ -284,10 +286,10 @@ TEST_CASE("S71: a member that has missed that auth was enabled lets nobody chang
 TEST_CASE("users wait for every member to know them, and a refused change keeps the way back to earlier versions") {
   net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     Guarded g(executor);
-    CHECK(verdict_of(co_await g.auth.call({AuthMethod::enable}, &g.root)) == "etcdserver: root user does not exist");
-    CHECK(verdict_of(co_await g.auth.call({AuthMethod::disable}, &g.root)) == "ok");
+    CHECK(verdict_of(co_await g.auth.enable({}, &g.root)) == "etcdserver: root user does not exist");
+    CHECK(verdict_of(co_await g.auth.disable({}, &g.root)) == "ok");
     g.host.lease_refusal = {api::GrpcCode::failed_precondition, "still missing"};
-    CHECK(verdict_of(co_await g.auth.call({AuthMethod::role_add, "a"}, &g.root)) == "still missing");
+    CHECK(verdict_of(co_await g.auth.role_add(fields("a"), &g.root)) == "still missing");
     CHECK(g.host.solo->proposed.empty());
     CallContext member = on_behalf_of({.origin = std::make_shared<net::Origin>(net::Origin{.is_member = true})});
     CHECK(verdict_of(co_await g.kv.put({"a", ""}, &member)) == "ok");

@@ -4,6 +4,7 @@
 
 #include <deque>
 
+#include "api/fields.hpp"
 #include "catch.hpp"
 #include "net/reactor_fixture.hpp"
 #include "net/task_group.hpp"
@@ -13,11 +14,17 @@
 namespace whitewater::service {
 namespace {
 
+using api::test::fields;
 using net::fixture::run_on_reactor;
 
 struct Leases {
-  net::Awaitable<Answer<api::LeaseGrantResponse>> grant(std::int64_t ttl_seconds, kv::LeaseId id = 0) {
-    co_return co_await service.grant({ttl_seconds, id}, &context);
+  net::Awaitable<Answer<pb::LeaseGrantResponse>> grant(std::int64_t ttl_seconds, kv::LeaseId id = 0) {
+    co_return co_await service.grant(fields(ttl_seconds, id), &context);
+  }
+  net::Awaitable<pb::LeaseTimeToLiveResponse> time_to_live(kv::LeaseId id, bool wants_keys) {
+    const auto answer = co_await service.time_to_live(fields(id, wants_keys), &context);
+    REQUIRE(answer.has_value());
+    co_return api::test::parsed<pb::LeaseTimeToLiveResponse>(answer->response);
   }
   net::Awaitable<std::string> put(std::string key, kv::LeaseId lease) {
     kv::PutRequest request;
@@ -38,15 +45,16 @@ struct Leases {
 class RenewalStream final : public LeaseService::KeepAliveStream {
  public:
   explicit RenewalStream(std::deque<kv::LeaseId> ids) : ids_(std::move(ids)) {}
-  net::Awaitable<std::optional<api::LeaseKeepAliveRequest>> read() override {
+  net::Awaitable<std::optional<pb::LeaseKeepAliveRequest>> read() override {
     if (ids_.empty() && is_cut) throw boost::system::system_error(boost::asio::error::operation_aborted);
     if (ids_.empty()) co_return std::nullopt;
     const kv::LeaseId id = ids_.front();
     ids_.pop_front();
-    co_return api::LeaseKeepAliveRequest{id};
+    const pb::LeaseKeepAliveRequest request = fields(id);
+    co_return request;
   }
-  net::Awaitable<void> write(Reply<api::LeaseKeepAliveResponse> reply) override {
-    answers += std::to_string(reply.response.id) + ":" + std::to_string(reply.response.ttl_seconds) + " ";
+  net::Awaitable<void> write(Reply<pb::LeaseKeepAliveResponse> reply) override {
+    answers += std::to_string(reply.response.id()) + ":" + std::to_string(reply.response.ttl()) + " ";
     co_return;
   }
 
@@ -62,13 +70,13 @@ TEST_CASE("a lease has an id and at least one and a half election time-outs") {
     Leases leases;
     const auto chosen = co_await leases.grant(60);
     REQUIRE(chosen.has_value());
-    CHECK(chosen->response.id > 0);
-    CHECK(chosen->response.ttl_seconds == 60);
+    CHECK(chosen->response.id() > 0);
+    CHECK(chosen->response.ttl() == 60);
     CHECK(chosen->header.revision == 1);
-    for (const std::int64_t ttl : {-5, 0, 1}) CHECK((co_await leases.grant(ttl))->response.ttl_seconds == 2);
+    for (const std::int64_t ttl : {-5, 0, 1}) CHECK((co_await leases.grant(ttl))->response.ttl() == 2);
     const auto own = co_await leases.grant(9'000'000'000, 77);
     REQUIRE(own.has_value());
-    CHECK(own->response.id == 77);
+    CHECK(own->response.id() == 77);
     CHECK((co_await leases.grant(60, 77)).error().message == "etcdserver: lease already exists");
     const auto too_long = co_await leases.grant(9'000'000'001);
     CHECK(too_long.error().code == api::GrpcCode::out_of_range);
@@ -81,10 +89,10 @@ TEST_CASE("as long as a member does not know leases nothing is granted, and noth
     Leases leases;
     leases.host.lease_refusal = api::Status{api::GrpcCode::failed_precondition, "still missing: pod-1"};
     CHECK((co_await leases.grant(60)).error() == *leases.host.lease_refusal);
-    CHECK((co_await leases.service.revoke({1}, &leases.context)).error().message ==
+    CHECK((co_await leases.service.revoke(fields(1), &leases.context)).error().message ==
           "etcdserver: requested lease not found");
-    CHECK((co_await leases.service.time_to_live({1, true}, &leases.context))->response.ttl_seconds == -1);
-    CHECK((co_await leases.service.leases({}, &leases.context))->response.leases.empty());
+    CHECK((co_await leases.time_to_live(1, true)).ttl() == -1);
+    CHECK((co_await leases.service.leases({}, &leases.context))->response.leases().empty());
     RenewalStream stream({1});
     CHECK((co_await leases.service.keep_alive(&stream, &leases.context)).has_value());
     CHECK(stream.answers == "1:0 ");
@@ -98,17 +106,16 @@ TEST_CASE("a revoked lease takes its keys with it") {
     (void)co_await leases.grant(60, 5);
     CHECK(co_await leases.put("a", 5) == "ok");
     CHECK(co_await leases.put("b", 6) == "etcdserver: requested lease not found");
-    const auto before = co_await leases.service.time_to_live({5, true}, &leases.context);
-    REQUIRE(before.has_value());
-    CHECK(before->response.ttl_seconds == 7);
-    CHECK(before->response.granted_ttl_seconds == 60);
-    CHECK(before->response.keys == std::vector<std::string>{"a"});
-    CHECK((co_await leases.service.time_to_live({5, false}, &leases.context))->response.keys.empty());
-    const auto revoked = co_await leases.service.revoke({5}, &leases.context);
+    const auto before = co_await leases.time_to_live(5, true);
+    CHECK(before.ttl() == 7);
+    CHECK(before.grantedttl() == 60);
+    CHECK(api::test::texts_of(before.keys()) == std::vector<std::string>{"a"});
+    CHECK((co_await leases.time_to_live(5, false)).keys().empty());
+    const auto revoked = co_await leases.service.revoke(fields(5), &leases.context);
     REQUIRE(revoked.has_value());
     CHECK(revoked->header.revision == 3);
-    CHECK((co_await leases.service.revoke({5}, &leases.context)).error().code == api::GrpcCode::not_found);
-    CHECK((co_await leases.service.time_to_live({5, true}, &leases.context))->response.ttl_seconds == -1);
+    CHECK((co_await leases.service.revoke(fields(5), &leases.context)).error().code == api::GrpcCode::not_found);
+    CHECK((co_await leases.time_to_live(5, true)).ttl() == -1);
   });
 }
 
@@ -118,7 +125,7 @@ TEST_CASE("a full volume takes no new lease, and ends old ones") {
     (void)co_await leases.grant(60, 5);
     leases.host.solo->is_full = true;
     CHECK((co_await leases.grant(60)).error().message == "etcdserver: mvcc: database space exceeded");
-    CHECK((co_await leases.service.revoke({5}, &leases.context)).has_value());
+    CHECK((co_await leases.service.revoke(fields(5), &leases.context)).has_value());
   });
 }
 

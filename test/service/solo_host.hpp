@@ -108,10 +108,10 @@ class SoloHost final : public Host {
   bool is_steady_for_change(base::NodeId) override { return true; }
   base::ClusterId cluster() const override { return base::ClusterId(0xc1); }
   base::NodeId node() const override { return base::NodeId(1); }
-  net::Awaitable<std::vector<api::Member>> members() override {
-    co_return std::vector<api::Member>{{1, "m1", {"http://m1"}, {"m1:2379", "https://m1:443"}, false}};
+  net::Awaitable<std::vector<Member>> members() override {
+    co_return std::vector<Member>{{1, "m1", {"http://m1"}, {"m1:2379", "https://m1:443"}, false}};
   }
-  net::Awaitable<base::Result<base::NodeId>> invite(std::string address, api::MemberAddRequest) override {
+  net::Awaitable<base::Result<base::NodeId>> invite(std::string address, Invitation) override {
     invited = std::move(address);
     co_return invited_node;
   }

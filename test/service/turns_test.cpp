@@ -1,4 +1,5 @@
 // Locks and elections on a replica without sockets: who gets the turn, and what becomes of a client that goes.
+#include "api/fields.hpp"
 #include "catch.hpp"
 #include "net/reactor_fixture.hpp"
 #include "service/election_service.hpp"
@@ -8,6 +9,7 @@
 namespace whitewater::service {
 namespace {
 
+using api::test::fields;
 using net::fixture::eventually;
 using net::fixture::run_on_reactor;
 
@@ -18,19 +20,19 @@ struct Queue {
 
   // A client that writes its name down when it has the lock.
   net::Awaitable<void> lock(kv::LeaseId lease) {
-    const auto answer = co_await locks.lock({"job", lease}, &context);
+    const auto answer = co_await locks.lock(fields("job", lease), &context);
     events += answer ? std::to_string(lease) + " holds " : answer.error().message + " ";
   }
   net::Awaitable<void> unlock(kv::LeaseId lease) {
-    CHECK((co_await locks.unlock({"job/" + std::to_string(lease)}, &context)).has_value());
+    CHECK((co_await locks.unlock(fields("job/" + std::to_string(lease)), &context)).has_value());
   }
   net::Awaitable<void> campaign(kv::LeaseId lease, std::string value) {
-    const auto answer = co_await elections.campaign({"boss", lease, std::move(value)}, &context);
-    events += answer ? answer->response.leader.key + " leads " : answer.error().message + " ";
-    if (answer) leader = answer->response.leader;
+    const auto answer = co_await elections.campaign(fields("boss", lease, value), &context);
+    events += answer ? answer->response.leader().key() + " leads " : answer.error().message + " ";
+    if (answer) leader = answer->response.leader();
   }
   net::Awaitable<void> grant(std::initializer_list<kv::LeaseId> ids) {
-    for (const kv::LeaseId id : ids) CHECK((co_await leases.grant({60, id}, &context)).has_value());
+    for (const kv::LeaseId id : ids) CHECK((co_await leases.grant(fields(60, id), &context)).has_value());
   }
   net::Awaitable<std::int64_t> waiting(std::string name) {
     co_return (co_await kv.range(Turns::all(name), &context))->response.count;
@@ -53,7 +55,7 @@ struct Queue {
   ElectionService elections{turns, kv, watch};
   net::TaskGroup clients;
   std::string events;
-  api::LeaderKey leader;
+  v3electionpb::LeaderKey leader;
 };
 
 TEST_CASE("a lock goes from one client to the next in the order in which they came") {
@@ -65,7 +67,7 @@ TEST_CASE("a lock goes from one client to the next in the order in which they ca
     CHECK(queue.events == "8 holds ");
     co_await queue.unlock(8);
     CHECK(co_await eventually([&] { return queue.events == "8 holds 7 holds "; }));
-    (void)co_await queue.leases.revoke({7}, &queue.context);
+    (void)co_await queue.leases.revoke(fields(7), &queue.context);
     CHECK(co_await eventually([&] { return queue.events == "8 holds 7 holds 9 holds "; }));
     co_await queue.end();
   });
@@ -82,7 +84,7 @@ TEST_CASE("a client that goes while it waits gives its place up, and one whose l
     second->emit(boost::asio::cancellation_type::terminal);
     CHECK(co_await eventually([&] { return queue.clients.running_count() == 1; }));
     CHECK(co_await queue.waiting("job") == 2);
-    (void)co_await queue.leases.revoke({3}, &queue.context);
+    (void)co_await queue.leases.revoke(fields(3), &queue.context);
     co_await queue.unlock(1);
     CHECK(co_await eventually([&] { return queue.clients.running_count() == 0; }));
     CHECK(queue.events == "1 holds mutex: session is expired ");
@@ -134,12 +136,12 @@ TEST_CASE("a lease that has the lock gets it again at once") {
 TEST_CASE("a lock without a lease gets one of a minute") {
   run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     Queue queue(executor);
-    const auto locked = co_await queue.locks.lock({"job", 0}, &queue.context);
+    const auto locked = co_await queue.locks.lock(fields("job", 0), &queue.context);
     REQUIRE(locked.has_value());
     const auto& leases = queue.host.solo->store().leases().all();
     REQUIRE(leases.size() == 1);
     CHECK(leases.begin()->second.lease.ttl_seconds == 60);
-    CHECK(leases.begin()->second.keys.contains(locked->response.key));
+    CHECK(leases.begin()->second.keys.contains(locked->response.key()));
     co_await queue.end();
   });
 }
@@ -147,9 +149,12 @@ TEST_CASE("a lock without a lease gets one of a minute") {
 // Observes until its client goes.
 class Observer final : public ElectionService::ObserveStream {
  public:
-  net::Awaitable<std::optional<api::LeaderRequest>> read() override { co_return api::LeaderRequest{"boss"}; }
-  net::Awaitable<void> write(Reply<api::LeaderResponse> reply) override {
-    seen += reply.response.kv.value + " ";
+  net::Awaitable<std::optional<v3electionpb::LeaderRequest>> read() override {
+    const v3electionpb::LeaderRequest request = fields("boss");
+    co_return request;
+  }
+  net::Awaitable<void> write(Reply<v3electionpb::LeaderResponse> reply) override {
+    seen += reply.response.kv().value() + " ";
     co_return;
   }
   std::string seen;
@@ -166,16 +171,16 @@ TEST_CASE("an observer sees each leader and each value that one proclaims") {
     queue.clients.spawn(observe());
     co_await queue.campaign(1, "a");
     CHECK(co_await eventually([&] { return observer.seen == "a "; }));
-    const api::LeaderKey first = queue.leader;
-    CHECK((co_await queue.elections.proclaim({first, "b"}, &queue.context)).has_value());
+    const v3electionpb::LeaderKey first = queue.leader;
+    CHECK((co_await queue.elections.proclaim(fields(first, "b"), &queue.context)).has_value());
     CHECK(co_await eventually([&] { return observer.seen == "a b "; }));
     queue.clients.spawn(queue.campaign(2, "c"));
-    CHECK((co_await queue.elections.resign({first}, &queue.context)).has_value());
+    CHECK((co_await queue.elections.resign(fields(first), &queue.context)).has_value());
     CHECK(co_await eventually([&] { return observer.seen == "a b c "; }));
     CHECK(queue.events == "boss/1 leads boss/2 leads ");
-    const auto late = co_await queue.elections.proclaim({first, "d"}, &queue.context);
+    const auto late = co_await queue.elections.proclaim(fields(first, "d"), &queue.context);
     CHECK(late.error() == api::Status{api::GrpcCode::unknown, "election: not leader"});
-    CHECK((co_await queue.elections.leader({"boss"}, &queue.context))->response.kv.value == "c");
+    CHECK((co_await queue.elections.leader(fields("boss"), &queue.context))->response.kv().value() == "c");
     co_await queue.end();
   });
 }
@@ -185,10 +190,10 @@ TEST_CASE("who campaigns again with its lease keeps its place, with the new valu
     Queue queue(executor);
     co_await queue.grant({1});
     co_await queue.campaign(1, "a");
-    const api::LeaderKey first = queue.leader;
+    const v3electionpb::LeaderKey first = queue.leader;
     co_await queue.campaign(1, "b");
-    CHECK(queue.leader == first);
-    CHECK((co_await queue.elections.leader({"boss"}, &queue.context))->response.kv.value == "b");
+    CHECK(queue.leader.SerializeAsString() == first.SerializeAsString());
+    CHECK((co_await queue.elections.leader(fields("boss"), &queue.context))->response.kv().value() == "b");
     co_await queue.end();
   });
 }

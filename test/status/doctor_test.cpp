@@ -404,7 +404,7 @@ TEST_CASE("findings travel as JSON") {
 }
 
 TEST_CASE("the doctor's page can be read and refuses other methods") {
-  CHECK(std::holds_alternative<status::DoctorPage>(status::route("GET", "/whitewater/doctor", "0")));
+  CHECK(status::leads_to<status::DoctorPage>(status::route("GET", "/whitewater/doctor", "0")));
   const auto refused = status::route("POST", "/whitewater/doctor", "0");
   REQUIRE(std::holds_alternative<api::HttpAnswer>(refused));
   CHECK(std::get<api::HttpAnswer>(refused).status == 405);
@@ -462,7 +462,7 @@ TEST_CASE("members beyond the largest number of voters are no problem without a 
 TEST_CASE("the number of members comes with the request, bounded") {
   const auto wanted = [](std::string_view target) {
     const auto route = status::route("GET", target, "v");
-    const auto* page = std::get_if<status::DoctorPage>(&route);
+    const auto* page = std::get_if<status::DoctorPage>(std::get_if<status::Page>(&route));
     return page != nullptr ? static_cast<int>(page->members_wanted) : -1;
   };
   CHECK(wanted("/whitewater/doctor") == 0);

@@ -37,14 +37,14 @@ TEST_CASE("the member's exposition is valid, used and unused") {
   Fixture fixture;
   CHECK(test::ExpositionValidator(exempt).validate(fixture.registry.expose()) == std::vector<std::string>{});
   auto& metrics = fixture.metrics;
-  metrics.on_started("/etcdserverpb.KV/Put");
-  metrics.on_handled("/etcdserverpb.KV/Put", api::GrpcCode::ok);
-  metrics.on_handled("/etcdserverpb.KV/Put", api::GrpcCode::unavailable);
+  metrics.on_started(*api::find_method("/etcdserverpb.KV/Put"));
+  metrics.on_handled(*api::find_method("/etcdserverpb.KV/Put"), api::GrpcCode::ok);
+  metrics.on_handled(*api::find_method("/etcdserverpb.KV/Put"), api::GrpcCode::unavailable);
   metrics.peer_sent_bytes("ab").add(10);
   metrics.peer_received_bytes("ab").add(10);
   metrics.peer_sent_failures("ab").add();
   metrics.peer_round_trip("ab").record(0.001);
-  metrics.on_answered("/etcdserverpb.KV/Put", base::milliseconds(1));
+  metrics.on_answered(*api::find_method("/etcdserverpb.KV/Put"), base::milliseconds(1));
   for (std::size_t i = 0; i < status::stage_count; ++i) metrics.stage(static_cast<status::Stage>(i)).record(0.001);
   const std::string text = fixture.registry.expose();
   CHECK(test::ExpositionValidator(exempt).validate(text) == std::vector<std::string>{});
@@ -65,7 +65,7 @@ TEST_CASE("the member's exposition is valid, used and unused") {
 
 TEST_CASE("the families of etcd's dashboard and alerts are there") {
   Fixture fixture;
-  fixture.metrics.on_handled("/etcdserverpb.KV/Put", api::GrpcCode::ok);
+  fixture.metrics.on_handled(*api::find_method("/etcdserverpb.KV/Put"), api::GrpcCode::ok);
   fixture.metrics.peer_sent_bytes("ab");
   fixture.metrics.peer_received_bytes("ab");
   fixture.metrics.peer_sent_failures("ab");
@@ -136,8 +136,8 @@ TEST_CASE("a durable write counts under etcd's name and under ours; an apply ove
   fixture.metrics.on_log_written(base::milliseconds(3));
   fixture.metrics.on_applied(base::milliseconds(100));
   fixture.metrics.on_applied(base::milliseconds(101));
-  fixture.metrics.on_handled("/etcdserverpb.KV/Put", api::GrpcCode::resource_exhausted);
-  fixture.metrics.on_handled("/etcdserverpb.KV/Put", api::GrpcCode::unavailable);
+  fixture.metrics.on_handled(*api::find_method("/etcdserverpb.KV/Put"), api::GrpcCode::resource_exhausted);
+  fixture.metrics.on_handled(*api::find_method("/etcdserverpb.KV/Put"), api::GrpcCode::unavailable);
   const std::string text = fixture.registry.expose();
   for (const char* line :
        {"etcd_disk_wal_fsync_duration_seconds_count 1\n", "whitewater_log_write_duration_seconds_count 1\n",

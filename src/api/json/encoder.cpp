@@ -16,7 +16,7 @@ constexpr std::size_t usual_depth = 6;
 // Names, quotes and digits of a header and one pair.
 constexpr std::size_t usual_overhead_bytes = 320;
 
-std::uint64_t take_number(std::string_view& piece) {
+inline std::uint64_t take_number(std::string_view& piece) {
   const auto number = base::take_varint(piece);
   WW_ASSERT_MSG(number.has_value(), "no piece ends within a tag or a number");
   return *number;
@@ -128,10 +128,7 @@ void JsonEncoder::begin_value(const FieldType& field) {
   const FieldType* last = std::exchange(levels_.back().last, &field);
   if (last != nullptr && last != &field && last->is_repeated) text_ += ']';
   if (last != nullptr) text_ += ',';
-  if (last == &field) return;
-  text_ += '"';
-  text_ += field.name;
-  text_ += field.is_repeated ? std::string_view("\":[") : std::string_view("\":");
+  if (last != &field) text_ += field.json_prefix;
 }
 
 void JsonEncoder::close_level() {

@@ -1,7 +1,7 @@
 // JsonReader: a pull reader over one JSON text in memory, as strict as protobuf's JSON mapping in Go is. Owned by one
 // parse, on the caller's stack. Why not a packaged parser: a DOM has already dropped duplicate names and the spelling
 // of numbers, both of which decide here, and a push parser turns nested transactions inside out. Boost.JSON is the
-// oracle in the tests. Does not know any message: request_reader.cpp does.
+// oracle in the tests. Does not know any message: decoder.cpp does.
 #pragma once
 
 #include <cstddef>

@@ -1,0 +1,52 @@
+// A response on its way from the services to a gateway, and its protobuf. Responses of KV and Watch are the store's own
+// structs. They are written here and not by generated code, which would copy each value once more and cannot write a
+// message in parts. The bytes are those that protobuf makes. Pure; any thread.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <variant>
+
+#include "api/encoded.hpp"
+#include "api/outline.hpp"
+#include "api/response_header.hpp"
+#include "api/watch.hpp"
+#include "kv/types.hpp"
+
+namespace whitewater::api {
+
+// One message of the answer to a range that etcd's clients from 3.7 on can ask for in parts.
+struct RangeStreamResponse {
+  kv::RangeResponse part;
+  bool is_last = false;  // only then are the header, `more` and `count` told
+};
+
+// An Encoded lacks its header.
+using Response = std::variant<Encoded, kv::RangeResponse, kv::PutResponse, kv::DeleteRangeResponse, kv::TxnResponse,
+                              kv::CompactionResponse, RangeStreamResponse, WatchResponse>;
+
+// The answer to a unary call that takes more memory is sent by its outline.
+inline constexpr std::size_t plain_response_bytes_max = 64UL << 10;
+// Of its keys and values.
+[[nodiscard]] std::size_t memory_bytes(const Response& response);
+
+// A long message of a watch comes in several responses.
+struct MessagePart {
+  bool is_first = true;
+  std::size_t later_bytes = 0;  // in the responses to come
+};
+[[nodiscard]] MessagePart part_of(const Response& response);
+
+// A response of KV has its own revision in the header. An Encoded gets no header that is all zero: etcd sends some
+// responses without one.
+void append_response(const ResponseHeader& header, const Response& response, std::string& out);
+// The same bytes.
+[[nodiscard]] Outline outline_of(const ResponseHeader& header, const Response& response);
+
+// A range response whose pairs are never in memory together is its header, each pair, and its end.
+void append_header(const ResponseHeader& header, std::string& out);
+void append_range_pair(const kv::KeyValue& pair, std::string& out);
+void append_range_end(const kv::RangeResponse& response, std::string& out);
+[[nodiscard]] std::size_t range_pair_bytes(const kv::KeyValue& pair);
+
+}  // namespace whitewater::api

@@ -1,0 +1,177 @@
+#include "gateway/grpc/gateway.hpp"
+
+#include <array>
+#include <boost/system/system_error.hpp>
+
+#include "api/http_routes.hpp"
+#include "gateway/context.hpp"
+#include "gateway/grpc/reflection.hpp"
+
+namespace whitewater::gateway {
+namespace {
+
+// Messages of a stream up to here are copied, so that several of them leave in one write.
+constexpr std::size_t copied_bytes_max = 1UL << 10;
+
+bool is_grpc(std::string_view content_type) {
+  constexpr std::string_view grpc = "application/grpc";
+  if (!content_type.starts_with(grpc)) return false;
+  const std::string_view rest = content_type.substr(grpc.size());
+  return rest.empty() || rest.starts_with(';') || rest == "+proto" || rest.starts_with("+proto;");
+}
+
+void refuse_http(net::Http2Stream& stream, std::string_view status) {
+  const std::array<net::Http2Field, 1> fields{{{":status", status}}};
+  stream.end(fields);
+}
+
+[[noreturn]] void throw_cancelled() { throw boost::system::system_error(boost::asio::error::operation_aborted); }
+
+api::RequestOrRefusal decode(const api::Method& method, const GrpcCall::Message& message) {
+  if (!message) return message.error();
+  if (!*message) return api::Status{api::GrpcCode::internal, "the request holds no message"};
+  return api::decode_request(method, **message);
+}
+
+void write_copy(GrpcCall& call, const service::Reply<api::Response>& reply) {
+  std::string message = GrpcCall::begin_message();
+  api::append_response(reply.header, reply.response, message);
+  call.write(std::move(message));
+}
+
+// Returns when the client has taken the response.
+net::Awaitable<void> write_outline(GrpcCall* call, const service::Reply<api::Response>* reply) {
+  api::Outline outline = api::outline_of(reply->header, reply->response);
+  const api::MessagePart part = api::part_of(reply->response);
+  if (part.is_first) call->begin_long_message(outline.size_bytes() + part.later_bytes);
+  net::ByteSource source([&outline] { return outline.next(); });
+  co_await call->stream().write_from(&source);
+}
+
+net::Awaitable<void> write_large(GrpcCall* call, service::Outcome* outcome) {
+  call->accept();
+  call->stream().set_urgency(net::Http2Urgency::bulk);
+  if (!outcome->pieces) {
+    // The response exists already, and may be of a write that has taken effect: it counts whether it fits or not.
+    net::MemoryShare::Part memory(call->stream().answers());
+    memory.hold(api::memory_bytes(outcome->response));
+    co_return co_await write_outline(call, outcome);
+  }
+  call->begin_long_message(outcome->pieces->size_bytes());
+  while (true) {
+    auto piece = co_await outcome->pieces->next();
+    if (!piece) {
+      // The message has begun, so that its client can be told only by a reset.
+      call->stream().cancel_handler();
+      throw_cancelled();
+    }
+    if (piece->empty()) co_return;
+    co_await call->write_part(std::move(*piece));
+  }
+}
+
+class GrpcStream final : public service::ClientStream {
+ public:
+  GrpcStream(GrpcCall& call, const api::Method& method) : call_(call), method_(method) {}
+
+  net::Awaitable<std::optional<api::Request>> read() override {
+    // Some clients wait for the answer's head before they send their first message.
+    if (!call_.stream().has_ended()) call_.accept();
+    const GrpcCall::Message message = co_await call_.read();
+    if (message && !*message) co_return std::nullopt;
+    auto request = decode(method_, message);
+    if (!request) refuse(request.error());
+    co_return std::move(*request);
+  }
+
+  // A slow client holds one short message in memory, or what a longer one refers to.
+  net::Awaitable<void> write(service::Reply<api::Response> reply) override {
+    if (call_.stream().has_ended()) throw_cancelled();
+    const api::MessagePart part = api::part_of(reply.response);
+    if (!part.is_first || part.later_bytes > 0 || api::memory_bytes(reply.response) > copied_bytes_max) {
+      co_return co_await write_outline(&call_, &reply);
+    }
+    write_copy(call_, reply);
+    co_await call_.stream().wait_for_room(copied_bytes_max);
+  }
+
+  // The method may read in one of its tasks: all of them end.
+  [[noreturn]] void refuse(const api::Status& refusal) override {
+    if (!call_.stream().has_ended()) call_.end(refusal);
+    call_.stream().cancel_handler();
+    throw_cancelled();
+  }
+  [[nodiscard]] base::Duration stalled_for() const override { return call_.stream().stalled_for(); }
+  void abort() override { call_.stream().abort(); }
+
+ private:
+  GrpcCall& call_;
+  const api::Method& method_;
+};
+
+}  // namespace
+
+net::Awaitable<void> GrpcGateway::serve(net::Http2Stream* stream) {
+  const bool is_other = others_ != nullptr && !stream->headers().get("content-type").starts_with("application/grpc");
+  return is_other ? others_->serve(stream) : serve_call(stream);
+}
+
+net::Awaitable<void> GrpcGateway::serve_call(net::Http2Stream* stream) {
+  if (stream->method() != "POST") co_return refuse_http(*stream, "405");
+  if (!is_grpc(stream->headers().get("content-type"))) co_return refuse_http(*stream, "415");
+  service::CallContext context = context_of(stream->headers(), stream->origin());
+  context.is_cancelled_at_deadline = true;
+  context.needs_size = true;
+  GrpcCall call(*stream, watchdog_, bodies_, message_bytes_max_, context.deadline);
+  const bool is_reflection = GrpcReflection::serves(stream->path());
+  const api::Method* method = is_reflection ? nullptr : api::find_method(stream->path());
+  if (method != nullptr && method->gives_stream && stream->is_admitted()) stream->set_endless();
+  api::Status status;
+  if (!stream->is_admitted()) {
+    status = api::to_status(api::Error::too_many_requests);
+    if (stream->path() == service::login_rpc) status = service::to_be_repeated(std::move(status));
+    if (method != nullptr) status = refuse(*method, std::move(status));
+  } else if (is_reflection) {
+    status = co_await GrpcReflection::serve(&call);
+  } else if (method == nullptr) {
+    status = api::refuse_unserved(stream->path());
+  } else if (method->gives_stream) {
+    status = co_await serve_stream(&call, method, &context);
+  } else {
+    status = co_await serve_unary(&call, method, &context);
+  }
+  if (!stream->has_ended()) call.end(status);
+}
+
+net::Awaitable<api::Status> GrpcGateway::serve_unary(GrpcCall* call, const api::Method* method,
+                                                     service::CallContext* context) {
+  std::optional<GrpcCall::Message> message = call->read_arrived();
+  if (!message) message.emplace(co_await call->read());
+  auto request = decode(*method, *message);
+  if (!request) co_return refuse(*method, request.error());
+  context->clock.received = call->stream().received_at();
+  auto outcome = co_await services_.call(method, &*request, context);
+  if (!outcome) co_return outcome.error();
+  if (outcome->is_large()) {
+    co_await write_large(call, &*outcome);
+  } else {
+    write_copy(*call, *outcome);
+  }
+  co_return api::Status{};
+}
+
+net::Awaitable<api::Status> GrpcGateway::serve_stream(GrpcCall* call, const api::Method* method,
+                                                      service::CallContext* context) {
+  call->stream().set_urgency(net::Http2Urgency::event);
+  GrpcStream stream(*call, *method);
+  context->clock.received = net::now();
+  const service::StreamEnd end = co_await services_.stream(method, &stream, context);
+  co_return end ? api::Status{} : end.error();
+}
+
+api::Status GrpcGateway::refuse(const api::Method& method, api::Status refusal) {
+  services_.note_refusal(method, refusal.code);
+  return refusal;
+}
+
+}  // namespace whitewater::gateway

@@ -1,0 +1,38 @@
+// GrpcGateway: the API over gRPC. It turns bytes into requests and responses into bytes, and knows no method by name.
+// Owned by the Frontend; runs on the thread of the clients' connections.
+#pragma once
+
+#include "gateway/grpc/call.hpp"
+#include "net/http2/server.hpp"
+#include "service/boundary.hpp"
+
+namespace whitewater::gateway {
+
+class GrpcGateway final : public net::Http2Handler {
+ public:
+  // All outlive it. `bodies` counts the memory of long requests. `others` takes the requests that are not gRPC.
+  GrpcGateway(service::Boundary& services, std::size_t message_bytes_max, net::Watchdog& watchdog,
+              net::MemoryShare& bodies, net::Http2Handler* others = nullptr)
+      : services_(services),
+        message_bytes_max_(message_bytes_max),
+        watchdog_(watchdog),
+        bodies_(bodies),
+        others_(others) {}
+
+  net::Awaitable<void> serve(net::Http2Stream* stream) override;
+
+ private:
+  net::Awaitable<void> serve_call(net::Http2Stream* stream);
+  net::Awaitable<api::Status> serve_unary(GrpcCall* call, const api::Method* method, service::CallContext* context);
+  net::Awaitable<api::Status> serve_stream(GrpcCall* call, const api::Method* method, service::CallContext* context);
+  // For a call that does not reach the services.
+  api::Status refuse(const api::Method& method, api::Status refusal);
+
+  service::Boundary& services_;
+  std::size_t message_bytes_max_;
+  net::Watchdog& watchdog_;
+  net::MemoryShare& bodies_;
+  net::Http2Handler* others_;
+};
+
+}  // namespace whitewater::gateway

@@ -1,0 +1,106 @@
+#include "gateway/http/gateway.hpp"
+
+#include <fmt/format.h>
+
+#include <boost/system/system_error.hpp>
+
+#include "gateway/context.hpp"
+#include "gateway/http/client_presence.hpp"
+#include "gateway/http/json_body.hpp"
+#include "gateway/http/json_stream.hpp"
+#include "net/race.hpp"
+
+namespace whitewater::gateway {
+namespace {
+
+// A client that sends this field gets the stages of its request back as Server-Timing.
+constexpr std::string_view timing_field = "whitewater-timing";
+
+double milliseconds_of(base::Duration duration) { return static_cast<double>(duration.count()) * 1e-6; }
+
+net::HttpResponse to_response(api::HttpAnswer answer) {
+  net::HttpResponse response;
+  response.status = static_cast<unsigned>(answer.status);
+  response.content_type = std::string(answer.content_type);
+  response.body = std::move(answer.body);
+  for (api::HttpHeader& header : answer.headers) response.headers.emplace_back(header.name, std::move(header.value));
+  return response;
+}
+
+void allow_other_origins(net::HttpResponse& response) {
+  for (const api::HttpHeader& field : api::cors_headers()) response.headers.emplace_back(field.name, field.value);
+}
+
+std::string server_timing(const service::StageClock& clock, base::Instant answered) {
+  const auto& [times, applied] = *clock.logged;
+  const auto since = [&](std::optional<base::Instant> end) {
+    return end ? milliseconds_of(*end - times.proposed) : -1.0;
+  };
+  return fmt::format(
+      "accept;dur={:.4f}, queue;dur={:.4f}, log_write;dur={:.4f}, replicate;dur={:.4f}, commit;dur={:.4f}, "
+      "apply;dur={:.4f}, reply;dur={:.4f}, total;dur={:.4f}",
+      milliseconds_of(clock.parsed - clock.received), milliseconds_of(times.proposed - clock.parsed),
+      since(times.log_written), since(times.replicated), since(times.committed),
+      times.committed ? milliseconds_of(applied - *times.committed) : -1.0, milliseconds_of(answered - applied),
+      milliseconds_of(answered - clock.received));
+}
+
+net::Awaitable<service::OutcomeOrRefusal> while_connected(int connection,
+                                                          net::Awaitable<service::OutcomeOrRefusal> call) {
+  auto outcome = co_await net::race(std::move(call), wait_until_gone(connection));
+  if (!outcome) throw boost::system::system_error(boost::asio::error::operation_aborted);
+  co_return std::move(*outcome);
+}
+
+}  // namespace
+
+net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) {
+  if (request.is_body_too_large) {
+    const std::size_t limit = options_.message_bytes_max;
+    const std::size_t size_bytes = request.content_length.value_or(api::http_body_bytes_for(limit));
+    co_return to_response(api::to_answer(api::refuse_too_large(size_bytes, limit)));
+  }
+  status::Route route = status::route(request.method, request.target, options_.version);
+  if (!serves(route, request)) {
+    co_return to_response(api::to_answer(api::Status{api::GrpcCode::not_found, "not served at this address"}));
+  }
+  service::CallContext context = context_of(request.headers, request.origin);
+  context.clock.received = request.received_at;
+  net::HttpResponse response;
+  if (auto* answer = std::get_if<api::HttpAnswer>(&route)) {
+    response = to_response(std::move(*answer));
+  } else if (auto* page = std::get_if<status::Page>(&route)) {
+    response = to_response(co_await services_.page(
+        {std::move(*page), std::string(request.path()), std::move(request.body), request.is_local, request.connection},
+        &context));
+  } else if (const api::Method* method = std::get<const api::Method*>(route); method->gives_stream) {
+    response = open_json_stream(services_, *method, std::move(request.body), std::move(context));
+  } else {
+    response = co_await call(method, &request, &context);
+    if (context.clock.logged && request.headers.contains(timing_field)) {
+      response.headers.emplace_back("Server-Timing", server_timing(context.clock, net::now()));
+    }
+  }
+  allow_other_origins(response);
+  co_return response;
+}
+
+bool HttpGateway::serves(const status::Route& route, const net::HttpRequest& request) const {
+  if (request.origin && request.origin->is_grpc_only) return false;
+  const bool is_api = std::holds_alternative<const api::Method*>(route) ||
+                      status::leads_to<status::ChangesRequest, status::RestoreRequest>(route);
+  return !is_api || (options_.serves_api && !request.is_local);
+}
+
+net::Awaitable<net::HttpResponse> HttpGateway::call(const api::Method* method, const net::HttpRequest* request,
+                                                    service::CallContext* context) {
+  auto decoded = api::decode_json_request(*method, request->body, options_.message_bytes_max);
+  if (!decoded) co_return to_response(api::to_answer(decoded.error()));
+  auto running = services_.call(method, &*decoded, context);
+  auto outcome =
+      co_await (method->may_wait_long ? while_connected(request->connection, std::move(running)) : std::move(running));
+  if (!outcome) co_return to_response(api::to_answer(outcome.error()));
+  co_return json_response(*method, std::move(*outcome));
+}
+
+}  // namespace whitewater::gateway

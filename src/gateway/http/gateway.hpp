@@ -1,0 +1,36 @@
+// HttpGateway: what the client port answers over HTTP: the API in JSON, and the operator's pages. It turns bytes into
+// requests and responses into bytes, and knows no method by name. Owned by the Frontend; runs on the thread of the
+// clients' connections.
+#pragma once
+
+#include <string>
+
+#include "net/http/server.hpp"
+#include "service/boundary.hpp"
+
+namespace whitewater::gateway {
+
+struct HttpGatewayOptions {
+  std::string version;  // Whitewater's
+  std::size_t message_bytes_max = api::message_bytes_max;
+  bool serves_api = true;  // false: the pages alone, and the API only over gRPC
+};
+
+class HttpGateway final : public net::HttpHandler {
+ public:
+  // `services` outlives it.
+  HttpGateway(HttpGatewayOptions options, service::Boundary& services)
+      : options_(std::move(options)), services_(services) {}
+
+  net::Awaitable<net::HttpResponse> handle(net::HttpRequest request) override;
+
+ private:
+  [[nodiscard]] bool serves(const status::Route& route, const net::HttpRequest& request) const;
+  net::Awaitable<net::HttpResponse> call(const api::Method* method, const net::HttpRequest* request,
+                                         service::CallContext* context);
+
+  HttpGatewayOptions options_;
+  service::Boundary& services_;
+};
+
+}  // namespace whitewater::gateway

@@ -1,0 +1,85 @@
+#include "gateway/http/json_body.hpp"
+
+#include <algorithm>
+#include <boost/system/system_error.hpp>
+#include <utility>
+
+namespace whitewater::gateway {
+namespace {
+
+constexpr std::size_t chunk_bytes_min = 4UL << 10;
+constexpr std::size_t unary_chunk_bytes_max = 64UL << 10;
+
+class LargeBody final : public net::HttpBody {
+ public:
+  LargeBody(const api::Method& method, service::Outcome outcome)
+      : encoder_(*method.response), outcome_(std::move(outcome)) {}
+
+  net::Awaitable<void> write_to(net::HttpBodyWriter* writer) override {
+    writer->on_request_released();
+    co_await write_content(writer, std::move(outcome_));
+    encoder_.end();
+    co_await writer->write(std::move(encoder_.text()));
+  }
+
+ private:
+  // `outcome` is freed when it is counted no more.
+  net::Awaitable<void> write_content(net::HttpBodyWriter* writer, service::Outcome outcome) {
+    if (!outcome.pieces) {
+      // The response exists already, and may be of a write that has taken effect: it counts whether it fits or not.
+      net::MemoryShare::Part memory(writer->answers());
+      memory.hold(api::memory_bytes(outcome.response));
+      co_return co_await write_in_chunks(writer, &encoder_, &outcome, unary_chunk_bytes_max);
+    }
+    while (co_await encode_piece(outcome.pieces.get())) co_await writer->write(std::exchange(encoder_.text(), {}));
+  }
+
+  // False at the end.
+  net::Awaitable<bool> encode_piece(service::Pieces* pieces) {
+    const auto piece = co_await pieces->next();
+    // The body has begun. Without its end the client knows that it is not complete.
+    if (!piece) throw boost::system::system_error(boost::asio::error::operation_aborted);
+    std::string_view bytes = *piece;
+    encoder_.add(bytes);
+    co_return !piece->empty();
+  }
+
+  api::JsonEncoder encoder_;
+  service::Outcome outcome_;
+};
+
+}  // namespace
+
+net::HttpResponse json_response(std::shared_ptr<net::HttpBody> parts) {
+  net::HttpResponse response;
+  response.headers.emplace_back("Grpc-Metadata-Content-Type", "application/grpc");
+  response.parts = std::move(parts);
+  return response;
+}
+
+net::HttpResponse json_response(const api::Method& method, service::Outcome outcome) {
+  if (outcome.is_large()) return json_response(std::make_shared<LargeBody>(method, std::move(outcome)));
+  std::string wire;
+  api::append_response(outcome.header, outcome.response, wire);
+  net::HttpResponse response = json_response();
+  response.body = api::to_json(*method.response, wire);
+  return response;
+}
+
+net::Awaitable<void> write_in_chunks(net::HttpBodyWriter* writer, api::JsonEncoder* encoder,
+                                     const service::Reply<api::Response>* reply, std::size_t chunk_bytes_max) {
+  const net::MemoryShare& answers = writer->answers();
+  api::Outline outline = api::outline_of(reply->header, reply->response);
+  std::string_view piece = outline.next();
+  while (!piece.empty()) {
+    const std::size_t spare_bytes = answers.bytes_max() / 4 - std::min(answers.bytes_max() / 4, answers.held_bytes());
+    encoder->add(piece, std::clamp(spare_bytes / 4, chunk_bytes_min, chunk_bytes_max));
+    if (piece.empty()) {
+      piece = outline.next();
+    } else {
+      co_await writer->write(std::exchange(encoder->text(), {}));
+    }
+  }
+}
+
+}  // namespace whitewater::gateway

@@ -1,0 +1,23 @@
+// Responses in JSON that are written as their client takes them. Runs on the thread of the clients' connections.
+#pragma once
+
+#include <memory>
+
+#include "api/json/codec.hpp"
+#include "net/http/body.hpp"
+#include "service/boundary.hpp"
+
+namespace whitewater::gateway {
+
+// The head of an answer of the API. Without `parts` the caller sets the body.
+[[nodiscard]] net::HttpResponse json_response(std::shared_ptr<net::HttpBody> parts = nullptr);
+
+// The answer to a unary call.
+[[nodiscard]] net::HttpResponse json_response(const api::Method& method, service::Outcome outcome);
+
+// Encodes `reply`, and writes it in chunks that are the smaller the more other answers hold. The last chunk stays in the
+// encoder's text.
+net::Awaitable<void> write_in_chunks(net::HttpBodyWriter* writer, api::JsonEncoder* encoder,
+                                     const service::Reply<api::Response>* reply, std::size_t chunk_bytes_max);
+
+}  // namespace whitewater::gateway

@@ -1,0 +1,144 @@
+#include "gateway/http/json_stream.hpp"
+
+#include <boost/asio/post.hpp>
+#include <boost/system/system_error.hpp>
+#include <utility>
+
+#include "api/json/writer.hpp"
+#include "gateway/http/json_body.hpp"
+
+namespace whitewater::gateway {
+namespace {
+
+constexpr std::string_view white_space = " \t\r\n";
+constexpr std::size_t messages_per_turn = 256;
+// Some clients take each chunk for a message, so the largest event fits into one.
+constexpr std::size_t line_chunk_bytes_max = 6UL << 20;
+
+// Where the object at the beginning of `text` ends. Its reader checks what is between the braces.
+std::size_t object_size_bytes(std::string_view text) {
+  std::size_t depth = 0;
+  bool is_in_string = false;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const char c = text[i];
+    if (is_in_string) {
+      if (c == '\\') ++i;
+      if (c == '"') is_in_string = false;
+    } else if (c == '"') {
+      is_in_string = true;
+    } else if (c == '{') {
+      ++depth;
+    } else if (c == '}' && --depth == 0) {
+      return i + 1;
+    }
+  }
+  return text.size();
+}
+
+class JsonStream final : public net::HttpBody, private service::ClientStream {
+ public:
+  JsonStream(service::Boundary& services, const api::Method& method, std::string messages, service::CallContext context)
+      : services_(services),
+        method_(method),
+        context_(std::move(context)),
+        messages_(std::move(messages)),
+        rest_(messages_) {}
+  JsonStream(const JsonStream&) = delete;
+  JsonStream& operator=(const JsonStream&) = delete;
+
+  net::Awaitable<void> write_to(net::HttpBodyWriter* writer) override {
+    writer_ = writer;
+    const service::StreamEnd end = co_await services_.stream(&method_, this, &context_);
+    if (!end) end_with(end.error());
+  }
+
+ private:
+  net::Awaitable<std::optional<api::Request>> read() override {
+    // A million empty messages fit into a body, and a leader that reads for a second without a break loses its
+    // leadership.
+    if (++read_count_ % messages_per_turn == 0) co_await boost::asio::post(net::use_awaitable);
+    const std::string_view message = take_json_message(&rest_);
+    if (message.empty()) {
+      rest_ = {};
+      std::string().swap(messages_);
+      writer_->on_request_released();
+      co_return std::nullopt;
+    }
+    // The limit on the body bounds its messages.
+    auto request = api::decode_json_request(method_, message, std::numeric_limits<std::size_t>::max());
+    if (!request) refuse(request.error());
+    co_return std::move(*request);
+  }
+
+  net::Awaitable<void> write(service::Reply<api::Response> reply) override {
+    const api::MessagePart part = api::part_of(reply.response);
+    if (part.is_first) line_.emplace(*method_.response, R"({"result":)");
+    co_await write_in_chunks(writer_, &*line_, &reply, line_chunk_bytes_max);
+    if (part.later_bytes > 0) co_return co_await writer_->write(std::exchange(line_->text(), {}));
+    line_->end();
+    std::string last_chunk = std::move(line_->text()) + "}\n";
+    line_.reset();
+    co_await writer_->write(std::move(last_chunk));
+  }
+
+  [[noreturn]] void refuse(const api::Status& refusal) override {
+    end_with(refusal);
+    throw boost::system::system_error(boost::asio::error::operation_aborted);
+  }
+  [[nodiscard]] base::Duration stalled_for() const override { return writer_->stalled_for(); }
+  void abort() override { writer_->abort(); }
+
+  void end_with(const api::Status& refusal) {
+    // No line can begin within another one.
+    if (line_) return writer_->abort();
+    if (net::HttpResponse* head = writer_->unsent_head()) {
+      head->status = static_cast<unsigned>(api::http_status(refusal.code));
+    }
+    writer_->end(encode_stream_error(refusal));
+  }
+
+  service::Boundary& services_;
+  const api::Method& method_;
+  service::CallContext context_;
+  std::string messages_;
+  std::string_view rest_;  // of them
+  std::size_t read_count_ = 0;
+  net::HttpBodyWriter* writer_ = nullptr;
+  std::optional<api::JsonEncoder> line_;  // while it is written
+};
+
+}  // namespace
+
+std::string_view take_json_message(std::string_view* text) {
+  text->remove_prefix(std::min(text->find_first_not_of(white_space), text->size()));
+  const std::size_t size_bytes =
+      text->starts_with('{') ? object_size_bytes(*text) : std::min(text->find('\n'), text->size());
+  const std::string_view message = text->substr(0, size_bytes);
+  text->remove_prefix(size_bytes);
+  return message;
+}
+
+std::string encode_stream_error(const api::Status& status) {
+  const auto http_status = static_cast<unsigned>(api::http_status(status.code));
+  std::string out;
+  api::JsonWriter json(out);
+  json.begin_object().key("error").begin_object();
+  json.key("grpc_code").number(static_cast<std::uint64_t>(status.code));
+  json.key("http_code").number(http_status);
+  json.key("message").string(status.message);
+  json.string_field("http_status", net::reason_phrase(http_status));
+  json.key("code").number(static_cast<std::uint64_t>(status.code));
+  json.string_field("reason", status.reason);
+  json.end_object().end_object();
+  return out + "\n";
+}
+
+net::HttpResponse open_json_stream(service::Boundary& services, const api::Method& method, std::string messages,
+                                   service::CallContext context) {
+  net::HttpResponse response =
+      json_response(std::make_shared<JsonStream>(services, method, std::move(messages), std::move(context)));
+  response.is_endless = true;
+  return response;
+}
+
+}  // namespace whitewater::gateway

@@ -1,0 +1,67 @@
+// Boundary: all that a gateway sees of the services. Only values cross it: each request and each response owns its bytes,
+// or shares bytes that never change, and nothing points into the store or the Raft node. tools/check_layers.py keeps the
+// headers of those out of the gateways.
+//
+// So a boundary between two threads is one more implementation of these three interfaces. Every function is a request
+// and at most one result, and nothing orders the calls of different clients: it may gather all that arise in one turn, and
+// move them as one batch. Long answers and watches cross in pieces that are batches already.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "api/request.hpp"
+#include "api/response.hpp"
+#include "service/stream.hpp"
+#include "status/router.hpp"
+
+namespace whitewater::service {
+
+// A response that is never in memory as a whole. It is read from the store as its client takes it.
+class Pieces {
+ public:
+  virtual ~Pieces() = default;
+  // Of all pieces together; zero unless the call's context `needs_size`.
+  [[nodiscard]] virtual std::uint64_t size_bytes() const = 0;
+  // Whole fields of the encoded message; none at the end.
+  virtual net::Awaitable<boost::system::result<std::string, api::Status>> next() = 0;
+};
+
+// Of a unary call.
+struct Outcome : Reply<api::Response> {
+  [[nodiscard]] bool is_large() const { return pieces || api::memory_bytes(response) > api::plain_response_bytes_max; }
+
+  std::unique_ptr<Pieces> pieces{};  // instead of the header and the response
+};
+using OutcomeOrRefusal = boost::system::result<Outcome, api::Status>;
+
+class ClientStream : public Stream<api::Request, api::Response> {
+ public:
+  // For a message that cannot be read: tells the client why, cancels the method, and throws operation_aborted.
+  [[noreturn]] virtual void refuse(const api::Status& refusal) = 0;
+};
+
+struct PageRequest {
+  status::Page page;
+  std::string path;
+  std::string body;
+  bool is_local = false;  // see net::HttpRequest
+  int connection = -1;
+};
+
+// What the arguments point to lives until the call returns.
+class Boundary {
+ public:
+  virtual ~Boundary() = default;
+
+  // Takes the content of `request`, which was decoded for this method. Notes the stages of a write in `context`.
+  virtual net::Awaitable<OutcomeOrRefusal> call(const api::Method* method, api::Request* request,
+                                                CallContext* context) = 0;
+  // For a method that gives a stream.
+  virtual net::Awaitable<StreamEnd> stream(const api::Method* method, ClientStream* client, CallContext* context) = 0;
+  virtual net::Awaitable<api::HttpAnswer> page(PageRequest request, CallContext* context) = 0;
+  // Counts a call that the gateway has refused itself.
+  virtual void note_refusal(const api::Method& method, api::GrpcCode code) = 0;
+};
+
+}  // namespace whitewater::service

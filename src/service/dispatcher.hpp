@@ -1,0 +1,46 @@
+// Dispatcher: what holds for every call, whatever its method and protocol: its deadline, "hasleader", and the metrics.
+// Then it calls the method's handler. Owned by Services; reactor thread.
+#pragma once
+
+#include <functional>
+#include <variant>
+#include <vector>
+
+#include "service/boundary.hpp"
+#include "service/host.hpp"
+#include "status/server_metrics.hpp"
+
+namespace whitewater::service {
+
+using UnaryHandler = std::function<net::Awaitable<OutcomeOrRefusal>(const api::Method*, api::Request*, CallContext*)>;
+using StreamHandler = std::function<net::Awaitable<StreamEnd>(const api::Method*, ClientStream*, CallContext*)>;
+using PageHandler = std::function<net::Awaitable<api::HttpAnswer>(PageRequest, CallContext*)>;
+
+// One method of src/api/proto, and the function that serves it. handlers.hpp makes rows.
+struct Row {
+  std::string_view method;
+  std::variant<UnaryHandler, StreamHandler> handler;
+};
+
+class Dispatcher final : public Boundary {
+ public:
+  // `host` and `metrics` outlive it. A method without a row is refused as unimplemented.
+  Dispatcher(std::vector<Row> rows, PageHandler pages, Host& host, status::ServerMetrics& metrics);
+
+  net::Awaitable<OutcomeOrRefusal> call(const api::Method* method, api::Request* request,
+                                        CallContext* context) override;
+  net::Awaitable<StreamEnd> stream(const api::Method* method, ClientStream* client, CallContext* context) override;
+  net::Awaitable<api::HttpAnswer> page(PageRequest request, CallContext* context) override;
+  void note_refusal(const api::Method& method, api::GrpcCode code) override;
+
+ private:
+  [[nodiscard]] bool lacks_wanted_leader(const CallContext& context);
+  [[nodiscard]] std::optional<api::Status> refusal_of(const api::Method& method, const CallContext& context);
+
+  std::vector<Row> rows_;  // by api::Method::index
+  PageHandler pages_;
+  Host& host_;
+  status::ServerMetrics& metrics_;
+};
+
+}  // namespace whitewater::service

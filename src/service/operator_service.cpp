@@ -1,0 +1,168 @@
+#include "service/operator_service.hpp"
+
+#include <utility>
+
+#include "service/guard.hpp"
+
+namespace whitewater::service {
+namespace {
+
+constexpr base::Duration health_watch_interval = base::milliseconds(200);
+
+}  // namespace
+
+net::Awaitable<api::HttpAnswer> OperatorService::page(PageRequest request, CallContext* context) {
+  Caller* caller = &context->caller;
+  status::Page& page = request.page;
+  if (auto* wanted = std::get_if<status::Probe>(&page)) co_return co_await probe(std::move(*wanted));
+  if (std::holds_alternative<status::MetricsPage>(page)) co_return status::answer_metrics(registry_.expose());
+  if (std::holds_alternative<status::ChangesRequest>(page))
+    co_return co_await changes(std::move(request.body), context);
+  if (const auto* wanted = std::get_if<status::RestoreRequest>(&page)) {
+    co_return co_await restore(*wanted, std::move(request.body), caller);
+  }
+  if (const auto refused = co_await admit(&request, caller)) co_return api::to_answer(*refused);
+  if (const auto* wanted = std::get_if<status::MemberTablePage>(&page)) co_return co_await member_table(*wanted);
+  if (std::holds_alternative<status::MembershipPage>(page)) co_return status::answer_json(view_.membership_history());
+  if (const auto* wanted = std::get_if<status::DoctorPage>(&page)) co_return co_await doctor(*wanted);
+  if (const auto* wanted = std::get_if<status::DrainRequest>(&page)) {
+    const bool is_beside = request.is_local || is_member(*caller) || view_.is_command_beside(request.connection);
+    co_return co_await drain(*wanted, is_beside);
+  }
+  co_return co_await set_peers_closed(std::get<status::ClosureRequest>(page).closes, caller);
+}
+
+net::Awaitable<std::optional<api::Status>> OperatorService::admit(const PageRequest* request, Caller* caller) {
+  if (std::holds_alternative<status::ClosureRequest>(request->page))
+    co_return co_await host_.guard().admit(caller, administrator("Peers", Reach::cluster));
+  // The other pages are about this process, and tell why it has not caught up. A member's credential needs no store.
+  const ReplicaAccess* replica = host_.replica();
+  const bool acts_as_member = is_member(*caller) && caller->token.empty();
+  if (acts_as_member || replica == nullptr || !replica->store().auth().is_enabled()) co_return std::nullopt;
+  if (std::holds_alternative<status::DrainRequest>(request->page))
+    co_return co_await host_.guard().admit(caller, administrator("Drain"));
+  // Members ask each other for this, and have nothing to prove themselves with before the cluster is closed.
+  const auto* table = std::get_if<status::MemberTablePage>(&request->page);
+  const bool is_own_row = table != nullptr && table->is_own_row;
+  if (is_own_row && view_.own_row().peer_tls != "closed") co_return std::nullopt;
+  // `doctor` is needed most when no login is possible.
+  const bool takes_logins = replica->has_caught_up() && !replica->node().leader().is_zero();
+  if (!takes_logins && view_.is_command_beside(request->connection)) co_return std::nullopt;
+  co_return co_await host_.guard().admit(caller, any_user(request->path));
+}
+
+net::Awaitable<api::HttpAnswer> OperatorService::set_peers_closed(bool closes, const Caller* caller) {
+  // Without auth every client is an administrator, and none of them may undo what keeps it from speaking as a member.
+  if (!is_member(*caller)) {
+    const api::Status refusal{
+        api::GrpcCode::permission_denied,
+        "this needs the secret or a certificate of the members: --peer-secret-file, or in Kubernetes "
+        "`kubectl exec POD -- whitewater peers ...`"};
+    host_.guard().note_refusal(*caller, "Peers", refusal);
+    co_return api::to_answer(refusal);
+  }
+  Audit audit(host_.guard(), *caller, closes ? "PeersClose" : "PeersOpen");
+  const auto refused = co_await view_.set_peers_closed(closes);
+  audit.set_outcome(refused);
+  co_return refused ? api::to_answer(*refused) : status::answer_json("{}\n");
+}
+
+net::Awaitable<api::HttpAnswer> OperatorService::member_table(status::MemberTablePage page) {
+  std::vector<status::MemberRow> rows;
+  if (page.is_own_row) {
+    rows.push_back(view_.own_row());
+  } else {
+    rows = co_await view_.all_rows();
+  }
+  co_return status::answer_json(status::encode_member_table(rows));
+}
+
+net::Awaitable<api::HttpAnswer> OperatorService::doctor(status::DoctorPage page) {
+  status::DoctorInput facts = co_await view_.doctor();
+  facts.members_wanted = page.members_wanted;
+  co_return status::answer_json(status::encode_doctor(facts, status::diagnose(facts)));
+}
+
+net::Awaitable<api::HttpAnswer> OperatorService::drain(status::DrainRequest request, bool is_beside) {
+  // Only a process beside this one may drain it: otherwise every client could take all members out of service until
+  // they are restarted. The client's address proves nothing, because a sidecar proxy and a port-forward make it one of
+  // this machine. The holder of the members' credentials counts as beside.
+  if (!is_beside) {
+    co_return api::to_answer(api::Status{
+        api::GrpcCode::permission_denied,
+        "a member is drained from its own machine alone, and not over the network: run `whitewater drain` there, in "
+        "Kubernetes `kubectl exec POD -- whitewater drain`"});
+  }
+  const bool is_drained = co_await host_.drain(base::milliseconds(request.timeout_ms));
+  if (is_drained) co_return status::answer_json("{\"drained\":true}\n");
+  co_return api::to_answer(api::Status{
+      api::GrpcCode::unavailable, "this member is not ready any more, but nobody took over its leadership in time"});
+}
+
+net::Awaitable<api::HttpAnswer> OperatorService::changes(std::string question, CallContext* context) {
+  auto increment = co_await backup_.increment(std::move(question), context);
+  if (!increment) co_return api::to_answer(increment.error());
+  co_return api::HttpAnswer{.content_type = "application/octet-stream", .body = std::move(*increment), .headers = {}};
+}
+
+// Restored data decides who the users are, so no user can vouch for it. Whoever may speak as a member may bring it.
+net::Awaitable<api::HttpAnswer> OperatorService::restore(status::RestoreRequest wanted, std::string piece,
+                                                         const Caller* caller) {
+  if (view_.has_member_credentials() && !is_member(*caller)) {
+    const api::Status refusal{api::GrpcCode::permission_denied,
+                              "this needs the secret or a certificate of the members: --peer-secret-file"};
+    host_.guard().note_refusal(*caller, "Restore", refusal);
+    co_return api::to_answer(refusal);
+  }
+  if (wanted.is_piece) {
+    if (const auto refused = co_await view_.take_restored(wanted.offset, piece)) co_return api::to_answer(*refused);
+  }
+  co_return api::HttpAnswer{.body = encode(view_.restore_state()), .headers = {}};
+}
+
+net::Awaitable<api::HttpAnswer> OperatorService::probe(status::Probe wanted) {
+  status::HealthInput input = view_.health();
+  if (wanted.need != status::ProbeNeed::nothing) {
+    ReplicaAccess* replica = host_.replica();
+    if (replica == nullptr) {
+      input.proof_error = host_.reason_without_replica();
+    } else if (!input.is_leader_known) {
+      // A probe does not wait for an election: its caller would give up first and learn nothing.
+      input.proof_error = api::to_status(api::Error::no_leader).message;
+    } else if (wanted.need == status::ProbeNeed::linearizable_read) {
+      const auto barrier = co_await replica->read_barrier();
+      input.proof_error = barrier ? "" : api::to_status(barrier.error()).message;
+    } else {
+      input.proof_error = co_await commit_probe_.prove(replica);
+    }
+  }
+  const api::HttpAnswer answer = status::answer_probe(wanted, input);
+  if (wanted.kind == status::ProbeKind::health) {
+    (answer.status == 200 ? metrics_.health_success : metrics_.health_failures).add();
+  }
+  co_return answer;
+}
+
+net::Awaitable<Answer<OperatorService::HealthResponse>> OperatorService::check_health(HealthRequest request,
+                                                                                      CallContext* /*context*/) {
+  // The member as a whole is what can be asked for.
+  if (!request.service().empty()) co_return api::Status{api::GrpcCode::not_found, "unknown service"};
+  Reply<HealthResponse> reply;
+  reply.response.set_status(status::is_ready(view_.health()) ? HealthResponse::SERVING : HealthResponse::NOT_SERVING);
+  co_return reply;
+}
+
+net::Awaitable<StreamEnd> OperatorService::watch_health(Stream<HealthRequest, HealthResponse>* stream,
+                                                        CallContext* context) {
+  const auto request = co_await stream->read();
+  if (!request) co_return api::Status{api::GrpcCode::internal, "the request is no health check"};
+  for (auto told = HealthResponse::UNKNOWN;; co_await net::sleep_for(health_watch_interval)) {
+    auto answer = co_await check_health(*request, context);
+    if (!answer) co_return answer.error();
+    if (answer->response.status() == told) continue;
+    told = answer->response.status();
+    co_await stream->write(std::move(*answer));
+  }
+}
+
+}  // namespace whitewater::service

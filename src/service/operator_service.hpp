@@ -1,0 +1,48 @@
+// OperatorService: the operator's pages and who may see them: probes, metrics, members, doctor, drain, restore. Also
+// gRPC's own health check, which says what /readyz says. Owned by Services; reactor thread.
+#pragma once
+
+#include "api/proto/health.pb.h"
+#include "service/backup_service.hpp"
+#include "service/boundary.hpp"
+#include "service/commit_probe.hpp"
+#include "service/operator_view.hpp"
+#include "status/server_metrics.hpp"
+
+namespace whitewater::service {
+
+class OperatorService {
+ public:
+  using HealthRequest = grpc::health::v1::HealthCheckRequest;
+  using HealthResponse = grpc::health::v1::HealthCheckResponse;
+
+  // All outlive it.
+  OperatorService(Host& host, OperatorView& view, BackupService& backup, status::Registry& registry,
+                  status::ServerMetrics& metrics)
+      : host_(host), view_(view), backup_(backup), registry_(registry), metrics_(metrics) {}
+
+  net::Awaitable<api::HttpAnswer> page(PageRequest request, CallContext* context);
+
+  net::Awaitable<Answer<HealthResponse>> check_health(HealthRequest request, CallContext* context);
+  // Answers at each change, until the client goes.
+  net::Awaitable<StreamEnd> watch_health(Stream<HealthRequest, HealthResponse>* stream, CallContext* context);
+
+ private:
+  net::Awaitable<std::optional<api::Status>> admit(const PageRequest* request, Caller* caller);
+  net::Awaitable<api::HttpAnswer> member_table(status::MemberTablePage page);
+  net::Awaitable<api::HttpAnswer> doctor(status::DoctorPage page);
+  net::Awaitable<api::HttpAnswer> drain(status::DrainRequest request, bool is_beside);
+  net::Awaitable<api::HttpAnswer> set_peers_closed(bool closes, const Caller* caller);
+  net::Awaitable<api::HttpAnswer> changes(std::string question, CallContext* context);
+  net::Awaitable<api::HttpAnswer> restore(status::RestoreRequest wanted, std::string piece, const Caller* caller);
+  net::Awaitable<api::HttpAnswer> probe(status::Probe wanted);
+
+  Host& host_;
+  OperatorView& view_;
+  BackupService& backup_;
+  status::Registry& registry_;
+  status::ServerMetrics& metrics_;
+  CommitProbe commit_probe_;
+};
+
+}  // namespace whitewater::service

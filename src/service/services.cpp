@@ -1,0 +1,136 @@
+#include "service/services.hpp"
+
+#include "service/auth_service.hpp"
+#include "service/cluster_service.hpp"
+#include "service/election_service.hpp"
+#include "service/handlers.hpp"
+#include "service/lock_service.hpp"
+#include "service/maintenance_service.hpp"
+#include "service/operator_service.hpp"
+
+namespace whitewater::service {
+namespace {
+
+void add_backup_metrics(status::Registry& registry, const BackupCounters& counters) {
+  registry.counter_callback("whitewater_backup_snapshots_total", "Snapshots that this member has sent to clients.",
+                            [&counters] { return static_cast<double>(counters.saved); });
+  registry.counter_callback("whitewater_backup_snapshot_failures_total", "Such snapshots that were cut off.",
+                            [&counters] { return static_cast<double>(counters.failed); });
+  registry.gauge_callback(
+      "whitewater_backup_verified_timestamp_seconds",
+      "Up to when `whitewater backup` holds a verified backup, as it has last told this member; 0: it has not.",
+      [&counters] { return static_cast<double>(counters.verified_unix_s); });
+}
+
+}  // namespace
+
+struct Services::All {
+  All(const ServicesOptions& options, const ServicesContext& context)
+      : guard(options.guard, context.host, context.sink),
+        auth(options.bcrypt_cost, context.host),
+        kv(options.kv, context.host, context.answers),
+        cluster(context.host),
+        maintenance(context.host),
+        backup(context.host),
+        watch(context.tasks.executor(), options.watch, context.host),
+        lease({options.election_timeout, options.seed, context.answers.bytes_max() / 4 * 3}, context.host),
+        turns(context.tasks, kv, lease, watch),
+        lock(turns, kv),
+        election(turns, kv, watch),
+        operators(context.host, context.view, backup, context.registry, context.metrics),
+        dispatcher(rows(), std::bind_front(&OperatorService::page, &operators), context.host, context.metrics) {}
+
+  std::vector<Row> rows();
+
+  Guard guard;
+  AuthService auth;
+  KvService kv;
+  ClusterService cluster;
+  MaintenanceService maintenance;
+  BackupService backup;
+  WatchService watch;
+  LeaseService lease;
+  Turns turns;
+  LockService lock;
+  ElectionService election;
+  OperatorService operators;
+  Dispatcher dispatcher;
+};
+
+// One row for each method of src/api/proto.
+std::vector<Row> Services::All::rows() {
+  return {
+      row("/etcdserverpb.KV/Range", kv, &KvService::open_range),
+      row("/etcdserverpb.KV/RangeStream", kv, &KvService::range_stream),
+      row("/etcdserverpb.KV/Put", kv, &KvService::put),
+      row("/etcdserverpb.KV/DeleteRange", kv, &KvService::delete_range),
+      row("/etcdserverpb.KV/Txn", kv, &KvService::txn),
+      row("/etcdserverpb.KV/Compact", kv, &KvService::compact),
+      row("/etcdserverpb.Watch/Watch", watch, &WatchService::watch),
+      row("/etcdserverpb.Lease/LeaseGrant", lease, &LeaseService::grant),
+      row("/etcdserverpb.Lease/LeaseRevoke", lease, &LeaseService::revoke),
+      row("/etcdserverpb.Lease/LeaseKeepAlive", lease, &LeaseService::keep_alive),
+      row("/etcdserverpb.Lease/LeaseTimeToLive", lease, &LeaseService::time_to_live),
+      row("/etcdserverpb.Lease/LeaseLeases", lease, &LeaseService::leases),
+      row("/etcdserverpb.Cluster/MemberAdd", cluster, &ClusterService::member_add),
+      row("/etcdserverpb.Cluster/MemberRemove", cluster, &ClusterService::member_remove),
+      row("/etcdserverpb.Cluster/MemberUpdate", cluster, &ClusterService::member_update),
+      row("/etcdserverpb.Cluster/MemberList", cluster, &ClusterService::member_list),
+      row("/etcdserverpb.Cluster/MemberPromote", cluster, &ClusterService::member_promote),
+      row("/etcdserverpb.Maintenance/Alarm", maintenance, &MaintenanceService::alarm),
+      row("/etcdserverpb.Maintenance/Status", maintenance, &MaintenanceService::status),
+      row("/etcdserverpb.Maintenance/Defragment", maintenance, &MaintenanceService::defragment),
+      row("/etcdserverpb.Maintenance/Hash", maintenance, &MaintenanceService::hash),
+      row("/etcdserverpb.Maintenance/HashKV", maintenance, &MaintenanceService::hash_kv),
+      row("/etcdserverpb.Maintenance/MoveLeader", maintenance, &MaintenanceService::move_leader),
+      row("/etcdserverpb.Maintenance/Downgrade", maintenance, &MaintenanceService::downgrade),
+      row("/etcdserverpb.Maintenance/Snapshot", backup, &BackupService::snapshot),
+      row("/etcdserverpb.Auth/AuthEnable", auth, &AuthService::enable),
+      row("/etcdserverpb.Auth/AuthDisable", auth, &AuthService::disable),
+      row("/etcdserverpb.Auth/AuthStatus", auth, &AuthService::status),
+      row("/etcdserverpb.Auth/Authenticate", auth, &AuthService::authenticate),
+      row("/etcdserverpb.Auth/UserAdd", auth, &AuthService::user_add),
+      row("/etcdserverpb.Auth/UserGet", auth, &AuthService::user_get),
+      row("/etcdserverpb.Auth/UserList", auth, &AuthService::user_list),
+      row("/etcdserverpb.Auth/UserDelete", auth, &AuthService::user_delete),
+      row("/etcdserverpb.Auth/UserChangePassword", auth, &AuthService::user_change_password),
+      row("/etcdserverpb.Auth/UserGrantRole", auth, &AuthService::user_grant_role),
+      row("/etcdserverpb.Auth/UserRevokeRole", auth, &AuthService::user_revoke_role),
+      row("/etcdserverpb.Auth/RoleAdd", auth, &AuthService::role_add),
+      row("/etcdserverpb.Auth/RoleGet", auth, &AuthService::role_get),
+      row("/etcdserverpb.Auth/RoleList", auth, &AuthService::role_list),
+      row("/etcdserverpb.Auth/RoleDelete", auth, &AuthService::role_delete),
+      row("/etcdserverpb.Auth/RoleGrantPermission", auth, &AuthService::role_grant_permission),
+      row("/etcdserverpb.Auth/RoleRevokePermission", auth, &AuthService::role_revoke_permission),
+      row("/v3lockpb.Lock/Lock", lock, &LockService::lock),
+      row("/v3lockpb.Lock/Unlock", lock, &LockService::unlock),
+      row("/v3electionpb.Election/Campaign", election, &ElectionService::campaign),
+      row("/v3electionpb.Election/Proclaim", election, &ElectionService::proclaim),
+      row("/v3electionpb.Election/Leader", election, &ElectionService::leader),
+      row("/v3electionpb.Election/Observe", election, &ElectionService::observe),
+      row("/v3electionpb.Election/Resign", election, &ElectionService::resign),
+      row("/grpc.health.v1.Health/Check", operators, &OperatorService::check_health),
+      row("/grpc.health.v1.Health/Watch", operators, &OperatorService::watch_health),
+  };
+}
+
+Services::Services(const ServicesOptions& options, const ServicesContext& context)
+    : all_(std::make_unique<All>(options, context)) {
+  add_backup_metrics(context.registry, all_->backup.counters());
+}
+
+Services::~Services() = default;
+
+Boundary& Services::boundary() { return all_->dispatcher; }
+Guard& Services::guard() { return all_->guard; }
+KvService& Services::kv() { return all_->kv; }
+WatchService& Services::watch() { return all_->watch; }
+
+net::Awaitable<Guard::Refusal> Services::enable_with_root(std::string password) {
+  return all_->auth.enable_with_root(std::move(password));
+}
+void Services::set_backup_rate(std::uint64_t bytes_per_s) { all_->backup.set_rate(bytes_per_s); }
+void Services::keep_house() { all_->backup.keep_house(); }
+void Services::end_waits() { all_->turns.end_waits(); }
+
+}  // namespace whitewater::service

@@ -1,0 +1,60 @@
+// Services: all services of one member behind their Boundary, and the table of which function serves which method.
+// Owned by the server; reactor thread. It has no socket, and its header has no generated message.
+#pragma once
+
+#include <memory>
+
+#include "net/task_group.hpp"
+#include "service/boundary.hpp"
+#include "service/guard.hpp"
+#include "service/kv_service.hpp"
+#include "service/operator_view.hpp"
+#include "service/watch_service.hpp"
+#include "status/server_metrics.hpp"
+
+namespace whitewater::service {
+
+struct ServicesOptions {
+  GuardOptions guard{};
+  unsigned bcrypt_cost = 10;
+  KvOptions kv{};
+  WatchOptions watch{};
+  base::Duration election_timeout = base::seconds(1);
+  std::uint64_t seed = 0;  // not to be known by clients
+};
+
+// What the services use. All outlive them.
+struct ServicesContext {
+  Host& host;
+  OperatorView& view;
+  status::Registry& registry;
+  status::ServerMetrics& metrics;
+  net::MemoryShare& answers;  // counts what answers hold while they are made
+  net::TaskGroup& tasks;      // for work that goes on after its call; joined before the services end
+  base::LogSink& sink;
+};
+
+class Services {
+ public:
+  Services(const ServicesOptions& options, const ServicesContext& context);
+  ~Services();
+  Services(const Services&) = delete;
+  Services& operator=(const Services&) = delete;
+
+  [[nodiscard]] Boundary& boundary();
+  [[nodiscard]] Guard& guard();
+  [[nodiscard]] KvService& kv();
+  [[nodiscard]] WatchService& watch();
+
+  // As in AuthService, BackupService and Turns.
+  net::Awaitable<Guard::Refusal> enable_with_root(std::string password);
+  void set_backup_rate(std::uint64_t bytes_per_s);
+  void keep_house();
+  void end_waits();
+
+ private:
+  struct All;
+  std::unique_ptr<All> all_;
+};
+
+}  // namespace whitewater::service

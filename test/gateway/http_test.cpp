@@ -1,0 +1,182 @@
+// The API in JSON, against services on a replica without a cluster. The same calls run with the gateway on the services'
+// thread and on another one.
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/json.hpp>
+#include <thread>
+
+#include "api/json/base64.hpp"
+#include "gateway/http/gateway.hpp"
+#include "net/http_fixture.hpp"
+#include "service/solo_services.hpp"
+
+namespace whitewater::gateway {
+namespace {
+
+using net::fixture::run_on_reactor;
+
+struct JsonPort {
+  JsonPort(net::Executor executor, service::Boundary& services)
+      : gateway({}, services),
+        server(executor, gateway, watchdog, answers, {}),
+        port(executor, {.peer = nullptr, .http1 = &server, .http2 = nullptr}, watchdog) {}
+
+  // The whole answer, with its head.
+  [[nodiscard]] net::Awaitable<std::string> post(const std::string& path, const std::string& body,
+                                                 const std::string& fields = {}) const {
+    return net::fixture::talk(port.endpoint(),
+                              "POST " + path + " HTTP/1.0\r\n" + fields +
+                                  "Content-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body,
+                              base::seconds(5));
+  }
+
+  net::Watchdog watchdog;
+  net::MemoryShare answers;
+  HttpGateway gateway;
+  net::HttpServer server;
+  net::fixture::Port port;
+};
+
+boost::json::value body_of(const std::string& answer) {
+  return boost::json::parse(answer.substr(answer.find("\r\n\r\n")));
+}
+
+net::Awaitable<void> check_calls(JsonPort* json) {
+  std::string value;
+  api::append_base64(value, std::string(100'000, 'v'));
+  for (const char* key : {"YQ==", "Yg==", "Yw=="}) {
+    const std::string stored =
+        co_await json->post("/v3/kv/put", R"({"key":")" + std::string(key) + R"(","value":")" + value + "\"}");
+    CHECK(stored.starts_with("HTTP/1.0 200 OK\r\nContent-Type: application/json\r\n"));
+    CHECK(stored.find("Grpc-Metadata-Content-Type: application/grpc\r\n") != std::string::npos);
+  }
+  const std::string all = R"({"key":"AA==","range_end":"AA==","prev_kv":true})";
+  const auto range = body_of(co_await json->post("/v3/kv/range", all));
+  CHECK(range.at("count") == "3");
+  CHECK(range.at("kvs").at(2).at("value").as_string() == value);
+  const std::string renewals = co_await json->post("/v3/lease/keepalive", R"({"ID":7}{"ID":8})");
+  CHECK(renewals.find(R"("ID":"7"}})") < renewals.find(R"("ID":"8"}})"));
+  CHECK(renewals.ends_with("\"ID\":\"8\"}}\n"));
+  CHECK(body_of(co_await json->post("/v3/kv/deleterange", all)).at("prev_kvs") == range.at("kvs"));
+  CHECK(body_of(co_await json->post("/v3/maintenance/defragment", "")).as_object().empty());
+  const std::string refused = co_await json->post("/v3/kv/put", "{}");
+  CHECK(refused.starts_with("HTTP/1.0 400 "));
+  CHECK(refused.find("Grpc-Metadata") == std::string::npos);
+  CHECK((co_await json->post("/metrics", "")).find("grpc_method=\"Put\"} 4\n") != std::string::npos);
+  co_await json->port.stop();
+}
+
+TEST_CASE("short and long answers, streams, refusals and pages come over HTTP") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    service::test::SoloServices solo(executor);
+    JsonPort json(executor, solo.services.boundary());
+    co_await check_calls(&json);
+  });
+}
+
+TEST_CASE("a call in JSON that requires a leader is refused at once without one") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    service::test::SoloServices solo(executor);
+    solo.host.solo = std::make_unique<service::test::SoloReplica>(false);
+    JsonPort json(executor, solo.services.boundary());
+    const std::string local = R"({"key":"YQ==","serializable":true})";
+    CHECK((co_await json.post("/v3/kv/range", local)).starts_with("HTTP/1.0 200 "));
+    for (const char* path : {"/v3/kv/range", "/v3/lease/keepalive", "/metrics"}) {
+      const std::string answer = co_await json.post(path, local, "Grpc-Metadata-Hasleader: true\r\n");
+      CHECK(answer.starts_with("HTTP/1.0 503 "));
+      CHECK(answer.find("etcdserver: no leader") != std::string::npos);
+    }
+    co_await json.port.stop();
+  });
+}
+
+TEST_CASE("a call in JSON ends at its deadline, and gives up what it waited for") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    service::test::SoloServices solo(executor);
+    JsonPort json(executor, solo.services.boundary());
+    const std::string lock = R"({"name":"am9i"})";
+    CHECK((co_await json.post("/v3/lock/lock", lock, "Grpc-Timeout: 1H\r\n")).starts_with("HTTP/1.0 200 "));
+    const std::string late = co_await json.post("/v3/lock/lock", lock, "Grpc-Timeout: 50m\r\n");
+    CHECK(late.starts_with("HTTP/1.0 504 "));
+    CHECK(body_of(late).at("code") == 4);
+    co_await solo.tasks.join();
+    CHECK(body_of(co_await json.post("/v3/kv/range", R"({"key":"AA==","range_end":"AA=="})")).at("count") == "1");
+    const std::string watch =
+        co_await json.post("/v3/watch", R"({"create_request":{"key":"YQ=="}})", "Grpc-Timeout: 50m\r\n");
+    CHECK(watch.find("\"created\":true}}\n{\"error\":{\"grpc_code\":4,") != std::string::npos);
+    co_await json.port.stop();
+  });
+}
+
+// A boundary between two threads: each call runs on the other side, and only its arguments and its result cross.
+class Relay final : public service::Boundary {
+ public:
+  Relay(net::Executor gateways, net::Executor replica, service::Boundary& services)
+      : gateways_(gateways), replica_(replica), services_(services) {}
+
+  net::Awaitable<service::OutcomeOrRefusal> call(const api::Method* method, api::Request* request,
+                                                 service::CallContext* context) override {
+    auto outcome = co_await on(replica_, services_.call(method, request, context));
+    if (outcome && outcome->pieces) outcome->pieces = std::make_unique<FarPieces>(replica_, std::move(outcome->pieces));
+    co_return outcome;
+  }
+  net::Awaitable<service::StreamEnd> stream(const api::Method* method, service::ClientStream* client,
+                                            service::CallContext* context) override {
+    FarClient far(gateways_, client);
+    co_return co_await on(replica_, services_.stream(method, &far, context));
+  }
+  net::Awaitable<api::HttpAnswer> page(service::PageRequest request, service::CallContext* context) override {
+    return on(replica_, services_.page(std::move(request), context));
+  }
+  void note_refusal(const api::Method& /*method*/, api::GrpcCode /*code*/) override { FAIL("only gRPC notes one"); }
+
+ private:
+  template <class T>
+  static net::Awaitable<T> on(net::Executor side, net::Awaitable<T> task) {
+    return boost::asio::co_spawn(side, std::move(task), net::use_awaitable);
+  }
+
+  struct FarPieces final : service::Pieces {
+    FarPieces(net::Executor executor, std::unique_ptr<Pieces> pieces) : side(executor), far(std::move(pieces)) {}
+    ~FarPieces() override {
+      boost::asio::post(side, [ending = std::move(far)] {});
+    }
+    [[nodiscard]] std::uint64_t size_bytes() const override { return far->size_bytes(); }
+    net::Awaitable<boost::system::result<std::string, api::Status>> next() override { return on(side, far->next()); }
+
+    net::Executor side;
+    std::unique_ptr<Pieces> far;
+  };
+
+  struct FarClient final : service::ClientStream {
+    FarClient(net::Executor executor, ClientStream* client) : side(executor), far(client) {}
+    net::Awaitable<std::optional<api::Request>> read() override { return on(side, far->read()); }
+    net::Awaitable<void> write(service::Reply<api::Response> reply) override {
+      return on(side, far->write(std::move(reply)));
+    }
+    [[noreturn]] void refuse(const api::Status& /*refusal*/) override { std::abort(); }
+
+    net::Executor side;
+    ClientStream* far;
+  };
+
+  net::Executor gateways_;
+  net::Executor replica_;
+  service::Boundary& services_;
+};
+
+TEST_CASE("a gateway works on another thread than the services") {
+  net::IoContext replica(1);
+  service::test::SoloServices solo(replica.get_executor());
+  std::jthread thread;
+  const auto work = boost::asio::make_work_guard(replica);  // ends before the thread is joined
+  thread = std::jthread([&] { replica.run(); });
+  run_on_reactor([&](net::Executor executor) -> net::Awaitable<void> {
+    Relay relay(executor, replica.get_executor(), solo.services.boundary());
+    JsonPort json(executor, relay);
+    co_await check_calls(&json);
+  });
+}
+
+}  // namespace
+}  // namespace whitewater::gateway
