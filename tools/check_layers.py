@@ -42,7 +42,7 @@ MAY_INCLUDE = {
     "client": {"api", "api/json", "base", "net", "options", "status"},
     "cli": {"api", "api/json", "backup", "base", "client", "core", "discovery", "discovery/kubernetes", "kv", "log", "net", "options", "runtime", "status"},
     "etcd": {"api", "backup", "base", "log", "net", "options"},
-    "server": {"api", "auth", "backup", "base", "cli", "cluster", "core", "discovery", "discovery/kubernetes", "founding", "gateway/grpc", "gateway/http", "kv", "kv/rocksdb", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service", "status"},
+    "server": {"api", "auth", "backup", "base", "cli", "cluster", "core", "discovery", "discovery/dns", "discovery/kubernetes", "founding", "gateway/grpc", "gateway/http", "kv", "kv/rocksdb", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service", "status"},
 }
 
 # Of another layer, only these headers: the pure values that the architecture page names.

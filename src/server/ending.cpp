@@ -20,18 +20,9 @@ using cluster::RemovalStep;
 
 constexpr base::Duration poll_interval = base::milliseconds(10);
 constexpr base::Duration silence_poll_interval = base::milliseconds(5);
-constexpr base::Duration last_answer_time = base::milliseconds(250);
-// A client that has just connected sends its first request at once, unless its machine is busy.
-constexpr base::Duration first_request_time = base::seconds(2);
 constexpr base::Duration last_answers_time = base::seconds(1);
 constexpr base::Duration forwards_turn_back_time = base::milliseconds(200);
 constexpr base::Duration ask_again_after = base::milliseconds(50);
-
-// Waits until no more clients than `staying` are connected, but for new ones that have not sent anything.
-net::Awaitable<base::Result<void>> wait_answered(net::HttpServer* http, std::size_t staying) {
-  co_await http->drained(staying);
-  co_return base::Result<void>{};
-}
 
 base::Duration hand_over_max(const options::Options& options) {
   return base::milliseconds(2 * options.election_timeout_ms);
@@ -40,46 +31,46 @@ base::Duration hand_over_max(const options::Options& options) {
 }  // namespace
 
 net::Awaitable<void> Ending::wait_for_signal() {
-  boost::asio::basic_signal_set<net::Executor> signals(parts_.executor, SIGTERM, SIGINT);
+  boost::asio::basic_signal_set<net::Executor> signals(parts_.context.executor, SIGTERM, SIGINT);
   const int signal = co_await signals.async_wait(net::use_awaitable);
-  parts_.sink.info("server", std::string("stopping on ") + (signal == SIGTERM ? "SIGTERM" : "SIGINT"));
+  parts_.context.sink.info("server", std::string("stopping on ") + (signal == SIGTERM ? "SIGTERM" : "SIGINT"));
   co_await stop();
 }
 
 net::Awaitable<void> Ending::stop() {
-  const options::Options& options = parts_.options;
+  const options::Options& options = parts_.context.options;
   const StopTimes times{base::milliseconds(options.drain_delay_ms), base::milliseconds(options.shutdown_timeout_ms),
                         hand_over_max(options)};
   // A member that is being removed already ends in the same order: leave().
   const base::Instant give_up = net::now() + times.drain_delay + times.timeout;
-  while (parts_.condition.is_leaving && net::now() < give_up) co_await net::sleep_for(silence_poll_interval);
-  parts_.condition.is_stopping = true;
+  while (parts_.context.condition.is_leaving && net::now() < give_up) co_await net::sleep_for(silence_poll_interval);
+  parts_.context.condition.is_stopping = true;
   notify_systemd("STOPPING=1");
-  if (!parts_.condition.is_leaving) {
+  if (!parts_.context.condition.is_leaving) {
     co_await stop_in_order(this, times, discovery::ordinal_of(options.name));
-    if (parts_.condition.removed) end_removed(parts_);
+    if (parts_.context.condition.removed) end_removed(parts_);
   }
-  parts_.tasks.cancel();
+  parts_.context.tasks.cancel();
 }
 
 void Ending::begin_drain() {
-  parts_.condition.is_draining = true;
-  parts_.http->begin_drain();
-  parts_.http2->begin_drain();
+  parts_.context.condition.is_draining = true;
+  parts_.frontend->set_draining(true);
 }
 
 net::Awaitable<std::optional<discovery::Replicas>> Ending::ask_replicas(base::Duration limit) {
-  return parts_.search->ask_replicas(limit);
+  return parts_.peering->search->ask_replicas(limit);
 }
 
 net::Awaitable<void> Ending::depart(bool is_for_good, base::Instant give_up) {
-  if (parts_.member) co_await parts_.member->farewell.depart(is_for_good, give_up);
+  if (parts_.peering->member) co_await parts_.peering->member->farewell.depart(is_for_good, give_up);
 }
 
 net::Awaitable<bool> Ending::hand_over(base::Duration limit) {
-  if (!parts_.member || !parts_.member->replica.replica().is_leader()) co_return true;
-  const bool handed_over = co_await parts_.member->replica.hand_over(limit);
-  parts_.sink.info("server", handed_over ? "leadership handed over" : "no other member could take over the leadership");
+  if (!parts_.peering->member || !parts_.peering->member->replica.replica().is_leader()) co_return true;
+  const bool handed_over = co_await parts_.peering->member->replica.hand_over(limit);
+  parts_.context.sink.info("server",
+                           handed_over ? "leadership handed over" : "no other member could take over the leadership");
   // Requests that other members have forwarded are still on their way here. Stay to refuse them, so that those members
   // forward them to the new leader; unread, they would keep their clients waiting for a time-out.
   if (handed_over) co_await net::sleep_for(std::min(limit / 2, forwards_turn_back_time));
@@ -87,51 +78,31 @@ net::Awaitable<bool> Ending::hand_over(base::Duration limit) {
 }
 
 net::Awaitable<void> Ending::finish_requests(base::Duration limit) {
-  const base::Instant give_up = net::now() + limit;
-  const std::size_t staying = parts_.condition.waiting_for_own_removal;
-  parts_.listener->stop_accepting();
-  // Wait for up to 250 ms: a busy client sends one more request in this time, and the answer tells it to disconnect.
-  // Only idle connections are cut.
-  (void)co_await net::with_timeout(wait_answered(parts_.http.get(), staying),
-                                   std::min<base::Duration>(limit, last_answer_time));
-  parts_.http->end_idle();
-  parts_.services->end_waits();
-  // No request may begin after this function: a removed member gets no results for the proposals that it forwards.
-  const base::Instant heard_by = net::now() + std::min<base::Duration>(limit / 2, first_request_time);
-  while (parts_.listener->has_silent() && net::now() < heard_by) co_await net::sleep_for(silence_poll_interval);
-  parts_.listener->end_silent();
-  parts_.http2->end_streams();
-  const base::Duration remaining = std::max<base::Duration>(give_up - net::now(), base::milliseconds(1));
-  const auto drained = co_await net::with_timeout(wait_drained(staying), remaining);
-  if (!drained)
-    parts_.sink.warn("server", "some requests did not finish in time; their clients see an unknown outcome");
-}
-
-net::Awaitable<base::Result<void>> Ending::wait_drained(std::size_t staying) {
-  co_await parts_.http->drained(staying);
-  co_await parts_.http2->drained(staying);
-  co_return base::Result<void>{};
+  const bool have_finished = co_await parts_.frontend->finish_requests(
+      limit, parts_.context.condition.waiting_for_own_removal, [this] { parts_.services->end_waits(); });
+  if (!have_finished)
+    parts_.context.sink.warn("server", "some requests did not finish in time; their clients see an unknown outcome");
 }
 
 void Ending::stop_replica() {
-  if (parts_.member) parts_.member->replica.stop();
+  if (parts_.peering->member) parts_.peering->member->replica.stop();
 }
 
 net::Awaitable<bool> Ending::drain(base::Duration limit) {
-  parts_.sink.info("server", "draining by request: not ready until a restart");
+  parts_.context.sink.info("server", "draining by request: not ready until a restart");
   begin_drain();
   // Then no leader hands over to this member, which is about to be restarted.
-  if (parts_.member) {
-    (void)co_await parts_.member->farewell.say_goodbye(false, std::min(cluster::goodbye_timeout, limit));
+  if (parts_.peering->member) {
+    (void)co_await parts_.peering->member->farewell.say_goodbye(false, std::min(cluster::goodbye_timeout, limit));
   }
   co_return co_await hand_over(limit);
 }
 
 base::Result<void> Ending::begin_to_leave(base::Duration limit) {
-  if (parts_.condition.is_stopping) return Errc::stopped;
-  if (!parts_.condition.is_leaving) {
-    parts_.condition.is_leaving = true;
-    parts_.tasks.spawn(leave(limit));
+  if (parts_.context.condition.is_stopping) return Errc::stopped;
+  if (!parts_.context.condition.is_leaving) {
+    parts_.context.condition.is_leaving = true;
+    parts_.context.tasks.spawn(leave(limit));
   }
   return {};
 }
@@ -143,21 +114,22 @@ net::Awaitable<bool> Ending::wait_until_removed(base::Instant give_up) {
     explicit Waiting(std::size_t& waiting) : count(waiting) { ++count; }
     ~Waiting() { --count; }
   };
-  const Waiting waiting(parts_.condition.waiting_for_own_removal);
-  while (!parts_.condition.removed && net::now() < give_up) co_await net::sleep_for(poll_interval);
-  co_return parts_.condition.removed.has_value();
+  const Waiting waiting(parts_.context.condition.waiting_for_own_removal);
+  while (!parts_.context.condition.removed && net::now() < give_up) co_await net::sleep_for(poll_interval);
+  co_return parts_.context.condition.removed.has_value();
 }
 
 // Carries out LeaveFsm.
 net::Awaitable<void> Ending::leave(base::Duration limit) {
-  Condition& condition = parts_.condition;
+  Condition& condition = parts_.context.condition;
   const bool was_draining = condition.is_draining;
   if (!condition.removed) {
-    parts_.sink.info("server", "a command removes this member from its cluster: its clients are told to go elsewhere");
+    parts_.context.sink.info("server",
+                             "a command removes this member from its cluster: its clients are told to go elsewhere");
     // If this process is started again meanwhile, it must not join again in the pod that was removed.
-    parts_.disk.identity->store_leaving(parts_.options.pod_uid);
+    parts_.disk.identity->store_leaving(parts_.context.options.pod_uid);
   }
-  cluster::LeaveFsm fsm(net::now(), limit, base::milliseconds(parts_.options.drain_delay_ms));
+  cluster::LeaveFsm fsm(net::now(), limit, base::milliseconds(parts_.context.options.drain_delay_ms));
   while (true) {
     if (condition.removed) fsm.on_removed();
     const cluster::LeaveAction action = fsm.next(net::now());
@@ -166,13 +138,13 @@ net::Awaitable<void> Ending::leave(base::Duration limit) {
         co_await turn_clients_away(action.limit, action.longest);
         break;
       case LeaveStep::hand_over:
-        co_await hand_over(std::min<base::Duration>(action.limit, hand_over_max(parts_.options)));
+        co_await hand_over(std::min<base::Duration>(action.limit, hand_over_max(parts_.context.options)));
         break;
       case LeaveStep::check: {
-        const auto answer =
-            co_await parts_.member->removals.ask_leader({RemovalStep::check, parts_.node()}, net::now() + action.limit);
+        const auto answer = co_await parts_.peering->member->removals.ask_leader({RemovalStep::check, parts_.node()},
+                                                                                 net::now() + action.limit);
         if (!answer) {
-          parts_.sink.info("server", "the leader did not agree to this removal: " + answer.error().message());
+          parts_.context.sink.info("server", "the leader did not agree to this removal: " + answer.error().message());
         }
         fsm.on_answer(answer);
         break;
@@ -195,7 +167,7 @@ net::Awaitable<void> Ending::leave(base::Duration limit) {
         // A removed member gets no results for proposals that it forwarded: tell their clients so. If the removal was
         // requested from this very member, that client now gets its answer.
         stop_replica();
-        (void)co_await net::with_timeout(wait_drained(0), last_answers_time);
+        (void)co_await net::with_timeout(parts_.frontend->wait_drained(0), last_answers_time);
         end_removed(parts_);
       case LeaveStep::give_up:
         throw FatalError(ExitCode::failure,
@@ -216,28 +188,26 @@ net::Awaitable<void> Ending::turn_clients_away(base::Duration calm, base::Durati
 }
 
 void Ending::stay_after_all(bool was_draining) {
-  parts_.sink.warn("server", "this member is not removed, and serves again");
-  parts_.condition.is_draining = was_draining;
-  if (!was_draining) {
-    parts_.http->end_drain();
-    parts_.http2->end_drain();
-  }
+  parts_.context.sink.warn("server", "this member is not removed, and serves again");
+  parts_.context.condition.is_draining = was_draining;
+  if (!was_draining) parts_.frontend->set_draining(false);
   parts_.disk.identity->store_leaving("");
-  parts_.condition.is_leaving = false;
+  parts_.context.condition.is_leaving = false;
 }
 
 net::Awaitable<base::Result<void>> Ending::have_itself_removed() {
-  const auto answer = co_await parts_.member->removals.ask_leader({RemovalStep::remove, parts_.node()}, net::now());
+  const auto answer =
+      co_await parts_.peering->member->removals.ask_leader({RemovalStep::remove, parts_.node()}, net::now());
   if (answer || answer.error() != Errc::unsupported_version) co_return answer;
   // A leader of an earlier version does not know this question, but removes a member that says good-bye for good.
-  const bool is_let_go = co_await parts_.member->farewell.say_goodbye(true, cluster::goodbye_timeout);
+  const bool is_let_go = co_await parts_.peering->member->farewell.say_goodbye(true, cluster::goodbye_timeout);
   if (!is_let_go) co_return answer;
   co_return base::Result<void>{};
 }
 
 void Ending::on_removed(std::string how) {
-  Condition& condition = parts_.condition;
-  const options::Options& options = parts_.options;
+  Condition& condition = parts_.context.condition;
+  const options::Options& options = parts_.context.options;
   // If an earlier run in this pod ended less than dead_server_timeout_ms ago, the member was removed on purpose between
   // the two runs, and its pod is not wanted any more. After a longer silence the leader has removed it by itself, and
   // the pod is wanted as before.
@@ -245,17 +215,18 @@ void Ending::on_removed(std::string how) {
                                ? std::chrono::seconds::max()
                                : std::chrono::seconds(options.dead_server_timeout_ms / 1000);
   const bool was_between_runs = parts_.disk.identity->has_run_in(options.pod_uid, silence_max);
-  condition.removed = {std::move(how), condition.is_leaving || parts_.member->takes_part() || was_between_runs};
+  condition.removed = {std::move(how),
+                       condition.is_leaving || parts_.peering->member->takes_part() || was_between_runs};
   if (condition.is_stopping || condition.is_leaving) return;
   condition.is_leaving = true;
-  parts_.tasks.spawn(leave(2 * last_answers_time));
+  parts_.context.tasks.spawn(leave(2 * last_answers_time));
 }
 
 // The log and the store stay on the disk for people to look at; the cluster does not need them any more. If this run
 // only learned of an earlier removal, its pod is wanted: no pod is recorded, so that the next start may join.
 void end_removed(Parts& parts) {
-  const auto& [how, is_of_this_pod] = *parts.condition.removed;
-  const options::Options& options = parts.options;
+  const auto& [how, is_of_this_pod] = *parts.context.condition.removed;
+  const options::Options& options = parts.context.options;
   parts.disk.identity->store_removed(is_of_this_pod ? options.pod_uid : "");
   const std::string path = parts.disk.identity->directory().path();
   throw FatalError(
@@ -268,7 +239,8 @@ void end_removed(Parts& parts) {
 
 // The cluster that this member waited to be added to is gone.
 void end_orphaned(Parts& parts) {
-  WW_ASSERT_MSG(parts.member->replica.node().log().last_index().is_zero(), "a member that holds entries was taken in");
+  WW_ASSERT_MSG(parts.peering->member->replica.node().log().last_index().is_zero(),
+                "a member that holds entries was taken in");
   const auto cluster = base::to_hex(parts.disk.identity->cluster());
   founding::BootstrapMeta meta;
   meta.state = founding::MemberState::removed;  // and no cluster id: the next start begins as a new member
@@ -277,24 +249,6 @@ void end_orphaned(Parts& parts) {
                    "this member waited to be added to cluster " + cluster +
                        ", which is gone: no member that answers has its configuration. Start this member again: it "
                        "then joins or founds a cluster as a new member");
-}
-
-void end_superseded(Parts& parts, const net::Refusal& refusal) {
-  if (refusal.reason == net::RefusalReason::copied) end_copied(parts, refusal.text);
-  throw FatalError(ExitCode::superseded, "a newer run of this member (incarnation " +
-                                             std::to_string(refusal.incarnation.value) + ", this one is " +
-                                             std::to_string(parts.disk.identity->incarnation().value) +
-                                             ") is connected to the cluster, and this one is not needed any more");
-}
-
-void end_copied(Parts& parts, const std::string& how) {
-  parts.disk.notes->store_is_copy(true);
-  throw FatalError(ExitCode::superseded,
-                   parts.disk.identity->directory().path() +
-                       " is a copy: the member that it was copied from is alive (" + how +
-                       ") and stays. Moved: stop the original for good, and this one goes on. Copied: set --copy-as "
-                       "NAME on all members, and they become a cluster of their own with new ids and all keys, or "
-                       "delete this data");
 }
 
 }  // namespace whitewater::server

@@ -1,12 +1,10 @@
 // Ending: how a member's process ends: on a signal in the order of stop_order.hpp, by a command that removes it from its
-// cluster in the order of cluster::LeaveFsm, and at once when another process has taken over as this member. Reactor
-// thread.
+// cluster in the order of cluster::LeaveFsm. Reactor thread.
 #pragma once
 
 #include <string>
 
 #include "cluster/removals.hpp"
-#include "net/peer/handshake.hpp"
 #include "server/stop_order.hpp"
 
 namespace whitewater::server {
@@ -42,8 +40,6 @@ class Ending final : public StopSteps, public cluster::OwnRemoval {
   net::Awaitable<void> leave(base::Duration limit);
   // Fails the readiness probe and waits until no client has called for as long as `calm`, at most for `longest`.
   net::Awaitable<void> turn_clients_away(base::Duration calm, base::Duration longest);
-  // Until no more connections than `staying` are left.
-  net::Awaitable<base::Result<void>> wait_drained(std::size_t staying);
   void stay_after_all(bool was_draining);
   net::Awaitable<base::Result<void>> have_itself_removed();
 
@@ -53,7 +49,5 @@ class Ending final : public StopSteps, public cluster::OwnRemoval {
 // Each throws the FatalError that ends the process, after it has written down what the next start has to know.
 [[noreturn]] void end_removed(Parts& parts);
 [[noreturn]] void end_orphaned(Parts& parts);
-[[noreturn]] void end_superseded(Parts& parts, const net::Refusal& refusal);
-[[noreturn]] void end_copied(Parts& parts, const std::string& how);
 
 }  // namespace whitewater::server

@@ -1,7 +1,7 @@
 #include "server/large_requests.hpp"
 
 #include "kv/command_codec.hpp"
-#include "server/parts.hpp"
+#include "server/peering.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -9,32 +9,34 @@ namespace {
 static_assert(kv::command_bytes_max == core::entry_payload_bytes_max);
 static_assert(kv::ordinary_command_bytes_max == core::ordinary_payload_bytes_max);
 
-bool has_large_entries(const Parts& parts) { return parts.member->replica.store().level() >= kv::level_large_entries; }
+bool has_large_entries(const Peering& peering) {
+  return peering.member->replica.store().level() >= kv::level_large_entries;
+}
 
 // Each member has checked its own limit against its memory and its log when it started.
-bool takes_request(const Parts& parts, base::NodeId member, std::size_t request_bytes) {
-  const cluster::MemberAttributes* row = parts.member->attributes.table().find(member);
-  if (member == parts.node() || (row != nullptr && !row->has_started())) return true;
+bool takes_request(const Peering& peering, base::NodeId member, std::size_t request_bytes) {
+  const cluster::MemberAttributes* row = peering.member->attributes.table().find(member);
+  if (member == peering.node() || (row != nullptr && !row->has_started())) return true;
   if (row != nullptr && row->request_bytes_max < request_bytes) return false;
   // Attributes outlast a rollback, so before the level is raised only a handshake tells what a member knows.
-  return has_large_entries(parts) ||
-         (row != nullptr && parts.peers->last_version_of(member) >= net::protocol_version_large_entries);
+  return has_large_entries(peering) ||
+         (row != nullptr && peering.peers->last_version_of(member) >= net::protocol_version_large_entries);
 }
 
 }  // namespace
 
-net::Awaitable<std::optional<api::Status>> allow_large_request(Parts* parts, std::size_t request_bytes) {
+net::Awaitable<std::optional<api::Status>> allow_large_request(Peering* peering, std::size_t request_bytes) {
   // A command can be longer than its request. That alone must not close the way back to an earlier version.
-  if (parts->options.max_request_bytes <= options::ordinary_request_bytes_max)
+  if (peering->context.options.max_request_bytes <= options::ordinary_request_bytes_max)
     co_return api::to_status(api::Error::request_too_large);
-  runtime::ReplicaLoop& replica = parts->member->replica;
-  if (!has_large_entries(*parts)) {
+  runtime::ReplicaLoop& replica = peering->member->replica;
+  if (!has_large_entries(*peering)) {
     if (const auto barrier = co_await replica.read_barrier(); !barrier) co_return api::to_status(barrier.error());
   }
-  co_await parts->member->attributes.settle();
+  co_await peering->member->attributes.settle();
   std::string missing;
   for (const core::Member& member : replica.node().configuration().members()) {
-    if (!takes_request(*parts, member.id, request_bytes)) missing += (missing.empty() ? "" : ", ") + member.name;
+    if (!takes_request(*peering, member.id, request_bytes)) missing += (missing.empty() ? "" : ", ") + member.name;
   }
   if (!missing.empty()) {
     co_return api::Status{
@@ -43,7 +45,7 @@ net::Awaitable<std::optional<api::Status>> allow_large_request(Parts* parts, std
         "still missing: " +
             missing};
   }
-  if (has_large_entries(*parts)) co_return std::nullopt;
+  if (has_large_entries(*peering)) co_return std::nullopt;
   co_return service::refusal_in(
       co_await replica.write(net::now(), kv::encode_command(kv::RaiseLevel{kv::level_large_entries})));
 }

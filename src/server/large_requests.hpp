@@ -9,10 +9,10 @@
 
 namespace whitewater::server {
 
-struct Parts;
+struct Peering;
 
 // Refuses with the names of the members that do not take a request of this size. Otherwise raises the cluster's level,
 // if this is its first such request. There is a replica.
-net::Awaitable<std::optional<api::Status>> allow_large_request(Parts* parts, std::size_t request_bytes);
+net::Awaitable<std::optional<api::Status>> allow_large_request(Peering* peering, std::size_t request_bytes);
 
 }  // namespace whitewater::server

@@ -1,10 +1,11 @@
 #include "server/member_gate.hpp"
 
+#include "kv/auth_table.hpp"
 #include "kv/command_codec.hpp"
 #include "net/http/client.hpp"
 #include "net/member_tls.hpp"
 #include "server/member_rows.hpp"
-#include "server/parts.hpp"
+#include "server/peering.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -17,61 +18,63 @@ constexpr base::Duration distrust_shown = base::seconds(10);
 
 }  // namespace
 
-MemberGate::MemberGate(Parts& parts)
-    : parts_(parts),
-      fsm_(parts.disk.identity->cluster(), parts.disk.notes->closure()),
+MemberGate::MemberGate(Peering& peering)
+    : peering_(peering),
+      fsm_(peering.disk.identity->cluster(), peering.disk.notes->closure()),
       lines_(1, distrust_line_interval) {
-  const options::Options& options = parts.options;
+  const options::Options& options = peering.context.options;
   const options::TlsFiles files{options.peer_cert_file,      options.peer_key_file,    options.peer_trusted_ca_file,
                                 options.peer_crl_file,       options.peer_secret_file, options.peer_client_cert_file,
                                 options.peer_client_key_file};
   const net::MemberNames names{options.peer_cert_allowed_cn, options.peer_cert_allowed_hostname,
                                [this] { return known_hosts(); }, options.peer_skip_client_san_verification};
   const auto make = [names](const net::TlsTexts& texts) { return net::make_member_tls(texts, names); };
-  if (!files.empty()) files_.emplace("members", files, make, parts.sink);
-  follow(*parts.disk.store);
+  if (!files.empty()) files_.emplace("members", files, make, peering.context.sink);
+  follow(*peering.disk.store);
   if (files_) return;
   if (fsm_.is_closed()) {
     throw base::FatalError(base::ExitCode::usage,
                            "the members of this cluster must use TLS, and this one has neither peer_secret_file nor "
                            "peer_cert_file. Start it with one. To do without TLS, run `whitewater peers open` then");
   }
-  parts.sink.warn("net",
-                  "members do not prove themselves to each other: any process that reaches this port can speak as "
-                  "one. Give all members the same --peer-secret-file");
+  peering.context.sink.warn(
+      "net",
+      "members do not prove themselves to each other: any process that reaches this port can speak as "
+      "one. Give all members the same --peer-secret-file");
 }
 
 bool MemberGate::may_dial_plain() const {
-  return !files_ || (!parts_.options.peer_refuse_plain_text && !fsm_.is_closed());
+  return !files_ || (!peering_.context.options.peer_refuse_plain_text && !fsm_.is_closed());
 }
 
 void MemberGate::on_met(const net::PeerInfo& peer) {
   const bool was_closed = fsm_.is_closed();
-  fsm_.on_met(parts_.host.cluster(), peer);
+  fsm_.on_met(peering_.disk.identity->cluster(), peer);
   carry_out(was_closed);
 }
 
 void MemberGate::follow(const kv::Store& store) {
   const bool was_closed = fsm_.is_closed();
-  fsm_.on_store(parts_.host.cluster(), {store.are_peers_closed(), store.applied_index(), store.closure_index()},
-                parts_.host.unix_seconds());
+  fsm_.on_store(peering_.disk.identity->cluster(),
+                {store.are_peers_closed(), store.applied_index(), store.closure_index()}, unix_ms_now() / 1000);
   carry_out(was_closed);
 }
 
 void MemberGate::carry_out(bool was_closed) {
   if (!files_) return;
-  parts_.disk.notes->store(fsm_.note());
+  peering_.disk.notes->store(fsm_.note());
   if (was_closed == fsm_.is_closed()) return;
-  if (was_closed) return parts_.sink.warn("net", "the cluster was opened: members accept plain text from each other");
-  parts_.sink.info("net", "the cluster is closed: members must use TLS");
-  if (parts_.acceptor) parts_.acceptor->close_plain_sessions();
+  if (was_closed)
+    return peering_.context.sink.warn("net", "the cluster was opened: members accept plain text from each other");
+  peering_.context.sink.info("net", "the cluster is closed: members must use TLS");
+  if (peering_.acceptor) peering_.acceptor->close_plain_sessions();
 }
 
 void MemberGate::on_distrust(const std::string& address, const std::string& cause) {
   distrust_ = address + ": " + cause;
   distrusted_at_ = net::now();
   if (!lines_.take(distrusted_at_, distrust_)) return;
-  parts_.sink.warn("net", "no trust between this member and a peer", {{"cause", cause}, {"peer", address}});
+  peering_.context.sink.warn("net", "no trust between this member and a peer", {{"cause", cause}, {"peer", address}});
 }
 
 void MemberGate::on_peers(const discovery::PeerSet& peers) {
@@ -84,10 +87,10 @@ void MemberGate::on_peers(const discovery::PeerSet& peers) {
 
 std::vector<std::string> MemberGate::known_hosts() const {
   std::vector<core::Member> members;
-  if (parts_.member) members = parts_.member->replica.node().configuration().members();
-  if (members.empty()) members = parts_.bootstrap->known_members();
-  std::set<std::string> addresses = parts_.member ? learned_ : introduced_;
-  addresses.insert(parts_.advertise);
+  if (peering_.member) members = peering_.member->replica.node().configuration().members();
+  if (members.empty()) members = peering_.bootstrap->known_members();
+  std::set<std::string> addresses = peering_.member ? learned_ : introduced_;
+  addresses.insert(peering_.advertise);
   for (const core::Member& member : members) addresses.insert(member.name);
   std::vector<std::string> hosts = discovered_;
   for (const std::string& address : addresses) {
@@ -97,34 +100,34 @@ std::vector<std::string> MemberGate::known_hosts() const {
 }
 
 bool MemberGate::judges_by_hosts() const {
-  const options::Options& options = parts_.options;
+  const options::Options& options = peering_.context.options;
   return !options.peer_cert_file.empty() && options.peer_cert_allowed_cn.empty() &&
          options.peer_cert_allowed_hostname.empty();
 }
 
-bool MemberGate::shares_authority_with_clients() const {
-  return files_ && judges_by_hosts() && parts_.client_tls &&
-         net::share_authority(parts_.client_tls->authorities(), files_->authorities());
+bool MemberGate::shares_authority_with(const WatchedTls* of_clients) const {
+  return files_ && judges_by_hosts() && of_clients != nullptr &&
+         net::share_authority(of_clients->authorities(), files_->authorities());
 }
 
 // The leader may have joined while this member was away. Then only the leader's log would name its host, so a member
 // without a leader asks one of those that it trusts.
 net::Awaitable<void> MemberGate::learn_members() {
-  const core::Node& node = parts_.member->replica.node();
+  const core::Node& node = peering_.member->replica.node();
   if (node.configuration().contains(node.leader())) learned_.clear();
   if (!node.leader().is_zero()) learn_at_ = net::now() + learn_interval;
   if (net::now() < learn_at_) co_return;
   std::vector<core::Member> members = node.configuration().members();
-  std::erase_if(members, [this](const core::Member& one) { return !parts_.peers->is_connected(one.id); });
+  std::erase_if(members, [this](const core::Member& one) { return !peering_.peers->is_connected(one.id); });
   if (members.empty()) co_return;
   learn_at_ = net::now() + learn_interval;
-  const core::Member asked = members[parts_.rng.next() % members.size()];
-  const auto endpoints = co_await parts_.peers->resolve(asked);
+  const core::Member asked = members[peering_.context.rng.next() % members.size()];
+  const auto endpoints = co_await peering_.peers->resolve(asked);
   if (!endpoints || endpoints->empty()) co_return;
   net::HttpClientOptions options;
   options.connect_timeout = options.request_timeout = learn_interval;
   options.tls = {{}, {}, tls()};
-  net::HttpClient client(parts_.executor, endpoints->front(), asked.name, options);
+  net::HttpClient client(peering_.context.executor, endpoints->front(), asked.name, options);
   const auto reply = co_await client.call({.method = "GET", .target = "/whitewater/members"});
   const auto rows = reply && reply->status == 200 ? status::parse_member_table(reply->body) : std::nullopt;
   if (!rows) co_return;
@@ -134,24 +137,24 @@ net::Awaitable<void> MemberGate::learn_members() {
 
 std::string MemberGate::members_without_tls() const {
   std::string names;
-  for (const core::Member& member : parts_.member->replica.node().configuration().members()) {
-    const net::PeerLink* link = parts_.peers->link_to(member.id);
-    if (member.id == parts_.node() || (link != nullptr && link->is_encrypted())) continue;
+  for (const core::Member& member : peering_.member->replica.node().configuration().members()) {
+    const net::PeerLink* link = peering_.peers->link_to(member.id);
+    if (member.id == peering_.node() || (link != nullptr && link->is_encrypted())) continue;
     names += (names.empty() ? "" : ", ") + member.name;
   }
   return names;
 }
 
 net::Awaitable<void> MemberGate::run() {
-  const runtime::ReplicaLoop& replica = parts_.member->replica;
+  const runtime::ReplicaLoop& replica = peering_.member->replica;
   while (true) {
     follow(replica.store());
     // A new leader may not have applied yet that an operator has opened the cluster.
     const auto wants_to_close = [&] {
       return replica.replica().is_leader() && !replica.store().are_peers_closed() &&
-             !fsm_.is_held_open(parts_.host.unix_seconds());
+             !fsm_.is_held_open(unix_ms_now() / 1000);
     };
-    if (wants_to_close() && members_without_tls().empty() && co_await parts_.member->replica.read_barrier()) {
+    if (wants_to_close() && members_without_tls().empty() && co_await peering_.member->replica.read_barrier()) {
       follow(replica.store());
       if (wants_to_close()) (void)co_await close();
     }
@@ -161,8 +164,9 @@ net::Awaitable<void> MemberGate::run() {
 }
 
 net::Awaitable<std::optional<api::Status>> MemberGate::propose(bool is_closed) {
-  const auto outcome = co_await parts_.member->replica.write(net::now(), kv::encode_command(kv::ClosePeers{is_closed}));
-  follow(parts_.member->replica.store());
+  const auto outcome =
+      co_await peering_.member->replica.write(net::now(), kv::encode_command(kv::ClosePeers{is_closed}));
+  follow(peering_.member->replica.store());
   co_return service::refusal_in(outcome);
 }
 
@@ -180,7 +184,7 @@ net::Awaitable<std::optional<api::Status>> MemberGate::open() {
   do {
     co_await net::sleep_for(4 * follow_interval);
     missing.clear();
-    for (const status::MemberRow& row : co_await ask_all_rows(&parts_)) {
+    for (const status::MemberRow& row : co_await ask_all_rows(&peering_)) {
       const bool is_ready = row.role != "unreachable" && row.peer_tls != "closed" && row.peer_tls != "opening";
       if (!is_ready) missing += (missing.empty() ? "" : ", ") + row.name;
     }
@@ -195,7 +199,7 @@ net::Awaitable<std::optional<api::Status>> MemberGate::open() {
 std::string MemberGate::state() const {
   if (!files_) return "off";
   if (!may_dial_plain()) return "closed";
-  const kv::Store* store = parts_.member ? &parts_.member->replica.store() : nullptr;
+  const kv::Store* store = peering_.member ? &peering_.member->replica.store() : nullptr;
   return store != nullptr && store->durable_applied_index() < store->closure_index() ? "opening" : "open";
 }
 
@@ -204,10 +208,10 @@ status::DoctorInput::Security MemberGate::facts() const {
   facts.peer_tls = state();
   if (files_) facts.of_members = files_->state();
   if (net::now() - distrusted_at_ < distrust_shown) facts.distrust = distrust_;
-  facts.held_open_s = fsm_.note().open_until_unix_s - parts_.host.unix_seconds();
-  if (!parts_.member) return facts;
+  facts.held_open_s = fsm_.note().open_until_unix_s - unix_ms_now() / 1000;
+  if (!peering_.member) return facts;
   facts.without_tls = members_without_tls();
-  facts.has_auth = parts_.member->replica.store().auth().is_enabled();
+  facts.has_auth = peering_.member->replica.store().auth().is_enabled();
   return facts;
 }
 

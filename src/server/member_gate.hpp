@@ -1,5 +1,5 @@
 // MemberGate: who may speak to this process as a member. Holds the members' credentials, carries out what
-// cluster::ClosureFsm decides, and closes the cluster once every member has shown its credentials. Owned by Parts;
+// cluster::ClosureFsm decides, and closes the cluster once every member has shown its credentials. Owned by Peering;
 // reactor thread.
 #pragma once
 
@@ -19,12 +19,12 @@
 
 namespace whitewater::server {
 
-struct Parts;
+struct Peering;
 
 class MemberGate final : public net::PeerGate {
  public:
   // After the disk is open. FatalError(usage) for files that are not usable, and for a closed cluster without any.
-  explicit MemberGate(Parts& parts);
+  explicit MemberGate(Peering& peering);
 
   net::SharedContext tls() const override { return files_ ? files_->context() : nullptr; }
   bool may_dial_plain() const override;
@@ -50,7 +50,7 @@ class MemberGate final : public net::PeerGate {
   [[nodiscard]] std::string state() const;
   [[nodiscard]] status::DoctorInput::Security facts() const;
   // Whether a client's certificate could pass as a member's by its host names.
-  [[nodiscard]] bool shares_authority_with_clients() const;
+  [[nodiscard]] bool shares_authority_with(const WatchedTls* of_clients) const;
 
  private:
   [[nodiscard]] bool judges_by_hosts() const;
@@ -61,7 +61,7 @@ class MemberGate final : public net::PeerGate {
   [[nodiscard]] std::string members_without_tls() const;
   [[nodiscard]] std::vector<std::string> known_hosts() const;
 
-  Parts& parts_;
+  Peering& peering_;
   cluster::ClosureFsm fsm_;
   std::optional<WatchedTls> files_;
   std::vector<std::string> discovered_;  // hosts

@@ -3,8 +3,7 @@
 #include <algorithm>
 
 #include "net/http/client.hpp"
-#include "server/own_facts.hpp"
-#include "server/parts.hpp"
+#include "server/peering.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -12,17 +11,17 @@ namespace {
 constexpr base::Duration row_timeout = base::milliseconds(500);
 constexpr std::size_t row_bytes_max = 64UL << 10;
 
-net::Awaitable<void> ask_replicas(Parts* parts, std::optional<discovery::Replicas>* replicas) {
-  *replicas = co_await parts->search->ask_replicas(row_timeout);
+net::Awaitable<void> ask_replicas(Peering* peering, std::optional<discovery::Replicas>* replicas) {
+  *replicas = co_await peering->search->ask_replicas(row_timeout);
 }
 
-net::Awaitable<void> ask_row(Parts* parts, core::Member member, status::MemberRow* row) {
+net::Awaitable<void> ask_row(Peering* peering, core::Member member, status::MemberRow* row) {
   row->id = member.id.value;
-  row->name = parts->search->name_at(member.name);
+  row->name = peering->search->name_at(member.name);
   row->address = member.name;
   row->role = "unreachable";
   row->reason = "does not answer";
-  const auto endpoints = co_await parts->peers->resolve(member);
+  const auto endpoints = co_await peering->peers->resolve(member);
   if (!endpoints || endpoints->empty()) {
     row->reason = "its name does not resolve";
     if (!endpoints) row->reason += ": " + endpoints.error().message();
@@ -32,11 +31,11 @@ net::Awaitable<void> ask_row(Parts* parts, core::Member member, status::MemberRo
   options.connect_timeout = row_timeout;
   options.request_timeout = row_timeout;
   options.body_bytes_max = row_bytes_max;
-  const net::PeerLink* link = parts->peers->link_to(member.id);
-  if (!parts->gate->may_dial_plain() || (link != nullptr && link->is_encrypted()))
-    options.tls = {{}, {}, parts->gate->tls()};
+  const net::PeerLink* link = peering->peers->link_to(member.id);
+  if (!peering->gate->may_dial_plain() || (link != nullptr && link->is_encrypted()))
+    options.tls = {{}, {}, peering->gate->tls()};
   for (const net::Endpoint& endpoint : *endpoints) {
-    net::HttpClient client(parts->executor, endpoint, member.name, options);
+    net::HttpClient client(peering->context.executor, endpoint, member.name, options);
     net::HttpCall question;
     question.method = "GET";
     question.target = status::own_row_target;
@@ -56,24 +55,25 @@ net::Awaitable<void> ask_row(Parts* parts, core::Member member, status::MemberRo
   }
 }
 
-std::optional<std::uint32_t> first_ordinal(const Parts& parts, const std::optional<discovery::Replicas>& replicas) {
+std::optional<std::uint32_t> first_ordinal(const Peering& peering, const std::optional<discovery::Replicas>& replicas) {
   if (replicas) return replicas->first_ordinal;
-  if (parts.options.kubernetes_api.empty() || !discovery::ordinal_of(parts.options.name)) return std::nullopt;
+  if (peering.context.options.kubernetes_api.empty() || !discovery::ordinal_of(peering.context.options.name))
+    return std::nullopt;
   // The history, because the first pod's member may have been removed since. To Kubernetes that pod is still the first.
-  return parts.member->membership.history().lowest_ordinal(discovery::stem_of(parts.options.name));
+  return peering.member->membership.history().lowest_ordinal(discovery::stem_of(peering.context.options.name));
 }
 
 // What is known here about a member that may be silent.
-void add_standing(const Parts& parts, const std::vector<status::MemberRow>& rows,
+void add_standing(const Peering& peering, const std::vector<status::MemberRow>& rows,
                   const std::optional<discovery::Replicas>& replicas, status::MemberRow& row) {
-  row.votes = parts.member->replica.node().configuration().is_voter(base::NodeId(row.id));
+  row.votes = peering.member->replica.node().configuration().is_voter(base::NodeId(row.id));
   if (replicas) {
     const auto ordinal = discovery::ordinal_of(row.name);
-    const bool is_sibling = discovery::stem_of(row.name) == discovery::stem_of(parts.options.name);
+    const bool is_sibling = discovery::stem_of(row.name) == discovery::stem_of(peering.context.options.name);
     row.is_scaled_in = ordinal && is_sibling && !replicas->has_place(*ordinal);
   }
   if (row.role != "unreachable") return;
-  if (!row.votes) row.without_vote_since = parts.member->membership.history().without_vote_since(row.id);
+  if (!row.votes) row.without_vote_since = peering.member->membership.history().without_vote_since(row.id);
   for (const status::MemberRow& other : rows) {
     if (other.role != "leader") continue;
     for (const status::FutureRemoval& removal : other.removals) {
@@ -84,26 +84,26 @@ void add_standing(const Parts& parts, const std::vector<status::MemberRow>& rows
 
 }  // namespace
 
-net::Awaitable<std::vector<status::MemberRow>> ask_all_rows(Parts* parts) {
+net::Awaitable<std::vector<status::MemberRow>> ask_all_rows(Peering* peering) {
   std::vector<core::Member> members;
-  if (parts->member) members = parts->member->replica.node().configuration().members();
-  if (members.empty()) co_return std::vector{row_of(facts_of(*parts))};
+  if (peering->member) members = peering->member->replica.node().configuration().members();
+  if (members.empty()) co_return std::vector{peering->hooks.own_row()};
   std::vector<status::MemberRow> rows(members.size());
-  net::TaskGroup questions(parts->executor);
+  net::TaskGroup questions(peering->context.executor);
   for (std::size_t i = 0; i < members.size(); ++i) {
-    if (members[i].id == parts->node()) {
-      rows[i] = row_of(facts_of(*parts));
+    if (members[i].id == peering->node()) {
+      rows[i] = peering->hooks.own_row();
     } else {
-      questions.spawn(ask_row(parts, members[i], &rows[i]));
+      questions.spawn(ask_row(peering, members[i], &rows[i]));
     }
   }
   std::optional<discovery::Replicas> replicas;
-  if (parts->search->kubernetes() != nullptr) questions.spawn(ask_replicas(parts, &replicas));
+  if (peering->search->kubernetes() != nullptr) questions.spawn(ask_replicas(peering, &replicas));
   co_await questions.join();
-  const auto first = first_ordinal(*parts, replicas);
+  const auto first = first_ordinal(*peering, replicas);
   for (status::MemberRow& row : rows) {
     row.first_ordinal = first;
-    add_standing(*parts, rows, replicas, row);
+    add_standing(*peering, rows, replicas, row);
   }
   std::sort(rows.begin(), rows.end(),
             [](const status::MemberRow& a, const status::MemberRow& b) { return a.name < b.name; });

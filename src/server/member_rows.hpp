@@ -9,9 +9,9 @@
 
 namespace whitewater::server {
 
-struct Parts;
+struct Peering;
 
 // Sorted by name. Before this process belongs to a cluster: its own row alone.
-net::Awaitable<std::vector<status::MemberRow>> ask_all_rows(Parts* parts);
+net::Awaitable<std::vector<status::MemberRow>> ask_all_rows(Peering* peering);
 
 }  // namespace whitewater::server

@@ -10,7 +10,7 @@
 #include "runtime/new_cluster_files.hpp"
 #include "runtime/whole_file.hpp"
 #include "server/own_attributes.hpp"
-#include "server/parts.hpp"
+#include "server/peering.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -69,12 +69,13 @@ void follow_option(Disk& disk, const options::Options& options, base::LogSink& s
 }
 
 // Empty: none.
-net::Awaitable<std::string> refusal_of_new_cluster(Parts* parts) {
-  if (!parts->member || parts->member->replica.node().log().last_index().is_zero()) {
+net::Awaitable<std::string> refusal_of_new_cluster(Peering* peering) {
+  if (!peering->member || peering->member->replica.node().log().last_index().is_zero()) {
     co_return "this member holds no data of a cluster. Run the command beside one that does";
   }
-  const base::Instant until = net::now() + base::milliseconds(leaderless_timeouts * parts->options.election_timeout_ms);
-  while (parts->member->replica.node().leader().is_zero()) {
+  const base::Instant until =
+      net::now() + base::milliseconds(leaderless_timeouts * peering->context.options.election_timeout_ms);
+  while (peering->member->replica.node().leader().is_zero()) {
     if (net::now() >= until) co_return "";
     co_await net::sleep_for(look_for_request_interval);
   }
@@ -112,20 +113,20 @@ std::optional<runtime::CopiedCluster> plan_new_cluster(Disk& disk, const options
   return std::nullopt;
 }
 
-net::Awaitable<void> watch_for_new_cluster(Parts* parts) {
-  const Disk& disk = parts->disk;
+net::Awaitable<void> watch_for_new_cluster(Peering* peering) {
+  const Disk& disk = peering->disk;
   while (true) {
     co_await net::sleep_for(look_for_request_interval);
     // A look at a disk that does not answer would block the reactor.
     if (disk.log->stats().oldest_write_age > look_for_request_interval / 2) continue;
     if (!is_new_cluster_requested(disk)) continue;
-    const std::string refusal = co_await refusal_of_new_cluster(parts);
+    const std::string refusal = co_await refusal_of_new_cluster(peering);
     if (!is_new_cluster_requested(disk)) continue;  // the command has given up
     runtime::remove_whole(data_dir_of(disk), runtime::new_cluster_request_name);
     if (refusal.empty()) break;
     runtime::write_whole(data_dir_of(disk), runtime::new_cluster_answer_name, refusal);
   }
-  runtime::ReplicaLoop& replica = parts->member->replica;
+  runtime::ReplicaLoop& replica = peering->member->replica;
   write_forcing(disk, replica.store(), replica.node().log().durable_index());
   replica.stop();
   throw DiskChanged{};

@@ -12,13 +12,13 @@
 
 namespace whitewater::server {
 
-struct Parts;
+struct Peering;
 
 // While the disk is opened. What the member is to be renamed to, if that was asked for and is not done yet.
 [[nodiscard]] std::optional<runtime::CopiedCluster> plan_new_cluster(Disk& disk, const options::Options& options,
                                                                      base::LogSink& sink);
 
 // Waits for the command, and ends the run if it may be obeyed. Until cancelled.
-net::Awaitable<void> watch_for_new_cluster(Parts* parts);
+net::Awaitable<void> watch_for_new_cluster(Peering* peering);
 
 }  // namespace whitewater::server

@@ -1,8 +1,6 @@
 #include "server/operator_pages.hpp"
 
 #include "server/calling_command.hpp"
-#include "server/client_memory.hpp"
-#include "server/listeners.hpp"
 #include "server/member_rows.hpp"
 #include "server/own_facts.hpp"
 #include "server/parts.hpp"
@@ -12,19 +10,19 @@ namespace whitewater::server {
 namespace {
 
 status::DoctorInput::Bootstrap bootstrap_facts(const Parts& parts) {
-  const founding::BootstrapStatus& status = parts.bootstrap->status();
+  const founding::BootstrapStatus& status = parts.peering->bootstrap->status();
   status::DoctorInput::Bootstrap facts;
-  facts.expect = parts.options.bootstrap_expect;
+  facts.expect = parts.context.options.bootstrap_expect;
   facts.next_step = status.next_step;
   facts.is_refused = status.phase == founding::BootstrapPhase::refused;
   facts.is_removed = parts.disk.identity->bootstrap().state == founding::MemberState::removed;
   facts.is_inferred = status.is_inferred;
-  facts.is_foreign = !parts.condition.foreign_data.empty();
+  facts.is_foreign = !parts.context.condition.foreign_data.empty();
   if (!status.other_cluster.is_zero()) {
     facts.other_cluster = base::to_hex(status.other_cluster);
     facts.rivalry = status.reason;
   }
-  if (parts.member) facts.members = parts.member->replica.node().configuration().members().size();
+  if (parts.peering->member) facts.members = parts.peering->member->replica.node().configuration().members().size();
   return facts;
 }
 
@@ -35,7 +33,7 @@ status::DoctorInput::Disk disk_facts(const Parts& parts) {
   facts.path = directory.filesystem_path();
   facts.filesystem = directory.filesystem().name;
   facts.is_volatile = directory.filesystem().is_volatile;
-  facts.returned = parts.condition.returned_disk;
+  facts.returned = parts.context.condition.returned_disk;
   facts.sync_risk = directory.sync_risk();
   facts.space_risk = directory.space_risk();
   facts.space_advice = directory.space_advice();
@@ -54,7 +52,7 @@ status::DoctorInput::Peer peer_facts(const Parts& parts, status::MemberRow row) 
     return time ? std::optional<std::int64_t>(*time / base::milliseconds(1)) : std::nullopt;
   };
   status::DoctorInput::Peer peer;
-  if (discovery::stem_of(row.name) == discovery::stem_of(parts.options.name)) {
+  if (discovery::stem_of(row.name) == discovery::stem_of(parts.context.options.name)) {
     peer.ordinal = discovery::ordinal_of(row.name);
   }
   peer.name = std::move(row.name);
@@ -65,9 +63,9 @@ status::DoctorInput::Peer peer_facts(const Parts& parts, status::MemberRow row) 
   peer.clock_offset_ms = row.clock_offset_ms;
   peer.votes = row.votes;
   peer.is_scaled_in = row.is_scaled_in;
-  if (parts.member) {
-    peer.stopped_ms = to_ms(parts.member->membership.stopped_for(base::NodeId(row.id)));
-    peer.absent_ms = to_ms(parts.member->membership.absent_for(base::NodeId(row.id)));
+  if (parts.peering->member) {
+    peer.stopped_ms = to_ms(parts.peering->member->membership.stopped_for(base::NodeId(row.id)));
+    peer.absent_ms = to_ms(parts.peering->member->membership.absent_for(base::NodeId(row.id)));
   }
   return peer;
 }
@@ -78,37 +76,34 @@ status::HealthInput OperatorPages::health() { return health_of(facts_of(parts_))
 
 status::MemberRow OperatorPages::own_row() { return row_of(facts_of(parts_)); }
 
-net::Awaitable<std::vector<status::MemberRow>> OperatorPages::all_rows() { return ask_all_rows(&parts_); }
+net::Awaitable<std::vector<status::MemberRow>> OperatorPages::all_rows() { return ask_all_rows(parts_.peering.get()); }
 
 net::Awaitable<status::DoctorInput> OperatorPages::doctor() {
   std::vector<status::MemberRow> rows = co_await all_rows();
-  const options::Options& options = parts_.options;
+  const options::Options& options = parts_.context.options;
   status::DoctorInput facts;
   facts.name = options.name;
-  facts.address = parts_.advertise;
+  facts.address = parts_.peering->advertise;
   facts.ordinal = discovery::ordinal_of(options.name);
   if (facts.ordinal) facts.stateful_set = discovery::stem_of(options.name);
   facts.health = health();
   facts.max_voters = options.max_voters;
   facts.bootstrap = bootstrap_facts(parts_);
-  facts.discovery = parts_.search->facts(parts_.member != nullptr);
+  facts.discovery = parts_.peering->search->facts(parts_.peering->member != nullptr);
   facts.disk = disk_facts(parts_);
-  facts.reactor = {std::string(net::reactor_name()), parts_.about.reactor_reason,
+  facts.reactor = {std::string(net::reactor_name()), parts_.context.about.reactor_reason,
                    net::reactor_name() == "epoll" && options.reactor != net::ReactorChoice::epoll,
-                   parts_.about.reactor_step};
+                   parts_.context.about.reactor_step};
   facts.config = {parts_.config.path(), parts_.config.problem(), parts_.config.waiting_for_restart()};
-  if (parts_.member) {
+  if (parts_.peering->member) {
     const Facts own = facts_of(parts_);
-    facts.history = history_of(*own.replica, parts_.member->replica.store().size());
+    facts.history = history_of(*own.replica, parts_.peering->member->replica.store().size());
   }
-  facts.clients = client_facts(parts_);
-  facts.etcd_port = parts_.etcd_port;
-  if (parts_.client_tls) facts.certificate = parts_.client_tls->state();
-  facts.security = parts_.gate->facts();
-  facts.security.shares_authority = parts_.gate->shares_authority_with_clients();
-  facts.listeners = listener_facts(parts_);
+  parts_.frontend->add_facts(facts);
+  facts.security = parts_.peering->gate->facts();
+  facts.security.shares_authority = parts_.peering->gate->shares_authority_with(parts_.frontend->client_tls());
   facts.unix_s = unix_ms_now() / 1000;
-  facts.voters = voter_places(parts_, rows);
+  facts.voters = voter_places(*parts_.peering, rows);
   for (status::MemberRow& row : rows) {
     if (row.id == parts_.node().value) {
       facts.role = std::move(row.role);
@@ -121,8 +116,8 @@ net::Awaitable<status::DoctorInput> OperatorPages::doctor() {
 
 std::string OperatorPages::membership_history() {
   std::string text = "[";
-  if (parts_.member) {
-    for (const cluster::MembershipEvent& event : parts_.member->membership.history().events()) {
+  if (parts_.peering->member) {
+    for (const cluster::MembershipEvent& event : parts_.peering->member->membership.history().events()) {
       text += (text.size() > 1 ? ",\n" : "\n") + encode(event);
     }
   }
@@ -130,12 +125,12 @@ std::string OperatorPages::membership_history() {
 }
 
 net::Awaitable<std::optional<api::Status>> OperatorPages::set_peers_closed(bool is_closed) {
-  return is_closed ? parts_.gate->close() : parts_.gate->open();
+  return is_closed ? parts_.peering->gate->close() : parts_.peering->gate->open();
 }
 
 bool OperatorPages::is_command_beside(int connection) { return is_called_by_command(connection); }
 
-bool OperatorPages::has_member_credentials() { return parts_.gate->files() != nullptr; }
+bool OperatorPages::has_member_credentials() { return parts_.peering->gate->files() != nullptr; }
 
 api::RestoreState OperatorPages::restore_state() { return parts_.inbox.state(); }
 

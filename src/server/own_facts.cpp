@@ -9,7 +9,7 @@ namespace whitewater::server {
 namespace {
 
 Facts::Replica replica_facts(const Parts& parts) {
-  const RunningMember& member = *parts.member;
+  const RunningMember& member = *parts.peering->member;
   const core::Node& node = member.replica.node();
   const replica::Replica& replica = member.replica.replica();
   const kv::Store& store = member.replica.store();
@@ -24,7 +24,7 @@ Facts::Replica replica_facts(const Parts& parts) {
   facts.applied = store.applied_index();
   facts.holds_entries = !node.log().last_index().is_zero();
   for (const core::Member& other : facts.configuration.members()) {
-    if (parts.peers->is_connected(other.id)) facts.connected.insert(other.id);
+    if (parts.peering->peers->is_connected(other.id)) facts.connected.insert(other.id);
     const auto removed_at = member.membership.gives_up_at(other.id);
     if (!removed_at) continue;
     const std::int64_t from_now_ms = (*removed_at - net::now()) / base::milliseconds(1);
@@ -37,7 +37,7 @@ Facts::Replica replica_facts(const Parts& parts) {
   facts.is_volume_full = member.replica.fsm().is_volume_full();
   facts.is_quota_used_up = member.replica.fsm().is_quota_used_up();
   facts.index_bytes = store.index_bytes();
-  facts.index_bytes_max = parts.budget.index_bytes;
+  facts.index_bytes_max = parts.context.budget.index_bytes;
   facts.uncompacted_time = member.replica.fsm().uncompacted_time();
   facts.compacts_automatically = member.replica.fsm().compacts_automatically();
   if (const auto failure = store.failure()) {
@@ -58,18 +58,13 @@ Facts::Replica replica_facts(const Parts& parts) {
 
 }  // namespace
 
-std::int64_t unix_ms_now() {
-  using std::chrono::system_clock;
-  return std::chrono::duration_cast<std::chrono::milliseconds>(system_clock::now().time_since_epoch()).count();
-}
-
 Facts facts_of(const Parts& parts) {
-  const options::Options& options = parts.options;
+  const options::Options& options = parts.context.options;
   Facts facts;
   facts.name = options.name;
   facts.node = parts.node();
-  facts.address = parts.advertise;
-  facts.peer_tls = parts.gate->state();
+  facts.address = parts.peering->advertise;
+  facts.peer_tls = parts.peering->gate->state();
   facts.zone = options.zone;
   facts.node_name = options.node_name;
   facts.preferred_leader_zone = options.preferred_leader_zone;
@@ -79,41 +74,43 @@ Facts facts_of(const Parts& parts) {
   facts.is_data_volatile = parts.disk.identity->directory().filesystem().is_volatile;
   facts.is_config_invalid = !parts.config.problem().empty();
   facts.unix_ms = unix_ms_now();
-  facts.phase = parts.member ? status::StartupPhase::serving : status::StartupPhase::waiting_for_peers;
-  facts.is_draining = parts.condition.is_draining;
-  facts.overload = parts.condition.overload;
-  facts.foreign_data = parts.condition.foreign_data;
-  facts.bootstrap = parts.bootstrap->status();
-  facts.discovery_error = parts.search->source().last_known().last_error;
-  facts.discovery_age = parts.search->age();
+  facts.phase = parts.peering->member ? status::StartupPhase::serving : status::StartupPhase::waiting_for_peers;
+  facts.is_draining = parts.context.condition.is_draining;
+  facts.overload = parts.frontend->overload();
+  facts.foreign_data = parts.context.condition.foreign_data;
+  facts.bootstrap = parts.peering->bootstrap->status();
+  facts.discovery_error = parts.peering->search->source().last_known().last_error;
+  facts.discovery_age = parts.peering->search->age();
   facts.log = parts.disk.log->stats();
-  facts.snapshots = parts.snapshot_counters;
-  facts.http = parts.http->counters();
-  facts.listener = parts.listener->counters();
-  facts.acceptor = parts.acceptor->counters();
-  for (const auto& [peer, traffic] : parts.peers->traffic()) facts.messages_dropped += traffic.dropped_messages;
-  if (parts.member) facts.replica = replica_facts(parts);
+  facts.snapshots = parts.peering->snapshot_counters;
+  facts.http = parts.frontend->http().counters();
+  facts.listener = parts.frontend->listener().counters();
+  facts.acceptor = parts.peering->acceptor->counters();
+  for (const auto& [peer, traffic] : parts.peering->peers->traffic())
+    facts.messages_dropped += traffic.dropped_messages;
+  if (parts.peering->member) facts.replica = replica_facts(parts);
   return facts;
 }
 
 status::ServerSnapshot take_metrics(Parts& parts) {
-  status::ServerMetrics& metrics = *parts.metrics;
-  for (const auto& [peer, traffic] : parts.peers->traffic()) {
+  status::ServerMetrics& metrics = *parts.context.metrics;
+  for (const auto& [peer, traffic] : parts.peering->peers->traffic()) {
     metrics.peer_sent_bytes(base::to_hex(peer)).set(static_cast<double>(traffic.sent_bytes));
     metrics.peer_sent_failures(base::to_hex(peer)).set(static_cast<double>(traffic.dropped_messages));
   }
-  for (const auto& [peer, bytes] : parts.acceptor->received_bytes()) {
+  for (const auto& [peer, bytes] : parts.peering->acceptor->received_bytes()) {
     metrics.peer_received_bytes(base::to_hex(peer)).set(static_cast<double>(bytes));
   }
   Usage usage = usage_now(parts.disk.identity->directory().path());
-  usage.start_time_seconds = std::chrono::duration<double>(parts.started_at.time_since_epoch()).count();
-  if (parts.member) usage.store = parts.member->replica.store().size();
+  usage.start_time_seconds = std::chrono::duration<double>(parts.context.started_at.time_since_epoch()).count();
+  if (parts.peering->member) usage.store = parts.peering->member->replica.store().size();
   status::ServerSnapshot snapshot = metrics_of(facts_of(parts), usage);
-  if (parts.client_tls) snapshot.certificate_expires_unix_s = parts.client_tls->state().expires_unix_s;
-  const status::DoctorInput::Security security = parts.gate->facts();
+  if (const WatchedTls* tls = parts.frontend->client_tls())
+    snapshot.certificate_expires_unix_s = tls->state().expires_unix_s;
+  const status::DoctorInput::Security security = parts.peering->gate->facts();
   snapshot.peer_certificate_expires_unix_s = security.of_members.expires_unix_s;
-  snapshot.has_peer_tls = parts.gate->tls() != nullptr;
-  snapshot.are_peers_closed = !parts.gate->may_dial_plain();
+  snapshot.has_peer_tls = parts.peering->gate->tls() != nullptr;
+  snapshot.are_peers_closed = !parts.peering->gate->may_dial_plain();
   snapshot.has_auth = security.has_auth;
   snapshot.auth_failures = parts.services->guard().refusals();
   const auto& watches = parts.services->watch().counts();

@@ -7,8 +7,6 @@ namespace whitewater::server {
 
 struct Parts;
 
-// As members tell each other the time.
-[[nodiscard]] std::int64_t unix_ms_now();
 [[nodiscard]] Facts facts_of(const Parts& parts);
 // Also takes over the counters of each peer.
 [[nodiscard]] status::ServerSnapshot take_metrics(Parts& parts);

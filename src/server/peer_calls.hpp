@@ -10,11 +10,11 @@
 
 namespace whitewater::server {
 
-struct Parts;
+struct Peering;
 
 class PeerCalls final : public net::PeerHandler, public cluster::BootstrapTransport, public cluster::MemberTransport {
  public:
-  explicit PeerCalls(Parts& parts) : parts_(parts) {}
+  explicit PeerCalls(Peering& peering) : peering_(peering) {}
 
   // PeerHandler
   net::LocalIdentity identity() const override;
@@ -34,7 +34,7 @@ class PeerCalls final : public net::PeerHandler, public cluster::BootstrapTransp
   void repeat_early_hellos();
 
  private:
-  Parts& parts_;
+  Peering& peering_;
   std::map<base::NodeId, net::PeerInfo> early_hellos_;
 };
 

@@ -10,12 +10,12 @@
 
 namespace whitewater::server {
 
-struct Parts;
+struct Peering;
 
 // The rows' places, by the voters of the configuration.
-[[nodiscard]] std::vector<status::VoterPlace> voter_places(const Parts& parts,
+[[nodiscard]] std::vector<status::VoterPlace> voter_places(const Peering& peering,
                                                            const std::vector<status::MemberRow>& rows);
 // Until cancelled.
-net::Awaitable<void> watch_placement(Parts* parts);
+net::Awaitable<void> watch_placement(Peering* peering);
 
 }  // namespace whitewater::server

@@ -16,13 +16,13 @@ constexpr base::Duration steady_after = base::seconds(5);  // etcd's
 // This member, as it introduces itself.
 founding::PeerInfo self_of(const Parts& parts) {
   founding::PeerInfo self;
-  self.name = parts.options.name;
+  self.name = parts.context.options.name;
   self.node_id = parts.node();
   self.incarnation = parts.disk.identity->incarnation();
   self.cluster_id = parts.disk.identity->cluster();
   self.state = founding::MemberState::member;
-  self.token = parts.options.bootstrap_token;
-  self.advertise = parts.advertise;
+  self.token = parts.context.options.bootstrap_token;
+  self.advertise = parts.peering->advertise;
   const founding::ClusterView view = cluster_view_of(facts_of(parts));
   self.term = view.term;
   self.commit = view.commit;
@@ -38,11 +38,11 @@ bool is_nobody_there(boost::system::error_code error) {
 
 // A member of an earlier version publishes nothing. It serves clients at its peer address.
 cluster::MemberAttributes attributes_of(const Parts& parts, const core::Member& member) {
-  if (const auto* row = parts.member->attributes.table().find(member.id)) return *row;
+  if (const auto* row = parts.peering->member->attributes.table().find(member.id)) return *row;
   return {.id = member.id,
           .incarnation = base::Incarnation(1),
-          .name = parts.search->name_at(member.name),
-          .peer_urls = {peer_url_of(parts.options, member.name)},
+          .name = parts.peering->search->name_at(member.name),
+          .peer_urls = {peer_url_of(parts.context.options, member.name)},
           .client_urls = {member.name}};
 }
 
@@ -51,10 +51,11 @@ bool is_taken(const Parts& parts, const cluster::MemberAttributes& row) {
   const auto is_of_row = [&](const std::string& url) {
     return base::names_address(row.peer_urls, base::address_of_url(url).value_or(""));
   };
-  return std::ranges::any_of(parts.member->replica.node().configuration().members(), [&](const core::Member& other) {
-    return other.id != row.id &&
-           (is_of_row(other.name) || std::ranges::any_of(attributes_of(parts, other).peer_urls, is_of_row));
-  });
+  return std::ranges::any_of(
+      parts.peering->member->replica.node().configuration().members(), [&](const core::Member& other) {
+        return other.id != row.id &&
+               (is_of_row(other.name) || std::ranges::any_of(attributes_of(parts, other).peer_urls, is_of_row));
+      });
 }
 
 // False if the URLs are too long with their schemes.
@@ -67,7 +68,9 @@ bool set_peer_urls(cluster::MemberAttributes& row, const options::Options& optio
 
 }  // namespace
 
-service::ReplicaAccess* ProcessHost::replica() { return parts_.member ? &parts_.member->replica : nullptr; }
+service::ReplicaAccess* ProcessHost::replica() {
+  return parts_.peering->member ? &parts_.peering->member->replica : nullptr;
+}
 
 std::string ProcessHost::reason_without_replica() {
   const std::string reason = health_of(facts_of(parts_)).phase_text;
@@ -79,13 +82,13 @@ service::Guard& ProcessHost::guard() { return parts_.services->guard(); }
 std::int64_t ProcessHost::unix_seconds() const { return unix_ms_now() / 1000; }
 
 bool ProcessHost::is_steady_for_change(base::NodeId leaver) {
-  if (!parts_.options.strict_reconfig_check) return true;
-  const core::Configuration& configuration = parts_.member->replica.node().configuration();
+  if (!parts_.context.options.strict_reconfig_check) return true;
+  const core::Configuration& configuration = parts_.peering->member->replica.node().configuration();
   std::size_t staying = 0;
   std::size_t steady = 0;
   for (const core::Member& voter : configuration.voters) {
     if (voter.id == leaver) continue;
-    const net::PeerLink* link = parts_.peers->link_to(voter.id);
+    const net::PeerLink* link = parts_.peering->peers->link_to(voter.id);
     ++staying;
     if (voter.id == node() || (link != nullptr && net::now() - link->connected_at() >= steady_after)) ++steady;
   }
@@ -98,13 +101,13 @@ base::ClusterId ProcessHost::cluster() const { return parts_.disk.identity->clus
 base::NodeId ProcessHost::node() const { return parts_.node(); }
 
 net::Awaitable<std::vector<service::Member>> ProcessHost::members() {
-  co_await parts_.member->attributes.settle();
+  co_await parts_.peering->member->attributes.settle();
   std::vector<service::Member> members;
-  const core::Configuration& configuration = parts_.member->replica.node().configuration();
+  const core::Configuration& configuration = parts_.peering->member->replica.node().configuration();
   for (const core::Member& member : configuration.members()) {
     cluster::MemberAttributes row = attributes_of(parts_, member);
     // etcd's tools would promote a member that is listed as a learner, or wait for ever for somebody to do so.
-    const bool is_to_vote = row.is_to_vote && parts_.options.manual_membership;
+    const bool is_to_vote = row.is_to_vote && parts_.context.options.manual_membership;
     members.push_back({member.id.value, std::move(row.name), std::move(row.peer_urls), std::move(row.client_urls),
                        configuration.is_learner(member.id) && !is_to_vote});
   }
@@ -114,14 +117,15 @@ net::Awaitable<std::vector<service::Member>> ProcessHost::members() {
 net::Awaitable<base::Result<base::NodeId>> ProcessHost::invite(std::string address, service::Invitation request) {
   const auto place = base::parse_host_port(address, base::raft_port_default);
   if (!place) co_return place.error();
-  const bool is_manual = parts_.options.manual_membership;
-  cluster::MemberAttributes row{.id = base::NodeId(parts_.rng.next()), .is_to_vote = is_manual && !request.is_learner};
-  if (!set_peer_urls(row, parts_.options, request.peer_urls)) co_return base::Errc::limit_exceeded;
+  const bool is_manual = parts_.context.options.manual_membership;
+  cluster::MemberAttributes row{.id = base::NodeId(parts_.context.rng.next()),
+                                .is_to_vote = is_manual && !request.is_learner};
+  if (!set_peer_urls(row, parts_.context.options, request.peer_urls)) co_return base::Errc::limit_exceeded;
   // etcd's tools add a member before its host is up, and kubeadm waits only two seconds for the answer.
   if (is_manual && !request.must_run) co_return co_await keep_place(std::move(row), std::move(address));
   const founding::PeerInfo self = self_of(parts_);
-  const auto payload =
-      co_await parts_.peer_calls.exchange(*place, founding::encode(founding::BootstrapRequest(founding::Hello{self})));
+  const auto payload = co_await parts_.peering->peer_calls.exchange(
+      *place, founding::encode(founding::BootstrapRequest(founding::Hello{self})));
   if (!payload && !request.must_run && is_nobody_there(payload.error())) {
     co_return co_await keep_place(std::move(row), std::move(address));
   }
@@ -140,9 +144,9 @@ net::Awaitable<base::Result<base::NodeId>> ProcessHost::invite(std::string addre
 
 // The attributes go first, so that whichever member leads next knows that the place is kept, and whether it is to vote.
 net::Awaitable<base::Result<base::NodeId>> ProcessHost::keep_place(cluster::MemberAttributes row, std::string address) {
-  co_await parts_.member->attributes.publish(row);
+  co_await parts_.peering->member->attributes.publish(row);
   if (is_taken(parts_, row)) co_return base::Errc::member_exists;
-  const auto added = co_await parts_.member->replica.change(
+  const auto added = co_await parts_.peering->member->replica.change(
       {{{core::ChangeKind::add_learner, {row.id, std::move(address)}}}, kept_place_reason});
   if (!added) co_return added.error();
   co_return co_await wait_for_member(row.id);
@@ -150,22 +154,22 @@ net::Awaitable<base::Result<base::NodeId>> ProcessHost::keep_place(cluster::Memb
 
 net::Awaitable<base::Result<void>> ProcessHost::update_member(base::NodeId id, std::string address,
                                                               std::vector<std::string> peer_urls) {
-  const core::Configuration& configuration = parts_.member->replica.node().configuration();
+  const core::Configuration& configuration = parts_.peering->member->replica.node().configuration();
   const core::Member* member = configuration.find(id);
   if (member == nullptr) co_return base::Errc::member_not_found;
   cluster::MemberAttributes row = attributes_of(parts_, *member);
   const bool moves = !base::names_address(row.peer_urls, address);
-  if (!set_peer_urls(row, parts_.options, peer_urls)) co_return base::Errc::limit_exceeded;
+  if (!set_peer_urls(row, parts_.context.options, peer_urls)) co_return base::Errc::limit_exceeded;
   if (moves && is_taken(parts_, row)) co_return base::Errc::member_exists;
   ++row.edit;
   if (address == member->name || row.has_started() || !configuration.is_learner(id)) {
-    if (moves && !parts_.options.manual_membership) co_return base::Errc::not_found;
-    co_await parts_.member->attributes.publish(std::move(row));
+    if (moves && !parts_.context.options.manual_membership) co_return base::Errc::not_found;
+    co_await parts_.peering->member->attributes.publish(std::move(row));
     co_return base::Result<void>();
   }
   // No process has the id of a kept place, so it may leave the configuration and come back.
-  const auto removed =
-      co_await parts_.member->replica.change({{{core::ChangeKind::remove, {id, {}}}}, "member update, by command"});
+  const auto removed = co_await parts_.peering->member->replica.change(
+      {{{core::ChangeKind::remove, {id, {}}}}, "member update, by command"});
   if (!removed) co_return removed;
   const auto kept = co_await keep_place(std::move(row), std::move(address));
   if (!kept) co_return kept.error();
@@ -173,8 +177,8 @@ net::Awaitable<base::Result<void>> ProcessHost::update_member(base::NodeId id, s
 }
 
 net::Awaitable<base::Result<base::NodeId>> ProcessHost::wait_for_member(base::NodeId node) {
-  const base::Instant give_up = net::now() + base::milliseconds(parts_.options.request_timeout_ms);
-  while (!parts_.member->replica.node().configuration().contains(node)) {
+  const base::Instant give_up = net::now() + base::milliseconds(parts_.context.options.request_timeout_ms);
+  while (!parts_.peering->member->replica.node().configuration().contains(node)) {
     if (net::now() >= give_up) co_return base::make_error_code(base::Errc::timed_out);
     co_await net::sleep_for(invited_poll_interval);
   }
@@ -182,21 +186,23 @@ net::Awaitable<base::Result<base::NodeId>> ProcessHost::wait_for_member(base::No
 }
 
 net::Awaitable<base::Result<void>> ProcessHost::remove(base::NodeId leaver, base::Duration limit) {
-  const options::Options& options = parts_.options;
+  const options::Options& options = parts_.context.options;
   if (limit <= base::Duration{0}) limit = base::milliseconds(options.drain_delay_ms + options.shutdown_timeout_ms);
-  return parts_.member->removals.remove(leaver, limit);
+  return parts_.peering->member->removals.remove(leaver, limit);
 }
 
 net::Awaitable<boost::system::result<void, api::Status>> ProcessHost::raise_level(std::string_view feature) {
-  return parts_.member->lease_questions.enable(feature, base::milliseconds(parts_.options.request_timeout_ms));
+  return parts_.peering->member->lease_questions.enable(feature,
+                                                        base::milliseconds(parts_.context.options.request_timeout_ms));
 }
 
 net::Awaitable<base::Result<std::int64_t>> ProcessHost::remaining_seconds(kv::LeaseId lease) {
-  return parts_.member->lease_questions.remaining_seconds(lease, base::milliseconds(parts_.options.request_timeout_ms));
+  return parts_.peering->member->lease_questions.remaining_seconds(
+      lease, base::milliseconds(parts_.context.options.request_timeout_ms));
 }
 
 net::Awaitable<std::optional<api::Status>> ProcessHost::allow_large_request(std::size_t request_bytes) {
-  return server::allow_large_request(&parts_, request_bytes);
+  return server::allow_large_request(parts_.peering.get(), request_bytes);
 }
 
 net::Awaitable<bool> ProcessHost::drain(base::Duration limit) { return parts_.ending.drain(limit); }

@@ -1,7 +1,6 @@
 #include "server/restore_inbox.hpp"
 
 #include "runtime/restored_data.hpp"
-#include "server/parts.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -13,13 +12,13 @@ api::Status refuse_piece(std::string why) { return {api::GrpcCode::failed_precon
 
 }  // namespace
 
-bool RestoreInbox::is_fresh() const { return parts_.disk.identity->bootstrap().state == founding::MemberState::fresh; }
+bool RestoreInbox::is_fresh() const { return disk_.identity->bootstrap().state == founding::MemberState::fresh; }
 
 api::RestoreState RestoreInbox::state() const {
   using Phase = api::RestoreState::Phase;
-  if (!parts_.disk.identity->cluster().is_zero()) return {Phase::member, {}};
-  if (!parts_.disk.origin.empty()) return {Phase::restored, parts_.disk.origin};
-  return {parts_.options.await_restore && is_fresh() ? Phase::waiting : Phase::not_waiting, {}};
+  if (!disk_.identity->cluster().is_zero()) return {Phase::member, {}};
+  if (!disk_.origin.empty()) return {Phase::restored, disk_.origin};
+  return {context_.options.await_restore && is_fresh() ? Phase::waiting : Phase::not_waiting, {}};
 }
 
 void RestoreInbox::give_up() {
@@ -31,16 +30,16 @@ void RestoreInbox::give_up() {
 net::Awaitable<std::optional<api::Status>> RestoreInbox::take(std::uint64_t offset, std::string_view bytes) {
   using State = backup::RestoreReceiver::State;
   if (!is_fresh()) co_return refuse_piece("this member belongs to a cluster, or is founding one");
-  if (!parts_.options.await_restore) co_return refuse_piece("this member was not started with --await-restore");
+  if (!context_.options.await_restore) co_return refuse_piece("this member was not started with --await-restore");
   if (is_busy_ || is_whole_ || (offset != 0 && offset != received_bytes_)) {
     co_return refuse_piece("this member has restarted, or another restore has come between; begin again");
   }
   if (offset == 0) {
     give_up();
-    folder_ = parts_.disk.slots->fresh();
+    folder_ = disk_.slots->fresh();
     receiver_ = std::make_unique<backup::RestoreReceiver>(
         std::make_unique<kv::RocksdbBackend>(runtime::options_for_restore(folder_)));
-    parts_.sink.info("restore", "receiving restored data");
+    context_.sink.info("restore", "receiving restored data");
   }
   struct Busy {
     bool& is_busy;
@@ -58,7 +57,7 @@ net::Awaitable<std::optional<api::Status>> RestoreInbox::take(std::uint64_t offs
                                                 : "these bytes are not restored data that this version knows");
   }
   is_whole_ = state == State::done;
-  if (is_whole_) parts_.tasks.spawn(switch_to_store());
+  if (is_whole_) context_.tasks.spawn(switch_to_store());
   co_return std::nullopt;
 }
 
@@ -66,8 +65,8 @@ net::Awaitable<void> RestoreInbox::switch_to_store() {
   co_await net::sleep_for(switch_delay);
   if (!is_fresh()) co_return give_up();
   receiver_.reset();
-  parts_.disk.slots->activate(folder_, runtime::restored_end);
-  parts_.sink.info("restore", "the restored data is on the disk; starting anew with it");
+  disk_.slots->activate(folder_, runtime::restored_end);
+  context_.sink.info("restore", "the restored data is on the disk; starting anew with it");
   throw DiskChanged{};
 }
 

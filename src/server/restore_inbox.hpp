@@ -10,15 +10,15 @@
 #include "api/errors.hpp"
 #include "api/restore_state.hpp"
 #include "backup/restore_receiver.hpp"
-#include "net/reactor.hpp"
+#include "server/context.hpp"
+#include "server/disk.hpp"
 
 namespace whitewater::server {
 
-struct Parts;
-
 class RestoreInbox {
  public:
-  explicit RestoreInbox(Parts& parts) : parts_(parts) {}
+  // Both outlive it.
+  RestoreInbox(Context& context, Disk& disk) : context_(context), disk_(disk) {}
 
   [[nodiscard]] api::RestoreState state() const;
   // The bytes of a backup::Restore from `offset` on. Offset 0 begins anew.
@@ -29,7 +29,8 @@ class RestoreInbox {
   void give_up();
   net::Awaitable<void> switch_to_store();
 
-  Parts& parts_;
+  Context& context_;
+  Disk& disk_;
   std::unique_ptr<backup::RestoreReceiver> receiver_;
   std::string folder_;
   std::uint64_t received_bytes_ = 0;

@@ -11,10 +11,10 @@
 
 namespace whitewater::server {
 
-struct Parts;
+struct Peering;
 
 struct RunningMember {
-  RunningMember(Parts& parts, core::NodeStart start);
+  RunningMember(Peering& peering, core::NodeStart start);
 
   // This run has been a member for longer than it takes to learn of an earlier removal.
   [[nodiscard]] bool takes_part() const;
@@ -29,7 +29,7 @@ struct RunningMember {
   cluster::LeaseQuestions lease_questions;
 
  private:
-  void observe(Parts& parts);
+  void observe(Peering& peering);
 
   base::Instant process_started_;
 };

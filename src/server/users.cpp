@@ -12,10 +12,11 @@ constexpr base::Duration enable_again_after = base::milliseconds(200);
 
 // Without the members that have not been met: they may well know users.
 bool has_earlier_version(const Parts& parts) {
-  return std::ranges::any_of(parts.member->replica.node().configuration().members(), [&](const core::Member& member) {
-    const std::uint16_t version = parts.peers->last_version_of(member.id);
-    return version != 0 && version < net::protocol_version_leases;
-  });
+  return std::ranges::any_of(parts.peering->member->replica.node().configuration().members(),
+                             [&](const core::Member& member) {
+                               const std::uint16_t version = parts.peering->peers->last_version_of(member.id);
+                               return version != 0 && version < net::protocol_version_leases;
+                             });
 }
 
 }  // namespace
@@ -45,14 +46,13 @@ std::string read_root_password(const options::Options& options) {
   throw base::FatalError(base::ExitCode::usage, "root_password_file: " + problem);
 }
 
-net::Awaitable<void> enable_auth(Parts* parts) {
-  const std::string password = std::exchange(parts->root_password, {});
+net::Awaitable<void> enable_auth(Parts* parts, std::string password) {
   std::string last_cause;
   while (const auto refused = co_await parts->services->enable_with_root(password)) {
     // During an upgrade the earlier members serve everybody in any case, and no client could log in.
     if (has_earlier_version(*parts)) parts->services->guard().set_waits_for_auth(false);
     if (std::exchange(last_cause, refused->message) != refused->message) {
-      parts->sink.info("auth", "auth is not enabled yet", {{"cause", refused->message}});
+      parts->context.sink.info("auth", "auth is not enabled yet", {{"cause", refused->message}});
     }
     co_await net::sleep_for(enable_again_after);
   }

@@ -16,6 +16,6 @@ struct Parts;
 [[nodiscard]] std::string read_root_password(const options::Options& options);
 
 // Once there is a replica. Ends when auth has been enabled, by this member or before.
-net::Awaitable<void> enable_auth(Parts* parts);
+net::Awaitable<void> enable_auth(Parts* parts, std::string password);
 
 }  // namespace whitewater::server

@@ -26,6 +26,14 @@ bool WatchedTls::take() {
   return true;
 }
 
+net::Awaitable<void> WatchedTls::run() {
+  constexpr base::Duration look_interval = base::seconds(1);
+  while (true) {
+    co_await net::sleep_for(look_interval);
+    look();
+  }
+}
+
 void WatchedTls::look() {
   if (take()) log_change();
   if (const std::size_t count = review_.step(in_force_.context); count > 0) {

@@ -1,12 +1,13 @@
 // WatchedTls: the TLS of clients or of members, from the files that the options name. Takes over a file that has changed
 // for new and open connections, and goes on with what it has while the new ones are not usable: a mounted secret
-// changes file by file. Owned by Parts; reactor thread.
+// changes file by file. Owned by the Frontend or the MemberGate; reactor thread.
 #pragma once
 
 #include <functional>
 #include <string>
 
 #include "base/log_line.hpp"
+#include "net/reactor.hpp"
 #include "net/tls_review.hpp"
 #include "options/secret_files.hpp"
 #include "status/doctor.hpp"
@@ -20,8 +21,8 @@ class WatchedTls {
   // `who` is "clients" or "members". FatalError(usage) with the cause when the files are not usable.
   WatchedTls(std::string who, options::TlsFiles files, Make make, base::LogSink& sink);
 
-  // Once a second: reads them again, and ends the connections that they do not trust.
-  void look();
+  // Once a second, until cancelled: reads them again, and ends the connections that they do not trust.
+  net::Awaitable<void> run();
   [[nodiscard]] const net::SharedContext& context() const { return in_force_.context; }
   [[nodiscard]] status::DoctorInput::Certificate state() const { return {in_force_.expires_unix_s, problem_}; }
   [[nodiscard]] const std::string& authorities() const { return texts_.authorities; }
@@ -29,6 +30,7 @@ class WatchedTls {
  private:
   // False: the files are as they were.
   bool take();
+  void look();
   void log_change();
 
   std::string who_;

@@ -1,6 +1,5 @@
 #include "server/watches.hpp"
 
-#include "base/backoff.hpp"
 #include "server/introduce.hpp"
 #include "server/own_facts.hpp"
 #include "server/parts.hpp"
@@ -10,10 +9,6 @@ namespace whitewater::server {
 namespace {
 
 constexpr base::Duration watch_files_interval = base::seconds(1);
-constexpr base::Duration ask_replicas_timeout = base::milliseconds(1500);
-constexpr base::Duration ask_replicas_min = base::milliseconds(100);
-constexpr base::Duration ask_replicas_max = base::seconds(10);
-constexpr base::Duration watch_replicas_interval = base::seconds(30);
 constexpr base::Duration watch_interval = base::milliseconds(100);
 constexpr base::Duration note_interval = base::seconds(1);
 constexpr base::Duration look_at_store_interval = base::seconds(5);
@@ -28,12 +23,12 @@ void log_readiness(const Parts& parts, const Facts& facts, std::string& last_fai
   }
   if (failing == last_failing) return;
   if (failing.empty()) {
-    const auto since_start = net::now() - parts.started;
+    const auto since_start = net::now() - parts.context.started;
     // etcd's own test suites wait for these words.
-    parts.sink.info("server", "ready to serve client requests",
-                    {{"since_start_ms", static_cast<std::uint64_t>(since_start / base::milliseconds(1))}});
+    parts.context.sink.info("server", "ready to serve client requests",
+                            {{"since_start_ms", static_cast<std::uint64_t>(since_start / base::milliseconds(1))}});
   } else {
-    parts.sink.warn("server", "not ready: " + unreadiness_of(facts));
+    parts.context.sink.warn("server", "not ready: " + unreadiness_of(facts));
   }
   last_failing = std::move(failing);
 }
@@ -47,59 +42,33 @@ net::Awaitable<void> watch_config(Parts* parts) {
   }
 }
 
-net::Awaitable<void> watch_tls(WatchedTls* files) {
-  while (true) {
-    co_await net::sleep_for(watch_files_interval);
-    files->look();
-  }
-}
-
-// Options that are read from parts.options at each use take effect by the copy; the others need a call here.
+// Options that are read from the context at each use take effect by the copy; the others need a call here.
 void take_live_options(Parts& parts, const options::Options& changed) {
-  options::Options& options = parts.options;
+  options::Options& options = parts.context.options;
   const std::uint64_t founders = options.bootstrap_expect;
   for (const options::OptionRow& row : options::option_table()) {
     if (row.change == options::OptionChange::live) copy_value(row, changed, options);
   }
   if (changed.bootstrap_expect == 0) options.bootstrap_expect = founders;  // a peers file may have stated it
-  parts.bootstrap->on_expect_given(static_cast<std::uint32_t>(changed.bootstrap_expect), changed.bootstrap_single);
+  parts.peering->bootstrap->on_expect_given(static_cast<std::uint32_t>(changed.bootstrap_expect),
+                                            changed.bootstrap_single);
   parts.services->kv().set_max_txn_ops(options.max_txn_ops);
   parts.services->guard().set_serves_before_catch_up(options.serve_before_catch_up);
   parts.services->set_backup_rate(options.backup_rate_bytes);
-  parts.listener->set_client_connections_max(options.max_connections);
-  if (!parts.member) return;
-  parts.member->replica.set_pending_max(options.proposal_queue_requests, options.proposal_queue_bytes);
-  parts.member->snapshots.set_rate(options.snapshot_rate_bytes);
-}
-
-net::Awaitable<void> learn_founders(Parts* parts) {
-  base::Backoff backoff(ask_replicas_min, ask_replicas_max, base::Rng(parts->rng.next()));
-  while (!parts->member) {
-    if (const auto replicas = co_await parts->search->ask_replicas(ask_replicas_timeout)) {
-      parts->bootstrap->on_replicas(*replicas);
-    }
-    co_await net::sleep_for(backoff.take_wait());
-  }
-}
-
-net::Awaitable<void> watch_replicas(Parts* parts) {
-  while (true) {
-    if (parts->member->replica.replica().is_leader()) {
-      const auto replicas = co_await parts->search->ask_replicas(ask_replicas_timeout);
-      if (replicas) parts->member->membership.on_replicas(*replicas);
-    }
-    co_await net::sleep_for(watch_replicas_interval);
-  }
+  parts.frontend->listener().set_client_connections_max(options.max_connections);
+  if (!parts.peering->member) return;
+  parts.peering->member->replica.set_pending_max(options.proposal_queue_requests, options.proposal_queue_bytes);
+  parts.peering->member->snapshots.set_rate(options.snapshot_rate_bytes);
 }
 
 net::Awaitable<void> watch_member(Parts* parts) {
-  RunningMember& member = *parts->member;
+  RunningMember& member = *parts->peering->member;
   runtime::Identity& identity = *parts->disk.identity;
   std::string last_failing;
   base::Instant noted_at;
   bool is_announced = false;
   while (true) {
-    if (discovery::KubernetesSource* kubernetes = parts->search->kubernetes()) {
+    if (discovery::KubernetesSource* kubernetes = parts->peering->search->kubernetes()) {
       kubernetes->set_role(member.replica.replica().is_leader() ? "leader" : "follower");
     }
     const core::Node& node = member.replica.node();
@@ -107,16 +76,16 @@ net::Awaitable<void> watch_member(Parts* parts) {
     // more.
     if (node.committed().value >= 2) identity.forget_founders();
     const Facts own = facts_of(*parts);
-    parts->bootstrap->on_cluster_view(cluster_view_of(own));
-    parts->peers->close_left_links(net::now(), parts->acceptor->senders());
-    note_missing(*parts, node.missing());
+    parts->peering->bootstrap->on_cluster_view(cluster_view_of(own));
+    parts->peering->peers->close_left_links(net::now(), parts->peering->acceptor->senders());
+    note_missing(*parts->peering, node.missing());
     if (net::now() - noted_at >= note_interval) {
       noted_at = net::now();
       parts->services->keep_house();
       parts->disk.notes->store(member.replica.acknowledged_by_all());
-      if (member.takes_part()) identity.note_run(parts->options.pod_uid);
+      if (member.takes_part()) identity.note_run(parts->context.options.pod_uid);
     }
-    if (parts->condition.is_orphaned) end_orphaned(*parts);
+    if (parts->context.condition.is_orphaned) end_orphaned(*parts);
     // As in etcd: from the moment at which it serves clients, and also as a learner.
     if (!is_announced && member.replica.has_caught_up()) is_announced = notify_systemd("READY=1");
     log_readiness(*parts, own, last_failing);
@@ -129,7 +98,7 @@ net::Awaitable<void> watch_store(Parts* parts) {
     co_await net::sleep_for(look_at_store_interval);
     // Do not read while the disk does not answer: that would block the reactor. The log's watchdog handles that case.
     if (parts->disk.log->stats().oldest_write_age > late_write_min) continue;
-    parts->store_check.look(parts->member->replica.store(), parts->sink);
+    parts->store_check.look(parts->peering->member->replica.store(), parts->context.sink);
   }
 }
 

@@ -1,0 +1,46 @@
+#include "server/context.hpp"
+
+#include <random>
+#include <utility>
+
+namespace whitewater::server {
+namespace {
+
+// From the kernel's randomness, not from the clock: two copies of one disk may start in the same nanosecond.
+base::RunId random_run() {
+  std::random_device random;
+  return base::RunId((static_cast<std::uint64_t>(random()) << 32U | random()) | 1U);
+}
+
+}  // namespace
+
+Context::Context(net::Executor io, options::Options loaded, About started_as, base::LogSink& log_sink)
+    : executor(io),
+      options(std::move(loaded)),
+      budget(options::share_memory(options.memory_bytes)),
+      about(std::move(started_as)),
+      sink(log_sink),
+      rng(static_cast<std::uint64_t>(started.since_start.count())),
+      run(random_run()),
+      clients(budget.connections_bytes),
+      answers(budget.answers_bytes),
+      tasks(io) {}
+
+kv::RocksdbOptions store_options(Context& context) {
+  kv::RocksdbOptions options;
+  options.write_buffer_bytes = context.budget.write_buffer_bytes;
+  options.write_buffers_max = context.budget.write_buffers;
+  options.block_cache_bytes = context.budget.block_cache_bytes;
+  options.on_write = [&context](base::Duration duration) {
+    if (context.metrics) context.metrics->backend_commit.record_ns(duration.count());
+  };
+  options.on_repair = [&context](const std::string& what) { context.sink.warn("store", what); };
+  return options;
+}
+
+std::int64_t unix_ms_now() {
+  using std::chrono::system_clock;
+  return std::chrono::duration_cast<std::chrono::milliseconds>(system_clock::now().time_since_epoch()).count();
+}
+
+}  // namespace whitewater::server

@@ -1,0 +1,181 @@
+#include "server/frontend.hpp"
+
+#include <algorithm>
+
+#include "base/small_file.hpp"
+#include "discovery/dns/guesses.hpp"
+#include "net/server_tls.hpp"
+#include "net/timeout.hpp"
+#include "server/listen_addresses.hpp"
+
+namespace whitewater::server {
+namespace {
+
+constexpr std::size_t silent_connection_bytes = 16UL << 10;
+constexpr base::Duration silence_poll_interval = base::milliseconds(5);
+constexpr base::Duration last_answer_time = base::milliseconds(250);
+// A client that has just connected sends its first request at once, unless its machine is busy.
+constexpr base::Duration first_request_time = base::seconds(2);
+constexpr base::Duration overload_look_interval = base::milliseconds(250);
+// Longer than stalled clients may hold memory, so that only what the member cannot mend makes it unready.
+constexpr base::Duration overload_time_min = base::seconds(3);
+constexpr base::Duration eviction_report_time = base::seconds(600);
+
+net::Page page_of(const net::PeerGate& gate, std::string_view method, std::string_view target) {
+  if (target == status::own_row_target && gate.may_dial_plain()) return net::Page::open_row;
+  if (target == "/version") return net::Page::version;
+  const status::Route route = status::route(method, target, {});
+  if (status::leads_to<status::Probe, status::MetricsPage>(route)) {
+    return net::Page::monitoring;
+  }
+  const bool is_of_members = status::leads_to<status::MemberTablePage, status::ClosureRequest>(route);
+  return is_of_members ? net::Page::of_members : net::Page::other;
+}
+
+// An operator needs the metrics and `doctor` most when clients have taken every connection.
+bool is_probe(std::string_view method, std::string_view target) {
+  return status::parse_probe(method, target).has_value() || target == status::own_row_target ||
+         status::leads_to<status::MetricsPage, status::DoctorPage>(status::route(method, target, {}));
+}
+
+std::size_t message_bytes_max(const Context& context) {
+  return api::message_bytes_for(context.options.max_request_bytes);
+}
+
+net::HttpServerOptions http_options(Context& context) {
+  net::HttpServerOptions http;
+  http.body_bytes_max = api::http_body_bytes_for(message_bytes_max(context));
+  http.bodies_bytes_max = context.budget.bodies_bytes;
+  http.clients = &context.clients;
+  return http;
+}
+
+std::unique_ptr<WatchedTls> watch_client_tls(const options::Options& options, base::LogSink& sink) {
+  const options::TlsFiles files{options.cert_file, options.key_file, options.trusted_ca_file, options.client_crl_file};
+  if (files.empty()) return nullptr;
+  const net::ServerTlsRules rules{options.tls_min_version, options.tls_max_version, options.cipher_suites,
+                                  options.client_cert_allowed_hostname};
+  const auto make = [rules](const net::TlsTexts& texts) { return net::make_server_tls(texts, rules); };
+  return std::make_unique<WatchedTls>("clients", files, make, sink);
+}
+
+// Waits until no more clients than `staying` are connected, but for new ones that have not sent anything.
+net::Awaitable<base::Result<void>> wait_answered(net::HttpServer* http, std::size_t staying) {
+  co_await http->drained(staying);
+  co_return base::Result<void>{};
+}
+
+}  // namespace
+
+Frontend::Frontend(Context& context, base::NodeId node, service::Boundary& services, const net::PeerGate& gate,
+                   net::StreamHandler* members)
+    : context_(context),
+      gate_(gate),
+      client_tls_(watch_client_tls(context.options, context.sink)),
+      gateway_({context.about.version, message_bytes_max(context), context.options.json_api}, services),
+      http_(context.executor, gateway_, context.watchdog, context.answers, http_options(context)),
+      http_bridge_(gateway_, context.watchdog, http_.bodies(), http_options(context)),
+      grpc_(services, message_bytes_max(context), context.watchdog, http_.bodies(), &http_bridge_),
+      http2_(context.executor, grpc_, context.watchdog, http_.bodies(), context.answers,
+             {.streams_max = static_cast<std::uint32_t>(context.options.max_concurrent_streams),
+              .clients = &context.clients}) {
+  const auto hosts = base::read_small_file(context.options.hosts_file, discovery::hosts_file_bytes_max);
+  listener_ = std::make_unique<net::Listener>(context.executor, listen_addresses(context.options, hosts.text),
+                                              net::ListenerHandlers{members, &http_, &http2_}, context.sink,
+                                              listener_options());
+  etcd_port_ = report_listener(*listener_, context.sink);
+  // The finding would send etcd's clients to the members' address.
+  if (context.options.separate_ports) etcd_port_.reason.clear();
+  local_door_ = std::make_unique<net::LocalDoor>(context.executor, node, http_, context.sink);
+}
+
+net::ListenerOptions Frontend::listener_options() {
+  net::ListenerOptions listener;
+  listener.client_connections_max = context_.options.max_connections;
+  listener.clients = &context_.clients;
+  // When a member has ended, its clients come to another one at once, and their first bytes a little later.
+  listener.unsniffed_connections_max = std::max<std::size_t>(
+      listener.unsniffed_connections_max,
+      std::min(context_.options.max_connections / 4, context_.budget.reserve_bytes / silent_connection_bytes));
+  listener.is_probe = is_probe;
+  if (client_tls_) listener.tls = [this] { return client_tls_->context(); };
+  if (gate_.tls()) listener.member_tls = [this] { return gate_.tls(); };
+  listener.page_of = [this](std::string_view method, std::string_view target) {
+    return page_of(gate_, method, target);
+  };
+  return listener;
+}
+
+void Frontend::start() {
+  context_.tasks.spawn(listener_->run());
+  context_.tasks.spawn(local_door_->run());
+  if (client_tls_) context_.tasks.spawn(client_tls_->run());
+}
+
+std::string Frontend::exhausted_share() {
+  if (context_.clients.is_exhausted()) return "connections";
+  if (context_.answers.is_exhausted()) return "answers";
+  return http_.bodies().is_exhausted() ? "request bodies" : "";
+}
+
+net::Awaitable<void> Frontend::watch_overload() {
+  base::Instant had_room_at = net::now();
+  while (true) {
+    co_await net::sleep_for(overload_look_interval);
+    const std::string share = exhausted_share();
+    const base::Instant now = net::now();
+    if (share.empty()) had_room_at = now;
+    overload_ = now - had_room_at < overload_time_min ? "" : "clients hold all the memory for " + share;
+  }
+}
+
+void Frontend::set_draining(bool is_draining) {
+  is_draining ? http_.begin_drain() : http_.end_drain();
+  is_draining ? http2_.begin_drain() : http2_.end_drain();
+}
+
+net::Awaitable<bool> Frontend::finish_requests(base::Duration limit, std::size_t staying,
+                                               std::function<void()> end_waits) {
+  const base::Instant give_up = net::now() + limit;
+  listener_->stop_accepting();
+  // Wait for up to 250 ms: a busy client sends one more request in this time, and the answer tells it to disconnect.
+  // Only idle connections are cut.
+  (void)co_await net::with_timeout(wait_answered(&http_, staying), std::min<base::Duration>(limit, last_answer_time));
+  http_.end_idle();
+  end_waits();
+  // No request may begin after this function: a removed member gets no results for the proposals that it forwards.
+  const base::Instant heard_by = net::now() + std::min<base::Duration>(limit / 2, first_request_time);
+  while (listener_->has_silent() && net::now() < heard_by) co_await net::sleep_for(silence_poll_interval);
+  listener_->end_silent();
+  http2_.end_streams();
+  const base::Duration remaining = std::max<base::Duration>(give_up - net::now(), base::milliseconds(1));
+  co_return (co_await net::with_timeout(wait_drained(staying), remaining)).has_value();
+}
+
+net::Awaitable<base::Result<void>> Frontend::wait_drained(std::size_t staying) {
+  co_await http_.drained(staying);
+  co_await http2_.drained(staying);
+  co_return base::Result<void>{};
+}
+
+void Frontend::add_facts(status::DoctorInput& facts) const {
+  const net::ClientShare::Evictions& evictions = context_.clients.evictions();
+  const bool is_recent = net::now() - evictions.last_at < eviction_report_time;
+  facts.clients = {context_.clients.is_crowded(), context_.clients.describe_largest(),
+                   is_recent ? evictions.last_client : ""};
+  facts.etcd_port = etcd_port_;
+  if (client_tls_) facts.certificate = client_tls_->state();
+  const net::PortCredentials credentials{.has_client_tls = client_tls_ != nullptr,
+                                         .asks_client_certificate = !context_.options.trusted_ca_file.empty(),
+                                         .has_member_tls = gate_.tls() != nullptr,
+                                         .accepts_plain_peers = gate_.may_dial_plain()};
+  for (const net::ListenAddress& address : listener_->addresses()) {
+    // A socket file is guarded by its permissions.
+    const bool is_plain =
+        net::plain_clients_of(address.policy) != net::PlainText::of_nobody && address.socket_file.empty();
+    facts.listeners.push_back(
+        {describe(address), describe(address.policy, credentials), credentials.asks_client_certificate && is_plain});
+  }
+}
+
+}  // namespace whitewater::server
