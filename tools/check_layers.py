@@ -39,7 +39,7 @@ MAY_INCLUDE = {
     "gateway/http": {"api/json", "gateway", "net", "net/http", "service"},
     "runtime": {"backup", "base", "core", "discovery", "founding", "kv", "kv/rocksdb", "log", "net", "net/peer", "options", "replica", "service"},
     "cluster": {"api", "base", "core", "discovery", "discovery/dns", "founding", "net", "net/peer", "options", "replica", "runtime", "status"},
-    "client": {"api", "api/json", "base", "net", "options", "status"},
+    "client": {"api", "api/json", "base", "net", "net/http", "options", "status"},
     "cli": {"api", "api/json", "backup", "base", "client", "core", "discovery", "discovery/kubernetes", "kv", "log", "net", "options", "runtime", "status"},
     "etcd": {"api", "backup", "base", "log", "net", "options"},
     "server": {"api", "auth", "backup", "base", "cli", "cluster", "core", "discovery", "discovery/dns", "discovery/kubernetes", "founding", "gateway/grpc", "gateway/http", "kv", "kv/rocksdb", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service", "status"},

@@ -12,6 +12,7 @@
 
 #include "client/connection.hpp"
 #include "client/response_parser.hpp"
+#include "net/http/local_door_name.hpp"
 
 namespace whitewater::client {
 namespace {
@@ -35,9 +36,9 @@ HttpAnswer read_reply(Socket& socket, Clock::time_point deadline) {
       parser.on_end();
       if (!parser.is_done()) return HttpProblem{true, "the connection was closed in the middle of the answer"};
     }
-    std::string_view problem = parser.take({chunk.data(), got.bytes});
+    std::string problem = parser.take({chunk.data(), got.bytes});
     if (parser.body().size() > answer_bytes_max) problem = "body limit exceeded";
-    if (!problem.empty()) return HttpProblem{true, "the answer is not HTTP (" + std::string(problem) + ")"};
+    if (!problem.empty()) return HttpProblem{true, "the answer is not HTTP (" + problem + ")"};
   }
   return HttpReply{parser.status(), std::move(parser.body())};
 }
@@ -68,8 +69,7 @@ HttpAnswer http_call(const Endpoint& endpoint, const Request& request, Clock::ti
 }
 
 HttpAnswer http_call_beside(base::NodeId member, const Request& request, Clock::time_point deadline) {
-  // The name that net::local_door_of() gives it. The zero in front makes it abstract.
-  const std::string name = std::string(1, '\0') + "whitewater/" + base::to_hex(member);
+  const std::string name = net::local_door_name(member);
   sockaddr_un address{AF_UNIX, {}};
   const auto length =
       static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + name.copy(address.sun_path, name.size()));

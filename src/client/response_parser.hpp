@@ -1,42 +1,42 @@
-// Reads one HTTP/1.1 response from the bytes of a connection, in pieces of any size (RFC 9112). Pure. It stands in for
-// Beast's parser, which is compiled with a reactor's Asio. Of the header it keeps the status and how the body ends.
+// Reads one HTTP/1.1 response from the bytes of a connection, in pieces of any size, by Beast's parser. No socket here.
 #pragma once
 
 #include <cstdint>
-#include <optional>
+#include <memory>
 #include <string>
 #include <string_view>
+
+namespace whitewater::net {
+template <bool is_request>
+class HttpParser;
+}
 
 namespace whitewater::client {
 
 // Of the header, and of what stands between two chunks.
-inline constexpr std::size_t framing_bytes_max = 64UL << 10;
+inline constexpr std::uint32_t framing_bytes_max = 64U << 10;
 
 class ResponseParser {
  public:
+  ResponseParser();
+  ~ResponseParser();
+  ResponseParser(ResponseParser&&) noexcept;
+  ResponseParser& operator=(ResponseParser&&) noexcept;
+
   // Returns why this is not HTTP; empty while all is well. Bytes behind the response are dropped.
-  [[nodiscard]] std::string_view take(std::string_view bytes);
+  [[nodiscard]] std::string take(std::string_view bytes);
   // The connection has ended, which completes a body without a length.
   void on_end();
 
-  [[nodiscard]] bool has_begun() const { return status_ != 0 || !line_.empty(); }
-  [[nodiscard]] bool is_done() const { return part_ == Part::done; }
-  [[nodiscard]] unsigned status() const { return status_; }
+  [[nodiscard]] bool has_begun() const;
+  [[nodiscard]] bool is_done() const;
+  [[nodiscard]] unsigned status() const;
   // What has arrived of the body. The caller limits its size, and may take from it.
-  [[nodiscard]] std::string& body() { return body_; }
+  [[nodiscard]] std::string& body();
 
  private:
-  enum class Part : std::uint8_t { status_line, field, counted, until_end, chunk_size, chunk_end, trailer, done };
-  [[nodiscard]] std::string_view on_line(std::string_view line);
-  [[nodiscard]] std::string_view on_field(std::string_view line);
-
-  Part part_ = Part::status_line;
-  unsigned status_ = 0;
-  bool is_chunked_ = false;
-  std::optional<std::uint64_t> left_bytes_;  // of the body, or of the chunk
-  std::size_t framing_bytes_ = 0;
-  std::string line_;
-  std::string body_;
+  std::unique_ptr<net::HttpParser<false>> parser_;
+  std::string pending_;  // that Beast has not taken yet
 };
 
 }  // namespace whitewater::client

@@ -14,13 +14,16 @@ ww_library(ww_tls SOURCES keys.cpp member_tls.cpp revocations.cpp server_tls.cpp
 # The launcher's question whether io_uring may be used here. No Asio, but system calls.
 ww_library(ww_net_probe SOURCES reactor_probe.cpp LINK PkgConfig::LIBURING)
 
-# Everything on the reactor, once per backend, together with Asio's and Beast's own sources.
+# Beast's HTTP parser, for the reactor and for the blocking client. Of Asio it needs the type of a buffer alone.
+ww_library(ww_http_parser SOURCES beast_sources.cpp http/parser.cpp LINK ww_net)
+
+# Everything on the reactor, once per backend, together with Asio's own sources.
 ww_reactor_library(ww_net_io
-  SOURCES asio_sources.cpp asio_ssl_sources.cpp beast_sources.cpp event.cpp launcher.cpp listener.cpp pacer.cpp reactor.cpp
+  SOURCES asio_sources.cpp asio_ssl_sources.cpp event.cpp launcher.cpp listener.cpp pacer.cpp reactor.cpp
           silent_connections.cpp socket_file.cpp socket_util.cpp stream.cpp task_group.cpp tls_engine.cpp turn_meter.cpp watchdog.cpp
           worker_thread.cpp
-          http/client.cpp http/client_connection.cpp http/local_door.cpp http/parser.cpp http/parted_answer.cpp http/server.cpp
+          http/client.cpp http/client_connection.cpp http/local_door.cpp http/parted_answer.cpp http/server.cpp
           http2/connection.cpp http2/http_bridge.cpp http2/server.cpp http2/stream.cpp
           peer/frame_stream.cpp peer/peer_acceptor.cpp peer/peer_dial.cpp peer/peer_link.cpp peer/snapshot_receiver.cpp
           peer/snapshot_sender.cpp
-  LINK ww_net ww_net_probe ww_tls PkgConfig::NGHTTP2)
+  LINK ww_http_parser ww_net_probe ww_tls PkgConfig::NGHTTP2)

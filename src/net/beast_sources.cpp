@@ -1,2 +1,14 @@
-// Beast's own sources, compiled once.
-#include <boost/beast/src.hpp>
+// The sources of Beast's HTTP parser, compiled once. boost/beast/src.hpp would add WebSocket, which needs a reactor's Asio.
+#define BOOST_BEAST_SOURCE
+#include <boost/beast/core/detail/config.hpp>
+#include <boost/beast/core/detail/impl/temporary_buffer.ipp>
+#include <boost/beast/core/impl/error.ipp>
+#include <boost/beast/core/impl/string.ipp>
+#include <boost/beast/http/detail/basic_parser.ipp>
+#include <boost/beast/http/detail/rfc7230.ipp>
+#include <boost/beast/http/impl/basic_parser.ipp>
+#include <boost/beast/http/impl/error.ipp>
+#include <boost/beast/http/impl/field.ipp>
+#include <boost/beast/http/impl/rfc7230.ipp>
+#include <boost/beast/http/impl/status.ipp>
+#include <boost/beast/http/impl/verb.ipp>

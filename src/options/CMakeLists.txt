@@ -2,8 +2,8 @@
 ww_library(ww_memory_budget SOURCES memory_budget.cpp)
 ww_library(ww_option_values SOURCES value.cpp)
 ww_library(ww_options
-  SOURCES auth_token.cpp check.cpp check_listeners.cpp config.cpp config_watch.cpp load.cpp retention.cpp table.cpp
+  SOURCES auth_token.cpp check.cpp check_listeners.cpp config.cpp config_watch.cpp load.cpp retention.cpp secret_files.cpp table.cpp
   LINK ww_base ww_discovery ww_json ww_memory_budget ww_option_values CLI11::CLI11)
 
 # Options turned into discovery, for a member and for `whitewater discover`.
-ww_reactor_library(ww_discovery_setup SOURCES discovery_setup.cpp secret_files.cpp LINK ww_options REACTOR_LINK ww_discovery_io)
+ww_reactor_library(ww_discovery_setup SOURCES discovery_setup.cpp LINK ww_options REACTOR_LINK ww_discovery_io)

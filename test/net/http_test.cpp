@@ -290,7 +290,7 @@ TEST_CASE("a request is local only when it comes by the Unix socket, whatever it
 
     for (int i = 0; i < 3; ++i) {
       asio::basic_stream_socket<asio::local::stream_protocol, Executor> socket(executor);
-      co_await socket.async_connect(local_door_of(member), use_awaitable);
+      co_await socket.async_connect(LocalEndpoint(local_door_name(member)), use_awaitable);
       const std::string request = get("/a") + post("/b", std::string(100'000, 'b'), close_line);
       co_await asio::async_write(socket, asio::buffer(request), use_awaitable);
       std::string answer;

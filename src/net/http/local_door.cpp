@@ -21,16 +21,11 @@ bool is_own_user_or_root(int connection) {
 
 }  // namespace
 
-LocalEndpoint local_door_of(base::NodeId member) {
-  // The leading zero is what makes a name abstract.
-  return {std::string(1, '\0') + "whitewater/" + base::to_hex(member)};
-}
-
 LocalDoor::LocalDoor(Executor executor, base::NodeId member, HttpServer& server, base::LogSink& sink)
     : server_(server), acceptor_(executor), connections_(executor) {
   error_code error;
   acceptor_.open({}, error);
-  if (!error) acceptor_.bind(local_door_of(member), error);
+  if (!error) acceptor_.bind(LocalEndpoint(local_door_name(member)), error);
   if (!error) acceptor_.listen(static_cast<int>(connections_max), error);
   if (!error) return;
   sink.warn("net", "cannot open the Unix socket for this member's own machine: `whitewater drain` may be refused",

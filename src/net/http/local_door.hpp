@@ -11,15 +11,13 @@
 
 #include "base/ids.hpp"
 #include "base/log_line.hpp"
+#include "net/http/local_door_name.hpp"
 #include "net/http/server.hpp"
 #include "net/task_group.hpp"
 
 namespace whitewater::net {
 
 using LocalEndpoint = asio::local::stream_protocol::endpoint;
-// The door's address follows from the member's id, so that members on one machine have doors of their own.
-[[nodiscard]] LocalEndpoint local_door_of(base::NodeId member);
-
 class LocalDoor {
  public:
   // If the socket cannot be opened a log line says so, and run() returns at once.
