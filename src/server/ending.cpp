@@ -19,7 +19,7 @@ using cluster::LeaveStep;
 using cluster::RemovalStep;
 
 constexpr base::Duration poll_interval = base::milliseconds(10);
-constexpr base::Duration silence_poll_interval = base::milliseconds(5);
+constexpr base::Duration leaving_poll_interval = base::milliseconds(5);
 constexpr base::Duration last_answers_time = base::seconds(1);
 constexpr base::Duration forwards_turn_back_time = base::milliseconds(200);
 constexpr base::Duration ask_again_after = base::milliseconds(50);
@@ -43,7 +43,7 @@ net::Awaitable<void> Ending::stop() {
                         hand_over_max(options)};
   // A member that is being removed already ends in the same order: leave().
   const base::Instant give_up = net::now() + times.drain_delay + times.timeout;
-  while (parts_.context.condition.is_leaving && net::now() < give_up) co_await net::sleep_for(silence_poll_interval);
+  while (parts_.context.condition.is_leaving && net::now() < give_up) co_await net::sleep_for(leaving_poll_interval);
   parts_.context.condition.is_stopping = true;
   notify_systemd("STOPPING=1");
   if (!parts_.context.condition.is_leaving) {

@@ -10,11 +10,11 @@
 
 namespace whitewater::service {
 
-using Outcome = base::Result<kv::LeaseResponse>;
+using Renewed = base::Result<kv::LeaseResponse>;
 
 struct LeaseRenewals::Batch {
   std::vector<kv::LeaseId> ids;
-  std::optional<Outcome> outcome;
+  std::optional<Renewed> outcome;
   bool is_abandoned = false;  // the call that led it was cancelled
   std::list<net::Event*> waiting;
 
@@ -59,7 +59,7 @@ class LeaseRenewals::Waiter {
   std::list<net::Event*>::iterator place_;
 };
 
-net::Awaitable<Outcome> LeaseRenewals::renew(std::vector<kv::LeaseId> ids) {
+net::Awaitable<Renewed> LeaseRenewals::renew(std::vector<kv::LeaseId> ids) {
   WW_ASSERT(ids.size() <= kv::lease_list_max);
   while (true) {
     const bool has_room = gathering_ && gathering_->ids.size() + ids.size() <= kv::lease_list_max;
