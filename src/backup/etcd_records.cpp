@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "backup/proto_fields.hpp"
 #include "base/big_endian.hpp"
+#include "base/protobuf.hpp"
 #include "kv/leases.hpp"
 
 namespace whitewater::backup {
@@ -13,7 +13,7 @@ constexpr std::size_t number_bytes = 8;
 constexpr std::size_t revision_bytes = 2 * number_bytes + 1;
 constexpr char tombstone_mark = 't';
 
-std::int64_t signed_of(const ProtoField& field) { return static_cast<std::int64_t>(field.integer); }
+std::int64_t signed_of(const base::WireField& field) { return static_cast<std::int64_t>(field.integer); }
 
 }  // namespace
 
@@ -39,20 +39,20 @@ std::optional<kv::RecordId> decode_revision(std::string_view bytes) {
 
 void encode_key_value(kv::RecordId id, const kv::RecordView& record, std::string& out) {
   out.clear();
-  append_field(out, 1, record.key);
+  base::append_field(out, 1, record.key);
   if (record.tombstone) return;
-  append_field(out, 2, record.create_revision);
-  append_field(out, 3, id.main);
-  append_field(out, 4, record.version);
-  if (!record.value.empty()) append_field(out, 5, record.value);
-  append_field(out, 6, record.lease);
+  base::append_field(out, 2, record.create_revision);
+  base::append_field(out, 3, id.main);
+  base::append_field(out, 4, record.version);
+  if (!record.value.empty()) base::append_field(out, 5, record.value);
+  base::append_field(out, 6, record.lease);
 }
 
 std::optional<kv::RecordView> decode_key_value(std::string_view name, std::string_view value) {
   const auto id = decode_revision(name);
   kv::RecordView record;
   kv::Revision mod_revision = 0;
-  const bool is_message = for_each_field(value, [&](const ProtoField& field) {
+  const bool is_message = base::for_each_field(value, [&](const base::WireField& field) {
     if (field.number == 1) record.key = field.bytes;
     if (field.number == 2) record.create_revision = signed_of(field);
     if (field.number == 3) mod_revision = signed_of(field);
@@ -71,15 +71,15 @@ std::optional<kv::RecordView> decode_key_value(std::string_view name, std::strin
 
 std::string encode_etcd_lease(const kv::Lease& lease) {
   std::string out;
-  append_field(out, 1, lease.id);
-  append_field(out, 2, lease.ttl_seconds);
-  append_field(out, 3, lease.remaining_seconds);
+  base::append_field(out, 1, lease.id);
+  base::append_field(out, 2, lease.ttl_seconds);
+  base::append_field(out, 3, lease.remaining_seconds);
   return out;
 }
 
 std::optional<kv::Lease> decode_etcd_lease(std::string_view value) {
   kv::Lease lease;
-  const bool is_message = for_each_field(value, [&](const ProtoField& field) {
+  const bool is_message = base::for_each_field(value, [&](const base::WireField& field) {
     if (field.number == 1) lease.id = signed_of(field);
     if (field.number == 2) lease.ttl_seconds = signed_of(field);
     if (field.number == 3) lease.remaining_seconds = signed_of(field);
@@ -92,12 +92,12 @@ std::optional<kv::Lease> decode_etcd_lease(std::string_view value) {
 
 std::string encode_etcd_user(const kv::User& user) {
   std::string out;
-  append_field(out, 1, user.name);
-  if (!user.password_hash.empty()) append_field(out, 2, user.password_hash);
-  for (const std::string& role : user.roles) append_field(out, 3, role);
+  base::append_field(out, 1, user.name);
+  if (!user.password_hash.empty()) base::append_field(out, 2, user.password_hash);
+  for (const std::string& role : user.roles) base::append_field(out, 3, role);
   std::string options;
-  append_field(options, 1, user.password_hash.empty() ? 1 : 0);
-  append_field(out, 4, options);
+  base::append_field(options, 1, user.password_hash.empty() ? 1 : 0);
+  base::append_field(out, 4, options);
   return out;
 }
 
@@ -105,16 +105,16 @@ std::optional<kv::User> decode_etcd_user(std::string_view value) {
   kv::User user;
   std::string_view options;
   bool has_no_password = false;
-  const auto read_user = [&](const ProtoField& field) {
+  const auto read_user = [&](const base::WireField& field) {
     if (field.number == 1) user.name = field.bytes;
     if (field.number == 2) user.password_hash = field.bytes;
     if (field.number == 3) user.roles.emplace(field.bytes);
     if (field.number == 4) options = field.bytes;
   };
-  const auto read_options = [&](const ProtoField& field) {
+  const auto read_options = [&](const base::WireField& field) {
     if (field.number == 1) has_no_password = field.integer != 0;
   };
-  if (!for_each_field(value, read_user) || !for_each_field(options, read_options) || user.name.empty())
+  if (!base::for_each_field(value, read_user) || !base::for_each_field(options, read_options) || user.name.empty())
     return std::nullopt;
   // The store tells the two apart by the hash alone. No password has the hash "*", and a change may replace it.
   if (has_no_password) user.password_hash.clear();
@@ -124,13 +124,13 @@ std::optional<kv::User> decode_etcd_user(std::string_view value) {
 
 std::string encode_etcd_role(const kv::Role& role) {
   std::string out;
-  append_field(out, 1, role.name);
+  base::append_field(out, 1, role.name);
   for (const kv::Permission& permission : role.permissions) {
     std::string one;
-    append_field(one, 1, static_cast<std::int64_t>(permission.access));
-    if (!permission.key.empty()) append_field(one, 2, permission.key);
-    if (!permission.range_end.empty()) append_field(one, 3, permission.range_end);
-    append_field(out, 2, one);
+    base::append_field(one, 1, static_cast<std::int64_t>(permission.access));
+    if (!permission.key.empty()) base::append_field(one, 2, permission.key);
+    if (!permission.range_end.empty()) base::append_field(one, 3, permission.range_end);
+    base::append_field(out, 2, one);
   }
   return out;
 }
@@ -138,20 +138,20 @@ std::string encode_etcd_role(const kv::Role& role) {
 std::optional<kv::Role> decode_etcd_role(std::string_view value) {
   kv::Role role;
   bool is_whole = true;
-  const auto read_permission = [&](const ProtoField& field) {
+  const auto read_permission = [&](const base::WireField& field) {
     kv::Permission& permission = role.permissions.back();
     if (field.number == 1 && field.integer > static_cast<std::uint64_t>(kv::Access::read_write)) is_whole = false;
     if (field.number == 1) permission.access = static_cast<kv::Access>(field.integer);
     if (field.number == 2) permission.key = field.bytes;
     if (field.number == 3) permission.range_end = field.bytes;
   };
-  const auto read_role = [&](const ProtoField& field) {
+  const auto read_role = [&](const base::WireField& field) {
     if (field.number == 1) role.name = field.bytes;
     if (field.number != 2) return;
     role.permissions.push_back({kv::Access::read, {}, {}});
-    if (!for_each_field(field.bytes, read_permission)) is_whole = false;
+    if (!base::for_each_field(field.bytes, read_permission)) is_whole = false;
   };
-  if (!for_each_field(value, read_role) || !is_whole || role.name.empty()) return std::nullopt;
+  if (!base::for_each_field(value, read_role) || !is_whole || role.name.empty()) return std::nullopt;
   const auto key = &kv::Permission::key;
   if (!std::ranges::is_sorted(role.permissions, {}, key)) std::ranges::sort(role.permissions, {}, key);
   return role;

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
-#include "backup/proto_fields.hpp"
 #include "base/codec.hpp"
 #include "base/crc32c.hpp"
+#include "base/protobuf.hpp"
 
 namespace whitewater::backup {
 namespace {
@@ -24,7 +24,7 @@ constexpr std::array harmless_fields{1, 2, 3, 10, 11, 100, 1012, 1013, 1102, 110
 bool may_write(std::string_view request) {
   bool writes = false;
   bool is_v2 = false;
-  const bool is_message = for_each_field(request, [&](const ProtoField& field) {
+  const bool is_message = base::for_each_field(request, [&](const base::WireField& field) {
     is_v2 = is_v2 || (field.number == 2 && (field.bytes == "PUT" || field.bytes == "SYNC" || field.bytes == "QGET"));
     writes = writes || std::ranges::count(harmless_fields, field.number) == 0;
   });
@@ -34,7 +34,7 @@ bool may_write(std::string_view request) {
 bool take_entry(std::string_view data, WalSummary& summary) {
   bool changes_members = false;
   std::string_view request;
-  const bool is_message = for_each_field(data, [&](const ProtoField& field) {
+  const bool is_message = base::for_each_field(data, [&](const base::WireField& field) {
     if (field.number == 1) changes_members = field.integer != 0;
     if (field.number == 2) summary.last_term = field.integer;
     if (field.number == 3) summary.last_index = field.integer;
@@ -44,7 +44,7 @@ bool take_entry(std::string_view data, WalSummary& summary) {
     summary.last_write_index = std::max(summary.last_write_index, summary.last_index);
   }
   if (!changes_members || summary.last_term != 1 || summary.founders.size() == wal_founders_max) return is_message;
-  return is_message && for_each_field(request, [&](const ProtoField& field) {
+  return is_message && base::for_each_field(request, [&](const base::WireField& field) {
            if (field.number == 4) summary.founders.emplace_back(field.bytes);
          });
 }
@@ -54,7 +54,7 @@ bool take_record(std::string_view record, std::uint32_t& checksum, WalSummary& s
   WalType type{};
   std::uint64_t stated = 0;
   std::string_view data;
-  const bool is_message = for_each_field(record, [&](const ProtoField& field) {
+  const bool is_message = base::for_each_field(record, [&](const base::WireField& field) {
     if (field.number == 1) type = static_cast<WalType>(field.integer);
     if (field.number == 2) stated = field.integer;
     if (field.number == 3) data = field.bytes;
@@ -65,7 +65,7 @@ bool take_record(std::string_view record, std::uint32_t& checksum, WalSummary& s
   if (!is_message || checksum != stated) return false;
   if (type == WalType::entry) return take_entry(data, summary);
   if (type != WalType::ids && type != WalType::snapshot) return true;
-  return for_each_field(data, [&](const ProtoField& field) {
+  return base::for_each_field(data, [&](const base::WireField& field) {
     if (field.number == 1) (type == WalType::ids ? summary.member : summary.snapshot_index) = field.integer;
   });
 }

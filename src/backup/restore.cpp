@@ -6,9 +6,9 @@
 #include <boost/unordered/unordered_flat_map.hpp>
 
 #include "backup/etcd_records.hpp"
-#include "backup/sha256.hpp"
 #include "base/codec.hpp"
 #include "base/crc32c.hpp"
+#include "base/sha256.hpp"
 #include "base/text.hpp"
 #include "kv/auth_table.hpp"
 #include "kv/command_codec.hpp"
@@ -59,7 +59,7 @@ struct Restore::Survey {
   };
   boost::unordered_flat_map<std::string, Key> alive;
   std::vector<Large> large;
-  Sha256 content;
+  base::Sha256 content;
 };
 
 Restore::Restore(const History& history, RestoreOptions options, Progress progress)

@@ -1,7 +1,7 @@
 #include "cli/snapshot_download.hpp"
 
 #include "api/proto/rpc.pb.h"
-#include "backup/sha256.hpp"
+#include "base/sha256.hpp"
 #include "cli/long_work.hpp"
 #include "client/http_stream.hpp"
 #include "client/login.hpp"
@@ -30,7 +30,7 @@ DownloadProblem refusal_in(unsigned status, const std::string& body) {
 std::optional<DownloadProblem> read_blobs(client::HttpStream& stream, std::chrono::milliseconds silence_max,
                                           const SnapshotSink& sink, const backup::Progress& progress,
                                           Downloaded& done) {
-  backup::Sha256 sum;
+  base::Sha256 sum;
   std::optional<std::uint64_t> remaining_bytes;
   while (true) {
     auto read = stream.next(work_stop().wakeup, Clock::now() + silence_max +

@@ -148,22 +148,6 @@ std::uint64_t Histogram::count() const {
   return total;
 }
 
-double Histogram::quantile(double fraction) const {
-  const std::uint64_t total = count();
-  if (total == 0 || upper_bounds_.empty()) return std::numeric_limits<double>::quiet_NaN();
-  const double rank = std::clamp(fraction, 0.0, 1.0) * static_cast<double>(total);
-  double before = 0;
-  for (std::size_t i = 0; i < upper_bounds_.size(); ++i) {
-    const auto here = static_cast<double>(counts_[i]);
-    if (here > 0 && before + here >= rank) {
-      const double low = i == 0 ? 0 : upper_bounds_[i - 1];
-      return low + (upper_bounds_[i] - low) * std::max(0.0, rank - before) / here;
-    }
-    before += here;
-  }
-  return upper_bounds_.back();
-}
-
 Registry::Registry() = default;
 Registry::~Registry() = default;
 

@@ -68,8 +68,6 @@ class Histogram {
   [[nodiscard]] double sum() const { return sum_; }
   [[nodiscard]] std::span<const double> upper_bounds() const { return upper_bounds_; }
   [[nodiscard]] std::span<const std::uint64_t> counts() const { return counts_; }  // per bucket; the last is +Inf's
-  // Linear within the bucket, as Prometheus's histogram_quantile; NaN when empty. `fraction` in 0..1.
-  [[nodiscard]] double quantile(double fraction) const;
 
  private:
   static constexpr std::uint64_t slot_shift = 51;                              // exponent and one mantissa bit

@@ -1,8 +1,8 @@
 #include "backup/etcd_wal.hpp"
 
-#include "backup/proto_fields.hpp"
 #include "backup/random_store.hpp"
 #include "base/codec.hpp"
+#include "base/protobuf.hpp"
 #include "catch.hpp"
 
 namespace whitewater::backup::test {
@@ -11,13 +11,13 @@ namespace {
 struct Wal {
   void add_entry(std::int64_t index, const std::string& request) {
     std::string entry;
-    append_field(entry, 2, 2);
-    append_field(entry, 3, index);
-    append_field(entry, 4, request);
+    base::append_field(entry, 2, 2);
+    base::append_field(entry, 3, index);
+    base::append_field(entry, 4, request);
     std::string record;
-    append_field(record, 1, 2);
-    append_field(record, 2, checksum = base::crc32c(entry, checksum));
-    append_field(record, 3, entry);
+    base::append_field(record, 1, 2);
+    base::append_field(record, 2, checksum = base::crc32c(entry, checksum));
+    base::append_field(record, 3, entry);
     const std::uint64_t padding = (8 - record.size() % 8) % 8;
     base::ByteWriter(bytes).u64(record.size() | (padding == 0 ? 0 : (0x80 | padding) << 56U));
     bytes += record + std::string(padding, '\0');
@@ -34,7 +34,7 @@ struct Wal {
 
 std::string request_with(int field) {
   std::string request;
-  append_field(request, field, "x");
+  base::append_field(request, field, "x");
   return request;
 }
 

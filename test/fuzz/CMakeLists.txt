@@ -60,7 +60,6 @@ foreach(name backup configuration discovery frames handshake log messages reques
   add_dependencies(fuzz fuzz_${name})
 endforeach()
 target_sources(fuzz_backup PRIVATE ${backup_sources})
-target_link_libraries(fuzz_backup PRIVATE protobuf::libprotobuf-lite)
 foreach(name http2 protobuf)
   add_executable(fuzz_${name} ${name}_fuzz.cpp)
   target_precompile_headers(fuzz_${name} REUSE_FROM fuzz_grpc)

@@ -124,16 +124,10 @@ TEST_CASE("a histogram puts a value into the first bucket whose bound is not bel
   }
 }
 
-TEST_CASE("a histogram's sum, count and quantiles") {
+TEST_CASE("a histogram's sum and count") {
   Histogram histogram({1, 2, 4});
-  CHECK(std::isnan(histogram.quantile(0.5)));
   for (int i = 0; i < 10; ++i) histogram.record(1.5);
   histogram.record_ns(3'000'000'000);
   CHECK(histogram.count() == 11);
   CHECK(histogram.sum() == Approx(18.0));
-  CHECK(histogram.quantile(0.5) == Approx(1.55));
-  CHECK(histogram.quantile(1) == Approx(4));
-  CHECK(histogram.quantile(0) == Approx(1));
-  histogram.record(100);
-  CHECK(histogram.quantile(1) == Approx(4));
 }

@@ -1,21 +1,9 @@
 #include "api/json/writer.hpp"
 
-#include <array>
-#include <charconv>
-
 #include "base/utf8.hpp"
 
 namespace whitewater::api {
 namespace {
-
-template <class Integer>
-void append_quoted_integer(std::string& out, Integer value) {
-  std::array<char, 24> digits;
-  const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), value).ptr;
-  out += '"';
-  out.append(digits.data(), static_cast<std::size_t>(end - digits.data()));
-  out += '"';
-}
 
 void append_escaped(std::string& out, char c) {
   constexpr std::string_view hex = "0123456789abcdef";
@@ -77,20 +65,6 @@ JsonWriter& JsonWriter::number(std::uint64_t value) {
   separate();
   out_ += std::to_string(value);
   return *this;
-}
-
-void JsonWriter::int64_field(std::string_view name, std::int64_t value) {
-  if (value == 0) return;
-  key(name);
-  append_quoted_integer(out_, value);
-  needs_comma_ = true;
-}
-
-void JsonWriter::uint64_field(std::string_view name, std::uint64_t value) {
-  if (value == 0) return;
-  key(name);
-  append_quoted_integer(out_, value);
-  needs_comma_ = true;
 }
 
 void JsonWriter::bytes_field(std::string_view name, std::string_view value) {

@@ -1,5 +1,5 @@
-// JsonWriter: appends compact JSON to a string, in protobuf's mapping where asked (int64 as decimal strings, bytes as
-// base64, zero values left out). Lives on the caller's stack; knows no message. Numbers are printed without a locale.
+// JsonWriter: appends compact JSON to a string, in protobuf's mapping where asked (bytes as base64, zero values left
+// out). Lives on the caller's stack; knows no message. Numbers are printed without a locale.
 #pragma once
 
 #include <cstdint>
@@ -32,8 +32,6 @@ class JsonWriter {
   JsonWriter& number(std::uint64_t value);
 
   // Fields of a protobuf message: nothing when the value is the type's zero.
-  void int64_field(std::string_view name, std::int64_t value);
-  void uint64_field(std::string_view name, std::uint64_t value);
   void bool_field(std::string_view name, bool value) {
     if (value) key(name).raw("true");
   }
