@@ -10,17 +10,17 @@ if("epoll" IN_LIST WHITEWATER_REACTORS)
 endif()
 
 # Precompiled headers: one per set of flags, shared by all targets with these flags; a third of a clean build's time. They hold
-# nothing of our own, so that a changed header rebuilds only who includes it, and nothing that some targets define macros for.
+# nothing of our own, so that a changed header rebuilds only who includes it. All targets define the same macros for them.
 # The preset `dev` builds without them, which shows a source that does not include what it uses.
 set(WHITEWATER_PCH_STANDARD <algorithm> <array> <chrono> <cstdint> <deque> <functional> <map> <memory> <optional> <set> <span>
-    <string> <string_view> <utility> <variant> <vector> <boost/system/result.hpp>)
-set(WHITEWATER_PCH_REACTOR <boost/asio.hpp> <boost/beast/core.hpp> <boost/beast/http.hpp>)
+    <string> <string_view> <utility> <variant> <vector> <boost/system/result.hpp> <fmt/format.h>)
+set(WHITEWATER_PCH_REACTOR <boost/asio.hpp> <boost/beast/http/basic_parser.hpp>)
 
 # ww_pch(KIND LINK ... HEADERS ...): defines the precompiled header ww_pch_KIND.
 function(ww_pch kind)
   cmake_parse_arguments(ARG "" "" "LINK;HEADERS;DEFINITIONS;OPTIONS" ${ARGN})
   add_library(ww_pch_${kind} OBJECT EXCLUDE_FROM_ALL "${CMAKE_SOURCE_DIR}/cmake/precompiled.cpp")
-  target_link_libraries(ww_pch_${kind} PRIVATE ww_boost ${ARG_LINK})
+  target_link_libraries(ww_pch_${kind} PRIVATE ww_boost fmt::fmt ${ARG_LINK})
   target_compile_definitions(ww_pch_${kind} PRIVATE ${ARG_DEFINITIONS})
   target_compile_options(ww_pch_${kind} PRIVATE ${ARG_OPTIONS})
   target_precompile_headers(ww_pch_${kind} PRIVATE ${ARG_HEADERS})
@@ -43,13 +43,19 @@ endfunction()
 function(ww_common target)
   target_include_directories(${target} PUBLIC "${CMAKE_SOURCE_DIR}/src")
   target_link_libraries(${target} PUBLIC ww_boost)
+  # As in the precompiled header. A target that calls fmt links it itself, so that the others can be linked statically.
+  target_compile_definitions(${target} PUBLIC $<TARGET_PROPERTY:fmt::fmt,INTERFACE_COMPILE_DEFINITIONS>)
 endfunction()
 
-# A pure library: no Asio.            ww_library(NAME SOURCES a.cpp ... LINK ww_base ...)
+# A pure library: no Asio.            ww_library(NAME [COLD] SOURCES a.cpp ... LINK ww_base ...)
+# COLD: no request of a client waits for this code, so it is optimised less and compiles in three quarters of the time.
 function(ww_library name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;LINK" ${ARGN})
+  cmake_parse_arguments(ARG "COLD" "" "SOURCES;LINK" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
   ww_common(${name})
+  if(ARG_COLD)
+    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+  endif()
   target_precompile_headers(${name} REUSE_FROM ww_pch_plain)
   target_link_libraries(${name} PUBLIC ${ARG_LINK})
 endfunction()

@@ -1,5 +1,5 @@
 # Candidates, DNS answers, pods and the refresh policy, without Asio.
-ww_library(ww_discovery
+ww_library(ww_discovery COLD
   SOURCES candidate.cpp peers_file.cpp refresh_fsm.cpp
     dns/answer.cpp dns/guesses.cpp dns/resolv_conf.cpp dns/service_name.cpp dns/trouble.cpp
     kubernetes/objects.cpp kubernetes/pod_set.cpp kubernetes/request.cpp kubernetes/watch_fsm.cpp

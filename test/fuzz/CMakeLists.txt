@@ -31,7 +31,7 @@ ww_common(fuzz_code)
 target_include_directories(fuzz_code PUBLIC "${CMAKE_SOURCE_DIR}/test")
 target_compile_options(fuzz_code PUBLIC ${fuzz_flags})
 target_link_libraries(fuzz_code PUBLIC fmt::fmt OpenSSL::SSL ww_proto)
-target_precompile_headers(fuzz_code PRIVATE ${WHITEWATER_PCH_STANDARD} <fmt/format.h>)
+target_precompile_headers(fuzz_code PRIVATE ${WHITEWATER_PCH_STANDARD})
 
 # What clients send over gRPC, and the server's side of their connections.
 set(grpc_sources

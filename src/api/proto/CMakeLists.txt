@@ -23,4 +23,3 @@ add_library(ww_proto STATIC ${proto_sources} ${proto_headers} "${descriptors}.cp
 target_include_directories(ww_proto SYSTEM PUBLIC "${proto_dir}")
 target_link_libraries(ww_proto PUBLIC protobuf::libprotobuf-lite)
 target_compile_options(ww_proto PRIVATE -w)
-set_target_properties(ww_proto PROPERTIES UNITY_BUILD OFF)
