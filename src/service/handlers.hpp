@@ -35,7 +35,7 @@ template <class Request>
 }
 
 template <class Response>
-[[nodiscard]] Reply<api::Response> pack(Reply<Response> reply) {
+[[nodiscard]] Reply<api::Response> pack(Reply<Response>&& reply) {
   if constexpr (Generated<Response>) {
     return {reply.header, api::Encoded{reply.response.SerializeAsString()}};
   } else {

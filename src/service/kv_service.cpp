@@ -103,16 +103,12 @@ net::Awaitable<StreamEnd> KvService::range_stream(RangeStream* stream, CallConte
 }
 
 net::Awaitable<Answer<kv::PutResponse>> KvService::put(kv::PutRequest request, CallContext* context) {
-  if (auto refused = refusal_of(request)) co_return std::move(*refused);
-  const Needs needs{.call = "Put", .space = true};
-  co_return co_await write<kv::PutResponse>(std::move(request), needs, context);
+  return write<kv::PutResponse>(std::move(request), {.call = "Put", .space = true}, context);
 }
 
 net::Awaitable<Answer<kv::DeleteRangeResponse>> KvService::delete_range(kv::DeleteRangeRequest request,
                                                                         CallContext* context) {
-  if (auto refused = refusal_of(request)) co_return std::move(*refused);
-  const Needs needs{.call = "DeleteRange", .space = false};
-  co_return co_await write<kv::DeleteRangeResponse>(std::move(request), needs, context);
+  return write<kv::DeleteRangeResponse>(std::move(request), {.call = "DeleteRange"}, context);
 }
 
 net::Awaitable<Answer<kv::TxnResponse>> KvService::txn(kv::TxnRequest request, CallContext* context) {
@@ -123,7 +119,6 @@ net::Awaitable<Answer<kv::TxnResponse>> KvService::txn(kv::TxnRequest request, C
 }
 
 net::Awaitable<Answer<kv::CompactionResponse>> KvService::compact(kv::CompactionRequest request, CallContext* context) {
-  if (auto refused = refusal_of(request)) co_return std::move(*refused);
   auto answer = co_await write<kv::CompactionResponse>(request, {.call = "Compact"}, context);
   if (answer && request.physical) {
     co_await host_.replica()->physical_compaction(request.revision, physical_compaction_limit);
@@ -133,6 +128,10 @@ net::Awaitable<Answer<kv::CompactionResponse>> KvService::compact(kv::Compaction
 
 template <class Response, class Request>
 net::Awaitable<Answer<Response>> KvService::write(Request request, Needs needs, CallContext* context) {
+  // txn() has checked its request already, to learn whether it writes.
+  if constexpr (!std::is_same_v<Request, kv::TxnRequest>) {
+    if (auto refused = refusal_of(request)) co_return std::move(*refused);
+  }
   const std::size_t request_bytes = api::proposal_size_bytes(api::message_size_bytes(request));
   if (request_bytes > options_.max_request_bytes) {
     co_return api::to_status(api::Error::request_too_large);

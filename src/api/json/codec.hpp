@@ -3,12 +3,12 @@
 // bytes are base64, and zero values are left out. Pure, any thread. It does not judge the meaning of a message.
 #pragma once
 
+#include <boost/container/small_vector.hpp>
 #include <boost/system/result.hpp>
 #include <cstdint>
 #include <limits>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "api/descriptors.hpp"
 #include "api/errors.hpp"
@@ -56,7 +56,7 @@ class JsonEncoder {
   void close_level();
 
   std::string text_;
-  std::vector<Level> levels_;
+  boost::container::small_vector<Level, 6> levels_;
   std::uint64_t position_ = 0;          // in the message
   const FieldType* content_ = nullptr;  // the field whose content comes next
   std::uint64_t content_end_ = 0;

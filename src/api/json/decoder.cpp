@@ -2,6 +2,7 @@
 #include <charconv>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "api/json/base64.hpp"
 #include "api/json/codec.hpp"

@@ -12,7 +12,6 @@
 namespace whitewater::api {
 namespace {
 
-constexpr std::size_t usual_depth = 6;
 // Names, quotes and digits of a header and one pair.
 constexpr std::size_t usual_overhead_bytes = 320;
 
@@ -58,7 +57,6 @@ std::string to_json(const MessageType& type, std::string_view wire) {
 }
 
 JsonEncoder::JsonEncoder(const MessageType& type, std::string before) : text_(std::move(before)) {
-  levels_.reserve(usual_depth);
   levels_.push_back({&type, std::numeric_limits<std::uint64_t>::max()});
   text_ += '{';
 }

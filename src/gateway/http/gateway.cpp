@@ -75,8 +75,13 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
         &context));
   } else if (const api::Method* method = std::get<const api::Method*>(route); method->gives_stream) {
     response = open_json_stream(services_, *method, std::move(request.body), std::move(context));
+  } else if (auto decoded = api::decode_json_request(*method, request.body, options_.message_bytes_max); !decoded) {
+    response = to_response(api::to_answer(decoded.error()));
   } else {
-    response = co_await call(method, &request, &context);
+    auto running = services_.call(method, &*decoded, &context);
+    auto outcome =
+        co_await (method->may_wait_long ? while_connected(request.connection, std::move(running)) : std::move(running));
+    response = outcome ? json_response(*method, std::move(*outcome)) : to_response(api::to_answer(outcome.error()));
     if (context.clock.logged && request.headers.contains(timing_field)) {
       response.headers.emplace_back("Server-Timing", server_timing(context.clock, net::now()));
     }
@@ -90,17 +95,6 @@ bool HttpGateway::serves(const status::Route& route, const net::HttpRequest& req
   const bool is_api = std::holds_alternative<const api::Method*>(route) ||
                       status::leads_to<status::ChangesRequest, status::RestoreRequest>(route);
   return !is_api || (options_.serves_api && !request.is_local);
-}
-
-net::Awaitable<net::HttpResponse> HttpGateway::call(const api::Method* method, const net::HttpRequest* request,
-                                                    service::CallContext* context) {
-  auto decoded = api::decode_json_request(*method, request->body, options_.message_bytes_max);
-  if (!decoded) co_return to_response(api::to_answer(decoded.error()));
-  auto running = services_.call(method, &*decoded, context);
-  auto outcome =
-      co_await (method->may_wait_long ? while_connected(request->connection, std::move(running)) : std::move(running));
-  if (!outcome) co_return to_response(api::to_answer(outcome.error()));
-  co_return json_response(*method, std::move(*outcome));
 }
 
 }  // namespace whitewater::gateway

@@ -26,8 +26,6 @@ class HttpGateway final : public net::HttpHandler {
 
  private:
   [[nodiscard]] bool serves(const status::Route& route, const net::HttpRequest& request) const;
-  net::Awaitable<net::HttpResponse> call(const api::Method* method, const net::HttpRequest* request,
-                                         service::CallContext* context);
 
   HttpGatewayOptions options_;
   service::Boundary& services_;

@@ -52,12 +52,13 @@ class LargeBody final : public net::HttpBody {
 
 net::HttpResponse json_response(std::shared_ptr<net::HttpBody> parts) {
   net::HttpResponse response;
+  response.headers.reserve(1 + api::cors_headers().size());
   response.headers.emplace_back("Grpc-Metadata-Content-Type", "application/grpc");
   response.parts = std::move(parts);
   return response;
 }
 
-net::HttpResponse json_response(const api::Method& method, service::Outcome outcome) {
+net::HttpResponse json_response(const api::Method& method, service::Outcome&& outcome) {
   if (outcome.is_large()) return json_response(std::make_shared<LargeBody>(method, std::move(outcome)));
   std::string wire;
   api::append_response(outcome.header, outcome.response, wire);

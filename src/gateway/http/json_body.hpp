@@ -13,7 +13,7 @@ namespace whitewater::gateway {
 [[nodiscard]] net::HttpResponse json_response(std::shared_ptr<net::HttpBody> parts = nullptr);
 
 // The answer to a unary call.
-[[nodiscard]] net::HttpResponse json_response(const api::Method& method, service::Outcome outcome);
+[[nodiscard]] net::HttpResponse json_response(const api::Method& method, service::Outcome&& outcome);
 
 // Encodes `reply`, and writes it in chunks that are the smaller the more other answers hold. The last chunk stays in the
 // encoder's text.
