@@ -1,4 +1,4 @@
-// Decimal numbers that fill a whole text: no blanks, no plus sign, nothing behind them. Pure, any thread.
+// Integers that fill a whole text: no blanks, no plus sign, nothing behind them. Pure, any thread.
 #pragma once
 
 #include <charconv>
@@ -10,9 +10,9 @@ namespace whitewater::base {
 
 // Nothing for another text, and for a number that T cannot hold.
 template <class T>
-[[nodiscard]] std::optional<T> parse_number(std::string_view text) {
+[[nodiscard]] std::optional<T> parse_number(std::string_view text, int radix = 10) {
   T number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, radix);
   return error == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
 }
 

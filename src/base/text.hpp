@@ -3,8 +3,6 @@
 #pragma once
 
 #include <algorithm>
-#include <charconv>
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -25,15 +23,6 @@ namespace whitewater::base {
 
 [[nodiscard]] inline bool is_digits(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
-}
-
-// Nothing unless the whole text is one number of this type.
-template <class Number>
-[[nodiscard]] std::optional<Number> whole_number(std::string_view text, int radix = 10) {
-  Number number = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number, radix);
-  if (read.ec != std::errc() || read.ptr != text.data() + text.size()) return std::nullopt;
-  return number;
 }
 
 // For keys and names, which may hold any bytes: each byte that is not plain becomes \xNN.

@@ -3,7 +3,7 @@
 #include <limits>
 
 #include "base/assert.hpp"
-#include "base/text.hpp"
+#include "base/number.hpp"
 #include "options/value.hpp"
 
 namespace whitewater::cli {
@@ -40,13 +40,13 @@ std::optional<std::int64_t> read_int64(std::string_view text) {
 }
 
 std::int64_t read_signed(std::string_view name, const std::string& text, std::string_view kind, int etcdctl_exit) {
-  const auto number = base::whole_number<std::int64_t>(text);
+  const auto number = base::parse_number<std::int64_t>(text);
   if (!number) throw is_not(name, text, kind, etcdctl_exit);
   return *number;
 }
 
 std::int64_t read_lease_id(std::string_view name, const std::string& text) {
-  const auto id = base::whole_number<std::int64_t>(text, 16);
+  const auto id = base::parse_number<std::int64_t>(text, 16);
   if (!id || *id < 0) throw is_not(name, text, "the hexadecimal id that whitewater lease list prints");
   return *id;
 }

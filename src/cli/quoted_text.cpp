@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "base/ids.hpp"
+#include "base/number.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 
@@ -58,7 +59,7 @@ bool take_escape(std::string_view& rest, std::string& out) {
   const std::size_t digits = is_octal ? 3 : kind == 'x' ? 2 : kind == 'u' ? 4 : kind == 'U' ? 8 : 0;
   if (!is_octal) rest.remove_prefix(1);
   if (digits == 0 || rest.size() < digits) return false;
-  const auto read = base::whole_number<std::uint32_t>(rest.substr(0, digits), is_octal ? 8 : 16);
+  const auto read = base::parse_number<std::uint32_t>(rest.substr(0, digits), is_octal ? 8 : 16);
   if (!read) return false;
   const std::uint32_t value = *read;
   rest.remove_prefix(digits);

@@ -1,5 +1,6 @@
 #include "cli/txn_text.hpp"
 
+#include "base/number.hpp"
 #include "base/text.hpp"
 #include "cli/data_flags.hpp"
 #include "cli/quoted_text.hpp"
@@ -79,7 +80,7 @@ std::optional<std::string> TxnText::on_condition(std::string_view line) {
   if (target->set_number == nullptr) {
     condition.set_value(value->text);
   } else {
-    const auto number = base::whole_number<std::int64_t>(value->text, target->target == Compare::LEASE ? 16 : 10);
+    const auto number = base::parse_number<std::int64_t>(value->text, target->target == Compare::LEASE ? 16 : 10);
     if (!number) return not_understood(line, quote(value->text) + " is not a number");
     (condition.*target->set_number)(*number);
   }
