@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstdint>
+#include <cstring>
 
 namespace whitewater::api {
 namespace {
@@ -67,6 +68,13 @@ bool decode_in_one_line(std::string_view text, bool is_padded, std::string& out)
   return decode_unpadded(text, out);
 }
 
+// The two characters of any twelve bits: half as many steps as one character at a time.
+constexpr auto character_pairs = [] {
+  std::array<std::array<char, 2>, 4096> pairs{};
+  for (std::size_t bits = 0; bits < pairs.size(); ++bits) pairs[bits] = {alphabet[bits >> 6], alphabet[bits & 63]};
+  return pairs;
+}();
+
 }  // namespace
 
 void append_base64(std::string& out, std::string_view bytes) {
@@ -79,10 +87,9 @@ void append_base64(std::string& out, std::string_view bytes) {
   std::size_t i = 0;
   for (; i + 3 <= bytes.size(); i += 3) {
     const std::uint32_t bits = byte(i) << 16 | byte(i + 1) << 8 | byte(i + 2);
-    *to++ = alphabet[bits >> 18];
-    *to++ = alphabet[bits >> 12 & 63];
-    *to++ = alphabet[bits >> 6 & 63];
-    *to++ = alphabet[bits & 63];
+    std::memcpy(to, character_pairs[bits >> 12].data(), 2);
+    std::memcpy(to + 2, character_pairs[bits & 4095].data(), 2);
+    to += 4;
   }
   if (i == bytes.size()) return;
   const bool has_two = i + 2 == bytes.size();
