@@ -25,9 +25,9 @@ void check_answer(std::string_view bytes) {
 }
 
 void check_pod(const Pod& pod) {
-  WW_ASSERT(is_host_valid(pod.name));
+  WW_ASSERT(base::is_host_valid(pod.name));
   WW_ASSERT(!pod.uid.empty());
-  WW_ASSERT(pod.ip.empty() || is_ip_literal(pod.ip));
+  WW_ASSERT(pod.ip.empty() || base::is_ip_literal(pod.ip));
 }
 
 // The page that the bytes are, and then the events that its lines are, as one server sends them.
