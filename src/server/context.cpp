@@ -15,7 +15,7 @@ base::RunId random_run() {
 }  // namespace
 
 Context::Context(net::Executor io, options::Options loaded, About started_as, base::LogSink& log_sink)
-    : executor(io),
+    : executor(std::move(io)),
       options(std::move(loaded)),
       budget(options::share_memory(options.memory_bytes)),
       about(std::move(started_as)),
@@ -24,7 +24,7 @@ Context::Context(net::Executor io, options::Options loaded, About started_as, ba
       run(random_run()),
       clients(budget.connections_bytes),
       answers(budget.answers_bytes),
-      tasks(io) {}
+      tasks(executor) {}
 
 kv::RocksdbOptions store_options(Context& context) {
   kv::RocksdbOptions options;

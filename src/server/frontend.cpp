@@ -7,6 +7,7 @@
 #include "net/server_tls.hpp"
 #include "net/timeout.hpp"
 #include "server/listen_addresses.hpp"
+#include "status/member_table.hpp"
 
 namespace whitewater::server {
 namespace {

@@ -165,16 +165,20 @@ class Relay final : public service::Boundary {
   service::Boundary& services_;
 };
 
+net::Awaitable<void> check_relayed_calls(net::Executor gateways, net::Executor replica, service::Boundary* services) {
+  Relay relay(gateways, replica, *services);
+  JsonPort json(gateways, relay);
+  co_await check_calls(&json);
+}
+
 TEST_CASE("a gateway works on another thread than the services") {
   net::IoContext replica(1);
   service::test::SoloServices solo(replica.get_executor());
   std::jthread thread;
   const auto work = boost::asio::make_work_guard(replica);  // ends before the thread is joined
   thread = std::jthread([&] { replica.run(); });
-  run_on_reactor([&](net::Executor executor) -> net::Awaitable<void> {
-    Relay relay(executor, replica.get_executor(), solo.services.boundary());
-    JsonPort json(executor, relay);
-    co_await check_calls(&json);
+  run_on_reactor([&](net::Executor executor) {
+    return check_relayed_calls(executor, replica.get_executor(), &solo.services.boundary());
   });
 }
 
