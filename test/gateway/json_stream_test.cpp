@@ -1,6 +1,9 @@
 // A method that is asked and answers many times, as a client of the JSON gateway sees it.
 #include "gateway/http/json_stream.hpp"
 
+#include "gateway/grpc/gateway.hpp"
+#include "net/http2/http_bridge.hpp"
+#include "net/http2_client.hpp"
 #include "net/http_fixture.hpp"
 #include "service/handlers.hpp"
 #include "service/solo_host.hpp"
@@ -46,6 +49,12 @@ class EchoService {
     tasks.spawn(net::sleep_for(base::seconds(60)));
     co_await tasks.join();
     co_return service::StreamEnd();
+  }
+
+  // The first message has arrived before the tasks begin.
+  net::Awaitable<service::StreamEnd> watch_after_a_wait(Stream* stream, service::CallContext* context) {
+    co_await net::sleep_for(base::milliseconds(20));
+    co_return co_await watch(stream, context);
   }
 
   int read_count = 0;
@@ -140,6 +149,29 @@ TEST_CASE("a message that cannot be read ends the call, whatever else its method
       CHECK(port.echo.read_count == 1);
       co_await port.http.stop();
     }
+  });
+}
+
+TEST_CASE("over HTTP/2 a first message that cannot be read ends the call while its method still starts its tasks") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    StreamPort port(executor, &EchoService::watch_after_a_wait);
+    net::Watchdog watchdog;
+    net::MemoryShare bodies;
+    net::HttpBridge bridge(port.http.handler, watchdog, bodies, {});
+    gateway::GrpcGateway grpc(port.dispatcher, api::message_bytes_max, watchdog, bodies, &bridge);
+    net::fixture::Http2Rig http2(executor, grpc);
+    const auto client = co_await http2.connect();
+
+    const auto json = co_await client->finish(co_await client->ask("/made", "value="));
+    CHECK(json.body.starts_with("{\"error\":{\"grpc_code\":3,"));
+
+    const net::fixture::Http2Client::Fields fields{{"content-type", "application/grpc"}};
+    const std::string cut_short("\0\0\0\0\1\x0a", 6);
+    const auto call = co_await client->finish(co_await client->ask(std::string(port.method.name), cut_short, fields));
+    CHECK(call.trailers.at("grpc-status") == "13");
+
+    co_await http2.stop();
+    co_await port.http.stop();
   });
 }
 

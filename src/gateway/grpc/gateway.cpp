@@ -98,7 +98,7 @@ class GrpcStream final : public service::ClientStream {
   // The method may read in one of its tasks: all of them end.
   [[noreturn]] void refuse(const api::Status& refusal) override {
     if (!call_.stream().has_ended()) call_.end(refusal);
-    call_.stream().cancel_handler();
+    call_.stream().cancel_handler_soon();
     throw_cancelled();
   }
   [[nodiscard]] base::Duration stalled_for() const override { return call_.stream().stalled_for(); }

@@ -249,6 +249,12 @@ Awaitable<void> Http2Connection::cancel_handlers() {
   tasks_.cancel();
 }
 
+// A stream that has closed meanwhile was cancelled then.
+Awaitable<void> Http2Connection::cancel_next_turn(std::int32_t id) {
+  co_await asio::post(use_awaitable);
+  if (Http2Stream* stream = Callbacks::stream_of(session_.get(), id)) stream->cancel_handler();
+}
+
 void Http2Connection::look_for_stalls_soon() {
   if (!stall_look_.is_linked()) stall_look_.arm(stall_look_interval);
 }

@@ -42,6 +42,7 @@ class Http2Connection : public Http2Server::Hook {
   Awaitable<void> serve(Http2Stream* stream);
   void stop();
   Awaitable<void> cancel_handlers();
+  Awaitable<void> cancel_next_turn(std::int32_t id);
   void look_for_stalls_soon();
   void look_for_stalls();
   void count_buffers() { buffers_.count(in_.capacity() + out_.capacity()); }

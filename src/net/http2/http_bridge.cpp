@@ -54,7 +54,7 @@ class PartsWriter final : public HttpBodyWriter {
     if (stream_.has_ended()) return;
     send(std::move(last_part));
     finish();
-    stream_.cancel_handler();
+    stream_.cancel_handler_soon();
   }
   HttpResponse* unsent_head() override { return stream_.has_responded() ? nullptr : &head_; }
   void on_request_released() override { request_.hold(0); }

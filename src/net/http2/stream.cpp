@@ -140,6 +140,8 @@ void Http2Stream::cancel_handler() {
   if (handler_ != nullptr) handler_->emit(asio::cancellation_type::terminal);
 }
 
+void Http2Stream::cancel_handler_soon() { connection_.tasks_.spawn(connection_.cancel_next_turn(id_)); }
+
 void Http2Stream::set_urgency(Http2Urgency urgency) {
   if (is_closed_) return;
   // Streams of one urgency take turns.

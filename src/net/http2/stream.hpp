@@ -73,6 +73,8 @@ class Http2Stream {
   void set_endless();
   // Cancels the handler at its wait, as if the client had gone; its destructors may still end the answer.
   void cancel_handler();
+  // The same at the next turn, for a task of the handler: the handler may not have begun to join its tasks.
+  void cancel_handler_soon();
   // The server stops, and the handler was cancelled for that reason if it was.
   [[nodiscard]] bool is_server_stopping() const { return is_server_stopping_; }
 
