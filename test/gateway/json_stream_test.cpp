@@ -152,7 +152,7 @@ TEST_CASE("a message that cannot be read ends the call, whatever else its method
   });
 }
 
-TEST_CASE("over HTTP/2 a first message that cannot be read ends the call while its method still starts its tasks") {
+TEST_CASE("a bad first message ends a call over h2 while its method still starts its tasks") {
   run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     StreamPort port(executor, &EchoService::watch_after_a_wait);
     net::Watchdog watchdog;
