@@ -89,6 +89,8 @@ std::size_t message_size_bytes(const kv::KeyValue& pair) {
          integer_field(pair.version) + bytes_field(pair.value) + integer_field(pair.lease);
 }
 
+std::size_t range_pair_bytes(const kv::KeyValue& pair) { return delimited(tag_bytes, message_size_bytes(pair)); }
+
 std::size_t message_size_bytes(const kv::Change& event, const kv::Change* previous) {
   return bool_field(event.is_delete) + delimited(tag_bytes, message_size_bytes(event.kv)) +
          (previous != nullptr ? delimited(tag_bytes, message_size_bytes(previous->kv)) : 0);

@@ -223,9 +223,4 @@ void append_range_end(const kv::RangeResponse& response, std::string& out) {
   append_field(out, 4, response.count);
 }
 
-std::size_t range_pair_bytes(const kv::KeyValue& pair) {
-  const std::size_t content_bytes = message_size_bytes(pair);
-  return 1 + base::varint_bytes(content_bytes) + content_bytes;
-}
-
 }  // namespace whitewater::api

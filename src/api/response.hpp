@@ -47,6 +47,5 @@ void append_response(const ResponseHeader& header, const Response& response, std
 void append_header(const ResponseHeader& header, std::string& out);
 void append_range_pair(const kv::KeyValue& pair, std::string& out);
 void append_range_end(const kv::RangeResponse& response, std::string& out);
-[[nodiscard]] std::size_t range_pair_bytes(const kv::KeyValue& pair);
 
 }  // namespace whitewater::api

@@ -3,6 +3,8 @@
 #include <limits>
 #include <utility>
 
+#include "api/message_size.hpp"
+
 namespace whitewater::service {
 namespace {
 

@@ -2,6 +2,7 @@
 // that are written in parts are messages of protobuf. The first byte chooses.
 #include <fmt/format.h>
 
+#include "api/message_size.hpp"
 #include "api/proto/rpc.pb.h"
 #include "api/request.hpp"
 #include "api/response.hpp"
