@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """What users of the Python library etcd3 (gRPC) do, in one pass. usage: etcd3_client.py HOST PORT"""
 import sys
+import threading
 
 import etcd3
 
@@ -56,8 +57,23 @@ def leases(client):
         equal(lock.is_acquired(), True, "a lock")
 
 
+def on_thread_error(failure):
+    """The library never ends its watch thread. That thread dies when it opens its next stream on the closed channel."""
+    if not (failure.exc_type is ValueError and "closed" in str(failure.exc_value)):
+        threading.__excepthook__(failure)
+
+
+def join_library_threads():
+    """Python aborts when it exits while a daemon thread writes to stderr."""
+    for thread in threading.enumerate():
+        if thread is not threading.main_thread():
+            thread.join(10)
+
+
+threading.excepthook = on_thread_error
 with etcd3.client(host=sys.argv[1], port=int(sys.argv[2]), timeout=20) as connection:
     keys(connection)
     members(connection)
     watches(connection)
     leases(connection)
+join_library_threads()
