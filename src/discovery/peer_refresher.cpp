@@ -1,7 +1,6 @@
 #include "discovery/peer_refresher.hpp"
 
 #include <boost/asio/this_coro.hpp>
-#include <boost/system/system_error.hpp>
 #include <utility>
 
 namespace whitewater::discovery {
@@ -33,7 +32,7 @@ net::Awaitable<void> PeerRefresher::run() {
       co_await timer_.async_wait(net::as_result);
       const auto state = co_await boost::asio::this_coro::cancellation_state;
       if (state.cancelled() != boost::asio::cancellation_type::none) {
-        throw boost::system::system_error(boost::asio::error::operation_aborted);
+        net::throw_cancelled();
       }
     }
     // News may come without end, for example from a peer that accepts connections and ends them at once.

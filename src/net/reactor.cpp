@@ -1,6 +1,7 @@
 #include "net/reactor.hpp"
 
 #include <boost/asio/this_coro.hpp>
+#include <boost/system/system_error.hpp>
 #include <ctime>
 
 #include "base/assert.hpp"
@@ -30,6 +31,8 @@ Awaitable<void> sleep_for(base::Duration duration) {
   timer.expires_after(std::chrono::duration_cast<std::chrono::steady_clock::duration>(duration));
   co_await timer.async_wait(use_awaitable);
 }
+
+void throw_cancelled() { throw boost::system::system_error(asio::error::operation_aborted); }
 
 std::string describe(const Endpoint& endpoint) {
   const auto address = endpoint.address().to_string();

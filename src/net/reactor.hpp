@@ -54,5 +54,7 @@ Awaitable<void> sleep_for(base::Duration duration);
 
 // True for the error that a cancelled operation ends with.
 [[nodiscard]] inline bool is_cancelled(const error_code& error) { return error == asio::error::operation_aborted; }
+// Ends a coroutine as a cancelled wait would.
+[[noreturn]] void throw_cancelled();
 
 }  // namespace whitewater::net

@@ -85,7 +85,7 @@ Awaitable<void> TaskGroup::join() {
   // a lost connection at the same moment, must not hide it from a caller that would then connect again.
   if (was_cancelled && first_failure_ != nullptr && code_of(first_failure_)) first_failure_ = nullptr;
   if (first_failure_ != nullptr) std::rethrow_exception(std::exchange(first_failure_, nullptr));
-  if (was_cancelled) throw boost::system::system_error(asio::error::operation_aborted);
+  if (was_cancelled) throw_cancelled();
 }
 
 }  // namespace whitewater::net

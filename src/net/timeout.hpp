@@ -37,7 +37,7 @@ Awaitable<base::Result<T>> with_timeout(Awaitable<base::Result<T>> task, base::D
   if (result.has_value() || !is_cancelled(result.error())) co_return result;
   const auto state = co_await asio::this_coro::cancellation_state;
   if (state.cancelled() != asio::cancellation_type::none) {
-    throw boost::system::system_error(asio::error::operation_aborted);
+    throw_cancelled();
   }
   if (std::chrono::steady_clock::now() >= end) co_return base::Errc::timed_out;
   co_return result;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
-#include <boost/system/system_error.hpp>
 #include <deque>
 #include <limits>
 #include <utility>
@@ -177,7 +176,7 @@ net::Awaitable<StreamEnd> LeaseService::keep_alive(KeepAliveStream* stream, Call
   co_await renewing.tasks.join();
   if (renewing.refusal) co_return std::move(*renewing.refusal);
   // The codec has ended the call, as it does for a message that it cannot read.
-  if (!renewing.is_read) throw boost::system::system_error(boost::asio::error::operation_aborted);
+  if (!renewing.is_read) net::throw_cancelled();
   co_return StreamEnd();
 }
 

@@ -12,7 +12,6 @@
 #include <algorithm>
 #include <array>
 #include <boost/asio/this_coro.hpp>
-#include <boost/system/system_error.hpp>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -169,7 +168,7 @@ net::Awaitable<void> Round::run(std::vector<std::string>& servers, base::Instant
     co_await news_->async_wait(net::as_result);
     const auto state = co_await asio::this_coro::cancellation_state;
     if (state.cancelled() != asio::cancellation_type::none) {
-      throw boost::system::system_error(asio::error::operation_aborted);
+      net::throw_cancelled();
     }
   }
   judge(servers);

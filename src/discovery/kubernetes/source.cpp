@@ -1,7 +1,6 @@
 #include "discovery/kubernetes/source.hpp"
 
 #include <boost/asio/this_coro.hpp>
-#include <boost/system/system_error.hpp>
 #include <utility>
 
 #include "base/backoff.hpp"
@@ -63,7 +62,7 @@ KubernetesSource::KubernetesSource(net::Executor executor, KubernetesSourceOptio
 net::Awaitable<void> KubernetesSource::throw_if_cancelled() {
   const auto state = co_await asio::this_coro::cancellation_state;
   if (state.cancelled() != asio::cancellation_type::none) {
-    throw boost::system::system_error(asio::error::operation_aborted);
+    net::throw_cancelled();
   }
 }
 

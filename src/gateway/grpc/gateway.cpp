@@ -1,7 +1,6 @@
 #include "gateway/grpc/gateway.hpp"
 
 #include <array>
-#include <boost/system/system_error.hpp>
 
 #include "api/http_routes.hpp"
 #include "gateway/context.hpp"
@@ -24,8 +23,6 @@ void refuse_http(net::Http2Stream& stream, std::string_view status) {
   const std::array<net::Http2Field, 1> fields{{{":status", status}}};
   stream.end(fields);
 }
-
-[[noreturn]] void throw_cancelled() { throw boost::system::system_error(boost::asio::error::operation_aborted); }
 
 api::RequestOrRefusal decode(const api::Method& method, const GrpcCall::Message& message) {
   if (!message) return message.error();
@@ -63,7 +60,7 @@ net::Awaitable<void> write_large(GrpcCall* call, service::Outcome* outcome) {
     if (!piece) {
       // The message has begun, so that its client can be told only by a reset.
       call->stream().cancel_handler();
-      throw_cancelled();
+      net::throw_cancelled();
     }
     if (piece->empty()) co_return;
     co_await call->write_part(std::move(*piece));
@@ -86,7 +83,7 @@ class GrpcStream final : public service::ClientStream {
 
   // A slow client holds one short message in memory, or what a longer one refers to.
   net::Awaitable<void> write(service::Reply<api::Response> reply) override {
-    if (call_.stream().has_ended()) throw_cancelled();
+    if (call_.stream().has_ended()) net::throw_cancelled();
     const api::MessagePart part = api::part_of(reply.response);
     if (!part.is_first || part.later_bytes > 0 || api::memory_bytes(reply.response) > copied_bytes_max) {
       co_return co_await write_outline(&call_, &reply);
@@ -99,7 +96,7 @@ class GrpcStream final : public service::ClientStream {
   [[noreturn]] void refuse(const api::Status& refusal) override {
     if (!call_.stream().has_ended()) call_.end(refusal);
     call_.stream().cancel_handler_soon();
-    throw_cancelled();
+    net::throw_cancelled();
   }
   [[nodiscard]] base::Duration stalled_for() const override { return call_.stream().stalled_for(); }
   void abort() override { call_.stream().abort(); }

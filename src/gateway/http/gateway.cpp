@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <boost/system/system_error.hpp>
-
 #include "gateway/context.hpp"
 #include "gateway/http/client_presence.hpp"
 #include "gateway/http/json_body.hpp"
@@ -48,7 +46,7 @@ std::string server_timing(const service::StageClock& clock, base::Instant answer
 net::Awaitable<service::OutcomeOrRefusal> while_connected(int connection,
                                                           net::Awaitable<service::OutcomeOrRefusal> call) {
   auto outcome = co_await net::race(std::move(call), wait_until_gone(connection));
-  if (!outcome) throw boost::system::system_error(boost::asio::error::operation_aborted);
+  if (!outcome) net::throw_cancelled();
   co_return std::move(*outcome);
 }
 

@@ -1,7 +1,6 @@
 #include "gateway/http/json_body.hpp"
 
 #include <algorithm>
-#include <boost/system/system_error.hpp>
 #include <utility>
 
 namespace whitewater::gateway {
@@ -38,7 +37,7 @@ class LargeBody final : public net::HttpBody {
   net::Awaitable<bool> encode_piece(service::Pieces* pieces) {
     const auto piece = co_await pieces->next();
     // The body has begun. Without its end the client knows that it is not complete.
-    if (!piece) throw boost::system::system_error(boost::asio::error::operation_aborted);
+    if (!piece) net::throw_cancelled();
     std::string_view bytes = *piece;
     encoder_.add(bytes);
     co_return !piece->empty();

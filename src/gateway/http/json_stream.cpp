@@ -1,7 +1,6 @@
 #include "gateway/http/json_stream.hpp"
 
 #include <boost/asio/post.hpp>
-#include <boost/system/system_error.hpp>
 #include <utility>
 
 #include "api/json/writer.hpp"
@@ -83,7 +82,7 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
 
   [[noreturn]] void refuse(const api::Status& refusal) override {
     end_with(refusal);
-    throw boost::system::system_error(boost::asio::error::operation_aborted);
+    net::throw_cancelled();
   }
   [[nodiscard]] base::Duration stalled_for() const override { return writer_->stalled_for(); }
   void abort() override { writer_->abort(); }

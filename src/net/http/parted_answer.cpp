@@ -141,7 +141,7 @@ bool PartedAnswer::has_room_for_requests() {
 }
 
 Awaitable<void> PartedAnswer::write(std::string part) {
-  if (!co_await send(std::move(part), false)) throw boost::system::system_error(asio::error::operation_aborted);
+  if (!co_await send(std::move(part), false)) throw_cancelled();
 }
 
 Awaitable<bool> PartedAnswer::send(std::string part, bool is_last) {

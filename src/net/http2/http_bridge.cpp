@@ -1,7 +1,6 @@
 #include "net/http2/http_bridge.hpp"
 
 #include <algorithm>
-#include <boost/system/system_error.hpp>
 #include <vector>
 
 #include "base/text.hpp"
@@ -46,7 +45,7 @@ class PartsWriter final : public HttpBodyWriter {
   PartsWriter& operator=(const PartsWriter&) = delete;
 
   Awaitable<void> write(std::string part) override {
-    if (stream_.has_ended()) throw boost::system::system_error(asio::error::operation_aborted);
+    if (stream_.has_ended()) throw_cancelled();
     send(std::move(part));
     co_await stream_.wait_for_room(0);
   }
