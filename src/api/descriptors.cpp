@@ -56,7 +56,7 @@ enum InMethod : std::uint8_t {
   method_takes_stream = 5,
   method_gives_stream = 6
 };
-enum InOptionsProto : std::uint16_t { option_http = 50001, option_may_wait_long = 50002 };
+enum InOptionsProto : std::uint16_t { option_http = 50001, option_may_wait_long = 50002, option_is_login = 50003 };
 constexpr std::uint32_t enum_values = 2;
 constexpr std::uint32_t enum_value_number = 2;
 constexpr std::uint32_t service_methods = 2;
@@ -141,6 +141,7 @@ void Described::add_service(const std::string& scope, const Descriptor& service)
     method.takes_stream = from[method_takes_stream].integer != 0;
     method.gives_stream = from[method_gives_stream].integer != 0;
     method.may_wait_long = options[option_may_wait_long].integer != 0;
+    method.is_login = options[option_is_login].integer != 0;
     method.index = methods.size() - 1;
   }
 }

@@ -65,6 +65,7 @@ struct Method {
   bool takes_stream = false;   // the client may send many messages
   bool gives_stream = false;   // the server may
   bool may_wait_long = false;  // for other clients, without a limit
+  bool is_login = false;       // clients call it before they resume a watch
   std::size_t index = 0;       // in methods()
 };
 

@@ -66,8 +66,6 @@ struct Reply {
 template <class Response>
 using Answer = boost::system::result<Reply<Response>, api::Status>;
 
-inline constexpr std::string_view login_rpc = "/etcdserverpb.Auth/Authenticate";
-
 // etcd's Go client ends a watch for good when the stream, or the login for it, is refused with one of etcd's own texts.
 // It tries again after any other text with the code Unavailable.
 [[nodiscard]] inline api::Status to_be_repeated(api::Status refusal) {

@@ -198,6 +198,24 @@ TEST_CASE("every method of the .proto files has a row, and each call is counted 
   });
 }
 
+TEST_CASE("a member without room for a call tells the client of a login to try again") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Rig rig(executor);
+    net::ClientShare clients(1);
+    net::fixture::Http2Rig crowded(executor, rig.gateway, {.clients = &clients});
+    const auto client = co_await crowded.connect();
+    // One call of each connection is always taken. This one waits for its message.
+    (void)co_await client->ask("/etcdserverpb.KV/Put", "", grpc, true);
+    using Refusal = std::pair<std::string, std::string>;
+    CHECK(co_await refusal(client.get(), "/etcdserverpb.Auth/UserList", frame("")) ==
+          Refusal{"8", "etcdserver: too many requests"});
+    CHECK(co_await refusal(client.get(), "/etcdserverpb.Auth/Authenticate", frame("")) ==
+          Refusal{"14", "etcdserver: too many requests; try again"});
+    co_await crowded.stop();
+    co_await rig.http.stop();
+  });
+}
+
 TEST_CASE("a string that is no UTF-8 is refused, although only the services parse its message") {
   run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     Rig rig(executor);

@@ -126,7 +126,7 @@ net::Awaitable<void> GrpcGateway::serve_call(net::Http2Stream* stream) {
   api::Status status;
   if (!stream->is_admitted()) {
     status = api::to_status(api::Error::too_many_requests);
-    if (stream->path() == service::login_rpc) status = service::to_be_repeated(std::move(status));
+    if (method != nullptr && method->is_login) status = service::to_be_repeated(std::move(status));
     if (method != nullptr) status = refuse(*method, std::move(status));
   } else if (is_reflection) {
     status = co_await GrpcReflection::serve(&call);
