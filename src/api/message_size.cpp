@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "api/watch.hpp"
 #include "base/protobuf.hpp"
 
 namespace whitewater::api {
@@ -91,12 +92,12 @@ std::size_t message_size_bytes(const kv::KeyValue& pair) {
 
 std::size_t range_pair_bytes(const kv::KeyValue& pair) { return delimited(tag_bytes, message_size_bytes(pair)); }
 
-std::size_t message_size_bytes(const kv::Change& event, const kv::Change* previous) {
-  return bool_field(event.is_delete) + delimited(tag_bytes, message_size_bytes(event.kv)) +
-         (previous != nullptr ? delimited(tag_bytes, message_size_bytes(previous->kv)) : 0);
+std::size_t message_size_bytes(const HeldEvent& event, const HeldEvent* previous) {
+  return bool_field(event.is_delete) + delimited(tag_bytes, event.pair_bytes()) +
+         (previous != nullptr ? delimited(tag_bytes, previous->pair_bytes()) : 0);
 }
 
-std::size_t event_size_bytes(const kv::Change& event, const kv::Change* previous) {
+std::size_t event_size_bytes(const HeldEvent& event, const HeldEvent* previous) {
   return delimited(tag_bytes, message_size_bytes(event, previous));
 }
 

@@ -8,6 +8,8 @@
 
 namespace whitewater::api {
 
+class HeldEvent;
+
 [[nodiscard]] std::size_t message_size_bytes(const kv::RangeRequest& request);
 [[nodiscard]] std::size_t message_size_bytes(const kv::PutRequest& request);
 [[nodiscard]] std::size_t message_size_bytes(const kv::DeleteRangeRequest& request);
@@ -20,10 +22,10 @@ namespace whitewater::api {
 
 // The content of a KeyValue, and of an Event; `previous` may be null.
 [[nodiscard]] std::size_t message_size_bytes(const kv::KeyValue& pair);
-[[nodiscard]] std::size_t message_size_bytes(const kv::Change& event, const kv::Change* previous);
+[[nodiscard]] std::size_t message_size_bytes(const HeldEvent& event, const HeldEvent* previous);
 // A pair as a field of a RangeResponse.
 [[nodiscard]] std::size_t range_pair_bytes(const kv::KeyValue& pair);
 // An event as a field of a WatchResponse.
-[[nodiscard]] std::size_t event_size_bytes(const kv::Change& event, const kv::Change* previous);
+[[nodiscard]] std::size_t event_size_bytes(const HeldEvent& event, const HeldEvent* previous);
 
 }  // namespace whitewater::api

@@ -22,8 +22,8 @@ void append_content(std::uint32_t field, std::string_view content, Output out) {
   out.append_content(content);
 }
 
-void append_pair(std::uint32_t field, const kv::KeyValue& pair, Output out) {
-  append_length(out.bytes, field, message_size_bytes(pair));
+void append_pair(std::uint32_t field, const kv::KeyValue& pair, std::size_t pair_bytes, Output out) {
+  append_length(out.bytes, field, pair_bytes);
   append_content(1, pair.key, out);
   append_field(out.bytes, 2, pair.create_revision);
   append_field(out.bytes, 3, pair.mod_revision);
@@ -32,11 +32,19 @@ void append_pair(std::uint32_t field, const kv::KeyValue& pair, Output out) {
   append_field(out.bytes, 6, pair.lease);
 }
 
-void append_event(const kv::Change& event, const kv::Change* previous, Output out) {
-  append_length(out.bytes, 11, message_size_bytes(event, previous));
+void append_pair(std::uint32_t field, const kv::KeyValue& pair, Output out) {
+  append_pair(field, pair, message_size_bytes(pair), out);
+}
+
+void append_event_fields(const HeldEvent& event, const HeldEvent* previous, Output out) {
   append_field(out.bytes, 1, event.is_delete ? 1 : 0);
-  append_pair(2, event.kv, out);
-  if (previous != nullptr) append_pair(3, previous->kv, out);
+  append_pair(2, event.kv, event.pair_bytes(), out);
+  if (previous != nullptr) append_pair(3, previous->kv, previous->pair_bytes(), out);
+}
+
+void append_event(const HeldEvent& event, const HeldEvent* previous, Output out) {
+  append_length(out.bytes, events_field, message_size_bytes(event, previous));
+  append_event_fields(event, previous, out);
 }
 
 // Writes a short message at once. The functions below describe each response once, for this writer and for the next.
@@ -203,6 +211,13 @@ Outline outline_of(const ResponseHeader& header, const Response& response) {
   Outliner outliner;
   std::visit([&](const auto& one) { write(outliner, header, one); }, response);
   return outliner.take();
+}
+
+std::string encode_event(const HeldEvent& event, const HeldEvent* previous) {
+  std::string message;
+  message.reserve(message_size_bytes(event, previous));
+  append_event_fields(event, previous, {message});
+  return message;
 }
 
 void append_header(const ResponseHeader& header, std::string& out) {

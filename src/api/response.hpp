@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <variant>
 
@@ -42,6 +43,11 @@ struct MessagePart {
 void append_response(const ResponseHeader& header, const Response& response, std::string& out);
 // The same bytes.
 [[nodiscard]] Outline outline_of(const ResponseHeader& header, const Response& response);
+
+// Of WatchResponse.
+inline constexpr std::uint32_t events_field = 11;
+// One Event as a message of its own; `previous` may be null.
+[[nodiscard]] std::string encode_event(const HeldEvent& event, const HeldEvent* previous);
 
 // A range response whose pairs are never in memory together is its header, each pair, and its end.
 void append_header(const ResponseHeader& header, std::string& out);

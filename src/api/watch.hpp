@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "api/message_size.hpp"
 #include "kv/types.hpp"
 
 namespace whitewater::api {
@@ -39,11 +40,13 @@ using WatchEvent = kv::Change;
 // last holder is on the replica's thread, where its memory is counted.
 class HeldEvent : public WatchEvent {
  public:
-  explicit HeldEvent(WatchEvent event) : WatchEvent(std::move(event)) {}
+  explicit HeldEvent(WatchEvent event) : WatchEvent(std::move(event)), pair_bytes_(message_size_bytes(kv)) {}
   ~HeldEvent() { count_in(nullptr); }
   HeldEvent(const HeldEvent&) = delete;
   HeldEvent& operator=(const HeldEvent&) = delete;
 
+  // The size of its pair in protobuf, which each delivery needs several times.
+  [[nodiscard]] std::size_t pair_bytes() const { return pair_bytes_; }
   // From now on its memory is a part of this sum, which outlives it; null: of none.
   void count_in(std::size_t* total_bytes) const {
     const std::size_t bytes = overhead_bytes + kv.key.size() + kv.value.size();
@@ -55,6 +58,7 @@ class HeldEvent : public WatchEvent {
  private:
   static constexpr std::size_t overhead_bytes = 288;  // the object, and what its owners keep of it
 
+  std::size_t pair_bytes_;
   mutable std::size_t* total_bytes_ = nullptr;
 };
 using SharedEvent = std::shared_ptr<const HeldEvent>;

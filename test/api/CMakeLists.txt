@@ -1,5 +1,5 @@
 ww_test(test_api
-  SOURCES base64_test.cpp errors_test.cpp fuzz_test.cpp gateway_body_test.cpp gateway_limits_test.cpp
+  SOURCES base64_test.cpp errors_test.cpp event_cache_test.cpp fuzz_test.cpp gateway_body_test.cpp gateway_limits_test.cpp
           gateway_paths_test.cpp gateway_response_test.cpp grpc_timeout_test.cpp json_codec_test.cpp json_reader_test.cpp
           request_test.cpp response_test.cpp watch_messages_test.cpp
   LINK ww_status TIMEOUT 60)

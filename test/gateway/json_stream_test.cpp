@@ -1,6 +1,7 @@
 // A method that is asked and answers many times, as a client of the JSON gateway sees it.
 #include "gateway/http/json_stream.hpp"
 
+#include "api/call.hpp"
 #include "gateway/grpc/gateway.hpp"
 #include "net/http2/http_bridge.hpp"
 #include "net/http2_client.hpp"
@@ -74,7 +75,7 @@ struct StreamPort {
       : dispatcher({service::row(method.name, echo, function)}, {}, host, metrics), http(executor) {
     method.response = &api::message_type("etcdserverpb.PutResponse");
     http.handler.make_response = [this](net::HttpRequest request) {
-      return gateway::open_json_stream(dispatcher, method, std::move(request.body), {});
+      return gateway::open_json_stream(dispatcher, events, method, std::move(request.body), {});
     };
   }
   [[nodiscard]] net::Awaitable<std::string> ask(std::string body) const {
@@ -87,10 +88,95 @@ struct StreamPort {
   status::Registry registry;
   status::ServerMetrics metrics{registry, {}, [] { return status::ServerSnapshot(); }};
   service::Dispatcher dispatcher;
+  api::JsonEventCache events;
   HttpPort http;
 };
 
+// Services whose every stream is these responses.
+struct Script final : service::Boundary {
+  net::Awaitable<service::StreamEnd> stream(const api::Method*, service::ClientStream* client,
+                                            service::CallContext*) override {
+    for (const api::WatchResponse& response : responses) co_await client->write({{.revision = 9}, response});
+    co_return service::StreamEnd();
+  }
+  net::Awaitable<service::OutcomeOrRefusal> call(const api::Method*, api::Request*, service::CallContext*) override {
+    co_return api::Status();
+  }
+  net::Awaitable<api::HttpAnswer> page(service::PageRequest, service::CallContext*) override {
+    co_return api::HttpAnswer();
+  }
+  void note_refusal(const api::Method&, api::GrpcCode) override {}
+
+  std::vector<api::WatchResponse> responses;
+};
+
+struct ChunkRecorder final : net::HttpBodyWriter {
+  explicit ChunkRecorder(std::size_t answers_bytes) : share(answers_bytes) {}
+  net::Awaitable<void> write(std::string part) override {
+    longest_bytes = std::max(longest_bytes, part.size());
+    ++count;
+    text += part;
+    co_return;
+  }
+  void end(std::string) override { FAIL("the stream was refused"); }
+  net::HttpResponse* unsent_head() override { return nullptr; }
+  void on_request_released() override {}
+  void abort() override { FAIL("the stream was cut off"); }
+  [[nodiscard]] base::Duration stalled_for() const override { return {}; }
+  net::MemoryShare& answers() override { return share; }
+
+  net::MemoryShare share;
+  std::string text;
+  std::size_t count = 0;
+  std::size_t longest_bytes = 0;
+};
+
+// Short and long events, some with a previous pair.
+api::WatchResponse mixed_events() {
+  const auto put = [](int number, std::size_t value_bytes) {
+    return std::make_shared<const api::HeldEvent>(api::WatchEvent{
+        false, {.key = std::to_string(number), .mod_revision = number, .value = std::string(value_bytes, 'v')}});
+  };
+  api::WatchResponse response{.watch_id = 3};
+  for (int i = 0; i < 200; ++i) {
+    response.events.push_back(put(i, i == 0 || i == 101 ? 300'000 : i == 50 ? 20'000 : 100));
+    response.previous.push_back(i % 2 == 1 ? put(-i, 10) : nullptr);
+  }
+  return response;
+}
+
 }  // namespace
+
+TEST_CASE("a watch's line is the same from the cache, in parts, and in the short chunks of a member without room") {
+  run_on_reactor([](net::Executor) -> net::Awaitable<void> {
+    const api::WatchResponse whole = mixed_events();
+    api::WatchResponse first = whole;
+    first.events.resize(120);
+    first.later_bytes = 1;
+    const api::WatchResponse rest{.events = {whole.events.begin() + 120, whole.events.end()},
+                                  .previous = {whole.previous.begin() + 120, whole.previous.end()},
+                                  .is_continuation = true};
+    const api::WatchResponse without_previous{.watch_id = 4, .events = whole.events};
+    Script script;
+    script.responses = {whole, first, rest, without_previous};
+    const auto line_of = [](const api::WatchResponse& response) {
+      return R"({"result":)" + api::json_of("WatchResponse", {.revision = 9}, response) + "}\n";
+    };
+    const std::string expected = line_of(whole) + line_of(whole) + line_of(without_previous);
+
+    api::JsonEventCache events;
+    ChunkRecorder roomy(64UL << 20);
+    ChunkRecorder tight(0);
+    for (ChunkRecorder* client : {&roomy, &tight}) {
+      const auto answer = gateway::open_json_stream(script, events, *api::find_method_at("/v3/watch"), "", {});
+      co_await answer.parts->write_to(client);
+      CHECK((client->text == expected));
+    }
+    CHECK(events.held_bytes() > 0);
+    CHECK(roomy.count == script.responses.size());
+    CHECK(tight.longest_bytes < 8UL << 10);
+  });
+}
 
 TEST_CASE("a body is cut into its JSON objects, with or without lines") {
   CHECK(messages_of("").empty());

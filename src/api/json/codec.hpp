@@ -38,6 +38,8 @@ class JsonEncoder {
   // Takes bytes from `piece` until it is empty or text() has about `text_bytes_max`. A piece ends between two fields, at
   // any depth, or behind the length of a field.
   void add(std::string_view& piece, std::size_t text_bytes_max = std::numeric_limits<std::size_t>::max());
+  // Between two pieces: one value of a field of the outermost message, which is JSON already.
+  void add_text(const FieldType& field, std::string_view json);
   // Behind the last piece.
   void end();
   // What has been encoded. The caller may take from it at any time.

@@ -69,6 +69,13 @@ void JsonEncoder::add(std::string_view& piece, std::size_t text_bytes_max) {
   }
 }
 
+void JsonEncoder::add_text(const FieldType& field, std::string_view json) {
+  WW_ASSERT(levels_.size() == 1);
+  WW_ASSERT(content_ == nullptr);
+  begin_value(field);
+  text_ += json;
+}
+
 void JsonEncoder::end() {
   WW_ASSERT(levels_.size() == 1);
   WW_ASSERT(content_ == nullptr);

@@ -72,7 +72,7 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
         {std::move(*page), std::string(request.path()), std::move(request.body), request.is_local, request.connection},
         &context));
   } else if (const api::Method* method = std::get<const api::Method*>(route); method->gives_stream) {
-    response = open_json_stream(services_, *method, std::move(request.body), std::move(context));
+    response = open_json_stream(services_, events_, *method, std::move(request.body), std::move(context));
   } else if (auto decoded = api::decode_json_request(*method, request.body, options_.message_bytes_max); !decoded) {
     response = to_response(api::to_answer(decoded.error()));
   } else {

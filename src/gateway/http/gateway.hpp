@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "api/json/event_cache.hpp"
 #include "net/http/server.hpp"
 #include "service/boundary.hpp"
 
@@ -29,6 +30,7 @@ class HttpGateway final : public net::HttpHandler {
 
   HttpGatewayOptions options_;
   service::Boundary& services_;
+  api::JsonEventCache events_;
 };
 
 }  // namespace whitewater::gateway

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/json/base64.hpp"
+
 namespace whitewater::gateway {
 namespace {
 
@@ -39,6 +41,7 @@ class LargeBody final : public net::HttpBody {
     // The body has begun. Without its end the client knows that it is not complete.
     if (!piece) net::throw_cancelled();
     std::string_view bytes = *piece;
+    encoder_.text().reserve(api::base64_size_bytes(bytes.size()) + bytes.size() / 16);
     encoder_.add(bytes);
     co_return !piece->empty();
   }
@@ -66,14 +69,18 @@ net::HttpResponse json_response(const api::Method& method, service::Outcome&& ou
   return response;
 }
 
+std::size_t chunk_bytes(const net::MemoryShare& answers, std::size_t chunk_bytes_max) {
+  const std::size_t spare_bytes = answers.bytes_max() / 4 - std::min(answers.bytes_max() / 4, answers.held_bytes());
+  return std::clamp(spare_bytes / 4, chunk_bytes_min, chunk_bytes_max);
+}
+
 net::Awaitable<void> write_in_chunks(net::HttpBodyWriter* writer, api::JsonEncoder* encoder,
                                      const service::Reply<api::Response>* reply, std::size_t chunk_bytes_max) {
   const net::MemoryShare& answers = writer->answers();
   api::Outline outline = api::outline_of(reply->header, reply->response);
   std::string_view piece = outline.next();
   while (!piece.empty()) {
-    const std::size_t spare_bytes = answers.bytes_max() / 4 - std::min(answers.bytes_max() / 4, answers.held_bytes());
-    encoder->add(piece, std::clamp(spare_bytes / 4, chunk_bytes_min, chunk_bytes_max));
+    encoder->add(piece, chunk_bytes(answers, chunk_bytes_max));
     if (piece.empty()) {
       piece = outline.next();
     } else {

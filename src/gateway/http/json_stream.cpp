@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::string_view white_space = " \t\r\n";
 constexpr std::size_t messages_per_turn = 256;
+constexpr std::size_t usual_head_bytes = 192;  // of a line: its header, and a watch's id
 // Some clients take each chunk for a message, so the largest event fits into one.
 constexpr std::size_t line_chunk_bytes_max = 6UL << 20;
 
@@ -36,8 +37,10 @@ std::size_t object_size_bytes(std::string_view text) {
 
 class JsonStream final : public net::HttpBody, private service::ClientStream {
  public:
-  JsonStream(service::Boundary& services, const api::Method& method, std::string messages, service::CallContext context)
+  JsonStream(service::Boundary& services, api::JsonEventCache& events, const api::Method& method, std::string messages,
+             service::CallContext context)
       : services_(services),
+        events_(events),
         method_(method),
         context_(std::move(context)),
         messages_(std::move(messages)),
@@ -72,12 +75,48 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
   net::Awaitable<void> write(service::Reply<api::Response> reply) override {
     const api::MessagePart part = api::part_of(reply.response);
     if (part.is_first) line_.emplace(*method_.response, R"({"result":)");
-    co_await write_in_chunks(writer_, &*line_, &reply, line_chunk_bytes_max);
+    const std::size_t expected_bytes = usual_head_bytes + api::base64_size_bytes(api::memory_bytes(reply.response));
+    line_->text().reserve(std::min(expected_bytes, chunk_bytes(writer_->answers(), line_chunk_bytes_max)));
+    if (auto* watch = std::get_if<api::WatchResponse>(&reply.response)) {
+      const api::WatchResponse changes{.events = std::exchange(watch->events, {}),
+                                       .previous = std::exchange(watch->previous, {})};
+      add_whole(reply);
+      co_await write_events(&changes);
+    } else {
+      co_await write_in_chunks(writer_, &*line_, &reply, line_chunk_bytes_max);
+    }
     if (part.later_bytes > 0) co_return co_await writer_->write(std::exchange(line_->text(), {}));
     line_->end();
     std::string last_chunk = std::move(line_->text()) + "}\n";
     line_.reset();
     co_await writer_->write(std::move(last_chunk));
+  }
+
+  void add_whole(const service::Reply<api::Response>& reply) {
+    std::string wire;
+    api::append_response(reply.header, reply.response, wire);
+    std::string_view piece = wire;
+    line_->add(piece);
+  }
+
+  // Events are the last field of their response.
+  net::Awaitable<void> write_events(const api::WatchResponse* changes) {
+    for (std::size_t i = 0; i < changes->events.size(); ++i) {
+      const std::size_t limit_bytes = chunk_bytes(writer_->answers(), line_chunk_bytes_max);
+      if (line_->text().size() >= limit_bytes) co_await writer_->write(std::exchange(line_->text(), {}));
+      const api::SharedEvent& event = changes->events[i];
+      const api::HeldEvent* previous = changes->previous_of(i);
+      const std::size_t size_bytes = api::event_size_bytes(*event, previous);
+      if (size_bytes <= std::min(limit_bytes / 2, api::JsonEventCache::event_bytes_max)) {
+        line_->add_text(events_.field(), events_.text_of(event, previous));
+        continue;
+      }
+      // A long event is encoded as its client takes it.
+      api::WatchResponse one{.events = {event}, .is_continuation = true};
+      if (previous != nullptr) one.previous = {changes->previous[i]};
+      const service::Reply<api::Response> part{{}, std::move(one)};
+      co_await write_in_chunks(writer_, &*line_, &part, line_chunk_bytes_max);
+    }
   }
 
   [[noreturn]] void refuse(const api::Status& refusal) override {
@@ -97,6 +136,7 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
   }
 
   service::Boundary& services_;
+  api::JsonEventCache& events_;
   const api::Method& method_;
   service::CallContext context_;
   std::string messages_;
@@ -132,10 +172,10 @@ std::string encode_stream_error(const api::Status& status) {
   return out + "\n";
 }
 
-net::HttpResponse open_json_stream(service::Boundary& services, const api::Method& method, std::string messages,
-                                   service::CallContext context) {
+net::HttpResponse open_json_stream(service::Boundary& services, api::JsonEventCache& events, const api::Method& method,
+                                   std::string messages, service::CallContext context) {
   net::HttpResponse response =
-      json_response(std::make_shared<JsonStream>(services, method, std::move(messages), std::move(context)));
+      json_response(std::make_shared<JsonStream>(services, events, method, std::move(messages), std::move(context)));
   response.is_endless = true;
   return response;
 }

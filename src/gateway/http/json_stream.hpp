@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "api/json/event_cache.hpp"
 #include "net/http/message.hpp"
 #include "service/boundary.hpp"
 
@@ -18,8 +19,9 @@ namespace whitewater::gateway {
 // The last line of a stream that fails: the superset of those of etcd 3.5 and 3.6.
 [[nodiscard]] std::string encode_stream_error(const api::Status& status);
 
-// The call runs while its answer is written. `services` outlives that.
-[[nodiscard]] net::HttpResponse open_json_stream(service::Boundary& services, const api::Method& method,
-                                                 std::string messages, service::CallContext context);
+// The call runs while its answer is written. `services` and `events` outlive that.
+[[nodiscard]] net::HttpResponse open_json_stream(service::Boundary& services, api::JsonEventCache& events,
+                                                 const api::Method& method, std::string messages,
+                                                 service::CallContext context);
 
 }  // namespace whitewater::gateway
