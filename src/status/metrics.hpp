@@ -38,7 +38,6 @@ class Counter {
 class Gauge {
  public:
   void set(double value) { value_ = value; }
-  void add(double amount) { value_ += amount; }
   [[nodiscard]] double value() const { return value_; }
 
  private:
