@@ -8,8 +8,8 @@
 
 namespace whitewater::bench {
 
-// Exit codes besides 0. Of put and range: 1 when nothing was acknowledged or the load could not run. Of check: 1 when
-// acknowledged writes are lost.
+// Exit codes besides 0. Of a load: 1 when nothing was acknowledged, it could not run, fill or grant did not finish, or a
+// watcher did not get its events. Of check: 1 when acknowledged writes are lost.
 inline constexpr int exit_failure = 1;
 inline constexpr int exit_usage = 2;
 inline constexpr int exit_cannot_read = 3;

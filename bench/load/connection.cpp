@@ -5,6 +5,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <utility>
@@ -15,11 +16,13 @@ namespace whitewater::bench {
 namespace {
 
 constexpr std::uint32_t always = EPOLLIN | EPOLLRDHUP;
+// Large enough that a long answer takes few system calls, and small enough to stay in the processor's cache.
+constexpr std::size_t read_bytes_max = 256UL << 10;
 
 }  // namespace
 
-Connection::Connection(int epoll, std::uint64_t event_data, const Requests& requests, bool asks_timing)
-    : epoll_(epoll), event_data_(event_data), requests_(requests), asks_timing_(asks_timing) {}
+Connection::Connection(int epoll, std::uint64_t event_data, const ExchangeSetup& setup, Exchange::Listener& listener)
+    : epoll_(epoll), event_data_(event_data), setup_(setup), listener_(listener) {}
 
 void Connection::close() {
   if (fd_ >= 0) ::close(fd_);  // takes it out of epoll too
@@ -48,10 +51,10 @@ void Connection::watch(std::uint32_t events) {
 
 Connection::Event Connection::connect(const Address& address, bool uses_tls) {
   WW_ASSERT(state_ == State::closed);
-  exchange_ = make_exchange(requests_, address.host, asks_timing_);
+  exchange_ = make_exchange(setup_, address.host, listener_);
   if (uses_tls) tls_.emplace();
   peer_ = describe(address);
-  is_ending_ = awaits_room_ = has_sent_ = false;
+  has_hung_up_ = awaits_room_ = false;
   out_.clear();
   sent_bytes_ = 0;
   fd_ = ::socket(address.bytes.sin6_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -67,31 +70,32 @@ Connection::Event Connection::connect(const Address& address, bool uses_tls) {
 
 Connection::Event Connection::on_connected() {
   watch(always);
-  state_ = State::idle;
+  state_ = State::open;
   return Event::connected;
 }
 
-Connection::Event Connection::send(std::string body) {
-  WW_ASSERT(state_ == State::idle);
-  state_ = State::busy;
-  has_sent_ = false;
-  const std::size_t sealed = out_.size();
-  exchange_->ask(std::move(body), out_);
-  if (tls_) tls_->seal(out_, sealed);
-  return flush();
+void Connection::ask(std::size_t slot, std::string_view body) {
+  WW_ASSERT(state_ == State::open);
+  exchange_->ask(slot, body);
 }
 
 Connection::Event Connection::flush() {
+  WW_ASSERT(state_ == State::open);
+  const std::size_t sealed = out_.size();
+  exchange_->append_output(out_);
+  if (tls_) tls_->seal(out_, sealed);
   while (sent_bytes_ < out_.size()) {
     const ssize_t n = ::send(fd_, out_.data() + sent_bytes_, out_.size() - sent_bytes_, MSG_NOSIGNAL);
     if (n < 0 && errno == EINTR) continue;
     if (n < 0 && errno == EAGAIN) {
+      // Requests join at the back meanwhile, so the buffer may never become empty.
+      if (sent_bytes_ > out_.size() / 2) out_.erase(0, std::exchange(sent_bytes_, 0));
       if (!std::exchange(awaits_room_, true)) watch(always | EPOLLOUT);
       return Event::none;
     }
     if (n < 0) return break_off(Event::broken, std::strerror(errno));
     sent_bytes_ += static_cast<std::size_t>(n);
-    has_sent_ = true;
+    ++send_count_;
   }
   out_.clear();
   sent_bytes_ = 0;
@@ -107,37 +111,22 @@ Connection::Event Connection::on_event(std::uint32_t events) {
     ::getsockopt(fd_, SOL_SOCKET, SO_ERROR, &error, &size);
     return error == 0 ? on_connected() : break_off(Event::refused, std::strerror(error));
   }
-  if ((events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0) is_ending_ = true;
-  if ((events & EPOLLOUT) != 0 && flush() == Event::broken) return Event::broken;
+  if ((events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0) has_hung_up_ = true;
   if ((events & ~static_cast<std::uint32_t>(EPOLLOUT)) == 0) return Event::none;
   return receive();
 }
 
+// What one read leaves in the socket is an event of the next turn.
 Connection::Event Connection::receive() {
-  char buffer[16384];
-  while (true) {
-    const ssize_t n = ::recv(fd_, buffer, sizeof buffer, 0);
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0 && errno == EAGAIN) return Event::none;
-    if (n < 0) return break_off(Event::broken, std::strerror(errno));
-    if (n == 0) return break_off(Event::broken, "connection closed by the server");
-    std::string_view bytes(buffer, static_cast<std::size_t>(n));
-    if (tls_ && !tls_->open(bytes)) return break_off(Event::broken, "TLS has failed");
-    const std::size_t sealed = out_.size();
-    const auto state = bytes.empty() ? Exchange::State::incomplete : exchange_->take(bytes, out_);
-    if (tls_) tls_->seal(out_, sealed);
-    if (!out_.empty() && flush() == Event::broken) return Event::broken;
-    switch (state) {
-      case Exchange::State::malformed:
-        return break_off(Event::broken, exchange_->describe_error());
-      case Exchange::State::complete:
-        is_ending_ = is_ending_ || exchange_->is_last();
-        return Event::answered;
-      case Exchange::State::incomplete:
-        // A short read has emptied the socket. More of it will be an event of its own.
-        if (static_cast<std::size_t>(n) < sizeof buffer && !is_ending_) return Event::none;
-    }
-  }
+  static thread_local std::array<char, read_bytes_max> buffer;
+  const ssize_t n = ::recv(fd_, buffer.data(), buffer.size(), 0);
+  if (n < 0 && (errno == EINTR || errno == EAGAIN)) return Event::none;
+  if (n < 0) return break_off(Event::broken, std::strerror(errno));
+  if (n == 0) return break_off(Event::broken, "connection closed by the server");
+  std::string_view bytes(buffer.data(), static_cast<std::size_t>(n));
+  if (tls_ && !tls_->open(bytes)) return break_off(Event::broken, "TLS has failed");
+  if (!bytes.empty() && !exchange_->take(bytes)) return break_off(Event::broken, exchange_->describe_error());
+  return Event::none;
 }
 
 }  // namespace whitewater::bench

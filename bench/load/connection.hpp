@@ -1,6 +1,6 @@
-// Connection: one connection on a non-blocking socket in the caller's epoll, with one request at a time. It moves bytes
-// between the socket and an Exchange, which knows the protocol, and says what happened; when to connect, what to send and
-// what an answer means is the caller's.
+// Connection: one connection on a non-blocking socket in the caller's epoll. It moves bytes between the socket and an
+// Exchange, which knows the protocol and hands the answers to the listener. When to connect, what to send and what an
+// answer means is the caller's. Requests gather until flush(), so that many of them take one system call.
 #pragma once
 
 #include <cstdint>
@@ -15,41 +15,41 @@ namespace whitewater::bench {
 
 class Connection {
  public:
-  enum class State : std::uint8_t { closed, connecting, idle, busy };
-  // What an event or a send led to. `refused`: no connection came about. `broken`: it ended, or what came is not of its protocol.
-  enum class Event : std::uint8_t { none, connected, refused, answered, broken };
+  enum class State : std::uint8_t { closed, connecting, open };
+  // What a call led to. `refused`: no connection came about. `broken`: it ended, or what came is not of its protocol.
+  enum class Event : std::uint8_t { none, connected, refused, broken };
 
-  // `requests` outlives it.
-  Connection(int epoll, std::uint64_t event_data, const Requests& requests, bool asks_timing);
+  // `listener` outlives it.
+  Connection(int epoll, std::uint64_t event_data, const ExchangeSetup& setup, Exchange::Listener& listener);
   ~Connection() { close(); }
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
   Event connect(const Address& address, bool uses_tls);  // from closed
-  Event send(std::string body);                          // from idle; broken or none
+  void ask(std::size_t slot, std::string_view body);     // while it is open and not ending
+  Event flush();                                         // broken or none
+  // Reads once, and calls the listener. The caller flushes afterwards: the protocol may have something to answer.
   Event on_event(std::uint32_t events);
-  void take_answer() { state_ = State::idle; }  // after `answered`, when it has been read
   void close();
   // For whoever keeps the time: `refused` while connecting, else `broken`.
   Event give_up(const std::string& cause);
 
   [[nodiscard]] State state() const { return state_; }
-  [[nodiscard]] Answer answer() const { return exchange_->answer(); }
-  [[nodiscard]] bool has_sent() const { return has_sent_; }    // any byte of the request under way
-  [[nodiscard]] bool is_ending() const { return is_ending_; }  // the server ends it after this answer, or has
-  [[nodiscard]] std::string describe_error() const;            // after refused and broken: "ADDRESS: cause"
+  // It only grows. While it is what it was at ask(), no byte of that request has left.
+  [[nodiscard]] std::uint64_t send_count() const { return send_count_; }
+  [[nodiscard]] bool is_ending() const { return has_hung_up_ || exchange_->is_last(); }  // it takes no more requests
+  [[nodiscard]] std::string describe_error() const;  // after refused and broken: "ADDRESS: cause"
 
  private:
   Event on_connected();
-  Event flush();
   Event receive();
   Event break_off(Event event, std::string cause);
   void watch(std::uint32_t events);
 
   int epoll_;
   std::uint64_t event_data_;
-  const Requests& requests_;
-  bool asks_timing_;
+  ExchangeSetup setup_;
+  Exchange::Listener& listener_;
   std::unique_ptr<Exchange> exchange_;
   std::optional<Tls> tls_;
   int fd_ = -1;
@@ -58,8 +58,8 @@ class Connection {
   std::string cause_;
   std::string out_;
   std::size_t sent_bytes_ = 0;  // of it
-  bool has_sent_ = false;
-  bool is_ending_ = false;
+  std::uint64_t send_count_ = 0;
+  bool has_hung_up_ = false;
   bool awaits_room_ = false;  // the socket's buffer was full
 };
 

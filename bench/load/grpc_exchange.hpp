@@ -1,50 +1,30 @@
-// GrpcExchange: unary gRPC calls over HTTP/2 without TLS. nghttp2 knows the protocol; nothing else stands between the
-// load and the socket, so that a call costs its client little. One connection's; no socket here.
+// GrpcExchange: unary gRPC calls, as many at a time as it has slots. One connection's; no socket here.
 #pragma once
 
-#include <nghttp2/nghttp2.h>
+#include <vector>
 
-#include <array>
-
-#include "load/exchange.hpp"
+#include "load/grpc_session.hpp"
 
 namespace whitewater::bench {
 
-class GrpcExchange final : public Exchange {
+class GrpcExchange final : public GrpcSession {
  public:
-  GrpcExchange(std::string_view path, std::string host);
-  GrpcExchange(const GrpcExchange&) = delete;
-  GrpcExchange& operator=(const GrpcExchange&) = delete;
+  GrpcExchange(const ExchangeSetup& setup, std::string host, Listener& listener);
 
-  void ask(std::string body, std::string& out) override;
-  State take(std::string_view bytes, std::string& out) override;
-  [[nodiscard]] Answer answer() const override;
-  [[nodiscard]] bool is_last() const override;
-  [[nodiscard]] std::string describe_error() const override { return error_; }
+  void ask(std::size_t slot, std::string_view body) override { send(slot, body, true); }
 
  private:
-  struct Callbacks;
-  struct DeleteSession {
-    void operator()(nghttp2_session* session) const { nghttp2_session_del(session); }
+  struct Received {
+    std::string bytes;  // empty when they are only counted
+    std::uint64_t size_bytes = 0;
   };
 
-  void append_output(std::string& out);
+  [[nodiscard]] bool on_data(std::size_t call, std::string_view bytes) override;
+  void on_end(std::size_t call, Answer status) override;
 
-  std::string path_;
-  std::string host_;
-  std::array<nghttp2_nv, 6> head_;  // refers to the two above
-  std::unique_ptr<nghttp2_session, DeleteSession> session_;
-  std::string error_;
-
-  std::string request_;
-  std::size_t sent_bytes_ = 0;  // of the request
-
-  std::int32_t stream_ = 0;  // 0 when no answer is awaited
-  std::string http_status_;
-  std::string grpc_status_;
-  std::string grpc_message_;
-  std::string body_;
-  std::uint32_t reset_code_ = 0;
+  Listener& listener_;
+  bool keeps_answers_;
+  std::vector<Received> received_;  // by slot
 };
 
 }  // namespace whitewater::bench

@@ -1,7 +1,5 @@
 #include "load/json_exchange.hpp"
 
-#include <utility>
-
 namespace whitewater::bench {
 namespace {
 
@@ -10,38 +8,38 @@ constexpr std::size_t quoted_bytes_max = 200;
 
 }  // namespace
 
-JsonExchange::JsonExchange(std::string_view path, const std::string& host, bool asks_timing)
-    : answer_(answer_bytes_max) {
+JsonExchange::JsonExchange(std::string_view path, const std::string& host, bool asks_timing, Listener& listener)
+    : listener_(listener), answer_(answer_bytes_max) {
   head_.append("POST ").append(path).append(" HTTP/1.1\r\nHost: ").append(host).append("\r\n");
   if (asks_timing) head_ += "whitewater-timing: 1\r\n";
   head_ += "Content-Type: application/json\r\nContent-Length: ";
 }
 
-void JsonExchange::ask(std::string body, std::string& out) {
+void JsonExchange::ask(std::size_t /*slot*/, std::string_view body) {
   is_asked_ = true;
   answer_.clear();
-  out.append(head_).append(std::to_string(body.size())).append("\r\n\r\n").append(body);
+  unsent_.append(head_).append(std::to_string(body.size())).append("\r\n\r\n").append(body);
 }
 
-Exchange::State JsonExchange::take(std::string_view bytes, std::string& /*out*/) {
-  if (!is_asked_) return State::malformed;
-  switch (answer_.append(bytes)) {
-    case HttpAnswer::State::incomplete:
-      return State::incomplete;
-    case HttpAnswer::State::malformed:
-      return State::malformed;
-    case HttpAnswer::State::complete:
-      break;
-  }
+void JsonExchange::append_output(std::string& out) {
+  out += unsent_;
+  unsent_.clear();
+}
+
+bool JsonExchange::take(std::string_view bytes) {
+  if (!is_asked_) return false;
+  const HttpAnswer::State state = answer_.append(bytes);
+  if (state != HttpAnswer::State::complete) return state == HttpAnswer::State::incomplete;
   is_asked_ = false;
   is_last_ = answer_.is_last();
-  return State::complete;
+  listener_.on_answer(0, answer());
+  return true;
 }
 
 Answer JsonExchange::answer() const {
   Answer answer{.outcome = outcome_of(answer_.status(), answer_.body()),
                 .body = answer_.body(),
-                .error = {},
+                .size_bytes = answer_.body().size(),
                 .timing = answer_.field("server-timing")};
   if (answer.outcome != Outcome::acknowledged) {
     answer.error = "HTTP " + std::to_string(answer_.status()) + ": " + std::string(answer_.body());

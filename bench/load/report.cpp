@@ -17,19 +17,34 @@ std::string list_of(const std::vector<std::string>& texts) {
   return boost::json::serialize(boost::json::array(texts.begin(), texts.end()));
 }
 
-const char* noun_of(const LoadOptions& options) { return options.operation == Operation::put ? "puts" : "reads"; }
+struct Words {
+  const char* name;  // in JSON
+  const char* noun;  // for several of them
+};
 
-const char* name_of(Operation operation) {
+Words words_of(Operation operation) {
   switch (operation) {
     case Operation::put:
-      return "put";
+      return {"put", "puts"};
     case Operation::range:
-      return "range";
+      return {"range", "reads"};
     case Operation::serializable_range:
-      return "serializable range";
+      return {"serializable range", "reads"};
+    case Operation::list:
+      return {"list", "lists"};
+    case Operation::update:
+      return {"update", "updates"};
+    case Operation::fill:
+      return {"fill", "transactions"};
+    case Operation::grant:
+      return {"grant", "grants"};
+    case Operation::renew:
+      return {"renew", "renewals"};
   }
-  return "";
+  return {"", ""};
 }
+
+const char* noun_of(const LoadOptions& options) { return words_of(options.operation).noun; }
 
 // "[a,b,c]"
 template <class Items, class Format>
@@ -56,12 +71,56 @@ std::string series_json(const LoadResult& result) {
                      joined(result.series, [](const Interval& i) { return fmt::format("{:.1f}", micros_of(i.max)); }));
 }
 
+std::string server_json(const ServerCpu& server) {
+  std::string threads;
+  for (const auto& [name, seconds] : server.thread_seconds) {
+    threads += fmt::format("{}{}:{:.6f}", threads.empty() ? "" : ",", quoted(name), seconds);
+  }
+  return fmt::format(R"({{"pid":{},"cpu_seconds":{:.6f},"main_thread_seconds":{:.6f},"thread_seconds":{{{}}}}})",
+                     server.pid, server.seconds, server.main_thread_seconds, threads);
+}
+
+// The fields that only some loads have, each with its comma.
+std::string optional_json(const LoadResult& result) {
+  std::string json;
+  if (const auto& watch = result.watch) {
+    json += fmt::format(R"("watch":{{"watchers":{},"events":{},"event_bytes":{},"responses":{},"seconds":{:.6f},)",
+                        watch->watchers, watch->events, watch->event_bytes, watch->responses, watch->seconds);
+    json += fmt::format(R"("per_second":{:.1f},"missing":{},"wrong_watchers":{},"first_error":{}}},)",
+                        watch->per_second(), watch->missing, watch->wrong_watchers, quoted(watch->first_error));
+  }
+  if (const auto& compactions = result.compactions) {
+    json += fmt::format(R"("compactions":{{"completed":{},"failed":{},"first_error":{}}},)", compactions->completed,
+                        compactions->failed, quoted(compactions->first_error));
+  }
+  if (!result.servers.empty()) json += R"("servers":)" + joined(result.servers, server_json) + ",";
+  return json;
+}
+
+std::string optional_text(const LoadResult& result) {
+  std::string text;
+  if (const auto& watch = result.watch) {
+    text += fmt::format("{} events to {} watchers: {:.0f}/s; {} missing, {} watchers with wrong ones\n", watch->events,
+                        watch->watchers, watch->per_second(), watch->missing, watch->wrong_watchers);
+    if (!watch->first_error.empty()) text += "first error of a watcher: " + watch->first_error + "\n";
+  }
+  if (const auto& compactions = result.compactions) {
+    text += fmt::format("{} compactions, {} failed\n", compactions->completed, compactions->failed);
+    if (compactions->failed > 0) text += "first error of a compaction: " + compactions->first_error + "\n";
+  }
+  for (const ServerCpu& server : result.servers) {
+    text += fmt::format("process {}: {:.3f} s of CPU, {:.3f} s in its main thread\n", server.pid, server.seconds,
+                        server.main_thread_seconds);
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string to_json(const LoadOptions& options, const LoadResult& result) {
   std::string json = R"({"tool":"whitewater-load",)";
   const auto out = std::back_inserter(json);
-  fmt::format_to(out, R"("operation":"{}","protocol":"{}",)", name_of(options.operation),
+  fmt::format_to(out, R"("operation":"{}","protocol":"{}",)", words_of(options.operation).name,
                  options.protocol == Protocol::grpc ? "grpc" : "json");
   fmt::format_to(out, R"("mode":"{}","endpoints":{},"connections":{},"rate":{},"value_bytes":{},"started_unix_ms":{},)",
                  options.rate > 0 ? "open" : "closed", list_of(options.endpoints), options.connections, options.rate,
@@ -69,11 +128,15 @@ std::string to_json(const LoadOptions& options, const LoadResult& result) {
   fmt::format_to(out, R"("seconds":{:.3f},"completed":{},"failed":{},"unknown":{},"dropped":{},"connect_failures":{},)",
                  result.seconds, result.completed, result.failed, result.unknown, result.dropped,
                  result.connect_failures);
-  fmt::format_to(out, R"("per_second":{:.1f},"cpu_seconds":{:.3f},"latency_us":{},"histogram_us":{},"series":{},)",
+  fmt::format_to(out, R"("per_second":{:.1f},"cpu_seconds":{:.6f},"latency_us":{},"histogram_us":{},"series":{},)",
                  result.per_second(), result.cpu_seconds, latency_json(result),
                  joined(result.latency.buckets(),
                         [](const auto& b) { return fmt::format("[{:.3f},{}]", micros_of(b.upper), b.count); }),
                  series_json(result));
+  fmt::format_to(out, R"("streams":{},"busy_seconds":{:.6f},"missed":{},)", options.streams, result.busy_seconds,
+                 result.missed);
+  fmt::format_to(out, R"("answer_bytes":{{"total":{},"min":{},"max":{}}},{})", result.answer_bytes.total,
+                 result.answer_bytes.min, result.answer_bytes.max, optional_json(result));
   fmt::format_to(out, R"("gaps":{},"first_error":{}}})",
                  joined(result.gaps,
                         [](const Gap& gap) {
@@ -102,6 +165,9 @@ std::string to_text(const LoadOptions& options, const LoadResult& result) {
     text += fmt::format("longest time without an acknowledgement: {:.1f} ms, {:.1f} s after the start\n",
                         millis_of(result.gaps[0].length), millis_of(result.gaps[0].start) / 1e3);
   }
+  text += fmt::format("answers: {} to {} bytes; {} missed\n", result.answer_bytes.min, result.answer_bytes.max,
+                      result.missed);
+  text += optional_text(result);
   if (!result.first_error.empty()) text += "first error: " + result.first_error + "\n";
   return text;
 }

@@ -8,8 +8,6 @@ namespace {
 
 constexpr std::size_t error_bytes_max = 400;
 
-double seconds_of(base::Duration duration) { return std::chrono::duration<double>(duration).count(); }
-
 }  // namespace
 
 Statistics::Statistics(base::Instant begin, base::Instant measure_from, base::Instant measure_until)
@@ -27,7 +25,8 @@ void Statistics::on_end(Outcome outcome, base::Instant intended, base::Instant n
   } else {
     ++(outcome == Outcome::failed ? since_line_.failed : since_line_.unknown);
   }
-  if (intended < measure_from_ || intended >= measure_until_) return;
+  if (!is_measured(intended)) return;
+  result_.busy_seconds = seconds_of(now - measure_from_);
   const auto index = static_cast<std::size_t>((now - measure_from_) / series_interval);
   if (index >= result_.series.size()) result_.series.resize(index + 1);
   Interval& interval = result_.series[index];
@@ -40,6 +39,15 @@ void Statistics::on_end(Outcome outcome, base::Instant intended, base::Instant n
   result_.latency.add(latency);
   ++interval.completed;
   interval.max = std::max(interval.max, latency);
+}
+
+void Statistics::on_answer(base::Instant intended, std::uint64_t size_bytes, bool is_missed) {
+  if (!is_measured(intended)) return;
+  if (is_missed) ++result_.missed;
+  AnswerBytes& bytes = result_.answer_bytes;
+  bytes.total += size_bytes;
+  bytes.min = result_.completed == 1 ? size_bytes : std::min(bytes.min, size_bytes);
+  bytes.max = std::max(bytes.max, size_bytes);
 }
 
 void Statistics::note_gap(base::Instant now) {

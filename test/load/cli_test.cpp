@@ -143,6 +143,59 @@ TEST_CASE("a load of reads says which it made") {
   CHECK(server.reads() > 0);
 }
 
+TEST_CASE("a load reports its watchers, compactions and servers, and exits with 1 when an event is missing") {
+  const bool forgets = GENERATE(false, true);
+  FakeServer server;
+  server.on_put = [&](std::uint64_t number) { return forgets && number == 0 ? Deed::forget : Deed::write; };
+  server.start();
+  const Run load = run({"put",
+                        "--endpoints",
+                        server.endpoint(),
+                        "--protocol",
+                        "grpc",
+                        "--connections",
+                        "1",
+                        "--streams",
+                        "4",
+                        "--seconds",
+                        "0.2",
+                        "--warmup",
+                        "0",
+                        "--watchers",
+                        "5",
+                        "--watch-connections",
+                        "2",
+                        "--compact-every",
+                        "0.05",
+                        "--timeout-ms",
+                        forgets ? "500" : "3000",
+                        "--cpu-of",
+                        std::to_string(::getpid()),
+                        "--json",
+                        "-",
+                        "--quiet"});
+  CHECK(load.exit_code == (forgets ? 1 : 0));
+  const auto result = json::parse(load.out).as_object();
+  const std::int64_t missing = forgets ? 5 : 0;
+  CHECK(result.at("streams") == 4);
+  CHECK(result.at("watch").at("missing") == missing);
+  CHECK(result.at("watch").at("events") == 5 * result.at("completed").as_int64() - missing);
+  CHECK(result.at("watch").at("wrong_watchers") == 0);
+  // A busy machine may leave no time for one.
+  if (result.at("compactions").at("completed") != 0) CHECK(server.compacted_revision() > 0);
+  CHECK(result.at("answer_bytes").at("min").as_int64() > 0);
+  const auto& own = result.at("servers").at(0);
+  CHECK(own.at("cpu_seconds").to_number<double>() > 0);
+  CHECK_FALSE(own.at("thread_seconds").as_object().empty());  // the fake server has a thread
+}
+
+TEST_CASE("a fill that cannot finish gives up, with exit code 1") {
+  const std::string endpoint = FakeServer().endpoint();
+  const Run fill = run({"fill", "--endpoints", endpoint, "--timeout-ms", "10", "--quiet"});
+  CHECK(fill.exit_code == 1);
+  CHECK_THAT(fill.err, contains_text(endpoint));
+}
+
 TEST_CASE("a load that nobody answers exits with 1 and says why") {
   const std::string endpoint = FakeServer().endpoint();
   const Run load = run({"put", "--endpoints", endpoint, "--seconds", "0.1", "--warmup", "0", "--quiet"});
@@ -153,7 +206,7 @@ TEST_CASE("a load that nobody answers exits with 1 and says why") {
 
 TEST_CASE("a bad argument is named, with exit code 2") {
   const std::vector<std::pair<std::vector<std::string>, std::string>> lines{
-      {{}, "put, range or check?"},
+      {{}, "which command?"},
       {{"put"}, "--endpoints"},
       {{"put", "--endpoints", "nowhere"}, "\"nowhere\" is not HOST:PORT"},
       {{"put", "--endpoints", "a:1,b:99999"}, "\"b:99999\" is not HOST:PORT"},
@@ -166,6 +219,11 @@ TEST_CASE("a bad argument is named, with exit code 2") {
       {{"put", "--endpoints", "a:1", "--protocol", "soap"}, "--protocol"},
       {{"put", "--endpoints", "a:1", "--consistency", "l"}, "--consistency"},
       {{"range", "--endpoints", "a:1", "--consistency", "x"}, "--consistency"},
+      {{"put", "--endpoints", "a:1", "--streams", "2"}, "--protocol grpc"},
+      {{"put", "--endpoints", "a:1", "--hex-values", "--record", "acks"}, "--hex-values"},
+      {{"list", "--endpoints", "a:1", "--page", "0"}, "--page"},
+      {{"fill", "--endpoints", "a:1", "--keys", "1000000000"}, "--keys"},
+      {{"renew", "--endpoints", "a:1", "--connections", "10000", "--streams", "10000"}, "--streams"},
       {{"check", "--endpoints", "a:1"}, "--record"},
       {{"pull", "--endpoints", "a:1"}, "pull"},
   };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/endian/conversion.hpp>
 #include <cstring>
 #include <stdexcept>
 #include <utility>
@@ -23,32 +24,39 @@ nghttp2_nv field(std::string_view name, std::string_view value) {
 struct FakeHttp2::Callbacks {
   static FakeHttp2& self(void* user) { return *static_cast<FakeHttp2*>(user); }
 
-  static int on_header(nghttp2_session*, const nghttp2_frame*, const std::uint8_t* name, std::size_t name_size,
+  static int on_header(nghttp2_session*, const nghttp2_frame* frame, const std::uint8_t* name, std::size_t name_size,
                        const std::uint8_t* value, std::size_t value_size, std::uint8_t, void* user) {
-    if (std::string(name, name + name_size) == ":path") self(user).path_.assign(value, value + value_size);
+    if (std::string(name, name + name_size) != ":path") return 0;
+    self(user).streams_[frame->hd.stream_id].path.assign(value, value + value_size);
     return 0;
   }
-  static int on_data(nghttp2_session*, std::uint8_t, std::int32_t, const std::uint8_t* data, std::size_t size,
+  static int on_data(nghttp2_session*, std::uint8_t, std::int32_t id, const std::uint8_t* data, std::size_t size,
                      void* user) {
-    self(user).body_.append(data, data + size);
+    Stream& stream = self(user).streams_[id];
+    std::string& received = stream.received.append(reinterpret_cast<const char*>(data), size);
+    while (received.size() >= prefix_bytes) {
+      const std::size_t length = boost::endian::load_big_u32(reinterpret_cast<const unsigned char*>(&received[1]));
+      if (received.size() < prefix_bytes + length) break;
+      self(user).calls_.push_back({id, stream.path, received.substr(prefix_bytes, length)});
+      received.erase(0, prefix_bytes + length);
+    }
     return 0;
   }
-  static int on_frame(nghttp2_session*, const nghttp2_frame* frame, void* user) {
-    if (frame->hd.type != NGHTTP2_DATA || (frame->hd.flags & NGHTTP2_FLAG_END_STREAM) == 0) return 0;
-    self(user).stream_ = frame->hd.stream_id;
-    self(user).is_complete_ = true;
+  static int on_close(nghttp2_session*, std::int32_t id, std::uint32_t, void* user) {
+    self(user).streams_.erase(id);
     return 0;
   }
-  static ssize_t read_answer(nghttp2_session* session, std::int32_t stream, std::uint8_t* to, std::size_t size,
+  static ssize_t read_answer(nghttp2_session* session, std::int32_t id, std::uint8_t* to, std::size_t size,
                              std::uint32_t* flags, nghttp2_data_source*, void* user) {
-    std::string& answer = self(user).answer_;
-    const std::size_t taken = std::min(size, answer.size());
-    std::memcpy(to, answer.data(), taken);
-    answer.erase(0, taken);
-    if (answer.empty()) {
+    Stream& stream = self(user).streams_[id];
+    if (stream.unsent.empty()) return NGHTTP2_ERR_DEFERRED;
+    const std::size_t taken = std::min(size, stream.unsent.size());
+    std::memcpy(to, stream.unsent.data(), taken);
+    stream.unsent.erase(0, taken);
+    if (stream.unsent.empty() && stream.is_ending) {
       *flags |= NGHTTP2_DATA_FLAG_EOF | NGHTTP2_DATA_FLAG_NO_END_STREAM;
       const nghttp2_nv status = field("grpc-status", "0");
-      nghttp2_submit_trailer(session, stream, &status, 1);
+      nghttp2_submit_trailer(session, id, &status, 1);
     }
     return static_cast<ssize_t>(taken);
   }
@@ -59,7 +67,7 @@ FakeHttp2::FakeHttp2() {
   nghttp2_session_callbacks_new(&callbacks);
   nghttp2_session_callbacks_set_on_header_callback(callbacks, Callbacks::on_header);
   nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, Callbacks::on_data);
-  nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks, Callbacks::on_frame);
+  nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, Callbacks::on_close);
   nghttp2_session* session = nullptr;
   nghttp2_session_server_new(&session, callbacks, this);
   session_.reset(session);
@@ -67,32 +75,38 @@ FakeHttp2::FakeHttp2() {
   nghttp2_submit_settings(session, NGHTTP2_FLAG_NONE, nullptr, 0);
 }
 
-std::optional<FakeHttp2::Call> FakeHttp2::take(std::string_view bytes) {
+std::vector<FakeHttp2::Call> FakeHttp2::take(std::string_view bytes) {
   if (nghttp2_session_mem_recv(session_.get(), reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size()) < 0) {
     throw std::runtime_error("a client broke HTTP/2");
   }
-  if (!std::exchange(is_complete_, false)) return std::nullopt;
-  return Call{std::exchange(path_, {}), std::exchange(body_, {}).substr(prefix_bytes)};
+  return std::exchange(calls_, {});
 }
 
-void FakeHttp2::answer(std::string_view message) {
-  answer_.assign(prefix_bytes, '\0');
-  for (std::size_t i = 0; i < 4; ++i) answer_[1 + i] = static_cast<char>(message.size() >> (24 - 8 * i));
-  answer_ += message;
+void FakeHttp2::answer(std::int32_t id, std::string_view message, bool is_last) {
+  Stream& stream = streams_[id];
+  stream.unsent += '\0';
+  for (std::size_t i = 0; i < 4; ++i) stream.unsent += static_cast<char>(message.size() >> (24 - 8 * i));
+  stream.unsent += message;
+  stream.is_ending = is_last;
+  if (std::exchange(stream.has_head, true)) {
+    nghttp2_session_resume_data(session_.get(), id);
+    return;
+  }
   const std::array<nghttp2_nv, 2> head{field(":status", "200"), field("content-type", "application/grpc")};
   const nghttp2_data_provider body{.source = {}, .read_callback = Callbacks::read_answer};
-  nghttp2_submit_response(session_.get(), stream_, head.data(), head.size(), &body);
+  nghttp2_submit_response(session_.get(), id, head.data(), head.size(), &body);
 }
 
-void FakeHttp2::refuse(int code, const std::string& text) {
+void FakeHttp2::refuse(std::int32_t id, int code, const std::string& text) {
   const std::string number = std::to_string(code);
   const std::array<nghttp2_nv, 4> head{field(":status", "200"), field("content-type", "application/grpc"),
                                        field("grpc-status", number), field("grpc-message", text)};
-  nghttp2_submit_response(session_.get(), stream_, head.data(), head.size(), nullptr);
+  nghttp2_submit_response(session_.get(), id, head.data(), head.size(), nullptr);
 }
 
 void FakeHttp2::say_good_bye() {
-  nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, stream_, NGHTTP2_NO_ERROR, nullptr, 0);
+  const std::int32_t last = nghttp2_session_get_last_proc_stream_id(session_.get());
+  nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, last, NGHTTP2_NO_ERROR, nullptr, 0);
 }
 
 std::string FakeHttp2::take_output() {

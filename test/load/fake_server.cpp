@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -90,23 +91,24 @@ void FakeServer::stall(std::chrono::milliseconds after, std::chrono::millisecond
 }
 
 void FakeServer::run() {
-  std::map<int, Client> clients;
   while (!is_stopped_) {
     std::vector<pollfd> waits{{listener_, POLLIN, 0}};
-    for (const auto& [fd, client] : clients) waits.push_back({fd, POLLIN, 0});
+    for (const auto& [fd, client] : clients_) waits.push_back({fd, POLLIN, 0});
     ::poll(waits.data(), waits.size(), 10);
     if (waits[0].revents != 0) {
       const int fd = ::accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC);
-      clients[fd].fd = fd;
+      clients_[fd].fd = fd;
+      const int on = 1;
+      ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
       ++connections_;
     }
     for (std::size_t i = 1; i < waits.size(); ++i) {
-      if (waits[i].revents == 0 || serve(clients[waits[i].fd])) continue;
-      clients.erase(waits[i].fd);
+      if (waits[i].revents == 0 || serve(clients_[waits[i].fd])) continue;
+      clients_.erase(waits[i].fd);
       ::close(waits[i].fd);
     }
   }
-  for (const auto& [fd, client] : clients) ::close(fd);
+  for (const auto& [fd, client] : clients_) ::close(fd);
 }
 
 bool FakeServer::serve(Client& client) {
@@ -119,8 +121,10 @@ bool FakeServer::serve(Client& client) {
     client.buffer.append(received);
     return serve_json(client);
   }
-  const auto call = client.http2->take(received);
-  const bool is_kept = !call || serve_grpc(client, *call);
+  const auto calls = client.http2->take(received);
+  batch_max_ = std::max(batch_max_.load(), calls.size());
+  bool is_kept = true;
+  for (const auto& call : calls) is_kept = is_kept && serve_grpc(client, call);
   return send_all(client.fd, client.http2->take_output()) && is_kept;
 }
 
@@ -136,21 +140,51 @@ bool FakeServer::serve_grpc(Client& client, const FakeHttp2::Call& call) {
     etcdserverpb::RangeRequest request;
     if (!request.ParseFromString(call.message)) return false;
     ++(request.serializable() ? serializable_reads_ : reads_);
-    client.http2->answer({});
+    client.http2->answer(call.stream, {});
     return true;
   }
+  if (call.path == "/etcdserverpb.KV/Compact") {
+    etcdserverpb::CompactionRequest request;
+    if (!request.ParseFromString(call.message)) return false;
+    compacted_revision_ = request.revision();
+    client.http2->answer(call.stream, {});
+    return true;
+  }
+  if (call.path == "/etcdserverpb.Watch/Watch") {
+    etcdserverpb::WatchResponse response;
+    response.set_created(true);
+    client.http2->answer(call.stream, response.SerializeAsString(), false);
+    client.watch_streams.push_back(call.stream);
+    return true;
+  }
+  return call.path == "/etcdserverpb.KV/Put" && serve_grpc_put(client, call);
+}
+
+void FakeServer::tell_watchers(std::int64_t revision) {
+  for (auto& [fd, client] : clients_) {
+    if (client.watch_streams.empty()) continue;
+    etcdserverpb::WatchResponse response;
+    response.add_events()->mutable_kv()->set_mod_revision(revision);
+    for (const std::int32_t stream : client.watch_streams)
+      client.http2->answer(stream, response.SerializeAsString(), false);
+    send_all(fd, client.http2->take_output());
+  }
+}
+
+bool FakeServer::serve_grpc_put(Client& client, const FakeHttp2::Call& call) {
   etcdserverpb::PutRequest request;
-  if (call.path != "/etcdserverpb.KV/Put" || !request.ParseFromString(call.message)) return false;
+  if (!request.ParseFromString(call.message)) return false;
   const Deed deed = next_deed();
   if (deed == Deed::hang_up) return false;
   if (deed == Deed::no_answer) return true;
   if (const auto refusal = refusal_of(deed)) {
-    client.http2->refuse(static_cast<int>(refusal->code), refusal->message);
+    client.http2->refuse(call.stream, static_cast<int>(refusal->code), refusal->message);
     return true;
   }
   etcdserverpb::PutResponse response;
   response.mutable_header()->set_revision(put(request.key(), request.value(), deed != Deed::forget));
-  client.http2->answer(response.SerializeAsString());
+  client.http2->answer(call.stream, response.SerializeAsString());
+  if (deed != Deed::forget) tell_watchers(response.header().revision());
   if (deed == Deed::good_bye) client.http2->say_good_bye();
   return true;
 }

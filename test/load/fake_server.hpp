@@ -1,5 +1,6 @@
-// FakeServer: a store behind etcd's Put and Range, over JSON and gRPC, on loopback in a thread of its own. It misbehaves
-// as it is told: it stalls, refuses, hangs up, forgets a write. One request at a time, so a stall is everybody's.
+// FakeServer: a store behind etcd's Put and Range, over JSON and gRPC, on loopback in a thread of its own. Over gRPC it also
+// tells watchers of every put and takes compactions. It misbehaves as it is told: it stalls, refuses, hangs up, forgets a
+// write. One request at a time, so a stall is everybody's.
 #pragma once
 
 #include <atomic>
@@ -11,6 +12,7 @@
 #include <mutex>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "load/fake_http2.hpp"
 
@@ -30,7 +32,7 @@ struct FakeStore {
 // What is done with the next put.
 enum class Deed : std::uint8_t {
   write,
-  forget,     // acknowledged, not written
+  forget,     // acknowledged, not written, and without an event
   hang_up,    // the connection is closed without an answer
   no_answer,  // silence, the connection stays
   no_leader,  // unavailable, nothing was proposed
@@ -53,6 +55,8 @@ class FakeServer {
   [[nodiscard]] std::uint64_t reads() const { return reads_; }
   [[nodiscard]] std::uint64_t serializable_reads() const { return serializable_reads_; }
   [[nodiscard]] std::uint64_t connections() const { return connections_; }
+  [[nodiscard]] std::size_t batch_max() const { return batch_max_; }  // gRPC requests that came in one read
+  [[nodiscard]] std::int64_t compacted_revision() const { return compacted_revision_; }
 
   // Called with the number of the put, from 0, on the server's thread.
   std::function<Deed(std::uint64_t)> on_put;
@@ -66,6 +70,7 @@ class FakeServer {
     int fd;
     std::string buffer;                // of HTTP/1.1
     std::unique_ptr<FakeHttp2> http2;  // once it has begun so
+    std::vector<std::int32_t> watch_streams;
   };
 
   void run();
@@ -73,6 +78,8 @@ class FakeServer {
   bool serve(Client& client);
   bool serve_json(Client& client);
   bool serve_grpc(Client& client, const FakeHttp2::Call& call);
+  bool serve_grpc_put(Client& client, const FakeHttp2::Call& call);
+  void tell_watchers(std::int64_t revision);
   void maybe_stall();
   Deed next_deed() { return on_put ? on_put(puts_++) : (++puts_, Deed::write); }
   std::int64_t put(const std::string& key, const std::string& value, bool is_kept);
@@ -80,6 +87,7 @@ class FakeServer {
   bool reply(int fd, int status, const std::string& body, bool is_last = false);
 
   std::shared_ptr<FakeStore> store_;
+  std::map<int, Client> clients_;  // by descriptor
   int listener_ = -1;
   std::uint16_t port_ = 0;
   std::atomic<bool> is_stopped_ = false;
@@ -87,6 +95,8 @@ class FakeServer {
   std::atomic<std::uint64_t> reads_ = 0;
   std::atomic<std::uint64_t> serializable_reads_ = 0;
   std::atomic<std::uint64_t> connections_ = 0;
+  std::atomic<std::size_t> batch_max_ = 0;
+  std::atomic<std::int64_t> compacted_revision_ = 0;
   std::chrono::steady_clock::time_point stall_at_ = std::chrono::steady_clock::time_point::max();
   std::chrono::milliseconds stall_{0};
   std::thread thread_;

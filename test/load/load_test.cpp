@@ -183,6 +183,50 @@ TEST_CASE("a value of a megabyte and one of no bytes arrive whole") {
   }
 }
 
+TEST_CASE("the streams of a connection are sent together, and an error ends only its own put") {
+  FakeServer server;
+  server.on_put = [](std::uint64_t number) { return number == 3 ? Deed::no_leader : Deed::write; };
+  server.start();
+  LoadOptions options = options_for({server.endpoint()}, 0.15);
+  options.protocol = Protocol::grpc;
+  options.connections = 1;
+  options.streams = 8;
+  const LoadResult result = run_load(options);
+  CHECK(server.batch_max() == 8);
+  CHECK(result.failed == 1);
+  CHECK(result.unknown == 0);
+  CHECK(result.completed == server.puts() - 1);
+}
+
+TEST_CASE("a silent stream times out although the others of its connection are answered") {
+  FakeServer server;
+  server.on_put = [](std::uint64_t number) { return number == 0 ? Deed::no_answer : Deed::write; };
+  server.start();
+  LoadOptions options = options_for({server.endpoint()}, 0.1);
+  options.protocol = Protocol::grpc;
+  options.connections = 1;
+  options.streams = 2;
+  options.rate = 100;
+  options.timeout = milliseconds(50);
+  const LoadResult result = run_load(options);
+  CHECK(result.unknown >= 1);
+  CHECK_THAT(result.first_error, contains_text("no answer in time"));
+}
+
+TEST_CASE("a closed loop pauses while its watchers are behind") {
+  FakeServer server;
+  server.on_put = [](std::uint64_t) { return Deed::forget; };
+  server.start();
+  LoadOptions options = options_for({server.endpoint()}, 0.1);
+  options.protocol = Protocol::grpc;
+  options.watch = {.watchers = 2, .lag_max = 7};
+  options.timeout = milliseconds(300);
+  const LoadResult result = run_load(options);
+  CHECK(result.completed > 0);
+  CHECK(result.completed <= 7);
+  CHECK(result.watch.value().missing == 2 * result.completed);
+}
+
 TEST_CASE("reads are linearizable or serializable, as they are asked for") {
   const Protocol protocol = GENERATE(Protocol::json, Protocol::grpc);
   for (const Operation operation : {Operation::range, Operation::serializable_range}) {
@@ -197,6 +241,7 @@ TEST_CASE("reads are linearizable or serializable, as they are asked for") {
     const bool is_linearizable = operation == Operation::range;
     CHECK((is_linearizable ? server.reads() : server.serializable_reads()) == result.completed);
     CHECK((is_linearizable ? server.serializable_reads() : server.reads()) == 0);
+    CHECK(result.missed == result.completed);  // the store is empty
     CHECK(server.puts() == 0);
   }
 }
