@@ -2,15 +2,20 @@
 import json
 import os
 import pathlib
+import secrets
 import shutil
 import signal
 import subprocess
 import sys
 import time
 import urllib.request
+from collections.abc import Sequence
 from typing import Any
 
 REPO = pathlib.Path(__file__).resolve().parent.parent
+WHITEWATER_HOSTS = [f"127.8.92.{i}" for i in (1, 2, 3)]
+ETCD_HOSTS = [f"127.8.93.{i}" for i in (1, 2, 3)]
+ETCD_LARGE_QUOTA = ("--quota-backend-bytes", str(32 << 30))  # by default etcd refuses writes at 2 GiB
 
 
 def say(text: str) -> None:
@@ -73,6 +78,17 @@ class Cluster:
                 process.kill()
                 process.wait()
 
+    def kill(self) -> None:
+        """For members whose data nobody needs any more: etcd's leader takes seconds to stop in order."""
+        for process in self.processes:
+            process.kill()
+        for process in self.processes:
+            process.wait()
+
+    def add_flags(self, flags: Sequence[str]) -> None:
+        for command in self.commands:
+            command += flags
+
     def wait(self, seconds: float = 30) -> str:
         """The leader's address, as soon as there is one."""
         end = time.monotonic() + seconds
@@ -90,8 +106,18 @@ class Cluster:
         sys.exit(f"bench: {self.name} has no leader after {seconds} s; see {self.directory}")
 
 
-def make_whitewater(binary: pathlib.Path, directory: pathlib.Path) -> Cluster:
-    cluster = Cluster("whitewater", directory, [f"127.8.92.{i}" for i in (1, 2, 3)], 8090)
+def make_tls_flags(folder: pathlib.Path) -> list[str]:
+    """Whitewater's flags for TLS between the members and for clients that want it. The files are made in the folder."""
+    secret, certificate, key = (str(folder / name) for name in ("secret", "server.crt", "server.key"))
+    pathlib.Path(secret).write_text(secrets.token_hex(32))
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=bench", "-keyout", key, "-out", certificate],
+                   check=True, capture_output=True)
+    return ["--peer-secret-file", secret, "--cert-file", certificate, "--key-file", key]
+
+
+def make_whitewater(binary: pathlib.Path, directory: pathlib.Path, replaces_etcd: bool = False) -> Cluster:
+    """One that replaces etcd in a comparison takes its addresses, so that it can run beside another Whitewater."""
+    cluster = Cluster("whitewater", directory, ETCD_HOSTS if replaces_etcd else WHITEWATER_HOSTS, 8090)
     peers = ",".join(f"bench-{i}={host}:8090" for i, host in enumerate(cluster.hosts))
     for i, host in enumerate(cluster.hosts):
         cluster.commands.append(
@@ -101,7 +127,7 @@ def make_whitewater(binary: pathlib.Path, directory: pathlib.Path) -> Cluster:
 
 
 def make_etcd(binary: pathlib.Path, directory: pathlib.Path) -> Cluster:
-    cluster = Cluster("etcd", directory, [f"127.8.93.{i}" for i in (1, 2, 3)], 2379)
+    cluster = Cluster("etcd", directory, ETCD_HOSTS, 2379)
     members = ",".join(f"bench-{i}=http://{host}:2380" for i, host in enumerate(cluster.hosts))
     for i, host in enumerate(cluster.hosts):
         cluster.commands.append(

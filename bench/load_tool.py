@@ -1,4 +1,4 @@
-"""Runs bench/load's whitewater-load in a closed loop and returns what the comparisons need of its result."""
+"""Runs bench/load's whitewater-load and returns what the comparisons need of its result."""
 import json
 import os
 import pathlib
@@ -7,6 +7,39 @@ from collections.abc import Sequence
 from typing import Any
 
 WARMUP_SECONDS = 0.5
+
+
+class LoadFailed(Exception):
+    """A run has no result; the text says why."""
+
+
+def run_for_json(command: Sequence[str | pathlib.Path], seconds_max: float, folder: pathlib.Path | None = None) -> Any:
+    """What a program prints. It runs in the folder."""
+    name = pathlib.Path(command[0]).name
+    try:
+        done = subprocess.run(command, capture_output=True, text=True, timeout=seconds_max, cwd=folder)
+    except subprocess.TimeoutExpired:
+        raise LoadFailed(f"{name} has not ended after {seconds_max:.0f} s") from None
+    if done.returncode != 0:
+        raise LoadFailed(done.stderr.strip()[-400:] or f"{name} has ended with {done.returncode}")
+    return json.loads(done.stdout)
+
+
+def run_load_tool(tools: pathlib.Path, command: str, endpoint: str, seconds_max: float) -> dict[str, Any]:
+    """The whole result of a command of whitewater-load, which is in the folder `tools`. The command is split at its spaces."""
+    return dict(run_for_json([tools / "whitewater-load", *command.split(), "--endpoints", endpoint, "--json", "-", "--quiet"], seconds_max))
+
+
+def troubles_of(result: dict[str, Any], missed_share_max: float = 0) -> list[str]:
+    """All that went wrong in a whole result."""
+    troubles = [f"{result[name]} {name}" for name in ("failed", "unknown", "dropped", "connect_failures") if result[name]]
+    if result["missed"] > missed_share_max * result["completed"]:
+        troubles.append(f"{result['missed']} of {result['completed']} answers are not the expected ones")
+    watch, compactions = result.get("watch", {}), result.get("compactions", {})
+    counts = {"events missing": watch.get("missing"), "watchers with wrong events": watch.get("wrong_watchers"),
+              "compactions failed": compactions.get("failed")}
+    troubles += [f"{count} {name}" for name, count in counts.items() if count]
+    return troubles + [part["first_error"] for part in (result, watch, compactions) if part.get("first_error")]
 
 
 def cpu_seconds_of(pid: int) -> float:

@@ -5,15 +5,13 @@ compare_etcd.py. Prints a table in Markdown."""
 import argparse
 import pathlib
 import random
-import secrets
 import statistics
-import subprocess
 import sys
 import tempfile
 from typing import Any
 
 sys.dont_write_bytecode = True
-from clusters import REPO, make_whitewater, say  # noqa: E402
+from clusters import REPO, make_tls_flags, make_whitewater, say  # noqa: E402
 from compare_etcd import FIELDS, interval_of, median_of  # noqa: E402
 from load_tool import run_load  # noqa: E402
 
@@ -23,16 +21,13 @@ Round = dict[tuple[str, int], dict[str, Any]]  # by what is encrypted, and the c
 
 def measure(build: pathlib.Path, folder: pathlib.Path, seconds: float, draw: random.Random) -> Round:
     """One round, on new clusters: where a cluster's files and processes lie matters more than TLS does."""
-    secret, certificate, key = (str(folder / name) for name in ("secret", "server.crt", "server.key"))
-    pathlib.Path(secret).write_text(secrets.token_hex(32))
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=bench", "-keyout", key, "-out", certificate],
-                   check=True, capture_output=True)
+    tls_flags = make_tls_flags(folder)
     measured: Round = {}
     for name in draw.sample(["nothing", "members", "both"], 3):
         (folder / name).mkdir()
         cluster = make_whitewater(build / "bin/whitewater", folder / name)
-        for command in cluster.commands if name != "nothing" else ():
-            command += ["--peer-secret-file", secret, "--cert-file", certificate, "--key-file", key]
+        if name != "nothing":
+            cluster.add_flags(tls_flags)
         try:
             cluster.start()
             for connections in (1, 64):
@@ -41,9 +36,7 @@ def measure(build: pathlib.Path, folder: pathlib.Path, seconds: float, draw: ran
                 if result["errors"]:
                     sys.exit(f"tls_cost: {name}: {result['first_error']}")
         finally:
-            for process in cluster.processes:
-                process.kill()
-                process.wait()
+            cluster.kill()
     return measured
 
 
