@@ -151,6 +151,7 @@ void allocated_write(benchmark::State& state) {
 }
 
 BENCHMARK_CAPTURE(bare_write, blocking_dsync, true)->Iterations(iterations)->UseRealTime();
+BENCHMARK_CAPTURE(log_append, automatic, Strategy::automatic)->Iterations(iterations)->UseRealTime();
 BENCHMARK_CAPTURE(log_append, uring, Strategy::uring)->Iterations(iterations)->UseRealTime();
 BENCHMARK_CAPTURE(log_append, thread, Strategy::thread)->Iterations(iterations)->UseRealTime();
 BENCHMARK_CAPTURE(log_append, buffered, Strategy::buffered)->Iterations(iterations)->UseRealTime();

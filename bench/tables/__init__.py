@@ -1,0 +1,1 @@
+"""The parts of bench/loads.py: its rows, how they are measured, and how they are printed."""
