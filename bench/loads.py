@@ -45,7 +45,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--binary", type=absolute, metavar="PATH", help="the server; without it the release preset's is built")
     parser.add_argument("--before", type=absolute, metavar="PATH", help="another Whitewater, in etcd's place; the targets stay those for etcd")
     parser.add_argument("--server-flag", action="append", default=[], metavar="FLAG",
-                        help="for our members, not those of --before; may be repeated: --server-flag '--lease-reads true'")
+                        help="for our members, not those of --before; may be repeated: --server-flag '--log-strategy thread'")
     parser.add_argument("--tools", type=absolute, metavar="DIR", help="holds whitewater-load, write_floor and bench_log; without it they are built")
     parser.add_argument("--etcd", type=absolute, default=REPO / ".deps" / "etcd", metavar="PATH", help="where to build or find etcd")
     # Not /tmp: that may be a memory file system, where neither system waits for a disk.
