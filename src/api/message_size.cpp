@@ -85,12 +85,16 @@ std::size_t proposal_size_bytes(std::size_t message_bytes) {
   return header_bytes + delimited(tag_bytes, message_bytes);
 }
 
-std::size_t message_size_bytes(const kv::KeyValue& pair) {
+std::size_t message_size_bytes(const kv::PairHead& pair) {
   return bytes_field(pair.key) + integer_field(pair.create_revision) + integer_field(pair.mod_revision) +
-         integer_field(pair.version) + bytes_field(pair.value) + integer_field(pair.lease);
+         integer_field(pair.version) + (pair.value_bytes == 0 ? 0 : delimited(tag_bytes, pair.value_bytes)) +
+         integer_field(pair.lease);
 }
 
-std::size_t range_pair_bytes(const kv::KeyValue& pair) { return delimited(tag_bytes, message_size_bytes(pair)); }
+std::size_t message_size_bytes(const kv::KeyValue& pair) { return message_size_bytes(kv::head_of(pair)); }
+
+std::size_t range_pair_bytes(const kv::PairHead& pair) { return delimited(tag_bytes, message_size_bytes(pair)); }
+std::size_t range_pair_bytes(const kv::KeyValue& pair) { return range_pair_bytes(kv::head_of(pair)); }
 
 std::size_t message_size_bytes(const HeldEvent& event, const HeldEvent* previous) {
   return bool_field(event.is_delete) + delimited(tag_bytes, event.pair_bytes()) +

@@ -22,9 +22,11 @@ class HeldEvent;
 
 // The content of a KeyValue, and of an Event; `previous` may be null.
 [[nodiscard]] std::size_t message_size_bytes(const kv::KeyValue& pair);
+[[nodiscard]] std::size_t message_size_bytes(const kv::PairHead& pair);
 [[nodiscard]] std::size_t message_size_bytes(const HeldEvent& event, const HeldEvent* previous);
 // A pair as a field of a RangeResponse.
 [[nodiscard]] std::size_t range_pair_bytes(const kv::KeyValue& pair);
+[[nodiscard]] std::size_t range_pair_bytes(const kv::PairHead& pair);
 // An event as a field of a WatchResponse.
 [[nodiscard]] std::size_t event_size_bytes(const HeldEvent& event, const HeldEvent* previous);
 

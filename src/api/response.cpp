@@ -1,9 +1,11 @@
 #include "api/response.hpp"
 
+#include <algorithm>
 #include <span>
 #include <utility>
 
 #include "api/message_size.hpp"
+#include "base/assert.hpp"
 #include "base/protobuf.hpp"
 
 // The field numbers are those of rpc.proto and kv.proto. A test compares the bytes with protobuf's own.
@@ -144,9 +146,8 @@ void write(Writer& out, const ResponseHeader& header, const kv::TxnResponse& res
 
 template <class Writer>
 void write(Writer& out, const ResponseHeader& header, const RangeStreamResponse& response) {
-  out.message(1, [&](Writer& range) {
-    response.is_last ? write(range, header, response.part) : write_pairs(range, 2, response.part.kvs);
-  });
+  WW_ASSERT(!response.deferred);
+  out.message(1, [&](Writer& range) { write(range, header, response.part); });
 }
 
 void write(auto& out, const ResponseHeader& header, const WatchResponse& response) {
@@ -201,6 +202,13 @@ MessagePart part_of(const Response& response) {
   return events == nullptr ? MessagePart() : MessagePart{!events->is_continuation, events->later_bytes};
 }
 
+void encode_deferred(ResponseHeader& header, Response& response) {
+  const auto* range = std::get_if<RangeStreamResponse>(&response);
+  if (range == nullptr || !range->deferred) return;
+  response = Encoded{range->deferred()};
+  header = {};
+}
+
 void append_response(const ResponseHeader& header, const Response& response, std::string& out) {
   out.reserve(out.size() + usual_header_bytes + memory_bytes(response));
   Appender appender{out};
@@ -231,7 +239,15 @@ void append_header(const ResponseHeader& header, std::string& out) {
   out[begin - 1] = static_cast<char>(out.size() - begin);
 }
 
-void append_range_pair(const kv::KeyValue& pair, std::string& out) { append_pair(2, pair, {out}); }
+void put_range_pair(char* to, const kv::PairHead& pair, std::string_view value) {
+  to = base::put_length(to, 2, message_size_bytes(pair));
+  if (!pair.key.empty()) to = std::ranges::copy(pair.key, base::put_length(to, 1, pair.key.size())).out;
+  to = base::put_field(to, 2, pair.create_revision);
+  to = base::put_field(to, 3, pair.mod_revision);
+  to = base::put_field(to, 4, pair.version);
+  if (!value.empty()) to = std::ranges::copy(value, base::put_length(to, 5, value.size())).out;
+  (void)base::put_field(to, 6, pair.lease);
+}
 
 void append_range_end(const kv::RangeResponse& response, std::string& out) {
   append_field(out, 3, response.more ? 1 : 0);

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <variant>
 
@@ -18,8 +19,9 @@ namespace whitewater::api {
 
 // One message of the answer to a range that etcd's clients from 3.7 on can ask for in parts.
 struct RangeStreamResponse {
-  kv::RangeResponse part;
-  bool is_last = false;  // only then are the header, `more` and `count` told
+  kv::RangeResponse part;  // the last message, which tells the header, `more` and `count`
+  // Instead of it an earlier message as a whole, which the gateway's thread reads from the store and encodes.
+  std::function<std::string()> deferred{};
 };
 
 // An Encoded lacks its header.
@@ -38,6 +40,9 @@ struct MessagePart {
 };
 [[nodiscard]] MessagePart part_of(const Response& response);
 
+// Before the response of a stream is written: encodes what its service has deferred.
+void encode_deferred(ResponseHeader& header, Response& response);
+
 // A response of KV has its own revision in the header. An Encoded gets no header that is all zero: etcd sends some
 // responses without one.
 void append_response(const ResponseHeader& header, const Response& response, std::string& out);
@@ -51,7 +56,8 @@ inline constexpr std::uint32_t events_field = 11;
 
 // A range response whose pairs are never in memory together is its header, each pair, and its end.
 void append_header(const ResponseHeader& header, std::string& out);
-void append_range_pair(const kv::KeyValue& pair, std::string& out);
+// `to` has room for range_pair_bytes(pair); `value` has the size that `pair` states.
+void put_range_pair(char* to, const kv::PairHead& pair, std::string_view value);
 void append_range_end(const kv::RangeResponse& response, std::string& out);
 
 }  // namespace whitewater::api

@@ -51,6 +51,21 @@ inline void append_field(std::string& out, std::uint32_t number, std::string_vie
   out += bytes;
 }
 
+// The same three for a writer that knows the size beforehand. Each returns where it has ended.
+[[nodiscard]] inline char* put_varint(char* to, std::uint64_t value) {
+  for (; value >= 0x80; value >>= 7U) *to++ = static_cast<char>(value | 0x80U);
+  *to++ = static_cast<char>(value);
+  return to;
+}
+
+[[nodiscard]] inline char* put_field(char* to, std::uint32_t number, std::int64_t integer) {
+  return integer == 0 ? to : put_varint(put_varint(to, number << 3U), static_cast<std::uint64_t>(integer));
+}
+
+[[nodiscard]] inline char* put_length(char* to, std::uint32_t number, std::size_t size_bytes) {
+  return put_varint(put_varint(to, number << 3U | static_cast<std::uint32_t>(WireType::bytes)), size_bytes);
+}
+
 // Nothing when `wire` ends within the number, or the number has more than ten bytes.
 [[nodiscard]] inline std::optional<std::uint64_t> take_varint(std::string_view& wire) {
   std::uint64_t value = 0;

@@ -3,6 +3,7 @@ ww_library(ww_kv
   SOURCES
     auth_record.cpp
     auth_table.cpp
+    backend.cpp
     check.cpp
     command_codec.cpp
     compaction_walk.cpp
@@ -30,9 +31,11 @@ ww_library(ww_kv_rocksdb
   SOURCES
     rocksdb/backend.cpp
     rocksdb/bulk.cpp
+    rocksdb/cached_records.cpp
     rocksdb/errors.cpp
     rocksdb/folder.cpp
     rocksdb/listener.cpp
+    rocksdb/record_cache.cpp
     rocksdb/records.cpp
     rocksdb/repair.cpp
     rocksdb/tuning.cpp

@@ -37,6 +37,13 @@ struct GroupLimits {
   std::size_t bytes = 4UL << 20;
 };
 
+// How a read treats the cache of records.
+enum class Caching : std::uint8_t {
+  fill,
+  look,    // for a read that is longer than the cache: it would push out its own beginning
+  bypass,  // for a check of what is on the disk
+};
+
 enum class WriteMode : std::uint8_t {
   may_refuse,   // returns false instead of waiting for background work
   must_accept,  // waits; returns false only while the disk has no room, where waiting would not help
@@ -65,6 +72,19 @@ class BackendView {
   // The records after `after` in ascending order (after RecordId{}: all), until `visit` returns false. Between calls
   // nothing is held but the view itself.
   virtual void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const = 0;
+};
+
+// Backend::read for the store and for the reads that go on in other threads. Those have their revision held
+// (held_revisions.hpp), so that no compaction erases their records. It may outlive its backend.
+class RecordSource {
+ public:
+  using Visit = std::function<void(std::size_t position, std::string_view bytes)>;
+
+  virtual ~RecordSource() = default;
+  // False: the backend is closed, and not every record was visited.
+  [[nodiscard]] virtual bool read(std::span<const RecordId> ids, Caching caching, const Visit& visit) const = 0;
+  [[nodiscard]] virtual std::size_t cache_bytes_max() const { return 0; }
+  [[nodiscard]] virtual std::size_t cached_bytes() const { return 0; }
 };
 
 enum class BackgroundWork : std::uint8_t { running, done, no_room };
@@ -98,6 +118,8 @@ class Backend {
   // The bytes of every id in `ids`, each of which must exist; visited once each with its position, in any order.
   virtual void read(std::span<const RecordId> ids,
                     const std::function<void(std::size_t, std::string_view)>& visit) const = 0;
+  // Unless it is overridden: read() itself, which serves this thread alone and only while the backend lives.
+  [[nodiscard]] virtual std::shared_ptr<const RecordSource> records() const;
   // False: refused, nothing changed, try again later.
   [[nodiscard]] virtual bool write(const WriteGroup& group, WriteMode mode) = 0;
   // Begins a group of one new revision. `erases` ascend. Null while the disk has no room.

@@ -220,6 +220,26 @@ void CountedTree::Cursor::settle() {
   }
 }
 
+// Entries lie in the order in which they were made, so a walk in key order would wait for the memory at each of them.
+void CountedTree::Cursor::prefetch() const {
+  constexpr unsigned distance = 12;
+  constexpr std::size_t line_bytes = 64;
+  const Leaf* leaf = leaf_;
+  unsigned position = position_ + distance;
+  if (position_ == 0 && leaf->next != nullptr) {
+    for (std::size_t at = 0; at < sizeof(Leaf); at += line_bytes)
+      __builtin_prefetch(reinterpret_cast<const char*>(leaf->next) + at);
+  }
+  if (position >= leaf->count) {
+    position -= leaf->count;
+    leaf = leaf->next;
+  }
+  if (leaf == nullptr || position >= leaf->count) return;
+  const auto* entry = reinterpret_cast<const char*>(leaf->entries[position]);
+  __builtin_prefetch(entry);
+  __builtin_prefetch(entry + line_bytes);
+}
+
 CountedTree::Path CountedTree::locate(std::string_view key) const {
   Path path;
   Node* node = root_;

@@ -45,12 +45,14 @@ class CountedTree {
     [[nodiscard]] bool is_valid() const { return leaf_ != nullptr; }
     [[nodiscard]] IndexEntry* entry() const;
     void next() {
+      prefetch();
       ++position_;
       settle();
     }
 
    private:
     void settle();
+    void prefetch() const;
     const Leaf* leaf_;
     unsigned position_;
   };

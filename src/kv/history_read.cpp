@@ -29,9 +29,8 @@ bool HistoryRead::add(RecordId id, std::string_view bytes) {
     refused_ = id;
     return false;
   }
-  const auto record = decode_record(bytes);
-  if (!record) throw base::FatalError(base::ExitCode::corrupt, "a record of the store does not decode");
-  changes_.push_back(std::make_shared<Change>(Change{record->tombstone, to_key_value(id, *record)}));
+  const RecordView record = decode_own_record(bytes);
+  changes_.push_back(std::make_shared<Change>(Change{record.tombstone, to_key_value(id, record)}));
   position_ = id;
   ++piece_changes_;
   piece_bytes_ += size_bytes(changes_.back()->kv);

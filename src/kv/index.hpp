@@ -63,6 +63,8 @@ class KeyIndex {
   const IndexEntry* restore(std::string_view key, RecordId id, PutOutcome outcome, std::size_t value_bytes,
                             Revision compacted);
 
+  // Null when the index has no record of the key.
+  [[nodiscard]] const IndexEntry* find(std::string_view key) const { return tree_.find(key); }
   // The newest record's entry, when the key is alive now.
   [[nodiscard]] const IndexEntry* find_alive(std::string_view key) const;
   // Offers the entries of the range to `take`, dead ones too, in key order from the key `cursor` on. True when all were

@@ -117,14 +117,17 @@ void IndexEntry::push(RecordId id, PutOutcome outcome, std::size_t value_bytes) 
   WW_ASSERT(newest() < id);
   WW_ASSERT(id.main > 0);
   WW_ASSERT(id.sub < record_sub_lease);
+  WW_ASSERT(outcome.version <= version_max);
+  WW_ASSERT(value_bytes >> (low_bits + high_bits) == 0);
   if (has_deleted()) push_older(state_.deleted);
   const bool is_put = outcome.version != 0;
   if (is_put && main_ != 0) push_older(newest_mark());
-  state_ = is_put ? State{.put = outcome} : State{.deleted = newest_mark()};
+  const Put put{outcome.create_revision, static_cast<std::uint64_t>(outcome.version), value_bytes >> low_bits};
+  state_ = is_put ? State{.put = put} : State{.deleted = newest_mark()};
   is_alive_ = is_put ? 1 : 0;
   main_ = id.main;
   sub_ = id.sub;
-  value_size_ = ValueSize::encode(value_bytes);
+  value_bytes_low_ = value_bytes & ((1U << low_bits) - 1);
 }
 
 void IndexEntry::drop_oldest(std::size_t count) {

@@ -14,7 +14,7 @@
 
 namespace whitewater::kv {
 
-// The size of a value in eleven bits, so that it fits beside what the index keeps anyway: the seven leading binary digits,
+// The size of a value in eleven bits, for the marks of older records and for the quota: the seven leading binary digits,
 // and how many follow them. The others are cut off, at most a sixty-fourth of the size.
 class ValueSize {
  public:
@@ -74,10 +74,19 @@ class IndexEntry {
   [[nodiscard]] bool is_alive() const { return is_alive_ != 0; }
   [[nodiscard]] RecordId newest() const { return {main_, sub_}; }
   [[nodiscard]] RecordMark newest_mark() const {
-    return {main_, sub_, !is_alive(), static_cast<std::uint16_t>(value_size_)};
+    return {main_, sub_, !is_alive(), static_cast<std::uint16_t>(ValueSize::encode(value_bytes()))};
   }
   // Of the newest record.
-  [[nodiscard]] PutOutcome outcome() const { return is_alive() ? state_.put : PutOutcome{}; }
+  [[nodiscard]] PutOutcome outcome() const {
+    return is_alive() ? PutOutcome{state_.put.create_revision, static_cast<std::int64_t>(state_.put.version)}
+                      : PutOutcome{};
+  }
+  [[nodiscard]] std::size_t value_bytes() const {
+    return is_alive() ? static_cast<std::size_t>(state_.put.value_bytes_high) << low_bits | value_bytes_low_ : 0;
+  }
+  // Kept by the LeaseTable, which then need not search for the many keys without a lease.
+  [[nodiscard]] bool has_lease() const { return has_lease_ != 0; }
+  void set_has_lease(bool has_lease) const { has_lease_ = has_lease ? 1 : 0; }
 
   // One mark for each record, oldest first.
   [[nodiscard]] std::size_t mark_count() const;
@@ -98,8 +107,16 @@ class IndexEntry {
 
  private:
   class OlderMarks;
+  // The exact size of the newest value has 24 bits. They lie where there is room, so that an entry stays at 40 bytes.
+  static constexpr unsigned low_bits = 10;
+  static constexpr unsigned high_bits = 14;
+  struct Put {
+    Revision create_revision;
+    std::uint64_t version : 64 - high_bits;  // holds version_max
+    std::uint64_t value_bytes_high : high_bits;
+  };
   union State {
-    PutOutcome put;      // while alive
+    Put put;             // while alive
     RecordMark deleted;  // while dead: the record before the tombstone; main 0: none
   };
 
@@ -110,12 +127,13 @@ class IndexEntry {
   [[nodiscard]] std::size_t older_count() const;
   void push_older(const RecordMark& mark);
 
-  Revision main_ = 0;  // of the newest record, like sub_ and value_size_
+  Revision main_ = 0;  // of the newest record, like sub_ and the size of the value
   State state_{.deleted = {}};
   std::uint32_t sub_ : 31 = 0;  // the records of keys are below record_sub_lease
   std::uint32_t is_alive_ : 1 = 0;
-  std::uint32_t key_bytes_ : 32 - ValueSize::bits;  // holds key_bytes_max
-  std::uint32_t value_size_ : ValueSize::bits = 0;
+  std::uint32_t key_bytes_ : 21;  // holds key_bytes_max
+  mutable std::uint32_t has_lease_ : 1 = 0;
+  std::uint32_t value_bytes_low_ : low_bits = 0;
   std::unique_ptr<OlderMarks> older_;  // none for the many keys that are written once
 };
 

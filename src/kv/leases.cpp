@@ -32,16 +32,20 @@ void LeaseTable::remove(LeaseId id) {
 }
 
 void LeaseTable::attach(const IndexEntry& key, LeaseId id) {
-  const auto attached = attached_.find(&key);
-  if (attached != attached_.end()) {
+  if (key.has_lease()) {
+    const auto attached = attached_.find(&key);
+    WW_ASSERT(attached != attached_.end());
     if (attached->second == id) return;
     detach(attached);
   }
+  key.set_has_lease(id != 0);
   if (id == 0) return;
   const bool is_new = leases_[id].keys.insert(key.key()).second;
   WW_ASSERT(is_new);
   attached_.emplace(&key, id);
 }
+
+LeaseId LeaseTable::lease_of(const IndexEntry& key) const { return key.has_lease() ? attached_.at(&key) : 0; }
 
 void LeaseTable::detach(Attached::iterator attached) {
   const auto old = leases_.find(attached->second);

@@ -39,6 +39,8 @@ class LeaseTable {
   void remove(LeaseId id);
   // The key was put with this lease; 0: without one, or it was deleted.
   void attach(const IndexEntry& key, LeaseId id);
+  // 0: it has none.
+  [[nodiscard]] LeaseId lease_of(const IndexEntry& key) const;
 
   // A lease of a store that is being opened. Returns what is wrong with it; null: nothing.
   [[nodiscard]] const char* restore(const Lease& lease, RecordId id);

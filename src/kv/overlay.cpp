@@ -73,12 +73,13 @@ std::deque<RecordOverlay::Run>::const_iterator RecordOverlay::run_at(RecordId id
   return after == runs_.begin() ? after : std::prev(after);
 }
 
-void RecordOverlay::read(std::span<const RecordId> ids,
+void RecordOverlay::read(std::span<const RecordId> ids, Caching caching,
                          const std::function<void(std::size_t, std::string_view)>& visit) const {
+  if (std::ranges::none_of(ids, [&](RecordId id) { return holds(id); })) return read_persisted(ids, caching, visit);
   std::vector<RecordId> older;
   std::vector<std::size_t> positions;
   for (std::size_t i = 0; i < ids.size(); ++i) {
-    if (!runs_.empty() && runs_.front().id <= ids[i]) {
+    if (holds(ids[i])) {
       const Run& run = *run_at(ids[i]);
       WW_ASSERT_MSG(run.id.main == ids[i].main, "the index names a record that was never written");
       std::string buffer;
@@ -89,16 +90,19 @@ void RecordOverlay::read(std::span<const RecordId> ids,
     }
   }
   if (older.empty()) return;
-  backend_.read(older, [&](std::size_t i, std::string_view bytes) { visit(positions[i], bytes); });
+  read_persisted(older, caching, [&](std::size_t i, std::string_view bytes) { visit(positions[i], bytes); });
+}
+
+void RecordOverlay::read_persisted(std::span<const RecordId> ids, Caching caching,
+                                   const RecordSource::Visit& visit) const {
+  const bool is_open = persisted_->read(ids, caching, visit);
+  WW_ASSERT(is_open);
 }
 
 KeyValue RecordOverlay::read_key_value(RecordId id) const {
   KeyValue out;
-  read(std::span(&id, 1), [&](std::size_t, std::string_view bytes) {
-    const auto record = decode_record(bytes);
-    if (!record) throw base::FatalError(base::ExitCode::corrupt, "a record of the store does not decode");
-    out = to_key_value(id, *record);
-  });
+  read(std::span(&id, 1), Caching::fill,
+       [&](std::size_t, std::string_view bytes) { out = to_key_value(id, decode_own_record(bytes)); });
   return out;
 }
 

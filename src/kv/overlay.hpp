@@ -18,7 +18,7 @@ namespace whitewater::kv {
 
 class RecordOverlay {
  public:
-  explicit RecordOverlay(Backend& backend) : backend_(backend) {}
+  explicit RecordOverlay(Backend& backend) : backend_(backend), persisted_(backend.records()) {}
 
   // `id` is newer than every record so far.
   void add(RecordId id, std::string bytes);
@@ -31,7 +31,11 @@ class RecordOverlay {
   void end_entry(const StoreMeta& meta);
 
   // The bytes of every id, each of which exists here or in the backend; in any order, with its position in `ids`.
-  void read(std::span<const RecordId> ids, const std::function<void(std::size_t, std::string_view)>& visit) const;
+  void read(std::span<const RecordId> ids, Caching caching,
+            const std::function<void(std::size_t, std::string_view)>& visit) const;
+  [[nodiscard]] const std::shared_ptr<const RecordSource>& persisted() const { return persisted_; }
+  // The record is not in the backend yet.
+  [[nodiscard]] bool holds(RecordId id) const { return !runs_.empty() && runs_.front().id <= id; }
   [[nodiscard]] KeyValue read_key_value(RecordId id) const;
   // The records after `after`, here and in the backend, in ascending order, until `visit` returns false.
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const;
@@ -72,6 +76,7 @@ class RecordOverlay {
   };
   using Visit = std::function<bool(RecordId, std::string_view)>;
 
+  void read_persisted(std::span<const RecordId> ids, Caching caching, const RecordSource::Visit& visit) const;
   void begin_run(RecordId id, std::string bytes);
   void note_record(RecordId id, std::size_t record_bytes, std::size_t memory_bytes);
   // The last run that begins at or before `id`, else the first.
@@ -83,6 +88,7 @@ class RecordOverlay {
   void drop_first_entry();
 
   Backend& backend_;
+  std::shared_ptr<const RecordSource> persisted_;
   std::deque<Run> runs_;              // ascending
   std::deque<PendingEntry> entries_;  // their runs are a prefix of runs_
   PendingEntry applying_;             // has the other runs

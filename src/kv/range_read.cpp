@@ -10,6 +10,8 @@ namespace whitewater::kv {
 namespace {
 
 constexpr std::size_t no_limit = std::numeric_limits<std::size_t>::max();
+// About what a pair takes in an answer beside its key and its value.
+constexpr std::size_t encoded_head_bytes = 24;
 
 bool has_filters(const RangeRequest& request) {
   return request.min_mod_revision != 0 || request.max_mod_revision != 0 || request.min_create_revision != 0 ||
@@ -48,6 +50,7 @@ std::optional<ErrorCode> RangeRead::step(const ReadView& view) {
 
 std::optional<ErrorCode> RangeRead::step(const ReadView& view, WorkBudget& budget) {
   WW_ASSERT(!is_done());
+  located_.clear();
   if (phase_ == Phase::new_read) {
     if (const auto refusal = begin(view, budget)) return refusal;
   }
@@ -63,12 +66,14 @@ std::optional<ErrorCode> RangeRead::begin(const ReadView& view, WorkBudget& budg
   if (request_.revision > view.current()) return ErrorCode::future_revision;
   if (request_.revision > 0 && request_.revision < view.compacted()) return ErrorCode::compacted;
   at_ = request_.revision > 0 ? ReadPoint(request_.revision) : view.point();
-  cursor_ = request_.key;
   response_.header_revision = view.current();
-  // One key and a sorted range are counted by the scan that they need anyway.
   if (!request_.count_only && range().is_single()) {
-    phase_ = Phase::reading;
-  } else if (!request_.count_only && !is_read_in_order(request_)) {
+    read_one(view, budget);
+    return std::nullopt;
+  }
+  cursor_ = request_.key;
+  // A sorted range is counted by the scan that it needs anyway.
+  if (!request_.count_only && !is_read_in_order(request_)) {
     ranking_.emplace(request_.sort_order == SortOrder::descend, pairs_max_);
     phase_ = Phase::ranking;
   } else if (const auto count = view.index().count(range(), at_, budget)) {
@@ -92,7 +97,7 @@ void RangeRead::on_counted() {
   cursor_ = request_.key;
   phase_ = request_.count_only || response_.count == 0 ? Phase::done : Phase::reading;
   // An answer that is kept whole gets its room at once, because moving a million pairs would hold the reactor.
-  if (is_done() || limits_.total_bytes == no_limit || has_filters(request_)) return;
+  if (is_done() || limits_.total_bytes == no_limit || limits_.leaves_values || has_filters(request_)) return;
   response_.kvs.reserve(
       std::min({static_cast<std::size_t>(response_.count), pairs_max_, limits_.total_bytes / sizeof(KeyValue)}));
 }
@@ -149,36 +154,81 @@ void RangeRead::read_ranked(const ReadView& view, WorkBudget& budget) {
   if (ranking_->count() == 0) phase_ = Phase::done;
 }
 
+void RangeRead::read_one(const ReadView& view, WorkBudget& budget) {
+  phase_ = Phase::done;
+  const IndexEntry* entry = view.index().find(request_.key);
+  const auto mark = entry != nullptr ? entry->alive_at(at_) : std::nullopt;
+  if (!mark) return;
+  response_.count = 1;
+  const RecordId id = mark->id();
+  if (!passes_filters(view, *entry, id, budget)) return;
+  if (request_.keys_only) {
+    locate(view, *entry, id, budget);
+    return read_located(view);
+  }
+  budget.on_record_read(estimate_pair_bytes(*entry, *mark, true));
+  append(view, {&id, 1});
+}
+
 void RangeRead::read_in_order(const ReadView& view, WorkBudget& budget) {
-  const KeyRange keys = range();
+  const bool locates = request_.keys_only || limits_.leaves_values;
   std::vector<RecordId> ids;
   std::size_t bytes = 0;
-  const bool is_scanned = view.index().scan(cursor_, keys, budget, [&](const IndexEntry& entry) {
+  const bool is_scanned = view.index().scan(cursor_, range(), budget, [&](const IndexEntry& entry) {
     const auto mark = entry.alive_at(at_);
-    if (mark && keys.is_single()) response_.count = 1;
     if (!mark || !passes_filters(view, entry, mark->id(), budget)) return true;
     response_.more = found_ == pairs_max_;
     if (response_.more || bytes >= limits_.bytes) return false;
     ++found_;
+    if (locates) {
+      bytes += locate(view, entry, mark->id(), budget);
+      return true;
+    }
     ids.push_back(mark->id());
-    bytes += estimate_pair_bytes(entry, *mark, !request_.keys_only);
+    bytes += estimate_pair_bytes(entry, *mark, true);
     budget.on_record_read(estimate_pair_bytes(entry, *mark, true));
     return true;
   });
-  append(view, ids);
+  if (!locates) append(view, ids);
+  if (locates && !limits_.leaves_values) read_located(view);
   if (is_scanned || response_.more) phase_ = Phase::done;
 }
 
+// Returns what the pair adds to its piece.
+std::size_t RangeRead::locate(const ReadView& view, const IndexEntry& entry, RecordId id, WorkBudget& budget) {
+  PairHead head = view.head_of(entry, id, budget);
+  // Whoever reads the value does so without a break too.
+  if (!request_.keys_only) budget.on_record_read(head.value_bytes);
+  if (request_.keys_only) head.value_bytes = 0;
+  located_.push_back({head, id});
+  return (limits_.leaves_values ? encoded_head_bytes : sizeof(KeyValue)) + head.key.size() + head.value_bytes;
+}
+
+void RangeRead::read_located(const ReadView& view) {
+  std::vector<RecordId> ids;
+  for (const auto& [head, record] : located_) {
+    if (!request_.keys_only) {
+      ids.push_back(record);
+      continue;
+    }
+    response_.kvs.push_back(
+        {std::string(head.key), head.create_revision, head.mod_revision, head.version, {}, head.lease});
+    held_bytes_ += size_bytes(response_.kvs.back());
+  }
+  located_.clear();
+  append(view, ids);
+}
+
 void RangeRead::append(const ReadView& view, std::span<const RecordId> ids) {
-  auto& kvs = response_.kvs;
-  const std::size_t first = kvs.size();
-  kvs.resize(first + ids.size());
-  view.records().read(ids, [&](std::size_t i, std::string_view bytes) {
-    auto record = decode_record(bytes);
-    if (!record) throw base::FatalError(base::ExitCode::corrupt, "a record of the store does not decode");
-    if (request_.keys_only) record->value = {};
-    kvs[first + i] = to_key_value(ids[i], *record);
-    held_bytes_ += size_bytes(kvs[first + i]);
+  if (ids.empty()) return;
+  response_.kvs.resize(response_.kvs.size() + ids.size());
+  // Two captures fit into a std::function without an allocation.
+  view.records().read(ids, limits_.caching, [this, &ids](std::size_t i, std::string_view bytes) {
+    RecordView record = decode_own_record(bytes);
+    if (request_.keys_only) record.value = {};
+    KeyValue& pair = response_.kvs[response_.kvs.size() - ids.size() + i];
+    pair = to_key_value(ids[i], record);
+    held_bytes_ += size_bytes(pair);
   });
 }
 
@@ -210,6 +260,7 @@ void RangeRead::rewind() {
   WW_ASSERT(is_counted());
   cursor_ = request_.key;
   response_.kvs.clear();
+  located_.clear();
   response_.more = false;
   held_bytes_ = found_ = 0;
   phase_ = Phase::reading;

@@ -20,6 +20,15 @@ struct PieceLimits {
   std::size_t keys = 1000;               // a piece does as much work as reading so many records
   std::size_t bytes = 512UL << 10;       // a piece ends soon after these
   std::size_t total_bytes = 64UL << 20;  // held for the answer, in pairs as they are in memory
+  Caching caching = Caching::fill;
+  // A piece of a range in key order has no pairs, but RangeRead::located(): its caller reads the values, or needs none.
+  bool leaves_values = false;
+};
+
+// A pair of an answer as the index knows it. Of a request for keys only, the value has no bytes.
+struct LocatedPair {
+  PairHead head;
+  RecordId record;
 };
 
 // A range request that leaves room for other work between its pieces. Writes in between are not seen: it reads at the
@@ -50,6 +59,10 @@ class RangeRead {
   // read once more.
   [[nodiscard]] const std::vector<KeyValue>& pairs() const { return response_.kvs; }
   [[nodiscard]] std::vector<KeyValue> take_pairs();
+  // With PieceLimits::leaves_values: the pairs of the last piece. They point into the index, until the store changes.
+  [[nodiscard]] std::span<const LocatedPair> located() const { return located_; }
+  // Turns them into pairs() after all.
+  void read_located(const ReadView& view);
   // The response without the pairs. `count` is known once is_counted(), `more` once done.
   [[nodiscard]] RangeResponse summary() const;
   // Reads the same pairs again, from the first on.
@@ -63,7 +76,9 @@ class RangeRead {
   void on_counted();
   void rank_some(const ReadView& view, WorkBudget& budget);
   void read_ranked(const ReadView& view, WorkBudget& budget);
+  void read_one(const ReadView& view, WorkBudget& budget);
   void read_in_order(const ReadView& view, WorkBudget& budget);
+  std::size_t locate(const ReadView& view, const IndexEntry& entry, RecordId id, WorkBudget& budget);
   void append(const ReadView& view, std::span<const RecordId> ids);
   [[nodiscard]] bool passes_filters(const ReadView& view, const IndexEntry& entry, RecordId id,
                                     WorkBudget& budget) const;
@@ -79,6 +94,7 @@ class RangeRead {
   std::optional<Ranking> ranking_;  // unless it is read in order
   std::size_t found_ = 0;           // keys that have passed the filters
   std::size_t held_bytes_ = 0;      // of the response's pairs
+  std::vector<LocatedPair> located_;
   RangeResponse response_;
 };
 

@@ -27,6 +27,16 @@ KeyValue ReadView::read(RecordId id, WorkBudget& budget) const {
   return pair;
 }
 
+PairHead ReadView::head_of(const IndexEntry& entry, RecordId id, WorkBudget& budget) const {
+  if (id == entry.newest()) {
+    const PutOutcome put = entry.outcome();
+    budget.spend(WorkBudget::head_units);
+    return {entry.key(), put.create_revision, id.main, put.version, entry.value_bytes(), leases_.lease_of(entry)};
+  }
+  const KeyValue pair = read(id, budget);
+  return {entry.key(), pair.create_revision, id.main, pair.version, pair.value.size(), pair.lease};
+}
+
 int ReadView::order_of(const Compare& compare, const IndexEntry& entry, RecordId id, WorkBudget& budget) const {
   switch (compare.target) {
     case CompareTarget::version:
@@ -38,7 +48,7 @@ int ReadView::order_of(const Compare& compare, const IndexEntry& entry, RecordId
     case CompareTarget::value:
       return read(id, budget).value.compare(compare.value);
     case CompareTarget::lease:
-      return three_way(read(id, budget).lease, compare.number);
+      return three_way(head_of(entry, id, budget).lease, compare.number);
   }
   return 0;  // an undeclared target compares as equal, as in etcd
 }

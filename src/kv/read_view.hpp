@@ -7,6 +7,7 @@
 #include <string>
 
 #include "kv/index.hpp"
+#include "kv/leases.hpp"
 #include "kv/overlay.hpp"
 #include "kv/types.hpp"
 
@@ -14,10 +15,11 @@ namespace whitewater::kv {
 
 class ReadView {
  public:
-  ReadView(const KeyIndex& index, const RecordOverlay& records, ReadPoint point, Revision compacted)
-      : index_(index), records_(records), point_(point), compacted_(compacted) {}
+  ReadView(const KeyIndex& index, const LeaseTable& leases, const RecordOverlay& records, ReadPoint point,
+           Revision compacted)
+      : index_(index), leases_(leases), records_(records), point_(point), compacted_(compacted) {}
 
-  [[nodiscard]] ReadView at(ReadPoint point) const { return {index_, records_, point, compacted_}; }
+  [[nodiscard]] ReadView at(ReadPoint point) const { return {index_, leases_, records_, point, compacted_}; }
   [[nodiscard]] const KeyIndex& index() const { return index_; }
   [[nodiscard]] const RecordOverlay& records() const { return records_; }
   [[nodiscard]] ReadPoint point() const { return point_; }
@@ -31,6 +33,8 @@ class ReadView {
     const KeyValue pair = read(id, budget);
     return {pair.create_revision, pair.version};
   }
+  // The same for all of a pair but its value. The key is that of `entry`.
+  [[nodiscard]] PairHead head_of(const IndexEntry& entry, RecordId id, WorkBudget& budget) const;
 
   struct CompareProgress {
     std::string cursor;  // begins at the compare's key
@@ -43,6 +47,7 @@ class ReadView {
   [[nodiscard]] int order_of(const Compare& compare, const IndexEntry& entry, RecordId id, WorkBudget& budget) const;
 
   const KeyIndex& index_;
+  const LeaseTable& leases_;
   const RecordOverlay& records_;
   ReadPoint point_;
   Revision compacted_;

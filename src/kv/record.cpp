@@ -87,6 +87,16 @@ base::Result<Lease> decode_lease(std::string_view bytes) {
   return lease;
 }
 
+RecordView decode_own_record(std::string_view bytes) {
+  const auto record = decode_record(bytes);
+  if (!record) throw base::FatalError(base::ExitCode::corrupt, "a record of the store does not decode");
+  return *record;
+}
+
+PairHead to_head(RecordId id, const RecordView& record) {
+  return {record.key, record.create_revision, id.main, record.version, record.value.size(), record.lease};
+}
+
 KeyValue to_key_value(RecordId id, const RecordView& record) {
   return {.key = std::string(record.key),
           .create_revision = record.create_revision,
@@ -117,6 +127,8 @@ CheckedRecord check_record(const StoreMeta& meta, RecordId previous, RecordId id
   const auto record = decode_record(bytes);
   if (!record) return problem("a record does not decode");
   if (record->create_revision > id.main) return problem("a record created after it was changed");
+  if (record->version > version_max) return problem("a version that no key can reach");
+  if (record->value.size() > record_bytes_max) return problem("a value that is too large");
   return {.record = *record, .lease = {}, .problem = nullptr};
 }
 

@@ -38,6 +38,8 @@ inline constexpr std::uint32_t record_sub_meta = 0xffffffffU;
 inline constexpr std::uint32_t record_sub_lease = 0x80000000U;
 // A record holds one key and value of a command (command_codec.hpp: command_bytes_max) and its own header.
 inline constexpr std::size_t record_bytes_max = (11UL << 20) + 64;
+// Of a key: what a million writes a second reach in 35 years. The index keeps a version in 50 bits.
+inline constexpr std::int64_t version_max = (std::int64_t{1} << 50) - 1;
 // The configuration in the meta record: 64 members with the longest names take 17 KiB.
 inline constexpr std::size_t configuration_bytes_max = 64UL << 10;
 
@@ -71,6 +73,9 @@ struct RecordView {
 }
 // Errors: malformed for anything but the bytes of encode_record.
 [[nodiscard]] base::Result<RecordView> decode_record(std::string_view bytes);
+// For a record that this store has written. Throws base::FatalError (corrupt).
+[[nodiscard]] RecordView decode_own_record(std::string_view bytes);
+[[nodiscard]] PairHead to_head(RecordId id, const RecordView& record);
 [[nodiscard]] KeyValue to_key_value(RecordId id, const RecordView& record);
 
 [[nodiscard]] std::string encode_record(const Lease& lease);

@@ -204,7 +204,7 @@ std::optional<CommandResponse> Store::execute(Command command, const Actor& acto
   return execute_later_command(command);
 }
 
-ReadView Store::view() const { return {*index_, *overlay_, current_, compacted_}; }
+ReadView Store::view() const { return {*index_, *leases_, *overlay_, current_, compacted_}; }
 
 WriteTxn Store::begin_write() { return {*index_, *leases_, *overlay_, counters_, current_}; }
 
@@ -362,8 +362,19 @@ std::optional<ErrorCode> Store::read_on(RangeRead& read) const {
   const bool is_first = read.revision() == 0;
   const auto refusal = read.step(view());
   if (is_first && !refusal) ++counters_.ranges;
-  if (!refusal && !read.is_done()) read.hold(held_);
+  if (!refusal && (!read.is_done() || !read.located().empty())) read.hold(held_);
   return refusal;
+}
+
+void Store::read_located(RangeRead& read) const { read.read_located(view()); }
+
+const std::shared_ptr<const RecordSource>& Store::persisted_records() const { return overlay_->persisted(); }
+
+std::optional<std::string> Store::unpersisted_record(RecordId id) const {
+  std::optional<std::string> record;
+  if (overlay_->holds(id))
+    overlay_->read({&id, 1}, Caching::bypass, [&](std::size_t, std::string_view bytes) { record = bytes; });
+  return record;
 }
 
 std::optional<ErrorCode> Store::read_on(HistoryRead& read) const {
@@ -453,7 +464,7 @@ std::uint64_t Store::hash() const {
     }
   }
   std::vector<std::uint32_t> sums(ids.size());
-  overlay_->read(ids, [&](std::size_t i, std::string_view bytes) { sums[i] = base::crc32c(bytes); });
+  overlay_->read(ids, Caching::bypass, [&](std::size_t i, std::string_view bytes) { sums[i] = base::crc32c(bytes); });
   std::uint64_t hash = mix(static_cast<std::uint64_t>(current_)) ^ mix(~static_cast<std::uint64_t>(compacted_));
   for (std::size_t i = 0; i < ids.size(); ++i) {
     hash = mix(hash + static_cast<std::uint64_t>(ids[i].main));

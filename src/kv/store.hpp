@@ -119,7 +119,13 @@ class Store {
   [[nodiscard]] RangeResult range(const RangeRequest& request) const;
   // The same in pieces: the next one of `read`, which stays with this store.
   [[nodiscard]] std::optional<ErrorCode> read_on(RangeRead& read) const;
-  // Such a read is under way.
+  // See RangeRead::read_located.
+  void read_located(RangeRead& read) const;
+  // The bytes of a record that persisted_records() does not have yet.
+  [[nodiscard]] std::optional<std::string> unpersisted_record(RecordId id) const;
+  // For a read that goes on in another thread.
+  [[nodiscard]] const std::shared_ptr<const RecordSource>& persisted_records() const;
+  // A read in pieces is under way.
   [[nodiscard]] bool is_held() const;
   // The next piece of what changed. Errors: compacted.
   [[nodiscard]] std::optional<ErrorCode> read_on(HistoryRead& read) const;

@@ -28,6 +28,20 @@ struct KeyValue {
 // As it is in memory.
 [[nodiscard]] inline std::size_t size_bytes(const KeyValue& kv) { return sizeof kv + kv.key.size() + kv.value.size(); }
 
+// A pair without the bytes of its value. It points to its key.
+struct PairHead {
+  std::string_view key;
+  Revision create_revision = 0;
+  Revision mod_revision = 0;
+  std::int64_t version = 0;
+  std::size_t value_bytes = 0;
+  std::int64_t lease = 0;
+};
+
+[[nodiscard]] inline PairHead head_of(const KeyValue& pair) {
+  return {pair.key, pair.create_revision, pair.mod_revision, pair.version, pair.value.size(), pair.lease};
+}
+
 // One change of one key, as a watcher sees it.
 struct Change {
   bool is_delete = false;  // then `kv` has a key and a mod revision alone

@@ -9,6 +9,7 @@ namespace whitewater::kv {
 
 class WorkBudget {
  public:
+  static constexpr std::size_t head_units = 4;
   static constexpr std::size_t sort_units = 8;
   static constexpr std::size_t write_units = 32;
   static constexpr std::size_t read_units = 64;

@@ -75,11 +75,16 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
   budget.overlay_bytes = part(64, 64 * mib);
   budget.write_buffer_bytes = part(128, 8 * mib);
   budget.write_buffers = 6;
-  budget.block_cache_bytes = part(32, 8 * mib);
-  budget.reserve_bytes = memory / (memory < 1024 * mib ? 16 : 8);
+  // A large member needs less of a reserve than its eighth, and gives the rest to the cache.
+  const bool is_large = memory >= 1024 * mib;
+  const std::uint64_t spare_bytes = is_large ? part(16, 128 * mib) : 0;
+  const std::uint64_t cache_bytes = part(32, 8 * mib) + spare_bytes;
+  budget.block_cache_bytes = std::min(cache_bytes / 4, 8 * mib);
+  budget.record_cache_bytes = cache_bytes - budget.block_cache_bytes;
+  budget.reserve_bytes = memory / (is_large ? 8 : 16) - spare_bytes;
   const std::uint64_t log_bytes = budget.proposals_bytes + budget.uncommitted_bytes + budget.entry_cache_bytes;
-  const std::uint64_t store_bytes = budget.overlay_bytes + budget.block_cache_bytes +
-                                    static_cast<std::uint64_t>(budget.write_buffers) * budget.write_buffer_bytes;
+  const std::uint64_t store_bytes =
+      budget.overlay_bytes + cache_bytes + static_cast<std::uint64_t>(budget.write_buffers) * budget.write_buffer_bytes;
   budget.index_bytes = memory - clients_bytes - log_bytes - store_bytes - budget.reserve_bytes;
   return budget;
 }
@@ -92,8 +97,8 @@ std::string describe(const MemoryBudget& budget) {
          size(budget.connections_bytes) + ", waiting writes " + size(budget.proposals_bytes) + ", uncommitted log " +
          size(budget.uncommitted_bytes) + ", log cache " + size(budget.entry_cache_bytes) + ", store " +
          size(budget.overlay_bytes) + " + " + std::to_string(budget.write_buffers) + " x " +
-         size(budget.write_buffer_bytes) + " + " + size(budget.block_cache_bytes) + ", index " +
-         size(budget.index_bytes) + ", reserve " + size(budget.reserve_bytes);
+         size(budget.write_buffer_bytes) + ", cache " + size(budget.block_cache_bytes + budget.record_cache_bytes) +
+         ", index " + size(budget.index_bytes) + ", reserve " + size(budget.reserve_bytes);
 }
 
 std::uint64_t find_memory_limit(const std::string& root) {

@@ -25,7 +25,8 @@ struct MemoryBudget {
   std::size_t overlay_bytes = 0;         // applied and not yet in the store's backend
   std::size_t write_buffer_bytes = 0;    // one of write_buffers
   int write_buffers = 0;
-  std::size_t block_cache_bytes = 0;
+  std::size_t block_cache_bytes = 0;  // of the store's files
+  std::size_t record_cache_bytes = 0;
   std::size_t reserve_bytes = 0;  // the process itself, and what the allocator keeps
   std::size_t index_bytes = 0;    // of the keys: all that is left
 };

@@ -22,7 +22,7 @@ void StoreCheck::look(const kv::Store& store, base::LogSink& sink) {
   request.serializable = true;
   try {
     // One piece only: a million deleted keys may lie before the next one that is alive.
-    kv::RangeRead read(request);
+    kv::RangeRead read(request, {.caching = kv::Caching::bypass});
     const bool is_end = store.read_on(read).has_value() || (read.is_done() && read.pairs().empty());
     cursor_ = is_end ? std::string() : read.pairs().empty() ? read.cursor() : read.pairs().front().key + '\0';
     if (!std::exchange(error_, {}).empty()) sink.info("store", "the store can be read again");

@@ -31,6 +31,7 @@ kv::RocksdbOptions store_options(Context& context) {
   options.write_buffer_bytes = context.budget.write_buffer_bytes;
   options.write_buffers_max = context.budget.write_buffers;
   options.block_cache_bytes = context.budget.block_cache_bytes;
+  options.record_cache_bytes = context.budget.record_cache_bytes;
   options.on_write = [&context](base::Duration duration) {
     if (context.metrics) context.metrics->backend_commit.record_ns(duration.count());
   };

@@ -21,6 +21,9 @@ void add_share_metrics(Parts& parts) {
   add("connections", parts.context.budget.connections_bytes, [&parts] { return parts.context.clients.held_bytes(); });
   add("index", parts.context.budget.index_bytes,
       [&parts] { return parts.peering->member ? parts.peering->member->replica.store().index_bytes() : 0; });
+  add("records", parts.context.budget.record_cache_bytes, [&parts] {
+    return parts.peering->member ? parts.peering->member->replica.store().persisted_records()->cached_bytes() : 0;
+  });
   add("events", parts.context.budget.events_bytes, [&parts] { return parts.services->watch().events_bytes(); });
   add("recent_changes", parts.context.budget.recent_changes_bytes,
       [&parts] { return parts.services->watch().recent_bytes(); });

@@ -7,6 +7,7 @@
 // move them as one batch. Long answers and watches cross in pieces that are batches already.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -17,14 +18,18 @@
 
 namespace whitewater::service {
 
+// Makes whole fields of an encoded message, on the gateway's thread: that is where their values are read from the store.
+// It may be called while its Pieces live. Throws operation_aborted when the member stops meanwhile.
+using Piece = std::function<std::string()>;
+
 // A response that is never in memory as a whole. It is read from the store as its client takes it.
 class Pieces {
  public:
   virtual ~Pieces() = default;
   // Of all pieces together; zero unless the call's context `needs_size`.
   [[nodiscard]] virtual std::uint64_t size_bytes() const = 0;
-  // Whole fields of the encoded message; none at the end.
-  virtual net::Awaitable<boost::system::result<std::string, api::Status>> next() = 0;
+  // Null at the end.
+  virtual net::Awaitable<boost::system::result<Piece, api::Status>> next() = 0;
 };
 
 // Of a unary call.

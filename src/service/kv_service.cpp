@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "api/message_size.hpp"
+#include "base/protobuf.hpp"
 #include "kv/check.hpp"
 #include "kv/command_codec.hpp"
 #include "service/guard.hpp"
@@ -11,7 +12,6 @@
 namespace whitewater::service {
 namespace {
 
-constexpr std::size_t short_answer_bytes = 64UL << 10;
 constexpr base::Duration physical_compaction_limit = base::seconds(6);
 
 // etcd's words. Kubernetes goes back to Range on this code.
@@ -29,6 +29,18 @@ std::optional<api::Status> refusal_of_stream(const kv::RangeRequest& request) {
   return std::nullopt;
 }
 
+// One message of a RangeStream. It keeps its reader, which holds the revision.
+api::RangeStreamResponse stream_part(EncodedPairs pairs, std::shared_ptr<PairReader> reader) {
+  api::RangeStreamResponse response;
+  response.deferred = [pairs = std::move(pairs), reader = std::move(reader)] {
+    std::string message;
+    base::append_length(message, 1, pairs.size_bytes());
+    pairs.append_to(message);
+    return message;
+  };
+  return response;
+}
+
 }  // namespace
 
 template <class Request, class... Limits>
@@ -44,6 +56,10 @@ Answer<Response> KvService::reply(Response response) {
 }
 
 net::Awaitable<Answer<RangeAnswer>> KvService::open_range(kv::RangeRequest request, CallContext* context) {
+  return read(std::move(request), context, false);
+}
+
+net::Awaitable<Answer<RangeAnswer>> KvService::read(kv::RangeRequest request, CallContext* context, bool is_whole) {
   if (auto refused = refusal_of(request)) co_return std::move(*refused);
   ++calls_;
   ReplicaAccess& replica = *host_.replica();
@@ -58,9 +74,11 @@ net::Awaitable<Answer<RangeAnswer>> KvService::open_range(kv::RangeRequest reque
       co_return std::move(*refused);
     }
   }
-  auto pairs = std::make_unique<PairReader>(replica, answers_, std::move(request), options_.pairs);
+  PairLimits limits = options_.pairs;
+  limits.is_whole = is_whole;
+  auto pairs = std::make_unique<PairReader>(replica, answers_, std::move(request), limits);
   if (auto refused = co_await pairs->begin()) co_return std::move(*refused);
-  if (pairs->is_complete() && pairs->held_bytes() <= short_answer_bytes) {
+  if (is_whole || pairs->is_short()) {
     co_return reply(RangeAnswer{pairs->take_response(), nullptr});
   }
   kv::RangeResponse summary = pairs->summary();
@@ -68,17 +86,9 @@ net::Awaitable<Answer<RangeAnswer>> KvService::open_range(kv::RangeRequest reque
 }
 
 net::Awaitable<Answer<kv::RangeResponse>> KvService::range(kv::RangeRequest request, CallContext* context) {
-  auto answer = co_await open_range(std::move(request), context);
+  auto answer = co_await read(std::move(request), context, true);
   if (!answer) co_return answer.error();
-  Reply<kv::RangeResponse> whole{answer->header, std::move(answer->response)};
-  while (answer->response.pairs) {
-    const auto taken = co_await answer->response.pairs->take();
-    if (!taken) co_return taken.error();
-    if (taken->empty()) break;
-    whole.response.kvs.insert(whole.response.kvs.end(), taken->begin(), taken->end());
-  }
-  if (answer->response.pairs) whole.response.more = answer->response.pairs->summary().more;
-  co_return whole;
+  co_return Reply<kv::RangeResponse>{answer->header, std::move(answer->response)};
 }
 
 net::Awaitable<StreamEnd> KvService::range_stream(RangeStream* stream, CallContext* context) {
@@ -88,16 +98,14 @@ net::Awaitable<StreamEnd> KvService::range_stream(RangeStream* stream, CallConte
   if (auto refused = refusal_of_stream(*request)) co_return std::move(*refused);
   auto answer = co_await open_range(std::move(*request), context);
   if (!answer) co_return answer.error();
-  const std::unique_ptr<PairReader> pairs = std::move(answer->response.pairs);
+  const std::shared_ptr<PairReader> pairs = std::move(answer->response.pairs);
   while (pairs) {
-    const auto taken = co_await pairs->take();
+    auto taken = co_await pairs->take();
     if (!taken) co_return taken.error();
-    if (taken->empty()) break;
-    api::RangeStreamResponse response;
-    response.part.kvs.assign(taken->begin(), taken->end());
-    co_await stream->write({answer->header, std::move(response)});
+    if (taken->size_bytes() == 0) break;
+    co_await stream->write({answer->header, stream_part(std::move(*taken), pairs)});
   }
-  api::RangeStreamResponse last{pairs ? pairs->summary() : kv::RangeResponse(std::move(answer->response)), true};
+  api::RangeStreamResponse last{pairs ? pairs->summary() : kv::RangeResponse(std::move(answer->response))};
   co_await stream->write({answer->header, std::move(last)});
   co_return StreamEnd();
 }

@@ -60,6 +60,7 @@ class KvService {
   [[nodiscard]] std::optional<api::Status> refusal_of(const Request& request, Limits... limits);
   template <class Response, class Request>
   net::Awaitable<Answer<Response>> write(Request request, Needs needs, CallContext* context);
+  net::Awaitable<Answer<RangeAnswer>> read(kv::RangeRequest request, CallContext* context, bool is_whole);
   net::Awaitable<Answer<kv::TxnResponse>> read_txn(kv::TxnRequest request, CallContext* context);
   template <class Response>
   [[nodiscard]] Answer<Response> reply(Response response);

@@ -3,8 +3,6 @@
 #include <limits>
 #include <utility>
 
-#include "api/message_size.hpp"
-
 namespace whitewater::service {
 namespace {
 
@@ -18,26 +16,24 @@ class RangePieces final : public Pieces {
 
   [[nodiscard]] std::uint64_t size_bytes() const override { return size_bytes_; }
 
-  net::Awaitable<boost::system::result<std::string, api::Status>> next() override {
-    std::string piece = std::exchange(header_, {});
-    if (!pairs_) co_return piece;
-    const auto taken = co_await pairs_->take();
+  net::Awaitable<boost::system::result<Piece, api::Status>> next() override {
+    if (has_ended_) co_return Piece();
+    auto taken = co_await pairs_->take();
     if (!taken) co_return taken.error();
-    if (taken->empty()) {
-      api::append_range_end(pairs_->summary(), piece);
-      pairs_.reset();
-      co_return piece;
-    }
-    std::size_t piece_bytes = piece.size();
-    for (const kv::KeyValue& pair : *taken) piece_bytes += api::range_pair_bytes(pair);
-    piece.reserve(piece_bytes);
-    for (const kv::KeyValue& pair : *taken) api::append_range_pair(pair, piece);
-    co_return piece;
+    has_ended_ = taken->size_bytes() == 0;
+    std::string around = std::exchange(header_, {});
+    if (has_ended_) api::append_range_end(pairs_->summary(), around);
+    co_return Piece([around = std::move(around), pairs = std::move(*taken)] {
+      std::string bytes = around;
+      pairs.append_to(bytes);
+      return bytes;
+    });
   }
 
  private:
-  std::string header_;                 // until the first piece
-  std::unique_ptr<PairReader> pairs_;  // until the last one
+  std::string header_;  // until the first piece
+  std::unique_ptr<PairReader> pairs_;
+  bool has_ended_ = false;
   std::uint64_t size_bytes_;
 };
 
@@ -48,7 +44,7 @@ net::Awaitable<OutcomeOrRefusal> open_pieces(Reply<RangeAnswer> reply, bool need
   api::append_header(reply.header, header);
   std::uint64_t size_bytes = 0;
   if (needs_size) {
-    const auto pairs_bytes = co_await reply.response.pairs->measure(api::range_pair_bytes, pairs_bytes_max);
+    const auto pairs_bytes = co_await reply.response.pairs->measure(pairs_bytes_max);
     if (!pairs_bytes) co_return pairs_bytes.error();
     std::string end;
     api::append_range_end(reply.response.pairs->summary(), end);

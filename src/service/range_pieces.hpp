@@ -1,4 +1,4 @@
-// A long answer to a range request as it crosses to a gateway: in pieces that own their bytes. Reactor thread.
+// A long answer to a range request as it crosses to a gateway: in pieces. The replica's thread.
 #pragma once
 
 #include "service/boundary.hpp"
@@ -6,7 +6,7 @@
 
 namespace whitewater::service {
 
-// `reply` has `pairs`. gRPC states a message's size before its first byte, and to learn that all pairs are read.
+// `reply` has `pairs`. gRPC states a message's size before its first byte, which takes one more walk over the index.
 net::Awaitable<OutcomeOrRefusal> open_pieces(Reply<RangeAnswer> reply, bool needs_size);
 
 }  // namespace whitewater::service

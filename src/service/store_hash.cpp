@@ -30,7 +30,7 @@ net::Awaitable<boost::system::result<StoreHash, api::Status>> hash_store(Replica
   request.revision = revision > 0 ? revision : replica->store().current_revision();
   StoreHash found{hash_of_nothing, request.revision, replica->store().compact_revision()};
   const kv::Store& store = replica->store();  // the read holds it
-  kv::RangeRead read(request, {.total_bytes = SIZE_MAX});
+  kv::RangeRead read(request, {.total_bytes = SIZE_MAX, .caching = kv::Caching::bypass});
   while (true) {
     if (const auto refused = store.read_on(read)) co_return api::to_status(*refused);
     for (const kv::KeyValue& pair : read.take_pairs()) found.hash = add(found.hash, pair);

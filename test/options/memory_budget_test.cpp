@@ -49,7 +49,8 @@ std::uint64_t of_clients(const MemoryBudget& budget) {
 std::uint64_t sum(const MemoryBudget& budget) {
   return of_clients(budget) + budget.index_bytes + budget.reserve_bytes + budget.proposals_bytes +
          budget.uncommitted_bytes + budget.entry_cache_bytes + budget.overlay_bytes +
-         static_cast<std::uint64_t>(budget.write_buffers) * budget.write_buffer_bytes + budget.block_cache_bytes;
+         static_cast<std::uint64_t>(budget.write_buffers) * budget.write_buffer_bytes + budget.block_cache_bytes +
+         budget.record_cache_bytes;
 }
 
 }  // namespace
@@ -94,6 +95,7 @@ TEST_CASE("where there is plenty of memory the shares do not depend on it") {
     CHECK(budget.write_buffer_bytes == 8 * mib);
     CHECK(budget.write_buffers == 6);
     CHECK(budget.block_cache_bytes == 8 * mib);
+    CHECK(budget.record_cache_bytes == 128 * mib);
   }
 }
 

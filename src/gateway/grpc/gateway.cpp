@@ -62,8 +62,9 @@ net::Awaitable<void> write_large(GrpcCall* call, service::Outcome* outcome) {
       call->stream().cancel_handler();
       net::throw_cancelled();
     }
-    if (piece->empty()) co_return;
-    co_await call->write_part(std::move(*piece));
+    if (!*piece) co_return;
+    std::string bytes = std::exchange(*piece, {})();
+    if (!bytes.empty()) co_await call->write_part(std::move(bytes));
   }
 }
 
@@ -84,6 +85,7 @@ class GrpcStream final : public service::ClientStream {
   // A slow client holds one short message in memory, or what a longer one refers to.
   net::Awaitable<void> write(service::Reply<api::Response> reply) override {
     if (call_.stream().has_ended()) net::throw_cancelled();
+    api::encode_deferred(reply.header, reply.response);
     const api::MessagePart part = api::part_of(reply.response);
     if (!part.is_first || part.later_bytes > 0 || api::memory_bytes(reply.response) > copied_bytes_max) {
       co_return co_await write_outline(&call_, &reply);

@@ -40,10 +40,12 @@ class LargeBody final : public net::HttpBody {
     const auto piece = co_await pieces->next();
     // The body has begun. Without its end the client knows that it is not complete.
     if (!piece) net::throw_cancelled();
-    std::string_view bytes = *piece;
+    if (!*piece) co_return false;
+    const std::string encoded = (*piece)();
+    std::string_view bytes = encoded;
     encoder_.text().reserve(api::base64_size_bytes(bytes.size()) + bytes.size() / 16);
     encoder_.add(bytes);
-    co_return !piece->empty();
+    co_return true;
   }
 
   api::JsonEncoder encoder_;

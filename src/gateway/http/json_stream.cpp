@@ -73,6 +73,7 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
   }
 
   net::Awaitable<void> write(service::Reply<api::Response> reply) override {
+    api::encode_deferred(reply.header, reply.response);
     const api::MessagePart part = api::part_of(reply.response);
     if (part.is_first) line_.emplace(*method_.response, R"({"result":)");
     const std::size_t expected_bytes = usual_head_bytes + api::base64_size_bytes(api::memory_bytes(reply.response));

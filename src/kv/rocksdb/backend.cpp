@@ -17,6 +17,7 @@
 #include "base/assert.hpp"
 #include "base/error.hpp"
 #include "kv/rocksdb/bulk.hpp"
+#include "kv/rocksdb/cached_records.hpp"
 #include "kv/rocksdb/errors.hpp"
 #include "kv/rocksdb/folder.hpp"
 #include "kv/rocksdb/listener.hpp"
@@ -106,6 +107,7 @@ struct RocksdbBackend::State {
   // write.
   bool is_flush_due = false;
   std::function<void(base::Duration)> on_write;
+  std::shared_ptr<CachedRecords> records;
   bool has_records_without_meta = false;
   std::size_t open_views = 0;
   std::string damaged_folder;  // what a repair has set aside; empty: nothing
@@ -223,6 +225,7 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
   State& state = *state_;
   const std::string& directory = options.directory;
   state.on_write = options.on_write;
+  state.records = std::make_shared<CachedRecords>(*this, options.record_cache_bytes);
   try {
     if (!fs::exists(directory)) take_back_repair(directory);
     std::string damage = problem_of(look_at(directory));
@@ -259,6 +262,7 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
 
 RocksdbBackend::~RocksdbBackend() {
   WW_ASSERT_MSG(state_->open_views == 0, "a view outlives its backend");
+  state_->records->close();
   state_->is_closing = true;
   if (state_->defragmentation.valid()) state_->defragmentation.wait();
   if (state_->rewrite.valid()) state_->rewrite.wait();
@@ -330,6 +334,8 @@ void RocksdbBackend::read(std::span<const RecordId> ids,
     }
   }
 }
+
+std::shared_ptr<const RecordSource> RocksdbBackend::records() const { return state_->records; }
 
 bool RocksdbBackend::write(const WriteGroup& group, WriteMode mode) {
   State& state = *state_;

@@ -23,7 +23,8 @@ struct RocksdbOptions {
   std::string directory;                       // created when missing
   std::size_t write_buffer_bytes = 8UL << 20;  // one memtable; it is allocated as it fills
   int write_buffers_max = 6;                   // filled and not yet flushed; beyond, writes are refused or wait
-  std::size_t block_cache_bytes = 8UL << 20;
+  std::size_t block_cache_bytes = 2UL << 20;
+  std::size_t record_cache_bytes = 6UL << 20;
   std::int64_t background_bytes_per_second = 64L << 20;  // flush and compaction together
   int open_files_max = 256;
   std::function<void(base::Duration)> on_write;  // called with the duration of each group's write
@@ -48,6 +49,7 @@ class RocksdbBackend final : public Backend {
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override;
   void read(std::span<const RecordId> ids,
             const std::function<void(std::size_t, std::string_view)>& visit) const override;
+  [[nodiscard]] std::shared_ptr<const RecordSource> records() const override;
   [[nodiscard]] bool write(const WriteGroup& group, WriteMode mode) override;
   [[nodiscard]] std::unique_ptr<BulkWrite> begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) override;
   [[nodiscard]] bool write_without_meta(std::span<const RecordWrite> puts, WriteMode mode) override;

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t read_bytes_min = 4UL << 10;
 constexpr std::size_t read_bytes_max = 64UL << 10;
-constexpr std::size_t write_bytes_max = 64UL << 10;
+constexpr std::size_t write_bytes_max = 256UL << 10;
 constexpr std::size_t write_bytes_min = 4UL << 10;  // while memory is short
 // Handlers that one connection starts or cancels without a break. Input is parsed in steps to keep to that.
 constexpr std::size_t handlers_per_turn = 64;
@@ -349,6 +349,8 @@ bool Http2Connection::fill_output() {
     const ssize_t size = nghttp2_session_mem_send(session_.get(), &bytes);
     if (size < 0) return false;
     if (size == 0) break;
+    // A full frame is the first of several, and a string that doubles would copy them again.
+    if (size >= frame_bytes_max) out_.reserve(std::min(unsent_bytes_, bytes_max) + 2 * frame_bytes_max);
     out_.append(view(bytes, static_cast<std::size_t>(size)));
   }
   return !out_.empty() || nghttp2_session_want_read(session_.get()) != 0 ||

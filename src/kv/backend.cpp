@@ -1,0 +1,23 @@
+#include "kv/backend.hpp"
+
+namespace whitewater::kv {
+namespace {
+
+class UncachedRecords final : public RecordSource {
+ public:
+  explicit UncachedRecords(const Backend& backend) : backend_(backend) {}
+
+  [[nodiscard]] bool read(std::span<const RecordId> ids, Caching /*caching*/, const Visit& visit) const override {
+    backend_.read(ids, visit);
+    return true;
+  }
+
+ private:
+  const Backend& backend_;
+};
+
+}  // namespace
+
+std::shared_ptr<const RecordSource> Backend::records() const { return std::make_shared<UncachedRecords>(*this); }
+
+}  // namespace whitewater::kv

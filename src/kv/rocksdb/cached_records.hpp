@@ -1,0 +1,33 @@
+// CachedRecords: the records of a backend behind a RecordCache, for any thread. A look-up in RocksDB takes thirty times as
+// long as one in the cache, also when its block is in memory. Shared by the backend and the reads that are under way.
+#pragma once
+
+#include <shared_mutex>
+
+#include "kv/backend.hpp"
+#include "kv/rocksdb/record_cache.hpp"
+
+namespace whitewater::kv {
+
+class CachedRecords final : public RecordSource {
+ public:
+  // `backend` lives until close(), and any thread may call its read().
+  CachedRecords(const Backend& backend, std::size_t cache_bytes_max)
+      : backend_(&backend), cache_bytes_max_(cache_bytes_max), cache_(cache_bytes_max) {}
+
+  [[nodiscard]] bool read(std::span<const RecordId> ids, Caching caching, const Visit& visit) const override;
+  [[nodiscard]] std::size_t cache_bytes_max() const override { return cache_bytes_max_; }
+  [[nodiscard]] std::size_t cached_bytes() const override { return cache_.held_bytes(); }
+  // Waits for the reads of the backend that are under way.
+  void close();
+
+ private:
+  [[nodiscard]] bool read_backend(std::span<const RecordId> ids, const Visit& visit) const;
+
+  mutable std::shared_mutex closing_;
+  const Backend* backend_;  // null once closed
+  std::size_t cache_bytes_max_;
+  mutable RecordCache cache_;
+};
+
+}  // namespace whitewater::kv

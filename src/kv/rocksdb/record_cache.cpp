@@ -1,0 +1,73 @@
+#include "kv/rocksdb/record_cache.hpp"
+
+#include <algorithm>
+
+#include "base/assert.hpp"
+
+namespace whitewater::kv {
+namespace {
+
+constexpr std::size_t segments_min = 16;
+constexpr std::size_t segment_bytes_max = 1UL << 20;
+constexpr std::size_t records_per_segment_min = 4;
+// Bounds the number of records. The table never shrinks, and must not take the room of the records for good.
+constexpr std::size_t bytes_per_record_min = 256;
+
+}  // namespace
+
+RecordCache::RecordCache(std::size_t bytes_max)
+    : bytes_max_(bytes_max), segment_bytes_(std::min(bytes_max / segments_min, segment_bytes_max)) {}
+
+void RecordCache::find(std::span<const RecordId> ids, std::span<base::SharedBytes> found) const {
+  WW_ASSERT(ids.size() == found.size());
+  const std::scoped_lock lock(mutex_);
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    const auto known = places_.find(ids[i]);
+    if (known == places_.end()) {
+      found[i] = {};
+      continue;
+    }
+    const Place& place = known->second;
+    const std::shared_ptr<char[]>& bytes = segments_[place.segment - first_segment_].bytes;
+    found[i] = {bytes, {bytes.get() + place.offset_bytes, place.size_bytes}};
+    __builtin_prefetch(found[i].data());
+  }
+}
+
+void RecordCache::add(RecordId id, std::string_view bytes) {
+  WW_ASSERT(!bytes.empty());
+  if (bytes.size() > segment_bytes_ / records_per_segment_min) return;
+  const std::scoped_lock lock(mutex_);
+  if (places_.contains(id)) return;
+  if (segments_.empty() || segments_.back().used_bytes + bytes.size() > segment_bytes_) {
+    segments_.push_back({std::shared_ptr<char[]>(new char[segment_bytes_])});
+  }
+  Segment& segment = segments_.back();
+  // Other threads may read the segment meanwhile, but only its earlier bytes.
+  std::ranges::copy(bytes, segment.bytes.get() + segment.used_bytes);
+  places_.emplace(id, Place{first_segment_ + static_cast<std::uint32_t>(segments_.size() - 1),
+                            static_cast<std::uint32_t>(segment.used_bytes), static_cast<std::uint32_t>(bytes.size())});
+  segment.used_bytes += bytes.size();
+  segment.ids.push_back(id);
+  while (!segments_.empty() && (size_bytes() > bytes_max_ || places_.size() > bytes_max_ / bytes_per_record_min)) {
+    drop_oldest();
+  }
+}
+
+void RecordCache::drop_oldest() {
+  for (const RecordId id : segments_.front().ids) places_.erase(id);
+  segments_.pop_front();
+  ++first_segment_;
+}
+
+std::size_t RecordCache::size_bytes() const {
+  const std::size_t lists_bytes = places_.size() * 2 * sizeof(RecordId);  // a vector may be half empty
+  return segments_.size() * segment_bytes_ + places_.bucket_count() * (sizeof(Places::value_type) + 1) + lists_bytes;
+}
+
+std::size_t RecordCache::held_bytes() const {
+  const std::scoped_lock lock(mutex_);
+  return size_bytes();
+}
+
+}  // namespace whitewater::kv

@@ -1,0 +1,61 @@
+// RecordCache: the bytes of records that were read lately. A record never changes, so nothing here gets out of date. The
+// records lie one behind the other in large segments, and the oldest segment goes first: a list that is read again is
+// copied from consecutive memory, and the allocator has nothing to do for a record. Owned by CachedRecords; any thread.
+#pragma once
+
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <mutex>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "base/bytes.hpp"
+#include "kv/record.hpp"
+
+namespace whitewater::kv {
+
+class RecordCache {
+ public:
+  // Zero: it keeps nothing.
+  explicit RecordCache(std::size_t bytes_max);
+
+  // Sets `found[i]` to the record `ids[i]`, or to nothing. The bytes stay valid when the cache drops them.
+  void find(std::span<const RecordId> ids, std::span<base::SharedBytes> found) const;
+  // Leaves out a record that would push out many others. Its own size makes the cost of finding it small.
+  void add(RecordId id, std::string_view bytes);
+
+  // With what it takes to find them.
+  [[nodiscard]] std::size_t held_bytes() const;
+
+ private:
+  struct Segment {
+    std::shared_ptr<char[]> bytes;
+    std::size_t used_bytes = 0;
+    std::vector<RecordId> ids{};
+  };
+  struct Place {
+    std::uint32_t segment;  // counts on from first_segment_, and may wrap around
+    std::uint32_t offset_bytes;
+    std::uint32_t size_bytes;
+  };
+  struct Hash {
+    std::size_t operator()(RecordId id) const { return static_cast<std::size_t>(id.main) * 1'000'003 + id.sub; }
+  };
+  using Places = boost::unordered_flat_map<RecordId, Place, Hash>;
+
+  [[nodiscard]] std::size_t size_bytes() const;
+  void drop_oldest();
+
+  const std::size_t bytes_max_;
+  const std::size_t segment_bytes_;
+  mutable std::mutex mutex_;
+  std::deque<Segment> segments_;
+  std::uint32_t first_segment_ = 0;
+  Places places_;  // its order reaches no output
+};
+
+}  // namespace whitewater::kv
