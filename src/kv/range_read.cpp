@@ -67,10 +67,7 @@ std::optional<ErrorCode> RangeRead::begin(const ReadView& view, WorkBudget& budg
   if (request_.revision > 0 && request_.revision < view.compacted()) return ErrorCode::compacted;
   at_ = request_.revision > 0 ? ReadPoint(request_.revision) : view.point();
   response_.header_revision = view.current();
-  if (!request_.count_only && range().is_single()) {
-    read_one(view, budget);
-    return std::nullopt;
-  }
+  if (!request_.count_only && range().is_single()) return read_one(view, budget);
   cursor_ = request_.key;
   // A sorted range is counted by the scan that it needs anyway.
   if (!request_.count_only && !is_read_in_order(request_)) {
@@ -154,20 +151,25 @@ void RangeRead::read_ranked(const ReadView& view, WorkBudget& budget) {
   if (ranking_->count() == 0) phase_ = Phase::done;
 }
 
-void RangeRead::read_one(const ReadView& view, WorkBudget& budget) {
+std::optional<ErrorCode> RangeRead::read_one(const ReadView& view, WorkBudget& budget) {
   phase_ = Phase::done;
   const IndexEntry* entry = view.index().find(request_.key);
   const auto mark = entry != nullptr ? entry->alive_at(at_) : std::nullopt;
-  if (!mark) return;
+  if (!mark) return std::nullopt;
   response_.count = 1;
   const RecordId id = mark->id();
-  if (!passes_filters(view, *entry, id, budget)) return;
+  if (!passes_filters(view, *entry, id, budget)) return std::nullopt;
   if (request_.keys_only) {
     locate(view, *entry, id, budget);
-    return read_located(view);
+    read_located(view);
+    return std::nullopt;
   }
-  budget.on_record_read(estimate_pair_bytes(*entry, *mark, true));
+  // The estimate is never too high, so a value that is refused for its size is not read.
+  const std::size_t pair_bytes = estimate_pair_bytes(*entry, *mark, true);
+  if (pair_bytes > limits_.total_bytes) return ErrorCode::response_too_large;
+  budget.on_record_read(pair_bytes);
   append(view, {&id, 1});
+  return std::nullopt;
 }
 
 void RangeRead::read_in_order(const ReadView& view, WorkBudget& budget) {

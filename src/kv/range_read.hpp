@@ -76,7 +76,7 @@ class RangeRead {
   void on_counted();
   void rank_some(const ReadView& view, WorkBudget& budget);
   void read_ranked(const ReadView& view, WorkBudget& budget);
-  void read_one(const ReadView& view, WorkBudget& budget);
+  [[nodiscard]] std::optional<ErrorCode> read_one(const ReadView& view, WorkBudget& budget);
   void read_in_order(const ReadView& view, WorkBudget& budget);
   std::size_t locate(const ReadView& view, const IndexEntry& entry, RecordId id, WorkBudget& budget);
   void append(const ReadView& view, std::span<const RecordId> ids);

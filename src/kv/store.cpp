@@ -358,6 +358,14 @@ RangeResult Store::range(const RangeRequest& request) const {
   return read.take_response();
 }
 
+std::optional<RangeResponse> Store::read_short(const RangeRequest& request, std::size_t bytes_max) const {
+  WW_ASSERT(request.range_end.empty());
+  RangeRead read(request, {.total_bytes = bytes_max});
+  if (read.step(view())) return std::nullopt;
+  ++counters_.ranges;
+  return read.take_response();
+}
+
 std::optional<ErrorCode> Store::read_on(RangeRead& read) const {
   const bool is_first = read.revision() == 0;
   const auto refusal = read.step(view());

@@ -117,6 +117,8 @@ class Store {
 
   // Reads at applied_index(), without a break. The request has passed check_request; errors: compacted, future_revision.
   [[nodiscard]] RangeResult range(const RangeRequest& request) const;
+  // The same for one key. Nothing where it would be refused, or where the pair takes more than `bytes_max`.
+  [[nodiscard]] std::optional<RangeResponse> read_short(const RangeRequest& request, std::size_t bytes_max) const;
   // The same in pieces: the next one of `read`, which stays with this store.
   [[nodiscard]] std::optional<ErrorCode> read_on(RangeRead& read) const;
   // See RangeRead::read_located.

@@ -1,21 +1,12 @@
 #include "net/event.hpp"
 
 #include <boost/asio/associated_cancellation_slot.hpp>
-#include <boost/asio/deferred.hpp>
 #include <boost/asio/post.hpp>
 #include <utility>
 
 #include "base/assert.hpp"
 
 namespace whitewater::net {
-
-struct Event::Initiation {
-  Event* event;
-  template <class CompletionHandler>
-  void operator()(CompletionHandler&& handler) const {
-    event->start_wait(Handler(std::forward<CompletionHandler>(handler)));
-  }
-};
 
 Event::~Event() { WW_ASSERT_MSG(!waiter_, "an Event outlives the coroutine that waits for it"); }
 
@@ -47,10 +38,8 @@ void Event::resume_now() {
   if (waiter_) std::exchange(waiter_, Handler())(error_code());
 }
 
-// A deferred operation is awaited without a coroutine of its own, which use_awaitable would make.
 Awaitable<void> Event::wait() {
-  if (std::exchange(is_notified_, false)) co_return;
-  co_await asio::async_initiate<const asio::deferred_t, void(error_code)>(Initiation{this}, asio::deferred);
+  if (!std::exchange(is_notified_, false)) co_await next();
 }
 
 Awaitable<bool> Event::wait_no_throw() {

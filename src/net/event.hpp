@@ -4,13 +4,24 @@
 #pragma once
 
 #include <boost/asio/any_completion_handler.hpp>
+#include <boost/asio/deferred.hpp>
 #include <memory>
+#include <utility>
 
 #include "net/reactor.hpp"
 
 namespace whitewater::net {
 
 class Event {
+ private:
+  struct Initiation {
+    Event* event;
+    template <class CompletionHandler>
+    void operator()(CompletionHandler&& handler) const {
+      event->start_wait(Handler(std::forward<CompletionHandler>(handler)));
+    }
+  };
+
  public:
   explicit Event(Executor executor) : executor_(executor) {}
   ~Event();
@@ -23,14 +34,18 @@ class Event {
   void resume_now();
   // At most one waiter at a time. Throws operation_aborted when the waiting coroutine is cancelled.
   Awaitable<void> wait();
-  // The same without the exception: false when it was cancelled. Needs this_coro::throw_if_cancelled(false).
+  // Like wait(), but takes no notice of an earlier notification, and so needs no coroutine of its own. To be awaited at once.
+  [[nodiscard]] auto next() {
+    is_notified_ = false;
+    return asio::async_initiate<const asio::deferred_t, void(error_code)>(Initiation{this}, asio::deferred);
+  }
+  // wait() without the exception: false when it was cancelled. Needs this_coro::throw_if_cancelled(false).
   Awaitable<bool> wait_no_throw();
 
   [[nodiscard]] bool has_waiter() const { return static_cast<bool>(waiter_); }
 
  private:
   using Handler = asio::any_completion_handler<void(error_code)>;
-  struct Initiation;
   void start_wait(Handler handler);
   void complete(error_code error);
 

@@ -9,6 +9,7 @@
 #include "log/volume.hpp"
 #include "net/task_group.hpp"
 #include "net/timeout.hpp"
+#include "service/awaited.hpp"
 
 namespace whitewater::runtime {
 namespace {
@@ -50,8 +51,6 @@ ReplicaLoop::ReplicaLoop(net::Executor executor, replica::MemberOptions options,
       sender_(sender),
       sink_(sink),
       tick_interval_(std::min(tick_interval_max, options.replica.node.heartbeat_interval / 2)),
-      writes_(executor),
-      reads_(executor),
       log_descriptor_(executor, ::dup(log.completion_fd())),
       log_pressed_(executor),
       has_more_(executor) {}
@@ -178,7 +177,7 @@ void ReplicaLoop::perform(replica::MemberEffects effects) {
       writes_.finish(done.ticket, {std::move(done.outcome), done.times, applied, std::move(done.unread)});
     }
   }
-  for (const replica::ReadDone& done : effects.reads) reads_.finish(done.ticket, done.outcome);
+  for (const replica::ReadDone& done : effects.reads) reads_.finish(done.ticket, base::Result<void>(done.outcome));
   for (const core::LogRead& read : effects.log_reads) {
     log_reads_.emplace(next_log_read_, read.peer);
     log_.read(read.first, read.bytes_max, next_log_read_++);
@@ -208,19 +207,25 @@ std::unique_ptr<kv::Store> ReplicaLoop::install_snapshot(core::SnapshotPoint poi
   return replaced;
 }
 
-net::Awaitable<service::WriteOutcome> ReplicaLoop::write(base::Instant accepted, std::string command) {
+void ReplicaLoop::begin_write(base::Instant accepted, std::string command,
+                              service::Waiter<service::WriteOutcome>& waiter) {
   const base::Instant now = net::now();
   const auto ticket = fsm_.replica().on_propose(now, accepted, base::SharedBytes(std::move(command)));
   if (!ticket) {
     replica::StageTimes times;
     times.accepted = accepted;
     times.proposed = now;
-    co_return service::WriteOutcome{ticket.error(), times, now};
+    return waiter.on_outcome({ticket.error(), times, now});
   }
-  WaitingCalls<service::WriteOutcome>::Call call(writes_, *ticket);
+  writes_.add(*ticket, waiter);
   drive_soon();
-  while (!call.is_done()) co_await call.wait();
-  co_return call.take_outcome();
+}
+
+void ReplicaLoop::begin_read_barrier(service::Waiter<base::Result<void>>& waiter) {
+  const auto ticket = fsm_.replica().on_read(net::now());
+  if (!ticket) return waiter.on_outcome(ticket.error());
+  reads_.add(*ticket, waiter);
+  drive_soon();
 }
 
 net::Awaitable<base::Result<void>> ReplicaLoop::use_leases() {
@@ -233,21 +238,12 @@ net::Awaitable<base::Result<void>> ReplicaLoop::use_leases() {
 net::Awaitable<base::Result<void>> ReplicaLoop::change(core::ConfigurationChange change) {
   const auto ticket = fsm_.replica().on_propose_change(net::now(), std::move(change));
   if (!ticket) co_return ticket.error();
-  WaitingCalls<service::WriteOutcome>::Call call(writes_, *ticket);
+  service::Awaited<service::WriteOutcome> changed(executor_);
+  writes_.add(*ticket, changed);
   drive_soon();
-  while (!call.is_done()) co_await call.wait();
-  const service::WriteOutcome outcome = call.take_outcome();
+  const service::WriteOutcome outcome = co_await changed.take();
   if (!outcome.response) co_return outcome.response.error();
   co_return base::Result<void>{};
-}
-
-net::Awaitable<base::Result<void>> ReplicaLoop::read_barrier() {
-  const auto ticket = fsm_.replica().on_read(net::now());
-  if (!ticket) co_return ticket.error();
-  WaitingCalls<base::Result<void>>::Call call(reads_, *ticket);
-  drive_soon();
-  while (!call.is_done()) co_await call.wait();
-  co_return call.take_outcome();
 }
 
 net::Awaitable<void> ReplicaLoop::physical_compaction(kv::Revision revision, base::Duration limit) {

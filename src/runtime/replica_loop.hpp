@@ -64,9 +64,10 @@ class ReplicaLoop final : public service::ReplicaAccess {
   net::Awaitable<void> run();
 
   // ReplicaAccess
-  net::Awaitable<service::WriteOutcome> write(base::Instant accepted, std::string command) override;
+  void begin_write(base::Instant accepted, std::string command,
+                   service::Waiter<service::WriteOutcome>& waiter) override;
+  void begin_read_barrier(service::Waiter<base::Result<void>>& waiter) override;
   net::Awaitable<base::Result<void>> change(core::ConfigurationChange change) override;
-  net::Awaitable<base::Result<void>> read_barrier() override;
   net::Awaitable<void> physical_compaction(kv::Revision revision, base::Duration limit) override;
   net::Awaitable<bool> defragment() override;
   net::Awaitable<bool> move_leadership(base::NodeId target, base::Duration limit) override;

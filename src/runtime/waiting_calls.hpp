@@ -1,53 +1,49 @@
-// WaitingCalls: coroutines that wait for the outcome of a request, found by its ticket. One thread.
+// WaitingCalls: those who wait for the outcome of a request, found by its ticket. Tickets ascend, and requests end in about
+// that order, so a queue finds them. One thread.
 #pragma once
 
-#include <optional>
-#include <unordered_map>
+#include <deque>
 #include <utility>
 
-#include "net/event.hpp"
+#include "base/assert.hpp"
 #include "replica/replica.hpp"
+#include "service/waiter.hpp"
 
 namespace whitewater::runtime {
 
 template <class Outcome>
 class WaitingCalls {
  public:
-  explicit WaitingCalls(net::Executor executor) : executor_(executor) {}
+  using Waiter = service::Waiter<Outcome>;
 
-  // Lives in the coroutine's frame, and is forgotten when that ends for whatever reason.
-  class Call {
-   public:
-    Call(WaitingCalls& calls, replica::Ticket ticket) : calls_(calls), ticket_(ticket), event_(calls.executor_) {
-      calls_.waiting_.emplace(ticket_, this);
+  WaitingCalls() = default;
+  ~WaitingCalls() {
+    for (Waiter* waiter : places_) {
+      if (waiter != nullptr) waiter->leave();
     }
-    ~Call() { calls_.waiting_.erase(ticket_); }
-    Call(const Call&) = delete;
-    Call& operator=(const Call&) = delete;
+  }
+  WaitingCalls(const WaitingCalls&) = delete;
+  WaitingCalls& operator=(const WaitingCalls&) = delete;
 
-    net::Awaitable<void> wait() { return event_.wait(); }
-    [[nodiscard]] bool is_done() const { return outcome_.has_value(); }
-    [[nodiscard]] Outcome take_outcome() { return std::move(*outcome_); }
+  void add(replica::Ticket ticket, Waiter& waiter) {
+    for (; !places_.empty() && places_.front() == nullptr; ++first_) places_.pop_front();
+    if (places_.empty()) first_ = ticket;
+    WW_ASSERT(ticket >= first_ + places_.size());
+    while (first_ + places_.size() <= ticket) places_.push_back(nullptr);
+    waiter.wait_in(places_.back());
+  }
 
-   private:
-    friend class WaitingCalls;
-    WaitingCalls& calls_;
-    replica::Ticket ticket_;
-    net::Event event_;
-    std::optional<Outcome> outcome_;
-  };
-
-  // Does nothing if no coroutine waits for this ticket any more.
-  void finish(replica::Ticket ticket, Outcome outcome) {
-    const auto waiting = waiting_.find(ticket);
-    if (waiting == waiting_.end()) return;
-    waiting->second->outcome_ = std::move(outcome);
-    waiting->second->event_.notify();
+  // Does nothing if nobody waits for this ticket any more.
+  void finish(replica::Ticket ticket, Outcome&& outcome) {
+    Waiter* waiter = ticket >= first_ && ticket - first_ < places_.size() ? places_[ticket - first_] : nullptr;
+    if (waiter == nullptr) return;
+    waiter->leave();
+    waiter->on_outcome(std::move(outcome));
   }
 
  private:
-  net::Executor executor_;
-  std::unordered_map<replica::Ticket, Call*> waiting_;
+  replica::Ticket first_ = 0;   // of the first place
+  std::deque<Waiter*> places_;  // a deque, because waiters point to their places
 };
 
 }  // namespace whitewater::runtime

@@ -1,68 +1,34 @@
 #include "service/dispatcher.hpp"
 
+#include <boost/asio/this_coro.hpp>
 #include <utility>
 
 #include "base/assert.hpp"
-#include "net/race.hpp"
+#include "service/deadline.hpp"
+#include "service/unary_call.hpp"
 
 namespace whitewater::service {
 namespace {
 
-// Counts a call however it ends. One that is cancelled ends by an exception.
-class CountedCall {
+class AwaitedCall final : public UnaryCall {
  public:
-  CountedCall(status::ServerMetrics& metrics, const api::Method& method) : metrics_(metrics), method_(method) {
-    metrics_.on_started(method_);
-  }
-  ~CountedCall() { metrics_.on_handled(method_, code); }
-  CountedCall(const CountedCall&) = delete;
-  CountedCall& operator=(const CountedCall&) = delete;
+  AwaitedCall(net::Executor executor, auto&... call) : UnaryCall(call...), ready(std::move(executor)) {}
 
-  api::GrpcCode code = api::GrpcCode::canceled;
+  net::Event ready;
+  bool is_ready = false;
 
  private:
-  status::ServerMetrics& metrics_;
-  const api::Method& method_;
-};
-
-template <class Result>
-net::Awaitable<Result> run_until(base::Instant deadline, net::Awaitable<Result> call) {
-  auto result = co_await net::race(std::move(call), net::sleep_for(deadline - net::now()));
-  if (result) co_return std::move(*result);
-  if constexpr (std::is_same_v<Result, api::HttpAnswer>) {
-    co_return api::to_answer(api::to_status(api::Error::deadline_exceeded));
-  } else {
-    co_return api::to_status(api::Error::deadline_exceeded);
+  void on_ready() override {
+    is_ready = true;
+    ready.notify();
   }
-}
-
-template <class Result>
-net::Awaitable<Result> within_deadline(const CallContext& context, net::Awaitable<Result> call) {
-  if (!context.deadline || context.is_cancelled_at_deadline) return call;
-  return run_until(*context.deadline, std::move(call));
-}
-
-void record_times(status::ServerMetrics& metrics, const api::Method& method, const StageClock& clock) {
-  const base::Instant answered = net::now();
-  metrics.on_answered(method, answered - clock.parsed);
-  if (!clock.logged) return;
-  const auto record = [&](status::Stage stage, base::Instant from, std::optional<base::Instant> to) {
-    if (to) metrics.stage(stage).record_ns((*to - from).count());
-  };
-  const auto& [times, applied] = *clock.logged;
-  record(status::Stage::accept, clock.received, clock.parsed);
-  record(status::Stage::queue, clock.parsed, times.proposed);
-  record(status::Stage::log_write, times.proposed, times.log_written);
-  record(status::Stage::replicate, times.proposed, times.replicated);
-  record(status::Stage::commit, times.proposed, times.committed);
-  if (times.committed) record(status::Stage::apply, *times.committed, applied);
-  record(status::Stage::reply, applied, answered);
-}
+};
 
 }  // namespace
 
-Dispatcher::Dispatcher(std::vector<Row> rows, PageHandler pages, Host& host, status::ServerMetrics& metrics)
-    : rows_(api::methods().size()), pages_(std::move(pages)), host_(host), metrics_(metrics) {
+Dispatcher::Dispatcher(std::vector<Row> rows, PageHandler pages, KvService& kv, Host& host,
+                       status::ServerMetrics& metrics)
+    : rows_(api::methods().size()), pages_(std::move(pages)), kv_(kv), host_(host), metrics_(metrics) {
   for (Row& row : rows) {
     const api::Method* method = api::find_method(row.method);
     WW_ASSERT(method != nullptr);
@@ -73,17 +39,11 @@ Dispatcher::Dispatcher(std::vector<Row> rows, PageHandler pages, Host& host, sta
 
 net::Awaitable<OutcomeOrRefusal> Dispatcher::call(const api::Method* method, api::Request* request,
                                                   CallContext* context) {
-  CountedCall counted(metrics_, *method);
-  if (auto refused = refusal_of(*method, *context)) {
-    counted.code = refused->code;
-    co_return std::move(*refused);
-  }
-  context->clock.parsed = net::now();
-  const auto& handler = std::get<UnaryHandler>(rows_[method->index].handler);
-  OutcomeOrRefusal outcome = co_await within_deadline(*context, handler(method, request, context));
-  record_times(metrics_, *method, context->clock);
-  counted.code = outcome ? api::GrpcCode::ok : outcome.error().code;
-  co_return outcome;
+  AwaitedCall call(co_await boost::asio::this_coro::executor, *this, *method, *request, *context);
+  call.begin();
+  if (!call.is_ready) co_await call.ready.next();
+  if (!call.is_done()) co_await call.finish();
+  co_return call.take_outcome();
 }
 
 net::Awaitable<StreamEnd> Dispatcher::stream(const api::Method* method, ClientStream* client, CallContext* context) {

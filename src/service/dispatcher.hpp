@@ -22,10 +22,29 @@ struct Row {
   std::variant<UnaryHandler, StreamHandler> handler;
 };
 
+class KvService;
+
+// Counts a call however it ends. One that is cancelled ends by an exception.
+class CountedCall {
+ public:
+  CountedCall(status::ServerMetrics& metrics, const api::Method& method) : metrics_(metrics), method_(method) {
+    metrics_.on_started(method_);
+  }
+  ~CountedCall() { metrics_.on_handled(method_, code); }
+  CountedCall(const CountedCall&) = delete;
+  CountedCall& operator=(const CountedCall&) = delete;
+
+  api::GrpcCode code = api::GrpcCode::canceled;
+
+ private:
+  status::ServerMetrics& metrics_;
+  const api::Method& method_;
+};
+
 class Dispatcher final : public Boundary {
  public:
-  // `host` and `metrics` outlive it. A method without a row is refused as unimplemented.
-  Dispatcher(std::vector<Row> rows, PageHandler pages, Host& host, status::ServerMetrics& metrics);
+  // `kv`, `host` and `metrics` outlive it. A method without a row is refused as unimplemented.
+  Dispatcher(std::vector<Row> rows, PageHandler pages, KvService& kv, Host& host, status::ServerMetrics& metrics);
 
   net::Awaitable<OutcomeOrRefusal> call(const api::Method* method, api::Request* request,
                                         CallContext* context) override;
@@ -34,11 +53,14 @@ class Dispatcher final : public Boundary {
   void note_refusal(const api::Method& method, api::GrpcCode code) override;
 
  private:
+  friend class UnaryCall;
+
   [[nodiscard]] bool lacks_wanted_leader(const CallContext& context);
   [[nodiscard]] std::optional<api::Status> refusal_of(const api::Method& method, const CallContext& context);
 
   std::vector<Row> rows_;  // by api::Method::index
   PageHandler pages_;
+  KvService& kv_;  // for direct calls
   Host& host_;
   status::ServerMetrics& metrics_;
 };

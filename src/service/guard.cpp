@@ -90,9 +90,7 @@ net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, Need need) {
     if (auto refused = co_await catch_up(need.reach)) co_return refused;
   }
   Refusal refusal = check(*caller, need);
-  // This member may not have applied yet what the caller has seen at another: a new right, or that auth is enabled.
-  const bool may_be_behind = refusal || (!caller->token.empty() && !replica->store().auth().is_enabled());
-  if (may_be_behind && !catches_up && !replica->node().leader().is_zero()) {
+  if (may_be_behind(*caller, refusal) && !catches_up && !replica->node().leader().is_zero()) {
     (void)co_await replica->read_barrier();
     refusal = check(*caller, need);
   }
@@ -103,6 +101,15 @@ net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, Need need) {
 net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, std::string_view call, const kv::Command* command) {
   const auto is_met = [command](const kv::Rights& rights) { return !rights.refusal_of(*command); };
   return admit(caller, {.call = call, .is_met = is_met, .reach = Reach::cluster});
+}
+
+bool Guard::admits_at_once(Caller& caller, const Need& need) {
+  return !need.is_judged_once && trusts_store() && !may_be_behind(caller, check(caller, need));
+}
+
+// This member may not have applied yet what the caller has seen at another: a new right, or that auth is enabled.
+bool Guard::may_be_behind(const Caller& caller, const Refusal& refusal) {
+  return refusal || (!caller.token.empty() && !host_.replica()->store().auth().is_enabled());
 }
 
 Guard::Refusal Guard::check(Caller& caller, const Need& need) {

@@ -50,6 +50,8 @@ class Guard {
   net::Awaitable<Refusal> admit(Caller* caller, Need need);
   // The same for a write, which the store checks again when it applies it. `command` outlives the call.
   net::Awaitable<Refusal> admit(Caller* caller, std::string_view call, const kv::Command* command);
+  // Whether admit() would let the caller in without a wait. It then sets the actor too. There is a replica.
+  [[nodiscard]] bool admits_at_once(Caller& caller, const Need& need);
   // For a stream whose requests are admitted one by one. Refuses without a replica, and before it has caught up.
   net::Awaitable<Refusal> admit_stream();
   // Of a caller that was admitted before, by the store as it is now.
@@ -70,6 +72,7 @@ class Guard {
   friend class Audit;
   [[nodiscard]] bool trusts_store();
   net::Awaitable<Refusal> catch_up(Reach reach);
+  [[nodiscard]] bool may_be_behind(const Caller& caller, const Refusal& refusal);
   [[nodiscard]] Refusal check(Caller& caller, const Need& need);
   [[nodiscard]] Refusal identify(Caller& caller, const Need& need);
 

@@ -16,6 +16,7 @@
 #include "net/reactor.hpp"
 #include "replica/pending.hpp"
 #include "service/space_alarm.hpp"
+#include "service/waiter.hpp"
 
 namespace whitewater::service {
 
@@ -36,11 +37,14 @@ class ReplicaAccess {
   virtual ~ReplicaAccess() = default;
 
   // A write, through the log of a majority. `accepted` is when the client's request was read.
-  virtual net::Awaitable<WriteOutcome> write(base::Instant accepted, std::string command) = 0;
+  virtual void begin_write(base::Instant accepted, std::string command, Waiter<WriteOutcome>& waiter) = 0;
+  // Ends when the store may be read linearizably.
+  virtual void begin_read_barrier(Waiter<base::Result<void>>& waiter) = 0;
+  // The same two for a coroutine.
+  net::Awaitable<WriteOutcome> write(base::Instant accepted, std::string command);
+  net::Awaitable<base::Result<void>> read_barrier();
   // A change of who is a member; returns when it is committed and applied here, or refused.
   virtual net::Awaitable<base::Result<void>> change(core::ConfigurationChange change) = 0;
-  // Returns when the store may be read linearizably.
-  virtual net::Awaitable<base::Result<void>> read_barrier() = 0;
   // Returns when a compaction up to `revision` has removed its records here, or after `limit`.
   virtual net::Awaitable<void> physical_compaction(kv::Revision revision, base::Duration limit) = 0;
   // Returns when the file system has got back the space of all that is compacted. False: the volume is too full for it.

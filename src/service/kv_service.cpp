@@ -134,6 +134,7 @@ net::Awaitable<Answer<kv::CompactionResponse>> KvService::compact(kv::Compaction
   co_return answer;
 }
 
+// A new check also belongs into DirectCall::is_plain.
 template <class Response, class Request>
 net::Awaitable<Answer<Response>> KvService::write(Request request, Needs needs, CallContext* context) {
   // txn() has checked its request already, to learn whether it writes.

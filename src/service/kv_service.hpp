@@ -50,6 +50,8 @@ class KvService {
   [[nodiscard]] std::uint64_t calls() const { return calls_; }
 
  private:
+  friend class DirectCall;
+
   // What a write may be refused for before it is proposed.
   struct Needs {
     std::string_view call;  // the rights for it

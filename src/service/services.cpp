@@ -38,7 +38,7 @@ struct Services::All {
         lock(turns, kv),
         election(turns, kv, watch),
         operators(context.host, context.view, backup, context.registry, context.metrics),
-        dispatcher(rows(), std::bind_front(&OperatorService::page, &operators), context.host, context.metrics) {}
+        dispatcher(rows(), std::bind_front(&OperatorService::page, &operators), kv, context.host, context.metrics) {}
 
   std::vector<Row> rows();
 

@@ -26,15 +26,15 @@ class SoloReplica final : public ReplicaAccess {
     }
   }
 
-  net::Awaitable<WriteOutcome> write(base::Instant accepted, std::string command) override {
+  void begin_write(base::Instant accepted, std::string command, Waiter<WriteOutcome>& waiter) override {
     proposed += command;
     const auto ticket = env_.replica->on_propose(env_.now, accepted, base::SharedBytes(std::move(command)));
-    if (!ticket) co_return WriteOutcome{ticket.error(), {}, env_.now};
+    if (!ticket) return waiter.on_outcome({ticket.error(), {}, env_.now});
     if (next_in_batch)
       (void)env_.replica->on_propose(env_.now, accepted, base::SharedBytes(kv::encode_command(*next_in_batch)));
     settle();
     replica::ProposalDone done = std::move(done_.at(*ticket));
-    co_return WriteOutcome{std::move(done.outcome), done.times, env_.now, std::move(done.unread)};
+    waiter.on_outcome({std::move(done.outcome), done.times, env_.now, std::move(done.unread)});
   }
   net::Awaitable<base::Result<void>> change(core::ConfigurationChange change) override {
     const auto ticket = env_.replica->on_propose_change(env_.now, std::move(change));
@@ -44,11 +44,11 @@ class SoloReplica final : public ReplicaAccess {
     if (!outcome) co_return outcome.error();
     co_return base::Result<void>{};
   }
-  net::Awaitable<base::Result<void>> read_barrier() override {
+  void begin_read_barrier(Waiter<base::Result<void>>& waiter) override {
     ++barriers;
     if (on_barrier) on_barrier();
     is_caught_up |= barrier_outcome.has_value();
-    co_return barrier_outcome;
+    waiter.on_outcome(base::Result<void>(barrier_outcome));
   }
   net::Awaitable<void> physical_compaction(kv::Revision revision, base::Duration) override {
     awaited_compaction = revision;

@@ -24,6 +24,13 @@ void refuse_http(net::Http2Stream& stream, std::string_view status) {
   stream.end(fields);
 }
 
+service::CallContext grpc_context_of(const net::Http2Stream& stream) {
+  service::CallContext context = context_of(stream.headers(), stream.origin());
+  context.is_cancelled_at_deadline = true;
+  context.needs_size = true;
+  return context;
+}
+
 api::RequestOrRefusal decode(const api::Method& method, const GrpcCall::Message& message) {
   if (!message) return message.error();
   if (!*message) return api::Status{api::GrpcCode::internal, "the request holds no message"};
@@ -111,19 +118,21 @@ class GrpcStream final : public service::ClientStream {
 }  // namespace
 
 net::Awaitable<void> GrpcGateway::serve(net::Http2Stream* stream) {
-  const bool is_other = others_ != nullptr && !stream->headers().get("content-type").starts_with("application/grpc");
-  return is_other ? others_->serve(stream) : serve_call(stream);
+  const std::string_view content_type = stream->headers().get("content-type");
+  if (others_ != nullptr && !content_type.starts_with("application/grpc")) return others_->serve(stream);
+  const api::Method* method = api::find_method(stream->path());
+  const bool is_unary =
+      method != nullptr && !method->gives_stream && stream->method() == "POST" && is_grpc(content_type);
+  return is_unary && stream->is_admitted() ? serve_unary(stream, method) : serve_other(stream, method);
 }
 
-net::Awaitable<void> GrpcGateway::serve_call(net::Http2Stream* stream) {
+net::Awaitable<void> GrpcGateway::serve_other(net::Http2Stream* stream, const api::Method* method) {
   if (stream->method() != "POST") co_return refuse_http(*stream, "405");
   if (!is_grpc(stream->headers().get("content-type"))) co_return refuse_http(*stream, "415");
-  service::CallContext context = context_of(stream->headers(), stream->origin());
-  context.is_cancelled_at_deadline = true;
-  context.needs_size = true;
+  service::CallContext context = grpc_context_of(*stream);
   GrpcCall call(*stream, watchdog_, bodies_, message_bytes_max_, context.deadline);
   const bool is_reflection = GrpcReflection::serves(stream->path());
-  const api::Method* method = is_reflection ? nullptr : api::find_method(stream->path());
+  if (is_reflection) method = nullptr;
   if (method != nullptr && method->gives_stream && stream->is_admitted()) stream->set_endless();
   api::Status status;
   if (!stream->is_admitted()) {
@@ -134,29 +143,28 @@ net::Awaitable<void> GrpcGateway::serve_call(net::Http2Stream* stream) {
     status = co_await GrpcReflection::serve(&call);
   } else if (method == nullptr) {
     status = api::refuse_unserved(stream->path());
-  } else if (method->gives_stream) {
-    status = co_await serve_stream(&call, method, &context);
   } else {
-    status = co_await serve_unary(&call, method, &context);
+    status = co_await serve_stream(&call, method, &context);
   }
   if (!stream->has_ended()) call.end(status);
 }
 
-net::Awaitable<api::Status> GrpcGateway::serve_unary(GrpcCall* call, const api::Method* method,
-                                                     service::CallContext* context) {
-  std::optional<GrpcCall::Message> message = call->read_arrived();
-  if (!message) message.emplace(co_await call->read());
+net::Awaitable<void> GrpcGateway::serve_unary(net::Http2Stream* stream, const api::Method* method) {
+  service::CallContext context = grpc_context_of(*stream);
+  GrpcCall call(*stream, watchdog_, bodies_, message_bytes_max_, context.deadline);
+  std::optional<GrpcCall::Message> message = call.read_arrived();
+  if (!message) message.emplace(co_await call.read());
   auto request = decode(*method, *message);
-  if (!request) co_return refuse(*method, request.error());
-  context->clock.received = call->stream().received_at();
-  auto outcome = co_await services_.call(method, &*request, context);
-  if (!outcome) co_return outcome.error();
+  if (!request) co_return call.end(refuse(*method, request.error()));
+  context.clock.received = stream->received_at();
+  auto outcome = co_await services_.call(method, &*request, &context);
+  if (!outcome) co_return call.end(outcome.error());
   if (outcome->is_large()) {
-    co_await write_large(call, &*outcome);
+    co_await write_large(&call, &*outcome);
   } else {
-    write_copy(*call, *outcome);
+    write_copy(call, *outcome);
   }
-  co_return api::Status{};
+  call.end();
 }
 
 net::Awaitable<api::Status> GrpcGateway::serve_stream(GrpcCall* call, const api::Method* method,

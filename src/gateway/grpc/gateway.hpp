@@ -22,8 +22,9 @@ class GrpcGateway final : public net::Http2Handler {
   net::Awaitable<void> serve(net::Http2Stream* stream) override;
 
  private:
-  net::Awaitable<void> serve_call(net::Http2Stream* stream);
-  net::Awaitable<api::Status> serve_unary(GrpcCall* call, const api::Method* method, service::CallContext* context);
+  net::Awaitable<void> serve_unary(net::Http2Stream* stream, const api::Method* method);
+  // Streams, and every request that is refused by its head. `method` may be null.
+  net::Awaitable<void> serve_other(net::Http2Stream* stream, const api::Method* method);
   net::Awaitable<api::Status> serve_stream(GrpcCall* call, const api::Method* method, service::CallContext* context);
   // For a call that does not reach the services.
   api::Status refuse(const api::Method& method, api::Status refusal);

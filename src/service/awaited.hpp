@@ -1,0 +1,32 @@
+// Awaited: a Waiter for a coroutine, in whose frame it lives. The replica's thread.
+#pragma once
+
+#include <optional>
+#include <utility>
+
+#include "net/event.hpp"
+#include "service/waiter.hpp"
+
+namespace whitewater::service {
+
+template <class Outcome>
+class Awaited final : public Waiter<Outcome> {
+ public:
+  explicit Awaited(net::Executor executor) : event_(std::move(executor)) {}
+
+  net::Awaitable<Outcome> take() {
+    if (!outcome_) co_await event_.next();
+    co_return std::move(*outcome_);
+  }
+
+ private:
+  void on_outcome(Outcome&& outcome) override {
+    outcome_.emplace(std::move(outcome));
+    event_.notify();
+  }
+
+  net::Event event_;
+  std::optional<Outcome> outcome_;
+};
+
+}  // namespace whitewater::service
