@@ -6,6 +6,12 @@
 #include "core/node.hpp"
 
 namespace whitewater::core {
+namespace {
+
+// A few writes in a row, as a test or a script makes them, reach every member's store at once.
+constexpr std::size_t burst_writes_min = 32;
+
+}  // namespace
 
 void Node::become_leader() {
   WW_ASSERT(role_ == Role::candidate);
@@ -25,6 +31,7 @@ void Node::become_leader() {
   // Commits what earlier terms left behind (thesis §6.4); an entry of an older term is never committed by counting
   // (§3.6.2).
   append_to_log({hard_state_.term, log_.last_index().next(), EntryType::noop, {}, {}});
+  awaited_by_all_ = log_.last_index();
   tick_leader();
 }
 
@@ -83,6 +90,7 @@ void Node::send_heartbeats(bool is_due) {
   }
   std::vector<Acknowledged> acknowledged;
   if (is_due) {
+    is_gathering_ = false;  // the own disk may stand still, and an acknowledgement may be lost
     note_acknowledged();
     acknowledged = acknowledged_.list(configuration().members());
   }
@@ -111,6 +119,9 @@ base::Result<void> Node::append_proposal(Proposal proposal) {
     return base::make_error_code(base::Errc::too_many_requests);
   }
   const EntryType type = type_of_command(proposal.payload.view());
+  burst_writes_ = now_ < burst_end_ || committed_ < log_.last_index() ? burst_writes_ + 1 : 0;
+  gathered_bytes_ += proposal.payload.size_bytes();
+  note_awaited(proposal.request.node, log_.last_index().next());
   append_to_log({hard_state_.term, log_.last_index().next(), type, proposal.request, std::move(proposal.payload)});
   return {};
 }
@@ -155,6 +166,7 @@ bool Node::can_promote(NodeId learner) const {
 void Node::append_configuration(RequestId request, const Configuration& configuration) {
   append_to_log({hard_state_.term, log_.last_index().next(), EntryType::configuration, request,
                  SharedBytes(encode(configuration))});
+  awaited_by_all_ = log_.last_index();
   refresh_progress();
 }
 
@@ -198,10 +210,29 @@ void Node::on_forwarded(const Message& message, ForwardedProposals forwarded) {
   if (!rejected.requests.empty()) send(message.from, std::move(rejected));
 }
 
+void Node::note_awaited(NodeId member, Index index) {
+  if (member == options_.id) return;
+  if (const auto found = progress_.find(member); found != progress_.end()) found->second.set_awaited(index);
+}
+
+bool Node::gathers_for(const Progress& progress) const {
+  return is_gathering_ && gathered_bytes_ < options_.gathered_bytes_max && !transfer_target_ &&
+         progress.state() == Progress::State::replicate && progress.in_flight_messages() > 0;
+}
+
+bool Node::is_in_burst() const { return burst_writes_ >= burst_writes_min && now_ < burst_end_; }
+
+bool Node::is_commit_notice_due(const Progress& progress) const {
+  if (progress.commit_sent() >= committed_) return false;
+  return !is_in_burst() || progress.commit_sent() < std::max(progress.awaited(), awaited_by_all_);
+}
+
 // Sends to each follower whatever its window allows: new entries, a probe, or only the commit index.
 void Node::replicate() {
   WW_ASSERT(role_ == Role::leader);
   for (auto& [id, progress] : progress_) {
+    // A follower that waits for the commit index gets the gathered entries with it.
+    if (gathers_for(progress) && progress.commit_sent() >= std::min(progress.awaited(), committed_)) continue;
     while (progress.can_send(options_.window)) {
       const Index next = progress.next();
       if (next < log_.first_index() || !log_.term_at(next.prev())) {
@@ -211,7 +242,7 @@ void Node::replicate() {
       }
       if (next > log_.last_index()) {
         const bool is_probe = progress.state() == Progress::State::probe;
-        if (is_probe || progress.commit_sent() < committed_) send_append(id, progress, {});
+        if (is_probe || is_commit_notice_due(progress)) send_append(id, progress, {});
         break;
       }
       if (next < log_.cached_from()) {
@@ -222,6 +253,8 @@ void Node::replicate() {
       send_append(id, progress, log_.slice(next, message_entries_max, options_.append_bytes_max));
     }
   }
+  if (!is_gathering_ || gathered_bytes_ >= options_.gathered_bytes_max) gathered_bytes_ = 0;
+  is_gathering_ = log_.durable_index() < log_.last_index();
 }
 
 void Node::send_append(NodeId peer, Progress& progress, std::vector<Entry> entries) {
@@ -321,7 +354,9 @@ Index Node::replicated_index() const { return role_ == Role::leader ? quorum_mat
 // Thesis §3.6.2: the newest index that a quorum has on stable storage, if it is of this term.
 void Node::maybe_commit() {
   const Index index = quorum_match(log_.durable_index());
-  if (index > committed_ && log_.matches(index, hard_state_.term)) set_committed(index);
+  if (index <= committed_ || !log_.matches(index, hard_state_.term)) return;
+  set_committed(index);
+  burst_end_ = now_ + options_.commit_notice_delay;
 }
 
 void Node::on_read_index_request(const Message& message, const ReadIndexRequest& request) {
@@ -330,9 +365,11 @@ void Node::on_read_index_request(const Message& message, const ReadIndexRequest&
     return;
   }
   if (holds_lease(now_)) {
+    note_awaited(message.from, committed_);
     send(message.from, ReadIndexResponse{request.tag, false, committed_});
     return;
   }
+  note_awaited(message.from, committed_);  // so that it arrives while the round runs
   reads_.add({message.from, request.tag});
 }
 
@@ -354,6 +391,7 @@ void Node::answer_reads(const std::vector<ConfirmedRead>& reads) {
     if (read.request.origin == options_.id) {
       output_.reads.push_back({read.request.tag, read.index});
     } else {
+      note_awaited(read.request.origin, read.index);
       send(read.request.origin, ReadIndexResponse{read.request.tag, false, read.index});
     }
   }

@@ -170,6 +170,7 @@ void Node::on_persisted(base::Instant now, std::uint64_t token) {
   }
   log_.evict(std::min(applied_, log_.durable_index()), options_.cache_bytes_max);
   if (own_vote_pending_ && own_vote_token_ != 0 && own_vote_token_ <= token) count_own_vote();
+  is_gathering_ = false;
   if (role_ == Role::leader) {
     maybe_commit();
     maybe_finish_transfer();
@@ -415,6 +416,7 @@ base::Instant Node::next_deadline() const {
   if (role_ != Role::leader) return election_deadline_;
   base::Instant deadline = std::min(heartbeat_deadline_, quorum_deadline_);
   if (transfer_target_) deadline = std::min(deadline, transfer_deadline_);
+  if (is_in_burst()) deadline = std::min(deadline, burst_end_);
   return deadline;
 }
 

@@ -50,6 +50,12 @@ struct NodeOptions {
   bool lease_reads = false;
   // By how much two members' clocks may drift apart, in parts of 1000, while a lease is trusted.
   std::uint32_t lease_drift_permille = 100;
+  // While its own disk and a follower are both busy, a leader gathers up to so many bytes for that follower's next append.
+  // The follower could not write them any earlier. Zero: entries leave at once.
+  std::size_t gathered_bytes_max = 0;
+  // While writes follow each other within this time, the commit index travels with the next entries, and in a message of
+  // its own only after this time. A follower whose clients wait for it is told at once. Zero: every follower is.
+  base::Duration commit_notice_delay{0};
 };
 
 struct NodeStart {
@@ -280,6 +286,10 @@ class Node {
   void become_leader();
   void tick_leader();
   void replicate();
+  [[nodiscard]] bool gathers_for(const Progress& progress) const;
+  [[nodiscard]] bool is_commit_notice_due(const Progress& progress) const;
+  [[nodiscard]] bool is_in_burst() const;
+  void note_awaited(NodeId member, Index index);
   void send_append(NodeId peer, Progress& progress, std::vector<Entry> entries);
   void send_heartbeats(bool is_due);
   void on_append_response(const Message& message, const AppendResponse& response);
@@ -354,6 +364,11 @@ class Node {
   // Leader: when each heartbeat round that may still be answered was sent, and whether this term's lease is void for
   // good: after a TimeoutNow its receiver may become leader at any time.
   std::deque<std::pair<std::uint64_t, base::Instant>> round_times_;
+  bool is_gathering_ = false;       // entries have left since the own disk last finished a write
+  std::size_t gathered_bytes_ = 0;  // appended since then
+  std::size_t burst_writes_ = 0;    // proposals in a row, each before burst_end_
+  base::Instant burst_end_;         // commit_notice_delay after the last commit
+  Index awaited_by_all_;            // the last entry that is no command
   bool lease_is_void_ = false;
 
   std::uint64_t next_token_ = 1;

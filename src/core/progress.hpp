@@ -30,6 +30,9 @@ class Progress {
   [[nodiscard]] Index match() const { return match_; }
   [[nodiscard]] Index next() const { return next_; }
   [[nodiscard]] Index commit_sent() const { return commit_sent_; }
+  // The follower has clients that wait until it knows this index to be committed.
+  [[nodiscard]] Index awaited() const { return awaited_; }
+  void set_awaited(Index index) { awaited_ = std::max(awaited_, index); }
   // When the follower last answered. Until it has: when this leadership or its membership began.
   [[nodiscard]] base::Instant last_contact() const { return last_contact_; }
   [[nodiscard]] bool has_answered() const { return has_answered_; }
@@ -87,6 +90,7 @@ class Progress {
   Index match_;
   Index next_;
   Index commit_sent_;
+  Index awaited_;
   base::Instant last_contact_;
   bool has_answered_ = false;
   std::optional<base::Instant> lease_;

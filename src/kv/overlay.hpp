@@ -45,6 +45,7 @@ class RecordOverlay {
   bool persist_some(Index durable, WriteMode mode, GroupLimits limits);
   // A large entry is on its way. The backend takes no other write meanwhile.
   [[nodiscard]] bool is_in_bulk_write() const { return bulk_ != nullptr; }
+  [[nodiscard]] std::size_t entry_count() const { return entries_.size(); }
   // In memory, without such an entry.
   [[nodiscard]] std::size_t bytes() const { return bytes_ - (bulk_ ? entries_.front().memory_bytes : 0); }
 

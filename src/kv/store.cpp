@@ -413,6 +413,10 @@ void Store::persist_upto(Index durable) {
   }
 }
 
+bool Store::has_unpersisted(std::size_t entries, std::size_t bytes) const {
+  return overlay_->entry_count() >= entries || overlay_->bytes() >= bytes || overlay_->is_in_bulk_write();
+}
+
 bool Store::is_backlogged(std::size_t overlay_max) const {
   return overlay_->is_in_bulk_write() && overlay_->bytes() > overlay_max;
 }

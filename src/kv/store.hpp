@@ -146,6 +146,8 @@ class Store {
   bool persist_some(Index durable, std::size_t overlay_max, GroupLimits limits);
   // The same without a break.
   void persist_upto(Index durable);
+  // So many applied entries wait for the backend, or so many bytes, or a large entry is on its way there.
+  [[nodiscard]] bool has_unpersisted(std::size_t entries, std::size_t bytes) const;
   // More than `overlay_max` bytes wait behind a large entry that is on its way to the backend: apply nothing more.
   [[nodiscard]] bool is_backlogged(std::size_t overlay_max) const;
   // Starts a flush; durable_applied_index() reaches the present persisted_index() when it is done.

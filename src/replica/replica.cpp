@@ -10,6 +10,9 @@
 namespace whitewater::replica {
 namespace {
 
+constexpr std::uint64_t store_group_entries_min = 256;
+constexpr std::size_t store_group_bytes_min = 256UL << 10;
+
 // Sequence numbers of one incarnation start above every earlier one's: 2^40 requests per run.
 std::uint64_t first_sequence(base::Incarnation incarnation) { return (incarnation.value << 40) + 1; }
 
@@ -124,7 +127,7 @@ void Replica::on_tick(base::Instant now) {
   propose_held();
   // Offer again what a busy backend refused earlier: the next commit, which would do so, never comes while the log is
   // full.
-  persist_store();
+  maybe_persist_store();
 }
 
 void Replica::on_persisted(base::Instant now, std::uint64_t token) {
@@ -137,13 +140,19 @@ void Replica::on_persisted(base::Instant now, std::uint64_t token) {
   note_stage(awaiting_disk_, node_.log().durable_index(), &StageTimes::log_written);
   // Here too, because a leader without followers gets no message, and on_message() notes this stage otherwise.
   note_stage(awaiting_quorum_, node_.replicated_index(), &StageTimes::replicated);
-  persist_store();
+  maybe_persist_store();
+}
+
+void Replica::maybe_persist_store() {
+  const bool is_due = is_persisting_ || now_ - persisted_at_ >= options_.store_delay;
+  if (is_due || store_->has_unpersisted(store_group_entries_min, store_group_bytes_min)) persist_store();
 }
 
 // The store may only become durable as far as the own log is (hazard S12).
 void Replica::persist_store() {
   const core::Index upto = std::min(node_.log().durable_index(), store_->applied_index());
   is_persisting_ = store_->persist_some(upto, options_.overlay_bytes_max, options_.store_group);
+  persisted_at_ = now_;
 }
 
 void Replica::on_log_read(base::Instant now, core::NodeId peer, std::vector<core::Entry> entries) {
@@ -200,6 +209,7 @@ void Replica::stop() {
   fail_reads(batch_.reads, base::Errc::stopped);
   batch_ = {};
   fail_reads(waiting_reads_, base::Errc::stopped);
+  persist_store();
 }
 
 void Replica::try_propose(Ticket ticket, PendingProposal& proposal) {
@@ -360,7 +370,7 @@ void Replica::apply_slice() {
     }
     unapplied_.pop_back();
   }
-  persist_store();
+  maybe_persist_store();
 }
 
 bool Replica::apply(const core::Entry& entry, kv::WorkBudget& budget) {

@@ -33,6 +33,9 @@ struct ReplicaOptions {
   std::uint64_t apply_backlog_entries_max = 5000;         // committed and not applied: etcd's limit before it refuses
   std::size_t slice_units = kv::WorkBudget::slice_units;  // applied by one take_effects()
   kv::GroupLimits store_group = {};                       // written to the store's backend at once
+  // A write to the backend costs as much as ten records in it, and no client waits for it. So applied entries gather for
+  // this long, or until there are enough of them.
+  base::Duration store_delay{0};
 };
 
 using Ticket = std::uint64_t;
@@ -196,6 +199,7 @@ class Replica {
   void note_configuration(const core::Entry& entry);
   void answer_applied(const core::Entry& entry, kv::Applied applied);
   void persist_store();
+  void maybe_persist_store();
   void start_read_batch();
   void on_read_result(const core::ReadResult& result);
   void finish_reads();
@@ -210,6 +214,7 @@ class Replica {
   std::unique_ptr<kv::Store> store_;
   std::vector<core::Entry> unapplied_;  // committed; the next one is the last
   bool is_persisting_ = false;          // the store has another group for its backend
+  base::Instant persisted_at_;
   StallCounters stalls_;
   kv::Revision told_revision_ = 0;  // by the last Effects
 

@@ -14,6 +14,7 @@
 namespace whitewater::runtime {
 namespace {
 
+constexpr base::Duration tick_interval_min = base::milliseconds(1);
 constexpr base::Duration tick_interval_max = base::milliseconds(25);
 constexpr base::Duration housekeeping_interval = base::milliseconds(200);
 constexpr base::Duration leader_poll_interval = base::milliseconds(5);
@@ -51,6 +52,7 @@ ReplicaLoop::ReplicaLoop(net::Executor executor, replica::MemberOptions options,
       sender_(sender),
       sink_(sink),
       tick_interval_(std::min(tick_interval_max, options.replica.node.heartbeat_interval / 2)),
+      tick_timer_(executor),
       log_descriptor_(executor, ::dup(log.completion_fd())),
       log_pressed_(executor),
       has_more_(executor) {}
@@ -68,8 +70,13 @@ net::Awaitable<void> ReplicaLoop::run() {
 
 net::Awaitable<void> ReplicaLoop::tick_loop() {
   while (true) {
-    const base::Duration until_deadline = replica().next_deadline() - net::now();
-    co_await net::sleep_for(std::clamp<base::Duration>(until_deadline, base::milliseconds(1), tick_interval_));
+    const base::Instant now = net::now();
+    next_tick_ = std::clamp(replica().next_deadline(), now + tick_interval_min,
+                            now + std::max(tick_interval_, tick_interval_min));
+    tick_timer_.expires_after(next_tick_ - now);
+    // drive() cuts this short. After a cancellation of the coroutine the next await throws.
+    const auto [interrupted] = co_await tick_timer_.async_wait(net::as_result);
+    if (interrupted) continue;
     poll_log();  // If the kernel lost a signal of the log, a write waits for one tick, and not for ever.
     fsm_.on_tick(net::now(), log_status());
     drive();
@@ -153,6 +160,10 @@ void ReplicaLoop::drive() {
   is_driving_ = true;
   perform(fsm_.take_effects(log_.is_full()));
   if (fsm_.has_more()) has_more_.notify();
+  if (std::max(replica().next_deadline(), replica().now()) + 2 * tick_interval_min < next_tick_) {
+    next_tick_ = {};
+    tick_timer_.cancel();
+  }
   is_driving_ = false;
 }
 

@@ -148,6 +148,8 @@ class ReplicaLoop final : public service::ReplicaAccess {
   WaitingCalls<base::Result<void>> reads_;
   std::unordered_map<std::uint64_t, base::NodeId> log_reads_;
   std::uint64_t next_log_read_ = 1;
+  net::Timer tick_timer_;
+  base::Instant next_tick_;
   LogDescriptor log_descriptor_;
   net::Event log_pressed_;  // half of its budget is in use
   net::Event has_more_;     // the store has another slice of work

@@ -23,6 +23,9 @@ replica::MemberOptions member_options(const Peering& peering) {
   replica.node.lease_reads = options.lease_reads;
   replica.node.cache_bytes_max = peering.context.budget.entry_cache_bytes;
   replica.node.uncommitted_bytes_max = peering.context.budget.uncommitted_bytes;
+  replica.node.gathered_bytes_max = 128UL << 10;
+  replica.node.commit_notice_delay = base::milliseconds(2);
+  replica.store_delay = base::milliseconds(10);
   replica.overlay_bytes_max = peering.context.budget.overlay_bytes;
   replica.incarnation = peering.disk.identity->incarnation();
   replica.request_timeout = base::milliseconds(options.request_timeout_ms);

@@ -273,6 +273,9 @@ void SimMember::run(Starting starting) {
   options.node.apply_entries_max = o.apply_entries;
   options.node.uncommitted_bytes_max = o.uncommitted_bytes;
   options.node.lease_reads = o.lease_reads != 0;
+  options.node.gathered_bytes_max = o.gathered_bytes;
+  options.node.commit_notice_delay = base::milliseconds(o.commit_notice_ms);
+  options.store_delay = base::milliseconds(o.store_delay_ms);
   options.node.promotion_lag_entries_max = o.promotion_lag_entries;
   options.incarnation = base::Incarnation(incarnation_);
   options.request_timeout = base::milliseconds(o.request_timeout_ms);

@@ -39,6 +39,9 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(step_delay_us);
   WW_OPTION(clock_drift_ppm);
   WW_OPTION(lease_reads);
+  WW_OPTION(gathered_bytes);
+  WW_OPTION(commit_notice_ms);
+  WW_OPTION(store_delay_ms);
   WW_OPTION(promotion_lag_entries);
   WW_OPTION(segment_kib);
   WW_OPTION(segments_max);
@@ -225,6 +228,9 @@ void draw_later_additions(base::Rng& rng, SimOptions& o) {
   o.group_records = one_of(rng, {0, 1, 8192});
   // The holder of a lease trial has no user.
   if (o.lease_trial == 0) o.access_interval_ms = maybe(rng, 25, 10, 100);
+  o.gathered_bytes = one_of(rng, {0, 200, 128 << 10});
+  o.commit_notice_ms = one_of(rng, {0, 2, 20});
+  o.store_delay_ms = one_of(rng, {0, 10, 100});
 }
 
 }  // namespace

@@ -46,6 +46,9 @@ struct SimOptions {
   std::uint64_t step_delay_us = 0;  // a member gathers input for up to this long before it takes its effects
   std::uint64_t clock_drift_ppm = 0;
   std::uint64_t lease_reads = 0;  // 1: on
+  std::uint64_t gathered_bytes = 0;
+  std::uint64_t commit_notice_ms = 0;
+  std::uint64_t store_delay_ms = 0;
   std::uint64_t promotion_lag_entries = 100;
 
   // Log and store
