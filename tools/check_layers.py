@@ -34,6 +34,7 @@ MAY_INCLUDE = {
     "options": {"base", "core", "discovery", "discovery/dns", "discovery/kubernetes", "log", "net"},
     "watch": {"api", "base", "kv"},
     "service": {"api", "api/json", "auth", "backup", "base", "core", "kv", "net", "replica", "status", "watch"},
+    "service/remote": {"base", "net", "service"},
     "gateway": {"api", "net/http", "service"},
     "gateway/grpc": {"api", "base", "gateway", "net", "net/http2", "service"},
     "gateway/http": {"api/json", "gateway", "net", "net/http", "service"},
@@ -42,7 +43,7 @@ MAY_INCLUDE = {
     "client": {"api", "api/json", "base", "net", "net/http", "options", "status"},
     "cli": {"api", "api/json", "backup", "base", "client", "core", "discovery", "discovery/kubernetes", "kv", "log", "net", "options", "runtime", "status"},
     "etcd": {"api", "backup", "base", "log", "net", "options"},
-    "server": {"api", "auth", "backup", "base", "cli", "cluster", "core", "discovery", "discovery/dns", "discovery/kubernetes", "founding", "gateway/grpc", "gateway/http", "kv", "kv/rocksdb", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service", "status"},
+    "server": {"api", "auth", "backup", "base", "cli", "cluster", "core", "discovery", "discovery/dns", "discovery/kubernetes", "founding", "gateway/grpc", "gateway/http", "kv", "kv/rocksdb", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service", "service/remote", "status"},
 }
 
 # Of another layer, only these headers: the pure values that the architecture page names.
@@ -83,7 +84,7 @@ IMPURE = [
 
 # The folders that are pure as a whole, and those that do I/O as a whole.
 PURE_FOLDERS = {"core", "replica", "api", "status", "watch"}
-IO_FOLDERS = {"gateway", "gateway/grpc", "gateway/http", "kv/rocksdb", "runtime", "server", "service"}
+IO_FOLDERS = {"gateway", "gateway/grpc", "gateway/http", "kv/rocksdb", "runtime", "server", "service", "service/remote"}
 
 # The I/O half of a folder that has both halves: one line "folder/file  reason" each, patterns allowed. Everything else in
 # such a folder is pure. Kept exact on purpose: a new I/O file is a decision, and that list is where it is taken.

@@ -21,6 +21,8 @@ class UniqueFd {
   }
   ~UniqueFd() { close(); }
   [[nodiscard]] int get() const { return fd_; }
+  // The caller closes it.
+  [[nodiscard]] int release() { return std::exchange(fd_, -1); }
   [[nodiscard]] bool is_open() const { return fd_ >= 0; }
 
  private:

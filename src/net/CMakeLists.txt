@@ -19,7 +19,7 @@ ww_library(ww_http_parser SOURCES beast_sources.cpp http/parser.cpp LINK ww_net)
 
 # Everything on the reactor, once per backend, together with Asio's own sources.
 ww_reactor_library(ww_net_io
-  SOURCES asio_sources.cpp asio_ssl_sources.cpp event.cpp launcher.cpp listener.cpp pacer.cpp reactor.cpp
+  SOURCES asio_sources.cpp asio_ssl_sources.cpp event.cpp launcher.cpp listener.cpp mailbox.cpp pacer.cpp reactor.cpp reception.cpp
           silent_connections.cpp socket_file.cpp socket_util.cpp stream.cpp task_group.cpp tls_engine.cpp turn_meter.cpp watchdog.cpp
           worker_thread.cpp
           http/client.cpp http/client_connection.cpp http/local_door.cpp http/parted_answer.cpp http/server.cpp

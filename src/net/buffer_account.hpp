@@ -14,6 +14,8 @@ class BufferAccount {
       : share_(share), tls_(stream.tls()), memory_(share, stream.origin(), ClientShare::Use::connection) {}
 
   [[nodiscard]] bool may_grow() const { return share_ == nullptr || share_->has_spare_room(); }
+  // For the parts of the connection's calls.
+  [[nodiscard]] const ClientShare::Part& part() const { return memory_; }
   // `own_bytes`: what the handler's buffers take now.
   void count(std::size_t own_bytes) {
     memory_.hold(own_bytes + (tls_ != nullptr ? tls_->buffer_bytes() : 0));

@@ -16,6 +16,28 @@ std::string client_name(const Origin* origin) {
 
 }  // namespace
 
+struct ClientShare::Connection {
+  Connection(ClientShare& in, std::shared_ptr<const Origin> of, Addresses::iterator at)
+      : share(in), origin(std::move(of)), address(at) {}
+  ~Connection() {
+    WW_ASSERT(bytes == 0);
+    WW_ASSERT(call_bytes == 0);
+    const std::scoped_lock lock(share.mutex_);
+    if (--address->second.connections == 0) share.addresses_.erase(address);
+    // Another thread may have made a new one for the same origin meanwhile.
+    const auto listed = share.connections_.find(origin.get());
+    if (listed != share.connections_.end() && listed->second.expired()) share.connections_.erase(listed);
+  }
+  Connection(const Connection&) = delete;
+  Connection& operator=(const Connection&) = delete;
+
+  ClientShare& share;
+  const std::shared_ptr<const Origin> origin;
+  const Addresses::iterator address;
+  base::SharedCount bytes;
+  base::SharedCount call_bytes;
+};
+
 ClientShare::~ClientShare() {
   WW_ASSERT_MSG(held_bytes_ == 0, "every part gives its bytes back");
   WW_ASSERT(addresses_.empty());
@@ -38,7 +60,9 @@ bool ClientShare::admits(const Connection& connection, Use use, std::size_t more
 bool ClientShare::is_exhausted() const { return held_bytes_ + newcomer_bytes > bytes_max_ / 16 * 15; }
 
 std::string ClientShare::describe_largest() const {
-  const auto largest = std::ranges::max_element(addresses_, {}, [](const auto& one) { return one.second.bytes; });
+  const std::scoped_lock lock(mutex_);
+  const auto largest =
+      std::ranges::max_element(addresses_, {}, [](const auto& one) -> std::size_t { return one.second.bytes; });
   if (largest == addresses_.end()) return {};
   const Address& address = largest->second;
   const auto size = [&](Use use) {
@@ -50,41 +74,41 @@ std::string ClientShare::describe_largest() const {
 }
 
 void ClientShare::on_evicted(const Origin* origin, base::Instant now) {
+  const std::scoped_lock lock(mutex_);
   evictions_ = {evictions_.count + 1, client_name(origin), now};
 }
 
-ClientShare::Part::Part(ClientShare* share, const std::shared_ptr<const Origin>& origin, Use use)
-    : share_(share), use_(use) {
-  if (share_ == nullptr) return;
-  connection_ = &share_->connections_[origin.get()];
-  if (connection_->parts++ > 0) return;
-  connection_->origin = origin;
-  connection_->address = share_->addresses_.try_emplace(origin ? origin->address : std::string()).first;
-  connection_->address->second.name = client_name(origin.get());
-  ++connection_->address->second.connections;
+ClientShare::Evictions ClientShare::evictions() const {
+  const std::scoped_lock lock(mutex_);
+  return evictions_;
 }
 
-ClientShare::Part::~Part() {
-  if (share_ == nullptr) return;
-  hold(0);
-  if (--connection_->parts > 0) return;
-  WW_ASSERT(connection_->bytes == 0);
-  WW_ASSERT(connection_->call_bytes == 0);
-  if (--connection_->address->second.connections == 0) share_->addresses_.erase(connection_->address);
-  share_->connections_.erase(connection_->origin.get());
+std::shared_ptr<ClientShare::Connection> ClientShare::connection_of(const std::shared_ptr<const Origin>& origin) {
+  const std::scoped_lock lock(mutex_);
+  std::weak_ptr<Connection>& known = connections_[origin.get()];
+  if (auto open = known.lock()) return open;
+  const auto address = addresses_.try_emplace(origin ? origin->address : std::string()).first;
+  address->second.name = client_name(origin.get());
+  ++address->second.connections;
+  auto made = std::make_shared<Connection>(*this, origin, address);
+  known = made;
+  return made;
 }
+
+ClientShare::Part::Part(ClientShare* share, const std::shared_ptr<const Origin>& origin, Use use)
+    : connection_(share != nullptr ? share->connection_of(origin) : nullptr), use_(use) {}
 
 bool ClientShare::Part::try_hold(std::size_t bytes) {
-  if (share_ != nullptr && bytes > bytes_ && !share_->admits(*connection_, use_, bytes - bytes_)) return false;
+  if (connection_ && bytes > bytes_ && !connection_->share.admits(*connection_, use_, bytes - bytes_)) return false;
   hold(bytes);
   return true;
 }
 
 void ClientShare::Part::hold(std::size_t bytes) {
-  if (share_ == nullptr) return;
+  if (!connection_ || bytes == bytes_) return;
   const std::size_t more_bytes = bytes - bytes_;  // wraps around when the part shrinks, and so do the sums
   bytes_ = bytes;
-  share_->held_bytes_ += more_bytes;
+  connection_->share.held_bytes_ += more_bytes;
   connection_->bytes += more_bytes;
   if (use_ == Use::call) connection_->call_bytes += more_bytes;
   Address& address = connection_->address->second;

@@ -1,5 +1,6 @@
 // ClientShare: the memory of connections, streams and watches, under one bound and counted by client. These last as long
-// as their client likes, so the end of the share is kept for clients that hold little. Pure; one thread.
+// as their client likes, so the end of the share is kept for clients that hold little. Any thread, but each
+// Part on one at a time. A call takes no lock: only the first and the last part of a connection do.
 //
 //   up to 3/4     anybody grows
 //   up to 7/8     a connection that holds at most 1/64 of the share
@@ -12,9 +13,11 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <unordered_map>
 
+#include "base/shared_count.hpp"
 #include "base/time.hpp"
 #include "net/origin.hpp"
 
@@ -37,7 +40,9 @@ class ClientShare {
     // `share` outlives it; null: nothing is counted, and everything fits. Parts with the same `origin` object belong to
     // one connection.
     Part(ClientShare* share, const std::shared_ptr<const Origin>& origin, Use use);
-    ~Part();
+    // Of the same connection as `sibling`.
+    Part(const Part& sibling, Use use) : connection_(sibling.connection_), use_(use) {}
+    ~Part() { hold(0); }
     Part(const Part&) = delete;
     Part& operator=(const Part&) = delete;
 
@@ -49,8 +54,7 @@ class ClientShare {
     [[nodiscard]] bool change_use(Use use);
 
    private:
-    ClientShare* share_;
-    Connection* connection_ = nullptr;
+    std::shared_ptr<Connection> connection_;  // null: nothing is counted
     std::size_t bytes_ = 0;
     Use use_;
   };
@@ -72,30 +76,25 @@ class ClientShare {
     base::Instant last_at;
   };
   void on_evicted(const Origin* origin, base::Instant now);
-  [[nodiscard]] const Evictions& evictions() const { return evictions_; }
+  [[nodiscard]] Evictions evictions() const;
 
  private:
   struct Address {
     std::string name;  // of its newest connection
     std::size_t connections = 0;
-    std::size_t bytes = 0;
-    std::array<std::size_t, 4> bytes_by_use{};
+    base::SharedCount bytes;
+    std::array<base::SharedCount, 4> bytes_by_use{};
   };
   using Addresses = std::map<std::string, Address>;
-  struct Connection {
-    std::shared_ptr<const Origin> origin;
-    Addresses::iterator address;
-    std::size_t parts = 0;
-    std::size_t bytes = 0;
-    std::size_t call_bytes = 0;
-  };
 
+  [[nodiscard]] std::shared_ptr<Connection> connection_of(const std::shared_ptr<const Origin>& origin);
   [[nodiscard]] bool admits(const Connection& connection, Use use, std::size_t more_bytes) const;
 
   std::size_t bytes_max_;
-  std::size_t held_bytes_ = 0;
+  base::SharedCount held_bytes_;
+  mutable std::mutex mutex_;  // for what follows, but for the counts of bytes
   Addresses addresses_;
-  std::unordered_map<const Origin*, Connection> connections_;
+  std::unordered_map<const Origin*, std::weak_ptr<Connection>> connections_;
   Evictions evictions_;
 };
 

@@ -1,5 +1,6 @@
 // MemoryShare: bytes that many requests hold together, under one bound. Each request counts its own in a Part, which
-// gives them back when it ends. Pure; one thread. It counts, and allocates nothing.
+// gives them back when it ends. It counts, and allocates nothing. Any thread, but each Part on one at a time. Threads that
+// grow at the same moment may pass the bound by one part each.
 #pragma once
 
 #include <boost/intrusive/list.hpp>
@@ -8,6 +9,7 @@
 #include <limits>
 
 #include "base/assert.hpp"
+#include "base/shared_count.hpp"
 
 namespace whitewater::net {
 
@@ -33,7 +35,7 @@ class MemoryShare {
   // Not even a small part is sure to fit.
   [[nodiscard]] bool is_exhausted() const { return !has_room(0, small_bytes_max); }
 
-  class Part : public Hook {
+  class Part {
    public:
     // `share` outlives it.
     explicit Part(MemoryShare& share) : share_(share) {}
@@ -43,7 +45,6 @@ class MemoryShare {
 
     // Sets the bytes that this part holds. False when it would grow beyond the bound; then nothing changes.
     [[nodiscard]] bool try_hold(std::size_t bytes) {
-      if (!is_linked()) share_.growing_.push_back(*this);
       if (bytes > bytes_ && !share_.has_room(bytes_, bytes)) {
         if (bytes <= share_.bytes_max_) share_.refused_bytes_ = bytes;
         return false;
@@ -53,20 +54,34 @@ class MemoryShare {
     }
     // The same for memory that is taken already, whether it fits or not.
     void hold(std::size_t bytes) {
-      if (!share_.is_tight()) share_.refused_bytes_ = 0;
+      if (bytes == bytes_) return;
+      if (share_.refused_bytes_ != 0 && !share_.is_tight()) share_.refused_bytes_ = 0;
       share_.held_bytes_ += bytes - bytes_;
       share_.small_bytes_ += if_small(bytes) - if_small(bytes_);
       bytes_ = bytes;
+    }
+
+   protected:
+    MemoryShare& share_;
+
+   private:
+    std::size_t bytes_ = 0;
+  };
+
+  // A part that may wait for room. All of them are on one thread.
+  class QueuedPart : public Part, public Hook {
+   public:
+    using Part::Part;
+
+    [[nodiscard]] bool try_hold_in_turn(std::size_t bytes) {
+      if (!is_linked()) share_.growing_.push_back(*this);
+      return try_hold(bytes);
     }
     // Another part began to grow after this one. When memory is short the youngest gives up, so that the older ones can
     // finish one after the other. If all gave up, none might ever finish.
     [[nodiscard]] bool has_younger() const {
       return is_linked() && std::next(share_.growing_.iterator_to(*this)) != share_.growing_.end();
     }
-
-   private:
-    MemoryShare& share_;
-    std::size_t bytes_ = 0;
   };
 
  private:
@@ -79,10 +94,11 @@ class MemoryShare {
   }
 
   std::size_t bytes_max_;
-  std::size_t held_bytes_ = 0;
-  std::size_t small_bytes_ = 0;  // of them, in small parts
-  std::size_t refused_bytes_ = 0;
-  boost::intrusive::list<Part, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>> growing_;
+  base::SharedCount held_bytes_;
+  base::SharedCount small_bytes_;  // of them, in small parts
+  base::SharedCount refused_bytes_;
+  boost::intrusive::list<QueuedPart, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>>
+      growing_;
 };
 
 }  // namespace whitewater::net

@@ -1,5 +1,5 @@
 // The reactor that this executable was compiled for, and the types of every coroutine, socket and timer on it. One
-// io_context(1) on one thread, no strands; the concrete executor type instead of any_io_executor halves the cost of a
+// io_context(1) for each thread, no strands; the concrete executor type instead of any_io_executor halves the cost of a
 // post. Which backend it is follows from the CMake target (ww_net_io_uring or ww_net_io_epoll), never from the source.
 // Does not own an io_context: the executable's main function does.
 #pragma once
@@ -13,6 +13,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <chrono>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -42,6 +43,10 @@ using Timer =
 
 // "io_uring" or "epoll": what was compiled in.
 [[nodiscard]] std::string_view reactor_name();
+
+// For a further thread. Rings count as locked memory, of which a user may have 8 MiB, so this one has a sixteenth of
+// Asio's size. Throws boost::system::system_error when the kernel refuses it.
+[[nodiscard]] std::unique_ptr<IoContext> make_small_reactor();
 
 // CLOCK_BOOTTIME: it goes on while the machine is suspended, which leases depend on.
 [[nodiscard]] base::Instant now();

@@ -5,7 +5,7 @@
 
 namespace whitewater::net {
 
-SilentConnections::SilentConnections(std::size_t count_max, std::uint64_t& evicted_count)
+SilentConnections::SilentConnections(std::size_t count_max, base::SharedCount& evicted_count)
     : count_max_(count_max), evicted_count_(evicted_count) {
   WW_ASSERT(count_max > 0);
 }

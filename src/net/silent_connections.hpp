@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <list>
 
+#include "base/shared_count.hpp"
 #include "net/reactor.hpp"
 
 namespace whitewater::net {
@@ -14,7 +15,7 @@ namespace whitewater::net {
 class SilentConnections {
  public:
   // `evicted_count` outlives this and counts the connections that were closed to make room.
-  SilentConnections(std::size_t count_max, std::uint64_t& evicted_count);
+  SilentConnections(std::size_t count_max, base::SharedCount& evicted_count);
   ~SilentConnections();
   SilentConnections(const SilentConnections&) = delete;
   SilentConnections& operator=(const SilentConnections&) = delete;
@@ -43,7 +44,7 @@ class SilentConnections {
 
  private:
   std::size_t count_max_;
-  std::uint64_t& evicted_count_;
+  base::SharedCount& evicted_count_;
   std::list<Entry*> entries_;
 };
 

@@ -1,5 +1,5 @@
 # Options, where they come from and what they mean: pure or blocking, so that they need no reactor.
-ww_library(ww_memory_budget SOURCES memory_budget.cpp)
+ww_library(ww_memory_budget SOURCES limits.cpp memory_budget.cpp)
 ww_library(ww_option_values SOURCES value.cpp)
 ww_library(ww_options COLD
   SOURCES auth_token.cpp check.cpp check_listeners.cpp config.cpp config_watch.cpp load.cpp retention.cpp secret_files.cpp table.cpp

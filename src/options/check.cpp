@@ -372,6 +372,11 @@ void derive_defaults(const OptionInputs& inputs, LoadedOptions& loaded) {
     options.memory_bytes = inputs.memory_bytes;
     mark_derived(loaded, "memory_bytes");
   }
+  if (const std::uint64_t threads = default_network_threads(inputs.cores, options.memory_bytes);
+      threads > 0 && !is_given(loaded, "network_threads")) {
+    options.network_threads = threads;
+    mark_derived(loaded, "network_threads");
+  }
   const std::uint64_t proposals_bytes = share_memory(options.memory_bytes).proposals_bytes;
   if (proposals_bytes < options.proposal_queue_bytes && !is_given(loaded, "proposal_queue_bytes")) {
     options.proposal_queue_bytes = proposals_bytes;

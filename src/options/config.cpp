@@ -17,7 +17,7 @@
 
 extern char** environ;
 
-#include "options/memory_budget.hpp"
+#include "options/limits.hpp"
 #include "options/value.hpp"
 
 namespace whitewater::options {
@@ -73,6 +73,7 @@ OptionInputs gather_option_inputs(std::vector<std::string> arguments) {
   std::array<char, HOST_NAME_MAX + 1> host{};
   if (::gethostname(host.data(), host.size() - 1) == 0) inputs.host_name = host.data();
   inputs.memory_bytes = find_memory_limit();
+  inputs.cores = find_cores();
   inputs.stderr_is_terminal = ::isatty(STDERR_FILENO) == 1;
   return inputs;
 }

@@ -1,11 +1,6 @@
 #include "options/memory_budget.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <fstream>
-#include <limits>
-#include <optional>
 
 namespace whitewater::options {
 namespace {
@@ -16,42 +11,6 @@ constexpr std::size_t answer_pairs_bytes_max = 64 * mib;
 // The 16 MiB that a transaction may read, and room for other answers beside it.
 constexpr std::size_t answers_bytes_min = 20 * mib;
 constexpr std::uint64_t plenty_bytes = 8192 * mib;
-
-// A version-1 group without a limit reports almost 2^63, a version-2 group "max", which is not a number.
-std::optional<std::uint64_t> read_limit(const std::string& path) {
-  std::ifstream file(path);
-  std::uint64_t bytes = 0;
-  return file >> bytes ? std::optional(bytes) : std::nullopt;
-}
-
-// The smallest limit of the group and its parents. Inside a container the path may be the one that the host sees, and
-// its folders do not exist here; then the container's own group is the root of the mount.
-std::uint64_t smallest_limit(const std::string& mount, std::string group, const std::string& file) {
-  std::uint64_t smallest = std::numeric_limits<std::uint64_t>::max();
-  while (true) {
-    while (group.ends_with('/')) group.pop_back();
-    smallest = std::min(smallest, read_limit(mount + group + "/" + file).value_or(smallest));
-    if (group.empty()) return smallest;
-    group.erase(group.rfind('/') == std::string::npos ? 0 : group.rfind('/'));
-  }
-}
-
-// "4:cpu,memory:/path": whether the group has this controller.
-bool has_controller(std::string_view controllers, std::string_view name) {
-  while (true) {
-    const std::size_t comma = controllers.find(',');
-    if (controllers.substr(0, comma) == name) return true;
-    if (comma == std::string_view::npos) return false;
-    controllers.remove_prefix(comma + 1);
-  }
-}
-
-std::uint64_t machine_memory() {
-  const long pages = ::sysconf(_SC_PHYS_PAGES);
-  const long page_bytes = ::sysconf(_SC_PAGESIZE);
-  if (pages <= 0 || page_bytes <= 0) return std::numeric_limits<std::uint64_t>::max();
-  return static_cast<std::uint64_t>(pages) * static_cast<std::uint64_t>(page_bytes);
-}
 
 }  // namespace
 
@@ -101,21 +60,14 @@ std::string describe(const MemoryBudget& budget) {
          ", index " + size(budget.index_bytes) + ", reserve " + size(budget.reserve_bytes);
 }
 
-std::uint64_t find_memory_limit(const std::string& root) {
-  std::uint64_t limit = machine_memory();
-  std::ifstream groups(root + "/proc/self/cgroup");
-  for (std::string line; std::getline(groups, line);) {
-    const std::size_t first = line.find(':');
-    const std::size_t second = first == std::string::npos ? first : line.find(':', first + 1);
-    if (second == std::string::npos) continue;
-    const std::string_view controllers = std::string_view(line).substr(first + 1, second - first - 1);
-    const std::string group = line.substr(second + 1);
-    if (controllers.empty()) limit = std::min(limit, smallest_limit(root + "/sys/fs/cgroup", group, "memory.max"));
-    if (has_controller(controllers, "memory")) {
-      limit = std::min(limit, smallest_limit(root + "/sys/fs/cgroup/memory", group, "memory.limit_in_bytes"));
-    }
-  }
-  return std::max(limit / mib, std::uint64_t{1}) * mib;
+std::uint64_t default_network_threads(std::uint64_t cores, std::uint64_t memory_bytes) {
+  // So many keep the replica's thread busy.
+  constexpr std::uint64_t threads_max = 8;
+  // A thread takes up to 3 MiB of the reserve.
+  constexpr std::uint64_t memory_bytes_per_thread = 256 * mib;
+  if (cores <= 2) return 0;
+  return std::min(
+      {cores / 2, threads_max, (memory_bytes == 0 ? plenty_bytes : memory_bytes) / memory_bytes_per_thread});
 }
 
 }  // namespace whitewater::options

@@ -1,6 +1,6 @@
 // How a member divides the memory that it may use: what clients, the log, the store and the index of the keys may
 // each hold at most. The shares and a reserve for the process add up to the memory.
-// share_memory is pure; find_memory_limit asks the kernel. Called once, at the start; any thread.
+// Pure. Called once, at the start; any thread.
 #pragma once
 
 #include <cstddef>
@@ -37,9 +37,8 @@ struct MemoryBudget {
 // "request bodies 32MiB, answers 64MiB, ...": for the log.
 [[nodiscard]] std::string describe(const MemoryBudget& budget);
 
-// The smallest limit of this process's control group and its parents (cgroup v2 or v1), or the machine's memory when
-// that is less; whole MiB. `root` is the folder that holds /proc and /sys, for tests.
-[[nodiscard]] std::uint64_t find_memory_limit(const std::string& root = "/");
+// Half of the cores, because the replica's thread, the store's threads and the kernel need the others. None up to two cores.
+[[nodiscard]] std::uint64_t default_network_threads(std::uint64_t cores, std::uint64_t memory_bytes);
 
 // The largest max_request_bytes that any member has the memory for, and that fits an entry of any version.
 inline constexpr std::uint64_t ordinary_request_bytes_max = (2UL << 20) - (64UL << 10);

@@ -157,6 +157,7 @@ struct Options {
 
   // The process.
   std::uint64_t memory_bytes = 0;  // 0: not known, treated as plenty
+  std::uint64_t network_threads = 0;
   net::ReactorChoice reactor = net::ReactorChoice::automatic;
   LogFormatChoice log_format = LogFormatChoice::automatic;  // json or text after loading
   base::LogLevel log_level = base::LogLevel::info;
@@ -217,6 +218,7 @@ struct OptionInputs {
   std::function<FileText(const std::string& path)> read_file;
   std::string host_name;
   std::uint64_t memory_bytes = 0;  // that this process may use; 0: not known
+  std::uint64_t cores = 0;         // that this process may keep busy; 0: not known
   bool stderr_is_terminal = false;
 };
 

@@ -262,6 +262,9 @@ std::vector<OptionRow> make_table() {
        "memory that this member may use, of which requests, log and store get their shares; 0: the container's limit, "
        "else the machine's",
        0, 1024 * 1024 * gib, bytes},
+      {"network_threads", "WHITEWATER_NETWORK_THREADS", "Process", &O::network_threads, "0",
+       "threads that serve the clients' connections beside the replica's thread; unless given: half of the cores that this member may use, and none up to two cores",
+       0, 64},
       {"reactor", "WHITEWATER_REACTOR", "Process", &O::reactor, "auto",
        "event loop; auto takes io_uring where the kernel and the container allow it"},
       {"log_format", "WHITEWATER_LOG_FORMAT", "Process", &O::log_format, "auto",

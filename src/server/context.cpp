@@ -23,6 +23,7 @@ Context::Context(net::Executor io, options::Options loaded, About started_as, ba
       rng(static_cast<std::uint64_t>(started.since_start.count())),
       run(random_run()),
       clients(budget.connections_bytes),
+      bodies(budget.bodies_bytes),
       answers(budget.answers_bytes),
       tasks(executor) {}
 

@@ -63,6 +63,7 @@ struct Context {
   status::Registry registry;
   std::unique_ptr<status::ServerMetrics> metrics;  // once the disk is open
   net::ClientShare clients;
+  net::MemoryShare bodies;   // of requests that are received or handled
   net::MemoryShare answers;  // the memory of answers that are being made or sent
   net::Watchdog watchdog;
   net::TaskGroup tasks;  // all of the run; joined before any part ends

@@ -22,8 +22,8 @@ constexpr base::Duration overload_look_interval = base::milliseconds(250);
 constexpr base::Duration overload_time_min = base::seconds(3);
 constexpr base::Duration eviction_report_time = base::seconds(600);
 
-net::Page page_of(const net::PeerGate& gate, std::string_view method, std::string_view target) {
-  if (target == status::own_row_target && gate.may_dial_plain()) return net::Page::open_row;
+net::Page page_of(bool accepts_plain_peers, std::string_view method, std::string_view target) {
+  if (target == status::own_row_target && accepts_plain_peers) return net::Page::open_row;
   if (target == "/version") return net::Page::version;
   const status::Route route = status::route(method, target, {});
   if (status::leads_to<status::Probe, status::MetricsPage>(route)) {
@@ -39,18 +39,6 @@ bool is_probe(std::string_view method, std::string_view target) {
          status::leads_to<status::MetricsPage, status::DoctorPage>(status::route(method, target, {}));
 }
 
-std::size_t message_bytes_max(const Context& context) {
-  return api::message_bytes_for(context.options.max_request_bytes);
-}
-
-net::HttpServerOptions http_options(Context& context) {
-  net::HttpServerOptions http;
-  http.body_bytes_max = api::http_body_bytes_for(message_bytes_max(context));
-  http.bodies_bytes_max = context.budget.bodies_bytes;
-  http.clients = &context.clients;
-  return http;
-}
-
 std::unique_ptr<WatchedTls> watch_client_tls(const options::Options& options, base::LogSink& sink) {
   const options::TlsFiles files{options.cert_file, options.key_file, options.trusted_ca_file, options.client_crl_file};
   if (files.empty()) return nullptr;
@@ -60,34 +48,73 @@ std::unique_ptr<WatchedTls> watch_client_tls(const options::Options& options, ba
   return std::make_unique<WatchedTls>("clients", files, make, sink);
 }
 
-// Waits until no more clients than `staying` are connected, but for new ones that have not sent anything.
-net::Awaitable<base::Result<void>> wait_answered(net::HttpServer* http, std::size_t staying) {
-  co_await http->drained(staying);
-  co_return base::Result<void>{};
-}
-
 }  // namespace
 
-Frontend::Frontend(Context& context, base::NodeId node, service::Boundary& services, const net::PeerGate& gate,
+Frontend::Frontend(Context& context, base::NodeId node, service::Services& services, const net::PeerGate& gate,
                    net::StreamHandler* members)
     : context_(context),
       gate_(gate),
       client_tls_(watch_client_tls(context.options, context.sink)),
-      gateway_({context.about.version, message_bytes_max(context), context.options.json_api}, services),
-      http_(context.executor, gateway_, context.watchdog, context.answers, http_options(context)),
-      http_bridge_(gateway_, context.watchdog, http_.bodies(), http_options(context)),
-      grpc_(services, message_bytes_max(context), context.watchdog, http_.bodies(), &http_bridge_),
-      http2_(context.executor, grpc_, context.watchdog, http_.bodies(), context.answers,
-             {.streams_max = static_cast<std::uint32_t>(context.options.max_concurrent_streams),
-              .clients = &context.clients}) {
+      servers_(context, context.executor, context.watchdog, services.boundary()) {
   const auto hosts = base::read_small_file(context.options.hosts_file, discovery::hosts_file_bytes_max);
   listener_ = std::make_unique<net::Listener>(context.executor, listen_addresses(context.options, hosts.text),
-                                              net::ListenerHandlers{members, &http_, &http2_}, context.sink,
-                                              listener_options());
+                                              net::ListenerHandlers{members, &servers_.http, &servers_.http2},
+                                              context.sink, listener_options());
   etcd_port_ = report_listener(*listener_, context.sink);
   // The finding would send etcd's clients to the members' address.
   if (context.options.separate_ports) etcd_port_.reason.clear();
-  local_door_ = std::make_unique<net::LocalDoor>(context.executor, node, http_, context.sink);
+  local_door_ = std::make_unique<net::LocalDoor>(context.executor, node, servers_.http, context.sink);
+  make_threads(services);
+}
+
+void Frontend::make_threads(service::Services& services) {
+  net::ListenerOptions options = listener_options();
+  options.page_of = [this](std::string_view method, std::string_view target) {
+    return page_of(accepts_plain_peers_, method, target);
+  };
+  try {
+    while (threads_.size() < context_.options.network_threads) {
+      threads_.push_back(std::make_unique<NetworkThread>(context_, services.dispatcher(), options,
+                                                         listener_->counters(),
+                                                         client_tls_ ? client_tls_->copy_context() : nullptr));
+    }
+  } catch (const boost::system::system_error& refusal) {
+    context_.sink.warn(
+        "server",
+        "fewer network threads than wanted: the kernel refuses another event loop. Raise the limits of locked memory (ulimit -l) and open files, or lower --network-threads",
+        {{"cause", refusal.code().message()},
+         {"threads", threads_.size()},
+         {"wanted", context_.options.network_threads}});
+  }
+  if (threads_.empty()) return;
+  context_.sink.info("server", "network threads serve the clients", {{"threads", threads_.size()}});
+  listener_->move_clients_by([this](net::MovedConnection connection) { move_client(std::move(connection)); });
+  if (!client_tls_) return;
+  client_tls_->on_look_call([this](bool has_new_context) {
+    for (const auto& thread : threads_) thread->review_tls(has_new_context ? client_tls_->copy_context() : nullptr);
+  });
+}
+
+void Frontend::move_client(net::MovedConnection connection) {
+  accepts_plain_peers_ = gate_.may_dial_plain();
+  (*std::ranges::min_element(threads_, {}, &NetworkThread::connections))->take_over(std::move(connection));
+}
+
+void Frontend::at_all_servers(const std::function<void(ClientServers&)>& work) {
+  work(servers_);
+  for (const auto& thread : threads_) thread->at_servers(work);
+}
+
+net::HttpServerCounters Frontend::http_counters() const {
+  net::HttpServerCounters sum = servers_.http.counters();
+  for (const auto& thread : threads_) sum.add(thread->http_counters());
+  return sum;
+}
+
+std::size_t Frontend::http2_connections() const {
+  std::size_t sum = servers_.http2.counters().open_connections;
+  for (const auto& thread : threads_) sum += thread->http2_connections();
+  return sum;
 }
 
 net::ListenerOptions Frontend::listener_options() {
@@ -102,12 +129,13 @@ net::ListenerOptions Frontend::listener_options() {
   if (client_tls_) listener.tls = [this] { return client_tls_->context(); };
   if (gate_.tls()) listener.member_tls = [this] { return gate_.tls(); };
   listener.page_of = [this](std::string_view method, std::string_view target) {
-    return page_of(gate_, method, target);
+    return page_of(gate_.may_dial_plain(), method, target);
   };
   return listener;
 }
 
 void Frontend::start() {
+  for (std::size_t i = 0; i < threads_.size(); ++i) context_.tasks.spawn(threads_[i]->run(i));
   context_.tasks.spawn(listener_->run());
   context_.tasks.spawn(local_door_->run());
   if (client_tls_) context_.tasks.spawn(client_tls_->run());
@@ -116,7 +144,7 @@ void Frontend::start() {
 std::string Frontend::exhausted_share() {
   if (context_.clients.is_exhausted()) return "connections";
   if (context_.answers.is_exhausted()) return "answers";
-  return http_.bodies().is_exhausted() ? "request bodies" : "";
+  return context_.bodies.is_exhausted() ? "request bodies" : "";
 }
 
 net::Awaitable<void> Frontend::watch_overload() {
@@ -131,8 +159,7 @@ net::Awaitable<void> Frontend::watch_overload() {
 }
 
 void Frontend::set_draining(bool is_draining) {
-  is_draining ? http_.begin_drain() : http_.end_drain();
-  is_draining ? http2_.begin_drain() : http2_.end_drain();
+  at_all_servers([is_draining](ClientServers& servers) { servers.set_draining(is_draining); });
 }
 
 net::Awaitable<bool> Frontend::finish_requests(base::Duration limit, std::size_t staying,
@@ -141,26 +168,35 @@ net::Awaitable<bool> Frontend::finish_requests(base::Duration limit, std::size_t
   listener_->stop_accepting();
   // Wait for up to 250 ms: a busy client sends one more request in this time, and the answer tells it to disconnect.
   // Only idle connections are cut.
-  (void)co_await net::with_timeout(wait_answered(&http_, staying), std::min<base::Duration>(limit, last_answer_time));
-  http_.end_idle();
+  (void)co_await net::with_timeout(wait_answered(staying), std::min<base::Duration>(limit, last_answer_time));
+  at_all_servers([](ClientServers& servers) { servers.http.end_idle(); });
   end_waits();
   // No request may begin after this function: a removed member gets no results for the proposals that it forwards.
   const base::Instant heard_by = net::now() + std::min<base::Duration>(limit / 2, first_request_time);
   while (listener_->has_silent() && net::now() < heard_by) co_await net::sleep_for(silence_poll_interval);
   listener_->end_silent();
-  http2_.end_streams();
+  for (const auto& thread : threads_) thread->end_silent();
+  at_all_servers([](ClientServers& servers) { servers.http2.end_streams(); });
   const base::Duration remaining = std::max<base::Duration>(give_up - net::now(), base::milliseconds(1));
   co_return (co_await net::with_timeout(wait_drained(staying), remaining)).has_value();
 }
 
+// Waits until no more clients of HTTP/1.1 than `staying` are connected, but for new ones that have not sent anything.
+net::Awaitable<base::Result<void>> Frontend::wait_answered(std::size_t staying) {
+  co_await servers_.http.drained(staying);
+  while (http_counters().open_connections > staying) co_await net::sleep_for(silence_poll_interval);
+  co_return base::Result<void>{};
+}
+
 net::Awaitable<base::Result<void>> Frontend::wait_drained(std::size_t staying) {
-  co_await http_.drained(staying);
-  co_await http2_.drained(staying);
+  (void)co_await wait_answered(staying);
+  co_await servers_.http2.drained(staying);
+  while (http2_connections() > staying) co_await net::sleep_for(silence_poll_interval);
   co_return base::Result<void>{};
 }
 
 void Frontend::add_facts(status::DoctorInput& facts) const {
-  const net::ClientShare::Evictions& evictions = context_.clients.evictions();
+  const net::ClientShare::Evictions evictions = context_.clients.evictions();
   const bool is_recent = net::now() - evictions.last_at < eviction_report_time;
   facts.clients = {context_.clients.is_crowded(), context_.clients.describe_largest(),
                    is_recent ? evictions.last_client : ""};

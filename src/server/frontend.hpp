@@ -1,20 +1,19 @@
-// Frontend: where connections come in: the addresses and who gets in at each, the clients' TLS, the servers of HTTP/1.1
-// and HTTP/2, and the gateways. It reaches the services by their boundary alone, and passes other members on. Reactor
-// thread.
+// Frontend: where connections come in: the addresses and who gets in at each, the clients' TLS, and the threads that serve
+// the clients. It reaches the services by their boundary alone, and passes other members on. The replica's thread.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
-#include "gateway/grpc/gateway.hpp"
-#include "gateway/http/gateway.hpp"
 #include "net/http/local_door.hpp"
-#include "net/http2/http_bridge.hpp"
 #include "net/listener.hpp"
 #include "net/peer/peer_gate.hpp"
-#include "server/context.hpp"
+#include "server/network_thread.hpp"
 #include "server/watched_tls.hpp"
+#include "service/services.hpp"
 
 namespace whitewater::server {
 
@@ -22,7 +21,7 @@ class Frontend {
  public:
   // Binds the addresses. `members` takes the connections of other members; all outlive it. Throws FatalError for an
   // address or a certificate that cannot be used.
-  Frontend(Context& context, base::NodeId node, service::Boundary& services, const net::PeerGate& gate,
+  Frontend(Context& context, base::NodeId node, service::Services& services, const net::PeerGate& gate,
            net::StreamHandler* members);
   Frontend(const Frontend&) = delete;
   Frontend& operator=(const Frontend&) = delete;
@@ -41,7 +40,8 @@ class Frontend {
   net::Awaitable<base::Result<void>> wait_drained(std::size_t staying);
 
   [[nodiscard]] net::Listener& listener() { return *listener_; }
-  [[nodiscard]] net::HttpServer& http() { return http_; }
+  // Of all threads together.
+  [[nodiscard]] net::HttpServerCounters http_counters() const;
   // Null unless the options name a certificate.
   [[nodiscard]] const WatchedTls* client_tls() const { return client_tls_.get(); }
   // As status::HealthInput has it.
@@ -51,19 +51,23 @@ class Frontend {
 
  private:
   [[nodiscard]] net::ListenerOptions listener_options();
+  void make_threads(service::Services& services);
+  void move_client(net::MovedConnection connection);
+  // Has each thread do this with its servers.
+  void at_all_servers(const std::function<void(ClientServers&)>& work);
+  net::Awaitable<base::Result<void>> wait_answered(std::size_t staying);
+  [[nodiscard]] std::size_t http2_connections() const;
   [[nodiscard]] std::string exhausted_share();
 
   Context& context_;
   const net::PeerGate& gate_;
   std::unique_ptr<WatchedTls> client_tls_;
-  gateway::HttpGateway gateway_;
-  net::HttpServer http_;
-  net::HttpBridge http_bridge_;
-  gateway::GrpcGateway grpc_;
-  net::Http2Server http2_;
+  std::atomic<bool> accepts_plain_peers_ = false;  // the gate's word, for the network threads
+  ClientServers servers_;                          // with network threads: for members and the local door alone
   std::unique_ptr<net::Listener> listener_;
   status::DoctorInput::EtcdPort etcd_port_;
   std::unique_ptr<net::LocalDoor> local_door_;
+  std::vector<std::unique_ptr<NetworkThread>> threads_;
   std::string overload_;
 };
 

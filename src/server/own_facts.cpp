@@ -83,7 +83,7 @@ Facts facts_of(const Parts& parts) {
   facts.discovery_age = parts.peering->search->age();
   facts.log = parts.disk.log->stats();
   facts.snapshots = parts.peering->snapshot_counters;
-  facts.http = parts.frontend->http().counters();
+  facts.http = parts.frontend->http_counters();
   facts.listener = parts.frontend->listener().counters();
   facts.acceptor = parts.peering->acceptor->counters();
   for (const auto& [peer, traffic] : parts.peering->peers->traffic())

@@ -16,7 +16,7 @@ void add_share_metrics(Parts& parts) {
     parts.context.registry.gauge("whitewater_memory_share_limit_bytes", "The size of a share of the memory.", labels)
         .set(static_cast<double>(limit_bytes));
   };
-  add("bodies", parts.context.budget.bodies_bytes, [&parts] { return parts.frontend->http().bodies().held_bytes(); });
+  add("bodies", parts.context.budget.bodies_bytes, [&parts] { return parts.context.bodies.held_bytes(); });
   add("answers", parts.context.budget.answers_bytes, [&parts] { return parts.context.answers.held_bytes(); });
   add("connections", parts.context.budget.connections_bytes, [&parts] { return parts.context.clients.held_bytes(); });
   add("index", parts.context.budget.index_bytes,
@@ -105,7 +105,7 @@ Parts::Parts(net::Executor executor, options::ConfigWatch& watched, About about,
   services->guard().set_waits_for_auth(!root_password.empty());
   services->guard().set_serves_before_catch_up(options.serve_before_catch_up);
   services->set_backup_rate(options.backup_rate_bytes);
-  frontend = std::make_unique<Frontend>(context, node(), services->boundary(), *peering->gate, peering->acceptor.get());
+  frontend = std::make_unique<Frontend>(context, node(), *services, *peering->gate, peering->acceptor.get());
   config.on_change([this](const options::Options& changed) { take_live_options(*this, changed); });
 }
 

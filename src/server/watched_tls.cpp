@@ -6,6 +6,11 @@
 
 namespace whitewater::server {
 
+void log_withdrawn(const std::string& who, std::size_t connections, base::LogSink& sink) {
+  if (connections == 0) return;
+  sink.info("net", "ending connections of " + who + " whose credentials are withdrawn", {{"connections", connections}});
+}
+
 WatchedTls::WatchedTls(std::string who, options::TlsFiles files, Make make, base::LogSink& sink)
     : who_(std::move(who)), files_(std::move(files)), make_(std::move(make)), sink_(sink) {
   take();
@@ -22,6 +27,7 @@ bool WatchedTls::take() {
   net::TlsContext made = reader.problem().empty() ? make_(texts_) : net::TlsContext{.problem = reader.problem()};
   problem_ = made.problem;
   if (made.context && in_force_.context) review_.on_replaced(in_force_.context);
+  if (made.context) texts_in_force_ = texts_;
   if (made.context) in_force_ = std::move(made);
   return true;
 }
@@ -35,10 +41,10 @@ net::Awaitable<void> WatchedTls::run() {
 }
 
 void WatchedTls::look() {
-  if (take()) log_change();
-  if (const std::size_t count = review_.step(in_force_.context); count > 0) {
-    sink_.info("net", "ending connections of " + who_ + " whose credentials are withdrawn", {{"connections", count}});
-  }
+  const bool has_changed = take();
+  if (on_look_) on_look_(has_changed && problem_.empty());
+  if (has_changed) log_change();
+  log_withdrawn(who_, review_.step(in_force_.context), sink_);
 }
 
 void WatchedTls::log_change() {

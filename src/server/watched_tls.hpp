@@ -14,6 +14,9 @@
 
 namespace whitewater::server {
 
+// `who` is "clients" or "members". Says nothing of no connection.
+void log_withdrawn(const std::string& who, std::size_t connections, base::LogSink& sink);
+
 class WatchedTls {
  public:
   using Make = std::function<net::TlsContext(const net::TlsTexts&)>;
@@ -24,6 +27,10 @@ class WatchedTls {
   // Once a second, until cancelled: reads them again, and ends the connections that they do not trust.
   net::Awaitable<void> run();
   [[nodiscard]] const net::SharedContext& context() const { return in_force_.context; }
+  // Another context like it, for another thread: each context lists the connections that it has judged.
+  [[nodiscard]] net::SharedContext copy_context() const { return make_(texts_in_force_).context; }
+  // After each look at the files.
+  void on_look_call(std::function<void(bool has_new_context)> call) { on_look_ = std::move(call); }
   [[nodiscard]] status::DoctorInput::Certificate state() const { return {in_force_.expires_unix_s, problem_}; }
   [[nodiscard]] const std::string& authorities() const { return texts_.authorities; }
 
@@ -38,7 +45,9 @@ class WatchedTls {
   Make make_;
   base::LogSink& sink_;
   net::TlsTexts texts_;  // as found last, usable or not
+  net::TlsTexts texts_in_force_;
   net::TlsContext in_force_;
+  std::function<void(bool)> on_look_;
   net::TlsReview review_;
   std::string problem_;
 };

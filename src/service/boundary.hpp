@@ -2,9 +2,7 @@
 // or shares bytes that never change, and nothing points into the store or the Raft node. tools/check_layers.py keeps the
 // headers of those out of the gateways.
 //
-// So a boundary between two threads is one more implementation of these three interfaces. Every function is a request
-// and at most one result, and nothing orders the calls of different clients: it may gather all that arise in one turn, and
-// move them as one batch. Long answers and watches cross in pieces that are batches already.
+// The Dispatcher implements it for the gateways on the replica's thread, and a RemoteBoundary for those of a network thread.
 #pragma once
 
 #include <functional>

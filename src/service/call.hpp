@@ -60,6 +60,8 @@ template <class Response>
 struct Reply {
   api::ResponseHeader header;
   Response response;
+  // In a stream: the method writes its next response at once, and waits for the client then.
+  bool is_followed = false;
 };
 
 // A refusal is what the client is told.

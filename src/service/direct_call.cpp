@@ -10,9 +10,6 @@
 namespace whitewater::service {
 namespace {
 
-// A shorter answer is a part of what each call counts for its connection.
-constexpr std::size_t uncounted_answer_bytes = 1UL << 10;
-
 template <class Response>
 Outcome outcome_with(Host& host, Response& response) {
   return {{make_header(host, response.header_revision), std::move(response)}};

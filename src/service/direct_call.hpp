@@ -11,6 +11,9 @@
 
 namespace whitewater::service {
 
+// A shorter answer is a part of what each call counts for its connection.
+inline constexpr std::size_t uncounted_answer_bytes = 1UL << 10;
+
 class DirectCall : private Waiter<WriteOutcome>, private Waiter<base::Result<void>> {
  public:
   // All outlive it.

@@ -37,9 +37,9 @@ template <class Request>
 template <class Response>
 [[nodiscard]] Reply<api::Response> pack(Reply<Response>&& reply) {
   if constexpr (Generated<Response>) {
-    return {reply.header, api::Encoded{reply.response.SerializeAsString()}};
+    return {reply.header, api::Encoded{reply.response.SerializeAsString()}, reply.is_followed};
   } else {
-    return {reply.header, std::move(reply.response)};
+    return {reply.header, std::move(reply.response), reply.is_followed};
   }
 }
 

@@ -213,7 +213,8 @@ net::Awaitable<void> LeaseService::answer_renewals(Renewing* renewing, Caller* c
     }
     for (std::size_t i = 0; i < ids.size(); ++i) {
       co_await renewing->stream.write({make_header(host_, renewed->header_revision),
-                                       lease_message<pb::LeaseKeepAliveResponse>(ids[i], renewed->ttl_seconds[i])});
+                                       lease_message<pb::LeaseKeepAliveResponse>(ids[i], renewed->ttl_seconds[i]),
+                                       i + 1 < ids.size()});
     }
   }
 }

@@ -46,7 +46,7 @@ net::Awaitable<PairReader::Refusal> PairReader::begin() {
     if (auto refused = step()) co_return refused;
     const bool has_begun = read_.is_done() || (read_.is_counted() && is_streamed);
     if (has_begun) end_begin();
-    while (!memory_.try_hold(read_.held_bytes())) {
+    while (!memory_.try_hold_in_turn(read_.held_bytes())) {
       if (!memory_.has_younger()) co_return api::to_status(api::Error::too_many_requests);
       co_await net::sleep_for(memory_pause);
     }

@@ -57,7 +57,7 @@ class PairReader {
 
   ReplicaAccess& replica_;
   net::MemoryShare& answers_;
-  net::MemoryShare::Part memory_;
+  net::MemoryShare::QueuedPart memory_;
   kv::RangeRequest request_;
   PairLimits limits_;
   const kv::Store* store_ = nullptr;  // of the first piece; another may have taken its place

@@ -122,6 +122,7 @@ Services::Services(const ServicesOptions& options, const ServicesContext& contex
 Services::~Services() = default;
 
 Boundary& Services::boundary() { return all_->dispatcher; }
+Dispatcher& Services::dispatcher() { return all_->dispatcher; }
 Guard& Services::guard() { return all_->guard; }
 KvService& Services::kv() { return all_->kv; }
 WatchService& Services::watch() { return all_->watch; }

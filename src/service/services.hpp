@@ -23,6 +23,8 @@ struct ServicesOptions {
   std::uint64_t seed = 0;  // not to be known by clients
 };
 
+class Dispatcher;
+
 // What the services use. All outlive them.
 struct ServicesContext {
   Host& host;
@@ -42,6 +44,8 @@ class Services {
   Services& operator=(const Services&) = delete;
 
   [[nodiscard]] Boundary& boundary();
+  // The same object, for a RemoteBoundary.
+  [[nodiscard]] Dispatcher& dispatcher();
   [[nodiscard]] Guard& guard();
   [[nodiscard]] KvService& kv();
   [[nodiscard]] WatchService& watch();

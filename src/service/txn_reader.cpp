@@ -49,13 +49,13 @@ class TxnReader::Place {
 net::Awaitable<std::optional<kv::CommandResponse>> TxnReader::run(std::shared_ptr<kv::Txn> txn, std::size_t bytes_max,
                                                                   bool must_finish) {
   bytes_max = std::min(bytes_max, answers_.bytes_max());
-  std::optional<net::MemoryShare::Part> memory(std::in_place, answers_);
+  std::optional<net::MemoryShare::QueuedPart> memory(std::in_place, answers_);
   std::optional<Place> place;
   std::size_t reserved_bytes = 0;
   while (true) {
     txn->read_some({.keys = keys_per_turn, .bytes = bytes_per_turn, .total_bytes = bytes_max});
     const bool is_small = txn->held_bytes() <= net::MemoryShare::small_bytes_max;
-    const bool fits = memory->try_hold(std::max(txn->held_bytes(), reserved_bytes)) || is_small;
+    const bool fits = memory->try_hold_in_turn(std::max(txn->held_bytes(), reserved_bytes)) || is_small;
     if (txn->is_refused() || (txn->is_done() && fits)) co_return txn->take_response();
     if (!is_small && !place) {
       if (!must_finish && queue_.size() >= waiting_answers_max) co_return std::nullopt;

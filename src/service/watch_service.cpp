@@ -235,7 +235,7 @@ net::Awaitable<void> WatchService::write_responses(Call* call) {
 }
 
 net::Awaitable<void> WatchService::write(Call* call, watch::Outgoing outgoing) {
-  Reply<api::WatchResponse> reply{make_header(host_), std::move(outgoing.response)};
+  Reply<api::WatchResponse> reply{make_header(host_), std::move(outgoing.response), outgoing.is_followed};
   reply.header.revision = outgoing.header_revision;
   const bool is_continued = reply.response.later_bytes > 0;
   {

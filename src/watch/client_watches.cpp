@@ -312,6 +312,7 @@ std::optional<Outgoing> ClientWatches::take(const kv::Store& store, Room room) {
     lacks_room_ = !has_read && waiting_.empty() && has_work();
   }
   std::optional<Outgoing> outgoing = waiting_.empty() ? std::nullopt : take_waiting(store, room.for_part);
+  if (outgoing) outgoing->is_followed = !waiting_.empty() && waiting_.front().is_ready();
   count_lists(outgoing ? outgoing->response.events.capacity() + outgoing->response.previous.capacity() : 0);
   return outgoing;
 }
@@ -327,7 +328,7 @@ void ClientWatches::count_lists(std::size_t handed_out) {
 
 std::optional<Outgoing> ClientWatches::take_waiting(const kv::Store& store, bool has_room) {
   Waiting& first = waiting_.front();
-  if (!first.wants_previous && !first.wants_fragments && !first.selection) return pop_waiting();
+  if (first.is_ready()) return pop_waiting();
   if (!delivery_) {
     const std::size_t whole_bytes = first.wants_previous ? options_.whole_bytes : message_bytes_max;
     const std::size_t bytes_max = first.wants_fragments ? options_.fragment_bytes : whole_bytes;

@@ -44,6 +44,7 @@ struct Outgoing {
   kv::Revision header_revision = 0;
   api::WatchResponse response;
   bool has_taken_room = false;  // Room::for_part
+  bool is_followed = false;     // the next take() returns a response too, whatever the room
 };
 
 class ClientWatches final : public Follower {
@@ -120,6 +121,8 @@ class ClientWatches final : public Follower {
     bool wants_fragments = false;
     std::unique_ptr<Selection> selection = nullptr;  // takes the place of the events
     std::uint64_t serial = 0;                        // of its watch
+
+    [[nodiscard]] bool is_ready() const { return !wants_previous && !wants_fragments && !selection; }
   };
 
   void create(const kv::Store& store, const api::WatchCreateRequest& request);

@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "catch.hpp"
+#include "options/limits.hpp"
 
 using namespace whitewater::options;
 

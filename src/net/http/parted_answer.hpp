@@ -24,8 +24,8 @@ struct PartedAnswerPlace {
   MemoryShare& answers;
   MemoryShare& requests;
   MemoryShare::Part& request;  // the body of the request that is answered
-  std::uint64_t& sent_bytes;
-  std::uint64_t& received_bytes;
+  base::SharedCount& sent_bytes;
+  base::SharedCount& received_bytes;
 };
 
 struct PartedAnswerOptions {

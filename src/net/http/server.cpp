@@ -95,12 +95,22 @@ class HttpServer::Session : public HttpServer::Hook {
   const bool is_local_;
 };
 
+void HttpServerCounters::add(const HttpServerCounters& other) {
+  using Counters = HttpServerCounters;
+  for (const auto count :
+       {&Counters::connections, &Counters::requests, &Counters::bad_requests, &Counters::timeouts,
+        &Counters::received_bytes, &Counters::sent_bytes, &Counters::running_requests, &Counters::open_connections}) {
+    this->*count += other.*count;
+  }
+}
+
 HttpServer::HttpServer(Executor executor, HttpHandler& handler, Watchdog& watchdog, MemoryShare& answers,
                        HttpServerOptions options)
     : handler_(handler),
       watchdog_(watchdog),
       options_(options),
-      bodies_(options.bodies_bytes_max),
+      own_bodies_(options.bodies_bytes_max),
+      bodies_(options.bodies != nullptr ? *options.bodies : own_bodies_),
       answers_(answers),
       session_ended_(executor) {}
 
@@ -265,11 +275,7 @@ Awaitable<bool> HttpServer::Session::handle(bool is_too_large) {
   const bool is_head = parser_->method == "HEAD";
   const bool wants_more = parser_->keep_alive() && !is_too_large && !stream_.allows_one_request();
   ++server_.counters_.requests;
-  ++server_.counters_.running_requests;
-  struct Running {
-    std::size_t& count;
-    ~Running() { --count; }
-  } const running{server_.counters_.running_requests};
+  const base::Counted running(server_.counters_.running_requests);
   auto response = co_await server_.handler_.handle(take_request(is_too_large));
   const bool keep_alive = wants_more && !response.close && !server_.is_draining_;
   is_head_ = is_head;

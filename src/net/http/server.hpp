@@ -37,17 +37,21 @@ struct HttpServerOptions {
   std::size_t discard_bytes_max = 16UL << 20;
   base::Duration discard_timeout = base::seconds(2);
   ClientShare* clients = nullptr;  // counts the buffers of connections
+  MemoryShare* bodies = nullptr;   // instead of bodies_bytes_max: a share that outlives the server
 };
 
+// Any thread may read them.
 struct HttpServerCounters {
-  std::uint64_t connections = 0;  // ever
-  std::uint64_t requests = 0;
-  std::uint64_t bad_requests = 0;  // not HTTP, or over a limit
-  std::uint64_t timeouts = 0;      // connections ended by a deadline, idle ones included
-  std::uint64_t received_bytes = 0;
-  std::uint64_t sent_bytes = 0;
-  std::size_t running_requests = 0;  // now
-  std::size_t open_connections = 0;  // now
+  void add(const HttpServerCounters& other);
+
+  base::SharedCount connections;  // ever
+  base::SharedCount requests;
+  base::SharedCount bad_requests;  // not HTTP, or over a limit
+  base::SharedCount timeouts;      // connections ended by a deadline, idle ones included
+  base::SharedCount received_bytes;
+  base::SharedCount sent_bytes;
+  base::SharedCount running_requests;  // now
+  base::SharedCount open_connections;  // now
 };
 
 class HttpHandler {
@@ -98,7 +102,8 @@ class HttpServer final : public StreamHandler {
   Watchdog& watchdog_;
   HttpServerOptions options_;
   HttpServerCounters counters_;
-  MemoryShare bodies_;
+  MemoryShare own_bodies_;
+  MemoryShare& bodies_;
   MemoryShare& answers_;
   boost::intrusive::list<Session, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>>
       sessions_;

@@ -38,8 +38,8 @@ struct Http2ServerCounters {
   std::uint64_t requests = 0;
   std::uint64_t received_bytes = 0;
   std::uint64_t sent_bytes = 0;
-  std::size_t open_connections = 0;  // now
-  std::size_t open_streams = 0;      // now
+  base::SharedCount open_connections;  // now; other threads read it
+  std::size_t open_streams = 0;        // now
 };
 
 class Http2Server final : public StreamHandler {

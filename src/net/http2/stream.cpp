@@ -8,7 +8,7 @@ namespace whitewater::net {
 Http2Stream::Http2Stream(Http2Connection& connection, std::int32_t id)
     : connection_(connection),
       id_(id),
-      memory_(connection.server_.options_.clients, connection.stream_.origin(), ClientShare::Use::call),
+      memory_(connection.buffers_.part(), ClientShare::Use::call),
       body_memory_(connection.server_.bodies_),
       has_more_(connection.stream_.get_executor()),
       out_memory_(connection.server_.answers_),

@@ -65,7 +65,7 @@ struct PeerAcceptorCounters {
   StreamCounters stream;  // of ended sessions and, when asked, of the running ones
   std::uint64_t accepted = 0;
   std::uint64_t refused = 0;
-  std::uint64_t evicted_strangers = 0;    // closed before they had shaken hands, to make room
+  base::SharedCount evicted_strangers;    // closed before they had shaken hands, to make room
   std::uint64_t superseded_sessions = 0;  // closed because the sender connected anew
   std::uint64_t received_messages = 0;
   std::uint64_t misrouted_messages = 0;  // from or to another than the handshake's: dropped

@@ -1,0 +1,51 @@
+// Mailbox: takes work from one reactor's thread to another's, in order. All that is sent in one turn crosses as one batch,
+// for one lock and at most one wake-up. It has no bound: each letter belongs to a call or a connection, and those are
+// bounded. Shared with the handlers that it has posted.
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+#include "net/reactor.hpp"
+
+namespace whitewater::net {
+
+class Mailbox : public std::enable_shared_from_this<Mailbox> {
+ public:
+  Mailbox(Executor from, Executor to) : from_(std::move(from)), to_(std::move(to)) {}
+
+  // On the sender's thread: has the receiver's call this member function. It allocates nothing.
+  template <auto Function, class Subject>
+  void send(std::shared_ptr<Subject> subject) {
+    add({[](void* of) { (static_cast<Subject*>(of)->*Function)(); }, std::move(subject)});
+  }
+  // The same for any work.
+  template <class Work>
+  void send(Work work) {
+    add({[](void* own) { (*static_cast<Work*>(own))(); }, std::make_shared<Work>(std::move(work))});
+  }
+  // Once the other thread has ended: drops what is under way, and whatever is sent later.
+  void close();
+
+ private:
+  struct Letter {
+    void (*work)(void* subject);
+    std::shared_ptr<void> subject;
+  };
+
+  void add(Letter letter);
+  void flush();
+  void deliver();
+
+  Executor from_;
+  Executor to_;
+  bool is_closed_ = false;
+  std::vector<Letter> gathered_;  // the sender's
+  std::mutex mutex_;
+  std::vector<Letter> crossing_;   // under the lock
+  std::vector<Letter> delivered_;  // the receiver's
+};
+
+}  // namespace whitewater::net

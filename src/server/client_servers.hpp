@@ -1,0 +1,26 @@
+// ClientServers: the servers of HTTP/1.1 and HTTP/2 of one thread, with their gateways. The replica's thread has one set,
+// and so has each network thread. All sets count in the same shares of the memory.
+#pragma once
+
+#include "gateway/grpc/gateway.hpp"
+#include "gateway/http/gateway.hpp"
+#include "net/http2/http_bridge.hpp"
+#include "server/context.hpp"
+
+namespace whitewater::server {
+
+struct ClientServers {
+  // Reads `context` only here. `watchdog` is that of `executor`'s thread; all outlive it.
+  ClientServers(Context& context, net::Executor executor, net::Watchdog& watchdog, service::Boundary& services);
+
+  // Answers tell their clients to go elsewhere.
+  void set_draining(bool is_draining);
+
+  gateway::HttpGateway json;
+  net::HttpServer http;
+  net::HttpBridge bridge;
+  gateway::GrpcGateway grpc;
+  net::Http2Server http2;
+};
+
+}  // namespace whitewater::server

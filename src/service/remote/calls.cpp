@@ -1,0 +1,183 @@
+#include "service/remote/calls.hpp"
+
+#include <fcntl.h>
+
+#include <boost/asio/post.hpp>
+#include <optional>
+#include <utility>
+
+#include "base/unique_fd.hpp"
+#include "service/unary_call.hpp"
+
+namespace whitewater::service {
+namespace {
+
+// A crossing whose caller waits for one result at a time.
+class Question : public Crossing {
+ public:
+  explicit Question(Sides& sides) : Crossing(sides), answered(sides.network) {}
+
+  // Of the network thread.
+  net::Event answered;
+  bool is_answered = false;
+
+ protected:
+  // What the result is in belongs to the network thread from here on.
+  void answer() { tell<&Question::on_answer>(sides_.to_network, this); }
+
+ private:
+  void on_answer() {
+    is_answered = true;
+    answered.resume_now();
+  }
+};
+
+class RemoteCall final : public Question {
+ public:
+  RemoteCall(Sides& sides, net::MemoryShare& answers, const api::Method& method, api::Request& request,
+             CallContext& own)
+      : Question(sides), context(std::move(own)), memory(answers), method_(method), request_(std::move(request)) {}
+
+  void ask_for_piece() {
+    is_answered = false;
+    tell<&RemoteCall::on_piece_wanted>(sides_.to_replica, this);
+  }
+
+  CallContext context;
+  // Nothing in these: the replica's thread has cancelled the call.
+  std::optional<OutcomeOrRefusal> outcome;
+  std::optional<boost::system::result<Piece, api::Status>> piece;
+  std::optional<std::uint64_t> pieces_bytes;  // the outcome has pieces, which stay on the replica's thread
+  net::MemoryShare::Part memory;
+
+ private:
+  struct Served final : UnaryCall {
+    explicit Served(RemoteCall& of) : UnaryCall(of.sides_.dispatcher, of.method_, of.request_, of.context), call(of) {}
+    void on_ready() override { call.on_ready(); }
+    RemoteCall& call;
+  };
+
+  void begin() override {
+    is_beginning_ = true;
+    served_.emplace(*this).begin();
+    is_beginning_ = false;
+    if (std::exchange(is_ready_, false)) go_on();
+  }
+  void on_ready() {
+    is_ready_ = is_beginning_;
+    if (is_ready_) return;
+    if (served_->is_done()) return go_on();
+    // The replica is in the middle of its work.
+    boost::asio::post(sides_.tasks.executor(), [this, self = shared_from_this()] {
+      if (served_) go_on();
+    });
+  }
+  void go_on() { served_->is_done() ? on_task_end() : run(served_->finish()); }
+
+  void on_task_end() override {
+    if (served_ && served_->is_done()) take_outcome();
+    served_.reset();
+    answer();
+    if (!pieces_) leave();
+  }
+  void take_outcome() {
+    outcome.emplace(served_->take_outcome());
+    if (!*outcome) return;
+    pieces_ = std::move((*outcome)->pieces);
+    if (pieces_) pieces_bytes = pieces_->size_bytes();
+    const std::size_t bytes = api::memory_bytes((*outcome)->response);
+    if (bytes > uncounted_answer_bytes) memory.hold(bytes);
+  }
+
+  void on_piece_wanted() { run(take_piece()); }
+  net::Awaitable<void> take_piece() { piece.emplace(co_await pieces_->next()); }
+  void release() override {
+    served_.reset();
+    pieces_.reset();
+  }
+
+  const api::Method& method_;
+  api::Request request_;
+  std::optional<Served> served_;
+  bool is_beginning_ = false;
+  bool is_ready_ = false;
+  std::unique_ptr<Pieces> pieces_;
+};
+
+// The next piece is located while this thread reads and sends the last one.
+class RemotePieces final : public Pieces {
+ public:
+  RemotePieces(std::shared_ptr<RemoteCall> call, Crossing::Attendance attendance, std::uint64_t size_bytes)
+      : call_(std::move(call)), attendance_(std::move(attendance)), size_bytes_(size_bytes) {
+    call_->ask_for_piece();
+  }
+
+  [[nodiscard]] std::uint64_t size_bytes() const override { return size_bytes_; }
+  net::Awaitable<boost::system::result<Piece, api::Status>> next() override {
+    if (!call_->is_answered) co_await call_->answered.next();
+    auto piece = std::exchange(call_->piece, std::nullopt);
+    if (!piece) net::throw_cancelled();
+    if (*piece && **piece) call_->ask_for_piece();
+    co_return std::move(*piece);
+  }
+
+ private:
+  std::shared_ptr<RemoteCall> call_;
+  Crossing::Attendance attendance_;
+  std::uint64_t size_bytes_;
+};
+
+class RemotePage final : public Question {
+ public:
+  RemotePage(Sides& sides, PageRequest request, CallContext context)
+      : Question(sides),
+        request_(std::move(request)),
+        context_(std::move(context)),
+        connection_(::fcntl(request_.connection, F_DUPFD_CLOEXEC, 0)) {
+    // The connection may end meanwhile, and its number must not come to stand for that of a privileged caller.
+    request_.connection = connection_.get();
+  }
+
+  std::optional<api::HttpAnswer> page;
+
+ private:
+  void begin() override { run(ask()); }
+  net::Awaitable<void> ask() { page.emplace(co_await sides_.dispatcher.page(std::move(request_), &context_)); }
+  void on_task_end() override {
+    leave();
+    answer();
+  }
+  void release() override { connection_ = {}; }
+
+  PageRequest request_;
+  CallContext context_;
+  base::UniqueFd connection_;
+};
+
+}  // namespace
+
+net::Awaitable<OutcomeOrRefusal> cross_call(Sides* sides, net::MemoryShare* answers, const api::Method* method,
+                                            api::Request* request, CallContext* context) {
+  const auto call = std::make_shared<RemoteCall>(*sides, *answers, *method, *request, *context);
+  Crossing::Attendance attendance(call);
+  co_await call->answered.next();
+  if (!call->outcome) net::throw_cancelled();
+  context->clock = call->context.clock;
+  call->memory.hold(0);
+  if (call->pieces_bytes) {
+    (*call->outcome)->pieces = std::make_unique<RemotePieces>(call, std::move(attendance), *call->pieces_bytes);
+  } else {
+    attendance.end_quietly();
+  }
+  co_return std::move(*call->outcome);
+}
+
+net::Awaitable<api::HttpAnswer> cross_page(Sides* sides, PageRequest request, CallContext* context) {
+  const auto call = std::make_shared<RemotePage>(*sides, std::move(request), *context);
+  const Crossing::Attendance attendance(call);
+  co_await call->answered.next();
+  if (!call->page) net::throw_cancelled();
+  co_return std::move(*call->page);
+}
+
+}  // namespace whitewater::service

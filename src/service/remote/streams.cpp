@@ -1,0 +1,222 @@
+#include "service/remote/streams.hpp"
+
+#include <list>
+#include <optional>
+#include <utility>
+
+#include "base/shared_count.hpp"
+
+namespace whitewater::service {
+namespace {
+
+// What is under way in either direction without a wait. No share of the memory counts it.
+constexpr std::size_t read_ahead_bytes = 16UL << 10;
+constexpr std::size_t written_ahead_bytes = 64UL << 10;
+// A message beside its keys and values.
+constexpr std::size_t request_overhead_bytes = 64;
+constexpr std::size_t response_overhead_bytes = 256;
+
+// A list takes no memory while it is empty, as these are in most streams.
+template <class T>
+using Queue = std::list<T>;
+
+std::size_t cost_bytes(const api::Request& request) {
+  if (const auto* encoded = std::get_if<api::Encoded>(&request)) return request_overhead_bytes + encoded->bytes.size();
+  const auto* watch = std::get_if<api::WatchRequest>(&request);
+  if (watch == nullptr) return read_ahead_bytes;
+  const auto* create = std::get_if<api::WatchCreateRequest>(watch);
+  return sizeof(api::WatchRequest) + (create != nullptr ? create->key.size() + create->range_end.size() : 0);
+}
+
+class RemoteStream final : public Crossing, private ClientStream {
+ public:
+  RemoteStream(Sides& sides, const api::Method& method, CallContext context)
+      : Crossing(sides),
+        method_(method),
+        may_read_(sides.network),
+        has_outgoing_(sides.network),
+        context_(std::move(context)),
+        has_request_(sides.tasks.executor()),
+        has_room_(sides.tasks.executor()) {}
+
+  net::Awaitable<StreamEnd> attend(ClientStream* client) {
+    const Attendance attendance(shared_from_this());
+    struct Attending {
+      ClientStream*& client;
+      ~Attending() { client = nullptr; }
+    } const attending{client_ = client};
+    net::TaskGroup tasks(sides_.network);
+    tasks.spawn(read_requests());
+    tasks.spawn(write_responses(&tasks));
+    co_await tasks.join();
+    if (!has_ended_ || !end_) net::throw_cancelled();
+    co_return *end_;
+  }
+
+ private:
+  using Response = Reply<api::Response>;
+  struct Unwritten {
+    Response reply;
+    std::size_t cost_bytes;
+  };
+
+  [[nodiscard]] std::shared_ptr<RemoteStream> self() { return {shared_from_this(), this}; }
+
+  // On the network thread, down to begin().
+  net::Awaitable<void> read_requests() {
+    // gRPC's head leaves with the first read, and a method may refuse its caller before that.
+    co_await may_read_.wait();
+    for (bool has_more = true; has_more;) {
+      std::optional<api::Request> request = co_await client_->read();
+      has_more = request.has_value();
+      const std::size_t bytes = has_more && method_.takes_stream ? cost_bytes(*request) : read_ahead_bytes;
+      unread_bytes_ += bytes;
+      sides_.to_replica.send([stream = self(), request = std::move(request), bytes]() mutable {
+        stream->on_request(std::move(request), bytes);
+      });
+      // The client's side counts a long message until the next read.
+      while (has_more && unread_bytes_ >= read_ahead_bytes) co_await may_read_.wait();
+    }
+  }
+
+  net::Awaitable<void> write_responses(net::TaskGroup* tasks) {
+    net::Deadline stall_look(sides_.watchdog, [&] {
+      stalled_ns_ = static_cast<std::uint64_t>(client_->stalled_for().count());
+      stall_look.arm(base::Duration(0));
+    });
+    while (!outgoing_.empty() || (!has_ended_ && !refusal_)) {
+      if (outgoing_.empty()) {
+        co_await has_outgoing_.next();
+        continue;
+      }
+      stall_look.arm(base::Duration(0));
+      std::size_t written = 0;
+      for (; !outgoing_.empty(); ++written) {
+        co_await client_->write(take_outgoing());
+        stalled_ns_ = 0;
+      }
+      stall_look.disarm();
+      sides_.to_replica.send([stream = self(), written] { stream->on_written(written); });
+    }
+    tasks->cancel();
+    if (refusal_) client_->refuse(*refusal_);
+  }
+
+  // Events and deferred pairs are shared with the store, so their last holder has to be the original.
+  Response take_outgoing() {
+    Response& original = *outgoing_.front();
+    outgoing_.pop_front();
+    if (std::holds_alternative<api::Encoded>(original.response)) return std::move(original);
+    return original;
+  }
+
+  // Has the network thread do this, unless the client is gone. It may then refer to `unwritten_`.
+  template <class Work>
+  void at_client(Work work) {
+    sides_.to_network.send([stream = self(), work = std::move(work)]() mutable {
+      if (stream->client_ != nullptr) work(*stream);
+    });
+  }
+
+  // On the replica's thread.
+  void begin() override { run(serve()); }
+  net::Awaitable<void> serve() { end_.emplace(co_await sides_.dispatcher.stream(&method_, this, &context_)); }
+  void on_task_end() override {
+    at_client([](RemoteStream& stream) {
+      stream.has_ended_ = true;
+      stream.has_outgoing_.notify();
+    });
+  }
+  void release() override {
+    unwritten_.clear();
+    requests_.clear();
+  }
+
+  void on_request(std::optional<api::Request> request, std::size_t bytes) {
+    is_asking_ = false;
+    has_all_requests_ = !request;
+    if (request) requests_.push_back(std::move(*request));
+    arrived_bytes_ += bytes;
+    has_request_.notify();
+  }
+  net::Awaitable<std::optional<api::Request>> read() override {
+    while (requests_.empty() && !has_all_requests_) {
+      if (!std::exchange(is_asking_, true)) {
+        at_client([taken = std::exchange(arrived_bytes_, 0)](RemoteStream& stream) {
+          stream.unread_bytes_ -= taken;
+          stream.may_read_.notify();
+        });
+      }
+      co_await has_request_.next();
+    }
+    if (requests_.empty()) co_return std::nullopt;
+    api::Request request = std::move(requests_.front());
+    requests_.pop_front();
+    co_return request;
+  }
+
+  void on_written(std::size_t count) {
+    for (; count > 0; --count) {
+      unwritten_bytes_ -= unwritten_.front().cost_bytes;
+      unwritten_.pop_front();
+    }
+    has_room_.notify();
+  }
+  net::Awaitable<void> write(Response reply) override {
+    const std::size_t bytes_max = reply.is_followed ? written_ahead_bytes : 0;
+    const std::size_t bytes = response_overhead_bytes + api::memory_bytes(reply.response);
+    unwritten_bytes_ += bytes;
+    at_client([original = &unwritten_.emplace_back(Unwritten{std::move(reply), bytes}).reply](RemoteStream& stream) {
+      stream.outgoing_.push_back(original);
+      stream.has_outgoing_.notify();
+    });
+    while (unwritten_bytes_ > bytes_max) co_await has_room_.next();
+  }
+
+  [[noreturn]] void refuse(const api::Status& refusal) override {
+    at_client([refusal](RemoteStream& stream) {
+      stream.refusal_ = refusal;
+      stream.has_outgoing_.notify();
+    });
+    net::throw_cancelled();
+  }
+  // As of the network thread's last tick.
+  [[nodiscard]] base::Duration stalled_for() const override { return base::Duration(stalled_ns_); }
+  void abort() override {
+    at_client([](RemoteStream& stream) { stream.client_->abort(); });
+  }
+
+  const api::Method& method_;
+  base::SharedCount stalled_ns_;
+  std::optional<StreamEnd> end_;  // set before has_ended_; nothing: the method was cancelled
+
+  // Of the network thread.
+  ClientStream* client_ = nullptr;
+  std::size_t unread_bytes_ = 0;
+  net::Event may_read_;
+  Queue<Response*> outgoing_;
+  net::Event has_outgoing_;
+  std::optional<api::Status> refusal_;
+  bool has_ended_ = false;
+
+  // Of the replica's thread.
+  CallContext context_;
+  Queue<api::Request> requests_;
+  std::size_t arrived_bytes_ = 0;  // since it has last asked for more
+  bool is_asking_ = false;
+  bool has_all_requests_ = false;
+  net::Event has_request_;
+  Queue<Unwritten> unwritten_;  // until the network thread has written them, or has left
+  std::size_t unwritten_bytes_ = 0;
+  net::Event has_room_;
+};
+
+}  // namespace
+
+net::Awaitable<StreamEnd> cross_stream(Sides* sides, const api::Method* method, ClientStream* client,
+                                       CallContext* context) {
+  const auto stream = std::make_shared<RemoteStream>(*sides, *method, *context);
+  co_return co_await stream->attend(client);
+}
+
+}  // namespace whitewater::service
