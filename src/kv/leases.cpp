@@ -7,8 +7,14 @@
 namespace whitewater::kv {
 
 const LeaseTable::Entry* LeaseTable::find(LeaseId id) const {
-  const auto found = leases_.find(id);
-  return found == leases_.end() ? nullptr : &found->second;
+  const auto found = by_id_.find(id);
+  return found == by_id_.end() ? nullptr : found->second;
+}
+
+LeaseTable::Entry& LeaseTable::entry_of(LeaseId id) {
+  Entry*& entry = by_id_[id];
+  if (entry == nullptr) entry = &leases_[id];
+  return *entry;
 }
 
 std::uint64_t LeaseTable::memory_bytes() const {
@@ -19,7 +25,7 @@ std::uint64_t LeaseTable::memory_bytes() const {
 
 void LeaseTable::set(const Lease& lease, RecordId record) {
   WW_ASSERT(lease.id != 0);
-  Entry& entry = leases_[lease.id];
+  Entry& entry = entry_of(lease.id);
   entry.lease = lease;
   entry.record = record;
 }
@@ -28,6 +34,7 @@ void LeaseTable::remove(LeaseId id) {
   const auto found = leases_.find(id);
   WW_ASSERT(found != leases_.end());
   WW_ASSERT_MSG(found->second.keys.empty(), "the keys of a lease are deleted before it");
+  by_id_.erase(id);
   leases_.erase(found);
 }
 
@@ -40,7 +47,7 @@ void LeaseTable::attach(const IndexEntry& key, LeaseId id) {
   }
   key.set_has_lease(id != 0);
   if (id == 0) return;
-  const bool is_new = leases_[id].keys.insert(key.key()).second;
+  const bool is_new = entry_of(id).keys.insert(key.key()).second;
   WW_ASSERT(is_new);
   attached_.emplace(&key, id);
 }
@@ -54,7 +61,7 @@ void LeaseTable::detach(Attached::iterator attached) {
   WW_ASSERT(place != old->second.keys.end());
   attached_.erase(attached);
   old->second.keys.erase(place);
-  if (old->second.keys.empty() && old->second.lease.id == 0) leases_.erase(old);
+  if (old->second.keys.empty() && old->second.lease.id == 0) remove(old->first);
 }
 
 const char* LeaseTable::restore(const Lease& lease, RecordId id) {
@@ -78,6 +85,7 @@ void LeaseTable::check_basic() const {
     keys += entry.keys.size();
   }
   WW_ASSERT(keys == attached_.size());
+  WW_ASSERT(by_id_.size() == leases_.size());
 }
 
 const char* restore(const CheckedRecord& checked, RecordId id, Revision compacted, KeyIndex& keys, LeaseTable& leases,

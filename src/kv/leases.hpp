@@ -2,6 +2,7 @@
 // deterministic, without a clock: it does not know when a lease expires.
 #pragma once
 
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <map>
 #include <set>
 #include <string_view>
@@ -52,8 +53,10 @@ class LeaseTable {
   // Not a hash table, which would hold the reactor when it grows. Its order reaches no output.
   using Attached = std::map<const IndexEntry*, LeaseId>;
   void detach(Attached::iterator attached);
+  Entry& entry_of(LeaseId id);
 
   std::map<LeaseId, Entry> leases_;
+  boost::unordered_flat_map<LeaseId, Entry*> by_id_;  // for renewals, which would search the map several times each
   Attached attached_;
 };
 

@@ -48,24 +48,32 @@ Lessor::Time Lessor::mark_time_of(const Count& count) const {
 }
 
 void Lessor::schedule(kv::LeaseId id, Count& count, Time next) {
-  queue_.erase({count.next, id});
-  count.next = next;
-  queue_.emplace_hint(queue_.end(), next, id);
+  count.queued_for = next;
+  if (!count.place) {
+    count.place = queue_.emplace_hint(queue_.end(), next, id);
+    return;
+  }
+  // Most renewals move their lease to the end, which takes no search and no allocation.
+  auto node = queue_.extract(*count.place);
+  node.value().first = next;
+  count.place = queue_.insert(queue_.end(), std::move(node));
 }
 
 void Lessor::forget(kv::LeaseId id) {
   const auto found = counts_.find(id);
   if (found == counts_.end()) return;
-  queue_.erase({found->second.next, id});
+  queue_.erase(*found->second.place);
   counts_.erase(found);
 }
 
 void Lessor::set_count(kv::LeaseId id, const Count& fresh) {
   Count& count = counts_[id];
-  const Time queued_at = count.next;
-  count = fresh;
-  count.next = queued_at;
-  schedule(id, count, mark_time_of(count));
+  count = {fresh.countdown, fresh.renewed_at, fresh.ttl_seconds, count.place, count.queued_for};
+  // A look that comes too early only finds the later time. So a lease keeps its place in the queue while that is in the
+  // second half of its time, where the next renewal of a living client comes first.
+  const Time mark_time = mark_time_of(count);
+  const Time half_time = clock_.now() + (mark_time - clock_.now()) / 2;
+  if (!count.place || count.queued_for < half_time || count.queued_for > mark_time) schedule(id, count, mark_time);
 }
 
 Lessor::Count Lessor::initial_count(const kv::Lease& lease) const {
@@ -74,7 +82,8 @@ Lessor::Count Lessor::initial_count(const kv::Lease& lease) const {
 }
 
 void Lessor::begin(const kv::LeaseTable& leases) {
-  retired_.emplace_back(std::exchange(counts_, {}), std::exchange(queue_, {}));
+  counts_ = {};
+  retired_.push_back(std::exchange(queue_, {}));
   counts_.reserve(leases.all().size());
   begun_at_ = clock_.now();
   enter_from_ = std::numeric_limits<kv::LeaseId>::min();
@@ -92,12 +101,8 @@ void Lessor::enter_slice(const kv::LeaseTable& leases) {
 
 void Lessor::free_slice() {
   if (retired_.empty()) return;
-  auto& [counts, queue] = retired_.back();
-  WW_ASSERT(counts.size() == queue.size());
-  for (std::size_t looks = 0; looks < looks_max && !queue.empty(); ++looks) {
-    counts.erase(counts.begin());
-    queue.erase(queue.begin());
-  }
+  Queue& queue = retired_.back();
+  for (std::size_t looks = 0; looks < looks_max && !queue.empty(); ++looks) queue.erase(queue.begin());
   if (queue.empty()) retired_.pop_back();
 }
 

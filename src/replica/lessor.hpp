@@ -10,11 +10,11 @@
 // - After a restart, or from a snapshot, a lease counts anew from what was left at its last checkpoint.
 #pragma once
 
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
 #include <optional>
 #include <set>
 #include <span>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -57,14 +57,15 @@ class Lessor {
 
     [[nodiscard]] Time deadline() const;
   };
+  using Queue = std::set<std::pair<Time, kv::LeaseId>>;
   struct Count {
     Countdown countdown;  // from the last renewal or checkpoint
     Time renewed_at{0};   // or when this member began with the lease
     std::int64_t ttl_seconds = 0;
-    Time next{0};  // when the leader has to do something about it
+    std::optional<Queue::iterator> place{};
+    Time queued_for{0};  // as its place says
   };
-  using Counts = std::unordered_map<kv::LeaseId, Count>;
-  using Queue = std::set<std::pair<Time, kv::LeaseId>>;
+  using Counts = boost::unordered_flat_map<kv::LeaseId, Count>;  // its order reaches no output
 
   // With what the last outage adds. Computed on demand, so that the end of an outage visits no lease.
   [[nodiscard]] Countdown countdown_of(const Count& count) const;
@@ -84,10 +85,10 @@ class Lessor {
   bool is_leader_ = false;
   base::Duration revoke_credit_{0};  // each revoke costs a second divided by their rate
   Counts counts_;
-  Queue queue_;  // by Count::next
+  Queue queue_;  // by when the leader has to do something about each lease
   Time begun_at_{0};
-  std::optional<kv::LeaseId> enter_from_;          // the store's leases from this id on may have no count yet
-  std::vector<std::pair<Counts, Queue>> retired_;  // of stores that a snapshot has replaced
+  std::optional<kv::LeaseId> enter_from_;  // the store's leases from this id on may have no count yet
+  std::vector<Queue> retired_;             // of stores that a snapshot has replaced
 };
 
 }  // namespace whitewater::replica
