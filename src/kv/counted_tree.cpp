@@ -62,6 +62,18 @@ const IndexEntry* first_of(const Node* node) {
   return node->is_leaf ? static_cast<const Leaf*>(node)->entries[0] : static_cast<const Inner*>(node)->first[0];
 }
 
+constexpr std::size_t line_bytes = 64;
+
+void prefetch_entry(const IndexEntry* entry) {
+  __builtin_prefetch(entry);
+  __builtin_prefetch(reinterpret_cast<const char*>(entry) + line_bytes);
+}
+
+void prefetch_leaf(const Leaf* leaf) {
+  for (std::size_t at = 0; at < sizeof(Leaf); at += line_bytes)
+    __builtin_prefetch(reinterpret_cast<const char*>(leaf) + at);
+}
+
 // The child that holds `key`, if any does: the last whose first entry is not greater, else the first child.
 unsigned child_position(const Inner& inner, std::string_view key) {
   unsigned low = 1;
@@ -82,6 +94,9 @@ unsigned leaf_position(const Leaf& leaf, std::string_view key) {
   unsigned high = leaf.count;
   while (low < high) {
     const unsigned middle = (low + high) / 2;
+    // Each step waits for the memory. Both entries that the next step may compare are fetched meanwhile.
+    prefetch_entry(leaf.entries[(low + middle) / 2]);
+    prefetch_entry(leaf.entries[std::min((middle + 1 + high) / 2, high - 1)]);
     if (leaf.entries[middle]->key() < key) {
       low = middle + 1;
     } else {
@@ -223,21 +238,14 @@ void CountedTree::Cursor::settle() {
 // Entries lie in the order in which they were made, so a walk in key order would wait for the memory at each of them.
 void CountedTree::Cursor::prefetch() const {
   constexpr unsigned distance = 12;
-  constexpr std::size_t line_bytes = 64;
   const Leaf* leaf = leaf_;
   unsigned position = position_ + distance;
-  if (position_ == 0 && leaf->next != nullptr) {
-    for (std::size_t at = 0; at < sizeof(Leaf); at += line_bytes)
-      __builtin_prefetch(reinterpret_cast<const char*>(leaf->next) + at);
-  }
+  if (position_ == 0 && leaf->next != nullptr) prefetch_leaf(leaf->next);
   if (position >= leaf->count) {
     position -= leaf->count;
     leaf = leaf->next;
   }
-  if (leaf == nullptr || position >= leaf->count) return;
-  const auto* entry = reinterpret_cast<const char*>(leaf->entries[position]);
-  __builtin_prefetch(entry);
-  __builtin_prefetch(entry + line_bytes);
+  if (leaf != nullptr && position < leaf->count) prefetch_entry(leaf->entries[position]);
 }
 
 CountedTree::Path CountedTree::locate(std::string_view key) const {
@@ -251,6 +259,7 @@ CountedTree::Path CountedTree::locate(std::string_view key) const {
     node = as_inner(node)->child[path.position[level]];
   }
   path.node[level] = node;
+  prefetch_leaf(as_leaf(node));
   path.position[level] = leaf_position(*as_leaf(node), key);
   path.depth = level;
   return path;
