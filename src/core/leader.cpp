@@ -10,6 +10,8 @@ namespace {
 
 // A few writes in a row, as a test or a script makes them, reach every member's store at once.
 constexpr std::size_t burst_writes_min = 32;
+// Then a round goes to all, to find out who is fastest now.
+constexpr std::size_t narrow_rounds_max = 32;
 
 }  // namespace
 
@@ -28,6 +30,7 @@ void Node::become_leader() {
   lease_is_void_ = false;
   has_left_stalled_disk_ = false;
   change_request_ = {};
+  confirmed_by_.clear();
   // Commits what earlier terms left behind (thesis §6.4); an entry of an older term is never committed by counting
   // (§3.6.2).
   append_to_log({hard_state_.term, log_.last_index().next(), EntryType::noop, {}, {}});
@@ -55,6 +58,7 @@ void Node::tick_leader() {
   if (transfer_target_ && now_ >= transfer_deadline_) transfer_target_.reset();
   if (is_disk_stalled_ && !transfer_target_) leave_stalled_disk();
   if (role_ == Role::leader && now_ >= heartbeat_deadline_) send_heartbeats(true);
+  if (role_ == Role::leader && is_round_narrow_ && reads_.is_running() && now_ >= patience_end_) send_heartbeats(false);
 }
 
 // If nobody could take over, go on leading: the other members' disks still commit entries.
@@ -79,8 +83,7 @@ bool Node::has_recent_quorum(const Configuration& of) const {
   return is_quorum(of, [&](NodeId id) { return is_heard(id); });
 }
 
-void Node::send_heartbeats(bool is_due) {
-  heartbeat_deadline_ = now_ + options_.heartbeat_interval;
+std::uint64_t Node::begin_round() {
   update_releasable();
   const std::uint64_t round = reads_.next_round();
   if (options_.lease_reads) {
@@ -88,15 +91,26 @@ void Node::send_heartbeats(bool is_due) {
       round_times_.pop_front();
     round_times_.emplace_back(round, now_);
   }
+  return round;
+}
+
+void Node::send_heartbeat(NodeId id, const Progress& progress, std::uint64_t round,
+                          std::vector<Acknowledged> acknowledged) {
+  send(id, Heartbeat{std::min(committed_, progress.match()), round, releasable_, committed_, std::move(acknowledged)});
+}
+
+void Node::send_heartbeats(bool is_due) {
+  heartbeat_deadline_ = now_ + options_.heartbeat_interval;
+  is_gathering_ = false;  // the own disk may stand still, and an acknowledgement may be lost
+  is_round_narrow_ = false;
+  narrow_rounds_ = 0;
+  const std::uint64_t round = begin_round();
   std::vector<Acknowledged> acknowledged;
   if (is_due) {
-    is_gathering_ = false;  // the own disk may stand still, and an acknowledgement may be lost
     note_acknowledged();
     acknowledged = acknowledged_.list(configuration().members());
   }
-  for (const auto& [id, progress] : progress_) {
-    send(id, Heartbeat{std::min(committed_, progress.match()), round, releasable_, committed_, acknowledged});
-  }
+  for (const auto& [id, progress] : progress_) send_heartbeat(id, progress, round, acknowledged);
 }
 
 // Thesis §6.4.1. A lease begins when the heartbeat was sent, not when its answer came: the receiver refuses votes for
@@ -378,12 +392,26 @@ void Node::maybe_start_read_round() {
   if (reads_.is_running() || reads_.waiting_count() == 0 || !has_committed_in_term()) return;
   reads_.start(committed_);
   maybe_finish_read_round();
-  if (reads_.is_running()) send_heartbeats(false);
+  if (!reads_.is_running()) return;
+  const bool follows_last = now_ < std::exchange(patience_end_, now_ + options_.read_round_patience);
+  if (!follows_last || confirmed_by_.empty() || narrow_rounds_ == narrow_rounds_max) return send_heartbeats(false);
+  // A majority has to answer all the same, so this is as safe as a round to all.
+  is_round_narrow_ = true;
+  ++narrow_rounds_;
+  const std::uint64_t round = begin_round();
+  for (const NodeId id : confirmed_by_) {
+    if (const auto found = progress_.find(id); found != progress_.end()) send_heartbeat(id, found->second, round);
+  }
 }
 
 void Node::maybe_finish_read_round() {
   const bool confirmed = is_quorum(configuration(), [&](NodeId id) { return id == options_.id || reads_.has_ack(id); });
-  if (confirmed) answer_reads(reads_.finish());
+  if (!confirmed) return;
+  confirmed_by_.clear();
+  for (const auto& [id, progress] : progress_) {
+    if (reads_.has_ack(id) && configuration().is_voter(id)) confirmed_by_.push_back(id);
+  }
+  answer_reads(reads_.finish());
 }
 
 void Node::answer_reads(const std::vector<ConfirmedRead>& reads) {

@@ -416,6 +416,8 @@ base::Instant Node::next_deadline() const {
   if (role_ != Role::leader) return election_deadline_;
   base::Instant deadline = std::min(heartbeat_deadline_, quorum_deadline_);
   if (transfer_target_) deadline = std::min(deadline, transfer_deadline_);
+  // Also between two narrow rounds, so that the timer need not be set for each of them.
+  if (is_round_narrow_ && (reads_.is_running() || now_ < patience_end_)) deadline = std::min(deadline, patience_end_);
   if (is_in_burst()) deadline = std::min(deadline, burst_end_);
   return deadline;
 }

@@ -56,6 +56,9 @@ struct NodeOptions {
   // While writes follow each other within this time, the commit index travels with the next entries, and in a message of
   // its own only after this time. A follower whose clients wait for it is told at once. Zero: every follower is.
   base::Duration commit_notice_delay{0};
+  // While rounds of reads follow each other within this time, a round goes to the majority that has confirmed the last
+  // one, and to the others only after this time. Zero: every round goes to all.
+  base::Duration read_round_patience{0};
 };
 
 struct NodeStart {
@@ -311,6 +314,9 @@ class Node {
   void update_releasable();
   void maybe_start_read_round();
   void maybe_finish_read_round();
+  std::uint64_t begin_round();
+  void send_heartbeat(NodeId id, const Progress& progress, std::uint64_t round,
+                      std::vector<Acknowledged> acknowledged = {});
   void answer_reads(const std::vector<ConfirmedRead>& reads);
   void maybe_finish_transfer();
   void refresh_progress();
@@ -364,11 +370,15 @@ class Node {
   // Leader: when each heartbeat round that may still be answered was sent, and whether this term's lease is void for
   // good: after a TimeoutNow its receiver may become leader at any time.
   std::deque<std::pair<std::uint64_t, base::Instant>> round_times_;
-  bool is_gathering_ = false;       // entries have left since the own disk last finished a write
-  std::size_t gathered_bytes_ = 0;  // appended since then
-  std::size_t burst_writes_ = 0;    // proposals in a row, each before burst_end_
-  base::Instant burst_end_;         // commit_notice_delay after the last commit
-  Index awaited_by_all_;            // the last entry that is no command
+  bool is_gathering_ = false;         // entries have left since the own disk last finished a write
+  std::size_t gathered_bytes_ = 0;    // appended since then
+  std::size_t burst_writes_ = 0;      // proposals in a row, each before burst_end_
+  base::Instant burst_end_;           // commit_notice_delay after the last commit
+  Index awaited_by_all_;              // the last entry that is no command
+  std::vector<NodeId> confirmed_by_;  // the last round of reads
+  bool is_round_narrow_ = false;      // the running round has gone to those alone
+  std::size_t narrow_rounds_ = 0;     // in a row
+  base::Instant patience_end_;        // read_round_patience after the last round began
   bool lease_is_void_ = false;
 
   std::uint64_t next_token_ = 1;

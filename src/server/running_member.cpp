@@ -25,6 +25,7 @@ replica::MemberOptions member_options(const Peering& peering) {
   replica.node.uncommitted_bytes_max = peering.context.budget.uncommitted_bytes;
   replica.node.gathered_bytes_max = 128UL << 10;
   replica.node.commit_notice_delay = base::milliseconds(2);
+  replica.node.read_round_patience = base::milliseconds(3);
   replica.store_delay = base::milliseconds(10);
   replica.overlay_bytes_max = peering.context.budget.overlay_bytes;
   replica.incarnation = peering.disk.identity->incarnation();

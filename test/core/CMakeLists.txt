@@ -6,7 +6,8 @@ ww_test(test_core_unit
   SOURCES quorum_test.cpp log_view_test.cpp progress_test.cpp read_index_test.cpp types_test.cpp messages_test.cpp
           membership_test.cpp
   LINK core_test_env)
-ww_test(test_core_paper SOURCES paper_election_test.cpp paper_membership_test.cpp paper_replication_test.cpp LINK core_test_env)
+ww_test(test_core_paper SOURCES paper_election_test.cpp paper_membership_test.cpp paper_replication_test.cpp batching_test.cpp
+  LINK core_test_env)
 ww_test(test_core_hazards
   SOURCES hazard_durability_test.cpp hazard_disk_test.cpp hazard_replication_test.cpp hazard_election_test.cpp
           hazard_snapshot_test.cpp missing_entries_test.cpp

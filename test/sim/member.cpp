@@ -275,6 +275,7 @@ void SimMember::run(Starting starting) {
   options.node.lease_reads = o.lease_reads != 0;
   options.node.gathered_bytes_max = o.gathered_bytes;
   options.node.commit_notice_delay = base::milliseconds(o.commit_notice_ms);
+  options.node.read_round_patience = base::milliseconds(o.read_patience_ms);
   options.store_delay = base::milliseconds(o.store_delay_ms);
   options.node.promotion_lag_entries_max = o.promotion_lag_entries;
   options.incarnation = base::Incarnation(incarnation_);

@@ -41,6 +41,7 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(lease_reads);
   WW_OPTION(gathered_bytes);
   WW_OPTION(commit_notice_ms);
+  WW_OPTION(read_patience_ms);
   WW_OPTION(store_delay_ms);
   WW_OPTION(promotion_lag_entries);
   WW_OPTION(segment_kib);
@@ -230,6 +231,7 @@ void draw_later_additions(base::Rng& rng, SimOptions& o) {
   if (o.lease_trial == 0) o.access_interval_ms = maybe(rng, 25, 10, 100);
   o.gathered_bytes = one_of(rng, {0, 200, 128 << 10});
   o.commit_notice_ms = one_of(rng, {0, 2, 20});
+  o.read_patience_ms = one_of(rng, {0, 3, 30});
   o.store_delay_ms = one_of(rng, {0, 10, 100});
 }
 

@@ -48,6 +48,7 @@ struct SimOptions {
   std::uint64_t lease_reads = 0;  // 1: on
   std::uint64_t gathered_bytes = 0;
   std::uint64_t commit_notice_ms = 0;
+  std::uint64_t read_patience_ms = 0;
   std::uint64_t store_delay_ms = 0;
   std::uint64_t promotion_lag_entries = 100;
 
