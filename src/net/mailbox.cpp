@@ -4,15 +4,36 @@
 #include <iterator>
 
 namespace whitewater::net {
+namespace {
+
+// The receiver begins with so many while the sender makes more.
+constexpr std::size_t batch_letters_max = 64;
+constexpr base::Duration gathering_time_max = base::microseconds(500);
+
+}  // namespace
 
 void Mailbox::add(Letter letter) {
   if (is_closed_) return;
-  if (gathered_.empty()) asio::post(from_, [self = shared_from_this()] { self->flush(); });
+  if (gathered_.empty()) gathering_since_ = now();
   gathered_.push_back(std::move(letter));
+  if (gathered_.size() == batch_letters_max) flush();
+  if (!std::exchange(is_look_posted_, true)) post_look();
+}
+
+void Mailbox::post_look() {
+  asio::post(from_, [self = shared_from_this()] { self->look(); });
+}
+
+// A batch leaves after the first turn that adds nothing to it. On an idle thread that turn takes a microsecond.
+void Mailbox::look() {
+  const bool is_growing = std::exchange(seen_count_, gathered_.size()) < gathered_.size();
+  if (is_growing && now() - gathering_since_ < gathering_time_max) return post_look();
+  is_look_posted_ = false;
+  if (!gathered_.empty()) flush();
 }
 
 void Mailbox::flush() {
-  if (gathered_.empty()) return;  // closed meanwhile
+  seen_count_ = 0;
   bool is_first = false;
   {
     const std::scoped_lock lock(mutex_);

@@ -1,4 +1,4 @@
-// Mailbox: takes work from one reactor's thread to another's, in order. All that is sent in one turn crosses as one batch,
+// Mailbox: takes work from one reactor's thread to another's, in order. What is sent while the sender is busy crosses as one batch,
 // for one lock and at most one wake-up. It has no bound: each letter belongs to a call or a connection, and those are
 // bounded. Shared with the handlers that it has posted.
 #pragma once
@@ -36,13 +36,18 @@ class Mailbox : public std::enable_shared_from_this<Mailbox> {
   };
 
   void add(Letter letter);
+  void post_look();
+  void look();
   void flush();
   void deliver();
 
   Executor from_;
   Executor to_;
   bool is_closed_ = false;
-  std::vector<Letter> gathered_;  // the sender's
+  std::vector<Letter> gathered_;  // the sender's, like the next three
+  bool is_look_posted_ = false;
+  std::size_t seen_count_ = 0;  // of them, at the last look
+  base::Instant gathering_since_;
   std::mutex mutex_;
   std::vector<Letter> crossing_;   // under the lock
   std::vector<Letter> delivered_;  // the receiver's

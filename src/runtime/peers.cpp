@@ -142,7 +142,7 @@ bool Peers::send(core::Message message) {
   if (links == links_.end()) return false;
   // While the control link is down, the raft link takes these messages too: each link has a lane for urgent ones.
   const bool is_overtaking = is_control(message) && links->second->control->is_connected();
-  return (is_overtaking ? links->second->control : links->second->raft)->send(std::move(message));
+  return (is_overtaking ? links->second->control : links->second->raft)->send_at_once(std::move(message));
 }
 
 bool Peers::is_connected(base::NodeId peer) const {

@@ -14,6 +14,8 @@
 namespace whitewater::runtime {
 namespace {
 
+// So many requests leave together before the turn ends: disks and followers work on them while this thread reads more.
+constexpr std::size_t batch_requests_max = 64;
 constexpr base::Duration tick_interval_min = base::milliseconds(1);
 constexpr base::Duration tick_interval_max = base::milliseconds(25);
 constexpr base::Duration housekeeping_interval = base::milliseconds(200);
@@ -155,7 +157,13 @@ void ReplicaLoop::drive_soon() {
   });
 }
 
+void ReplicaLoop::on_request() {
+  drive_soon();
+  if (++requests_ >= batch_requests_max && !is_driving_) drive();
+}
+
 void ReplicaLoop::drive() {
+  requests_ = 0;
   WW_ASSERT(!is_driving_);
   is_driving_ = true;
   perform(fsm_.take_effects(log_.is_full()));
@@ -168,16 +176,17 @@ void ReplicaLoop::drive() {
 }
 
 void ReplicaLoop::perform(replica::MemberEffects effects) {
+  // Messages first, because their way is longer than that of the own write. Those that depend on it are not among them.
+  for (core::Message& message : effects.send) {
+    const std::vector<core::RequestId> requests = requests_in(message);
+    if (!sender_.send(std::move(message))) fsm_.replica().on_unsent(requests);
+  }
   if (effects.persist) {
     const std::size_t entries = effects.persist->entries.size();
     if (entries > 0 && observers_.on_log_batch) observers_.on_log_batch(entries);
     log_.append({effects.persist->token + tokens_used_, effects.persist->hard_state,
                  std::move(effects.persist->entries), reset_of(*effects.persist)});
     if (is_log_pressed()) log_pressed_.notify();
-  }
-  for (core::Message& message : effects.send) {
-    const std::vector<core::RequestId> requests = requests_in(message);
-    if (!sender_.send(std::move(message))) fsm_.replica().on_unsent(requests);
   }
   if (!effects.proposals.empty()) {
     const base::Instant applied = net::now();
@@ -229,14 +238,14 @@ void ReplicaLoop::begin_write(base::Instant accepted, std::string command,
     return waiter.on_outcome({ticket.error(), times, now});
   }
   writes_.add(*ticket, waiter);
-  drive_soon();
+  on_request();
 }
 
 void ReplicaLoop::begin_read_barrier(service::Waiter<base::Result<void>>& waiter) {
   const auto ticket = fsm_.replica().on_read(net::now());
   if (!ticket) return waiter.on_outcome(ticket.error());
   reads_.add(*ticket, waiter);
-  drive_soon();
+  on_request();
 }
 
 net::Awaitable<base::Result<void>> ReplicaLoop::use_leases() {

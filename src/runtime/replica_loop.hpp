@@ -131,6 +131,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   [[nodiscard]] replica::LogStatus log_status() const;
   [[nodiscard]] bool is_log_pressed() const;
   void drive_soon();
+  void on_request();
   void perform(replica::MemberEffects effects);
   void poll_log();
 
@@ -154,6 +155,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   net::Event log_pressed_;  // half of its budget is in use
   net::Event has_more_;     // the store has another slice of work
   log::LogEvents log_events_;
+  std::size_t requests_ = 0;  // since the last drive()
   bool is_drive_posted_ = false;
   bool is_driving_ = false;
 };

@@ -1,5 +1,7 @@
 #include "net/peer/frame_stream.hpp"
 
+#include <sys/socket.h>
+
 #include <boost/asio/write.hpp>
 #include <utility>
 
@@ -8,6 +10,8 @@
 
 namespace whitewater::net {
 namespace {
+
+constexpr std::size_t direct_bytes_max = 64UL << 10;
 
 // A buffer sequence that does not own its list; async_write copies its sequence.
 struct BufferList {
@@ -54,6 +58,19 @@ Awaitable<base::Result<void>> FrameStream::write(const FrameBatch* batch) {
   WW_ASSERT(!batch->empty());
   buffers_.clear();
   for (const auto piece : batch->buffers()) buffers_.emplace_back(piece.data(), piece.size());
+  // Most batches are short, and the socket has room. Through the reactor they would wait for the end of the turn.
+  if (buffers_.size() == 1 && buffers_.front().size() <= direct_bytes_max && !stream_.is_encrypted()) {
+    asio::const_buffer& bytes = buffers_.front();
+    const ssize_t sent = ::send(socket().native_handle(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+    const auto sent_bytes =
+        static_cast<std::size_t>(std::max<ssize_t>(sent, 0));  // the write below finds an error again
+    counters_.sent_bytes += sent_bytes;
+    bytes += sent_bytes;
+    if (bytes.size() == 0) {
+      ++counters_.writes;
+      co_return base::Result<void>();
+    }
+  }
   const BufferList list{buffers_.data(), buffers_.data() + buffers_.size()};
   const auto [error, size] = co_await asio::async_write(stream_, list, as_result);
   counters_.sent_bytes += size;

@@ -38,6 +38,19 @@ PeerLink::PeerLink(Executor executor, core::Member peer, PeerLinkOptions options
 }
 
 bool PeerLink::send(core::Message message) {
+  const bool is_queued = enqueue(std::move(message));
+  if (is_connected_) wake_writer_.notify();
+  return is_queued;
+}
+
+bool PeerLink::send_at_once(core::Message message) {
+  const bool is_queued = enqueue(std::move(message));
+  // A writer that does not wait looks at the queue when its write has ended.
+  if (is_connected_) wake_writer_.resume_now();
+  return is_queued;
+}
+
+bool PeerLink::enqueue(core::Message message) {
   WW_ASSERT(message.to == peer_.id);
   const bool is_unknown_there = version_ < version_needed(message);
   if (loop_.is_cancelled() || (!is_connected_ && !SendQueue::is_urgent(message)) || is_unknown_there) {
@@ -45,9 +58,7 @@ bool PeerLink::send(core::Message message) {
     return false;
   }
   // Only messages that wait for a connection get stale, so the clock is read only for them.
-  const bool is_queued = queue_.push(std::move(message), is_connected_ ? base::Instant() : now());
-  if (is_connected_) wake_writer_.notify();
-  return is_queued;
+  return queue_.push(std::move(message), is_connected_ ? base::Instant() : now());
 }
 
 void PeerLink::redial_soon() {

@@ -78,6 +78,8 @@ class PeerLink {
   // Never waits. False when the message was dropped: a full queue, no connection for an append or a proposal, or a peer
   // of an earlier version that does not know what is in it.
   bool send(core::Message message);
+  // The same, and unless a write is under way the message goes to the socket before this returns.
+  bool send_at_once(core::Message message);
   // The member's name in the configuration may change; used from the next dial on.
   void set_name(std::string name) { peer_.name = std::move(name); }
   // Dials now instead of after the backoff, because discovery has seen a new address.
@@ -101,6 +103,7 @@ class PeerLink {
   Awaitable<void> wait_backoff();
   void on_connected(const DialedPeer& dialed);
   void on_disconnected(const std::string& why);
+  bool enqueue(core::Message message);
   void fill_batch();
   void note_failure(const std::string& why);
 
