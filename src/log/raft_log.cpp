@@ -148,7 +148,8 @@ void RaftLog::on_write_completion(const Completion& completion) {
   const base::Duration latency = at - timing->started;
   ++stats_.writes;
   stats_.written_bytes += timing->bytes;
-  const bool is_sample = timing->was_alone && executor_->strategy() == Strategy::uring;
+  // The probe has written single blocks, and a larger write takes longer with any strategy.
+  const bool is_sample = timing->was_alone && timing->bytes == block_bytes && executor_->strategy() == Strategy::uring;
   timings_.erase(timing);
   planner_.on_write_done(completion.id);
   if (write_observer_) write_observer_(latency);
