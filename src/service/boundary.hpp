@@ -38,6 +38,26 @@ struct Outcome : Reply<api::Response> {
 };
 using OutcomeOrRefusal = boost::system::result<Outcome, api::Status>;
 
+// A unary call that its caller need not await. Destroying it cancels the call.
+class PendingCall {
+ public:
+  class Listener {
+   public:
+    virtual ~Listener() = default;
+    // Once, perhaps within begin(). It may destroy the call. It must not begin or finish one in this turn, because the
+    // replica may be in the middle of its work.
+    virtual void on_ready() = 0;
+  };
+
+  virtual ~PendingCall() = default;
+  virtual void begin() = 0;
+  // After on_ready(). Otherwise the call needs a coroutine after all: finish().
+  [[nodiscard]] virtual bool is_done() const = 0;
+  virtual net::Awaitable<void> finish() = 0;
+  // Once done.
+  [[nodiscard]] virtual OutcomeOrRefusal&& take_outcome() = 0;
+};
+
 class ClientStream : public Stream<api::Request, api::Response> {
  public:
   // For a message that cannot be read: tells the client why, cancels the method, and throws operation_aborted.
@@ -52,14 +72,16 @@ struct PageRequest {
   int connection = -1;
 };
 
-// What the arguments point to lives until the call returns.
+// What the arguments refer to lives as long as the call.
 class Boundary {
  public:
   virtual ~Boundary() = default;
 
   // Takes the content of `request`, which was decoded for this method. Notes the stages of a write in `context`.
-  virtual net::Awaitable<OutcomeOrRefusal> call(const api::Method* method, api::Request* request,
-                                                CallContext* context) = 0;
+  [[nodiscard]] virtual std::unique_ptr<PendingCall> open(const api::Method& method, api::Request& request,
+                                                          CallContext& context, PendingCall::Listener& listener) = 0;
+  // The same for a coroutine.
+  net::Awaitable<OutcomeOrRefusal> call(const api::Method* method, api::Request* request, CallContext* context);
   // For a method that gives a stream.
   virtual net::Awaitable<StreamEnd> stream(const api::Method* method, ClientStream* client, CallContext* context) = 0;
   virtual net::Awaitable<api::HttpAnswer> page(PageRequest request, CallContext* context) = 0;

@@ -1,6 +1,5 @@
 #include "service/dispatcher.hpp"
 
-#include <boost/asio/this_coro.hpp>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -8,23 +7,6 @@
 #include "service/unary_call.hpp"
 
 namespace whitewater::service {
-namespace {
-
-class AwaitedCall final : public UnaryCall {
- public:
-  AwaitedCall(net::Executor executor, auto&... call) : UnaryCall(call...), ready(std::move(executor)) {}
-
-  net::Event ready;
-  bool is_ready = false;
-
- private:
-  void on_ready() override {
-    is_ready = true;
-    ready.notify();
-  }
-};
-
-}  // namespace
 
 Dispatcher::Dispatcher(std::vector<Row> rows, PageHandler pages, KvService& kv, Host& host,
                        status::ServerMetrics& metrics)
@@ -37,13 +19,9 @@ Dispatcher::Dispatcher(std::vector<Row> rows, PageHandler pages, KvService& kv, 
   }
 }
 
-net::Awaitable<OutcomeOrRefusal> Dispatcher::call(const api::Method* method, api::Request* request,
-                                                  CallContext* context) {
-  AwaitedCall call(co_await boost::asio::this_coro::executor, *this, *method, *request, *context);
-  call.begin();
-  if (!call.is_ready) co_await call.ready.next();
-  if (!call.is_done()) co_await call.finish();
-  co_return call.take_outcome();
+std::unique_ptr<PendingCall> Dispatcher::open(const api::Method& method, api::Request& request, CallContext& context,
+                                              PendingCall::Listener& listener) {
+  return std::make_unique<UnaryCall>(*this, method, request, context, listener);
 }
 
 net::Awaitable<StreamEnd> Dispatcher::stream(const api::Method* method, ClientStream* client, CallContext* context) {

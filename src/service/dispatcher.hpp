@@ -46,8 +46,8 @@ class Dispatcher final : public Boundary {
   // `kv`, `host` and `metrics` outlive it. A method without a row is refused as unimplemented.
   Dispatcher(std::vector<Row> rows, PageHandler pages, KvService& kv, Host& host, status::ServerMetrics& metrics);
 
-  net::Awaitable<OutcomeOrRefusal> call(const api::Method* method, api::Request* request,
-                                        CallContext* context) override;
+  [[nodiscard]] std::unique_ptr<PendingCall> open(const api::Method& method, api::Request& request,
+                                                  CallContext& context, PendingCall::Listener& listener) override;
   net::Awaitable<StreamEnd> stream(const api::Method* method, ClientStream* client, CallContext* context) override;
   net::Awaitable<api::HttpAnswer> page(PageRequest request, CallContext* context) override;
   void note_refusal(const api::Method& method, api::GrpcCode code) override;

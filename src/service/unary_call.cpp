@@ -26,22 +26,24 @@ void record_times(status::ServerMetrics& metrics, const api::Method& method, con
 
 }  // namespace
 
-UnaryCall::UnaryCall(Dispatcher& dispatcher, const api::Method& method, api::Request& request, CallContext& context)
+UnaryCall::UnaryCall(Dispatcher& dispatcher, const api::Method& method, api::Request& request, CallContext& context,
+                     Listener& listener)
     : DirectCall(dispatcher.kv_, request, context),
       dispatcher_(dispatcher),
       method_(method),
       request_(request),
       context_(context),
+      listener_(listener),
       counted_(dispatcher.metrics_, method) {}
 
 void UnaryCall::begin() {
   if (auto refused = dispatcher_.refusal_of(method_, context_)) {
     outcome_.emplace(std::move(*refused));
-    return on_ready();
+    return listener_.on_ready();
   }
   is_timed_ = true;
   context_.clock.parsed = net::now();
-  if (needs_timer(context_) || !begin_directly()) on_ready();
+  if (needs_timer(context_) || !begin_directly()) listener_.on_ready();
 }
 
 net::Awaitable<void> UnaryCall::finish() {

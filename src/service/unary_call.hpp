@@ -8,30 +8,25 @@
 
 namespace whitewater::service {
 
-class UnaryCall : private DirectCall {
+class UnaryCall final : public PendingCall, private DirectCall {
  public:
   // All outlive it.
-  UnaryCall(Dispatcher& dispatcher, const api::Method& method, api::Request& request, CallContext& context);
+  UnaryCall(Dispatcher& dispatcher, const api::Method& method, api::Request& request, CallContext& context,
+            Listener& listener);
 
-  // on_ready() follows, perhaps at once.
-  void begin();
-  // After on_ready(). Otherwise it needs finish().
-  [[nodiscard]] bool is_done() const { return outcome_.has_value(); }
-  net::Awaitable<void> finish();
-  // Once done.
-  [[nodiscard]] OutcomeOrRefusal&& take_outcome();
-
- protected:
-  // Under the rules of Waiter::on_outcome, so finish() belongs into a later turn.
-  virtual void on_ready() = 0;
+  void begin() override;
+  [[nodiscard]] bool is_done() const override { return outcome_.has_value(); }
+  net::Awaitable<void> finish() override;
+  [[nodiscard]] OutcomeOrRefusal&& take_outcome() override;
 
  private:
-  void on_waited() override { on_ready(); }
+  void on_waited() override { listener_.on_ready(); }
 
   Dispatcher& dispatcher_;
   const api::Method& method_;
   api::Request& request_;
   CallContext& context_;
+  Listener& listener_;
   CountedCall counted_;
   bool is_timed_ = false;
 };

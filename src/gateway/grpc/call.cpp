@@ -26,6 +26,10 @@ void set_size(std::string& message, std::size_t size_bytes) {
                                static_cast<std::uint32_t>(size_bytes));
 }
 
+std::size_t size_in(std::string_view prefix) {
+  return boost::endian::load_big_u32(reinterpret_cast<const unsigned char*>(prefix.data()) + 1);
+}
+
 bool is_plain(char c) { return c >= 0x20 && c <= 0x7e && c != '%'; }
 
 }  // namespace
@@ -69,7 +73,7 @@ void GrpcCall::forget_last() {
 std::optional<GrpcCall::Message> GrpcCall::take_arrived() {
   if (stream_.unread().size() < prefix_bytes) return std::nullopt;
   const std::string_view prefix = stream_.unread();
-  const std::size_t size_bytes = boost::endian::load_big_u32(reinterpret_cast<const unsigned char*>(prefix.data()) + 1);
+  const std::size_t size_bytes = size_in(prefix);
   is_compressed_ = prefix.front() != 0;
   if (is_compressed_) {
     const std::string_view coding = stream_.headers().get("grpc-encoding");
@@ -82,6 +86,11 @@ std::optional<GrpcCall::Message> GrpcCall::take_arrived() {
   if (stream_.unread().size() < prefix_bytes + size_bytes) return std::nullopt;
   last_bytes_ = prefix_bytes + size_bytes;
   return stream_.unread().substr(prefix_bytes, size_bytes);
+}
+
+bool GrpcCall::has_arrived(const net::Http2Stream& stream) {
+  const std::string_view bytes = stream.unread();
+  return bytes.size() >= prefix_bytes && bytes.front() == 0 && bytes.size() - prefix_bytes >= size_in(bytes);
 }
 
 std::optional<GrpcCall::Message> GrpcCall::read_arrived() {
@@ -136,8 +145,7 @@ net::Awaitable<GrpcCall::Message> GrpcCall::read_as_sent() {
     co_return api::Status{GrpcCode::internal, "the request ends within a message"};
   }
   // The rest is collected apart from the stream, whose window may be smaller than the message.
-  const auto* prefix = reinterpret_cast<const unsigned char*>(stream_.unread().data());
-  const std::size_t size_bytes = boost::endian::load_big_u32(prefix + 1);
+  const std::size_t size_bytes = size_in(stream_.unread());
   if (!memory_.try_hold(size_bytes)) co_return api::to_status(api::Error::too_many_requests);
   stream_.consume(prefix_bytes);
   long_message_.reserve(size_bytes);

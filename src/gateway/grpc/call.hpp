@@ -30,7 +30,9 @@ class GrpcCall {
   // The client's next message; nothing when it sends no more. Valid until the next read(). A refusal ends the call.
   using Message = boost::system::result<std::optional<std::string_view>, api::Status>;
   net::Awaitable<Message> read();
-  // The same without a coroutine; empty when read() has to wait for more of the message, or to inflate it.
+  // A whole message has arrived, which read_arrived() gives.
+  [[nodiscard]] static bool has_arrived(const net::Http2Stream& stream);
+  // read() without a coroutine; empty when read() has to wait for more of the message, or to inflate it.
   std::optional<Message> read_arrived();
 
   // Reserves the prefix of a message; what is appended then is the message.

@@ -31,6 +31,14 @@ service::CallContext grpc_context_of(const net::Http2Stream& stream) {
   return context;
 }
 
+// Null for every other request.
+const api::Method* admitted_unary_method(const net::Http2Stream& stream) {
+  if (!stream.is_admitted() || stream.method() != "POST" || !is_grpc(stream.headers().get("content-type")))
+    return nullptr;
+  const api::Method* method = api::find_method(stream.path());
+  return method != nullptr && !method->gives_stream ? method : nullptr;
+}
+
 api::RequestOrRefusal decode(const api::Method& method, const GrpcCall::Message& message) {
   if (!message) return message.error();
   if (!*message) return api::Status{api::GrpcCode::internal, "the request holds no message"};
@@ -75,6 +83,20 @@ net::Awaitable<void> write_large(GrpcCall* call, service::Outcome* outcome) {
   }
 }
 
+// False for an answer that has to wait for its client.
+bool end_at_once(GrpcCall& call, const service::OutcomeOrRefusal& outcome) {
+  if (outcome && outcome->is_large()) return false;
+  if (outcome) write_copy(call, *outcome);
+  outcome ? call.end() : call.end(outcome.error());
+  return true;
+}
+
+net::Awaitable<void> end_with(GrpcCall* call, service::OutcomeOrRefusal outcome) {
+  if (end_at_once(*call, outcome)) co_return;
+  co_await write_large(call, &*outcome);
+  call->end();
+}
+
 class GrpcStream final : public service::ClientStream {
  public:
   GrpcStream(GrpcCall& call, const api::Method& method) : call_(call), method_(method) {}
@@ -117,22 +139,63 @@ class GrpcStream final : public service::ClientStream {
 
 }  // namespace
 
-net::Awaitable<void> GrpcGateway::serve(net::Http2Stream* stream) {
-  const std::string_view content_type = stream->headers().get("content-type");
-  if (others_ != nullptr && !content_type.starts_with("application/grpc")) return others_->serve(stream);
-  const api::Method* method = api::find_method(stream->path());
-  const bool is_unary =
-      method != nullptr && !method->gives_stream && stream->method() == "POST" && is_grpc(content_type);
-  return is_unary && stream->is_admitted() ? serve_unary(stream, method) : serve_other(stream, method);
+class GrpcGateway::UnaryTask final : public net::Http2Task, private service::PendingCall::Listener {
+ public:
+  UnaryTask(GrpcGateway& gateway, net::Http2Stream& stream, const api::Method& method)
+      : gateway_(gateway),
+        method_(method),
+        context_(grpc_context_of(stream)),
+        call_(stream, gateway.watchdog_, gateway.bodies_, gateway.message_bytes_max_, context_.deadline),
+        request_(decode(method, *call_.read_arrived())) {}
+
+  void begin() override {
+    if (!request_) {
+      call_.end(gateway_.refuse(method_, request_.error()));
+      return call_.stream().end_task();
+    }
+    context_.clock.received = call_.stream().received_at();
+    pending_ = gateway_.services_.open(method_, *request_, context_, *this);
+    pending_->begin();
+  }
+
+ private:
+  void on_ready() override {
+    if (!pending_->is_done()) return call_.stream().continue_task(finish());
+    service::OutcomeOrRefusal&& outcome = pending_->take_outcome();
+    if (end_at_once(call_, outcome)) return call_.stream().end_task();
+    call_.stream().continue_task(end_with(&call_, std::move(outcome)));
+  }
+  net::Awaitable<void> finish() {
+    co_await pending_->finish();
+    co_await end_with(&call_, pending_->take_outcome());
+  }
+
+  GrpcGateway& gateway_;
+  const api::Method& method_;
+  service::CallContext context_;
+  GrpcCall call_;
+  api::RequestOrRefusal request_;
+  std::unique_ptr<service::PendingCall> pending_;
+};
+
+std::unique_ptr<net::Http2Task> GrpcGateway::make_task(net::Http2Stream& stream) {
+  const api::Method* method = GrpcCall::has_arrived(stream) ? admitted_unary_method(stream) : nullptr;
+  return method != nullptr ? std::make_unique<UnaryTask>(*this, stream, *method) : nullptr;
 }
 
-net::Awaitable<void> GrpcGateway::serve_other(net::Http2Stream* stream, const api::Method* method) {
+net::Awaitable<void> GrpcGateway::serve(net::Http2Stream* stream) {
+  if (const api::Method* method = admitted_unary_method(*stream)) return serve_unary(stream, method);
+  const bool is_other = others_ != nullptr && !stream->headers().get("content-type").starts_with("application/grpc");
+  return is_other ? others_->serve(stream) : serve_other(stream);
+}
+
+net::Awaitable<void> GrpcGateway::serve_other(net::Http2Stream* stream) {
   if (stream->method() != "POST") co_return refuse_http(*stream, "405");
   if (!is_grpc(stream->headers().get("content-type"))) co_return refuse_http(*stream, "415");
   service::CallContext context = grpc_context_of(*stream);
   GrpcCall call(*stream, watchdog_, bodies_, message_bytes_max_, context.deadline);
   const bool is_reflection = GrpcReflection::serves(stream->path());
-  if (is_reflection) method = nullptr;
+  const api::Method* method = is_reflection ? nullptr : api::find_method(stream->path());
   if (method != nullptr && method->gives_stream && stream->is_admitted()) stream->set_endless();
   api::Status status;
   if (!stream->is_admitted()) {
@@ -152,19 +215,10 @@ net::Awaitable<void> GrpcGateway::serve_other(net::Http2Stream* stream, const ap
 net::Awaitable<void> GrpcGateway::serve_unary(net::Http2Stream* stream, const api::Method* method) {
   service::CallContext context = grpc_context_of(*stream);
   GrpcCall call(*stream, watchdog_, bodies_, message_bytes_max_, context.deadline);
-  std::optional<GrpcCall::Message> message = call.read_arrived();
-  if (!message) message.emplace(co_await call.read());
-  auto request = decode(*method, *message);
+  auto request = decode(*method, co_await call.read());
   if (!request) co_return call.end(refuse(*method, request.error()));
   context.clock.received = stream->received_at();
-  auto outcome = co_await services_.call(method, &*request, &context);
-  if (!outcome) co_return call.end(outcome.error());
-  if (outcome->is_large()) {
-    co_await write_large(&call, &*outcome);
-  } else {
-    write_copy(call, *outcome);
-  }
-  call.end();
+  co_await end_with(&call, co_await services_.call(method, &*request, &context));
 }
 
 net::Awaitable<api::Status> GrpcGateway::serve_stream(GrpcCall* call, const api::Method* method,

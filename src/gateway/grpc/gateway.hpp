@@ -20,11 +20,15 @@ class GrpcGateway final : public net::Http2Handler {
         others_(others) {}
 
   net::Awaitable<void> serve(net::Http2Stream* stream) override;
+  // For a unary call whose request has arrived with its head, as nearly all do.
+  [[nodiscard]] std::unique_ptr<net::Http2Task> make_task(net::Http2Stream& stream) override;
 
  private:
+  class UnaryTask;
+
   net::Awaitable<void> serve_unary(net::Http2Stream* stream, const api::Method* method);
-  // Streams, and every request that is refused by its head. `method` may be null.
-  net::Awaitable<void> serve_other(net::Http2Stream* stream, const api::Method* method);
+  // Streams, and every request that is refused by its head.
+  net::Awaitable<void> serve_other(net::Http2Stream* stream);
   net::Awaitable<api::Status> serve_stream(GrpcCall* call, const api::Method* method, service::CallContext* context);
   // For a call that does not reach the services.
   api::Status refuse(const api::Method& method, api::Status refusal);

@@ -181,6 +181,7 @@ Http2Connection::Http2Connection(Http2Server& server, Stream stream)
 }
 
 Http2Connection::~Http2Connection() {
+  for (Http2Stream& stream : streams_) stream.task_.reset();
   server_.counters_.open_streams -= streams_.size();
   --server_.counters_.open_connections;
   server_.connection_ended_.notify();
@@ -284,22 +285,34 @@ bool Http2Connection::take(std::string_view& bytes) {
     taken = nghttp2_session_mem_recv(session_.get(), to_bytes(bytes), size);
     bytes.remove_prefix(size);
   }
-  start_handlers();
+  start_handlers(!bytes.empty());
   if (nghttp2_session_want_write(session_.get()) != 0) wake_writer();
   // A broken rule is answered with GOAWAY, which the writer sends before it ends the connection.
   return taken >= 0;
 }
 
-void Http2Connection::start_handlers() {
+// A client sends the heads of its requests before their bodies, and a handler that has to wait for its body costs more.
+void Http2Connection::start_handlers(bool has_more_input) {
+  std::size_t waiting = 0;
   for (Http2Stream* stream : starting_) {
-    ++server_.counters_.requests;
-    stream->is_running_ = true;
-    asio::cancellation_signal* handler = tasks_.spawn(serve(stream));
-    if (handler == nullptr) stream->is_running_ = false;
-    // A short handler has ended by now.
-    if (stream->is_running_) stream->handler_ = handler;
+    if (has_more_input && !stream->is_request_complete_ && !stream->is_refused_ && waiting < 2 * handlers_per_turn) {
+      starting_[waiting++] = stream;
+    } else {
+      start_handler(*stream);
+    }
   }
-  starting_.clear();
+  starting_.resize(waiting);
+}
+
+// A short handler has ended when this returns.
+void Http2Connection::start_handler(Http2Stream& stream) {
+  ++server_.counters_.requests;
+  stream.is_running_ = true;
+  stream.task_ = server_.handler_.make_task(stream);
+  if (stream.task_) return stream.task_->begin();
+  asio::cancellation_signal* handler = tasks_.spawn(serve(&stream));
+  if (handler == nullptr) stream.is_running_ = false;
+  if (stream.is_running_) stream.handler_ = handler;
 }
 
 struct Http2Connection::HandlerEnd {
@@ -311,6 +324,16 @@ struct Http2Connection::HandlerEnd {
 Awaitable<void> Http2Connection::serve(Http2Stream* stream) {
   const HandlerEnd end{*this, *stream};
   co_await server_.handler_.serve(stream);
+}
+
+Awaitable<void> Http2Connection::serve_rest(Http2Stream* stream, std::unique_ptr<Http2Task> task,
+                                            Awaitable<void> rest) {
+  const HandlerEnd end{*this, *stream};
+  // Both refer to the stream, so they end before the handler does.
+  const std::unique_ptr<Http2Task> own_task = std::move(task);
+  Awaitable<void> own_rest = std::move(rest);
+  co_await asio::post(use_awaitable);
+  if (own_rest.valid()) co_await Awaitable<void>(std::move(own_rest));
 }
 
 Awaitable<void> Http2Connection::write_loop() {
@@ -438,6 +461,7 @@ void Http2Connection::begin_drain() {
 }
 
 void Http2Connection::end_streams() {
+  start_handlers(false);
   is_stopping_ = true;
   for (Http2Stream& stream : streams_) {
     stream.is_server_stopping_ = true;

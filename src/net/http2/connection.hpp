@@ -40,6 +40,7 @@ class Http2Connection : public Http2Server::Hook {
   Awaitable<void> read_loop();
   Awaitable<void> write_loop();
   Awaitable<void> serve(Http2Stream* stream);
+  Awaitable<void> serve_rest(Http2Stream* stream, std::unique_ptr<Http2Task> task, Awaitable<void> rest);
   void stop();
   Awaitable<void> cancel_handlers();
   Awaitable<void> cancel_next_turn(std::int32_t id);
@@ -48,7 +49,8 @@ class Http2Connection : public Http2Server::Hook {
   void count_buffers() { buffers_.count(in_.capacity() + out_.capacity()); }
   // Takes as many of the bytes as one turn should. False: the protocol is broken beyond an answer.
   [[nodiscard]] bool take(std::string_view& bytes);
-  void start_handlers();
+  void start_handlers(bool has_more_input);
+  void start_handler(Http2Stream& stream);
   [[nodiscard]] bool fill_output();
   void check_at_rest() const;
   void wake_writer() {
@@ -72,7 +74,7 @@ class Http2Connection : public Http2Server::Hook {
   BufferAccount buffers_;
   std::unique_ptr<nghttp2_session, DeleteSession> session_;
   std::list<Http2Stream> streams_;
-  std::vector<Http2Stream*> starting_;  // their heads came with the bytes that are taken just now
+  std::vector<Http2Stream*> starting_;  // their heads came with the bytes that were read last
   std::size_t stream_changes_ = 0;      // streams that those bytes have opened or closed
   std::size_t refused_streams_ = 0;
   std::size_t unread_bytes_ = 0;

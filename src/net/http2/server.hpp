@@ -1,5 +1,5 @@
-// Http2Server: HTTP/2 on accepted connections, by nghttp2. Each request is a stream of its own with a coroutine of its
-// own. Every size has a limit, and every connection gives way to floods of resets, pings and settings. Owned by the
+// Http2Server: HTTP/2 on accepted connections, by nghttp2. Each request is a stream of its own, with a coroutine
+// or a task. Every size has a limit, and every connection gives way to floods of resets, pings and settings. Owned by the
 // server; reactor thread. Knows no paths: that is the gateway.
 #pragma once
 
@@ -21,6 +21,8 @@ class Http2Handler {
   // Answers one request. The stream is reset when this returns before the answer has ended. An exception other than
   // cancellation ends the process.
   virtual Awaitable<void> serve(Http2Stream* stream) = 0;
+  // Asked first. Null: the request is for serve().
+  [[nodiscard]] virtual std::unique_ptr<Http2Task> make_task(Http2Stream& /*stream*/) { return nullptr; }
 };
 
 struct Http2ServerOptions {

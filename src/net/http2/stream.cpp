@@ -137,7 +137,22 @@ void Http2Stream::end(std::span<const Http2Field> trailers) {
 }
 
 void Http2Stream::cancel_handler() {
+  // Like a coroutine a task ends in a later turn, so that the caller may go on with this stream.
+  if (task_) return continue_task({});
   if (handler_ != nullptr) handler_->emit(asio::cancellation_type::terminal);
+}
+
+// Both do nothing for a task that was cancelled.
+void Http2Stream::end_task() {
+  if (!task_) return;
+  task_.reset();
+  connection_.on_handled(*this);
+}
+
+void Http2Stream::continue_task(Awaitable<void> rest) {
+  // The tasks of a connection that is closing end with it.
+  if (!task_ || connection_.tasks_.is_cancelled()) return;
+  handler_ = connection_.tasks_.spawn(connection_.serve_rest(this, std::move(task_), std::move(rest)));
 }
 
 void Http2Stream::cancel_handler_soon() { connection_.tasks_.spawn(connection_.cancel_next_turn(id_)); }

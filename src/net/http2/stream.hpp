@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <list>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -26,6 +27,13 @@ struct Http2Field {
 
 // Which answers leave first when a connection cannot take all at once.
 enum class Http2Urgency : std::uint8_t { answer = 1, event = 3, bulk = 5 };
+
+// Answers a request without a coroutine, by being called back. Its stream owns it, and cancels it by destroying it.
+class Http2Task {
+ public:
+  virtual ~Http2Task() = default;
+  virtual void begin() = 0;
+};
 
 class Http2Stream {
  public:
@@ -75,6 +83,10 @@ class Http2Stream {
   void cancel_handler();
   // The same at the next turn, for a task of the handler: the handler may not have begun to join its tasks.
   void cancel_handler_soon();
+  // For its task: it is done, and is destroyed.
+  void end_task();
+  // Or it needs a coroutine after all. That begins in a later turn, and the task lives until it ends.
+  void continue_task(Awaitable<void> rest);
   // The server stops, and the handler was cancelled for that reason if it was.
   [[nodiscard]] bool is_server_stopping() const { return is_server_stopping_; }
 
@@ -116,6 +128,7 @@ class Http2Stream {
 
   bool is_running_ = false;                       // its handler
   asio::cancellation_signal* handler_ = nullptr;  // cancels it
+  std::unique_ptr<Http2Task> task_;               // instead
   bool is_started_ = false;
   bool is_reset_ = false;   // by this side: the rest of the request is dropped
   bool is_closed_ = false;  // for the protocol

@@ -20,9 +20,9 @@ RemoteBoundary::~RemoteBoundary() {
   }
 }
 
-net::Awaitable<OutcomeOrRefusal> RemoteBoundary::call(const api::Method* method, api::Request* request,
-                                                      CallContext* context) {
-  return cross_call(sides_.get(), &answers_, method, request, context);
+std::unique_ptr<PendingCall> RemoteBoundary::open(const api::Method& method, api::Request& request,
+                                                  CallContext& context, PendingCall::Listener& listener) {
+  return cross_call(*sides_, answers_, method, request, context, listener);
 }
 
 net::Awaitable<StreamEnd> RemoteBoundary::stream(const api::Method* method, ClientStream* client,

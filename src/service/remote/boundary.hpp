@@ -35,8 +35,8 @@ class RemoteBoundary final : public Boundary {
   RemoteBoundary(const RemoteBoundary&) = delete;
   RemoteBoundary& operator=(const RemoteBoundary&) = delete;
 
-  net::Awaitable<OutcomeOrRefusal> call(const api::Method* method, api::Request* request,
-                                        CallContext* context) override;
+  [[nodiscard]] std::unique_ptr<PendingCall> open(const api::Method& method, api::Request& request,
+                                                  CallContext& context, PendingCall::Listener& listener) override;
   net::Awaitable<StreamEnd> stream(const api::Method* method, ClientStream* client, CallContext* context) override;
   net::Awaitable<api::HttpAnswer> page(PageRequest request, CallContext* context) override;
   void note_refusal(const api::Method& method, api::GrpcCode code) override;

@@ -20,6 +20,7 @@ class Question : public Crossing {
   // Of the network thread.
   net::Event answered;
   bool is_answered = false;
+  PendingCall::Listener* listener = nullptr;  // is told the next answer instead of `answered`
 
  protected:
   // What the result is in belongs to the network thread from here on.
@@ -28,11 +29,12 @@ class Question : public Crossing {
  private:
   void on_answer() {
     is_answered = true;
-    answered.resume_now();
+    if (listener == nullptr) return answered.resume_now();
+    std::exchange(listener, nullptr)->on_ready();
   }
 };
 
-class RemoteCall final : public Question {
+class RemoteCall final : public Question, private PendingCall::Listener {
  public:
   RemoteCall(Sides& sides, net::MemoryShare& answers, const api::Method& method, api::Request& request,
              CallContext& own)
@@ -51,19 +53,13 @@ class RemoteCall final : public Question {
   net::MemoryShare::Part memory;
 
  private:
-  struct Served final : UnaryCall {
-    explicit Served(RemoteCall& of) : UnaryCall(of.sides_.dispatcher, of.method_, of.request_, of.context), call(of) {}
-    void on_ready() override { call.on_ready(); }
-    RemoteCall& call;
-  };
-
   void begin() override {
     is_beginning_ = true;
-    served_.emplace(*this).begin();
+    served_.emplace(sides_.dispatcher, method_, request_, context, static_cast<Listener&>(*this)).begin();
     is_beginning_ = false;
     if (std::exchange(is_ready_, false)) go_on();
   }
-  void on_ready() {
+  void on_ready() override {
     is_ready_ = is_beginning_;
     if (is_ready_) return;
     if (served_->is_done()) return go_on();
@@ -98,7 +94,7 @@ class RemoteCall final : public Question {
 
   const api::Method& method_;
   api::Request request_;
-  std::optional<Served> served_;
+  std::optional<UnaryCall> served_;
   bool is_beginning_ = false;
   bool is_ready_ = false;
   std::unique_ptr<Pieces> pieces_;
@@ -125,6 +121,37 @@ class RemotePieces final : public Pieces {
   std::shared_ptr<RemoteCall> call_;
   Crossing::Attendance attendance_;
   std::uint64_t size_bytes_;
+};
+
+// The network thread's side of a RemoteCall.
+class CrossingCall final : public PendingCall {
+ public:
+  CrossingCall(std::shared_ptr<RemoteCall> call, CallContext& context, Listener& listener)
+      : call_(std::move(call)), context_(context) {
+    call_->listener = &listener;
+  }
+  ~CrossingCall() override { call_->listener = nullptr; }
+  CrossingCall(const CrossingCall&) = delete;
+  CrossingCall& operator=(const CrossingCall&) = delete;
+
+  void begin() override { attendance_.emplace(call_); }
+  [[nodiscard]] bool is_done() const override { return call_->outcome.has_value(); }
+  net::Awaitable<void> finish() override { net::throw_cancelled(); }
+  [[nodiscard]] OutcomeOrRefusal&& take_outcome() override {
+    context_.clock = call_->context.clock;
+    call_->memory.hold(0);
+    if (call_->pieces_bytes) {
+      (*call_->outcome)->pieces = std::make_unique<RemotePieces>(call_, std::move(*attendance_), *call_->pieces_bytes);
+    } else {
+      attendance_->end_quietly();
+    }
+    return std::move(*call_->outcome);
+  }
+
+ private:
+  std::shared_ptr<RemoteCall> call_;
+  CallContext& context_;
+  std::optional<Crossing::Attendance> attendance_;
 };
 
 class RemotePage final : public Question {
@@ -156,20 +183,10 @@ class RemotePage final : public Question {
 
 }  // namespace
 
-net::Awaitable<OutcomeOrRefusal> cross_call(Sides* sides, net::MemoryShare* answers, const api::Method* method,
-                                            api::Request* request, CallContext* context) {
-  const auto call = std::make_shared<RemoteCall>(*sides, *answers, *method, *request, *context);
-  Crossing::Attendance attendance(call);
-  co_await call->answered.next();
-  if (!call->outcome) net::throw_cancelled();
-  context->clock = call->context.clock;
-  call->memory.hold(0);
-  if (call->pieces_bytes) {
-    (*call->outcome)->pieces = std::make_unique<RemotePieces>(call, std::move(attendance), *call->pieces_bytes);
-  } else {
-    attendance.end_quietly();
-  }
-  co_return std::move(*call->outcome);
+std::unique_ptr<PendingCall> cross_call(Sides& sides, net::MemoryShare& answers, const api::Method& method,
+                                        api::Request& request, CallContext& context, PendingCall::Listener& listener) {
+  return std::make_unique<CrossingCall>(std::make_shared<RemoteCall>(sides, answers, method, request, context), context,
+                                        listener);
 }
 
 net::Awaitable<api::HttpAnswer> cross_page(Sides* sides, PageRequest request, CallContext* context) {

@@ -1,5 +1,5 @@
 // Calls with one answer that cross from a network thread to the replica's thread: unary methods and the operator's pages.
-// Each is awaited on the network thread; cancelling it there cancels it on the other side.
+// Each is made on the network thread; cancelling it there cancels it on the other side.
 #pragma once
 
 #include "service/remote/crossing.hpp"
@@ -7,8 +7,9 @@
 namespace whitewater::service {
 
 // `answers` counts a long answer while it crosses.
-net::Awaitable<OutcomeOrRefusal> cross_call(Sides* sides, net::MemoryShare* answers, const api::Method* method,
-                                            api::Request* request, CallContext* context);
+[[nodiscard]] std::unique_ptr<PendingCall> cross_call(Sides& sides, net::MemoryShare& answers,
+                                                      const api::Method& method, api::Request& request,
+                                                      CallContext& context, PendingCall::Listener& listener);
 net::Awaitable<api::HttpAnswer> cross_page(Sides* sides, PageRequest request, CallContext* context);
 
 }  // namespace whitewater::service
