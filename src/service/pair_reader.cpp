@@ -45,8 +45,8 @@ net::Awaitable<PairReader::Refusal> PairReader::begin() {
   while (true) {
     if (auto refused = step()) co_return refused;
     const bool has_begun = read_.is_done() || (read_.is_counted() && is_streamed);
-    if (has_begun) end_begin();
-    while (!memory_.try_hold_in_turn(read_.held_bytes())) {
+    const std::size_t unread_bytes = has_begun ? end_begin() : 0;
+    while (!memory_.try_hold_in_turn(read_.held_bytes() + unread_bytes)) {
       if (!memory_.has_younger()) co_return api::to_status(api::Error::too_many_requests);
       co_await net::sleep_for(memory_pause);
     }
@@ -56,12 +56,18 @@ net::Awaitable<PairReader::Refusal> PairReader::begin() {
   }
 }
 
-// What the first piece has located points into the index, so it is read now or located again later.
-void PairReader::end_begin() {
-  is_in_memory_ = read_.is_done() && encoded_bytes(read_.located(), &kv::LocatedPair::head) <= bytes_per_turn;
-  if (!is_in_memory_) return read_.rewind();
+// What the first piece has located points into the index, so it is read now or located again later. Returns the room
+// that it will need then: an answer that has none is refused before it begins.
+std::size_t PairReader::end_begin() {
+  const std::size_t located_bytes = encoded_bytes(read_.located(), &kv::LocatedPair::head);
+  is_in_memory_ = read_.is_done() && located_bytes <= bytes_per_turn;
+  if (!is_in_memory_) {
+    read_.rewind();
+    return located_bytes;
+  }
   store_->read_located(read_);
   is_short_ = read_.held_bytes() <= bytes_per_turn;
+  return 0;
 }
 
 net::Awaitable<boost::system::result<std::uint64_t, api::Status>> PairReader::measure(std::uint64_t bytes_max) {
@@ -83,11 +89,12 @@ net::Awaitable<boost::system::result<std::uint64_t, api::Status>> PairReader::me
 
 net::Awaitable<boost::system::result<EncodedPairs, api::Status>> PairReader::take() {
   if (is_in_memory_) co_return take_from_memory();
-  memory_.hold(0);
+  const bool has_room = taken_bytes_ == 0;  // begin() has taken it
+  if (!has_room) memory_.hold(0);
   while (!read_.is_done()) {
     co_await wait_for_read_slice();
     // Clients that do not take what is on its way to them fill the memory.
-    while (answers_.is_full()) co_await net::sleep_for(memory_pause);
+    while (!has_room && answers_.is_full()) co_await net::sleep_for(memory_pause);
     const bool fits_cache = taken_bytes_ < store_->persisted_records()->cache_bytes_max() / 4 * 3;
     const int steps = answers_.held_bytes() < answers_.bytes_max() / 8 ? roomy_steps : 1;
     EncodedPairs pairs;

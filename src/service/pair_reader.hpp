@@ -51,7 +51,7 @@ class PairReader {
 
  private:
   [[nodiscard]] Refusal step();
-  void end_begin();
+  [[nodiscard]] std::size_t end_begin();
   [[nodiscard]] EncodedPairs take_from_memory();
   [[nodiscard]] bool has_taken_too_long();
 

@@ -1,6 +1,7 @@
 // PairReader on a replica without sockets: one revision whatever happens meanwhile, and a bound for what it holds.
 #include "service/pair_reader.hpp"
 
+#include "api/proto/rpc.pb.h"
 #include "catch.hpp"
 #include "kv/memory_backend.hpp"
 #include "net/reactor_fixture.hpp"
@@ -41,22 +42,27 @@ struct Reading {
     while (true) {
       const auto taken = co_await reader->take();
       if (!taken) co_return out + taken.error().message;
-      if (taken->empty()) co_return out;
-      for (const kv::KeyValue& pair : *taken) {
-        CHECK(pair.value.size() == value_bytes);
-        out += pair.value.front();
+      if (taken->size_bytes() == 0) co_return out;
+      // As on a network thread, the values are read after the store has gone on.
+      co_await between();
+      std::string bytes;
+      taken->append_to(bytes);
+      taken_bytes += bytes.size();
+      etcdserverpb::RangeResponse message;
+      REQUIRE(message.ParseFromString(bytes));
+      for (const auto& pair : message.kvs()) {
+        CHECK(pair.value().size() == value_bytes);
+        out += pair.value().front();
       }
       highest_bytes = std::max(highest_bytes, answers.held_bytes());
-      co_await between();
     }
   }
 
   test::SoloReplica solo;
   net::MemoryShare answers;
   std::size_t highest_bytes = 0;
+  std::size_t taken_bytes = 0;
 };
-
-std::size_t size_of(const kv::KeyValue& pair) { return pair.value.size(); }
 
 const std::string all_old(pair_count, 'a');
 
@@ -64,26 +70,25 @@ TEST_CASE("S64: a long answer is of one revision, whatever is written and compac
   run_on_reactor([](net::Executor) -> net::Awaitable<void> {
     Reading reading;
     co_await reading.put_all('a');
-    for (const std::size_t kept_bytes : {std::size_t{0}, all_bytes * 2}) {
-      PairReader reader(reading.solo, reading.answers, reading.all(), {.kept_bytes = kept_bytes});
+    {
+      PairReader reader(reading.solo, reading.answers, reading.all(), {});
       CHECK_FALSE((co_await reader.begin()).has_value());
-      CHECK_FALSE(reader.is_complete());
+      CHECK_FALSE(reader.is_short());
       const auto change = [&]() -> net::Awaitable<void> {
         const kv::DeleteRangeRequest erase{.key = "k100", .range_end = "k110"};
         REQUIRE((co_await reading.solo.write({}, kv::encode_command(erase))).response.has_value());
         co_await reading.compact();
       };
       co_await change();
-      const auto measured = co_await reader.measure(size_of, all_bytes);
+      const auto measured = co_await reader.measure(2 * all_bytes);
       REQUIRE(measured.has_value());
-      CHECK(*measured == all_bytes);
       CHECK(co_await reading.take_all(&reader, change) == all_old);
+      CHECK(*measured == reading.taken_bytes);
       CHECK(reader.summary().count == pair_count);
-      CHECK_FALSE(reading.solo.store().is_held());
-      reading.solo.compact_physically();
-      CHECK(reading.solo.store().physically_compacted_revision() == reading.solo.store().compact_revision());
-      co_await reading.put_all('a');
     }
+    CHECK_FALSE(reading.solo.store().is_held());
+    reading.solo.compact_physically();
+    CHECK(reading.solo.store().physically_compacted_revision() == reading.solo.store().compact_revision());
   });
 }
 
@@ -93,9 +98,9 @@ TEST_CASE("S64: a long answer holds a piece of itself in memory, and frees it wi
     co_await reading.put_all('a');
     const auto nothing = []() -> net::Awaitable<void> { co_return; };
     {
-      PairReader reader(reading.solo, reading.answers, reading.all(), {.kept_bytes = all_bytes / 4});
+      PairReader reader(reading.solo, reading.answers, reading.all(), {});
       CHECK_FALSE((co_await reader.begin()).has_value());
-      CHECK((co_await reader.measure(size_of, all_bytes)).has_value());
+      CHECK((co_await reader.measure(2 * all_bytes)).has_value());
       CHECK(co_await reading.take_all(&reader, nothing) == all_old);
       CHECK(reading.highest_bytes > 0);
       CHECK(reading.highest_bytes < piece_bytes_max);
@@ -109,6 +114,19 @@ TEST_CASE("S64: a long answer holds a piece of itself in memory, and frees it wi
     }
     CHECK(reading.answers.held_bytes() == 0);
     CHECK_FALSE(reading.solo.store().is_held());
+  });
+}
+
+TEST_CASE("S64: a long answer without room for its first piece is refused before it begins") {
+  run_on_reactor([](net::Executor) -> net::Awaitable<void> {
+    Reading reading;
+    co_await reading.put_all('a');
+    net::MemoryShare::Part others(reading.answers);
+    others.hold(reading.answers.bytes_max() - value_bytes / 2);
+    PairReader reader(reading.solo, reading.answers, reading.all(), {});
+    const auto refused = co_await reader.begin();
+    REQUIRE(refused.has_value());
+    CHECK(refused->message == "etcdserver: too many requests");
   });
 }
 
@@ -145,9 +163,9 @@ TEST_CASE(
   run_on_reactor([](net::Executor) -> net::Awaitable<void> {
     Reading reading;
     co_await reading.put_all('a');
-    PairReader reader(reading.solo, reading.answers, reading.all(), {.kept_bytes = 0});
+    PairReader reader(reading.solo, reading.answers, reading.all(), {});
     CHECK_FALSE((co_await reader.begin()).has_value());
-    const auto measured = co_await reader.measure(size_of, all_bytes - 1);
+    const auto measured = co_await reader.measure(all_bytes);
     REQUIRE_FALSE(measured.has_value());
     CHECK(measured.error().code == api::GrpcCode::resource_exhausted);
     kv::RangeRequest sorted = reading.all();
