@@ -3,6 +3,7 @@
 // folder WW_BENCH_DIR, or the current one. For the ratios interleave: --benchmark_enable_random_interleaving=true.
 #include <benchmark/benchmark.h>
 #include <fcntl.h>
+#include <liburing.h>
 #include <poll.h>
 #include <sys/uio.h>
 
@@ -128,7 +129,39 @@ void bare_write(benchmark::State& state, bool is_direct) {
   report(state, std::move(micros));
 }
 
-// The same into a file that was only allocated, as etcd's is.
+// The least that a write costs which does not block its thread: nothing but the submission and the wait. On a device
+// without FUA the kernel flushes in a worker, which is one more wake-up than a blocking write has.
+void bare_uring(benchmark::State& state) {
+  const Folder folder;
+  io_uring ring{};
+  if (make_segment({folder.path(), 0, file_bytes, true, 0, nullptr}).has_error() ||
+      io_uring_queue_init(4, &ring, 0) != 0) {
+    state.SkipWithError("cannot make the file or the ring");
+    return;
+  }
+  const UniqueFd file(::open((folder.path() + "/segment-000000.wwlog").c_str(), O_RDWR | O_CLOEXEC | O_DIRECT));
+  const AlignedBytes block = allocate_aligned(block_bytes);
+  std::memset(block.get(), 1, block_bytes);
+  std::vector<double> micros;
+  std::uint32_t offset = 0;
+  for (auto _ : state) {
+    const auto start = Clock::now();
+    io_uring_sqe* write = io_uring_get_sqe(&ring);
+    io_uring_prep_write(write, file.get(), block.get(), block_bytes, offset);
+    write->rw_flags = RWF_DSYNC;
+    io_uring_cqe* done = nullptr;
+    const bool is_done =
+        io_uring_submit_and_wait(&ring, 1) == 1 && io_uring_wait_cqe(&ring, &done) == 0 && done->res == block_bytes;
+    if (!is_done) state.SkipWithError("the write failed");
+    io_uring_cqe_seen(&ring, done);
+    offset = (offset + block_bytes) % file_bytes;
+    micros.push_back(micros_since(start));
+  }
+  io_uring_queue_exit(&ring);
+  report(state, std::move(micros));
+}
+
+// A blocking write into a file that was only allocated, as etcd's is.
 void allocated_write(benchmark::State& state) {
   const Folder folder;
   const std::string path = folder.path() + "/allocated";
@@ -151,6 +184,7 @@ void allocated_write(benchmark::State& state) {
 }
 
 BENCHMARK_CAPTURE(bare_write, blocking_dsync, true)->Iterations(iterations)->UseRealTime();
+BENCHMARK(bare_uring)->Iterations(iterations)->UseRealTime();
 BENCHMARK_CAPTURE(log_append, automatic, Strategy::automatic)->Iterations(iterations)->UseRealTime();
 BENCHMARK_CAPTURE(log_append, uring, Strategy::uring)->Iterations(iterations)->UseRealTime();
 BENCHMARK_CAPTURE(log_append, thread, Strategy::thread)->Iterations(iterations)->UseRealTime();
