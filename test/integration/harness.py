@@ -45,6 +45,7 @@ CERTAINLY_REFUSED = ("etcdserver: no leader", "etcdserver: not leader", "etcdser
 # Answers of a member that an election, a full queue or a slow machine explains.
 PASSING = (429, 503, 504)
 IS_SANITIZED = False  # set by sanitizers.watching
+NETWORK_THREADS = 0  # of the members of the scenario that runs, whatever the machine has; set by run.py
 PR_SET_PDEATHSIG = 1
 LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -100,6 +101,7 @@ class Process:
             for step in before_exec:
                 step()
         self.log = pathlib.Path(log)
+        environment = {"WHITEWATER_NETWORK_THREADS": str(NETWORK_THREADS), **environment}
         with open(self.log, "ab") as output:
             self.child = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, env=environment,
                                           preexec_fn=prepare, start_new_session=True)

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Runs the integration tests: real processes, sockets and disks. Each scenario has a name, a time limit and a folder.
 
-usage: test/integration/run.py [--build-dir build/release] [--only PART]... [--jobs N] [--list] [--seccomp-profile FILE]
+usage: test/integration/run.py [--build-dir build/release] [--only PART]... [--jobs N] [--network-threads N]
+                               [--list] [--seccomp-profile FILE]
 
 Scenarios are the functions named scenario_* of scenarios_*.py; their first line of text is what is shown."""
 import argparse
@@ -17,6 +18,7 @@ import tempfile
 import time
 import traceback
 import unittest
+import zlib
 
 sys.dont_write_bytecode = True
 HERE = pathlib.Path(__file__).resolve().parent
@@ -37,6 +39,7 @@ class Context:
     build_dir: pathlib.Path  # whose executables the scenarios run, perhaps under a seccomp profile
     folder: pathlib.Path
     figures: list = dataclasses.field(default_factory=list)
+    network_threads: int | None = None  # None: by the scenario's name
 
     @property
     def binary(self):
@@ -55,6 +58,7 @@ class Context:
 @dataclasses.dataclass
 class Outcome:
     name: str
+    network_threads: int = 0
     seconds: float = 0
     problem: str | None = None
     skipped: str | None = None  # why
@@ -99,12 +103,20 @@ def run_one(name, function, context):
         signal.alarm(0)
 
 
+def threads_for(name, wanted):
+    """Unless a number is wanted, every third scenario runs with network threads: always the same ones."""
+    if wanted is not None:
+        return wanted
+    return 2 if zlib.crc32(name.encode()) % 3 == 0 else 0
+
+
 def run_named(name, context):
     """The outcome of a scenario in this process."""
+    harness.NETWORK_THREADS = threads_for(name, context.network_threads)
     linearizability.PROGRAM = context.program.parent / "ww_linearizability"
     context = dataclasses.replace(context, folder=context.folder / name, figures=[])
     context.folder.mkdir()
-    outcome, started = Outcome(name), time.monotonic()
+    outcome, started = Outcome(name, harness.NETWORK_THREADS), time.monotonic()
     try:
         outcome.problem = run_one(name, dict(scenarios())[name], context)
     except harness.Skip as reason:
@@ -128,7 +140,8 @@ def show(outcome):
     if outcome.skipped is not None:
         print(f"{'skipped':7} {outcome.name:44} {outcome.skipped}", flush=True)
         return
-    print(f"{'ok' if outcome.problem is None else 'FAILED':7} {outcome.name:44} {outcome.seconds:6.1f} s", flush=True)
+    threads = f"  {outcome.network_threads} network threads" if outcome.network_threads else ""
+    print(f"{'ok' if outcome.problem is None else 'FAILED':7} {outcome.name:44} {outcome.seconds:6.1f} s{threads}", flush=True)
     if outcome.problem is not None:
         print("    " + outcome.problem.strip().replace("\n", "\n    "), flush=True)
 
@@ -148,6 +161,7 @@ def main():
     parser.add_argument("--build-dir", type=pathlib.Path, default=harness.ROOT / "build/release")
     parser.add_argument("--only", action="append", default=[], help="part of a scenario's name; repeatable")
     parser.add_argument("--jobs", type=int, default=1, help="scenarios that run at the same time")
+    parser.add_argument("--network-threads", type=int, metavar="N", help="of every member (2 in a third of the scenarios, else none)")
     parser.add_argument("--list", action="store_true")
     parser.add_argument("--seccomp-profile", type=pathlib.Path, metavar="FILE", help="run every member under this profile (docker/seccomp)")
     arguments = parser.parse_args()
@@ -170,7 +184,7 @@ def main():
             print(f"every member runs under {arguments.seccomp_profile}", flush=True)
         if not arguments.only:
             print(f"{'ok' if run_unit_tests() else failed.append('tests of the tests') or 'FAILED':7} tests of the tests", flush=True)
-        context = Context(program, build_dir, folder)
+        context = Context(program, build_dir, folder, network_threads=arguments.network_threads)
         if arguments.jobs > 1:
             outcomes = workers.run_all(list(chosen), arguments.jobs, run_silently, context)
         else:

@@ -190,13 +190,15 @@ run_tests() {
   say "OK: every step passed in $(seconds_since "$started") s"
 }
 
-# The arguments are those of test/integration/run.py.
-run_asan_test() {
+# run_sanitized_test PRESET ARGUMENT...: the arguments are those of test/integration/run.py.
+run_sanitized_test() {
+  local preset=$1
+  shift
   python3 test/integration/run.py --list "$@" >/dev/null # refuses a wrong argument before the long build
   install_packages
   install_go
-  build_targets asan whitewater whitewater-load ww_linearizability ww_test_api_server
-  integration_tests --build-dir build/asan "$@"
+  build_targets "$preset" whitewater whitewater-load ww_linearizability ww_test_api_server
+  integration_tests --build-dir "build/$preset" "$@"
 }
 
 # Beyond what `test` has time for. The seeds are drawn by the clock, so that every soak sees others; a failure prints its own.
