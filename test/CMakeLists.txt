@@ -8,7 +8,7 @@ endif()
 ww_test_pch()
 # What tests of many folders use. Every test is linked with it, and names the libraries of src itself.
 ww_test_library(ww_test_support SOURCES core/describe.cpp kv/memory_backend.cpp)
-target_link_libraries(ww_test_support PRIVATE fmt::fmt)
+target_link_libraries(ww_test_support PRIVATE fmt::fmt ww_kv)
 
 foreach(folder ${WHITEWATER_FOLDERS} sim load)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")

@@ -102,8 +102,7 @@ TEST_CASE("a response that is sent by its outline has the same bytes, in both co
   txn.responses.push_back({txn});
   check_outline<etcdserverpb::DeleteRangeResponse>(deleted);
   check_outline<etcdserverpb::TxnResponse>(txn);
-  check_outline<etcdserverpb::RangeStreamResponse>(RangeStreamResponse{{9, pairs, true, 500}, false});
-  check_outline<etcdserverpb::RangeStreamResponse>(RangeStreamResponse{{9, pairs, true, 500}, true});
+  check_outline<etcdserverpb::RangeStreamResponse>(RangeStreamResponse{{9, pairs, true, 500}});
   etcdserverpb::LeaseTimeToLiveResponse lease;
   lease.set_ttl(-1);
   for (std::size_t i = 0; i < 300; ++i) lease.add_keys(std::string(i, 'k'));

@@ -287,8 +287,8 @@ void check_range(Choices& choices) {
   while (!choices.empty()) {
     const kv::KeyValue pair = draw_pair(choices);
     const std::size_t before = bytes.size();
-    api::append_range_pair(pair, bytes);
-    WW_ASSERT_MSG(bytes.size() - before == api::range_pair_bytes(pair), "a pair has the size that was stated");
+    bytes.resize(before + api::range_pair_bytes(pair));
+    api::put_range_pair(bytes.data() + before, kv::head_of(pair), pair.value);
     response.kvs.push_back(pair);
   }
   api::append_range_end(response, bytes);

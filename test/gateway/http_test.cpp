@@ -1,14 +1,11 @@
 // The API in JSON, against services on a replica without a cluster. The same calls run with the gateway on the services'
 // thread and on another one.
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/executor_work_guard.hpp>
 #include <boost/json.hpp>
-#include <thread>
 
 #include "api/json/base64.hpp"
 #include "gateway/http/gateway.hpp"
 #include "net/http_fixture.hpp"
-#include "service/solo_services.hpp"
+#include "service/far_services.hpp"
 
 namespace whitewater::gateway {
 namespace {
@@ -108,77 +105,11 @@ TEST_CASE("a call in JSON ends at its deadline, and gives up what it waited for"
   });
 }
 
-// A boundary between two threads: each call runs on the other side, and only its arguments and its result cross.
-class Relay final : public service::Boundary {
- public:
-  Relay(net::Executor gateways, net::Executor replica, service::Boundary& services)
-      : gateways_(gateways), replica_(replica), services_(services) {}
-
-  net::Awaitable<service::OutcomeOrRefusal> call(const api::Method* method, api::Request* request,
-                                                 service::CallContext* context) override {
-    auto outcome = co_await on(replica_, services_.call(method, request, context));
-    if (outcome && outcome->pieces) outcome->pieces = std::make_unique<FarPieces>(replica_, std::move(outcome->pieces));
-    co_return outcome;
-  }
-  net::Awaitable<service::StreamEnd> stream(const api::Method* method, service::ClientStream* client,
-                                            service::CallContext* context) override {
-    FarClient far(gateways_, client);
-    co_return co_await on(replica_, services_.stream(method, &far, context));
-  }
-  net::Awaitable<api::HttpAnswer> page(service::PageRequest request, service::CallContext* context) override {
-    return on(replica_, services_.page(std::move(request), context));
-  }
-  void note_refusal(const api::Method& /*method*/, api::GrpcCode /*code*/) override { FAIL("only gRPC notes one"); }
-
- private:
-  template <class T>
-  static net::Awaitable<T> on(net::Executor side, net::Awaitable<T> task) {
-    return boost::asio::co_spawn(side, std::move(task), net::use_awaitable);
-  }
-
-  struct FarPieces final : service::Pieces {
-    FarPieces(net::Executor executor, std::unique_ptr<Pieces> pieces) : side(executor), far(std::move(pieces)) {}
-    ~FarPieces() override {
-      boost::asio::post(side, [ending = std::move(far)] {});
-    }
-    [[nodiscard]] std::uint64_t size_bytes() const override { return far->size_bytes(); }
-    net::Awaitable<boost::system::result<std::string, api::Status>> next() override { return on(side, far->next()); }
-
-    net::Executor side;
-    std::unique_ptr<Pieces> far;
-  };
-
-  struct FarClient final : service::ClientStream {
-    FarClient(net::Executor executor, ClientStream* client) : side(executor), far(client) {}
-    net::Awaitable<std::optional<api::Request>> read() override { return on(side, far->read()); }
-    net::Awaitable<void> write(service::Reply<api::Response> reply) override {
-      return on(side, far->write(std::move(reply)));
-    }
-    [[noreturn]] void refuse(const api::Status& /*refusal*/) override { std::abort(); }
-
-    net::Executor side;
-    ClientStream* far;
-  };
-
-  net::Executor gateways_;
-  net::Executor replica_;
-  service::Boundary& services_;
-};
-
-net::Awaitable<void> check_relayed_calls(net::Executor gateways, net::Executor replica, service::Boundary* services) {
-  Relay relay(gateways, replica, *services);
-  JsonPort json(gateways, relay);
-  co_await check_calls(&json);
-}
-
-TEST_CASE("a gateway works on another thread than the services") {
-  net::IoContext replica(1);
-  service::test::SoloServices solo(replica.get_executor());
-  std::jthread thread;
-  const auto work = boost::asio::make_work_guard(replica);  // ends before the thread is joined
-  thread = std::jthread([&] { replica.run(); });
-  run_on_reactor([&](net::Executor executor) {
-    return check_relayed_calls(executor, replica.get_executor(), &solo.services.boundary());
+TEST_CASE("the same calls come through a network thread") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    service::test::FarServices far(executor);
+    JsonPort json(executor, far.boundary());
+    co_await check_calls(&json);
   });
 }
 

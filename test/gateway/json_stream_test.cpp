@@ -101,8 +101,9 @@ struct Script final : service::Boundary {
     for (const api::WatchResponse& response : responses) co_await client->write({{.revision = 9}, response});
     co_return service::StreamEnd();
   }
-  net::Awaitable<service::OutcomeOrRefusal> call(const api::Method*, api::Request*, service::CallContext*) override {
-    co_return api::Status();
+  std::unique_ptr<service::PendingCall> open(const api::Method&, api::Request&, service::CallContext&,
+                                             service::PendingCall::Listener&) override {
+    return nullptr;
   }
   net::Awaitable<api::HttpAnswer> page(service::PageRequest, service::CallContext*) override {
     co_return api::HttpAnswer();

@@ -198,7 +198,7 @@ TEST_CASE("a request may shrink its memory although the share is full") {
 TEST_CASE("when many answers outgrow the memory together, the oldest is finished") {
   struct Answer {
     explicit Answer(MemoryShare& share, int number) : memory(share), number(number) {}
-    MemoryShare::Part memory;
+    MemoryShare::QueuedPart memory;
     int number;
     std::size_t bytes = 0;
   };
@@ -208,7 +208,7 @@ TEST_CASE("when many answers outgrow the memory together, the oldest is finished
   std::vector<int> finished;
   for (int turn = 0; turn < 1000 && !answers.empty(); ++turn) {
     for (auto answer = answers.begin(); answer != answers.end();) {
-      const bool grows = answer->memory.try_hold(answer->bytes + 10'000);
+      const bool grows = answer->memory.try_hold_in_turn(answer->bytes + 10'000);
       if (grows) answer->bytes += 10'000;
       const bool is_finished = answer->bytes == 90'000;
       if (is_finished) finished.push_back(answer->number);

@@ -37,6 +37,7 @@ class Kernel {
     std::ofstream(root_ + "/" + path) << text << "\n";
   }
   [[nodiscard]] std::uint64_t limit() const { return find_memory_limit(root_); }
+  [[nodiscard]] std::uint64_t cores() const { return find_cores(root_); }
 
  private:
   std::string root_;
@@ -98,6 +99,29 @@ TEST_CASE("where there is plenty of memory the shares do not depend on it") {
     CHECK(budget.block_cache_bytes == 8 * mib);
     CHECK(budget.record_cache_bytes == 128 * mib);
   }
+}
+
+TEST_CASE("a quota of CPU time counts as the cores that it fills") {
+  const Kernel second("0::/pods/one");
+  const std::uint64_t machine = second.cores();
+  second.write("sys/fs/cgroup/pods/one/cpu.max", "max 100000");
+  CHECK(second.cores() == machine);
+  second.write("sys/fs/cgroup/pods/cpu.max", "190000 100000");
+  CHECK(second.cores() == 1);
+  const Kernel first("3:cpu,cpuacct:/one");
+  first.write("sys/fs/cgroup/cpu/one/cpu.cfs_period_us", "100000");
+  first.write("sys/fs/cgroup/cpu/one/cpu.cfs_quota_us", "-1");
+  CHECK(first.cores() == machine);
+  first.write("sys/fs/cgroup/cpu/one/cpu.cfs_quota_us", "20000");
+  CHECK(first.cores() == 1);
+}
+
+TEST_CASE("network threads take half of the cores, and none where cores or memory are short") {
+  for (const auto& [cores, threads] : {std::pair{0, 0U}, {2, 0}, {3, 1}, {4, 2}, {8, 4}, {16, 8}, {128, 8}}) {
+    CHECK(default_network_threads(cores, 4096 * mib) == threads);
+  }
+  CHECK(default_network_threads(16, 128 * mib) == 0);
+  CHECK(default_network_threads(16, 512 * mib) == 2);
 }
 
 TEST_CASE("version 2: the smallest limit of the own group and its parents counts") {

@@ -110,7 +110,7 @@ TEST_CASE("a peering founds its cluster and commits, without a listener and with
 net::Awaitable<void> check_frontend(net::Executor executor) {
   Lone lone(executor);
   service::test::SoloServices solo(executor);
-  Frontend frontend(lone.context, base::NodeId(static_cast<std::uint64_t>(::getpid())), solo.services.boundary(),
+  Frontend frontend(lone.context, base::NodeId(static_cast<std::uint64_t>(::getpid())), solo.services,
                     *net::plain_gate(), nullptr);
   frontend.start();
   const auto ask = [&](const std::string& request) {

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "api/proto/rpc.pb.h"
 #include "catch.hpp"
 #include "net/reactor_fixture.hpp"
 #include "service/solo_host.hpp"
@@ -182,7 +183,12 @@ class PartsOf final : public KvService::RangeStream {
 
   net::Awaitable<std::optional<kv::RangeRequest>> read() override { co_return std::exchange(request_, std::nullopt); }
   net::Awaitable<void> write(Reply<api::RangeStreamResponse> reply) override {
-    for (const kv::KeyValue& pair : reply.response.part.kvs) keys += pair.key;
+    if (reply.response.deferred) {
+      etcdserverpb::RangeStreamResponse message;
+      REQUIRE(message.ParseFromString(std::exchange(reply.response.deferred, nullptr)()));
+      CHECK_FALSE(message.range_response().has_header());
+      for (const auto& pair : message.range_response().kvs()) keys += pair.key();
+    }
     parts.push_back(std::move(reply.response));
     if (after_first) co_await std::exchange(after_first, nullptr)();
   }
@@ -213,8 +219,6 @@ TEST_CASE("a range in parts is that of its first part, whatever is written and c
     CHECK((co_await kv.service.range_stream(&stream, &kv.context)).has_value());
     CHECK(stream.keys == "abcde");
     REQUIRE(stream.parts.size() > 1);
-    for (std::size_t i = 0; i < stream.parts.size(); ++i)
-      CHECK(stream.parts[i].is_last == (i + 1 == stream.parts.size()));
     CHECK(stream.parts.back().part.count == 5);
     CHECK(stream.parts.back().part.header_revision == 6);
     CHECK_FALSE(stream.parts.back().part.more);

@@ -48,7 +48,14 @@ class SoloReplica final : public ReplicaAccess {
     ++barriers;
     if (on_barrier) on_barrier();
     is_caught_up |= barrier_outcome.has_value();
+    if (holds_barriers) return waiter.wait_in(held_barrier);
     waiter.on_outcome(base::Result<void>(barrier_outcome));
+  }
+  void pass_barrier() {
+    holds_barriers = false;
+    Waiter<base::Result<void>>* waiter = held_barrier;
+    waiter->leave();
+    waiter->on_outcome({});
   }
   net::Awaitable<void> physical_compaction(kv::Revision revision, base::Duration) override {
     awaited_compaction = revision;
@@ -72,6 +79,8 @@ class SoloReplica final : public ReplicaAccess {
   std::string proposed;                      // the bytes of all commands
   std::optional<kv::Command> next_in_batch;  // another client's write, applied right after each one
   int barriers = 0;
+  bool holds_barriers = false;  // one at a time, until pass_barrier()
+  Waiter<base::Result<void>>* held_barrier = nullptr;
   base::Result<void> barrier_outcome;
   kv::Revision awaited_compaction = 0;
   bool is_caught_up = true;
