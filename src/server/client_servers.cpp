@@ -17,7 +17,7 @@ net::HttpServerOptions http_options(Context& context) {
 
 }  // namespace
 
-ClientServers::ClientServers(Context& context, net::Executor executor, net::Watchdog& watchdog,
+ClientServers::ClientServers(Context& context, const net::Executor& executor, net::Watchdog& watchdog,
                              service::Boundary& services)
     : json({context.about.version, message_bytes_max(context), context.options.json_api}, services),
       http(executor, json, watchdog, context.answers, http_options(context)),

@@ -11,7 +11,7 @@ namespace whitewater::server {
 
 struct ClientServers {
   // Reads `context` only here. `watchdog` is that of `executor`'s thread; all outlive it.
-  ClientServers(Context& context, net::Executor executor, net::Watchdog& watchdog, service::Boundary& services);
+  ClientServers(Context& context, const net::Executor& executor, net::Watchdog& watchdog, service::Boundary& services);
 
   // Answers tell their clients to go elsewhere.
   void set_draining(bool is_draining);
