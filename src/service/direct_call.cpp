@@ -107,7 +107,13 @@ void DirectCall::read_key(const kv::RangeRequest& request) {
   const auto may_read = [&](const kv::Rights& rights) { return rights.allows(request); };
   if (!guard.is_idle_for(context_.caller) && !guard.admits_at_once(context_.caller, {"Range", may_read})) return;
   if (kv_.answers_.is_exhausted()) return;
-  auto response = kv_.host_.replica()->store().read_short(request, bytes_per_turn);
+  std::optional<kv::RangeResponse> response;
+  try {
+    response = kv_.host_.replica()->store().read_short(request, bytes_per_turn);
+  } catch (const base::FatalError&) {
+    // The method meets it again, in a task whose failure ends the member in order and with its exit code.
+    return;
+  }
   if (!response) return;
   const std::size_t bytes = response->kvs.empty() ? 0 : kv::size_bytes(response->kvs.front());
   if (bytes > uncounted_answer_bytes && !memory_.try_hold(bytes)) return;

@@ -142,6 +142,33 @@ TEST_CASE("the guard judges a direct read after its wait, and a direct write bef
   net::fixture::run_on_reactor(check_guard_after_wait<service::test::FarServices>);
 }
 
+TEST_CASE("a damaged record fails the coroutine of its read, and not the replica in the middle of its work") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    struct Unheard final : service::PendingCall::Listener {
+      void on_ready() override {}
+    } listener;
+    SoloServices solo(executor);
+    (void)co_await solo.host.solo->write({}, kv::encode_command(kv::PutRequest{.key = "a", .value = "1"}));
+    solo.host.solo->damage_store();
+    solo.host.solo->holds_barriers = true;
+    api::Request request;
+    request.emplace<kv::RangeRequest>().key = "a";
+    service::CallContext context;
+    const auto call =
+        solo.services.boundary().open(*api::find_method("/etcdserverpb.KV/Range"), request, context, listener);
+    call->begin();
+    REQUIRE_NOTHROW(solo.host.solo->pass_barrier());
+    REQUIRE_FALSE(call->is_done());
+    base::ExitCode code = base::ExitCode::ok;
+    try {
+      co_await call->finish();
+    } catch (const base::FatalError& damage) {
+      code = damage.code();
+    }
+    CHECK(code == base::ExitCode::corrupt);
+  });
+}
+
 TEST_CASE("many messages of a stream cross in order, and an unreadable one ends it") {
   net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     Member<service::test::FarServices> member(executor);

@@ -43,6 +43,10 @@ class MemoryBackend final : public Backend {
   void set_busy(bool busy) { busy_ = busy; }
   // Test hook: a disk without room. Every write is refused while set, and no flush does anything.
   void set_full(bool full) { full_ = full; }
+  // Test hook: no record decodes any more.
+  void damage_records() {
+    for (auto& [id, bytes] : records_) bytes = "?";
+  }
 
  private:
   class Bulk;

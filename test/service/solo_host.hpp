@@ -87,6 +87,7 @@ class SoloReplica final : public ReplicaAccess {
   bool is_full = false;
   std::uint64_t quota = 0;
   const kv::Store* installed = nullptr;  // by a snapshot, in place of the replica's own
+  void damage_store() { env_.backend->damage_records(); }
   // Until nothing is left to do.
   void compact_physically() {
     while (env_.replica->store().compact_step(100)) {
