@@ -103,62 +103,63 @@ void log_append(benchmark::State& state, Strategy strategy) {
   state.SetLabel(std::string(describe(log.stats().strategy)));
 }
 
-// Zero-filled file; 4 KiB at consecutive places.
-void bare_write(benchmark::State& state, bool is_direct) {
-  const Folder folder;
-  auto made = make_segment({folder.path(), 0, file_bytes, true, 0, nullptr});
-  if (made.has_error()) {
-    state.SkipWithError("cannot make the file");
-    return;
-  }
-  const std::string path = folder.path() + "/segment-000000.wwlog";
-  const UniqueFd file(::open(path.c_str(), O_RDWR | O_CLOEXEC | (is_direct ? O_DIRECT : 0)));
+// Times `write(block, offset)`, which is false when it fails, for blocks at consecutive places.
+void time_blocks(benchmark::State& state, const auto& write) {
   const AlignedBytes block = allocate_aligned(block_bytes);
   std::memset(block.get(), 1, block_bytes);
   std::vector<double> micros;
   std::uint32_t offset = 0;
-  for (auto _ : state) {
+  for ([[maybe_unused]] auto iteration : state) {
     const auto start = Clock::now();
-    const iovec part{block.get(), block_bytes};
-    bool is_done = ::pwritev2(file.get(), &part, 1, offset, is_direct ? RWF_DSYNC : 0) == block_bytes;
-    if (!is_direct) is_done = ::fdatasync(file.get()) == 0 && is_done;
-    if (!is_done) state.SkipWithError("the write failed");
+    if (!write(block.get(), offset)) {
+      state.SkipWithError("the write failed");
+      break;
+    }
     offset = (offset + block_bytes) % file_bytes;
     micros.push_back(micros_since(start));
   }
   report(state, std::move(micros));
 }
 
+// Invalid when it cannot be made, so that the first write fails.
+UniqueFd zero_filled_file(const Folder& folder, bool is_direct) {
+  if (make_segment({folder.path(), 0, file_bytes, true, 0, nullptr}).has_error()) return {};
+  const std::string path = folder.path() + "/segment-000000.wwlog";
+  return UniqueFd(::open(path.c_str(), O_RDWR | O_CLOEXEC | (is_direct ? O_DIRECT : 0)));
+}
+
+void bare_write(benchmark::State& state, bool is_direct) {
+  const Folder folder;
+  const UniqueFd file = zero_filled_file(folder, is_direct);
+  time_blocks(state, [&](char* block, std::uint32_t offset) {
+    const iovec part{block, block_bytes};
+    if (::pwritev2(file.get(), &part, 1, offset, is_direct ? RWF_DSYNC : 0) != block_bytes) return false;
+    return is_direct || ::fdatasync(file.get()) == 0;
+  });
+}
+
 // The least that a write costs which does not block its thread: nothing but the submission and the wait. On a device
 // without FUA the kernel flushes in a worker, which is one more wake-up than a blocking write has.
 void bare_uring(benchmark::State& state) {
   const Folder folder;
+  const UniqueFd file = zero_filled_file(folder, true);
   io_uring ring{};
-  if (make_segment({folder.path(), 0, file_bytes, true, 0, nullptr}).has_error() ||
-      io_uring_queue_init(4, &ring, 0) != 0) {
-    state.SkipWithError("cannot make the file or the ring");
+  if (io_uring_queue_init(4, &ring, 0) != 0) {
+    state.SkipWithError("cannot make the ring");
     return;
   }
-  const UniqueFd file(::open((folder.path() + "/segment-000000.wwlog").c_str(), O_RDWR | O_CLOEXEC | O_DIRECT));
-  const AlignedBytes block = allocate_aligned(block_bytes);
-  std::memset(block.get(), 1, block_bytes);
-  std::vector<double> micros;
-  std::uint32_t offset = 0;
-  for (auto _ : state) {
-    const auto start = Clock::now();
+  time_blocks(state, [&](char* block, std::uint32_t offset) {
     io_uring_sqe* write = io_uring_get_sqe(&ring);
-    io_uring_prep_write(write, file.get(), block.get(), block_bytes, offset);
+    io_uring_prep_write(write, file.get(), block, block_bytes, offset);
     write->rw_flags = RWF_DSYNC;
     io_uring_cqe* done = nullptr;
-    const bool is_done =
-        io_uring_submit_and_wait(&ring, 1) == 1 && io_uring_wait_cqe(&ring, &done) == 0 && done->res == block_bytes;
-    if (!is_done) state.SkipWithError("the write failed");
+    __kernel_timespec limit{.tv_sec = 10, .tv_nsec = 0};
+    if (io_uring_submit_and_wait_timeout(&ring, &done, 1, &limit, nullptr) < 0 || done == nullptr) return false;
+    const bool is_written = done->res == block_bytes;
     io_uring_cqe_seen(&ring, done);
-    offset = (offset + block_bytes) % file_bytes;
-    micros.push_back(micros_since(start));
-  }
+    return is_written;
+  });
   io_uring_queue_exit(&ring);
-  report(state, std::move(micros));
 }
 
 // A blocking write into a file that was only allocated, as etcd's is.
@@ -170,17 +171,9 @@ void allocated_write(benchmark::State& state) {
     state.SkipWithError("cannot allocate the file");
     return;
   }
-  const std::string block(block_bytes, 'b');
-  std::vector<double> micros;
-  std::uint32_t offset = 0;
-  for (auto _ : state) {
-    const auto start = Clock::now();
-    const bool is_done = ::pwrite(file.get(), block.data(), block.size(), offset) == block_bytes;
-    if (!is_done || ::fdatasync(file.get()) != 0) state.SkipWithError("the write failed");
-    offset = (offset + block_bytes) % file_bytes;
-    micros.push_back(micros_since(start));
-  }
-  report(state, std::move(micros));
+  time_blocks(state, [&](const char* block, std::uint32_t offset) {
+    return ::pwrite(file.get(), block, block_bytes, offset) == block_bytes && ::fdatasync(file.get()) == 0;
+  });
 }
 
 BENCHMARK_CAPTURE(bare_write, blocking_dsync, true)->Iterations(iterations)->UseRealTime();

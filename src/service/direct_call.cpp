@@ -1,5 +1,6 @@
 #include "service/direct_call.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "api/message_size.hpp"
@@ -53,7 +54,8 @@ bool DirectCall::begin_directly() {
 
 template <class Request>
 bool DirectCall::begin_write(Request& request, KvService::Needs needs) {
-  if (api::proposal_size_bytes(api::message_size_bytes(request)) > kv_.options_.max_request_bytes) return false;
+  const std::size_t bytes_max = std::min(kv_.options_.max_request_bytes, kv::ordinary_command_bytes_max);
+  if (api::proposal_size_bytes(api::message_size_bytes(request)) > bytes_max) return false;
   kv::Command command = std::move(request);
   std::string encoded = is_plain(command, needs) ? kv::encode_command(command, context_.caller.actor) : std::string();
   if (encoded.empty() || encoded.size() > kv::ordinary_command_bytes_max) {
@@ -65,13 +67,8 @@ bool DirectCall::begin_write(Request& request, KvService::Needs needs) {
   return true;
 }
 
-// The checks of KvService::write.
 bool DirectCall::is_plain(const kv::Command& command, KvService::Needs needs) {
-  const ReplicaAccess& replica = *kv_.host_.replica();
-  if (needs.space && replica.is_space_used_up()) return false;
-  const kv::ReadExtent extent = kv::extent_of_reads(command);
-  if (extent.reads > 0 && kv_.answers_.is_exhausted()) return false;
-  if (kv_.txns_.may_be_too_large(extent, replica.store().level())) return false;
+  if (kv_.obstacle_to(command, needs) != KvService::Obstacle::none) return false;
   Guard& guard = kv_.host_.guard();
   const auto may_write = [&](const kv::Rights& rights) { return !rights.refusal_of(command); };
   return guard.is_idle_for(context_.caller) || guard.admits_at_once(context_.caller, {needs.call, may_write});

@@ -134,7 +134,14 @@ net::Awaitable<Answer<kv::CompactionResponse>> KvService::compact(kv::Compaction
   co_return answer;
 }
 
-// A new check also belongs into DirectCall::is_plain.
+KvService::Obstacle KvService::obstacle_to(const kv::Command& command, Needs needs) const {
+  const ReplicaAccess& replica = *host_.replica();
+  if (needs.space && replica.is_space_used_up()) return Obstacle::no_space;
+  const kv::ReadExtent extent = kv::extent_of_reads(command);
+  if (extent.reads > 0 && answers_.is_exhausted()) return Obstacle::no_memory;
+  return txns_.may_be_too_large(extent, replica.store().level()) ? Obstacle::unknown_answer_size : Obstacle::none;
+}
+
 template <class Response, class Request>
 net::Awaitable<Answer<Response>> KvService::write(Request request, Needs needs, CallContext* context) {
   // txn() has checked its request already, to learn whether it writes.
@@ -153,10 +160,10 @@ net::Awaitable<Answer<Response>> KvService::write(Request request, Needs needs, 
   }
   ++calls_;
   ReplicaAccess& replica = *host_.replica();
-  if (needs.space && replica.is_space_used_up()) co_return refuse_without_space(host_);
-  const kv::ReadExtent extent = kv::extent_of_reads(command);
-  if (extent.reads > 0 && answers_.is_exhausted()) co_return api::to_status(api::Error::too_many_requests);
-  if (txns_.may_be_too_large(extent, replica.store().level())) {
+  const Obstacle obstacle = obstacle_to(command, needs);
+  if (obstacle == Obstacle::no_space) co_return refuse_without_space(host_);
+  if (obstacle == Obstacle::no_memory) co_return api::to_status(api::Error::too_many_requests);
+  if (obstacle == Obstacle::unknown_answer_size) {
     if (auto refused = co_await txns_.check_write(&replica, &command)) co_return std::move(*refused);
   }
   std::string encoded = kv::encode_command(std::exchange(command, {}), context->caller.actor);

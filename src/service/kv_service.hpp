@@ -57,6 +57,9 @@ class KvService {
     std::string_view call;  // the rights for it
     bool space = false;     // on the volume
   };
+  // What keeps a permitted write from going to the replica at once.
+  enum class Obstacle : std::uint8_t { none, no_space, no_memory, unknown_answer_size };
+  [[nodiscard]] Obstacle obstacle_to(const kv::Command& command, Needs needs) const;
   // In etcd's order, so that the first error reported is the same.
   template <class Request, class... Limits>
   [[nodiscard]] std::optional<api::Status> refusal_of(const Request& request, Limits... limits);

@@ -17,7 +17,7 @@ struct MemoryDisk {
   StoreMeta meta;
 };
 
-class MemoryBackend final : public Backend {
+class MemoryBackend : public Backend {
  public:
   explicit MemoryBackend(std::shared_ptr<MemoryDisk> disk = std::make_shared<MemoryDisk>());
 

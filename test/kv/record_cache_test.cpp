@@ -23,7 +23,7 @@ base::SharedBytes find(const RecordCache& cache, RecordId id) {
 }
 
 // Counts the records that are read from it.
-class CountingBackend final : public Backend {
+class CountingBackend final : public MemoryBackend {
  public:
   explicit CountingBackend(std::size_t cache_bytes) : records_(std::make_shared<CachedRecords>(*this, cache_bytes)) {}
   ~CountingBackend() override { records_->close(); }
@@ -33,31 +33,12 @@ class CountingBackend final : public Backend {
   [[nodiscard]] std::shared_ptr<const RecordSource> records() const override { return records_; }
   void read(std::span<const RecordId> ids, const RecordSource::Visit& visit) const override {
     reads += ids.size();
-    inner_.read(ids, visit);
+    MemoryBackend::read(ids, visit);
   }
-  [[nodiscard]] StoreMeta meta() const override { return inner_.meta(); }
-  [[nodiscard]] bool is_empty() const override { return inner_.is_empty(); }
-  [[nodiscard]] std::unique_ptr<BackendView> open_view() const override { return inner_.open_view(); }
-  void for_each(const std::function<void(RecordId, std::string_view)>& visit) const override { inner_.for_each(visit); }
-  void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override {
-    inner_.for_each_after(after, visit);
-  }
-  [[nodiscard]] bool write(const WriteGroup& group, WriteMode mode) override { return inner_.write(group, mode); }
-  [[nodiscard]] std::unique_ptr<BulkWrite> begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) override {
-    return inner_.begin_bulk(std::move(erases), meta);
-  }
-  [[nodiscard]] bool write_without_meta(std::span<const RecordWrite> puts, WriteMode mode) override {
-    return inner_.write_without_meta(puts, mode);
-  }
-  bool flush_async() override { return inner_.flush_async(); }
-  void flush() override { inner_.flush(); }
-  [[nodiscard]] Index flushed_index() const override { return inner_.flushed_index(); }
-  [[nodiscard]] std::uint64_t size_bytes() const override { return inner_.size_bytes(); }
 
   mutable std::size_t reads = 0;
 
  private:
-  MemoryBackend inner_;
   std::shared_ptr<CachedRecords> records_;
 };
 

@@ -563,35 +563,13 @@ TEST_CASE("a busy backend delays a transfer and loses none of it") {
 namespace {
 
 // Refuses to start a flush the first times, and then leaves it to the test to end it by flush().
-class LaggingBackend final : public Backend {
+class LaggingBackend final : public MemoryBackend {
  public:
   explicit LaggingBackend(int put_off) : put_off_(put_off) {}
-  [[nodiscard]] StoreMeta meta() const override { return inner_.meta(); }
-  [[nodiscard]] bool is_empty() const override { return inner_.is_empty(); }
-  [[nodiscard]] std::unique_ptr<BackendView> open_view() const override { return inner_.open_view(); }
-  void for_each(const std::function<void(RecordId, std::string_view)>& visit) const override { inner_.for_each(visit); }
-  void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override {
-    inner_.for_each_after(after, visit);
-  }
-  void read(std::span<const RecordId> ids,
-            const std::function<void(std::size_t, std::string_view)>& visit) const override {
-    inner_.read(ids, visit);
-  }
-  [[nodiscard]] bool write(const WriteGroup& group, WriteMode mode) override { return inner_.write(group, mode); }
-  [[nodiscard]] bool write_without_meta(std::span<const RecordWrite> puts, WriteMode mode) override {
-    return inner_.write_without_meta(puts, mode);
-  }
-  [[nodiscard]] std::unique_ptr<BulkWrite> begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) override {
-    return inner_.begin_bulk(std::move(erases), meta);
-  }
   bool flush_async() override { return put_off_-- <= 0; }
-  void flush() override { inner_.flush(); }
-  [[nodiscard]] Index flushed_index() const override { return inner_.flushed_index(); }
-  [[nodiscard]] std::uint64_t size_bytes() const override { return inner_.size_bytes(); }
   [[nodiscard]] bool is_flush_running() const { return put_off_ < 0; }
 
  private:
-  MemoryBackend inner_;
   int put_off_;
 };
 

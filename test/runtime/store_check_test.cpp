@@ -12,44 +12,16 @@ using runtime::StoreCheck;
 namespace {
 
 // Reads fail as a RocksDB's do.
-class FailingBackend final : public kv::Backend {
+class FailingBackend final : public kv::MemoryBackend {
  public:
-  [[nodiscard]] kv::StoreMeta meta() const override { return memory_.meta(); }
-  [[nodiscard]] bool is_empty() const override { return memory_.is_empty(); }
-  [[nodiscard]] std::unique_ptr<kv::BackendView> open_view() const override { return memory_.open_view(); }
-  void for_each(const std::function<void(kv::RecordId, std::string_view)>& visit) const override {
-    memory_.for_each(visit);
-  }
-  void for_each_after(kv::RecordId after,
-                      const std::function<bool(kv::RecordId, std::string_view)>& visit) const override {
-    memory_.for_each_after(after, visit);
-  }
-  void read(std::span<const kv::RecordId> ids,
-            const std::function<void(std::size_t, std::string_view)>& visit) const override {
+  void read(std::span<const kv::RecordId> ids, const kv::RecordSource::Visit& visit) const override {
     ++read_count;
     if (failure) throw base::FatalError(*failure, "store: cannot read a record");
-    memory_.read(ids, visit);
+    MemoryBackend::read(ids, visit);
   }
-  [[nodiscard]] bool write(const kv::WriteGroup& group, kv::WriteMode mode) override {
-    return memory_.write(group, mode);
-  }
-  [[nodiscard]] bool write_without_meta(std::span<const kv::RecordWrite> puts, kv::WriteMode mode) override {
-    return memory_.write_without_meta(puts, mode);
-  }
-  [[nodiscard]] std::unique_ptr<kv::BulkWrite> begin_bulk(std::vector<kv::RecordId> erases,
-                                                          const kv::StoreMeta& meta) override {
-    return memory_.begin_bulk(std::move(erases), meta);
-  }
-  bool flush_async() override { return memory_.flush_async(); }
-  void flush() override { memory_.flush(); }
-  [[nodiscard]] kv::Index flushed_index() const override { return memory_.flushed_index(); }
-  [[nodiscard]] std::uint64_t size_bytes() const override { return memory_.size_bytes(); }
 
   std::optional<base::ExitCode> failure;
   mutable int read_count = 0;
-
- private:
-  kv::MemoryBackend memory_;
 };
 
 struct Fixture {
