@@ -149,20 +149,29 @@ void RaftLog::on_write_completion(const Completion& completion) {
   ++stats_.writes;
   stats_.written_bytes += timing->bytes;
   // The probe has written single blocks, and a larger write takes longer with any strategy.
-  const bool is_sample = timing->was_alone && timing->bytes == block_bytes && executor_->strategy() == Strategy::uring;
+  const bool is_sample = timing->was_alone && timing->bytes == block_bytes && !draining_executor_;
   timings_.erase(timing);
   planner_.on_write_done(completion.id);
   if (write_observer_) write_observer_(latency);
-  if (is_sample && strategy_fsm_.on_sample(base::Instant{at}, latency)) switch_strategy();
+  if (!is_sample) return;
+  if (const auto strategy = strategy_fsm_.on_sample(base::Instant{at}, latency)) switch_strategy(*strategy);
 }
 
 // The old executor finishes the writes that it has. The planner takes completions from both, in any order.
-void RaftLog::switch_strategy() {
-  const auto p50_us = std::chrono::duration_cast<base::microseconds>(strategy_fsm_.last_p50()).count();
-  draining_executor_ = std::move(executor_);
-  start_executor(Strategy::thread);
+void RaftLog::switch_strategy(Strategy strategy) {
+  std::string refusal;
+  std::unique_ptr<LogExecutor> next = make_executor(strategy, refusal);
+  if (!next) {
+    strategy_fsm_ = {};
+    stats_.reason = refusal;
+    return;
+  }
+  draining_executor_ = std::exchange(executor_, std::move(next));
+  if (!strategy_fsm_.is_settled()) return;
   ++stats_.strategy_switches;
-  stats_.reason = "io_uring writes degraded to a median of " + std::to_string(p50_us) + " us";
+  const auto micros = [](base::Duration time) { return std::to_string(time / base::microseconds(1)); };
+  stats_.reason = "io_uring writes degraded to a median of " + micros(strategy_fsm_.uring_p50()) +
+                  " us, and threads took " + micros(strategy_fsm_.thread_p50()) + " us";
   sink_.warn("log", "log writes switch from io_uring to threads: " + stats_.reason,
              {{"probe_p50_us", static_cast<std::uint64_t>(stats_.probe_uring_p50.count() / 1000)}});
 }

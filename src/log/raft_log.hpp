@@ -131,7 +131,7 @@ class RaftLog {
   void start_executor(Strategy strategy);
   void probe_strategies(LogExecutor& thread_executor, Slot spare);
   [[nodiscard]] std::optional<Slot> spare_slot(const RecoveredLog& log) const;
-  void switch_strategy();
+  void switch_strategy(Strategy strategy);
   [[nodiscard]] bool is_growth_due() const;
   void run_planner();
   void on_write_completion(const Completion& completion);

@@ -17,8 +17,6 @@ namespace whitewater::log {
 namespace {
 
 constexpr std::uint32_t probe_blocks = 64;
-// io_uring needs less CPU, so it is taken unless a thread is clearly faster.
-constexpr std::int64_t uring_tolerance_percent = 115;
 
 using base::ExitCode;
 using base::FatalError;
@@ -198,20 +196,16 @@ void RaftLog::choose_strategy(const LogOptions& options, const RecoveredLog& log
   const auto spare = spare_slot(log);
   if (!options.probe || !spare) {
     stats_.reason = options.probe ? "not probed: every segment is in use" : "not probed";
-    return;
+    return strategy_fsm_.on_start({});
   }
   auto thread_executor = make_executor(Strategy::thread, refusal);
   probe_strategies(*thread_executor, *spare);
   const auto uring = stats_.probe_uring_p50;
   const auto thread = stats_.probe_thread_p50;
-  const bool takes_thread =
-      uring.count() == 0 || (thread.count() != 0 && uring * 100 > thread * uring_tolerance_percent);
   stats_.reason = "probe: uring " + micros(uring) + ", thread " + micros(thread);
-  if (takes_thread) {
-    executor_ = std::move(thread_executor);
-  } else {
-    strategy_fsm_.on_start(uring);
-  }
+  // Members that start together disturb each other's probes. So a probe that speaks for threads only asks for an early trial.
+  const bool is_doubtful = uring.count() == 0 || (thread.count() != 0 && is_clearly_faster(thread, uring));
+  strategy_fsm_.on_start(is_doubtful ? base::Duration(0) : uring);
 }
 
 void RaftLog::probe_strategies(LogExecutor& thread_executor, Slot spare) {

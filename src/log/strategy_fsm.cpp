@@ -1,6 +1,7 @@
 #include "log/strategy_fsm.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace whitewater::log {
 
@@ -12,21 +13,45 @@ base::Duration median(std::vector<base::Duration> samples) {
 }
 
 void StrategyFsm::on_start(base::Duration probe_p50) {
-  limit_ = probe_p50.count() == 0 ? base::Duration{0} : std::max(probe_p50 * degraded_factor, degraded_latency_min);
+  state_ = State::watching;
+  limit_ = std::max(probe_p50 * degraded_factor, degraded_latency_min);
   window_.clear();
 }
 
-bool StrategyFsm::on_sample(base::Instant now, base::Duration latency) {
-  if (limit_.count() == 0) return false;
+std::optional<Strategy> StrategyFsm::on_sample(base::Instant now, base::Duration latency) {
+  if (state_ == State::settled) return std::nullopt;
   if (window_.empty()) window_start_ = now - latency;
   if (window_.size() < degraded_samples_max) window_.push_back(latency);
   // A window ends when it is old enough and holds enough to judge by; a quiet log simply takes longer to be judged.
-  if (now - window_start_ < degraded_window || window_.size() < degraded_samples_min) return false;
-  last_p50_ = median(window_);
-  window_.clear();
-  if (last_p50_ <= limit_) return false;
-  limit_ = base::Duration{0};
-  return true;
+  if (now - window_start_ < degraded_window || window_.size() < degraded_samples_min) return std::nullopt;
+  return on_window(median(std::exchange(window_, {})));
+}
+
+std::optional<Strategy> StrategyFsm::on_window(base::Duration p50) {
+  if (state_ == State::trying_threads) {
+    thread_p50_ = p50;
+    state_ = State::checking_uring;
+    if (!is_clearly_faster(thread_p50_, uring_p50_)) watch_again();
+    return Strategy::uring;
+  }
+  uring_p50_ = p50;
+  if (state_ == State::watching) {
+    if (p50 <= limit_) return std::nullopt;
+    state_ = State::trying_threads;
+    return Strategy::thread;
+  }
+  if (is_clearly_faster(thread_p50_, uring_p50_)) {
+    state_ = State::settled;
+    return Strategy::thread;
+  }
+  watch_again();
+  return std::nullopt;
+}
+
+// The limit at least doubles, so there are few trials however long the member runs.
+void StrategyFsm::watch_again() {
+  state_ = State::watching;
+  limit_ = 2 * std::max(limit_, uring_p50_);
 }
 
 }  // namespace whitewater::log

@@ -244,29 +244,49 @@ TEST_CASE("an identity record of a newer version is refused, not taken for damag
   CHECK(choose_meta(copy + encode(record)).error() == Errc::unsupported_version);
 }
 
-TEST_CASE("io_uring is given up once its median has been three times the probe's for a second") {
+TEST_CASE("0002: threads get a trial when io_uring has been slow for a second, and stay only if they are faster") {
   // Intent: the run-time switch of the write strategy.
   using base::microseconds;
   using base::milliseconds;
   StrategyFsm fsm;
   fsm.on_start(microseconds(150));
   base::Instant now;
-  const auto feed = [&](microseconds latency, int count) {
-    bool switched = false;
-    for (int i = 0; i < count; ++i) {
+  Strategy strategy = Strategy::uring;
+  int changes = 0;
+  // Returns the strategy afterwards.
+  const auto feed = [&](base::Duration uring, base::Duration thread, base::Duration time) {
+    for (const base::Instant end = now + time; now < end;) {
+      const base::Duration latency = strategy == Strategy::uring ? uring : thread;
       now = now + latency;
-      switched = fsm.on_sample(now, latency) || switched;
+      if (const auto next = fsm.on_sample(now, latency)) {
+        REQUIRE(*next != strategy);
+        strategy = *next;
+        ++changes;
+      }
     }
-    return switched;
+    return strategy;
   };
-  CHECK_FALSE(feed(microseconds(150), 20'000));
-  CHECK_FALSE(feed(microseconds(400), 5'000));
-  CHECK_FALSE(feed(milliseconds(20), 1));  // one slow write is no trend
-  CHECK_FALSE(feed(microseconds(150), 20'000));
-  CHECK_FALSE(feed(milliseconds(4), 50));  // nor are some in a fifth of a second
-  CHECK_FALSE(feed(microseconds(150), 20'000));
-  CHECK(feed(milliseconds(4), 500));
-  CHECK_FALSE(feed(milliseconds(4), 500));
-  fsm.on_start(base::Duration(0));
-  CHECK_FALSE(feed(milliseconds(4), 500));
+  const microseconds quick(150);
+  feed(microseconds(400), quick, base::seconds(3));
+  feed(milliseconds(20), quick, milliseconds(20));  // one slow write is no trend
+  feed(quick, quick, base::seconds(3));
+  feed(milliseconds(4), quick, milliseconds(200));  // nor are some in a fifth of a second
+  feed(quick, quick, base::seconds(3));
+  CHECK(changes == 0);
+
+  SECTION("threads that are faster stay") {
+    CHECK(feed(milliseconds(4), quick, base::seconds(5)) == Strategy::thread);
+    CHECK(feed(quick, milliseconds(4), base::seconds(5)) == Strategy::thread);
+    CHECK(fsm.is_settled());
+  }
+  SECTION("on a device that is slow for both, io_uring stays after one trial") {
+    CHECK(feed(milliseconds(4), milliseconds(3), base::seconds(60)) == Strategy::uring);
+    CHECK(changes == 2);
+    CHECK(feed(milliseconds(20), milliseconds(3), base::seconds(5)) == Strategy::thread);
+  }
+  SECTION("a load that ends during the trial does not speak for threads") {
+    for (int i = 0; i < 1000 && changes == 0; ++i) feed(milliseconds(4), quick, milliseconds(4));
+    REQUIRE(strategy == Strategy::thread);
+    CHECK(feed(quick, quick, base::seconds(10)) == Strategy::uring);
+  }
 }

@@ -152,7 +152,7 @@ TEST_CASE("the buffered strategy works where there is no O_DIRECT") {
   write_read_and_reopen(dir.path(), Strategy::buffered);
 }
 
-TEST_CASE("the probe chooses a strategy, says why, and is quick; a first start takes under 200 ms") {
+TEST_CASE("the probe says what it has measured, and is quick; a first start takes under 200 ms") {
   // Intent: the start of an empty member.
   const TempDir dir;
   auto options = options_in(dir.path(), Strategy::automatic);

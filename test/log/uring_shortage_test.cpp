@@ -1,10 +1,11 @@
-// io_uring while the kernel has no memory for another entry.
+// io_uring while the kernel has no memory for another entry, or is slow.
 #include <fcntl.h>
 #include <liburing.h>
 #include <poll.h>
 #include <sys/eventfd.h>
 
 #include <cerrno>
+#include <thread>
 
 #include "base/error.hpp"
 #include "catch.hpp"
@@ -20,7 +21,7 @@ namespace {
 // A log on the uring strategy whose submissions fail with `error` while it is not 0; nothing where there is no
 // io_uring.
 struct ShortLog {
-  explicit ShortLog(base::Duration shortage_max) {
+  explicit ShortLog(base::Duration shortage_max, Strategy strategy = Strategy::uring) {
     const UniqueFd signal(::eventfd(0, EFD_NONBLOCK));
     ExecutorSetup setup;
     setup.completion_fd = signal.get();
@@ -33,11 +34,15 @@ struct ShortLog {
     options.dir = dir.path() + "/log";
     options.segment_bytes = log_segment_bytes_min;
     options.budget_bytes = 2ULL * log_segment_bytes_min;
-    options.strategy = Strategy::uring;
+    options.strategy = strategy;
+    options.probe = false;
     options.node = NodeId(42);
     options.incarnation = Incarnation(1);
     options.uring.shortage_max = shortage_max;
-    options.uring.submit = [this](io_uring* ring) { return error != 0 ? -error : io_uring_submit(ring); };
+    options.uring.submit = [this](io_uring* ring) {
+      std::this_thread::sleep_for(delay);
+      return error != 0 ? -error : io_uring_submit(ring);
+    };
     log = RaftLog::open(options, no_sink).log;
   }
   void append(std::uint64_t token) const { log->append({token, core::HardState{Term(token), NodeId(7)}, {}, {}}); }
@@ -54,10 +59,31 @@ struct ShortLog {
 
   const TempDir dir;
   int error = 0;
+  base::Duration delay{0};
   std::unique_ptr<RaftLog> log;
 };
 
 }  // namespace
+
+TEST_CASE("0002: the log tries threads when io_uring is slow, and every write on the way there and back is durable") {
+  ShortLog slow(base::seconds(30), Strategy::automatic);
+  if (!slow.log) return;
+  slow.delay = base::milliseconds(5);
+  std::vector<Strategy> used{slow.log->stats().strategy};
+  std::uint64_t token = 0;
+  const auto write = [&] {
+    slow.append(++token);
+    slow.wait_durable(token);
+  };
+  while (token < 1000 && used.size() < 3) {
+    write();
+    if (slow.log->stats().strategy != used.back()) used.push_back(slow.log->stats().strategy);
+    std::this_thread::sleep_for(base::milliseconds(20));
+  }
+  write();
+  CHECK(used == std::vector{Strategy::uring, Strategy::thread, Strategy::uring});
+  CHECK(slow.log->planner().durable_hard_state().term == Term(token));
+}
 
 TEST_CASE("S10 a write that the kernel has no memory to take waits and is submitted again") {
   // Intent: nothing was written, so this is a late write and no failed one.
