@@ -183,6 +183,7 @@ def main():
             build_dir = under_profile.wrapped_build(folder / "filtered", arguments.seccomp_profile, build_dir)
             print(f"every member runs under {arguments.seccomp_profile}", flush=True)
         if not arguments.only:
+            linearizability.PROGRAM = program.parent / "ww_linearizability"
             print(f"{'ok' if run_unit_tests() else failed.append('tests of the tests') or 'FAILED':7} tests of the tests", flush=True)
         context = Context(program, build_dir, folder, network_threads=arguments.network_threads)
         if arguments.jobs > 1:

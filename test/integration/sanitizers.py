@@ -3,6 +3,7 @@ import contextlib
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import tempfile
 from unittest import mock
@@ -36,6 +37,7 @@ def watching(scenario):
         os.chmod(folder, 0o1777)  # some members run as another user
         options = {f"{kind}_OPTIONS": f"{os.environ.get(f'{kind}_OPTIONS', '')}:log_path={folder}/report" for kind in ("ASAN", "UBSAN", "TSAN")}
         options["UBSAN_OPTIONS"] += ":print_stacktrace=1"
+        options["TSAN_OPTIONS"] += f":suppressions={shutil.copy(harness.ROOT / 'test/tsan.supp', folder)}"
 
         class Watched(subprocess.Popen):
             def __init__(self, *arguments, env=None, **more):
@@ -45,6 +47,6 @@ def watching(scenario):
             with mock.patch("subprocess.Popen", Watched), mock.patch("harness.IS_SANITIZED", True):
                 yield
         finally:
-            reports = list(filter(REPORT.search, (path.read_text(errors="replace") for path in sorted(pathlib.Path(folder).iterdir()))))
+            reports = list(filter(REPORT.search, (path.read_text(errors="replace") for path in sorted(pathlib.Path(folder).glob("report*")))))
             if reports:
                 raise harness.Failure(f"a sanitizer has reported in {len(reports)} processes; the first:\n{reports[0][:20_000]}")

@@ -51,6 +51,7 @@ LIST
 test_packages() {
   cat <<'LIST'
 libclang-rt-19-dev: sanitizers and libFuzzer, for the presets asan, tsan and fuzz
+llvm-19: the symbolizer, which names the functions in a sanitizer's report
 clang-format-19: check of the formatting
 clang-tidy-19: static analysis
 git: the files that the checks read, and the commit that the simulator reports
