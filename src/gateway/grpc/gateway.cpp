@@ -11,6 +11,9 @@ namespace {
 
 // Messages of a stream up to here are copied, so that several of them leave in one write.
 constexpr std::size_t copied_bytes_max = 1UL << 10;
+// Messages that follow each other at once gather up to here. With the last one they stay below the 4 KiB that a stream
+// may hold for ever.
+constexpr std::size_t followed_bytes_max = 2816;
 
 bool is_grpc(std::string_view content_type) {
   constexpr std::string_view grpc = "application/grpc";
@@ -120,7 +123,8 @@ class GrpcStream final : public service::ClientStream {
       co_return co_await write_outline(&call_, &reply);
     }
     write_copy(call_, reply);
-    co_await call_.stream().wait_for_room(copied_bytes_max);
+    const std::size_t unsent_max = reply.is_followed ? followed_bytes_max : copied_bytes_max;
+    if (!call_.stream().has_room(unsent_max)) co_await call_.stream().wait_for_room(unsent_max);
   }
 
   // The method may read in one of its tasks: all of them end.

@@ -119,7 +119,7 @@ void Http2Stream::on_output() {
 }
 
 Awaitable<void> Http2Stream::wait_for_room(std::size_t bytes_max) {
-  while (out_.size() - out_begin_ > bytes_max) co_await has_room_.wait();
+  while (!has_room(bytes_max)) co_await has_room_.wait();
 }
 
 void Http2Stream::end(std::span<const Http2Field> trailers) {

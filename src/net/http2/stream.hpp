@@ -69,7 +69,8 @@ class Http2Stream {
   [[nodiscard]] MemoryShare& answers();
   // Resets the stream, frees its answer and cancels the handler.
   void abort();
-  // Waits until at most `bytes_max` of it wait for the client.
+  // At most `bytes_max` of the answer wait for the client.
+  [[nodiscard]] bool has_room(std::size_t bytes_max) const { return out_.size() - out_begin_ <= bytes_max; }
   Awaitable<void> wait_for_room(std::size_t bytes_max);
   // The end, with these trailing fields; without a head before it they are the head.
   void end(std::span<const Http2Field> trailers);
