@@ -17,6 +17,7 @@ ww_library(ww_kv
     range_read.cpp
     ranking.cpp
     read_view.cpp
+    recent_keys.cpp
     record.cpp
     rights.cpp
     snapshot.cpp

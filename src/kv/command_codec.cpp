@@ -197,19 +197,35 @@ void encode(ByteWriter& writer, const ChangeAuth& change) {
   writer.blob(change.permission.range_end);
 }
 
+// Enough for a transaction on single keys, so that its values are not copied again while the command grows.
+std::size_t usual_size_bytes(const TxnRequest& txn) {
+  constexpr std::size_t numbers_bytes = 24;
+  std::size_t bytes = 0;
+  for (const Compare& compare : txn.compare) bytes += numbers_bytes + compare.key.size() + compare.value.size();
+  for (const auto* branch : {&txn.success, &txn.failure}) {
+    for (const RequestOp& request : *branch) {
+      bytes += numbers_bytes;
+      if (const auto* put = std::get_if<PutRequest>(&request.op)) bytes += put->key.size() + put->value.size();
+      if (const auto* range = std::get_if<RangeRequest>(&request.op)) bytes += range->key.size();
+      if (const auto* erase = std::get_if<DeleteRangeRequest>(&request.op)) bytes += erase->key.size();
+    }
+  }
+  return bytes;
+}
+
 // Reads a command. The first thing that is wrong is kept; the reader's own failures are malformed.
 class Decoder {
  public:
   explicit Decoder(std::string_view bytes) : reader_(bytes) {}
 
-  base::Result<Command> command() {
+  base::Result<Command> command(std::string_view& put_value) {
     const std::uint8_t format = reader_.u8();
     if (format < 1 || format > 4) return reader_.ok() ? Errc::unsupported_version : Errc::malformed;
     const auto kind = static_cast<Kind>(reader_.u8());
     Command command;
     switch (kind) {
       case Kind::put:
-        command = put();
+        command = put(put_value);
         break;
       case Kind::delete_range:
         command = delete_range();
@@ -285,13 +301,20 @@ class Decoder {
   }
 
   PutRequest put() {
+    std::string_view value;
+    PutRequest out = put(value);
+    out.value = value;
+    return out;
+  }
+
+  PutRequest put(std::string_view& value) {
     const auto set = flags(reader_.u8(), PutFlag::all);
     PutRequest out;
     out.prev_kv = (set & PutFlag::prev_kv) != 0;
     out.ignore_value = (set & PutFlag::ignore_value) != 0;
     out.ignore_lease = (set & PutFlag::ignore_lease) != 0;
     out.key = reader_.blob(key_bytes_max);
-    out.value = text();
+    value = reader_.blob(command_bytes_max);
     if ((set & PutFlag::lease) != 0) out.lease = number();
     return out;
   }
@@ -438,6 +461,8 @@ std::string encode_command(const Command& command, const Actor& actor) {
   ByteWriter writer(out);
   if (const auto* put = std::get_if<PutRequest>(&command)) {
     out.reserve(48 + actor.user.size() + put->key.size() + put->value.size());
+  } else if (const auto* txn = std::get_if<TxnRequest>(&command)) {
+    out.reserve(48 + actor.user.size() + usual_size_bytes(*txn));
   }
   if (actor != Actor()) {
     writer.u8(format_of(Kind::actor));
@@ -484,9 +509,26 @@ Actor take_actor(std::string_view& bytes) {
   return actor;
 }
 
-base::Result<Command> decode_command(std::string_view bytes) {
+std::string_view first_key_of(std::string_view bytes) {
+  (void)take_actor(bytes);
+  ByteReader reader(bytes);
+  (void)reader.u8();
+  const auto kind = static_cast<Kind>(reader.u8());
+  if (kind != Kind::put && (kind != Kind::txn || reader.u16() == 0)) return {};
+  (void)reader.bytes(kind == Kind::put ? 1 : 3);  // the flags; of a compare also its result and its target
+  return reader.blob(key_bytes_max);
+}
+
+base::Result<Command> decode_command(std::string_view bytes, std::string_view& put_value) {
   if (bytes.size() > command_bytes_max) return Errc::limit_exceeded;
-  return Decoder(bytes).command();
+  return Decoder(bytes).command(put_value);
+}
+
+base::Result<Command> decode_command(std::string_view bytes) {
+  std::string_view put_value;
+  auto command = decode_command(bytes, put_value);
+  if (auto* put = command ? std::get_if<PutRequest>(&*command) : nullptr) put->value = put_value;
+  return command;
 }
 
 }  // namespace whitewater::kv

@@ -39,7 +39,11 @@ inline constexpr std::size_t txn_depth_max = 129;
 // Takes the actor off the beginning of `bytes`. Anonymous if there is none; a malformed one stays for decode_command to
 // refuse.
 [[nodiscard]] Actor take_actor(std::string_view& bytes);
+// The key of a put, or of the first compare of a transaction; else empty. A hint: it does not check the command.
+[[nodiscard]] std::string_view first_key_of(std::string_view bytes);
 // Errors: malformed, limit_exceeded (size, depth), unsupported_version (first byte).
 [[nodiscard]] base::Result<Command> decode_command(std::string_view bytes);
+// The same without a copy of a put's value: the PutRequest has none, and `put_value` points into `bytes`.
+[[nodiscard]] base::Result<Command> decode_command(std::string_view bytes, std::string_view& put_value);
 
 }  // namespace whitewater::kv

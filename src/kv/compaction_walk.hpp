@@ -1,8 +1,12 @@
 // CompactionWalk: one pass over the keys that removes what a compaction made obsolete, in bounded steps between which
 // the store goes on. Owned by the Store, on its thread. It looks at every key, so that nothing has to be kept per
 // record until the record becomes obsolete. After a crash the pass starts again and finds only what is left.
+//
+// The index forgets many records first. The backend then erases them in the order of history, which is that of its files.
+// Erases in the order of the keys would have it rewrite every file again and again.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -26,8 +30,22 @@ class CompactionWalk {
   Step step(KeyIndex& index, Backend& backend, std::size_t records_max);
 
  private:
+  // Records of neighbouring revisions. Those of one key are in ascending order, so a crash leaves no gap in a history.
+  struct Period {
+    std::vector<RecordId> ids;
+    std::size_t erased_count = 0;
+  };
+
+  void gather(KeyIndex& index, std::size_t records_max);
+  [[nodiscard]] Step erase(Backend& backend, std::size_t records_max);
+
   Revision compacted_;
   std::string cursor_;  // the key to go on from
+  bool has_more_keys_ = true;
+  std::map<Revision, Period> gathered_;  // what only the backend still has
+  std::size_t gathered_count_ = 0;
+  std::size_t gathered_max_ = 0;
+  bool is_erasing_ = false;  // until nothing is gathered
 };
 
 }  // namespace whitewater::kv

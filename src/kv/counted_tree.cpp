@@ -64,11 +64,6 @@ const IndexEntry* first_of(const Node* node) {
 
 constexpr std::size_t line_bytes = 64;
 
-void prefetch_entry(const IndexEntry* entry) {
-  __builtin_prefetch(entry);
-  __builtin_prefetch(reinterpret_cast<const char*>(entry) + line_bytes);
-}
-
 void prefetch_leaf(const Leaf* leaf) {
   for (std::size_t at = 0; at < sizeof(Leaf); at += line_bytes)
     __builtin_prefetch(reinterpret_cast<const char*>(leaf) + at);
@@ -95,8 +90,8 @@ unsigned leaf_position(const Leaf& leaf, std::string_view key) {
   while (low < high) {
     const unsigned middle = (low + high) / 2;
     // Each step waits for the memory. Both entries that the next step may compare are fetched meanwhile.
-    prefetch_entry(leaf.entries[(low + middle) / 2]);
-    prefetch_entry(leaf.entries[std::min((middle + 1 + high) / 2, high - 1)]);
+    leaf.entries[(low + middle) / 2]->prefetch();
+    leaf.entries[std::min((middle + 1 + high) / 2, high - 1)]->prefetch();
     if (leaf.entries[middle]->key() < key) {
       low = middle + 1;
     } else {
@@ -245,7 +240,7 @@ void CountedTree::Cursor::prefetch() const {
     position -= leaf->count;
     leaf = leaf->next;
   }
-  if (leaf != nullptr && position < leaf->count) prefetch_entry(leaf->entries[position]);
+  if (leaf != nullptr && position < leaf->count) leaf->entries[position]->prefetch();
 }
 
 CountedTree::Path CountedTree::locate(std::string_view key) const {

@@ -24,6 +24,20 @@ std::size_t size_bytes(const IndexEntry& entry, const RecordMark& mark) {
 
 }  // namespace
 
+IndexEntry* KeyIndex::look_up(std::string_view key) const {
+  if (IndexEntry* known = recent_.find(key)) return known;
+  IndexEntry* entry = tree_.find(key);
+  if (entry != nullptr) recent_.add(entry, tree_.size().total);
+  return entry;
+}
+
+void KeyIndex::push(IndexEntry& entry, RecordId id, PutOutcome outcome, std::size_t value_bytes) {
+  entry_bytes_ -= entry.memory_bytes();
+  entry.push(id, outcome, value_bytes);
+  entry_bytes_ += entry.memory_bytes();
+  record_bytes_ += size_bytes(entry, entry.newest_mark());
+}
+
 IndexEntry* KeyIndex::insert(CountedTree::Path& path, std::string_view key) {
   IndexEntry* entry = tree_.insert(path, key);
   entry_bytes_ += entry->memory_bytes();
@@ -33,10 +47,7 @@ IndexEntry* KeyIndex::insert(CountedTree::Path& path, std::string_view key) {
 void KeyIndex::record(CountedTree::Path& path, IndexEntry* entry, RecordId id, PutOutcome outcome,
                       std::size_t value_bytes) {
   const bool was_alive = entry->is_alive();
-  entry_bytes_ -= entry->memory_bytes();
-  entry->push(id, outcome, value_bytes);
-  entry_bytes_ += entry->memory_bytes();
-  record_bytes_ += size_bytes(*entry, entry->newest_mark());
+  push(*entry, id, outcome, value_bytes);
   tree_.set_alive(path, entry->is_alive());
   if (was_alive == entry->is_alive() || id.main <= counts_from_) return;
   count_log_.push_back({was_alive ? -id.main : id.main, entry});
@@ -44,8 +55,15 @@ void KeyIndex::record(CountedTree::Path& path, IndexEntry* entry, RecordId id, P
 }
 
 const IndexEntry& KeyIndex::put(std::string_view key, RecordId id, std::size_t value_bytes) {
+  IndexEntry* known = recent_.find(key);
+  // A key that stays alive changes no count in the tree.
+  if (known != nullptr && known->is_alive()) {
+    push(*known, id, {known->outcome().create_revision, known->outcome().version + 1}, value_bytes);
+    return *known;
+  }
   auto path = tree_.locate(key);
   IndexEntry* entry = CountedTree::entry_at(path, key);
+  if (entry != nullptr && known == nullptr) recent_.add(entry, tree_.size().total);
   if (entry == nullptr) entry = insert(path, key);
   const PutOutcome before = entry->outcome();
   record(path, entry, id, {entry->is_alive() ? before.create_revision : id.main, before.version + 1}, value_bytes);
@@ -77,7 +95,7 @@ const IndexEntry* KeyIndex::restore(std::string_view key, RecordId id, PutOutcom
 std::uint64_t KeyIndex::memory_bytes() const { return entry_bytes_ + tree_.size().total * tree_bytes_per_key; }
 
 const IndexEntry* KeyIndex::find_alive(std::string_view key) const {
-  const IndexEntry* entry = tree_.find(key);
+  const IndexEntry* entry = find(key);
   return entry != nullptr && entry->is_alive() ? entry : nullptr;
 }
 
@@ -115,7 +133,7 @@ std::size_t KeyIndex::entries_in(const KeyRange& range) const {
 
 std::optional<std::size_t> KeyIndex::count(const KeyRange& range, ReadPoint at, WorkBudget& budget) const {
   if (range.is_single()) {
-    const IndexEntry* entry = tree_.find(range.begin());
+    const IndexEntry* entry = find(range.begin());
     return entry != nullptr && entry->alive_at(at) ? 1 : 0;
   }
   if (!range.is_open() && range.end() <= range.begin()) return 0;
@@ -179,6 +197,7 @@ void KeyIndex::drop(const ObsoleteRecords& obsolete) {
   if (obsolete.keeps_tombstone || obsolete.count == entry->mark_count()) {
     WW_ASSERT(!entry->is_alive());
     auto path = tree_.locate(entry->key());
+    recent_.forget(*entry);
     tree_.erase(path);
     return;
   }
@@ -190,9 +209,11 @@ void KeyIndex::check_basic() const {
   tree_.check_basic();
   std::uint64_t record_bytes = 0;
   std::uint64_t entry_bytes = 0;
+  std::size_t recent_count = 0;
   for (auto cursor = begin(); cursor.is_valid(); cursor.next()) {
     const IndexEntry& entry = *cursor.entry();
     entry_bytes += entry.memory_bytes();
+    recent_count += recent_.find(entry.key()) == &entry ? 1 : 0;
     WW_ASSERT(entry.newest().main > 0);
     WW_ASSERT(entry.is_alive() == (entry.outcome().create_revision != 0));
     for (std::size_t i = 1; i < entry.mark_count(); ++i) WW_ASSERT(entry.mark(i - 1).id() < entry.mark(i).id());
@@ -200,6 +221,7 @@ void KeyIndex::check_basic() const {
   }
   WW_ASSERT(record_bytes == record_bytes_);
   WW_ASSERT(entry_bytes == entry_bytes_);
+  WW_ASSERT_MSG(recent_count == recent_.count(), "every recent key is in the tree, and is held once");
   for (std::size_t i = 1; i < count_log_.size(); ++i) {
     WW_ASSERT(count_log_[i - 1].revision() <= count_log_[i].revision());
   }

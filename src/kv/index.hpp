@@ -16,6 +16,7 @@
 
 #include "kv/counted_tree.hpp"
 #include "kv/kept_tombstones.hpp"
+#include "kv/recent_keys.hpp"
 #include "kv/work_budget.hpp"
 
 namespace whitewater::kv {
@@ -64,7 +65,9 @@ class KeyIndex {
                             Revision compacted);
 
   // Null when the index has no record of the key.
-  [[nodiscard]] const IndexEntry* find(std::string_view key) const { return tree_.find(key); }
+  [[nodiscard]] const IndexEntry* find(std::string_view key) const { return look_up(key); }
+  // At most RecentKeys::prefetched_max that are about to change.
+  void prefetch(std::span<const std::string_view> keys) const { recent_.prefetch(keys); }
   // The newest record's entry, when the key is alive now.
   [[nodiscard]] const IndexEntry* find_alive(std::string_view key) const;
   // Offers the entries of the range to `take`, dead ones too, in key order from the key `cursor` on. True when all were
@@ -72,10 +75,17 @@ class KeyIndex {
   template <class Take>
   bool scan(std::string& cursor, const KeyRange& range, WorkBudget& budget, Take take) const {
     if (range.is_past(cursor)) return true;
-    const IndexEntry* end = range.is_single() || range.is_open() ? nullptr : first_from(range.end());
+    if (range.is_single()) {
+      const IndexEntry* only = find(cursor);
+      if (only == nullptr) return true;
+      if (budget.is_spent() || !take(*only)) return false;
+      budget.spend(1);
+      return true;
+    }
+    const IndexEntry* end = range.is_open() ? nullptr : first_from(range.end());
     for (auto place = tree_.lower_bound(cursor); place.is_valid(); place.next()) {
       const IndexEntry* entry = place.entry();
-      if (entry == end || (range.is_single() && entry->key() != range.begin())) break;
+      if (entry == end) break;
       if (budget.is_spent() || !take(*entry)) {
         cursor = entry->key();
         return false;
@@ -121,6 +131,8 @@ class KeyIndex {
     [[nodiscard]] Revision revision() const { return main > 0 ? main : -main; }
   };
 
+  [[nodiscard]] IndexEntry* look_up(std::string_view key) const;
+  void push(IndexEntry& entry, RecordId id, PutOutcome outcome, std::size_t value_bytes);
   IndexEntry* insert(CountedTree::Path& path, std::string_view key);
   void record(CountedTree::Path& path, IndexEntry* entry, RecordId id, PutOutcome outcome, std::size_t value_bytes);
   [[nodiscard]] const IndexEntry* first_from(std::string_view key) const;
@@ -128,6 +140,7 @@ class KeyIndex {
   [[nodiscard]] std::size_t entries_in(const KeyRange& range) const;
 
   CountedTree tree_;
+  mutable RecentKeys recent_;
   std::deque<CountChange> count_log_;  // ascending revisions; creations positive, deletions negative
   Revision counts_from_ = 0;           // the count log has every change after this revision
   KeptTombstones kept_;

@@ -98,6 +98,13 @@ class IndexEntry {
     return is_alive() ? std::optional(newest_mark()) : std::nullopt;
   }
 
+  // With the beginning of the key.
+  void prefetch() const {
+    __builtin_prefetch(this);
+    __builtin_prefetch(reinterpret_cast<const char*>(this) + 64);
+  }
+  void prefetch_history() const { __builtin_prefetch(older_.get()); }
+
   // Adds the newest record. Deleting a key allocates nothing, so deletes go on when the index has used up its memory.
   void push(RecordId id, PutOutcome outcome, std::size_t value_bytes);
   // `count` is less than mark_count().

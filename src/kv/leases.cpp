@@ -11,6 +11,15 @@ const LeaseTable::Entry* LeaseTable::find(LeaseId id) const {
   return found == by_id_.end() ? nullptr : found->second;
 }
 
+void LeaseTable::prefetch(std::span<const LeaseId> ids) const {
+  for (const LeaseId id : ids) {
+    if (const Entry* entry = find(id)) {
+      __builtin_prefetch(&entry->lease);
+      __builtin_prefetch(&entry->record);
+    }
+  }
+}
+
 LeaseTable::Entry& LeaseTable::entry_of(LeaseId id) {
   Entry*& entry = by_id_[id];
   if (entry == nullptr) entry = &leases_[id];

@@ -5,6 +5,7 @@
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <map>
 #include <set>
+#include <span>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -31,6 +32,8 @@ class LeaseTable {
 
   // Null when there is no such lease.
   [[nodiscard]] const Entry* find(LeaseId id) const;
+  // Before many are read, so that the waits for the memory overlap.
+  void prefetch(std::span<const LeaseId> ids) const;
   [[nodiscard]] const std::map<LeaseId, Entry>& all() const { return leases_; }
   // With what the lessor keeps for each lease.
   [[nodiscard]] std::uint64_t memory_bytes() const;

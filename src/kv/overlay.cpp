@@ -99,9 +99,9 @@ void RecordOverlay::read_persisted(std::span<const RecordId> ids, Caching cachin
   WW_ASSERT(is_open);
 }
 
-KeyValue RecordOverlay::read_key_value(RecordId id) const {
+KeyValue RecordOverlay::read_key_value(RecordId id, Caching caching) const {
   KeyValue out;
-  read(std::span(&id, 1), Caching::fill,
+  read(std::span(&id, 1), caching,
        [&](std::size_t, std::string_view bytes) { out = to_key_value(id, decode_own_record(bytes)); });
   return out;
 }
@@ -160,8 +160,17 @@ bool RecordOverlay::write_group(Index durable, WriteMode mode, GroupLimits limit
   }
   drop_short_lived(writes, erases);
   if (!backend_.write({writes, erases, meta_of(entries_[entries - 1])}, mode)) return false;
+  cache(writes);
   for (; entries > 0; --entries) drop_first_entry();
   return true;
+}
+
+void RecordOverlay::cache(std::span<const RecordWrite> writes) {
+  const std::size_t count = std::min(writes.size(), records_to_cache_);
+  records_to_cache_ -= count;
+  for (const RecordWrite& write : writes.first(count)) {
+    if (write.id.sub < record_sub_lease) persisted_->keep(write.id, write.bytes);
+  }
 }
 
 bool RecordOverlay::write_bulk(GroupLimits limits) {

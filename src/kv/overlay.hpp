@@ -36,7 +36,9 @@ class RecordOverlay {
   [[nodiscard]] const std::shared_ptr<const RecordSource>& persisted() const { return persisted_; }
   // The record is not in the backend yet.
   [[nodiscard]] bool holds(RecordId id) const { return !runs_.empty() && runs_.front().id <= id; }
-  [[nodiscard]] KeyValue read_key_value(RecordId id) const;
+  [[nodiscard]] KeyValue read_key_value(RecordId id, Caching caching = Caching::fill) const;
+  // The next records that move to the backend go into its cache too.
+  void cache_next_records() const { records_to_cache_ = records_cached_ahead; }
   // The records after `after`, here and in the backend, in ascending order, until `visit` returns false.
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const;
 
@@ -50,6 +52,8 @@ class RecordOverlay {
   [[nodiscard]] std::size_t bytes() const { return bytes_ - (bulk_ ? entries_.front().memory_bytes : 0); }
 
  private:
+  static constexpr std::size_t records_cached_ahead = 4096;
+
   // One record, or tombstones with consecutive ids.
   struct Run {
     RecordId id;  // of the first
@@ -86,6 +90,7 @@ class RecordOverlay {
   [[nodiscard]] StoreMeta meta_of(const PendingEntry& entry) const;
   [[nodiscard]] bool write_group(Index durable, WriteMode mode, GroupLimits limits);
   [[nodiscard]] bool write_bulk(GroupLimits limits);
+  void cache(std::span<const RecordWrite> writes);
   void drop_first_entry();
 
   Backend& backend_;
@@ -94,6 +99,7 @@ class RecordOverlay {
   std::deque<PendingEntry> entries_;  // their runs are a prefix of runs_
   PendingEntry applying_;             // has the other runs
   std::size_t bytes_ = 0;
+  mutable std::size_t records_to_cache_ = 0;
   std::unique_ptr<BulkWrite> bulk_;  // of the first entry
   RecordId bulk_upto_;               // the last record that it has
 };

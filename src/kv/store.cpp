@@ -1,6 +1,8 @@
 #include "kv/store.hpp"
 
 #include <algorithm>
+#include <boost/container/static_vector.hpp>
+#include <iterator>
 #include <limits>
 #include <string>
 #include <utility>
@@ -119,14 +121,23 @@ std::optional<Applied> Store::apply_some(Index index, std::string_view encoded_c
   std::optional<CommandResponse> response;
   if (!applying_) {
     const Actor actor = take_actor(encoded_command);
-    auto command = decode_command(encoded_command);
-    response = command ? execute(std::move(*command), actor, budget) : CommandResponse(ErrorCode::malformed_command);
+    std::string_view put_value;
+    auto command = decode_command(encoded_command, put_value);
+    response = command ? execute(std::move(*command), put_value, actor, budget)
+                       : CommandResponse(ErrorCode::malformed_command);
     budget.spend(encoded_command.size() / WorkBudget::bytes_per_unit);
   }
   std::optional<Applied> applied = response ? Applied{std::move(*response)} : go_on_applying(budget);
   budget.spend((lease_changes_.size() - lease_changes_before) * WorkBudget::write_units);
   if (applied) advance(index);
   return applied;
+}
+
+void Store::prefetch(std::span<const std::string_view> encoded_commands) const {
+  static_assert(prefetched_max <= RecentKeys::prefetched_max);
+  boost::container::static_vector<std::string_view, prefetched_max> keys;
+  std::ranges::transform(encoded_commands, std::back_inserter(keys), first_key_of);
+  index_->prefetch({keys.data(), keys.size()});
 }
 
 std::optional<Applied> Store::go_on_applying(WorkBudget& budget) {
@@ -189,9 +200,10 @@ void Store::rename_configuration(std::string_view encoded) {
   backend_->flush();
 }
 
-std::optional<CommandResponse> Store::execute(Command command, const Actor& actor, WorkBudget& budget) {
+std::optional<CommandResponse> Store::execute(Command&& command, std::string_view put_value, const Actor& actor,
+                                              WorkBudget& budget) {
   if (const auto refused = Rights(*auth_, *leases_, actor).refusal_of(command)) return *refused;
-  if (auto* put = std::get_if<PutRequest>(&command)) return execute_put(std::move(*put), budget);
+  if (auto* put = std::get_if<PutRequest>(&command)) return execute_put(std::move(*put), put_value, budget);
   if (std::holds_alternative<DeleteRangeRequest>(command) || std::holds_alternative<TxnRequest>(command)) {
     return execute_txn(std::move(command));
   }
@@ -214,12 +226,15 @@ void Store::commit(const WriteTxn& writer) {
 }
 
 // etcd makes these two checks in another order than within a transaction.
-std::optional<CommandResponse> Store::execute_put(PutRequest request, WorkBudget& budget) {
+std::optional<CommandResponse> Store::execute_put(PutRequest&& request, std::string_view value, WorkBudget& budget) {
   WriteTxn writer = begin_write();
   if (!writer.is_lease_known(request.lease)) return ErrorCode::lease_not_found;
   if (writer.lacks_key_for(request)) return ErrorCode::key_not_found;
-  if (request.prev_kv) return execute_txn(std::move(request));
-  writer.put(request, budget);
+  if (request.prev_kv) {
+    request.value = value;
+    return execute_txn(std::move(request));
+  }
+  writer.put(request, value, budget);
   commit(writer);
   return PutResponse{current_, std::nullopt};
 }
@@ -314,6 +329,7 @@ std::optional<CommandResponse> Store::execute_revoke(const RevokeLease& request)
 LeaseResponse Store::execute_renew(const RenewLeases& request) {
   LeaseResponse response;
   response.ttl_seconds.reserve(request.ids.size());
+  leases_->prefetch(request.ids);
   for (const LeaseId id : request.ids) {
     const LeaseTable::Entry* entry = leases_->find(id);
     response.ttl_seconds.push_back(entry == nullptr ? 0 : entry->lease.ttl_seconds);
@@ -364,6 +380,16 @@ std::optional<RangeResponse> Store::read_short(const RangeRequest& request, std:
   if (read.step(view())) return std::nullopt;
   ++counters_.ranges;
   return read.take_response();
+}
+
+std::optional<KeyValue> Store::pair_before(std::string_view key, Revision revision) const {
+  WW_ASSERT(revision > compacted_);
+  ++counters_.ranges;
+  const IndexEntry* entry = index_->find(key);
+  const auto mark = entry != nullptr ? entry->alive_at(revision - 1) : std::nullopt;
+  if (!mark) return std::nullopt;
+  overlay_->cache_next_records();
+  return overlay_->read_key_value(mark->id(), Caching::look);
 }
 
 std::optional<ErrorCode> Store::read_on(RangeRead& read) const {

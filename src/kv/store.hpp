@@ -92,6 +92,9 @@ class Store {
   // malformed_command on every member alike. A command that fails has no effect but the applied index.
   // Nothing when the budget was not enough: call it again with the same entry. Reads see the earlier revision meanwhile.
   [[nodiscard]] std::optional<Applied> apply_some(Index index, std::string_view encoded_command, WorkBudget& budget);
+  // Makes apply_some() of these commands faster, and changes nothing.
+  static constexpr std::size_t prefetched_max = 32;
+  void prefetch(std::span<const std::string_view> encoded_commands) const;
   // An entry is applied in part. The keys of leases() show that part.
   [[nodiscard]] bool is_applying() const { return applying_ != nullptr; }
   // A whole entry and its answer without a break, for callers that have no reactor.
@@ -119,7 +122,10 @@ class Store {
   [[nodiscard]] RangeResult range(const RangeRequest& request) const;
   // The same for one key. Nothing where it would be refused, or where the pair takes more than `bytes_max`.
   [[nodiscard]] std::optional<RangeResponse> read_short(const RangeRequest& request, std::size_t bytes_max) const;
-  // The same in pieces: the next one of `read`, which stays with this store.
+  // The pair that the key had before this revision, which is not compacted; nothing: it had none. A watcher that asks will
+  // ask again at the key's next change, so the cache takes the new records instead of this one.
+  [[nodiscard]] std::optional<KeyValue> pair_before(std::string_view key, Revision revision) const;
+  // range() in pieces: the next one of `read`, which stays with this store.
   [[nodiscard]] std::optional<ErrorCode> read_on(RangeRead& read) const;
   // See RangeRead::read_located.
   void read_located(RangeRead& read) const;
@@ -202,9 +208,10 @@ class Store {
   // Makes its changes visible.
   void commit(const WriteTxn& writer);
   // These return nothing for a command that may be long. They leave it in applying_, for go_on_applying().
-  std::optional<CommandResponse> execute(Command command, const Actor& actor, WorkBudget& budget);
+  std::optional<CommandResponse> execute(Command&& command, std::string_view put_value, const Actor& actor,
+                                         WorkBudget& budget);
   std::optional<CommandResponse> execute_later_command(const Command& command);
-  std::optional<CommandResponse> execute_put(PutRequest request, WorkBudget& budget);
+  std::optional<CommandResponse> execute_put(PutRequest&& request, std::string_view value, WorkBudget& budget);
   std::optional<CommandResponse> execute_txn(Command command);
   std::optional<CommandResponse> execute_revoke(const RevokeLease& request);
   std::optional<Applied> go_on_applying(WorkBudget& budget);

@@ -154,7 +154,7 @@ bool Txn::apply_some(WriteTxn& writer, WorkBudget& budget) {
 bool Txn::write_some(Step& step, WriteTxn& writer, WorkBudget& budget) {
   if (!delete_cursor_) step.point = writer.point();
   if (const auto* put = std::get_if<PutRequest>(&step.request->op)) {
-    writer.put(*put, budget);
+    writer.put(*put, put->value, budget);
     step.response->op = PutResponse{writer.revision(), std::nullopt};
   } else if (const auto* erase = std::get_if<DeleteRangeRequest>(&step.request->op)) {
     if (!delete_cursor_) delete_cursor_ = erase->key;

@@ -23,7 +23,7 @@ bool WriteTxn::lacks_key_for(const PutRequest& request) const {
   return (request.ignore_value || request.ignore_lease) && index_.find_alive(request.key) == nullptr;
 }
 
-void WriteTxn::put(const PutRequest& request, WorkBudget& budget) {
+void WriteTxn::put(const PutRequest& request, std::string_view given_value, WorkBudget& budget) {
   KeyValue previous;
   if (request.ignore_value || request.ignore_lease) {
     const IndexEntry* entry = index_.find_alive(request.key);
@@ -32,7 +32,7 @@ void WriteTxn::put(const PutRequest& request, WorkBudget& budget) {
     budget.on_record_read(size_bytes(previous));
   }
   const RecordId id = next_id();
-  const std::string& value = request.ignore_value ? previous.value : request.value;
+  const std::string_view value = request.ignore_value ? previous.value : given_value;
   const LeaseId lease = request.ignore_lease ? previous.lease : request.lease;
   const IndexEntry& entry = index_.put(request.key, id, value.size());
   leases_.attach(entry, lease);
@@ -43,7 +43,7 @@ void WriteTxn::put(const PutRequest& request, WorkBudget& budget) {
                                   .lease = lease,
                                   .value = value}));
   ++counters_.puts;
-  counters_.put_bytes += request.key.size() + request.value.size();
+  counters_.put_bytes += request.key.size() + given_value.size();
   budget.on_record_written(request.key.size() + value.size());
 }
 

@@ -20,8 +20,8 @@ class WriteTxn {
   [[nodiscard]] bool is_lease_known(LeaseId lease) const { return lease == 0 || leases_.find(lease) != nullptr; }
   // The request ignores the value or the lease of a key that does not exist.
   [[nodiscard]] bool lacks_key_for(const PutRequest& request) const;
-  // The request has passed both checks above.
-  void put(const PutRequest& request, WorkBudget& budget);
+  // The request has passed both checks above. `given_value` stands for its value.
+  void put(const PutRequest& request, std::string_view given_value, WorkBudget& budget);
   // Deletes the keys of the range from `cursor` on. False when the budget was not enough.
   [[nodiscard]] bool delete_some(std::string& cursor, const KeyRange& range, WorkBudget& budget);
   // The same for the keys of a lease.

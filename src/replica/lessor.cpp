@@ -114,6 +114,11 @@ void Lessor::on_time(base::Instant now, const RaftState& raft) {
 }
 
 void Lessor::on_changes(const kv::LeaseTable& leases, std::span<const kv::LeaseChange> changes) {
+  // In a loop of their own, the waits for the memory overlap.
+  for (const kv::LeaseChange& change : changes) {
+    if (const auto found = counts_.find(change.id); found != counts_.end())
+      __builtin_prefetch(&found->second.queued_for);
+  }
   for (const kv::LeaseChange& change : changes) {
     const kv::LeaseTable::Entry* entry = leases.find(change.id);
     if (entry == nullptr) {

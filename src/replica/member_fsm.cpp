@@ -36,6 +36,7 @@ MemberFsm::MemberFsm(MemberOptions options, core::NodeStart start, std::unique_p
                .checkpoint_interval = options.lease_checkpoint_interval},
               replica_.now()),
       auto_compactor_(options.auto_compaction, replica_.now(), replica_.store().current_revision()),
+      compaction_pace_(replica_.now()),
       seen_compaction_(replica_.store().compact_revision()),
       compacted_at_(replica_.now()),
       quota_bytes_(options.quota_bytes),
@@ -97,6 +98,7 @@ void MemberFsm::on_tick(base::Instant now, const LogStatus& log) {
   count_leases();
   propose_for_leases(now);
   propose_compaction(now);
+  compaction_pace_.on_time(now, replica_.store().counters().puts + replica_.store().counters().deletes);
   const kv::Revision compacted = replica_.store().compact_revision();
   if (compacted != std::exchange(seen_compaction_, compacted)) compacted_at_ = now;
   const core::Node& node = replica_.node();
@@ -160,6 +162,13 @@ void MemberFsm::watch_index() {
                                                   : "will soon have used up its memory";
   tell(base::LogLevel::warn, "store",
        "the index of the keys " + state + ": compact the history, or give the members more memory", sizes);
+}
+
+std::optional<base::Duration> MemberFsm::compact_some(base::Instant now, bool is_awaited) {
+  const bool is_quota_near = quota_bytes_ != 0 && replica_.store().record_bytes() >= quota_bytes_ / 10 * 8;
+  const bool is_space_short = is_quota_near || is_volume_full_ || told_index_use_ != IndexUse::roomy;
+  const CompactionPace::Step step = compaction_pace_.next_step(now, is_awaited || is_space_short);
+  return replica_.store().compact_step(step.records) ? std::optional(step.pause) : std::nullopt;
 }
 
 std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const VolumeStatus& volume) {

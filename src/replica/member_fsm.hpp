@@ -12,6 +12,7 @@
 #include "base/log_line.hpp"
 #include "replica/auto_compactor.hpp"
 #include "replica/catch_up.hpp"
+#include "replica/compaction_pace.hpp"
 #include "replica/lessor.hpp"
 #include "replica/replica.hpp"
 
@@ -66,8 +67,9 @@ class MemberFsm {
   // Work that no request waits for; call it from time to time. Flushes the store if that lets the log release entries.
   // Returns the newest entry that the log need not keep any more, if that has changed since the last call.
   [[nodiscard]] std::optional<core::Index> keep_house(const LogStatus& log, const VolumeStatus& volume);
-  // Removes some records that were compacted; true while more are left.
-  bool compact_some() { return replica_.store().compact_step(compact_records_per_turn); }
+  // Removes some records that were compacted. While more are left, returns the pause before the next call.
+  // `is_awaited`: a client waits for the end.
+  [[nodiscard]] std::optional<base::Duration> compact_some(base::Instant now, bool is_awaited);
 
   // What follows from all inputs since the last call, in the order of its fields. Call it again while has_more().
   [[nodiscard]] MemberEffects take_effects(bool is_log_full);
@@ -92,8 +94,6 @@ class MemberFsm {
   [[nodiscard]] std::uint64_t quota_bytes() const { return quota_bytes_ != 0 ? quota_bytes_ : volume_bytes_; }
 
  private:
-  static constexpr std::size_t compact_records_per_turn = 2000;
-
   void count_leases();
   void propose_for_leases(base::Instant now);
   void propose_compaction(base::Instant now);
@@ -113,6 +113,7 @@ class MemberFsm {
   const kv::Store* counted_store_ = nullptr;  // a snapshot brings another
   std::set<Ticket> lessor_tickets_;           // of the lessor's own proposals, which no client waits for
   AutoCompactor auto_compactor_;
+  CompactionPace compaction_pace_;
   std::optional<Ticket> compaction_ticket_;  // of its proposal
   kv::Revision seen_compaction_;
   base::Instant compacted_at_;

@@ -1,6 +1,7 @@
 #include "replica/replica.hpp"
 
 #include <algorithm>
+#include <boost/container/static_vector.hpp>
 #include <iterator>
 #include <utility>
 
@@ -358,11 +359,22 @@ bool Replica::has_more() const {
   return store_->applied_index() < node_.committed() && !store_->is_backlogged(options_.overlay_bytes_max);
 }
 
+void Replica::prefetch_unapplied() const {
+  boost::container::static_vector<std::string_view, kv::Store::prefetched_max> commands;
+  for (auto entry = unapplied_.rbegin(); entry != unapplied_.rend() && commands.size() < kv::Store::prefetched_max;
+       ++entry) {
+    commands.push_back(entry->payload.view());
+  }
+  store_->prefetch({commands.data(), commands.size()});
+}
+
 void Replica::apply_slice() {
   if (unapplied_.empty() && !is_persisting_) return;
   kv::WorkBudget budget(store_->is_backlogged(options_.overlay_bytes_max) ? 0 : options_.slice_units);
-  while (!unapplied_.empty() && !budget.is_spent() && apply(unapplied_.back(), budget)) {
+  for (std::size_t count = 0; !unapplied_.empty() && !budget.is_spent(); ++count) {
+    if (count % kv::Store::prefetched_max == 0) prefetch_unapplied();
     const core::Entry& entry = unapplied_.back();
+    if (!apply(entry, budget)) break;
     WW_ASSERT(store_->applied_index() == entry.index);
     if (entry.term > applied_term_) {
       applied_term_ = entry.term;

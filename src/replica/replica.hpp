@@ -193,6 +193,7 @@ class Replica {
   void note_stage(std::deque<AwaitedEntry>& awaiting, core::Index reached, StageTime stage);
   void try_propose(Ticket ticket, PendingProposal& proposal);
   void fail(Ticket ticket, base::Errc reason);
+  void prefetch_unapplied() const;
   void apply_slice();
   // False when the budget was not enough.
   [[nodiscard]] bool apply(const core::Entry& entry, kv::WorkBudget& budget);

@@ -129,17 +129,22 @@ net::Awaitable<base::Result<void>> ReplicaLoop::wait_until_pressed() {
 }
 
 net::Awaitable<void> ReplicaLoop::housekeeping_loop() {
+  std::optional<base::Duration> pause;  // while a compaction has records left
   while (true) {
     // Woken early when the log fills; then at short intervals until there is room.
     if (is_log_pressed()) {
       co_await net::sleep_for(pressed_interval);
+    } else if (pause) {
+      co_await net::sleep_for(*pause);
     } else {
       (void)co_await net::with_timeout(wait_until_pressed(), housekeeping_interval);
     }
     // Interrupt a long compaction, because the steps below release space in the log.
     const base::Instant turn_end = net::now() + housekeeping_interval;
-    while (fsm_.compact_some() && !is_log_pressed() && net::now() < turn_end) {
-      co_await net::sleep_for(base::milliseconds(1));
+    while (true) {
+      pause = fsm_.compact_some(net::now(), net::now() < compaction_awaited_until_);
+      if (!pause || is_log_pressed() || net::now() >= turn_end) break;
+      co_await net::sleep_for(*pause);
     }
     log_.look_for_space();
     const log::VolumeSpace volume = log::volume_space(data_dir_);
@@ -269,6 +274,7 @@ net::Awaitable<base::Result<void>> ReplicaLoop::change(core::ConfigurationChange
 net::Awaitable<void> ReplicaLoop::physical_compaction(kv::Revision revision, base::Duration limit) {
   const base::Instant give_up = net::now() + limit;
   while (store().physically_compacted_revision() < revision && net::now() < give_up) {
+    compaction_awaited_until_ = net::now() + housekeeping_interval;
     co_await net::sleep_for(base::milliseconds(5));
   }
 }

@@ -151,6 +151,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   std::uint64_t next_log_read_ = 1;
   net::Timer tick_timer_;
   base::Instant next_tick_;
+  base::Instant compaction_awaited_until_;
   LogDescriptor log_descriptor_;
   net::Event log_pressed_;  // half of its budget is in use
   net::Event has_more_;     // the store has another slice of work

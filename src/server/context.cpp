@@ -31,6 +31,7 @@ kv::RocksdbOptions store_options(Context& context) {
   kv::RocksdbOptions options;
   options.write_buffer_bytes = context.budget.write_buffer_bytes;
   options.write_buffers_max = context.budget.write_buffers;
+  options.background_factor = 4;  // a flush, two compactions, and room to catch up
   options.block_cache_bytes = context.budget.block_cache_bytes;
   options.record_cache_bytes = context.budget.record_cache_bytes;
   options.on_write = [&context](base::Duration duration) {

@@ -33,13 +33,9 @@ api::SharedEvent EventPool::previous_of(const kv::Store& store, const api::HeldE
   if (event.kv.mod_revision <= store.compact_revision()) return nullptr;
   const auto& entry = static_cast<const Entry&>(event);
   if (api::SharedEvent known = entry.previous.lock()) return known;
-  kv::RangeRequest request;
-  request.key = event.kv.key;
-  request.revision = event.kv.mod_revision - 1;
-  kv::RangeResult found = store.range(request);
-  auto* response = std::get_if<kv::RangeResponse>(&found);
-  if (response == nullptr || response->kvs.empty()) return nullptr;
-  api::SharedEvent previous = share({false, std::move(response->kvs.front())});
+  std::optional<kv::KeyValue> pair = store.pair_before(event.kv.key, event.kv.mod_revision);
+  if (!pair) return nullptr;
+  api::SharedEvent previous = share({false, std::move(*pair)});
   entry.previous = previous;
   return previous;
 }

@@ -7,6 +7,7 @@ ww_test(test_kv
     index_test.cpp
     leases_test.cpp
     persistence_test.cpp
+    recent_keys_test.cpp
     record_test.cpp
     store_compaction_test.cpp
     store_range_test.cpp
@@ -18,7 +19,7 @@ ww_test(test_kv_differential
   SOURCES differential_test.cpp naive_model.cpp random_request.cpp
   LINK ww_kv_rocksdb)
 
-ww_test(test_kv_rocksdb SOURCES record_cache_test.cpp rocksdb_backend_test.cpp rocksdb_log_test.cpp store_repair_test.cpp LINK ww_kv_rocksdb)
+ww_test(test_kv_rocksdb SOURCES background_rate_test.cpp record_cache_test.cpp rocksdb_backend_test.cpp rocksdb_log_test.cpp store_repair_test.cpp LINK ww_kv_rocksdb)
 
 ww_test(test_kv_volume SOURCES full_volume_test.cpp LINK ww_kv_rocksdb)
 

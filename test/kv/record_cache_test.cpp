@@ -156,5 +156,23 @@ TEST_CASE(
   CHECK(h.range(keys).kvs.at(1).lease == 0);
 }
 
+TEST_CASE("0019: once a previous value was asked for, the next ones come from the cache") {
+  CountingStore counting(4UL << 20);
+  StoreHarness& h = counting.h;
+  h.put("a", "1");
+  counting.persist();
+  CHECK(h.store().persisted_records()->cached_bytes() == 0);
+  CHECK_FALSE(h.store().pair_before("a", h.store().current_revision()).has_value());
+  for (int i = 2; i <= 5; ++i) {
+    const Revision revision = h.put("a", std::to_string(i)).header_revision;
+    const auto previous = h.store().pair_before("a", revision);
+    REQUIRE(previous.has_value());
+    CHECK(previous->value == std::to_string(i - 1));
+    CHECK(previous->mod_revision == revision - 1);
+    counting.persist();
+  }
+  CHECK(counting.backend->reads == 1);
+}
+
 }  // namespace
 }  // namespace whitewater::kv::test

@@ -1,3 +1,5 @@
+#include <set>
+
 #include "store_harness.hpp"
 
 using namespace whitewater;
@@ -7,6 +9,17 @@ using namespace whitewater::kv::test;
 namespace {
 
 CompactionRequest compaction(Revision revision) { return {.revision = revision, .physical = false}; }
+
+class ErasesBackend final : public MemoryBackend {
+ public:
+  using MemoryBackend::MemoryBackend;
+  bool write(const WriteGroup& group, WriteMode mode) override {
+    erased.insert(erased.end(), group.erases.begin(), group.erases.end());
+    return MemoryBackend::write(group, mode);
+  }
+
+  std::vector<RecordId> erased;
+};
 
 }  // namespace
 
@@ -48,6 +61,49 @@ TEST_CASE("physical compaction removes what no read can reach, in bounded steps"
   for (const auto& [id, record] : disk->records) bytes += record_name_bytes + record.size();
   CHECK(h.store().record_bytes() == bytes);
   CHECK_FALSE(h.store().compact_step(7));
+  h.store().check_invariants();
+}
+
+TEST_CASE("0019: a compaction erases in the order of history, so that each step touches few files") {
+  auto owned = std::make_unique<ErasesBackend>();
+  const std::vector<RecordId>& erased = owned->erased;
+  StoreHarness h(std::move(owned));
+  for (int i = 0; i < 12'000; ++i) h.put("k" + std::to_string(i * 7919 % 6000), "v");
+  h.compact(h.store().current_revision());
+  h.compact_physically();
+  REQUIRE(erased.size() == 6000);
+  Revision newest = 0;
+  Revision step_back = 0;
+  for (const RecordId id : erased) {
+    newest = std::max(newest, id.main);
+    step_back = std::max(step_back, newest - id.main);
+  }
+  CHECK(step_back < 1024);
+}
+
+TEST_CASE("0019: after each step of a compaction the disk holds histories without a gap") {
+  auto disk = std::make_shared<MemoryDisk>();
+  StoreHarness h(std::make_unique<MemoryBackend>(disk));
+  for (int i = 0; i < 2500; ++i) {
+    h.put("k" + std::to_string(i * 7 % 50), "v");
+    if (i % 9 == 0) h.erase("k" + std::to_string(i % 50));
+  }
+  h.compact(h.store().current_revision() - 20);
+  h.store().persist_upto(h.store().applied_index());
+  const auto hash = h.store().hash();
+  std::set<std::size_t> record_counts;
+  for (int step = 0; step < 1000 && h.store().compact_step(60); ++step) {
+    h.put("k" + std::to_string(step % 50), "only in memory");
+    h.store().flush();
+    record_counts.insert(disk->records.size());
+    StoreHarness restarted(std::make_unique<MemoryBackend>(std::make_shared<MemoryDisk>(*disk)));
+    REQUIRE(restarted.store().hash() == hash);
+    restarted.compact_physically();
+    REQUIRE(restarted.store().hash() == hash);
+  }
+  CHECK(record_counts.size() > 30);
+  h.store().flush();
+  CHECK(disk->records.size() <= 50 + 20);
   h.store().check_invariants();
 }
 

@@ -195,7 +195,7 @@ TEST_CASE("0013: a store at its quota says so until a compaction has freed what 
   solo.propose(kv::DeleteRangeRequest{.key = "k", .range_end = {}});
   CHECK(solo.fsm.is_quota_used_up());  // the history is still there
   solo.propose(kv::CompactionRequest{.revision = solo.revision, .physical = false});
-  while (solo.fsm.compact_some()) {
+  while (solo.fsm.compact_some(solo.fsm.replica().now(), false)) {
   }
   CHECK_FALSE(solo.fsm.is_quota_used_up());
   keep_house();
@@ -219,7 +219,7 @@ TEST_CASE("0013: keys that come and go end in a warning, then fill the index, an
       "the index of the keys will soon have used up its memory: compact the history, or give the members more memory\n");
   CHECK_THAT(solo.take_told(), contains_text("writes that need space are refused"));
   solo.propose(kv::CompactionRequest{.revision = solo.revision, .physical = false});
-  while (solo.fsm.compact_some()) {
+  while (solo.fsm.compact_some(solo.fsm.replica().now(), false)) {
   }
   CHECK_FALSE(solo.fsm.is_index_full());
 }

@@ -16,6 +16,7 @@
 
 #include "base/assert.hpp"
 #include "base/error.hpp"
+#include "kv/rocksdb/background_rate.hpp"
 #include "kv/rocksdb/bulk.hpp"
 #include "kv/rocksdb/cached_records.hpp"
 #include "kv/rocksdb/errors.hpp"
@@ -117,10 +118,12 @@ struct RocksdbBackend::State {
   std::atomic<bool> is_closing = false;
   Job defragmentation;
   Job rewrite;
+  std::optional<BackgroundRate> background_rate;
   std::optional<RecordId> rewrite_from;  // the first record of the tables that wait for it
 
   [[nodiscard]] rocksdb::Status open(const RocksdbOptions& options) {
     rocksdb::Options all = make_options(options);
+    background_rate.emplace(all.rate_limiter, options);
     all.listeners.push_back(listener);
     rocksdb::DB* opened = nullptr;
     const auto status = rocksdb::DB::Open(all, options.directory, &opened);
@@ -353,6 +356,7 @@ bool RocksdbBackend::write(const WriteGroup& group, WriteMode mode) {
 
   const auto begin = std::chrono::steady_clock::now();
   if (!state.write_batch(mode)) return false;
+  state.background_rate->on_written(begin, state.batch.GetDataSize());
   if (state.on_write) state.on_write(std::chrono::steady_clock::now() - begin);
   // The last erases of a compaction are written.
   const bool has_garbage = group.meta.compaction_finished > state.meta.compaction_finished;

@@ -26,6 +26,7 @@ struct RocksdbOptions {
   std::size_t block_cache_bytes = 2UL << 20;
   std::size_t record_cache_bytes = 6UL << 20;
   std::int64_t background_bytes_per_second = 64L << 20;  // flush and compaction together
+  int background_factor = 0;  // it may also be so many times as fast as the writes, which would otherwise have to wait
   int open_files_max = 256;
   std::function<void(base::Duration)> on_write;  // called with the duration of each group's write
   // Called while the store is opened, with a sentence for the log: what was damaged and what was done.

@@ -1,5 +1,8 @@
 #include "kv/rocksdb/listener.hpp"
 
+#include <sys/resource.h>
+#include <unistd.h>
+
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,6 +33,14 @@ void BackgroundListener::OnErrorRecoveryEnd(const rocksdb::BackgroundErrorRecove
   if (!info.new_bg_error.ok()) return;
   lacks_room_ = false;
   tracker_->set_failure(std::nullopt);
+}
+
+// Linux has a priority for each thread. The lowest would not do: this thread takes locks that the store's thread needs.
+void BackgroundListener::OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo&) {
+  constexpr int niceness = 10;
+  if (::gettid() == ::getpid()) return;
+  const int of_process = ::getpriority(PRIO_PROCESS, static_cast<id_t>(::getpid()));
+  (void)::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), of_process + niceness);
 }
 
 void BackgroundListener::OnCompactionCompleted(rocksdb::DB* db, const rocksdb::CompactionJobInfo&) {

@@ -82,6 +82,8 @@ class BackgroundListener final : public rocksdb::EventListener {
   // itself.
   void OnBackgroundError(rocksdb::BackgroundErrorReason, rocksdb::Status* error) override;
   void OnErrorRecoveryEnd(const rocksdb::BackgroundErrorRecoveryInfo& info) override;
+  // Lowers the priority of RocksDB's compaction thread, so that requests go first where cores are short.
+  void OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override;
   // RocksDB deletes the tables that went into the compaction only afterwards.
   void OnCompactionCompleted(rocksdb::DB* db, const rocksdb::CompactionJobInfo&) override;
 

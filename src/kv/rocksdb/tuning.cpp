@@ -2,6 +2,7 @@
 
 #include <rocksdb/cache.h>
 #include <rocksdb/convenience.h>
+#include <rocksdb/filter_policy.h>
 #include <rocksdb/rate_limiter.h>
 #include <rocksdb/table.h>
 #include <rocksdb/table_properties.h>
@@ -21,6 +22,7 @@ namespace {
 // With less room than this the space of erased records is freed at once, not when RocksDB gets to it. The log stops
 // growing at 128 MiB, and a member refuses its clients' writes at 64 MiB (log/volume.hpp).
 constexpr std::uint64_t room_short_bytes = 256UL << 20;
+constexpr double filter_bits_per_record = 8;
 
 // An erase frees no space until compactions have brought it down to the record that it erases. While room is short,
 // every table with erases is compacted further, and so are the tables that result.
@@ -96,13 +98,17 @@ rocksdb::Options make_options(const RocksdbOptions& options) {
   out.compression = rocksdb::kNoCompression;
   const auto supported = rocksdb::GetSupportedCompressions();
   if (std::find(supported.begin(), supported.end(), rocksdb::kLZ4Compression) != supported.end()) {
-    out.bottommost_compression = rocksdb::kLZ4Compression;
+    // Level 0 is always rewritten on its way to level 1. From there tables move down as they are.
+    out.compression_per_level = {rocksdb::kNoCompression, rocksdb::kLZ4Compression};
   }
 
   rocksdb::BlockBasedTableOptions table;
   table.block_cache = rocksdb::NewLRUCache(options.block_cache_bytes, 2);
   table.block_size = 8UL << 10;
-  table.filter_policy = nullptr;  // every record asked for exists: a filter would never say no
+  // A table with erases overlaps older ones, and a read would search each. The lowest tables need no filter, because every
+  // record asked for exists.
+  table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(filter_bits_per_record));
+  out.optimize_filters_for_hits = true;
   table.format_version = 5;
   out.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   return out;
