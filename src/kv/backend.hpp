@@ -85,6 +85,7 @@ class RecordSource {
   [[nodiscard]] virtual bool read(std::span<const RecordId> ids, Caching caching, const Visit& visit) const = 0;
   // For the cache: a record that will be read.
   virtual void keep(RecordId /*id*/, std::string_view /*bytes*/) const {}
+  virtual void prefetch(std::span<const RecordId> /*ids*/) const {}
   [[nodiscard]] virtual std::size_t cache_bytes_max() const { return 0; }
   [[nodiscard]] virtual std::size_t cached_bytes() const { return 0; }
 };

@@ -66,8 +66,9 @@ class KeyIndex {
 
   // Null when the index has no record of the key.
   [[nodiscard]] const IndexEntry* find(std::string_view key) const { return look_up(key); }
-  // At most RecentKeys::prefetched_max that are about to change.
-  void prefetch(std::span<const std::string_view> keys) const { recent_.prefetch(keys); }
+  [[nodiscard]] RecentKeys::Entries prefetch(std::span<const std::string_view> keys) const {
+    return recent_.prefetch(keys);
+  }
   // The newest record's entry, when the key is alive now.
   [[nodiscard]] const IndexEntry* find_alive(std::string_view key) const;
   // Offers the entries of the range to `take`, dead ones too, in key order from the key `cursor` on. True when all were

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <bit>
-#include <boost/container/static_vector.hpp>
 #include <boost/container_hash/hash.hpp>
 
 namespace whitewater::kv {
@@ -24,17 +23,17 @@ IndexEntry* RecentKeys::find(std::string_view key) const {
 }
 
 // Each loop asks for what the next one reads.
-void RecentKeys::prefetch(std::span<const std::string_view> keys) const {
-  if (buckets_.empty()) return;
+RecentKeys::Entries RecentKeys::prefetch(std::span<const std::string_view> keys) const {
+  if (buckets_.empty()) return {};
   boost::container::static_vector<Place, prefetched_max> places;
   for (const std::string_view key : keys) __builtin_prefetch(&buckets_[places.emplace_back(place_of(key)).bucket]);
-  boost::container::static_vector<const IndexEntry*, prefetched_max> entries;
+  Entries entries;
   for (const Place& place : places) {
     const Bucket& bucket = buckets_[place.bucket];
     const auto way = static_cast<std::size_t>(std::ranges::find(bucket.tags, place.tag) - bucket.tags.begin());
     if (way < ways && bucket.entries[way] != nullptr) entries.emplace_back(bucket.entries[way])->prefetch();
   }
-  for (const IndexEntry* entry : entries) entry->prefetch_history();
+  return entries;
 }
 
 void RecentKeys::add(IndexEntry* entry, std::size_t entry_count) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <array>
+#include <boost/container/static_vector.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -18,11 +19,12 @@ class RecentKeys {
  public:
   static constexpr std::size_t bytes_max = 2UL << 20;
   static constexpr std::size_t prefetched_max = 32;
+  using Entries = boost::container::static_vector<const IndexEntry*, prefetched_max>;
 
   // Null: only the tree can tell.
   [[nodiscard]] IndexEntry* find(std::string_view key) const;
-  // Before find() and a change of each, so that their waits for the memory overlap.
-  void prefetch(std::span<const std::string_view> keys) const;
+  // Of at most `prefetched_max` keys. Returns the entries that are probably theirs.
+  [[nodiscard]] Entries prefetch(std::span<const std::string_view> keys) const;
   // An entry that find() does not know, of an index with so many.
   void add(IndexEntry* entry, std::size_t entry_count);
   // Before the entry is freed.

@@ -133,11 +133,17 @@ std::optional<Applied> Store::apply_some(Index index, std::string_view encoded_c
   return applied;
 }
 
-void Store::prefetch(std::span<const std::string_view> encoded_commands) const {
+void Store::prefetch_commands(std::span<const std::string_view> encoded_commands) const {
   static_assert(prefetched_max <= RecentKeys::prefetched_max);
   boost::container::static_vector<std::string_view, prefetched_max> keys;
   std::ranges::transform(encoded_commands, std::back_inserter(keys), first_key_of);
-  index_->prefetch({keys.data(), keys.size()});
+  for (const IndexEntry* entry : index_->prefetch({keys.data(), keys.size()})) entry->prefetch_history();
+}
+
+void Store::prefetch_pairs(std::span<const std::string_view> keys) const {
+  boost::container::static_vector<RecordId, prefetched_max> ids;
+  for (const IndexEntry* entry : index_->prefetch(keys)) ids.push_back(entry->newest());
+  overlay_->persisted()->prefetch({ids.data(), ids.size()});
 }
 
 std::optional<Applied> Store::go_on_applying(WorkBudget& budget) {

@@ -92,9 +92,10 @@ class Store {
   // malformed_command on every member alike. A command that fails has no effect but the applied index.
   // Nothing when the budget was not enough: call it again with the same entry. Reads see the earlier revision meanwhile.
   [[nodiscard]] std::optional<Applied> apply_some(Index index, std::string_view encoded_command, WorkBudget& budget);
-  // Makes apply_some() of these commands faster, and changes nothing.
+  // These change nothing. They let the waits for the memory overlap, before the commands are applied or the keys are read.
   static constexpr std::size_t prefetched_max = 32;
-  void prefetch(std::span<const std::string_view> encoded_commands) const;
+  void prefetch_commands(std::span<const std::string_view> encoded_commands) const;
+  void prefetch_pairs(std::span<const std::string_view> keys) const;
   // An entry is applied in part. The keys of leases() show that part.
   [[nodiscard]] bool is_applying() const { return applying_ != nullptr; }
   // A whole entry and its answer without a break, for callers that have no reactor.

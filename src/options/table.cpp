@@ -214,7 +214,7 @@ std::vector<OptionRow> make_table() {
        "at the same speed within a tenth; the same on every member, changed only while all are stopped"},
 
       {"log_strategy", "WHITEWATER_LOG_STRATEGY", "Log", &O::log_strategy, "auto",
-       "how the log is written; auto measures at start and takes the fastest that is allowed here"},
+       "how the log is written; auto takes the fastest way that is allowed here"},
       {"log_segment_bytes", "WHITEWATER_LOG_SEGMENT_BYTES", "Log", &O::log_segment_bytes, "16MiB",
        "size of one file of the log; fixed when the data directory is created", 4 * mib, gib, bytes},
       {"log_budget_bytes", "WHITEWATER_LOG_BUDGET_BYTES", "Log", &O::log_budget_bytes, "4GiB",

@@ -365,7 +365,7 @@ void Replica::prefetch_unapplied() const {
        ++entry) {
     commands.push_back(entry->payload.view());
   }
-  store_->prefetch({commands.data(), commands.size()});
+  store_->prefetch_commands({commands.data(), commands.size()});
 }
 
 void Replica::apply_slice() {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
+#include <boost/container/static_vector.hpp>
 
 #include "kv/command_codec.hpp"
 #include "log/volume.hpp"
@@ -202,7 +203,7 @@ void ReplicaLoop::perform(replica::MemberEffects effects) {
       writes_.finish(done.ticket, {std::move(done.outcome), done.times, applied, std::move(done.unread)});
     }
   }
-  for (const replica::ReadDone& done : effects.reads) reads_.finish(done.ticket, base::Result<void>(done.outcome));
+  finish_reads(effects.reads);
   for (const core::LogRead& read : effects.log_reads) {
     log_reads_.emplace(next_log_read_, read.peer);
     log_.read(read.first, read.bytes_max, next_log_read_++);
@@ -218,6 +219,19 @@ void ReplicaLoop::perform(replica::MemberEffects effects) {
     observers_.on_configuration(*effects.configuration_in_force);
   }
   if (effects.revision && observers_.on_revision) observers_.on_revision(*effects.revision);
+}
+
+void ReplicaLoop::finish_reads(std::span<const replica::ReadDone> reads) {
+  while (!reads.empty()) {
+    const auto group = reads.first(std::min(reads.size(), kv::Store::prefetched_max));
+    boost::container::static_vector<std::string_view, kv::Store::prefetched_max> keys;
+    for (const replica::ReadDone& done : group) {
+      if (const auto* waiter = reads_.find(done.ticket)) keys.push_back(waiter->key_to_read());
+    }
+    if (keys.size() > 1) store().prefetch_pairs({keys.data(), keys.size()});
+    for (const replica::ReadDone& done : group) reads_.finish(done.ticket, base::Result<void>(done.outcome));
+    reads = reads.subspan(group.size());
+  }
 }
 
 void ReplicaLoop::on_snapshot_sent(base::NodeId peer, base::Index index) {

@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <set>
+#include <span>
 #include <string>
 #include <unordered_map>
 
@@ -133,6 +134,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   void drive_soon();
   void on_request();
   void perform(replica::MemberEffects effects);
+  void finish_reads(std::span<const replica::ReadDone> reads);
   void poll_log();
 
   net::Executor executor_;

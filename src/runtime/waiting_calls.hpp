@@ -33,9 +33,14 @@ class WaitingCalls {
     waiter.wait_in(places_.back());
   }
 
+  // Null if nobody waits for this ticket any more.
+  [[nodiscard]] Waiter* find(replica::Ticket ticket) const {
+    return ticket >= first_ && ticket - first_ < places_.size() ? places_[ticket - first_] : nullptr;
+  }
+
   // Does nothing if nobody waits for this ticket any more.
   void finish(replica::Ticket ticket, Outcome&& outcome) {
-    Waiter* waiter = ticket >= first_ && ticket - first_ < places_.size() ? places_[ticket - first_] : nullptr;
+    Waiter* waiter = find(ticket);
     if (waiter == nullptr) return;
     waiter->leave();
     waiter->on_outcome(std::move(outcome));

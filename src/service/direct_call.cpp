@@ -99,6 +99,11 @@ void DirectCall::on_outcome(base::Result<void>&& barrier) {
   on_waited();
 }
 
+std::string_view DirectCall::key_to_read() const {
+  const auto* range = std::get_if<kv::RangeRequest>(&request_);
+  return range != nullptr ? std::string_view(range->key) : std::string_view();
+}
+
 void DirectCall::read_key(const kv::RangeRequest& request) {
   Guard& guard = kv_.host_.guard();
   const auto may_read = [&](const kv::Rights& rights) { return rights.allows(request); };

@@ -34,6 +34,7 @@ class DirectCall : private Waiter<WriteOutcome>, private Waiter<base::Result<voi
   [[nodiscard]] bool begin_write(Request& request, KvService::Needs needs);
   [[nodiscard]] bool is_plain(const kv::Command& command, KvService::Needs needs);
   void read_key(const kv::RangeRequest& request);
+  [[nodiscard]] std::string_view key_to_read() const override;
   void on_outcome(WriteOutcome&& written) override;
   void on_outcome(base::Result<void>&& barrier) override;
 

@@ -2,6 +2,7 @@
 // then told nothing. The replica's thread.
 #pragma once
 
+#include <string_view>
 #include <utility>
 
 namespace whitewater::service {
@@ -17,6 +18,9 @@ class Waiter {
   // At most once, perhaps before the request has returned. It may read the store and destroy the waiter. It must not make
   // another request, because the replica is in the middle of its work.
   virtual void on_outcome(Outcome&& outcome) = 0;
+
+  // The key that on_outcome() will read, so that the store can prefetch it with others. Empty: none, or many.
+  [[nodiscard]] virtual std::string_view key_to_read() const { return {}; }
 
   // For whoever keeps waiters: `place` points to this one until it leaves.
   void wait_in(Waiter*& place) {

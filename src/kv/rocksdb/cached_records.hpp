@@ -17,6 +17,7 @@ class CachedRecords final : public RecordSource {
 
   [[nodiscard]] bool read(std::span<const RecordId> ids, Caching caching, const Visit& visit) const override;
   void keep(RecordId id, std::string_view bytes) const override { cache_.add(id, bytes); }
+  void prefetch(std::span<const RecordId> ids) const override { cache_.prefetch(ids); }
   [[nodiscard]] std::size_t cache_bytes_max() const override { return cache_bytes_max_; }
   [[nodiscard]] std::size_t cached_bytes() const override { return cache_.held_bytes(); }
   // Waits for the reads of the backend that are under way.

@@ -34,6 +34,20 @@ void RecordCache::find(std::span<const RecordId> ids, std::span<base::SharedByte
   }
 }
 
+void RecordCache::prefetch(std::span<const RecordId> ids) const {
+  constexpr std::uint32_t line_bytes = 64;
+  constexpr std::uint32_t bytes_max = 384;  // the processor fetches the rest of a longer copy by itself
+  const std::scoped_lock lock(mutex_);
+  for (const RecordId id : ids) {
+    const auto known = places_.find(id);
+    if (known == places_.end()) continue;
+    const Place& place = known->second;
+    const char* bytes = segments_[place.segment - first_segment_].bytes.get() + place.offset_bytes;
+    for (std::uint32_t at = 0; at < std::min(place.size_bytes, bytes_max); at += line_bytes)
+      __builtin_prefetch(bytes + at);
+  }
+}
+
 void RecordCache::add(RecordId id, std::string_view bytes) {
   WW_ASSERT(!bytes.empty());
   if (bytes.size() > segment_bytes_ / records_per_segment_min) return;

@@ -25,6 +25,8 @@ class RecordCache {
 
   // Sets `found[i]` to the record `ids[i]`, or to nothing. The bytes stay valid when the cache drops them.
   void find(std::span<const RecordId> ids, std::span<base::SharedBytes> found) const;
+  // The beginning of each record that it holds, into the processor's cache.
+  void prefetch(std::span<const RecordId> ids) const;
   // Leaves out a record that would push out many others. Its own size makes the cost of finding it small.
   void add(RecordId id, std::string_view bytes);
 
