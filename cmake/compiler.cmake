@@ -32,7 +32,7 @@ endif()
 include(CheckLinkerFlag)
 check_linker_flag(CXX "-fuse-ld=lld" WHITEWATER_HAS_LLD)
 if(WHITEWATER_HAS_LLD)
-  add_link_options(-fuse-ld=lld)
+  add_link_options(-fuse-ld=lld "$<$<CONFIG:Release>:LINKER:--gc-sections,--icf=safe>")
 endif()
 
 option(WHITEWATER_WERROR "Treat warnings as errors" OFF)

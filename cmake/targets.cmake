@@ -48,13 +48,14 @@ function(ww_common target)
 endfunction()
 
 # A pure library: no Asio.            ww_library(NAME [COLD] SOURCES a.cpp ... LINK ww_base ...)
-# COLD: no request of a client waits for this code, so it is optimised less and compiles in three quarters of the time.
+# COLD: no request of a client waits for this code, so it is optimised less. It is then smaller and compiles faster.
 function(ww_library name)
   cmake_parse_arguments(ARG "COLD" "" "SOURCES;LINK" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
   ww_common(${name})
   if(ARG_COLD)
-    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>
+      "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:Clang>>:SHELL:-mllvm -inline-threshold=25 -mllvm -inlinehint-threshold=25>")
   endif()
   target_precompile_headers(${name} REUSE_FROM ww_pch_plain)
   target_link_libraries(${name} PUBLIC ${ARG_LINK})
