@@ -80,7 +80,7 @@ def started(systems: Sequence[System], data: str, tools: pathlib.Path, parent: p
         for system in systems:
             folder = stack.enter_context(tempfile.TemporaryDirectory(prefix="loads-", dir=parent))
             cluster = system.make_cluster(pathlib.Path(folder))
-            stack.callback(cluster.kill)
+            stack.callback(cluster.kill if system.name == ETCD else cluster.stop)  # an instrumented member writes its counts at its end
             cluster.start()
             running[system.name] = Running(cluster, tools)
         for one in running.values():
