@@ -32,7 +32,11 @@ endif()
 include(CheckLinkerFlag)
 check_linker_flag(CXX "-fuse-ld=lld" WHITEWATER_HAS_LLD)
 if(WHITEWATER_HAS_LLD)
-  add_link_options(-fuse-ld=lld "$<$<CONFIG:Release>:LINKER:--gc-sections,--icf=safe>")
+  add_link_options(-fuse-ld=lld)
+  # With the sanitizers' runtimes, which the fuzz targets link, lld would warn about each of their files.
+  if(NOT WHITEWATER_FUZZ)
+    add_link_options("$<$<CONFIG:Release>:LINKER:--gc-sections,--icf=safe>")
+  endif()
 endif()
 
 option(WHITEWATER_WERROR "Treat warnings as errors" OFF)
