@@ -149,12 +149,14 @@ void RaftLog::on_write_completion(const Completion& completion) {
   ++stats_.writes;
   stats_.written_bytes += timing->bytes;
   // The probe has written single blocks, and a larger write takes longer with any strategy.
-  const bool is_sample = timing->was_alone && timing->bytes == block_bytes && !draining_executor_;
+  const bool is_sample = timing->was_alone && timing->bytes == block_bytes;
   timings_.erase(timing);
   planner_.on_write_done(completion.id);
   if (write_observer_) write_observer_(latency);
-  if (!is_sample) return;
-  if (const auto strategy = strategy_fsm_.on_sample(base::Instant{at}, latency)) switch_strategy(*strategy);
+  if (draining_executor_) return;
+  const auto strategy =
+      is_sample ? strategy_fsm_.on_sample(base::Instant{at}, latency) : strategy_fsm_.on_other_write();
+  if (strategy) switch_strategy(*strategy);
 }
 
 // The old executor finishes the writes that it has. The planner takes completions from both, in any order.
@@ -169,9 +171,8 @@ void RaftLog::switch_strategy(Strategy strategy) {
   draining_executor_ = std::exchange(executor_, std::move(next));
   if (!strategy_fsm_.is_settled()) return;
   ++stats_.strategy_switches;
-  const auto micros = [](base::Duration time) { return std::to_string(time / base::microseconds(1)); };
-  stats_.reason = "io_uring writes degraded to a median of " + micros(strategy_fsm_.uring_p50()) +
-                  " us, and threads took " + micros(strategy_fsm_.thread_p50()) + " us";
+  stats_.reason = "io_uring writes degraded to a median of " + describe_median(strategy_fsm_.uring_p50()) +
+                  ", and threads took " + describe_median(strategy_fsm_.thread_p50());
   sink_.warn("log", "log writes switch from io_uring to threads: " + stats_.reason,
              {{"probe_p50_us", static_cast<std::uint64_t>(stats_.probe_uring_p50.count() / 1000)}});
 }

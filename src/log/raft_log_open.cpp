@@ -49,11 +49,6 @@ std::uint64_t random_id() {
           "caught up");
 }
 
-std::string micros(base::Duration d) {
-  if (d.count() == 0) return "too slow to tell";
-  return std::to_string(std::chrono::duration_cast<base::microseconds>(d).count()) + " us";
-}
-
 PlannerLimits limits_of(const LogOptions& options, const SegmentFiles& files) {
   PlannerLimits limits;
   limits.segment_bytes = files.segment_bytes();
@@ -202,7 +197,7 @@ void RaftLog::choose_strategy(const LogOptions& options, const RecoveredLog& log
   probe_strategies(*thread_executor, *spare);
   const auto uring = stats_.probe_uring_p50;
   const auto thread = stats_.probe_thread_p50;
-  stats_.reason = "probe: uring " + micros(uring) + ", thread " + micros(thread);
+  stats_.reason = "probe: uring " + describe_median(uring) + ", thread " + describe_median(thread);
   // Members that start together disturb each other's probes. So a probe that speaks for threads only asks for an early trial.
   const bool is_doubtful = uring.count() == 0 || (thread.count() != 0 && is_clearly_faster(thread, uring));
   strategy_fsm_.on_start(is_doubtful ? base::Duration(0) : uring);

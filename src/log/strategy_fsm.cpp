@@ -12,6 +12,10 @@ base::Duration median(std::vector<base::Duration> samples) {
   return *middle;
 }
 
+std::string describe_median(base::Duration p50) {
+  return p50.count() == 0 ? "too slow to tell" : std::to_string(p50 / base::microseconds(1)) + " us";
+}
+
 void StrategyFsm::on_start(base::Duration probe_p50) {
   state_ = State::watching;
   limit_ = std::max(probe_p50 * degraded_factor, degraded_latency_min);
@@ -20,11 +24,19 @@ void StrategyFsm::on_start(base::Duration probe_p50) {
 
 std::optional<Strategy> StrategyFsm::on_sample(base::Instant now, base::Duration latency) {
   if (state_ == State::settled) return std::nullopt;
+  if (other_writes_ > 0) --other_writes_;
   if (window_.empty()) window_start_ = now - latency;
   if (window_.size() < degraded_samples_max) window_.push_back(latency);
   // A window ends when it is old enough and holds enough to judge by; a quiet log simply takes longer to be judged.
   if (now - window_start_ < degraded_window || window_.size() < degraded_samples_min) return std::nullopt;
   return on_window(median(std::exchange(window_, {})));
+}
+
+std::optional<Strategy> StrategyFsm::on_other_write() {
+  if (state_ != State::trying_threads || ++other_writes_ < trial_other_writes_max) return std::nullopt;
+  window_.clear();
+  watch_again();
+  return Strategy::uring;
 }
 
 std::optional<Strategy> StrategyFsm::on_window(base::Duration p50) {
@@ -38,6 +50,7 @@ std::optional<Strategy> StrategyFsm::on_window(base::Duration p50) {
   if (state_ == State::watching) {
     if (p50 <= limit_) return std::nullopt;
     state_ = State::trying_threads;
+    other_writes_ = 0;
     return Strategy::thread;
   }
   if (is_clearly_faster(thread_p50_, uring_p50_)) {

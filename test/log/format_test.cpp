@@ -284,6 +284,13 @@ TEST_CASE("0002: threads get a trial when io_uring has been slow for a second, a
     CHECK(changes == 2);
     CHECK(feed(milliseconds(20), milliseconds(3), base::seconds(5)) == Strategy::thread);
   }
+  SECTION("a trial ends when the writes have become too large for samples") {
+    for (int i = 0; i < 1000 && changes == 0; ++i) feed(milliseconds(4), quick, milliseconds(4));
+    REQUIRE(strategy == Strategy::thread);
+    for (std::size_t i = 1; i < trial_other_writes_max; ++i) REQUIRE_FALSE(fsm.on_other_write());
+    CHECK(fsm.on_other_write() == Strategy::uring);
+    CHECK_FALSE(fsm.on_other_write());
+  }
   SECTION("a load that ends during the trial does not speak for threads") {
     for (int i = 0; i < 1000 && changes == 0; ++i) feed(milliseconds(4), quick, milliseconds(4));
     REQUIRE(strategy == Strategy::thread);
