@@ -41,6 +41,8 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
   budget.block_cache_bytes = std::min(cache_bytes / 4, 8 * mib);
   budget.record_cache_bytes = cache_bytes - budget.block_cache_bytes;
   budget.reserve_bytes = memory / (is_large ? 8 : 16) - spare_bytes;
+  // Pages that were given back have to be faulted in again, which a busy member does for each write buffer.
+  budget.free_memory_time = base::seconds(is_large ? 5 : 1);
   const std::uint64_t log_bytes = budget.proposals_bytes + budget.uncommitted_bytes + budget.entry_cache_bytes;
   const std::uint64_t store_bytes =
       budget.overlay_bytes + cache_bytes + static_cast<std::uint64_t>(budget.write_buffers) * budget.write_buffer_bytes;

@@ -7,6 +7,8 @@
 #include <cstdint>
 #include <string>
 
+#include "base/time.hpp"
+
 namespace whitewater::options {
 
 // The smallest container that is supported. With less memory the shares are the same as with this much.
@@ -27,8 +29,9 @@ struct MemoryBudget {
   int write_buffers = 0;
   std::size_t block_cache_bytes = 0;  // of the store's files
   std::size_t record_cache_bytes = 0;
-  std::size_t reserve_bytes = 0;  // the process itself, and what the allocator keeps
-  std::size_t index_bytes = 0;    // of the keys: all that is left
+  std::size_t reserve_bytes = 0;       // the process itself, and what the allocator keeps
+  std::size_t index_bytes = 0;         // of the keys: all that is left
+  base::Duration free_memory_time{0};  // until the allocator has given free memory back to the system
 };
 
 // Every share is a part of `memory_bytes`. From 4 GiB on only answers, events, connections, the reserve and the index

@@ -11,13 +11,13 @@ ww_reactor_library(ww_server
           calling_command.cpp context.cpp disk.cpp etcd_import.cpp log_beginning.cpp restore_inbox.cpp
           stop_order.cpp systemd.cpp usage.cpp client_servers.cpp network_thread.cpp
   REACTOR_LINK ww_cluster_io ww_discovery_setup ww_gateway ww_service)
-ww_reactor_executable(whitewater SOURCES main.cpp LINK ww_cli ww_log_sink ww_process REACTOR_LINK ww_server ww_discover)
+ww_reactor_executable(whitewater SOURCES main.cpp allocator.cpp LINK ww_cli ww_log_sink ww_process REACTOR_LINK ww_server ww_discover)
 foreach(reactor ${WHITEWATER_REACTORS})
   string(REPLACE "uring" "whitewater" target "${reactor}")
   string(REPLACE "epoll" "whitewater-epoll" target "${target}")
   target_compile_definitions(${target} PRIVATE WHITEWATER_VERSION="${PROJECT_VERSION}")
   if(NOT WHITEWATER_SANITIZER)  # the sanitizers have an allocator of their own
-    target_sources(${target} PRIVATE allocator.cpp)
+    target_compile_definitions(${target} PRIVATE WHITEWATER_JEMALLOC)
     target_link_libraries(${target} PRIVATE PkgConfig::JEMALLOC)
   endif()
 endforeach()

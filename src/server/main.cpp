@@ -11,6 +11,7 @@
 #include "net/launcher.hpp"
 #include "options/config.hpp"
 #include "options/discovery_setup.hpp"
+#include "server/allocator.hpp"
 #include "server/log_sink.hpp"
 #include "server/parts.hpp"
 #include "server/process.hpp"
@@ -36,6 +37,7 @@ void make_room_for_connections(const options::Options& options, base::LogSink& s
 int run_server(options::ConfigWatch& config, const net::Reactor& reactor, ProcessLogSink& sink) {
   net::IoContext& context = *reactor.context;
   Parts parts(context.get_executor(), config, {version, reactor.reason, reactor.next_step}, sink);
+  keep_free_memory_for(parts.context.budget.free_memory_time);
   sink.set_member_fields({{"member", config.options().name}});
   std::exception_ptr failure;
   boost::asio::co_spawn(context.get_executor(), run(&parts), [&](const std::exception_ptr& error) { failure = error; });
