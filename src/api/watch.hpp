@@ -47,12 +47,12 @@ class HeldEvent : public WatchEvent {
 
   // The size of its pair in protobuf, which each delivery needs several times.
   [[nodiscard]] std::size_t pair_bytes() const { return pair_bytes_; }
+  [[nodiscard]] std::size_t memory_bytes() const { return overhead_bytes + kv.key.size() + kv.value.size(); }
   // From now on its memory is a part of this sum, which outlives it; null: of none.
   void count_in(std::size_t* total_bytes) const {
-    const std::size_t bytes = overhead_bytes + kv.key.size() + kv.value.size();
-    if (total_bytes_ != nullptr) *total_bytes_ -= bytes;
+    if (total_bytes_ != nullptr) *total_bytes_ -= memory_bytes();
     total_bytes_ = total_bytes;
-    if (total_bytes_ != nullptr) *total_bytes_ += bytes;
+    if (total_bytes_ != nullptr) *total_bytes_ += memory_bytes();
   }
 
  private:

@@ -37,7 +37,20 @@ api::SharedEvent EventPool::previous_of(const kv::Store& store, const api::HeldE
   if (!pair) return nullptr;
   api::SharedEvent previous = share({false, std::move(*pair)});
   entry.previous = previous;
+  keep_previous(previous);
   return previous;
+}
+
+void EventPool::keep_previous(api::SharedEvent previous) {
+  previous_bytes_ += previous->memory_bytes();
+  previous_.push_back(std::move(previous));
+  for (; previous_bytes_ > previous_bytes_max_; previous_.pop_front())
+    previous_bytes_ -= previous_.front()->memory_bytes();
+}
+
+void EventPool::forget_previous() {
+  previous_.clear();
+  previous_bytes_ = 0;
 }
 
 }  // namespace whitewater::watch

@@ -1,9 +1,10 @@
 // EventPool: finds the events that are in memory, so that a change is held once however many watchers have read it, as an
-// event or as a previous value. It owns none of them: an event lives as long as somebody holds it, and no longer than the
-// pool. Pure; owned by the Hub.
+// event or as a previous value. An event lives as long as somebody holds it, and no longer than the pool. The pool itself
+// holds only the latest previous values, which the next watcher will ask for too. Pure; owned by the Hub.
 #pragma once
 
 #include <boost/intrusive/set.hpp>
+#include <deque>
 #include <vector>
 
 #include "api/watch.hpp"
@@ -16,7 +17,7 @@ using Events = std::vector<api::SharedEvent>;
 
 class EventPool {
  public:
-  EventPool() = default;
+  explicit EventPool(std::size_t previous_bytes_max) : previous_bytes_max_(previous_bytes_max) {}
   ~EventPool();
   EventPool(const EventPool&) = delete;
   EventPool& operator=(const EventPool&) = delete;
@@ -24,6 +25,8 @@ class EventPool {
   [[nodiscard]] Events take_events(kv::HistoryRead& read);
   // The pair that an event of this pool has replaced or deleted; null: none, or that revision is compacted.
   [[nodiscard]] api::SharedEvent previous_of(const kv::Store& store, const api::HeldEvent& event);
+  // Nobody watches any more.
+  void forget_previous();
 
   // What is in memory only because a watcher has yet to take it. New events count here, and so do lists of events.
   [[nodiscard]] std::size_t& lent_bytes() { return lent_bytes_; }
@@ -41,10 +44,14 @@ class EventPool {
   };
 
   [[nodiscard]] api::SharedEvent share(kv::Change change);
+  void keep_previous(api::SharedEvent previous);
 
   std::size_t lent_bytes_ = 0;
   boost::intrusive::multiset<Entry, boost::intrusive::compare<Order>, boost::intrusive::constant_time_size<false>>
       entries_;
+  const std::size_t previous_bytes_max_;
+  std::size_t previous_bytes_ = 0;
+  std::deque<api::SharedEvent> previous_;
 };
 
 }  // namespace whitewater::watch

@@ -12,8 +12,12 @@ namespace {
 constexpr int pieces_per_revision_max = 16;
 // What a follower gets at once while memory is short.
 constexpr std::size_t few_changes = 128;
+constexpr std::size_t recent_bytes_per_previous_byte = 32;
 
 }  // namespace
+
+Hub::Hub(HubOptions options)
+    : options_(options), pool_(options.recent_bytes_max / recent_bytes_per_previous_byte), followers_(options.seed) {}
 
 Hub::~Hub() {
   forget_all(revision_);
@@ -31,6 +35,7 @@ void Hub::forget_all(kv::Revision upto) {
   WW_ASSERT(upto >= revision_);
   while (!recent_.empty()) forget_oldest();
   WW_ASSERT(recent_bytes_ == 0);
+  pool_.forget_previous();
   revision_ = upto;
   recent_start_ = upto + 1;
 }

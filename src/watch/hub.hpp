@@ -44,7 +44,7 @@ struct Piece {
 
 class Hub {
  public:
-  explicit Hub(HubOptions options) : options_(options), followers_(options.seed) {}
+  explicit Hub(HubOptions options);
   ~Hub();
   Hub(const Hub&) = delete;
   Hub& operator=(const Hub&) = delete;

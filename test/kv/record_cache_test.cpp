@@ -76,6 +76,25 @@ TEST_CASE("the cache keeps the newest records within its size, whatever their si
   CHECK(find(cache, {main, 0}).empty());
 }
 
+TEST_CASE("0019: awaited records stay in the cache among those that were read, and give way to each other") {
+  constexpr std::size_t bytes_max = 1UL << 20;
+  RecordCache cache(bytes_max);
+  Revision main = 1;
+  for (; main <= 10'000; ++main) {
+    cache.add({main, 0}, record_text(main, 500), true);
+    if (main % 50 != 0) REQUIRE_FALSE(find(cache, {main, 0}).empty());
+  }
+  CHECK(find(cache, {49, 0}).empty());
+  for (Revision awaited = 50; awaited <= 5'000; awaited += 50) {
+    REQUIRE(find(cache, {awaited, 0}).view() == record_text(awaited, 500));
+  }
+  for (; main <= 20'000; ++main) cache.add({main, 0}, record_text(main, 500), true);
+  CHECK(cache.held_bytes() <= bytes_max);
+  CHECK(find(cache, {50, 0}).empty());
+  CHECK(find(cache, {15'000, 0}).empty());
+  CHECK_FALSE(find(cache, {19'000, 0}).empty());
+}
+
 TEST_CASE("threads that fill the cache together find whole records or none") {
   RecordCache cache(256UL << 10);
   std::atomic<int> wrong = 0;

@@ -16,7 +16,7 @@ class CachedRecords final : public RecordSource {
       : backend_(&backend), cache_bytes_max_(cache_bytes_max), cache_(cache_bytes_max) {}
 
   [[nodiscard]] bool read(std::span<const RecordId> ids, Caching caching, const Visit& visit) const override;
-  void keep(RecordId id, std::string_view bytes) const override { cache_.add(id, bytes); }
+  void keep(RecordId id, std::string_view bytes) const override { cache_.add(id, bytes, true); }
   void prefetch(std::span<const RecordId> ids) const override { cache_.prefetch(ids); }
   [[nodiscard]] std::size_t cache_bytes_max() const override { return cache_bytes_max_; }
   [[nodiscard]] std::size_t cached_bytes() const override { return cache_.held_bytes(); }

@@ -1,6 +1,7 @@
 #include "kv/rocksdb/record_cache.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/assert.hpp"
 
@@ -28,8 +29,9 @@ void RecordCache::find(std::span<const RecordId> ids, std::span<base::SharedByte
       continue;
     }
     const Place& place = known->second;
-    const std::shared_ptr<char[]>& bytes = segments_[place.segment - first_segment_].bytes;
-    found[i] = {bytes, {bytes.get() + place.offset_bytes, place.size_bytes}};
+    const Segment& segment = segments_[place.segment - first_segment_];
+    if (std::exchange(place.is_awaited, false)) segment.awaited_bytes -= place.size_bytes;
+    found[i] = {segment.bytes, {segment.bytes.get() + place.offset_bytes, place.size_bytes}};
     __builtin_prefetch(found[i].data());
   }
 }
@@ -48,30 +50,44 @@ void RecordCache::prefetch(std::span<const RecordId> ids) const {
   }
 }
 
-void RecordCache::add(RecordId id, std::string_view bytes) {
+void RecordCache::add(RecordId id, std::string_view bytes, bool is_awaited) {
   WW_ASSERT(!bytes.empty());
   if (bytes.size() > segment_bytes_ / records_per_segment_min) return;
   const std::scoped_lock lock(mutex_);
   if (places_.contains(id)) return;
+  append(id, bytes, is_awaited);
+  while (!segments_.empty() && (size_bytes() > bytes_max_ || places_.size() > bytes_max_ / bytes_per_record_min)) {
+    drop_oldest();
+  }
+}
+
+void RecordCache::append(RecordId id, std::string_view bytes, bool is_awaited) {
   if (segments_.empty() || segments_.back().used_bytes + bytes.size() > segment_bytes_) {
     segments_.push_back({std::shared_ptr<char[]>(new char[segment_bytes_])});
   }
   Segment& segment = segments_.back();
   // Other threads may read the segment meanwhile, but only its earlier bytes.
   std::ranges::copy(bytes, segment.bytes.get() + segment.used_bytes);
-  places_.emplace(id, Place{first_segment_ + static_cast<std::uint32_t>(segments_.size() - 1),
-                            static_cast<std::uint32_t>(segment.used_bytes), static_cast<std::uint32_t>(bytes.size())});
+  places_.emplace(
+      id, Place{first_segment_ + static_cast<std::uint32_t>(segments_.size() - 1),
+                static_cast<std::uint32_t>(segment.used_bytes), static_cast<std::uint32_t>(bytes.size()), is_awaited});
   segment.used_bytes += bytes.size();
+  if (is_awaited) segment.awaited_bytes += bytes.size();
   segment.ids.push_back(id);
-  while (!segments_.empty() && (size_bytes() > bytes_max_ || places_.size() > bytes_max_ / bytes_per_record_min)) {
-    drop_oldest();
-  }
 }
 
 void RecordCache::drop_oldest() {
-  for (const RecordId id : segments_.front().ids) places_.erase(id);
+  const Segment oldest = std::move(segments_.front());
   segments_.pop_front();
   ++first_segment_;
+  const bool keeps_awaited = oldest.awaited_bytes <= oldest.used_bytes / 2;
+  for (const RecordId id : oldest.ids) {
+    const auto known = places_.find(id);
+    const Place place = known->second;
+    places_.erase(known);
+    if (keeps_awaited && place.is_awaited)
+      append(id, {oldest.bytes.get() + place.offset_bytes, place.size_bytes}, true);
+  }
 }
 
 std::size_t RecordCache::size_bytes() const {
