@@ -27,6 +27,8 @@ class IndexEntry::OlderMarks {
     return sizeof(OlderMarks) + marks * sizeof(RecordMark);
   }
 
+  void prefetch_end() const { __builtin_prefetch(few_.data() + few_.size(), 1); }
+
   void push_back(const RecordMark& mark) {
     if (few_.size() == few_max) {
       many_ = std::make_unique<std::deque<RecordMark>>(few_.begin(), few_.end());
@@ -75,6 +77,10 @@ IndexEntry* IndexEntry::make(std::string_view key) {
 void IndexEntry::destroy(IndexEntry* entry) {
   entry->~IndexEntry();
   ::operator delete(entry);
+}
+
+void IndexEntry::prefetch_history_end() const {
+  if (older_) older_->prefetch_end();
 }
 
 std::size_t IndexEntry::older_count() const { return older_ ? older_->size() : 0; }

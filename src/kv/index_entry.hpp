@@ -104,6 +104,8 @@ class IndexEntry {
     __builtin_prefetch(reinterpret_cast<const char*>(this) + 64);
   }
   void prefetch_history() const { __builtin_prefetch(older_.get()); }
+  // Where the next mark goes. Reads what prefetch_history() has asked for.
+  void prefetch_history_end() const;
 
   // Adds the newest record. Deleting a key allocates nothing, so deletes go on when the index has used up its memory.
   void push(RecordId id, PutOutcome outcome, std::size_t value_bytes);

@@ -12,13 +12,13 @@
 #include <vector>
 
 #include "kv/index_entry.hpp"
+#include "kv/work_budget.hpp"
 
 namespace whitewater::kv {
 
 class RecentKeys {
  public:
   static constexpr std::size_t bytes_max = 2UL << 20;
-  static constexpr std::size_t prefetched_max = 32;
   using Entries = boost::container::static_vector<const IndexEntry*, prefetched_max>;
 
   // Null: only the tree can tell.

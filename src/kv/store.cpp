@@ -134,10 +134,11 @@ std::optional<Applied> Store::apply_some(Index index, std::string_view encoded_c
 }
 
 void Store::prefetch_commands(std::span<const std::string_view> encoded_commands) const {
-  static_assert(prefetched_max <= RecentKeys::prefetched_max);
   boost::container::static_vector<std::string_view, prefetched_max> keys;
   std::ranges::transform(encoded_commands, std::back_inserter(keys), first_key_of);
-  for (const IndexEntry* entry : index_->prefetch({keys.data(), keys.size()})) entry->prefetch_history();
+  const RecentKeys::Entries entries = index_->prefetch({keys.data(), keys.size()});
+  for (const IndexEntry* entry : entries) entry->prefetch_history();
+  for (const IndexEntry* entry : entries) entry->prefetch_history_end();
 }
 
 void Store::prefetch_pairs(std::span<const std::string_view> keys) const {

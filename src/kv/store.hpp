@@ -93,7 +93,6 @@ class Store {
   // Nothing when the budget was not enough: call it again with the same entry. Reads see the earlier revision meanwhile.
   [[nodiscard]] std::optional<Applied> apply_some(Index index, std::string_view encoded_command, WorkBudget& budget);
   // These change nothing. They let the waits for the memory overlap, before the commands are applied or the keys are read.
-  static constexpr std::size_t prefetched_max = 32;
   void prefetch_commands(std::span<const std::string_view> encoded_commands) const;
   void prefetch_pairs(std::span<const std::string_view> keys) const;
   // An entry is applied in part. The keys of leases() show that part.

@@ -7,6 +7,9 @@
 
 namespace whitewater::kv {
 
+// Keys whose memory is fetched at once.
+inline constexpr std::size_t prefetched_max = 32;
+
 class WorkBudget {
  public:
   static constexpr std::size_t head_units = 4;

@@ -360,9 +360,8 @@ bool Replica::has_more() const {
 }
 
 void Replica::prefetch_unapplied() const {
-  boost::container::static_vector<std::string_view, kv::Store::prefetched_max> commands;
-  for (auto entry = unapplied_.rbegin(); entry != unapplied_.rend() && commands.size() < kv::Store::prefetched_max;
-       ++entry) {
+  boost::container::static_vector<std::string_view, kv::prefetched_max> commands;
+  for (auto entry = unapplied_.rbegin(); entry != unapplied_.rend() && commands.size() < kv::prefetched_max; ++entry) {
     commands.push_back(entry->payload.view());
   }
   store_->prefetch_commands({commands.data(), commands.size()});
@@ -372,7 +371,7 @@ void Replica::apply_slice() {
   if (unapplied_.empty() && !is_persisting_) return;
   kv::WorkBudget budget(store_->is_backlogged(options_.overlay_bytes_max) ? 0 : options_.slice_units);
   for (std::size_t count = 0; !unapplied_.empty() && !budget.is_spent(); ++count) {
-    if (count % kv::Store::prefetched_max == 0) prefetch_unapplied();
+    if (count % kv::prefetched_max == 0 && unapplied_.size() > 1) prefetch_unapplied();
     const core::Entry& entry = unapplied_.back();
     if (!apply(entry, budget)) break;
     WW_ASSERT(store_->applied_index() == entry.index);

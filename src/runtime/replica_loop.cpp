@@ -223,8 +223,8 @@ void ReplicaLoop::perform(replica::MemberEffects effects) {
 
 void ReplicaLoop::finish_reads(std::span<const replica::ReadDone> reads) {
   while (!reads.empty()) {
-    const auto group = reads.first(std::min(reads.size(), kv::Store::prefetched_max));
-    boost::container::static_vector<std::string_view, kv::Store::prefetched_max> keys;
+    const auto group = reads.first(std::min(reads.size(), kv::prefetched_max));
+    boost::container::static_vector<std::string_view, kv::prefetched_max> keys;
     for (const replica::ReadDone& done : group) {
       if (const auto* waiter = reads_.find(done.ticket)) keys.push_back(waiter->key_to_read());
     }

@@ -58,7 +58,7 @@ TEST_CASE("0019: the first key of a command is found without decoding it, and an
   for (int i = 0; i < 3; ++i) h.put("compared", "v");
   const auto hash = h.store().hash();
   for (std::size_t size = 0; size <= encoded.size(); ++size) {
-    h.store().prefetch_commands(std::vector(Store::prefetched_max, std::string_view(encoded).substr(0, size)));
+    h.store().prefetch_commands(std::vector(prefetched_max, std::string_view(encoded).substr(0, size)));
   }
   h.store().prefetch_pairs(std::vector<std::string_view>{"compared", "", "unknown"});
   CHECK(h.store().hash() == hash);
