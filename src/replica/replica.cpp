@@ -455,7 +455,9 @@ Effects Replica::take_effects() {
   // 3. Apply, then 4. reply.
   unapplied_.insert(unapplied_.begin(), std::move_iterator(output.committed.rbegin()),
                     std::move_iterator(output.committed.rend()));
-  apply_slice();
+  const bool has_output = effects_.persist || !effects_.send.empty();
+  is_apply_put_off_ = has_output && !unapplied_.empty() && !is_apply_put_off_;
+  if (!is_apply_put_off_) apply_slice();
   for (const core::ReadResult& read : output.reads) on_read_result(read);
   finish_reads();
   for (const core::RejectedProposal& rejected : output.rejected) on_rejected(rejected);

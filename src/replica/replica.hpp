@@ -138,10 +138,13 @@ class Replica {
   // Ends every request with `stopped`.
   void stop();
 
-  // Applies one slice at most.
+  // Applies one slice at most. While there is something to persist or send, the slice is put off to the next call: disks and
+  // other members then work while this one applies.
   [[nodiscard]] Effects take_effects();
   // The store has work left that waits for no input: call take_effects() again, after others have had a turn.
   [[nodiscard]] bool has_more() const;
+  // That next call need not wait for a turn.
+  [[nodiscard]] bool is_apply_put_off() const { return is_apply_put_off_; }
   // The newest entry that the log need not keep: applied durably here and, as far as the pressure allows to wait for
   // it, held by the other members. A member that comes too late gets a snapshot. The result is one entry earlier, so
   // that the first retained entry always has a known predecessor.
@@ -214,7 +217,8 @@ class Replica {
   core::Node node_;
   std::unique_ptr<kv::Store> store_;
   std::vector<core::Entry> unapplied_;  // committed; the next one is the last
-  bool is_persisting_ = false;          // the store has another group for its backend
+  bool is_apply_put_off_ = false;
+  bool is_persisting_ = false;  // the store has another group for its backend
   base::Instant persisted_at_;
   StallCounters stalls_;
   kv::Revision told_revision_ = 0;  // by the last Effects

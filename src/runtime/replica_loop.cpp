@@ -173,6 +173,7 @@ void ReplicaLoop::drive() {
   WW_ASSERT(!is_driving_);
   is_driving_ = true;
   perform(fsm_.take_effects(log_.is_full()));
+  if (replica().is_apply_put_off()) perform(fsm_.take_effects(log_.is_full()));
   if (fsm_.has_more()) has_more_.notify();
   if (std::max(replica().next_deadline(), replica().now()) + 2 * tick_interval_min < next_tick_) {
     next_tick_ = {};

@@ -39,6 +39,25 @@ TEST_CASE("a write is answered by two followers before the own disk, and the sto
   CHECK(env.replica->store().persisted_index() == core::Index(3));
 }
 
+TEST_CASE("0019: a write goes to the disk before earlier entries are applied, and those wait only once") {
+  ReplicaEnv env;
+  env.become_leader();
+  env.put("k", "1");
+  env.drop();
+  env.durable(3);
+  env.receive(2, 2, core::AppendResponse{false, core::Index(3), {}, {}});
+  env.put("k", "2");
+  const replica::Effects first = env.replica->take_effects();
+  CHECK(first.persist.has_value());
+  CHECK(first.proposals.empty());
+  CHECK(env.replica->is_apply_put_off());
+  CHECK(env.replica->has_more());
+  env.put("k", "3");
+  const replica::Effects second = env.replica->take_effects();
+  CHECK(second.persist.has_value());
+  CHECK(second.proposals.size() == 1);
+}
+
 TEST_CASE("a single member answers only what is durable (S3)") {
   EnvOptions options;
   options.voters = 1;
