@@ -5,11 +5,32 @@
 namespace whitewater::kv {
 namespace {
 
-constexpr Revision period_revisions = 1024;
-// An id takes 16 bytes, so the gathered ones take about a quarter as much as the index. It has just freed their marks.
-constexpr std::size_t index_bytes_per_id = 64;
+constexpr std::size_t index_bytes_per_gathered_byte = 4;
+constexpr std::size_t map_node_bytes = 48;
 
 }  // namespace
+
+void CompactionWalk::Period::list_firsts(Revision number) {
+  if (!ids.empty()) return;
+  for (std::size_t i = 0; i < firsts.size(); ++i) {
+    if (firsts[i]) ids.push_back({number * period_revisions + static_cast<Revision>(i), 0});
+  }
+}
+
+void CompactionWalk::add(RecordId id) {
+  const auto [place, is_new] = gathered_.try_emplace(id.main / period_revisions);
+  Period& period = place->second;
+  if (is_new) gathered_bytes_ += sizeof(Period) + map_node_bytes;
+  ++gathered_count_;
+  if (id.sub == 0 && period.ids.empty()) {
+    period.firsts.set(static_cast<std::size_t>(id.main % period_revisions));
+    return;
+  }
+  const std::size_t capacity_before = period.ids.capacity();
+  period.list_firsts(place->first);
+  period.ids.push_back(id);
+  gathered_bytes_ += (period.ids.capacity() - capacity_before) * sizeof(RecordId);
+}
 
 CompactionWalk::Step CompactionWalk::step(KeyIndex& index, Backend& backend, std::size_t records_max) {
   if (is_erasing_) return erase(backend, records_max);
@@ -18,9 +39,12 @@ CompactionWalk::Step CompactionWalk::step(KeyIndex& index, Backend& backend, std
     index.kept_tombstones().forget(kept);
     return Step::more;
   }
-  if (gathered_count_ == 0) gathered_max_ = index.memory_bytes() / index_bytes_per_id;
+  if (gathered_count_ == 0) {
+    gathered_bytes_ = 0;
+    gathered_bytes_max_ = index.memory_bytes() / index_bytes_per_gathered_byte;
+  }
   gather(index, records_max);
-  is_erasing_ = !has_more_keys_ || gathered_count_ >= gathered_max_;
+  is_erasing_ = !has_more_keys_ || gathered_bytes_ >= gathered_bytes_max_;
   return is_erasing_ ? erase(backend, records_max) : Step::more;
 }
 
@@ -28,11 +52,7 @@ void CompactionWalk::gather(KeyIndex& index, std::size_t records_max) {
   std::vector<ObsoleteRecords> obsolete;
   has_more_keys_ = index.collect_obsolete(cursor_, compacted_, records_max, records_max * keys_per_record, obsolete);
   for (const ObsoleteRecords& found : obsolete) {
-    for (std::size_t i = 0; i < found.count; ++i) {
-      const RecordId id = found.entry->mark(i).id();
-      gathered_[id.main / period_revisions].ids.push_back(id);
-    }
-    gathered_count_ += found.count;
+    for (std::size_t i = 0; i < found.count; ++i) add(found.entry->mark(i).id());
     index.drop(found);
   }
 }
@@ -40,6 +60,7 @@ void CompactionWalk::gather(KeyIndex& index, std::size_t records_max) {
 CompactionWalk::Step CompactionWalk::erase(Backend& backend, std::size_t records_max) {
   std::vector<RecordId> ids;
   for (auto place = gathered_.begin(); place != gathered_.end() && ids.size() < records_max; ++place) {
+    place->second.list_firsts(place->first);
     const auto left = std::span(place->second.ids).subspan(place->second.erased_count);
     const auto taken = left.first(std::min(left.size(), records_max - ids.size()));
     ids.insert(ids.end(), taken.begin(), taken.end());

@@ -6,6 +6,7 @@
 // Erases in the order of the keys would have it rewrite every file again and again.
 #pragma once
 
+#include <bitset>
 #include <map>
 #include <string>
 #include <vector>
@@ -28,14 +29,22 @@ class CompactionWalk {
 
   explicit CompactionWalk(Revision compacted) : compacted_(compacted) {}
   Step step(KeyIndex& index, Backend& backend, std::size_t records_max);
+  [[nodiscard]] bool is_erasing() const { return is_erasing_; }
 
  private:
+  static constexpr Revision period_revisions = 1024;
+
   // Records of neighbouring revisions. Those of one key are in ascending order, so a crash leaves no gap in a history.
+  // While each is the first of its revision, it takes one bit.
   struct Period {
-    std::vector<RecordId> ids;
+    std::bitset<period_revisions> firsts;
+    std::vector<RecordId> ids;  // in place of `firsts`
     std::size_t erased_count = 0;
+
+    void list_firsts(Revision number);
   };
 
+  void add(RecordId id);
   void gather(KeyIndex& index, std::size_t records_max);
   [[nodiscard]] Step erase(Backend& backend, std::size_t records_max);
 
@@ -44,7 +53,8 @@ class CompactionWalk {
   bool has_more_keys_ = true;
   std::map<Revision, Period> gathered_;  // what only the backend still has
   std::size_t gathered_count_ = 0;
-  std::size_t gathered_max_ = 0;
+  std::size_t gathered_bytes_ = 0;
+  std::size_t gathered_bytes_max_ = 0;
   bool is_erasing_ = false;  // until nothing is gathered
 };
 

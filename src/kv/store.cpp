@@ -493,6 +493,8 @@ bool Store::compact_step(std::size_t max_records) {
   return step != CompactionWalk::Step::finished || has_more();
 }
 
+bool Store::is_compaction_erasing() const { return walk_ && walk_->is_erasing(); }
+
 // A read that takes its time needs the records of its revision.
 Revision Store::removable_upto() const { return std::min(backend_->meta().compacted, held_->lowest()); }
 

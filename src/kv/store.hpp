@@ -175,6 +175,8 @@ class Store {
   // Removes up to about `max_records` obsolete records of a persisted compaction; true while more are left. Bounded
   // work, to be called between other things.
   bool compact_step(std::size_t max_records);
+  // The next step erases records in the backend, which the index has forgotten before.
+  [[nodiscard]] bool is_compaction_erasing() const;
   // Compactions up to this revision have removed their records (what `physical` waits for); -1: none.
   [[nodiscard]] Revision physically_compacted_revision() const;
   // See Backend.

@@ -8,9 +8,10 @@ namespace {
 
 constexpr base::Duration counting_interval = base::milliseconds(200);
 constexpr std::uint64_t busy_writes_per_second = 1000;
-constexpr std::uint64_t records_per_second_min = 10'000;
-// A record is handled twice: the index forgets it, and the backend erases it.
-constexpr std::uint64_t records_per_write = 3;
+// A record is handled twice: the index forgets it, and the backend erases it. The erase costs most, in the background.
+constexpr std::uint64_t erases_per_second_min = 2'500;
+constexpr std::uint64_t erases_per_ten_writes = 14;
+constexpr std::uint64_t forgotten_per_erase = 5;
 constexpr base::Duration short_pause = base::milliseconds(1);
 constexpr base::Duration busy_pause = base::milliseconds(5);
 // A step makes up for a late timer, but not for the time between two compactions.
@@ -28,10 +29,11 @@ void CompactionPace::on_time(base::Instant now, std::uint64_t written_records) {
   counted_at_ = now;
 }
 
-CompactionPace::Step CompactionPace::next_step(base::Instant now, bool is_urgent) {
+CompactionPace::Step CompactionPace::next_step(base::Instant now, bool is_urgent, bool is_erasing) {
   const base::Duration credit = std::clamp(now - std::exchange(stepped_at_, now), busy_pause, credit_max);
   if (is_urgent || writes_per_second_ < busy_writes_per_second) return {step_records_max, short_pause};
-  const std::uint64_t per_second = records_per_second_min + writes_per_second_ * records_per_write;
+  const std::uint64_t erases_per_second = erases_per_second_min + writes_per_second_ * erases_per_ten_writes / 10;
+  const std::uint64_t per_second = erases_per_second * (is_erasing ? 1 : forgotten_per_erase);
   const std::uint64_t records = per_second * micros_of(credit) / micros_per_second;
   return records < step_records_max ? Step{records, busy_pause} : Step{step_records_max, short_pause};
 }

@@ -22,8 +22,8 @@ class CompactionPace {
 
   // `written_records` counts up, and begins anew with another store.
   void on_time(base::Instant now, std::uint64_t written_records);
-  // `is_urgent`: a client waits for the end, or space is short.
-  [[nodiscard]] Step next_step(base::Instant now, bool is_urgent);
+  // `is_urgent`: a client waits for the end, or space is short. `is_erasing`: the backend's part has begun.
+  [[nodiscard]] Step next_step(base::Instant now, bool is_urgent, bool is_erasing);
 
  private:
   base::Instant counted_at_;

@@ -167,7 +167,8 @@ void MemberFsm::watch_index() {
 std::optional<base::Duration> MemberFsm::compact_some(base::Instant now, bool is_awaited) {
   const bool is_quota_near = quota_bytes_ != 0 && replica_.store().record_bytes() >= quota_bytes_ / 10 * 8;
   const bool is_space_short = is_quota_near || is_volume_full_ || told_index_use_ != IndexUse::roomy;
-  const CompactionPace::Step step = compaction_pace_.next_step(now, is_awaited || is_space_short);
+  const CompactionPace::Step step =
+      compaction_pace_.next_step(now, is_awaited || is_space_short, replica_.store().is_compaction_erasing());
   return replica_.store().compact_step(step.records) ? std::optional(step.pause) : std::nullopt;
 }
 

@@ -131,6 +131,7 @@ net::Awaitable<base::Result<void>> ReplicaLoop::wait_until_pressed() {
 
 net::Awaitable<void> ReplicaLoop::housekeeping_loop() {
   std::optional<base::Duration> pause;  // while a compaction has records left
+  base::Instant kept_at;
   while (true) {
     // Woken early when the log fills; then at short intervals until there is room.
     if (is_log_pressed()) {
@@ -140,13 +141,10 @@ net::Awaitable<void> ReplicaLoop::housekeeping_loop() {
     } else {
       (void)co_await net::with_timeout(wait_until_pressed(), housekeeping_interval);
     }
-    // Interrupt a long compaction, because the steps below release space in the log.
-    const base::Instant turn_end = net::now() + housekeeping_interval;
-    while (true) {
-      pause = fsm_.compact_some(net::now(), net::now() < compaction_awaited_until_);
-      if (!pause || is_log_pressed() || net::now() >= turn_end) break;
-      co_await net::sleep_for(*pause);
-    }
+    const base::Instant now = net::now();
+    pause = fsm_.compact_some(now, now < compaction_awaited_until_);
+    if (pause && !is_log_pressed() && now - kept_at < housekeeping_interval) continue;
+    kept_at = now;
     log_.look_for_space();
     const log::VolumeSpace volume = log::volume_space(data_dir_);
     const auto upto = fsm_.keep_house(

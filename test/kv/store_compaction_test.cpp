@@ -72,13 +72,7 @@ TEST_CASE("0019: a compaction erases in the order of history, so that each step 
   h.compact(h.store().current_revision());
   h.compact_physically();
   REQUIRE(erased.size() == 6000);
-  Revision newest = 0;
-  Revision step_back = 0;
-  for (const RecordId id : erased) {
-    newest = std::max(newest, id.main);
-    step_back = std::max(step_back, newest - id.main);
-  }
-  CHECK(step_back < 1024);
+  CHECK(std::ranges::is_sorted(erased));
 }
 
 TEST_CASE("0019: after each step of a compaction the disk holds histories without a gap") {
@@ -87,6 +81,7 @@ TEST_CASE("0019: after each step of a compaction the disk holds histories withou
   for (int i = 0; i < 2500; ++i) {
     h.put("k" + std::to_string(i * 7 % 50), "v");
     if (i % 9 == 0) h.erase("k" + std::to_string(i % 50));
+    if (i % 1000 == 999) h.erase("k3", "k4");  // several records in one revision
   }
   h.compact(h.store().current_revision() - 20);
   h.store().persist_upto(h.store().applied_index());
