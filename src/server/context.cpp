@@ -38,6 +38,12 @@ kv::RocksdbOptions store_options(Context& context) {
     if (context.metrics) context.metrics->backend_commit.record_ns(duration.count());
   };
   options.on_repair = [&context](const std::string& what) { context.sink.warn("store", what); };
+  // Operators delete a pod that seems to hang.
+  options.on_reading = [&context](kv::Revision reached, kv::Revision last) {
+    context.sink.info(
+        "store", "still reading the store",
+        {{"revision", static_cast<std::uint64_t>(reached)}, {"last_revision", static_cast<std::uint64_t>(last)}});
+  };
   return options;
 }
 

@@ -147,6 +147,25 @@ TEST_CASE("a killed process leaves data and applied index of one moment, at leas
   CHECK(durable > 100);
 }
 
+TEST_CASE("a store that takes long to open tells how far it is") {
+  TemporaryFolder folder;
+  auto options = options_in(folder / "store");
+  {
+    auto h = open(options);
+    for (int i = 0; i < 3000; ++i) h->put("k", "v");
+    persist(*h);
+  }
+  using Told = std::vector<std::pair<Revision, Revision>>;
+  Told told;
+  options.on_reading = [&](Revision reached, Revision last) { told.emplace_back(reached, last); };
+  options.reading_interval = std::chrono::hours(1);
+  (void)open(options);
+  CHECK(told.empty());
+  options.reading_interval = {};
+  (void)open(options);
+  CHECK(told == Told{{1025, 3001}, {2049, 3001}});
+}
+
 TEST_CASE("a store opens again in the state in which it was closed") {
   TemporaryFolder folder;
   const auto options = options_in(folder / "store");
