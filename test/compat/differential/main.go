@@ -192,7 +192,12 @@ func main() {
 		if number%requestsPerRound == 0 {
 			watches.round(&draw)
 		}
-		if revision := c.ask(draw.call()).revision; revision != 0 {
+		next := draw.call()
+		// Both servers leave out a previous value that is compacted before its event is sent.
+		if next.method == "KV/Compact" {
+			watches.await(draw.revision)
+		}
+		if revision := c.ask(next).revision; revision != 0 {
 			draw.revision = revision
 		}
 	}

@@ -174,15 +174,19 @@ func (w *watches) create(request *pb.WatchCreateRequest) {
 	}
 }
 
+func (w *watches) await(revision int64) {
+	for _, each := range w.streams {
+		each.wait(fmt.Sprintf("progress of revision %d", revision), true, func() bool { return each.progress >= revision })
+	}
+}
+
 // Brings both streams to the present revision. Then everything before it must have come, and the same on both.
 func (w *watches) compare() {
 	revision := int64(0)
 	for revision == 0 || revision < w.newest {
 		revision = w.comparison.ask(call{"KV/Put", &pb.PutRequest{Key: []byte(syncKey)}}).revision
 	}
-	for _, each := range w.streams {
-		each.wait(fmt.Sprintf("progress of revision %d", revision), true, func() bool { return each.progress >= revision })
-	}
+	w.await(revision)
 	for id := int64(noID); id <= watchIDMax+1; id++ {
 		expected, seen := w.streams[0].take(id), w.streams[1].take(id)
 		w.changes += strings.Count(expected, "mod_revision")
