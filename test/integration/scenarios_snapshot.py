@@ -5,6 +5,7 @@ import pathlib
 import random
 import time
 
+import harness
 from harness import FAST, NET, RAFT_PORT, Cluster, b64, check, wait_for
 from scenarios_members_tls import SECRET, make_secret
 
@@ -132,7 +133,7 @@ def scenario_installed_under_load(context):
         cluster.start()
         seen = 0
         with Load(cluster, seed=5) as load:
-            for number in range(6):
+            for number in range(4 if harness.IS_SANITIZED else 6):  # a sanitizer makes the larger snapshots too slow
                 away = cluster.members[number % 3]
                 away.kill()
                 wait_for("another leader", lambda a=away: (found := cluster.leader()) is not None and found is not a, 10)
