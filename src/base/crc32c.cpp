@@ -27,35 +27,67 @@ constexpr std::array<std::uint32_t, 256> make_table() {
 }
 constexpr auto table = make_table();
 
+#if defined(__x86_64__) || defined(__aarch64__)
 #if defined(__x86_64__)
-__attribute__((target("sse4.2"))) std::uint32_t by_instruction(std::string_view bytes, std::uint32_t crc) noexcept {
-  std::uint64_t state = ~crc;
-  const char* p = bytes.data();
-  std::size_t n = bytes.size();
-  for (; n >= 8; n -= 8, p += 8) {
-    std::uint64_t word = 0;
-    std::memcpy(&word, p, 8);
-    state = _mm_crc32_u64(state, word);
-  }
-  auto tail = static_cast<std::uint32_t>(state);
-  for (; n > 0; --n, ++p) tail = _mm_crc32_u8(tail, static_cast<std::uint8_t>(*p));
-  return ~tail;
+#define WW_CRC_TARGET __attribute__((target("sse4.2")))
+WW_CRC_TARGET std::uint32_t add_byte(std::uint32_t state, std::uint8_t byte) { return _mm_crc32_u8(state, byte); }
+WW_CRC_TARGET std::uint32_t add_word(std::uint32_t state, std::uint64_t word) {
+  return static_cast<std::uint32_t>(_mm_crc32_u64(state, word));
 }
 bool has_instruction() noexcept { return __builtin_cpu_supports("sse4.2"); }
-#elif defined(__aarch64__)
-__attribute__((target("+crc"))) std::uint32_t by_instruction(std::string_view bytes, std::uint32_t crc) noexcept {
+#else
+#define WW_CRC_TARGET __attribute__((target("+crc")))
+WW_CRC_TARGET std::uint32_t add_byte(std::uint32_t state, std::uint8_t byte) { return __crc32cb(state, byte); }
+WW_CRC_TARGET std::uint32_t add_word(std::uint32_t state, std::uint64_t word) { return __crc32cd(state, word); }
+bool has_instruction() noexcept { return (getauxval(AT_HWCAP) & HWCAP_CRC32) != 0; }
+#endif
+
+// The instruction takes three cycles, and one can begin in each cycle. So three stripes are summed side by side.
+constexpr std::size_t stripe_bytes = 256;
+
+// What a stripe of zeros makes of each byte of a state. A CRC is linear, so this joins the sums of two stripes.
+constexpr std::array<std::array<std::uint32_t, 256>, 4> make_stripe_tables() {
+  std::array<std::array<std::uint32_t, 256>, 4> tables{};
+  for (std::uint32_t bit = 0; bit < 32; ++bit) {
+    std::uint32_t state = 1U << bit;
+    for (std::size_t i = 0; i < stripe_bytes; ++i) state = table[state & 0xff] ^ (state >> 8);
+    for (std::uint32_t byte = 0; byte < 256; ++byte) {
+      if ((byte >> (bit % 8) & 1) != 0) tables[bit / 8][byte] ^= state;
+    }
+  }
+  return tables;
+}
+constexpr auto stripe_tables = make_stripe_tables();
+
+std::uint32_t past_stripe(std::uint32_t state) {
+  return stripe_tables[0][state & 0xff] ^ stripe_tables[1][state >> 8 & 0xff] ^ stripe_tables[2][state >> 16 & 0xff] ^
+         stripe_tables[3][state >> 24];
+}
+
+std::uint64_t word_at(const char* bytes) {
+  std::uint64_t word = 0;
+  std::memcpy(&word, bytes, sizeof word);
+  return word;
+}
+
+WW_CRC_TARGET std::uint32_t by_instruction(std::string_view bytes, std::uint32_t crc) noexcept {
   std::uint32_t state = ~crc;
   const char* p = bytes.data();
   std::size_t n = bytes.size();
-  for (; n >= 8; n -= 8, p += 8) {
-    std::uint64_t word = 0;
-    std::memcpy(&word, p, 8);
-    state = __crc32cd(state, word);
+  for (; n >= 3 * stripe_bytes; n -= 3 * stripe_bytes, p += 3 * stripe_bytes) {
+    std::uint32_t second = 0;
+    std::uint32_t third = 0;
+    for (std::size_t i = 0; i < stripe_bytes; i += 8) {
+      state = add_word(state, word_at(p + i));
+      second = add_word(second, word_at(p + stripe_bytes + i));
+      third = add_word(third, word_at(p + 2 * stripe_bytes + i));
+    }
+    state = past_stripe(past_stripe(state) ^ second) ^ third;
   }
-  for (; n > 0; --n, ++p) state = __crc32cb(state, static_cast<std::uint8_t>(*p));
+  for (; n >= 8; n -= 8, p += 8) state = add_word(state, word_at(p));
+  for (; n > 0; --n, ++p) state = add_byte(state, static_cast<std::uint8_t>(*p));
   return ~state;
 }
-bool has_instruction() noexcept { return (getauxval(AT_HWCAP) & HWCAP_CRC32) != 0; }
 #else
 std::uint32_t by_instruction(std::string_view bytes, std::uint32_t crc) noexcept { return crc32c_by_table(bytes, crc); }
 bool has_instruction() noexcept { return false; }
