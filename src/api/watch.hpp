@@ -54,6 +54,7 @@ class HeldEvent : public WatchEvent {
     total_bytes_ = total_bytes;
     if (total_bytes_ != nullptr) *total_bytes_ += memory_bytes();
   }
+  [[nodiscard]] bool is_counted_in(const std::size_t& total_bytes) const { return total_bytes_ == &total_bytes; }
 
  private:
   static constexpr std::size_t overhead_bytes = 288;  // the object, and what its owners keep of it

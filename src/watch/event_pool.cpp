@@ -37,20 +37,19 @@ api::SharedEvent EventPool::previous_of(const kv::Store& store, const api::HeldE
   if (!pair) return nullptr;
   api::SharedEvent previous = share({false, std::move(*pair)});
   entry.previous = previous;
-  keep_previous(previous);
+  // What is not lent is among the hub's recent changes.
+  if (!entry.is_counted_in(lent_bytes_) && previous->is_counted_in(lent_bytes_)) keep_previous(previous);
   return previous;
 }
 
 void EventPool::keep_previous(api::SharedEvent previous) {
-  previous_bytes_ += previous->memory_bytes();
+  previous->count_in(&previous_bytes_);
   previous_.push_back(std::move(previous));
-  for (; previous_bytes_ > previous_bytes_max_; previous_.pop_front())
-    previous_bytes_ -= previous_.front()->memory_bytes();
+  forget_previous(previous_bytes_max_);
 }
 
-void EventPool::forget_previous() {
-  previous_.clear();
-  previous_bytes_ = 0;
+void EventPool::forget_previous(std::size_t kept_bytes) {
+  for (; previous_bytes_ > kept_bytes; previous_.pop_front()) previous_.front()->count_in(&lent_bytes_);
 }
 
 }  // namespace whitewater::watch

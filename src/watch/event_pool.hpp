@@ -1,6 +1,6 @@
 // EventPool: finds the events that are in memory, so that a change is held once however many watchers have read it, as an
 // event or as a previous value. An event lives as long as somebody holds it, and no longer than the pool. The pool itself
-// holds only the latest previous values, which the next watcher will ask for too. Pure; owned by the Hub.
+// holds only the latest previous values of recent changes, which the next watcher will ask for too. Pure; owned by the Hub.
 #pragma once
 
 #include <boost/intrusive/set.hpp>
@@ -25,8 +25,9 @@ class EventPool {
   [[nodiscard]] Events take_events(kv::HistoryRead& read);
   // The pair that an event of this pool has replaced or deleted; null: none, or that revision is compacted.
   [[nodiscard]] api::SharedEvent previous_of(const kv::Store& store, const api::HeldEvent& event);
-  // Nobody watches any more.
-  void forget_previous();
+  // Drops the previous values that the pool holds, down to so many bytes.
+  void forget_previous(std::size_t kept_bytes = 0);
+  [[nodiscard]] std::size_t previous_bytes() const { return previous_bytes_; }
 
   // What is in memory only because a watcher has yet to take it. New events count here, and so do lists of events.
   [[nodiscard]] std::size_t& lent_bytes() { return lent_bytes_; }

@@ -79,7 +79,8 @@ void Hub::keep(Events changes) {
     change->count_in(&recent_bytes_);
     recent_.push_back(std::move(change));
   }
-  while (recent_bytes_ > options_.recent_bytes_max && recent_.front()->kv.mod_revision < revision_) {
+  while (recent_bytes() > options_.recent_bytes_max && !recent_.empty() &&
+         recent_.front()->kv.mod_revision < revision_) {
     const kv::Revision oldest = recent_.front()->kv.mod_revision;
     while (!recent_.empty() && recent_.front()->kv.mod_revision == oldest) forget_oldest();
     recent_start_ = oldest + 1;

@@ -80,7 +80,8 @@ class Hub {
   [[nodiscard]] std::shared_ptr<LongRevision> long_revision(kv::Revision revision);
 
   [[nodiscard]] EventPool& pool() { return pool_; }
-  [[nodiscard]] std::size_t recent_bytes() const { return recent_bytes_; }
+  // With their previous values.
+  [[nodiscard]] std::size_t recent_bytes() const { return recent_bytes_ + pool_.previous_bytes(); }
 
  private:
   // Nothing: compacted.

@@ -83,7 +83,7 @@ TEST_CASE("S81: a long revision is one message for each watch, and only a few sl
   // Keys that differ only behind what the bounds of a slice keep, and keys that differ before.
   const auto key_of = [](std::size_t i) { return std::string(i % 2 == 0 ? 1 : 300, 'k') + std::to_string(i); };
   for (std::size_t i = 0; i < key_count; ++i) harness.put(key_of(i), std::string(1000, 'v'));
-  Hub hub({.recent_bytes_max = 32UL * 20'000, .piece = {.changes = 50}});
+  Hub hub({.piece = {.changes = 50}});
   ClientWatches watches(hub, {.part_bytes = 20'000}, [] {});
   watches.on_request(harness.store(), api::WatchCreateRequest{.key = "k", .range_end = "l", .prev_kv = true});
   for (const std::string& key : {key_of(2000), key_of(2001), std::string("other")}) {
@@ -106,25 +106,29 @@ TEST_CASE("S81: a long revision is one message for each watch, and only a few sl
   CHECK(messages == 3);
   CHECK(peak_bytes < 300'000);
   watches.on_written();
-  CHECK(hub.pool().lent_bytes() <= 20'000);  // the latest previous values
+  CHECK(hub.pool().lent_bytes() == 0);
 }
 
 TEST_CASE("0019: watchers that take their turns one after the other read a previous value once") {
   kv::test::StoreHarness harness;
   Hub hub({});
   Told told;
-  hub.follow(key_a, &told);
   harness.put("a", "1");
+  hub.catch_up(harness.store());
+  hub.follow(key_a, &told);
   harness.put("a", "2");
   advance(hub, harness.store());
+  const std::size_t recent_before = hub.recent_bytes();
   const auto reads_before = harness.store().counters().ranges;
   for (int watcher = 0; watcher < 3; ++watcher) {
     const Piece piece = *std::get<std::optional<Piece>>(hub.read(harness.store(), 3));
     CHECK(hub.pool().previous_of(harness.store(), *piece.changes.at(0))->kv.value == "1");
   }
   CHECK(harness.store().counters().ranges == reads_before + 1);
-  hub.unfollow(key_a, &told);
   CHECK(hub.pool().lent_bytes() == 0);
+  CHECK(hub.recent_bytes() == 2 * recent_before);
+  hub.unfollow(key_a, &told);
+  CHECK(hub.recent_bytes() == 0);
 }
 
 TEST_CASE("S81: many watches of one stream do not each hold a list of a revision's events") {
