@@ -3,6 +3,8 @@
 #include <random>
 #include <utility>
 
+#include "base/line_limiter.hpp"
+
 namespace whitewater::server {
 namespace {
 
@@ -39,7 +41,10 @@ kv::RocksdbOptions store_options(Context& context) {
   };
   options.on_repair = [&context](const std::string& what) { context.sink.warn("store", what); };
   // Operators delete a pod that seems to hang.
-  options.on_reading = [&context](kv::Revision reached, kv::Revision last) {
+  base::LineLimiter lines(1, base::seconds(5));
+  (void)lines.take(net::now(), {});  // a quick start says nothing
+  options.on_reading = [&context, lines](kv::Revision reached, kv::Revision last) mutable {
+    if (!lines.take(net::now(), {})) return;
     context.sink.info(
         "store", "still reading the store",
         {{"revision", static_cast<std::uint64_t>(reached)}, {"last_revision", static_cast<std::uint64_t>(last)}});

@@ -158,10 +158,6 @@ TEST_CASE("a store that takes long to open tells how far it is") {
   using Told = std::vector<std::pair<Revision, Revision>>;
   Told told;
   options.on_reading = [&](Revision reached, Revision last) { told.emplace_back(reached, last); };
-  options.reading_interval = std::chrono::hours(1);
-  (void)open(options);
-  CHECK(told.empty());
-  options.reading_interval = {};
   (void)open(options);
   CHECK(told == Told{{1025, 3001}, {2049, 3001}});
 }

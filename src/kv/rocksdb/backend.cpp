@@ -37,7 +37,7 @@ namespace {
 
 // Keys of one MultiGet: enough to share block look-ups, few enough to stay on the stack.
 constexpr std::size_t multi_get_keys = 64;
-constexpr std::size_t records_per_look_at_clock = 1024;
+constexpr std::size_t records_per_report = 1024;
 // A bulk write that found no room has to begin anew, which is too dear to try at every turn.
 constexpr auto bulk_retry_pause = std::chrono::seconds(2);
 
@@ -110,7 +110,6 @@ struct RocksdbBackend::State {
   bool is_flush_due = false;
   std::function<void(base::Duration)> on_write;
   std::function<void(Revision, Revision)> on_reading;
-  base::Duration reading_interval{0};
   std::shared_ptr<CachedRecords> records;
   bool has_records_without_meta = false;
   std::size_t open_views = 0;
@@ -232,7 +231,6 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
   const std::string& directory = options.directory;
   state.on_write = options.on_write;
   state.on_reading = options.on_reading;
-  state.reading_interval = options.reading_interval;
   state.records = std::make_shared<CachedRecords>(*this, options.record_cache_bytes);
   try {
     if (!fs::exists(directory)) take_back_repair(directory);
@@ -298,16 +296,11 @@ void RocksdbBackend::for_each(const std::function<void(RecordId, std::string_vie
   options.readahead_size = open_readahead_bytes;
   options.fill_cache = false;
   const std::unique_ptr<rocksdb::Iterator> records(state_->db->NewIterator(options));
-  auto told_at = std::chrono::steady_clock::now();
   std::size_t count = 0;
   for (records->SeekToFirst(); records->Valid(); records->Next()) {
     const RecordId id = checked_name(*state_->db, records->key());
     if (id.sub != record_sub_meta) visit(id, view(records->value()));
-    if (!state_->on_reading || ++count % records_per_look_at_clock != 0) continue;
-    if (const auto now = std::chrono::steady_clock::now(); now - told_at >= state_->reading_interval) {
-      told_at = now;
-      state_->on_reading(id.main, state_->meta.current);
-    }
+    if (state_->on_reading && ++count % records_per_report == 0) state_->on_reading(id.main, state_->meta.current);
   }
   if (!records->status().ok()) fail("cannot read", records->status());
 }
