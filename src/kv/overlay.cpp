@@ -60,9 +60,9 @@ void RecordOverlay::add_tombstone(RecordId id, const IndexEntry& key) {
   runs_.back().deleted.push_back(&key);
 }
 
-void RecordOverlay::end_entry(const StoreMeta& meta) {
+void RecordOverlay::end_entry(StoreMeta meta) {
   WW_ASSERT(entries_.empty() || entries_.back().meta.applied < meta.applied);
-  applying_.meta = meta;
+  applying_.meta = std::move(meta);
   applying_.memory_bytes += sizeof(PendingEntry) + applying_.run_count * sizeof(Run);
   bytes_ += applying_.memory_bytes;
   entries_.push_back(std::exchange(applying_, {}));

@@ -28,7 +28,7 @@ class RecordOverlay {
   // A lease's record, here or in the backend, is not needed any more once the present entry is in the backend.
   void erase(RecordId id) { applying_.erased.push_back(id); }
   // The entry `meta.applied` is applied; everything added and erased since the last call is its work.
-  void end_entry(const StoreMeta& meta);
+  void end_entry(StoreMeta meta);
 
   // The bytes of every id, each of which exists here or in the backend; in any order, with its position in `ids`.
   void read(std::span<const RecordId> ids, Caching caching,

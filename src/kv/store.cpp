@@ -187,7 +187,7 @@ void Store::advance(Index index) {
   meta.level = level_;
   meta.are_peers_closed = are_peers_closed_;
   meta.lease_changes = lease_records_;
-  overlay_->end_entry(meta);
+  overlay_->end_entry(std::move(meta));
 }
 
 void Store::set_configuration(Index index, std::string_view encoded) {

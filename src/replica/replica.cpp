@@ -370,6 +370,7 @@ void Replica::prefetch_unapplied() const {
 void Replica::apply_slice() {
   if (unapplied_.empty() && !is_persisting_) return;
   kv::WorkBudget budget(store_->is_backlogged(options_.overlay_bytes_max) ? 0 : options_.slice_units);
+  effects_.proposals.reserve(std::min(unapplied_.size(), pending_.count()));
   for (std::size_t count = 0; !unapplied_.empty() && !budget.is_spent(); ++count) {
     if (count % kv::prefetched_max == 0 && unapplied_.size() > 1) prefetch_unapplied();
     const core::Entry& entry = unapplied_.back();
