@@ -26,7 +26,7 @@ TEST_CASE("0019: under load a compaction is spread out, and stays ahead of the w
     for (const base::Duration lateness : {base::milliseconds(0), base::milliseconds(10)}) {
       const std::uint64_t forgotten = paced_records(writes, false, false, lateness);
       const std::uint64_t erased = paced_records(writes, false, true, lateness);
-      CHECK(forgotten * erased / (forgotten + erased) > writes);  // each record takes the time of both
+      CHECK(forgotten * erased / (forgotten + erased) > writes * 11 / 10);  // each record takes the time of both
       CHECK(erased < writes * 3 / 2 + 3'000);
     }
   }
