@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
+
 namespace whitewater::kv {
 namespace {
 
@@ -65,6 +67,7 @@ CompactionWalk::Step CompactionWalk::erase(Backend& backend, std::size_t records
     const auto taken = left.first(std::min(left.size(), records_max - ids.size()));
     ids.insert(ids.end(), taken.begin(), taken.end());
   }
+  WW_ASSERT_MSG(ids.size() == std::min(records_max, gathered_count_), "no gathered record is lost");
   std::ranges::sort(ids);  // a write buffer takes neighbours faster
   const bool is_last = !has_more_keys_ && ids.size() == gathered_count_;
   StoreMeta meta = backend.meta();
