@@ -283,6 +283,7 @@ void Replica::propose_lost_again(core::Term term) {
     pending_.finish(ticket);
     proposal.state = PendingProposal::State::held;
     held_.push_back(pending_.add(std::move(proposal)));
+    are_requests_due_ = true;
   }
 }
 
@@ -328,6 +329,7 @@ void Replica::on_read_result(const core::ReadResult& result) {
   if (result.index) {
     confirmed_.push_back({*result.index, std::move(batch_.reads)});
     batch_ = {};
+    if (!waiting_reads_.empty()) are_requests_due_ = true;
   }
   // A refused batch keeps its tag until the retry interval is over: a member that believes in a deposed leader would
   // otherwise ask it again and again.
@@ -355,7 +357,7 @@ void Replica::fail_reads(std::vector<WaitingRead>& reads, base::Errc reason) {
 }
 
 bool Replica::has_more() const {
-  if (is_persisting_) return true;
+  if (is_persisting_ || are_requests_due_) return true;
   return store_->applied_index() < node_.committed() && !store_->is_backlogged(options_.overlay_bytes_max);
 }
 
@@ -430,6 +432,7 @@ void Replica::release_deferred(std::uint64_t token) {
 }
 
 Effects Replica::take_effects() {
+  are_requests_due_ = false;
   propose_held();
   start_read_batch();
   core::Output output = node_.take_output(unapplied_.empty());

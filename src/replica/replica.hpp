@@ -141,7 +141,7 @@ class Replica {
   // Applies one slice at most. While there is something to persist or send, the slice is put off to the next call: disks and
   // other members then work while this one applies.
   [[nodiscard]] Effects take_effects();
-  // The store has work left that waits for no input: call take_effects() again, after others have had a turn.
+  // Work is left that waits for no input: call take_effects() again, after others have had a turn.
   [[nodiscard]] bool has_more() const;
   // That next call need not wait for a turn.
   [[nodiscard]] bool is_apply_put_off() const { return is_apply_put_off_; }
@@ -218,7 +218,8 @@ class Replica {
   std::unique_ptr<kv::Store> store_;
   std::vector<core::Entry> unapplied_;  // committed; the next one is the last
   bool is_apply_put_off_ = false;
-  bool is_persisting_ = false;  // the store has another group for its backend
+  bool is_persisting_ = false;     // the store has another group for its backend
+  bool are_requests_due_ = false;  // reads or lost proposals became free to leave after the last output was taken
   base::Instant persisted_at_;
   StallCounters stalls_;
   kv::Revision told_revision_ = 0;  // by the last Effects

@@ -156,7 +156,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   base::Instant compaction_awaited_until_;
   LogDescriptor log_descriptor_;
   net::Event log_pressed_;  // half of its budget is in use
-  net::Event has_more_;     // the store has another slice of work
+  net::Event has_more_;     // the replica has work that waits for no input
   log::LogEvents log_events_;
   std::size_t requests_ = 0;  // since the last drive()
   bool is_drive_posted_ = false;

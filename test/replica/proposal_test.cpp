@@ -369,8 +369,6 @@ TEST_CASE("S53: what was lost with a leader is proposed again once a later term'
   }
   SECTION("when its entry is applied, under another number; a late refusal of the first attempt changes nothing") {
     follow_and_commit(env, 3, 3, 3, 2);
-    env.drop();
-    env.advance(base::milliseconds(50));
     REQUIRE(env.take().find("Forward count=1") != std::string::npos);
     env.receive(2, 3, core::ForwardRejected{{env.request(1)}, base::Errc::not_leader});
     env.advance(base::milliseconds(50));

@@ -84,6 +84,22 @@ TEST_CASE("a follower asks once for the reads of one batch") {
   CHECK(asked_count(env) == 0);
 }
 
+TEST_CASE("0019: reads that came during a round are asked for when it ends, without another input") {
+  ReplicaEnv env;
+  env.follow(2);
+  env.read();
+  env.drop();
+  const std::uint64_t first = asked_tag(env);
+  env.read();
+  env.drop();
+  env.receive(2, 2, core::ReadIndexResponse{first, false, core::Index(0)});
+  CHECK(env.take_without("send") == "read 1 ok\n");
+  REQUIRE(asked_count(env) == 1);
+  env.receive(2, 2, core::ReadIndexResponse{asked_tag(env), false, core::Index(0)});
+  CHECK(env.take_without("send") == "read 2 ok\n");
+  CHECK(asked_count(env) == 0);
+}
+
 TEST_CASE("a lost question is asked again under a new tag, and the old answer no longer counts (S50)") {
   ReplicaEnv env;
   env.follow(2);
