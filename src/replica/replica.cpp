@@ -356,8 +356,8 @@ void Replica::fail_reads(std::vector<WaitingRead>& reads, base::Errc reason) {
   reads.clear();
 }
 
-bool Replica::has_more() const {
-  if (is_persisting_ || are_requests_due_) return true;
+bool Replica::has_store_work() const {
+  if (is_persisting_) return true;
   return store_->applied_index() < node_.committed() && !store_->is_backlogged(options_.overlay_bytes_max);
 }
 

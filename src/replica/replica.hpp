@@ -142,7 +142,9 @@ class Replica {
   // other members then work while this one applies.
   [[nodiscard]] Effects take_effects();
   // Work is left that waits for no input: call take_effects() again, after others have had a turn.
-  [[nodiscard]] bool has_more() const;
+  [[nodiscard]] bool has_more() const { return are_requests_due_ || has_store_work(); }
+  // The part of it that applies entries or persists them.
+  [[nodiscard]] bool has_store_work() const;
   // That next call need not wait for a turn.
   [[nodiscard]] bool is_apply_put_off() const { return is_apply_put_off_; }
   // The newest entry that the log need not keep: applied durably here and, as far as the pressure allows to wait for

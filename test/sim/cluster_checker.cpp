@@ -387,7 +387,7 @@ bool ClusterChecker::can_go_on(const std::function<bool(core::NodeId)>& stays) c
 void ClusterChecker::check_store(std::size_t member, const replica::Replica& replica, bool should_hash) {
   const kv::Store& store = replica.store();
   const core::Index handed = replica.node().handed_to_apply();
-  require(store.applied_index() == handed || (store.applied_index() < handed && replica.has_more()), [&] {
+  require(store.applied_index() == handed || (store.applied_index() < handed && replica.has_store_work()), [&] {
     return fmt::format("member {} has applied {} of {}", member + 1, store.applied_index().value, handed.value);
   });
   require(store.persisted_index().value <=
