@@ -40,4 +40,5 @@ ww_library(ww_kv_rocksdb
     rocksdb/records.cpp
     rocksdb/repair.cpp
     rocksdb/tuning.cpp
+    rocksdb/write_thread.cpp
   LINK ww_kv ${WHITEWATER_ROCKSDB})

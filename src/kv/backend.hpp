@@ -105,6 +105,17 @@ class BulkWrite {
   [[nodiscard]] virtual BackgroundWork finish() = 0;
 };
 
+// A group that a thread of the backend writes. Reads may find its records before meta() tells of them. Until finish() the
+// backend takes no other write, no flush and no new view. Used on the backend's thread. Destroying it waits for the write.
+class BackgroundWrite {
+ public:
+  virtual ~BackgroundWrite() = default;
+
+  [[nodiscard]] virtual bool is_running() const = 0;
+  // Waits for the write, which itself waits for nothing. False: refused, as by write().
+  [[nodiscard]] virtual bool finish() = 0;
+};
+
 class Backend {
  public:
   virtual ~Backend() = default;
@@ -125,6 +136,8 @@ class Backend {
   [[nodiscard]] virtual std::shared_ptr<const RecordSource> records() const;
   // False: refused, nothing changed, try again later.
   [[nodiscard]] virtual bool write(const WriteGroup& group, WriteMode mode) = 0;
+  // write() with `may_refuse` on another thread. What the group points to outlives the result. Null: there is no such thread.
+  [[nodiscard]] virtual std::unique_ptr<BackgroundWrite> begin_write(const WriteGroup& /*group*/) { return nullptr; }
   // Begins a group of one new revision. `erases` ascend. Null while the disk has no room.
   [[nodiscard]] virtual std::unique_ptr<BulkWrite> begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) = 0;
 

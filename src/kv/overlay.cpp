@@ -1,7 +1,6 @@
 #include "kv/overlay.hpp"
 
 #include <algorithm>
-#include <forward_list>
 #include <utility>
 #include <vector>
 
@@ -110,7 +109,10 @@ void RecordOverlay::for_each_after(RecordId after, const std::function<bool(Reco
   bool is_wanted = true;
   // Whoever follows the store closely finds what is new here alone.
   if (after < RecordId{backend_.meta().current, record_sub_meta}) {
-    backend_.for_each_after(after, [&](RecordId id, std::string_view bytes) { return is_wanted = visit(id, bytes); });
+    backend_.for_each_after(after, [&](RecordId id, std::string_view bytes) {
+      after = id;  // a group that is being written may be in both
+      return is_wanted = visit(id, bytes);
+    });
   }
   if (is_wanted) visit_after(after, visit);
 }
@@ -128,10 +130,15 @@ void RecordOverlay::visit_after(RecordId after, const Visit& visit) const {
 
 bool RecordOverlay::persist_some(Index durable, WriteMode mode, GroupLimits limits) {
   const auto has_more = [&] { return !entries_.empty() && entries_.front().meta.applied <= durable; };
+  if (write_ && write_->is_running() && mode == WriteMode::may_refuse) return false;
+  finish_write();
   if (!has_more()) return false;
-  const bool is_large = bulk_ || entries_.front().needs_bulk_write(limits);
-  return (is_large ? write_bulk(limits) : write_group(durable, mode, limits)) && has_more();
+  if (bulk_ || entries_.front().needs_bulk_write(limits)) return write_bulk(limits) && has_more();
+  gather_group(durable, limits);
+  return write_group(mode) && has_more();
 }
+
+bool RecordOverlay::finish_write() { return write_ && end_group(std::exchange(write_, nullptr)->finish()); }
 
 StoreMeta RecordOverlay::meta_of(const PendingEntry& entry) const {
   StoreMeta meta = entry.meta;
@@ -139,12 +146,11 @@ StoreMeta RecordOverlay::meta_of(const PendingEntry& entry) const {
   return meta;
 }
 
-bool RecordOverlay::write_group(Index durable, WriteMode mode, GroupLimits limits) {
-  std::vector<RecordWrite> writes;
-  std::vector<RecordId> erases;
-  std::forward_list<std::string> tombstones;
+void RecordOverlay::gather_group(Index durable, GroupLimits limits) {
+  WW_ASSERT(!write_);
+  group_ = {};  // a write that has thrown leaves its group behind
+  auto& [writes, erases, tombstones, entry_count, memory_bytes] = group_;
   std::size_t group_bytes = 0;
-  std::size_t entries = 0;
   auto run = runs_.begin();
   for (const PendingEntry& entry : entries_) {
     if (entry.meta.applied > durable || entry.needs_bulk_write(limits)) break;
@@ -155,13 +161,24 @@ bool RecordOverlay::write_group(Index durable, WriteMode mode, GroupLimits limit
     }
     erases.insert(erases.end(), entry.erased.begin(), entry.erased.end());
     group_bytes += entry.record_bytes;
-    ++entries;
+    memory_bytes += entry.memory_bytes;
+    ++entry_count;
     if (group_bytes >= limits.bytes || writes.size() + erases.size() >= limits.records) break;
   }
   drop_short_lived(writes, erases);
-  if (!backend_.write({writes, erases, meta_of(entries_[entries - 1])}, mode)) return false;
-  cache(writes);
-  for (; entries > 0; --entries) drop_first_entry();
+}
+
+bool RecordOverlay::write_group(WriteMode mode) {
+  const WriteGroup group{group_.writes, group_.erases, meta_of(entries_[group_.entry_count - 1])};
+  if (mode == WriteMode::may_refuse) write_ = backend_.begin_write(group);
+  return !write_ && end_group(backend_.write(group, mode));
+}
+
+bool RecordOverlay::end_group(bool is_written) {
+  const Group group = std::exchange(group_, {});
+  if (!is_written) return false;
+  cache(group.writes);
+  for (std::size_t i = 0; i < group.entry_count; ++i) drop_first_entry();
   return true;
 }
 

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <forward_list>
 #include <functional>
 #include <span>
 #include <string>
@@ -44,10 +45,16 @@ class RecordOverlay {
 
   // Moves one group of whole entries up to `durable` into the backend, or a part of an entry that is larger than a
   // group. True when it could go on at once; false when nothing is left, or the backend is not ready.
+  // A group that may be refused goes to the backend's own thread, if there is one, and stays here until the next call.
   bool persist_some(Index durable, WriteMode mode, GroupLimits limits);
+  // Waits for such a group, so that the backend may be used otherwise. True when there was one, and it is written.
+  bool finish_write();
   // A large entry is on its way. The backend takes no other write meanwhile.
   [[nodiscard]] bool is_in_bulk_write() const { return bulk_ != nullptr; }
-  [[nodiscard]] std::size_t entry_count() const { return entries_.size(); }
+  // So many entries or bytes wait that are not on their way yet.
+  [[nodiscard]] bool has_waiting(std::size_t entries, std::size_t bytes) const {
+    return entries_.size() - group_.entry_count >= entries || bytes_ - group_.memory_bytes >= bytes;
+  }
   // In memory, without such an entry.
   [[nodiscard]] std::size_t bytes() const { return bytes_ - (bulk_ ? entries_.front().memory_bytes : 0); }
 
@@ -79,6 +86,14 @@ class RecordOverlay {
       return changes_keys && (record_count > limits.records || record_bytes > limits.bytes);
     }
   };
+  // The first entries, as the backend gets them. It points into their runs.
+  struct Group {
+    std::vector<RecordWrite> writes;
+    std::vector<RecordId> erases;
+    std::forward_list<std::string> tombstones;
+    std::size_t entry_count = 0;
+    std::size_t memory_bytes = 0;
+  };
   using Visit = std::function<bool(RecordId, std::string_view)>;
 
   void read_persisted(std::span<const RecordId> ids, Caching caching, const RecordSource::Visit& visit) const;
@@ -88,7 +103,9 @@ class RecordOverlay {
   [[nodiscard]] std::deque<Run>::const_iterator run_at(RecordId id) const;
   void visit_after(RecordId after, const Visit& visit) const;
   [[nodiscard]] StoreMeta meta_of(const PendingEntry& entry) const;
-  [[nodiscard]] bool write_group(Index durable, WriteMode mode, GroupLimits limits);
+  void gather_group(Index durable, GroupLimits limits);
+  [[nodiscard]] bool write_group(WriteMode mode);
+  bool end_group(bool is_written);
   [[nodiscard]] bool write_bulk(GroupLimits limits);
   void cache(std::span<const RecordWrite> writes);
   void drop_first_entry();
@@ -100,8 +117,10 @@ class RecordOverlay {
   PendingEntry applying_;             // has the other runs
   std::size_t bytes_ = 0;
   mutable std::size_t records_to_cache_ = 0;
-  std::unique_ptr<BulkWrite> bulk_;  // of the first entry
-  RecordId bulk_upto_;               // the last record that it has
+  Group group_;                             // while it is written
+  std::unique_ptr<BackgroundWrite> write_;  // of group_; it ends before what it reads
+  std::unique_ptr<BulkWrite> bulk_;         // of the first entry
+  RecordId bulk_upto_;                      // the last record that it has
 };
 
 }  // namespace whitewater::kv

@@ -442,27 +442,33 @@ bool Store::persist_some(Index durable, std::size_t overlay_max, GroupLimits lim
 
 void Store::persist_upto(Index durable) {
   const std::size_t overlay_max = overlay_->bytes() > overlay_bytes_max ? 0 : overlay_bytes_max;
-  while (persist_some(durable, overlay_max, {})) {
+  overlay_->finish_write();
+  while (persist_some(durable, overlay_max, {}) || overlay_->finish_write()) {
   }
 }
 
 bool Store::has_unpersisted(std::size_t entries, std::size_t bytes) const {
-  return overlay_->entry_count() >= entries || overlay_->bytes() >= bytes || overlay_->is_in_bulk_write();
+  return overlay_->has_waiting(entries, bytes) || overlay_->is_in_bulk_write();
 }
 
 bool Store::is_backlogged(std::size_t overlay_max) const {
   return overlay_->is_in_bulk_write() && overlay_->bytes() > overlay_max;
 }
 
-void Store::flush_async() { backend_->flush_async(); }
-void Store::flush() { backend_->flush(); }
+Backend& Store::settled_backend() const {
+  overlay_->finish_write();
+  return *backend_;
+}
+
+void Store::flush_async() { settled_backend().flush_async(); }
+void Store::flush() { settled_backend().flush(); }
 
 std::unique_ptr<SnapshotReader> Store::open_snapshot() const {
-  return std::make_unique<SnapshotReader>(backend_->open_view());
+  return std::make_unique<SnapshotReader>(settled_backend().open_view());
 }
 
 std::unique_ptr<BackendView> Store::open_view() const {
-  return std::make_unique<HeldView>(backend_->open_view(), held_);
+  return std::make_unique<HeldView>(settled_backend().open_view(), held_);
 }
 
 void Store::for_each_change_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const {
@@ -488,7 +494,7 @@ bool Store::compact_step(std::size_t max_records) {
     walk_ = std::make_unique<CompactionWalk>(removable_upto());
     history_start_ = removable_upto();
   }
-  const auto step = walk_->step(*index_, *backend_, max_records);
+  const auto step = walk_->step(*index_, settled_backend(), max_records);
   if (step == CompactionWalk::Step::finished) walk_.reset();
   return step != CompactionWalk::Step::finished || has_more();
 }

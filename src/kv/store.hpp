@@ -148,7 +148,7 @@ class Store {
 
   // Everything up to `durable` is durable in this member's own log: moves what is applied up to there into the backend.
   // Leaves it for the next call while the backend is busy, as long as no more than `overlay_max` bytes wait.
-  // Does the work of one group; true when it could go on at once.
+  // Does the work of one group, or hands it to the backend's thread; true when it could go on at once.
   bool persist_some(Index durable, std::size_t overlay_max, GroupLimits limits);
   // The same without a break.
   void persist_upto(Index durable);
@@ -206,6 +206,8 @@ class Store {
   struct Applying;
 
   [[nodiscard]] ReadView view() const;
+  // For writes, flushes and views: no group is being written any more.
+  [[nodiscard]] Backend& settled_backend() const;
   [[nodiscard]] WriteTxn begin_write();
   // Makes its changes visible.
   void commit(const WriteTxn& writer);

@@ -12,6 +12,7 @@
 #include <optional>
 
 #include "base/assert.hpp"
+#include "log/format.hpp"
 
 namespace whitewater::log {
 namespace {
@@ -64,6 +65,7 @@ class UringExecutor final : public LogExecutor {
     io_uring_sqe* sqe = next_sqe();
     io_uring_prep_write(sqe, target(op.slot), op.bytes.data(), static_cast<unsigned>(op.bytes.size()), op.offset_bytes);
     sqe->rw_flags = RWF_DSYNC;
+    if (options_.hands_off_batches && op.bytes.size() > block_bytes) sqe->flags |= IOSQE_ASYNC;
     enter(sqe, op.id);
   }
 
@@ -114,7 +116,7 @@ class UringExecutor final : public LogExecutor {
     return sqe;
   }
   void enter(io_uring_sqe* sqe, std::uint64_t data) {
-    if (has_files_) io_uring_sqe_set_flags(sqe, IOSQE_FIXED_FILE);
+    if (has_files_) sqe->flags |= IOSQE_FIXED_FILE;
     sqe->user_data = data;
     ++in_flight_;
     waiting_.push_back(data);

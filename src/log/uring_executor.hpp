@@ -15,6 +15,8 @@ namespace whitewater::log {
 struct UringOptions {
   // How long the kernel may lack the memory to take a write or read; then it fails as if the disk had refused it.
   base::Duration shortage_max = base::seconds(30);
+  // A worker of the kernel starts each write of several blocks. That saves this thread's time, and takes another core's.
+  bool hands_off_batches = false;
   std::function<int(io_uring*)> submit;  // in place of io_uring_submit, for tests
 };
 

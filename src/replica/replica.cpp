@@ -210,7 +210,7 @@ void Replica::stop() {
   fail_reads(batch_.reads, base::Errc::stopped);
   batch_ = {};
   fail_reads(waiting_reads_, base::Errc::stopped);
-  persist_store();
+  store_->persist_upto(node_.log().durable_index());
 }
 
 void Replica::try_propose(Ticket ticket, PendingProposal& proposal) {

@@ -63,6 +63,7 @@ log::LogOptions log_options(const Disk& disk, const options::Options& options) {
   log.segment_bytes = static_cast<std::uint32_t>(options.log_segment_bytes);
   log.budget_bytes = options.log_budget_bytes;
   log.strategy = options.log_strategy;
+  log.uring.hands_off_batches = options.network_threads > 0;
   log.direct_io = directory.has_direct_io();
   log.node = disk.identity->node();
   log.cluster = disk.identity->cluster();

@@ -1,5 +1,6 @@
 ww_test(test_kv
   SOURCES
+    background_write_test.cpp
     check_test.cpp
     command_codec_test.cpp
     counted_tree_test.cpp

@@ -119,6 +119,7 @@ class Differential {
     // Small groups make bulk writes of ordinary entries.
     if (rng_.chance(1, 10)) store().persist_some(durable, overlay_bytes_max, {.records = 2});
     if (rng_.chance(1, 3)) store().persist_upto(durable);
+    if (rng_.chance(1, 5)) store().persist_some(durable, overlay_bytes_max, {});
     if (rng_.chance(1, 3)) store().compact_step(rng_.in_range(1, 10));
     if (rng_.chance(1, 100)) store().flush_async();
     if (rng_.chance(1, 200)) store().flush();
@@ -168,7 +169,8 @@ class Differential {
   // Back to what the backend kept, then the same answers from the same log.
   void restart() {
     const auto hash = store().hash();
-    // A bulk write may reach the disk before the store has heard of it.
+    // A group or a bulk write may reach the disk before the store has heard of it. A view waits for the group.
+    (void)store().open_view();
     const auto persisted = store().persisted_index() + (store().is_backlogged(0) ? 1 : 0);
     unread_.clear();
     const auto durable = store().durable_applied_index();
@@ -215,6 +217,7 @@ TEST_CASE("the store on RocksDB answers like the naive model through restarts an
     RocksdbOptions options;
     options.directory = folder / "store";
     options.write_buffer_bytes = 64UL << 10;  // several flushes of RocksDB's own in one run
+    options.has_write_thread = seed != 101;
     Differential(seed, seed % 2 == 0 ? 40 : 8, [&] { return std::make_unique<RocksdbBackend>(options); }).run(3000);
   }
 }

@@ -39,7 +39,9 @@ struct ShortLog {
     options.node = NodeId(42);
     options.incarnation = Incarnation(1);
     options.uring.shortage_max = shortage_max;
+    options.uring.hands_off_batches = true;
     options.uring.submit = [this](io_uring* ring) {
+      is_handed_off = (ring->sq.sqes[(ring->sq.sqe_tail - 1) & ring->sq.ring_mask].flags & IOSQE_ASYNC) != 0;
       std::this_thread::sleep_for(delay);
       return error != 0 ? -error : io_uring_submit(ring);
     };
@@ -60,10 +62,23 @@ struct ShortLog {
   const TempDir dir;
   int error = 0;
   base::Duration delay{0};
+  bool is_handed_off = false;  // the last write
   std::unique_ptr<RaftLog> log;
 };
 
 }  // namespace
+
+TEST_CASE("0019: a kernel worker starts a write of several blocks, and the log's own thread that of one") {
+  ShortLog rig(base::seconds(30), Strategy::uring);
+  if (!rig.log) return;
+  rig.append(1);
+  CHECK_FALSE(rig.is_handed_off);
+  rig.wait_durable(1);
+  const core::Entry entry{Term(1), Index(1), core::EntryType::command, {}, base::SharedBytes(std::string(20'000, 'v'))};
+  rig.log->append({2, {}, {entry}, {}});
+  CHECK(rig.is_handed_off);
+  rig.wait_durable(2);
+}
 
 TEST_CASE("0002: the log tries threads when io_uring is slow, and every write on the way there and back is durable") {
   ShortLog slow(base::seconds(30), Strategy::automatic);

@@ -25,6 +25,7 @@
 #include "kv/rocksdb/records.hpp"
 #include "kv/rocksdb/repair.hpp"
 #include "kv/rocksdb/tuning.hpp"
+#include "kv/rocksdb/write_thread.hpp"
 #include "kv/store_files.hpp"
 
 namespace whitewater::kv {
@@ -122,6 +123,9 @@ struct RocksdbBackend::State {
   Job rewrite;
   std::optional<BackgroundRate> background_rate;
   std::optional<RecordId> rewrite_from;  // the first record of the tables that wait for it
+  base::Duration write_time{};           // of the last group
+  std::optional<WriteThread> write_thread;
+  bool is_writing = false;  // `batch` and `write_time` belong to that thread, and `meta` must not change
 
   [[nodiscard]] rocksdb::Status open(const RocksdbOptions& options) {
     rocksdb::Options all = make_options(options);
@@ -149,6 +153,38 @@ struct RocksdbBackend::State {
     return true;
   }
 
+  // On either thread.
+  [[nodiscard]] bool write_group(const WriteGroup& group, WriteMode mode) {
+    WW_ASSERT(group.meta.applied >= meta.applied);
+    WW_ASSERT(group.meta.current >= meta.current);
+    batch.Clear();
+    add_puts(group.puts);
+    // A record is written once and never again, which is what SingleDelete asks for: both vanish when they meet.
+    for (const auto id : group.erases) batch.SingleDelete(slice(encode_name(id)));
+    if (has_meta && meta_id(meta) != meta_id(group.meta)) batch.Delete(slice(encode_name(meta_id(meta))));
+    batch.Put(slice(encode_name(meta_id(group.meta))), encode_meta(group.meta));
+    const auto begin = std::chrono::steady_clock::now();
+    const bool is_written = write_batch(mode);
+    write_time = std::chrono::steady_clock::now() - begin;
+    return is_written;
+  }
+
+  void on_group_written(const StoreMeta& written) {
+    background_rate->on_written(std::chrono::steady_clock::now(), batch.GetDataSize());
+    if (on_write) on_write(write_time);
+    // The last erases of a compaction are written.
+    const bool has_garbage = written.compaction_finished > meta.compaction_finished;
+    meta = written;
+    has_meta = true;
+    tracker->on_written(db->GetLatestSequenceNumber(), written.applied, false);
+    if (is_flush_due || (has_garbage && is_room_short(db->GetName()))) start_flush();
+    maybe_rewrite();
+    if (!damaged_folder.empty()) {
+      std::error_code ignored;  // the next start tries again
+      fs::remove_all(std::exchange(damaged_folder, {}), ignored);
+    }
+  }
+
   // Writes every table with such records anew.
   [[nodiscard]] Job start_compaction(RecordId first, RecordId last) {
     return std::async(std::launch::async, [this, first_name = encode_name(first), last_name = encode_name(last)] {
@@ -171,6 +207,7 @@ struct RocksdbBackend::State {
   }
 
   void start_flush() {
+    WW_ASSERT(!is_writing);
     is_flush_due = listener->lacks_room() || before_bulk;
     if (is_flush_due) return;
     tracker->on_written(db->GetLatestSequenceNumber(), meta.applied, true);
@@ -181,6 +218,36 @@ struct RocksdbBackend::State {
     is_flush_due = status.IsTryAgain() || is_to_be_tried_again(status);
     if (!status.ok() && !is_flush_due) fail("cannot start a flush", status);
   }
+};
+
+class RocksdbBackend::Writing final : public BackgroundWrite {
+ public:
+  Writing(State& state, WriteGroup group) : state_(state), group_(std::move(group)) {
+    state_.is_writing = true;
+    end_ = state_.write_thread->begin(
+        std::packaged_task<void()>([this] { is_written_ = state_.write_group(group_, WriteMode::may_refuse); }));
+  }
+  ~Writing() override {
+    if (end_.valid()) end_.wait();
+  }
+  Writing(const Writing&) = delete;
+  Writing& operator=(const Writing&) = delete;
+
+  [[nodiscard]] bool is_running() const override {
+    return end_.wait_for(std::chrono::seconds(0)) != std::future_status::ready;
+  }
+  bool finish() override {
+    state_.is_writing = false;
+    end_.get();
+    if (is_written_) state_.on_group_written(group_.meta);
+    return is_written_;
+  }
+
+ private:
+  State& state_;
+  WriteGroup group_;
+  bool is_written_ = false;
+  std::future<void> end_;
 };
 
 class RocksdbBackend::Bulk final : public BulkWrite {
@@ -231,6 +298,7 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
   const std::string& directory = options.directory;
   state.on_write = options.on_write;
   state.on_reading = options.on_reading;
+  if (options.has_write_thread) state.write_thread.emplace();
   state.records = std::make_shared<CachedRecords>(*this, options.record_cache_bytes);
   try {
     if (!fs::exists(directory)) take_back_repair(directory);
@@ -286,6 +354,7 @@ StoreMeta RocksdbBackend::meta() const { return state_->meta; }
 bool RocksdbBackend::is_empty() const { return !state_->has_meta && !state_->has_records_without_meta; }
 
 std::unique_ptr<BackendView> RocksdbBackend::open_view() const {
+  WW_ASSERT(!state_->is_writing);
   SharedSnapshot snapshot = state_->before_bulk;
   if (!snapshot) snapshot = std::make_shared<rocksdb::ManagedSnapshot>(state_->db.get());
   return std::make_unique<RocksdbView>(*state_->db, std::move(snapshot), state_->meta, state_->open_views);
@@ -346,40 +415,20 @@ void RocksdbBackend::read(std::span<const RecordId> ids,
 std::shared_ptr<const RecordSource> RocksdbBackend::records() const { return state_->records; }
 
 bool RocksdbBackend::write(const WriteGroup& group, WriteMode mode) {
-  State& state = *state_;
-  WW_ASSERT(!state.before_bulk);
-  WW_ASSERT(group.meta.applied >= state.meta.applied);
-  WW_ASSERT(group.meta.current >= state.meta.current);
-  state.batch.Clear();
-  state.add_puts(group.puts);
-  // A record is written once and never again, which is what SingleDelete asks for: both vanish when they meet.
-  for (const auto id : group.erases) state.batch.SingleDelete(slice(encode_name(id)));
-  if (state.has_meta && meta_id(state.meta) != meta_id(group.meta)) {
-    state.batch.Delete(slice(encode_name(meta_id(state.meta))));
-  }
-  state.batch.Put(slice(encode_name(meta_id(group.meta))), encode_meta(group.meta));
-
-  const auto begin = std::chrono::steady_clock::now();
-  if (!state.write_batch(mode)) return false;
-  state.background_rate->on_written(begin, state.batch.GetDataSize());
-  if (state.on_write) state.on_write(std::chrono::steady_clock::now() - begin);
-  // The last erases of a compaction are written.
-  const bool has_garbage = group.meta.compaction_finished > state.meta.compaction_finished;
-  state.meta = group.meta;
-  state.has_meta = true;
-  state.tracker->on_written(state.db->GetLatestSequenceNumber(), group.meta.applied, false);
-  if (state.is_flush_due || (has_garbage && is_room_short(state.db->GetName()))) state.start_flush();
-  state.maybe_rewrite();
-  if (!state.damaged_folder.empty()) {
-    std::error_code ignored;  // the next start tries again
-    fs::remove_all(std::exchange(state.damaged_folder, {}), ignored);
-  }
+  WW_ASSERT(!state_->before_bulk && !state_->is_writing);
+  if (!state_->write_group(group, mode)) return false;
+  state_->on_group_written(group.meta);
   return true;
+}
+
+std::unique_ptr<BackgroundWrite> RocksdbBackend::begin_write(const WriteGroup& group) {
+  WW_ASSERT(!state_->before_bulk && !state_->is_writing);
+  return state_->write_thread ? std::make_unique<Writing>(*state_, group) : nullptr;
 }
 
 std::unique_ptr<BulkWrite> RocksdbBackend::begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) {
   State& state = *state_;
-  WW_ASSERT(!state.before_bulk);
+  WW_ASSERT(!state.before_bulk && !state.is_writing);
   WW_ASSERT(meta.current > state.meta.current);
   if (state.listener->lacks_room() || std::chrono::steady_clock::now() < state.next_bulk) return nullptr;
   if (state.has_meta) erases.push_back(meta_id(state.meta));
@@ -402,6 +451,7 @@ bool RocksdbBackend::flush_async() {
 }
 
 void RocksdbBackend::flush() {
+  WW_ASSERT(!state_->is_writing);
   if (state_->listener->lacks_room()) return;
   const auto sequence = state_->db->GetLatestSequenceNumber();
   state_->tracker->on_written(sequence, state_->meta.applied, true);

@@ -28,6 +28,7 @@ struct RocksdbOptions {
   std::int64_t background_bytes_per_second = 64L << 20;  // flush and compaction together
   int background_factor = 0;  // it may also be so many times as fast as the writes, which would otherwise have to wait
   int open_files_max = 256;
+  bool has_write_thread = false;                 // for begin_write(); it pays only with a core to spare
   std::function<void(base::Duration)> on_write;  // called with the duration of each group's write
   // Called while the store is opened, with a sentence for the log: what was damaged and what was done.
   std::function<void(const std::string&)> on_repair;
@@ -54,6 +55,7 @@ class RocksdbBackend final : public Backend {
             const std::function<void(std::size_t, std::string_view)>& visit) const override;
   [[nodiscard]] std::shared_ptr<const RecordSource> records() const override;
   [[nodiscard]] bool write(const WriteGroup& group, WriteMode mode) override;
+  [[nodiscard]] std::unique_ptr<BackgroundWrite> begin_write(const WriteGroup& group) override;
   [[nodiscard]] std::unique_ptr<BulkWrite> begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) override;
   [[nodiscard]] bool write_without_meta(std::span<const RecordWrite> puts, WriteMode mode) override;
   bool flush_async() override;
@@ -66,6 +68,7 @@ class RocksdbBackend final : public Backend {
 
  private:
   class Bulk;
+  class Writing;
   struct State;
   std::unique_ptr<State> state_;
 };
