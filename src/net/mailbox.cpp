@@ -8,7 +8,11 @@ namespace {
 
 // The receiver begins with so many while the sender makes more.
 constexpr std::size_t batch_letters_max = 64;
-constexpr base::Duration gathering_time_max = base::microseconds(500);
+constexpr base::Duration gathering_time_max = base::milliseconds(1);
+// With io_uring a turn may only submit operations, and the next one only collect them. Requests follow in the third.
+constexpr std::size_t quiet_turns_max = 3;
+constexpr std::size_t line_bytes = 64;
+constexpr std::size_t subject_bytes = 1024;  // about what a call takes
 
 }  // namespace
 
@@ -24,10 +28,11 @@ void Mailbox::post_look() {
   asio::post(from_, [self = shared_from_this()] { self->look(); });
 }
 
-// A batch leaves after the first turn that adds nothing to it. On an idle thread that turn takes a microsecond.
+// A batch leaves when some turns have added nothing to it. On an idle thread each takes a microsecond.
 void Mailbox::look() {
   const bool is_growing = std::exchange(seen_count_, gathered_.size()) < gathered_.size();
-  if (is_growing && now() - gathering_since_ < gathering_time_max) return post_look();
+  quiet_turns_ = is_growing ? 0 : quiet_turns_ + 1;
+  if (quiet_turns_ < quiet_turns_max && now() - gathering_since_ < gathering_time_max) return post_look();
   is_look_posted_ = false;
   if (!gathered_.empty()) flush();
 }
@@ -48,6 +53,11 @@ void Mailbox::deliver() {
   {
     const std::scoped_lock lock(mutex_);
     delivered_.swap(crossing_);
+  }
+  // The sender's core has written the subjects last. So the waits for them overlap.
+  for (const Letter& letter : delivered_) {
+    const auto* subject = static_cast<const char*>(letter.subject.get());
+    for (std::size_t at = 0; at < subject_bytes; at += line_bytes) __builtin_prefetch(subject + at, 1);
   }
   for (Letter& letter : delivered_) letter.work(std::exchange(letter.subject, nullptr).get());
   delivered_.clear();

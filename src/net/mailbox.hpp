@@ -44,9 +44,10 @@ class Mailbox : public std::enable_shared_from_this<Mailbox> {
   Executor from_;
   Executor to_;
   bool is_closed_ = false;
-  std::vector<Letter> gathered_;  // the sender's, like the next three
+  std::vector<Letter> gathered_;  // the sender's, like the next four
   bool is_look_posted_ = false;
   std::size_t seen_count_ = 0;  // of them, at the last look
+  std::size_t quiet_turns_ = 0;
   base::Instant gathering_since_;
   std::mutex mutex_;
   std::vector<Letter> crossing_;   // under the lock
