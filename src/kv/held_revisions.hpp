@@ -3,10 +3,12 @@
 // let go by itself.
 #pragma once
 
+#include <algorithm>
 #include <limits>
 #include <memory>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "kv/types.hpp"
 
@@ -27,13 +29,31 @@ class HeldRevisions {
     std::multiset<Revision>::iterator place_;
   };
 
-  [[nodiscard]] bool empty() const { return revisions_.empty(); }
+  // Holds the revision while `pin` lives. Unlike a Hold it may end on any thread.
+  void hold_for(std::weak_ptr<const void> pin, Revision revision) {
+    std::erase_if(pinned_, [](const Pinned& one) { return one.pin.expired(); });
+    pinned_.push_back({std::move(pin), revision});
+  }
+
+  [[nodiscard]] bool empty() const { return revisions_.empty() && lowest() == none; }
   [[nodiscard]] Revision lowest() const {
-    return revisions_.empty() ? std::numeric_limits<Revision>::max() : *revisions_.begin();
+    Revision lowest = revisions_.empty() ? none : *revisions_.begin();
+    for (const Pinned& one : pinned_) {
+      if (!one.pin.expired()) lowest = std::min(lowest, one.revision);
+    }
+    return lowest;
   }
 
  private:
+  static constexpr Revision none = std::numeric_limits<Revision>::max();
+
+  struct Pinned {
+    std::weak_ptr<const void> pin;
+    Revision revision;
+  };
+
   std::multiset<Revision> revisions_;
+  std::vector<Pinned> pinned_;
 };
 
 }  // namespace whitewater::kv

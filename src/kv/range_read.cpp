@@ -168,7 +168,11 @@ std::optional<ErrorCode> RangeRead::read_one(const ReadView& view, WorkBudget& b
   const std::size_t pair_bytes = estimate_pair_bytes(*entry, *mark, true);
   if (pair_bytes > limits_.total_bytes) return ErrorCode::response_too_large;
   budget.on_record_read(pair_bytes);
-  append(view, {&id, 1});
+  if (limits_.leaves_pair && !view.records().holds(id)) {
+    unread_ = {id, pair_bytes};
+  } else {
+    append(view, {&id, 1});
+  }
   return std::nullopt;
 }
 

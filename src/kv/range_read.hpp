@@ -10,6 +10,7 @@
 #include "kv/held_revisions.hpp"
 #include "kv/ranking.hpp"
 #include "kv/read_view.hpp"
+#include "kv/unread_pair.hpp"
 
 namespace whitewater::kv {
 
@@ -23,6 +24,8 @@ struct PieceLimits {
   Caching caching = Caching::fill;
   // A piece of a range in key order has no pairs, but RangeRead::located(): its caller reads the values, or needs none.
   bool leaves_values = false;
+  // The answer for one key lacks its pair if the backend has that: see RangeRead::unread().
+  bool leaves_pair = false;
 };
 
 // A pair of an answer as the index knows it. Of a request for keys only, the value has no bytes.
@@ -63,6 +66,8 @@ class RangeRead {
   [[nodiscard]] std::span<const LocatedPair> located() const { return located_; }
   // Turns them into pairs() after all.
   void read_located(const ReadView& view);
+  // With PieceLimits::leaves_pair. The Store adds the source of the records.
+  [[nodiscard]] const std::optional<UnreadPair>& unread() const { return unread_; }
   // The response without the pairs. `count` is known once is_counted(), `more` once done.
   [[nodiscard]] RangeResponse summary() const;
   // Reads the same pairs again, from the first on.
@@ -95,6 +100,7 @@ class RangeRead {
   std::size_t found_ = 0;           // keys that have passed the filters
   std::size_t held_bytes_ = 0;      // of the response's pairs
   std::vector<LocatedPair> located_;
+  std::optional<UnreadPair> unread_;
   RangeResponse response_;
 };
 

@@ -42,6 +42,10 @@ std::uint64_t mix(std::uint64_t z) {
 
 constexpr PieceLimits any_size{.total_bytes = std::numeric_limits<std::size_t>::max()};
 
+std::shared_ptr<const RecordSource> with_own_count(const std::shared_ptr<const RecordSource>& records) {
+  return {std::make_shared<std::shared_ptr<const RecordSource>>(records), records.get()};
+}
+
 // Keeps its store from being closed. It holds no compaction up, because the backend keeps a view's records by itself.
 class HeldView final : public BackendView {
  public:
@@ -95,7 +99,7 @@ Store::Store(std::unique_ptr<Backend> backend, std::unique_ptr<KeyIndex> index, 
 
 Store::~Store() = default;
 
-bool Store::is_held() const { return !held_->empty(); }
+bool Store::is_held() const { return !held_->empty() || pin_.use_count() > 1; }
 
 void Store::rebuild_index() {
   const StoreMeta meta = backend_->meta();
@@ -141,9 +145,11 @@ void Store::prefetch_commands(std::span<const std::string_view> encoded_commands
   for (const IndexEntry* entry : entries) entry->prefetch_history_end();
 }
 
-void Store::prefetch_pairs(std::span<const std::string_view> keys) const {
+void Store::prefetch_pairs(std::span<const std::string_view> keys, Reader reader) const {
+  const RecentKeys::Entries entries = index_->prefetch(keys);
+  if (reader == Reader::other_thread) return;
   boost::container::static_vector<RecordId, prefetched_max> ids;
-  for (const IndexEntry* entry : index_->prefetch(keys)) ids.push_back(entry->newest());
+  for (const IndexEntry* entry : entries) ids.push_back(entry->newest());
   overlay_->persisted()->prefetch({ids.data(), ids.size()});
 }
 
@@ -255,6 +261,7 @@ std::optional<CommandResponse> Store::execute_txn(Command command) {
 CommandResponse Store::execute_compaction(const CompactionRequest& request) {
   if (request.revision <= compacted_) return ErrorCode::compacted;
   if (request.revision > current_) return ErrorCode::future_revision;
+  if (pin_) held_->hold_for(std::exchange(pin_, nullptr), compacted_);
   compacted_ = request.revision;
   index_->forget_counts(compacted_);
   return CompactionResponse{.header_revision = current_};
@@ -381,12 +388,16 @@ RangeResult Store::range(const RangeRequest& request) const {
   return read.take_response();
 }
 
-std::optional<RangeResponse> Store::read_short(const RangeRequest& request, std::size_t bytes_max) const {
+std::optional<ShortRead> Store::read_short(const RangeRequest& request, std::size_t bytes_max, Reader reader) const {
   WW_ASSERT(request.range_end.empty());
-  RangeRead read(request, {.total_bytes = bytes_max});
+  RangeRead read(request, {.total_bytes = bytes_max, .leaves_pair = reader == Reader::other_thread});
   if (read.step(view())) return std::nullopt;
   ++counters_.ranges;
-  return read.take_response();
+  ShortRead found{read.take_response(), read.unread()};
+  if (!found.unread) return found;
+  if (!pin_) pin_ = with_own_count(persisted_records());
+  found.unread->records = pin_;
+  return found;
 }
 
 std::optional<KeyValue> Store::pair_before(std::string_view key, Revision revision) const {
@@ -491,8 +502,8 @@ bool Store::compact_step(std::size_t max_records) {
   if (overlay_->is_in_bulk_write()) return has_more();
   if (!walk_) {
     if (!has_more()) return false;
-    walk_ = std::make_unique<CompactionWalk>(removable_upto());
     history_start_ = removable_upto();
+    walk_ = std::make_unique<CompactionWalk>(history_start_);
   }
   const auto step = walk_->step(*index_, settled_backend(), max_records);
   if (step == CompactionWalk::Step::finished) walk_.reset();

@@ -25,6 +25,7 @@
 #include "kv/held_revisions.hpp"
 #include "kv/table_journal.hpp"
 #include "kv/types.hpp"
+#include "kv/unread_pair.hpp"
 #include "kv/work_budget.hpp"
 
 namespace whitewater::kv {
@@ -47,6 +48,15 @@ struct Applied {
   // If the answer has pairs, they are still to be read. Then this gives the response, and `response` is a Done.
   std::shared_ptr<Txn> unread{};
 };
+
+// The answer for one key.
+struct ShortRead {
+  RangeResponse response;
+  std::optional<UnreadPair> unread;  // the pair that the response lacks
+};
+
+// Who reads the value of one key.
+enum class Reader : std::uint8_t { this_thread, other_thread };
 
 // While the overlay is larger, persist_some() waits for a busy backend instead of leaving records in memory.
 inline constexpr std::size_t overlay_bytes_max = 64UL << 20;
@@ -94,7 +104,7 @@ class Store {
   [[nodiscard]] std::optional<Applied> apply_some(Index index, std::string_view encoded_command, WorkBudget& budget);
   // These change nothing. They let the waits for the memory overlap, before the commands are applied or the keys are read.
   void prefetch_commands(std::span<const std::string_view> encoded_commands) const;
-  void prefetch_pairs(std::span<const std::string_view> keys) const;
+  void prefetch_pairs(std::span<const std::string_view> keys, Reader reader) const;
   // An entry is applied in part. The keys of leases() show that part.
   [[nodiscard]] bool is_applying() const { return applying_ != nullptr; }
   // A whole entry and its answer without a break, for callers that have no reactor.
@@ -121,7 +131,8 @@ class Store {
   // Reads at applied_index(), without a break. The request has passed check_request; errors: compacted, future_revision.
   [[nodiscard]] RangeResult range(const RangeRequest& request) const;
   // The same for one key. Nothing where it would be refused, or where the pair takes more than `bytes_max`.
-  [[nodiscard]] std::optional<RangeResponse> read_short(const RangeRequest& request, std::size_t bytes_max) const;
+  [[nodiscard]] std::optional<ShortRead> read_short(const RangeRequest& request, std::size_t bytes_max,
+                                                    Reader reader) const;
   // The pair that the key had before this revision, which is not compacted; nothing: it had none. A watcher that asks will
   // ask again at the key's next change, so the cache takes the new records instead of this one.
   [[nodiscard]] std::optional<KeyValue> pair_before(std::string_view key, Revision revision) const;
@@ -133,7 +144,7 @@ class Store {
   [[nodiscard]] std::optional<std::string> unpersisted_record(RecordId id) const;
   // For a read that goes on in another thread.
   [[nodiscard]] const std::shared_ptr<const RecordSource>& persisted_records() const;
-  // A read in pieces is under way.
+  // A read in pieces is under way, or a pair is unread.
   [[nodiscard]] bool is_held() const;
   // The next piece of what changed. Errors: compacted.
   [[nodiscard]] std::optional<ErrorCode> read_on(HistoryRead& read) const;
@@ -239,6 +250,8 @@ class Store {
   std::unique_ptr<AuthTable> auth_;
   std::unique_ptr<RecordOverlay> overlay_;
   std::shared_ptr<HeldRevisions> held_;
+  // persisted_records() under a count of its own, for the UnreadPairs since the last compaction.
+  mutable std::shared_ptr<const RecordSource> pin_;
   Index applied_;
   TableJournal journal_{Index()};
   Revision current_ = 1;

@@ -224,10 +224,14 @@ void ReplicaLoop::finish_reads(std::span<const replica::ReadDone> reads) {
   while (!reads.empty()) {
     const auto group = reads.first(std::min(reads.size(), kv::prefetched_max));
     boost::container::static_vector<std::string_view, kv::prefetched_max> keys;
+    kv::Reader reader = kv::Reader::this_thread;
     for (const replica::ReadDone& done : group) {
-      if (const auto* waiter = reads_.find(done.ticket)) keys.push_back(waiter->key_to_read());
+      const auto* waiter = reads_.find(done.ticket);
+      if (waiter == nullptr) continue;
+      keys.push_back(waiter->key_to_read());
+      if (waiter->reader() == kv::Reader::other_thread) reader = kv::Reader::other_thread;
     }
-    if (keys.size() > 1) store().prefetch_pairs({keys.data(), keys.size()});
+    if (keys.size() > 1) store().prefetch_pairs({keys.data(), keys.size()}, reader);
     for (const replica::ReadDone& done : group) reads_.finish(done.ticket, base::Result<void>(done.outcome));
     reads = reads.subspan(group.size());
   }

@@ -109,17 +109,19 @@ void DirectCall::read_key(const kv::RangeRequest& request) {
   const auto may_read = [&](const kv::Rights& rights) { return rights.allows(request); };
   if (!guard.is_idle_for(context_.caller) && !guard.admits_at_once(context_.caller, {"Range", may_read})) return;
   if (kv_.answers_.is_exhausted()) return;
-  std::optional<kv::RangeResponse> response;
+  std::optional<kv::ShortRead> found;
   try {
-    response = kv_.host_.replica()->store().read_short(request, bytes_per_turn);
+    found = kv_.host_.replica()->store().read_short(request, bytes_per_turn, reader_);
   } catch (const base::FatalError&) {
     // The method meets it again, in a task whose failure ends the member in order and with its exit code.
     return;
   }
-  if (!response) return;
-  const std::size_t bytes = response->kvs.empty() ? 0 : kv::size_bytes(response->kvs.front());
+  if (!found) return;
+  std::size_t bytes = found->unread ? found->unread->memory_bytes : 0;
+  if (!found->response.kvs.empty()) bytes = kv::size_bytes(found->response.kvs.front());
   if (bytes > uncounted_answer_bytes && !memory_.try_hold(bytes)) return;
-  outcome_.emplace(outcome_with(kv_.host_, *response));
+  unread_ = std::move(found->unread);
+  outcome_.emplace(outcome_with(kv_.host_, found->response));
 }
 
 }  // namespace whitewater::service

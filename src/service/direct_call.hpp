@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <utility>
 
 #include "net/memory_share.hpp"
 #include "service/boundary.hpp"
@@ -17,8 +18,11 @@ inline constexpr std::size_t uncounted_answer_bytes = 1UL << 10;
 class DirectCall : private Waiter<WriteOutcome>, private Waiter<base::Result<void>> {
  public:
   // All outlive it.
-  DirectCall(KvService& kv, api::Request& request, CallContext& context)
-      : kv_(kv), request_(request), context_(context), memory_(kv.answers_) {}
+  DirectCall(KvService& kv, api::Request& request, CallContext& context, kv::Reader reader)
+      : kv_(kv), request_(request), context_(context), reader_(reader), memory_(kv.answers_) {}
+
+  // For Reader::other_thread: the pair that the outcome's response lacks.
+  [[nodiscard]] std::optional<kv::UnreadPair> take_unread() { return std::exchange(unread_, std::nullopt); }
 
  protected:
   // False: it is no such call, and the request is as it was. Otherwise on_waited() follows, perhaps at once.
@@ -35,12 +39,15 @@ class DirectCall : private Waiter<WriteOutcome>, private Waiter<base::Result<voi
   [[nodiscard]] bool is_plain(const kv::Command& command, KvService::Needs needs);
   void read_key(const kv::RangeRequest& request);
   [[nodiscard]] std::string_view key_to_read() const override;
+  [[nodiscard]] kv::Reader reader() const override { return reader_; }
   void on_outcome(WriteOutcome&& written) override;
   void on_outcome(base::Result<void>&& barrier) override;
 
   KvService& kv_;
   api::Request& request_;
   CallContext& context_;
+  kv::Reader reader_;
+  std::optional<kv::UnreadPair> unread_;
   net::MemoryShare::Part memory_;  // of the answer
 };
 

@@ -27,8 +27,8 @@ void record_times(status::ServerMetrics& metrics, const api::Method& method, con
 }  // namespace
 
 UnaryCall::UnaryCall(Dispatcher& dispatcher, const api::Method& method, api::Request& request, CallContext& context,
-                     Listener& listener)
-    : DirectCall(dispatcher.kv_, request, context),
+                     Listener& listener, kv::Reader reader)
+    : DirectCall(dispatcher.kv_, request, context, reader),
       dispatcher_(dispatcher),
       method_(method),
       request_(request),

@@ -12,12 +12,13 @@ class UnaryCall final : public PendingCall, private DirectCall {
  public:
   // All outlive it.
   UnaryCall(Dispatcher& dispatcher, const api::Method& method, api::Request& request, CallContext& context,
-            Listener& listener);
+            Listener& listener, kv::Reader reader = kv::Reader::this_thread);
 
   void begin() override;
   [[nodiscard]] bool is_done() const override { return outcome_.has_value(); }
   net::Awaitable<void> finish() override;
   [[nodiscard]] OutcomeOrRefusal&& take_outcome() override;
+  using DirectCall::take_unread;
 
  private:
   void on_waited() override { listener_.on_ready(); }

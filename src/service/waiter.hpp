@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "kv/store.hpp"
+
 namespace whitewater::service {
 
 template <class Outcome>
@@ -21,6 +23,7 @@ class Waiter {
 
   // The key that on_outcome() will read, so that the store can prefetch it with others. Empty: none, or many.
   [[nodiscard]] virtual std::string_view key_to_read() const { return {}; }
+  [[nodiscard]] virtual kv::Reader reader() const { return kv::Reader::this_thread; }
 
   // For whoever keeps waiters: `place` points to this one until it leaves.
   void wait_in(Waiter*& place) {

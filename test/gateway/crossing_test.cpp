@@ -169,6 +169,53 @@ TEST_CASE("a damaged record fails the coroutine of its read, and not the replica
   });
 }
 
+TEST_CASE("0019: a network thread reads the value of one key, whose memory is counted until then") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Member<service::test::FarServices> member(executor);
+    co_await member.connect();
+    co_await member.put("a", 50'000);
+    const std::int32_t id = co_await member.begin_read();
+    // This thread is the network thread, and takes no turn meanwhile.
+    member.ask([](SoloServices& solo) {
+      solo.host.solo->persist_store();
+      solo.host.solo->pass_barrier();
+    });
+    CHECK(member.ask([](SoloServices& solo) { return solo.host.solo->store().is_held(); }));
+    CHECK(member.ask([](SoloServices& solo) { return solo.answers.held_bytes(); }) > 40'000);
+    const auto answers = messages_in<pb::RangeResponse>((co_await member.client->finish(id)).body);
+    REQUIRE(answers.size() == 1);
+    REQUIRE(answers[0].kvs_size() == 1);
+    CHECK(answers[0].count() == 1);
+    CHECK(answers[0].kvs(0).mod_revision() == 2);
+    CHECK(answers[0].kvs(0).value() == std::string(50'000, 'v'));
+    CHECK_FALSE(member.ask([](SoloServices& solo) { return solo.host.solo->store().is_held(); }));
+    co_await member.stop();
+  });
+}
+
+TEST_CASE("0019: a damaged record fails the coroutine of its read, and not the network thread's reactor") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Member<service::test::FarServices> member(executor);
+    co_await member.connect();
+    co_await member.put("a", 1);
+    member.ask([](SoloServices& solo) {
+      solo.host.solo->persist_store();
+      solo.host.solo->damage_store();
+    });
+    api::Request request;
+    request.emplace<kv::RangeRequest>().key = "a";
+    service::CallContext context;
+    base::ExitCode code = base::ExitCode::ok;
+    try {
+      (void)co_await member.boundary().call(api::find_method("/etcdserverpb.KV/Range"), &request, &context);
+    } catch (const base::FatalError& damage) {
+      code = damage.code();
+    }
+    CHECK(code == base::ExitCode::corrupt);
+    co_await member.stop();
+  });
+}
+
 TEST_CASE("many messages of a stream cross in order, and an unreadable one ends it") {
   net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     Member<service::test::FarServices> member(executor);

@@ -194,3 +194,30 @@ TEST_CASE("stores that differ in one value, one revision or one compaction diffe
   CHECK(hash_of("x", false, false) != hash_of("x", true, false));
   CHECK(hash_of("x", false, false) != hash_of("x", false, true));
 }
+
+TEST_CASE("0019: a compaction leaves the record of a pair that another thread has yet to read") {
+  StoreHarness h;
+  h.put("a", "old");
+  const auto read = [&] { return h.store().read_short(range_of("a"), 1000, Reader::other_thread).value(); };
+  CHECK(read().response.kvs.size() == 1);  // the overlay belongs to the store's thread
+  h.store().persist_upto(Index(1));
+  std::optional<ShortRead> found = read();
+  REQUIRE(found->unread);
+  CHECK(found->response.kvs.empty());
+  CHECK(h.store().is_held());
+
+  h.put("a", "new");
+  h.compact(3);
+  h.compact_physically();
+  CHECK(h.store().is_held());
+  REQUIRE(h.store().physically_compacted_revision() == -1);
+  CHECK(found->unread->read().value().value == "old");
+
+  // A later pair does not need what this compaction erases.
+  found = read();
+  h.compact_physically();
+  CHECK(h.store().physically_compacted_revision() == 3);
+  CHECK(found->unread->read().value().value == "new");
+  found.reset();
+  CHECK_FALSE(h.store().is_held());
+}

@@ -88,6 +88,7 @@ class SoloReplica final : public ReplicaAccess {
   std::uint64_t quota = 0;
   const kv::Store* installed = nullptr;  // by a snapshot, in place of the replica's own
   void damage_store() { env_.backend->damage_records(); }
+  void persist_store() { env_.replica->store().persist_upto(store().applied_index()); }
   // Until nothing is left to do.
   void compact_physically() {
     while (env_.replica->store().compact_step(100)) {

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 
 #include <boost/asio/post.hpp>
+#include <exception>
 #include <optional>
 #include <utility>
 
@@ -25,9 +26,12 @@ class Question : public Crossing {
  protected:
   // What the result is in belongs to the network thread from here on.
   void answer() { tell<&Question::on_answer>(sides_.to_network, this); }
+  // On the network thread, before its caller is told.
+  virtual void complete_answer() {}
 
  private:
   void on_answer() {
+    complete_answer();
     is_answered = true;
     if (listener == nullptr) return answered.resume_now();
     std::exchange(listener, nullptr)->on_ready();
@@ -51,11 +55,15 @@ class RemoteCall final : public Question, private PendingCall::Listener {
   std::optional<boost::system::result<Piece, api::Status>> piece;
   std::optional<std::uint64_t> pieces_bytes;  // the outcome has pieces, which stay on the replica's thread
   net::MemoryShare::Part memory;
+  // The pair cannot be read. The caller's task throws this, and so ends the member in order and with its exit code.
+  std::exception_ptr failure;
 
  private:
   void begin() override {
     is_beginning_ = true;
-    served_.emplace(sides_.dispatcher, method_, request_, context, static_cast<Listener&>(*this)).begin();
+    served_
+        .emplace(sides_.dispatcher, method_, request_, context, static_cast<Listener&>(*this), kv::Reader::other_thread)
+        .begin();
     is_beginning_ = false;
     if (std::exchange(is_ready_, false)) go_on();
   }
@@ -81,8 +89,25 @@ class RemoteCall final : public Question, private PendingCall::Listener {
     if (!*outcome) return;
     pieces_ = std::move((*outcome)->pieces);
     if (pieces_) pieces_bytes = pieces_->size_bytes();
-    const std::size_t bytes = api::memory_bytes((*outcome)->response);
+    unread_ = served_->take_unread();
+    const std::size_t bytes = api::memory_bytes((*outcome)->response) + (unread_ ? unread_->memory_bytes : 0);
     if (bytes > uncounted_answer_bytes) memory.hold(bytes);
+  }
+  void complete_answer() override {
+    if (!unread_) return;
+    try {
+      read_pair(*std::exchange(unread_, std::nullopt));
+    } catch (const base::FatalError&) {
+      outcome.reset();
+      failure = std::current_exception();
+    }
+  }
+  void read_pair(const kv::UnreadPair& unread) {
+    if (auto pair = unread.read()) {
+      std::get<kv::RangeResponse>((*outcome)->response).kvs.push_back(std::move(*pair));
+    } else {
+      outcome.emplace(api::to_status(base::make_error_code(base::Errc::stopped)));
+    }
   }
 
   void on_piece_wanted() { run(take_piece()); }
@@ -98,6 +123,7 @@ class RemoteCall final : public Question, private PendingCall::Listener {
   bool is_beginning_ = false;
   bool is_ready_ = false;
   std::unique_ptr<Pieces> pieces_;
+  std::optional<kv::UnreadPair> unread_;  // crosses with the outcome
 };
 
 // The next piece is located while this thread reads and sends the last one.
@@ -136,7 +162,11 @@ class CrossingCall final : public PendingCall {
 
   void begin() override { attendance_.emplace(call_); }
   [[nodiscard]] bool is_done() const override { return call_->outcome.has_value(); }
-  net::Awaitable<void> finish() override { net::throw_cancelled(); }
+  net::Awaitable<void> finish() override {
+    if (call_->failure) std::rethrow_exception(call_->failure);
+    net::throw_cancelled();
+    co_return;
+  }
   [[nodiscard]] OutcomeOrRefusal&& take_outcome() override {
     context_.clock = call_->context.clock;
     call_->memory.hold(0);
