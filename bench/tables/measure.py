@@ -11,12 +11,13 @@ from collections.abc import Callable, Iterator, Sequence
 
 from clusters import say
 from load_tool import LoadFailed, cpu_seconds_of, run_for_json
-from tables import rows
+from tables import disk_floor, rows
 from tables.results import OURS, Result, Round, Run, compare_answers
 from tables.rows import Row
 from tables.systems import BEFORE, Running, System, started
 
 FLOOR = "floor"
+DISK_FLOOR = "the disk alone"
 NETWORK_THREADS_FLAG = "--network-threads"
 WARMUP_SECONDS = 0.5
 COMPACTIONS_OF_HEARTBEATS = 5  # periods in a run; the first one ends without a compaction
@@ -97,7 +98,16 @@ class Session:
     def throughput(self, group: Sequence[Row]) -> Iterator[Result]:
         with started([self.ours, self.peer], group[0].data, self.tools, self.folder) as running:
             for row in group:
-                yield Result(row, "per_second", self.play(row, "per_second", running), self.peer.name, is_upper_bound=False)
+                floors: Contenders = {DISK_FLOOR: self.run_disk_floor} if row == rows.LARGE_PUT else {}
+                rounds = self.play(row, "per_second", running, floors)
+                for name in (OURS, *floors):
+                    yield Result(row, "per_second", rounds, self.peer.name, is_upper_bound=False, subject=name)
+
+    def run_disk_floor(self, seconds: float, _seed: int) -> Run:
+        try:
+            return Run({"per_second": disk_floor.puts_per_second(self.folder, seconds, rows.LARGE_BYTES, rows.LARGE_CONNECTIONS * rows.LARGE_STREAMS)})
+        except OSError as error:
+            return Run(troubles=[f"cannot write to {self.folder}: {error}"])
 
     def single_put(self, row: Row) -> Iterator[Result]:
         def floor(seconds: float, _seed: int) -> Run:

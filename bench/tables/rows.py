@@ -35,6 +35,10 @@ class Row:
     missed_share_max: float = 0
 
 
+LARGE_BYTES, LARGE_CONNECTIONS, LARGE_STREAMS = 8192, 4, 16
+LARGE_PUT = Row("put of 8 kB, 4 x 16", 3.5, 5, f"{PUT} --value-bytes {LARGE_BYTES} --connections {LARGE_CONNECTIONS} --streams {LARGE_STREAMS}",
+                writes=True)
+
 # Per second, ours over the peer's.
 THROUGHPUT = (
     Row("keys only, 30,000 keys", 2, 5, f"list {POD_KEYS} --keys-only {ONE}", PODS_DATA, answer_bytes_min=PODS * 33),
@@ -45,7 +49,7 @@ THROUGHPUT = (
     Row("put, 64 x 1", 4.5, 7, f"{PUT} {WIDE}", writes=True),
     Row("put, 4 x 64", 6, 10, f"{PUT} {MULTIPLEXED}", writes=True),
     Row("update transaction, 4 x 64", 6, 10, f"update {SMALL_KEYS} {MULTIPLEXED}", writes=True, missed_share_max=0.001),
-    Row("put of 8 kB, 4 x 16", 3.5, 5, f"{PUT} --value-bytes 8192 --connections 4 --streams 16", writes=True),
+    LARGE_PUT,
     Row("events to 1,000 watchers", 2, 5, f"{PUT} --connections 1 --streams 64 --watchers 1000 --watch-connections 10 --watch-lag 100",
         writes=True),
     Row("renewals of 40,000 leases, 4 x 64", 1, 3, f"renew {LEASES} {MULTIPLEXED}", LEASES_DATA),
