@@ -104,8 +104,9 @@ class Session:
                     yield Result(row, "per_second", rounds, self.peer.name, is_upper_bound=False, subject=name)
 
     def run_disk_floor(self, seconds: float, _seed: int) -> Run:
+        under_way = rows.LARGE_CONNECTIONS * rows.LARGE_STREAMS
         try:
-            return Run({"per_second": disk_floor.puts_per_second(self.folder, seconds, rows.LARGE_BYTES, rows.LARGE_CONNECTIONS * rows.LARGE_STREAMS)})
+            return Run({"per_second": disk_floor.puts_per_second(self.folder, seconds, rows.LARGE_BYTES, under_way)})
         except OSError as error:
             return Run(troubles=[f"cannot write to {self.folder}: {error}"])
 
