@@ -42,4 +42,5 @@ def puts_per_second(folder: pathlib.Path, seconds: float, value_bytes: int, batc
         began = time.monotonic()
         members = [threads.submit(write_as_member, log, store, table, value_bytes * batch_puts, began + seconds) for log, store in files]
         written_bytes = sum(member.result() for member in members)
-        return written_bytes / MEMBERS / value_bytes / (time.monotonic() - began)
+        took_seconds = time.monotonic() - began
+    return written_bytes / MEMBERS / value_bytes / took_seconds
