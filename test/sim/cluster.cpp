@@ -222,6 +222,7 @@ void SimCluster::check_history(SimResult& result) {
 
 void SimCluster::check_watches(SimResult& result) {
   const kv::Revision last = members_[current_members().front()]->replica().store().current_revision();
+  watchers_.keep_to(current_members());
   run_until(liveness_limit(), [&] { return watchers_.have_seen(last); }, "every watch has seen the last revision");
   watchers_.check(checker_.committed());
   result.watched = watchers_.events();

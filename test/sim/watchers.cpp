@@ -87,7 +87,8 @@ void Watchers::tick(Watcher& watcher) {
 
 void Watchers::connect(Watcher& watcher) {
   watcher.stream.reset();
-  watcher.member = rng_.in_range(0, members_.size() - 1);
+  watcher.member =
+      kept_to_.empty() ? rng_.in_range(0, members_.size() - 1) : kept_to_[rng_.in_range(0, kept_to_.size() - 1)];
   SimMember& member = *members_[watcher.member];
   if (!member.is_up() || member.is_paused()) return;
   watcher.stream = std::make_unique<watch::ClientWatches>(member.hub(), watch::ClientOptions{}, [] {});

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "sim/member.hpp"
@@ -22,6 +23,8 @@ class Watchers {
   Watchers& operator=(const Watchers&) = delete;
 
   void start();
+  // From now on they connect to these members alone. On a removed member a watcher would never see the last revision.
+  void keep_to(std::vector<std::size_t> members) { kept_to_ = std::move(members); }
   // The member's process ends, and its connections with it.
   void on_process_gone(std::size_t member);
   // Every watch is known to be complete up to this revision.
@@ -42,6 +45,7 @@ class Watchers {
   SimWorld& world_;
   std::vector<std::unique_ptr<SimMember>>& members_;
   base::Rng rng_;
+  std::vector<std::size_t> kept_to_;  // empty: all members
   std::vector<std::unique_ptr<Watcher>> watchers_;
   std::uint64_t events_ = 0;
 };
