@@ -36,6 +36,7 @@ void BootstrapFsm::on_peers(base::Instant now, const discovery::PeerSet& peers) 
 // Reports each peer that spoke to the owner, which adds joiners and learns addresses.
 void BootstrapFsm::note_seen(const founding::PeerInfo& info) {
   if (info.node_id == founding_.options().node_id || info.node_id.is_zero()) return;
+  if (roll_call_ && roll_call_->keeps_out(info)) return;
   outbox_.actions.emplace_back(founding::PeerSeen{info});
 }
 

@@ -85,9 +85,15 @@ PeerInfo RollCallFsm::own_info() const {
   info.term = view_.term;
   info.commit = view_.commit;
   info.cluster = own_facts();
+  info.cluster.is_outranked = status_.is_outranked;
   info.members = view_.members;
   if (info.members.empty() && options_.has_founded) info.members = first_members_;
   return info;
+}
+
+bool RollCallFsm::keeps_out(const PeerInfo& peer) const {
+  return status_.is_outranked && peer.commit.is_zero() &&
+         std::ranges::find(view_.members, peer.node_id, &core::Member::id) == view_.members.end();
 }
 
 void RollCallFsm::on_tick(base::Instant now) {

@@ -48,6 +48,8 @@ class RollCallFsm {
   [[nodiscard]] const std::vector<core::Member>& known_members() const { return witnessed_; }
   // What this member says of itself and of its cluster.
   [[nodiscard]] founding::PeerInfo own_info() const;
+  // True for a joiner while this cluster is outranked. Once added, the joiner could not begin anew in the other one.
+  [[nodiscard]] bool keeps_out(const founding::PeerInfo& peer) const;
 
  private:
   struct Pending {

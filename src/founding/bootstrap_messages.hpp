@@ -39,6 +39,7 @@ struct ClusterFacts {
   bool has_data = false;         // a key was ever written to it
   std::uint32_t founded_at = 0;  // seconds since 1970; 0: founded by an earlier version, so before any that says when
   bool is_rebuilt = false;       // made from the data of a cluster that was given up: restored, or forced
+  bool is_outranked = false;     // the sender knows another cluster of its service, and that one stays
   bool operator==(const ClusterFacts&) const = default;
 };
 

@@ -29,7 +29,9 @@ FoundingFsm::Round FoundingFsm::gather_round() const {
       round.waiting = info.name + " waits to be added to cluster " + base::to_hex(info.cluster_id) +
                       ", no member of which answers here; nothing is founded while that is so";
     } else if (!info.cluster_id.is_zero()) {
-      round.clusters.emplace(info.cluster_id, &info);
+      // Not every member of an outranked cluster knows that yet, so one that does is the better witness.
+      const PeerInfo*& witness = round.clusters[info.cluster_id];
+      if (witness == nullptr || info.cluster.is_outranked) witness = &info;
     } else if (!origin_in(info.token, options_.token)) {
       round.mismatch = info.name +
                        " has another bootstrap token than this member: it belongs to another release, or was " +

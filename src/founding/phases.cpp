@@ -169,6 +169,13 @@ bool FoundingFsm::maybe_join(const Round& round) {
                                             " and has another bootstrap token than this member; not joining it");
     return true;
   }
+  if (witness->cluster.is_outranked) {
+    set_status(BootstrapPhase::looking,
+               witness->name + " belongs to cluster " + base::to_hex(cluster_id) +
+                   ", which gives way to another cluster of this service; waiting for a member of that one",
+               "see that this member reaches the cluster that stays; the log of " + witness->name + " names it");
+    return true;
+  }
   PendingPersist pending;
   pending.meta = {MemberState::member, cluster_id, 0, {}, witness->cluster.founded_at, witness->cluster.is_rebuilt};
   pending.members = witness->members;

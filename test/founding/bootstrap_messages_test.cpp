@@ -117,7 +117,7 @@ TEST_CASE("messages of earlier versions are understood, and what they cannot say
 TEST_CASE("earlier versions understand what a member says of its cluster", "[bootstrap]") {
   PeerInfo member = old_member();
   REQUIRE(encode(BootstrapRequest(Hello{member})) == old_hello);
-  member.cluster = {true, true, 1'800'000'000};
+  member.cluster = {true, true, 1'800'000'000, GENERATE(false, true), GENERATE(false, true)};
   auto hello = encode(BootstrapRequest(Hello{member}));
   REQUIRE(std::get<Hello>(*decode_bootstrap_request(hello)).sender == member);
   REQUIRE(hello != old_hello);

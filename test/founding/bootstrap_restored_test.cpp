@@ -75,4 +75,20 @@ TEST_CASE("S89: an empty member joins the rebuilt cluster, though a member of th
   CHECK(joined.is_rebuilt);
 }
 
+TEST_CASE("S89: an empty member does not join a replaced cluster that answers first") {
+  Bench empty(0);
+  empty.start();
+  const std::uint32_t knowing = GENERATE(1, 2);
+  std::vector<PeerInfo> old = {member_of(empty.peer(1), 9), member_of(empty.peer(2), 9)};
+  old[knowing - 1].cluster = {.is_stated = true, .has_data = true, .is_outranked = true};
+  empty.round(old);
+  REQUIRE(empty.all<Persist>().empty());
+  CHECK(empty.fsm->status().reason.find("gives way to another cluster") != std::string::npos);
+
+  PeerInfo rebuilt = member_of(empty.peer(2), 7);
+  rebuilt.cluster = {true, true, 1'800'000'000, true};
+  empty.round({old[0], rebuilt});
+  CHECK(empty.persist().cluster_id == base::ClusterId(7));
+}
+
 }  // namespace whitewater::founding

@@ -185,3 +185,24 @@ TEST_CASE("a member that another cluster's member takes for its own asks around 
   side.fsm->on_member_heard(side.now, base::ClusterId(5), "whitewater-1", "whitewater-1.ww:8090");
   REQUIRE_FALSE(side.all<SendExchange>().empty());
 }
+
+TEST_CASE("S89: an outranked member says so, and reports no joiner to its leader", "[bootstrap]") {
+  Side old(0, 9, {true, true, monday});
+  PeerInfo joiner = member_of(old.peer(2), 9);
+  joiner.members.clear();
+  joiner.commit = {};
+  const auto is_reported = [&](const PeerInfo& peer) {
+    old.take();
+    old.fsm->on_request(old.now, 1, Hello{peer});
+    return !old.all<PeerSeen>().empty();
+  };
+  REQUIRE(is_reported(joiner));
+
+  Side rebuilt(1, 5, {true, true, tuesday, true});
+  meet(old, rebuilt);
+  CHECK_FALSE(is_reported(joiner));
+  CHECK(old.answer(joiner).cluster.is_outranked);
+  CHECK_FALSE(rebuilt.answer(joiner).cluster.is_outranked);
+  joiner.commit = base::Index(3);  // a former member still has to learn of its removal
+  CHECK(is_reported(joiner));
+}
