@@ -192,7 +192,7 @@ TEST_CASE("S89: an outranked member says so, and reports no joiner to its leader
   joiner.members.clear();
   joiner.commit = {};
   const auto is_reported = [&](const PeerInfo& peer) {
-    old.take();
+    (void)old.all<PeerSeen>();
     old.fsm->on_request(old.now, 1, Hello{peer});
     return !old.all<PeerSeen>().empty();
   };
