@@ -10,6 +10,8 @@ namespace {
 
 // A few writes in a row, as a test or a script makes them, reach every member's store at once.
 constexpr std::size_t burst_writes_min = 32;
+constexpr std::uint64_t entries_per_notice_delay = 8;
+constexpr std::uint64_t notice_delays_max = 4;
 // Then a round goes to all, to find out who is fastest now.
 constexpr std::size_t narrow_rounds_max = 32;
 
@@ -369,8 +371,10 @@ Index Node::replicated_index() const { return role_ == Role::leader ? quorum_mat
 void Node::maybe_commit() {
   const Index index = quorum_match(log_.durable_index());
   if (index <= committed_ || !log_.matches(index, hard_state_.term)) return;
+  // The clients of a large batch take longer to be answered and to send the next one.
+  const auto delays = std::clamp<std::uint64_t>((index - committed_) / entries_per_notice_delay, 1, notice_delays_max);
+  burst_end_ = now_ + options_.commit_notice_delay * static_cast<int>(delays);
   set_committed(index);
-  burst_end_ = now_ + options_.commit_notice_delay;
 }
 
 void Node::on_read_index_request(const Message& message, const ReadIndexRequest& request) {

@@ -54,7 +54,8 @@ struct NodeOptions {
   // The follower could not write them any earlier. Zero: entries leave at once.
   std::size_t gathered_bytes_max = 0;
   // While writes follow each other within this time, the commit index travels with the next entries, and in a message of
-  // its own only after this time. A follower whose clients wait for it is told at once. Zero: every follower is.
+  // its own only after this time. After a large batch it is up to four times as long. A follower whose clients wait for
+  // the index is told at once. Zero: every follower is.
   base::Duration commit_notice_delay{0};
   // While rounds of reads follow each other within this time, a round goes to the majority that has confirmed the last
   // one, and to the others only after this time. Zero: every round goes to all.
@@ -373,7 +374,7 @@ class Node {
   bool is_gathering_ = false;         // entries have left since the own disk last finished a write
   std::size_t gathered_bytes_ = 0;    // appended since then
   std::size_t burst_writes_ = 0;      // proposals in a row, each before burst_end_
-  base::Instant burst_end_;           // commit_notice_delay after the last commit
+  base::Instant burst_end_;           // up to four commit_notice_delay after the last commit
   Index awaited_by_all_;              // the last entry that is no command
   std::vector<NodeId> confirmed_by_;  // the last round of reads
   bool is_round_narrow_ = false;      // the running round has gone to those alone

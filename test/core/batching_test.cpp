@@ -88,6 +88,16 @@ TEST_CASE("in a burst the commit index travels with the next entries, or after a
   CHECK(is_told_commit(3, output, env.node));
 }
 
+TEST_CASE("after a large batch the commit index waits longer for the next entries, but at most four times as long") {
+  BusyLeader env;
+  env.burst();
+  const auto [entries, delays] = GENERATE(std::pair(16, 2), std::pair(100, 4));
+  for (int i = 0; i < entries; ++i) env.propose();
+  env.commit();
+  CHECK(env.node.next_deadline() == env.now + delays * delay);
+  CHECK(is_told_commit(3, env.tick(delays * delay), env.node));
+}
+
 TEST_CASE("in a burst a follower whose client waits is told the commit index at once") {
   BusyLeader env;
   env.burst();
