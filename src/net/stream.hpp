@@ -18,6 +18,13 @@
 
 namespace whitewater::net {
 
+// For async_write. Each piece takes a turn of the reactor. A busy turn makes more events and entries than fit into
+// Asio's pieces of 64 KiB, so watchers and followers would fall behind.
+struct InLargePieces {
+  static constexpr std::size_t bytes_max = 512UL << 10;
+  std::size_t operator()(const error_code& error, std::size_t /*written*/) const { return error ? 0 : bytes_max; }
+};
+
 class Stream {
  public:
   using executor_type = Executor;
@@ -41,6 +48,10 @@ class Stream {
   [[nodiscard]] bool is_encrypted() const { return connection_->tls.has_value(); }
   // Null without TLS.
   [[nodiscard]] TlsEngine* tls() { return connection_->tls ? &*connection_->tls : nullptr; }
+  // Lets TLS seal the next write of this size at once. The caller bounds the size, and counts the memory.
+  void expect_write(std::size_t bytes) {
+    if (is_encrypted()) connection_->tls->expect_write(bytes);
+  }
   // The listener has let the client in for its first request alone: its handler ends the connection after the answer.
   void allow_one_request() { connection_->allows_one_request = true; }
   [[nodiscard]] bool allows_one_request() const { return connection_->allows_one_request || is_withdrawn(); }
@@ -112,7 +123,7 @@ class Stream {
       const auto end = asio::buffer_sequence_end(buffers);
       for (auto one = asio::buffer_sequence_begin(buffers); one != end; ++one) size += connection->tls->add(*one);
       const asio::const_buffer output = connection->tls->take_output(failure);
-      asio::async_write(connection->socket, output, std::move(self));
+      asio::async_write(connection->socket, output, InLargePieces(), std::move(self));
     }
     void operator()(auto& self, error_code error, std::size_t /*sent*/) {
       if (!error) error = failure;

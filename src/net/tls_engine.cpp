@@ -13,7 +13,7 @@ namespace whitewater::net {
 namespace {
 
 constexpr std::size_t tls_input_bytes_min = 2UL << 10;   // it grows while reads fill it
-constexpr std::size_t tls_piece_bytes_max = 32UL << 10;  // of a read, and of a write
+constexpr std::size_t tls_piece_bytes_max = 32UL << 10;  // of a read, and of a write unless expect_write() says more
 constexpr std::size_t tls_kept_bytes_max = 8UL << 10;
 
 }  // namespace
@@ -61,8 +61,15 @@ std::size_t TlsEngine::decrypt(asio::mutable_buffer into, error_code& error) {
   return room - into.size();
 }
 
+void TlsEngine::expect_write(std::size_t bytes) { long_write_bytes_ = bytes > tls_piece_bytes_max ? bytes : 0; }
+
+std::size_t TlsEngine::buffer_bytes() const {
+  // OpenSSL has a copy of the input and of the output.
+  return 2 * input_.capacity() + std::max(unsealed_.capacity() + 2 * output_.capacity(), 3 * long_write_bytes_);
+}
+
 std::size_t TlsEngine::add(asio::const_buffer bytes) {
-  const std::size_t size = std::min(bytes.size(), tls_piece_bytes_max - unsealed_.size());
+  const std::size_t size = std::min(bytes.size(), std::max(long_write_bytes_, tls_piece_bytes_max) - unsealed_.size());
   unsealed_.append(static_cast<const char*>(bytes.data()), size);
   return size;
 }

@@ -28,6 +28,8 @@ class TlsEngine {
   // Zero without an error: more input is needed. eof: the other side has said that no more comes.
   [[nodiscard]] std::size_t decrypt(asio::mutable_buffer into, error_code& error);
 
+  // The next output may hold so many bytes, instead of 32 KiB. buffer_bytes() counts them from now on.
+  void expect_write(std::size_t bytes);
   // Takes as much as fits into the next output; returns how much.
   std::size_t add(asio::const_buffer bytes);
   void add_end();
@@ -38,9 +40,7 @@ class TlsEngine {
   void trim();
   // Whether the buffer for input may become larger.
   void set_may_grow(bool may_grow) { may_grow_ = may_grow; }
-  [[nodiscard]] std::size_t buffer_bytes() const {
-    return 2 * input_.capacity() + unsealed_.capacity() + 2 * output_.capacity();  // OpenSSL has a copy of each
-  }
+  [[nodiscard]] std::size_t buffer_bytes() const;
 
   [[nodiscard]] const SharedContext& context() const { return context_; }
   [[nodiscard]] SSL* native() { return ssl_.get(); }
@@ -55,6 +55,7 @@ class TlsEngine {
   std::string input_;
   std::string unsealed_;
   std::string output_;
+  std::size_t long_write_bytes_ = 0;
   bool may_grow_ = true;
   error_code read_error_;  // waits until what came before it has been taken
 };

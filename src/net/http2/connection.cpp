@@ -344,6 +344,7 @@ Awaitable<void> Http2Connection::write_loop() {
       co_return stop();
     }
     if (out_.empty()) buffers_.trim(out_);
+    stream_.expect_write(out_.size());
     count_buffers();
     if (out_.empty()) {
       is_writer_awake_ = false;
@@ -354,7 +355,7 @@ Awaitable<void> Http2Connection::write_loop() {
     deadline_.arm(server_.options_.write_timeout);
     // Through the reactor, although the socket mostly has room: io_uring sends the answers of many connections by one
     // system call. Sent one by one they cost a third of the throughput of reads.
-    const auto [error, size] = co_await asio::async_write(stream_, asio::buffer(out_), as_result);
+    const auto [error, size] = co_await asio::async_write(stream_, asio::buffer(out_), InLargePieces(), as_result);
     deadline_.disarm();
     server_.counters_.sent_bytes += size;
     out_.clear();

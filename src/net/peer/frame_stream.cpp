@@ -12,6 +12,7 @@ namespace whitewater::net {
 namespace {
 
 constexpr std::size_t direct_bytes_max = 64UL << 10;
+constexpr std::size_t sealed_bytes_max = 128UL << 10;  // TLS keeps buffers of three times this size
 
 // A buffer sequence that does not own its list; async_write copies its sequence.
 struct BufferList {
@@ -71,8 +72,9 @@ Awaitable<base::Result<void>> FrameStream::write(const FrameBatch* batch) {
       co_return base::Result<void>();
     }
   }
+  stream_.expect_write(sealed_bytes_max);
   const BufferList list{buffers_.data(), buffers_.data() + buffers_.size()};
-  const auto [error, size] = co_await asio::async_write(stream_, list, as_result);
+  const auto [error, size] = co_await asio::async_write(stream_, list, InLargePieces(), as_result);
   counters_.sent_bytes += size;
   ++counters_.writes;
   if (error) co_return error;
