@@ -31,14 +31,16 @@ def write_as_member(log: int, store: int, table: memoryview, batch_bytes: int, e
     return written_bytes
 
 
-def puts_per_second(folder: pathlib.Path, seconds: float, value_bytes: int, batch_puts: int) -> float:
-    """Raises OSError when the folder takes no such writes."""
+def puts_per_second(folder: pathlib.Path, seconds: float, value_bytes: int, batch_puts: int, files_kept: contextlib.ExitStack) -> float:
+    """The files stay until `files_kept` ends, as a store's tables do: a virtual disk takes blocks faster that were freed just before.
+
+    Raises OSError when the folder takes no such writes."""
     table = memoryview(mmap.mmap(-1, TABLE_BYTES))  # aligned, as O_DIRECT needs it
     table[:] = os.urandom(TABLE_BYTES)
-    with contextlib.ExitStack() as stack, ThreadPoolExecutor(MEMBERS) as threads:
-        files = [(open_nameless(folder, stack), open_nameless(folder, stack)) for _ in range(MEMBERS)]
-        for log, _ in files:
-            os.pwrite(log, table, 0)
+    files = [(open_nameless(folder, files_kept), open_nameless(folder, files_kept)) for _ in range(MEMBERS)]
+    for log, _ in files:
+        os.pwrite(log, table, 0)
+    with ThreadPoolExecutor(MEMBERS) as threads:
         began = time.monotonic()
         members = [threads.submit(write_as_member, log, store, table, value_bytes * batch_puts, began + seconds) for log, store in files]
         written_bytes = sum(member.result() for member in members)

@@ -1,4 +1,5 @@
 """The rounds of each kind of row. In a round every contender runs once, in an order that is drawn anew."""
+import contextlib
 import dataclasses
 import functools
 import itertools
@@ -96,17 +97,17 @@ class Session:
         return rounds
 
     def throughput(self, group: Sequence[Row]) -> Iterator[Result]:
-        with started([self.ours, self.peer], group[0].data, self.tools, self.folder) as running:
+        with started([self.ours, self.peer], group[0].data, self.tools, self.folder) as running, contextlib.ExitStack() as files:
             for row in group:
-                floors: Contenders = {DISK_FLOOR: self.run_disk_floor} if row == rows.LARGE_PUT else {}
+                floors: Contenders = {DISK_FLOOR: functools.partial(self.run_disk_floor, files)} if row == rows.LARGE_PUT else {}
                 rounds = self.play(row, "per_second", running, floors)
                 for name in (OURS, *floors):
                     yield Result(row, "per_second", rounds, self.peer.name, is_upper_bound=False, subject=name)
 
-    def run_disk_floor(self, seconds: float, _seed: int) -> Run:
+    def run_disk_floor(self, files_kept: contextlib.ExitStack, seconds: float, _seed: int) -> Run:
         under_way = rows.LARGE_CONNECTIONS * rows.LARGE_STREAMS
         try:
-            return Run({"per_second": disk_floor.puts_per_second(self.folder, seconds, rows.LARGE_BYTES, under_way)})
+            return Run({"per_second": disk_floor.puts_per_second(self.folder, seconds, rows.LARGE_BYTES, under_way, files_kept)})
         except OSError as error:
             return Run(troubles=[f"cannot write to {self.folder}: {error}"])
 
