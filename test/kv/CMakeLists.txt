@@ -20,7 +20,15 @@ ww_test(test_kv_differential
   SOURCES differential_test.cpp naive_model.cpp random_request.cpp
   LINK ww_kv_rocksdb)
 
-ww_test(test_kv_rocksdb SOURCES background_rate_test.cpp record_cache_test.cpp rocksdb_backend_test.cpp rocksdb_log_test.cpp store_repair_test.cpp LINK ww_kv_rocksdb)
+ww_test(test_kv_rocksdb
+  SOURCES
+    background_rate_test.cpp
+    record_cache_test.cpp
+    rocksdb_backend_test.cpp
+    rocksdb_log_test.cpp
+    rocksdb_tables_test.cpp
+    store_repair_test.cpp
+  LINK ww_kv_rocksdb)
 
 ww_test(test_kv_volume SOURCES full_volume_test.cpp LINK ww_kv_rocksdb)
 

@@ -217,6 +217,7 @@ TEST_CASE("the store on RocksDB answers like the naive model through restarts an
     RocksdbOptions options;
     options.directory = folder / "store";
     options.write_buffer_bytes = 64UL << 10;  // several flushes of RocksDB's own in one run
+    options.separate_table_bytes_min = 16UL << 10;
     options.has_write_thread = seed != 101;
     Differential(seed, seed % 2 == 0 ? 40 : 8, [&] { return std::make_unique<RocksdbBackend>(options); }).run(3000);
   }

@@ -102,6 +102,7 @@ TEST_CASE("crash child", "[.][crash-child]") {
   REQUIRE(directory != nullptr);
   auto options = options_in(directory);
   options.write_buffer_bytes = 64UL << 10;
+  options.separate_table_bytes_min = 16UL << 10;
   auto h = open(options);
   base::Rng rng(static_cast<std::uint64_t>(::getpid()));
   Index told;

@@ -21,7 +21,9 @@
 #include "kv/rocksdb/cached_records.hpp"
 #include "kv/rocksdb/errors.hpp"
 #include "kv/rocksdb/folder.hpp"
+#include "kv/rocksdb/held_erases.hpp"
 #include "kv/rocksdb/listener.hpp"
+#include "kv/rocksdb/old_meta_filter.hpp"
 #include "kv/rocksdb/records.hpp"
 #include "kv/rocksdb/repair.hpp"
 #include "kv/rocksdb/tuning.hpp"
@@ -102,9 +104,14 @@ class RocksdbView final : public BackendView {
 struct RocksdbBackend::State {
   std::shared_ptr<FlushTracker> tracker = std::make_shared<FlushTracker>();
   std::shared_ptr<BackgroundListener> listener = std::make_shared<BackgroundListener>(tracker);
+  OldMetaFilter old_metas{*tracker};
   std::unique_ptr<rocksdb::DB> db;
   StoreMeta meta;
   bool has_meta = false;
+  bool is_meta_left = false;  // it ends a table, and the next group does not erase it
+  std::uint64_t separate_table_bytes_min = 0;
+  std::uint64_t table_bytes = 0;  // a write buffer of this size is flushed
+  HeldErases held;
   rocksdb::WriteBatch batch;  // kept for its memory
   // A flush was asked for while writes were stopped (all write buffers waiting to be flushed); it is due after the next
   // write.
@@ -131,16 +138,33 @@ struct RocksdbBackend::State {
     rocksdb::Options all = make_options(options);
     background_rate.emplace(all.rate_limiter, options);
     all.listeners.push_back(listener);
+    all.compaction_filter = &old_metas;
+    // A little before RocksDB would. It begins a flush within a write, too late for that write to leave the meta record.
+    table_bytes = options.write_buffer_bytes / 8 * 7;
+    separate_table_bytes_min = options.separate_table_bytes_min;
     rocksdb::DB* opened = nullptr;
     const auto status = rocksdb::DB::Open(all, options.directory, &opened);
     db.reset(opened);
     return status;
   }
 
+  [[nodiscard]] std::uint64_t property(const std::string& name) const {
+    std::uint64_t value = 0;
+    return db->GetIntProperty(name, &value) ? value : 0;
+  }
+  [[nodiscard]] std::uint64_t buffered_bytes() const {
+    return property(rocksdb::DB::Properties::kCurSizeActiveMemTable);
+  }
+
   void add_puts(std::span<const RecordWrite> puts) {
     for (const auto& put : puts) {
       batch.Put(slice(encode_name(put.id)), rocksdb::Slice(put.bytes.data(), put.bytes.size()));
     }
+  }
+
+  // A record is written once and never again, which is what SingleDelete asks for: both vanish when they meet.
+  void add_erases(std::span<const RecordId> erases) {
+    for (const RecordId id : erases) batch.SingleDelete(slice(encode_name(id)));
   }
 
   [[nodiscard]] bool write_batch(WriteMode mode) {
@@ -154,14 +178,16 @@ struct RocksdbBackend::State {
   }
 
   // On either thread.
-  [[nodiscard]] bool write_group(const WriteGroup& group, WriteMode mode) {
+  [[nodiscard]] bool write_group(const WriteGroup& group, WriteMode mode, std::span<const RecordId> more_erases = {}) {
     WW_ASSERT(group.meta.applied >= meta.applied);
     WW_ASSERT(group.meta.current >= meta.current);
     batch.Clear();
+    if (has_meta && !is_meta_left && meta_id(meta) != meta_id(group.meta)) {
+      batch.Delete(slice(encode_name(meta_id(meta))));
+    }
     add_puts(group.puts);
-    // A record is written once and never again, which is what SingleDelete asks for: both vanish when they meet.
-    for (const auto id : group.erases) batch.SingleDelete(slice(encode_name(id)));
-    if (has_meta && meta_id(meta) != meta_id(group.meta)) batch.Delete(slice(encode_name(meta_id(meta))));
+    add_erases(more_erases);
+    add_erases(group.erases);
     batch.Put(slice(encode_name(meta_id(group.meta))), encode_meta(group.meta));
     const auto begin = std::chrono::steady_clock::now();
     const bool is_written = write_batch(mode);
@@ -176,8 +202,9 @@ struct RocksdbBackend::State {
     const bool has_garbage = written.compaction_finished > meta.compaction_finished;
     meta = written;
     has_meta = true;
-    tracker->on_written(db->GetLatestSequenceNumber(), written.applied, false);
-    if (is_flush_due || (has_garbage && is_room_short(db->GetName()))) start_flush();
+    is_meta_left = false;
+    tracker->on_written(db->GetLatestSequenceNumber(), written, false);
+    if (is_flush_due || buffered_bytes() >= table_bytes || (has_garbage && is_room_short(db->GetName()))) start_flush();
     maybe_rewrite();
     if (!damaged_folder.empty()) {
       std::error_code ignored;  // the next start tries again
@@ -210,13 +237,33 @@ struct RocksdbBackend::State {
     WW_ASSERT(!is_writing);
     is_flush_due = listener->lacks_room() || before_bulk;
     if (is_flush_due) return;
-    tracker->on_written(db->GetLatestSequenceNumber(), meta.applied, true);
+    tracker->on_written(db->GetLatestSequenceNumber(), meta, true);
+    const bool is_separate = buffered_bytes() >= separate_table_bytes_min;
+    is_flush_due = !switch_buffer();
+    if (is_flush_due || !is_separate) return;
+    is_meta_left = true;
+    held.on_separate_table();
+    flush_held_erases();
+  }
+
+  // Into the empty write buffer, and without a meta record, which would stretch their table to the newest revision.
+  void flush_held_erases() {
+    if (held.ids().empty()) return;
+    batch.Clear();
+    add_erases(held.ids());
+    if (!write_batch(WriteMode::may_refuse)) return;
+    held.on_written();
+    is_flush_due = !switch_buffer();
+  }
+
+  // Hands the write buffer to RocksDB's flush thread. False: try again later.
+  [[nodiscard]] bool switch_buffer() {
     rocksdb::FlushOptions options;
     options.wait = false;
     options.allow_write_stall = true;  // otherwise the call waits until a flush would not stall any write
     const auto status = db->Flush(options);
-    is_flush_due = status.IsTryAgain() || is_to_be_tried_again(status);
-    if (!status.ok() && !is_flush_due) fail("cannot start a flush", status);
+    if (!status.ok() && !status.IsTryAgain() && !is_to_be_tried_again(status)) fail("cannot start a flush", status);
+    return status.ok();
   }
 };
 
@@ -280,7 +327,7 @@ class RocksdbBackend::Bulk final : public BulkWrite {
     state_.meta = meta_;
     state_.has_meta = true;
     state_.before_bulk.reset();
-    state_.tracker->reset(state_.db->GetLatestSequenceNumber(), meta_.applied);
+    state_.tracker->reset(state_.db->GetLatestSequenceNumber(), meta_);
     if (!state_.rewrite_from) state_.rewrite_from = {meta_.current, 0};
     state_.maybe_rewrite();
     return BackgroundWork::done;
@@ -331,7 +378,7 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
   BulkTable::remove_leftover(directory);
   state.listener->note_inventory(*state.db);
   // There is no write-ahead log: all that the store holds when it opens is in files, and so is durable.
-  state.tracker->reset(state.db->GetLatestSequenceNumber(), state.meta.applied);
+  state.tracker->reset(state.db->GetLatestSequenceNumber(), state.meta);
 }
 
 RocksdbBackend::~RocksdbBackend() {
@@ -416,8 +463,14 @@ std::shared_ptr<const RecordSource> RocksdbBackend::records() const { return sta
 
 bool RocksdbBackend::write(const WriteGroup& group, WriteMode mode) {
   WW_ASSERT(!state_->before_bulk && !state_->is_writing);
-  if (!state_->write_group(group, mode)) return false;
-  state_->on_group_written(group.meta);
+  State& state = *state_;
+  const bool is_compaction_step = state.has_meta && group.puts.empty() && group.meta.applied == state.meta.applied;
+  if (is_compaction_step && group.meta == state.meta && state.held.hold(group.erases)) return true;
+  // Erases keep their order, and all of them are written before the meta record says that the compaction has ended.
+  if (!state.write_group(group, mode, is_compaction_step ? state.held.ids() : std::span<const RecordId>()))
+    return false;
+  if (is_compaction_step) state.held.on_written();
+  state.on_group_written(group.meta);
   return true;
 }
 
@@ -454,7 +507,7 @@ void RocksdbBackend::flush() {
   WW_ASSERT(!state_->is_writing);
   if (state_->listener->lacks_room()) return;
   const auto sequence = state_->db->GetLatestSequenceNumber();
-  state_->tracker->on_written(sequence, state_->meta.applied, true);
+  state_->tracker->on_written(sequence, state_->meta, true);
   rocksdb::FlushOptions options;
   options.allow_write_stall = true;
   const auto status = state_->db->Flush(options);
@@ -471,17 +524,13 @@ void RocksdbBackend::start_defragmentation() {
 
 BackgroundWork RocksdbBackend::defragmentation() { return state_of(state_->defragmentation, "cannot defragment"); }
 
-Index RocksdbBackend::flushed_index() const { return state_->tracker->flushed(); }
+Index RocksdbBackend::flushed_index() const { return state_->tracker->flushed().applied; }
 
 std::optional<BackendFailure> RocksdbBackend::failure() const { return state_->tracker->failure(); }
 
 std::uint64_t RocksdbBackend::size_bytes() const {
-  const auto property = [&](const std::string& name) {
-    std::uint64_t value = 0;
-    return state_->db->GetIntProperty(name, &value) ? value : 0;
-  };
-  return property(rocksdb::DB::Properties::kTotalSstFilesSize) +
-         property(rocksdb::DB::Properties::kCurSizeAllMemTables);
+  return state_->property(rocksdb::DB::Properties::kTotalSstFilesSize) +
+         state_->property(rocksdb::DB::Properties::kCurSizeAllMemTables);
 }
 
 }  // namespace whitewater::kv

@@ -23,6 +23,8 @@ struct RocksdbOptions {
   std::string directory;                       // created when missing
   std::size_t write_buffer_bytes = 8UL << 20;  // one memtable; it is allocated as it fills
   int write_buffers_max = 6;                   // filled and not yet flushed; beyond, writes are refused or wait
+  // A smaller table is merged with the next one, or the store would have too many files.
+  std::size_t separate_table_bytes_min = 2UL << 20;
   std::size_t block_cache_bytes = 2UL << 20;
   std::size_t record_cache_bytes = 6UL << 20;
   std::int64_t background_bytes_per_second = 64L << 20;  // flush and compaction together

@@ -26,16 +26,22 @@ inline constexpr std::uint64_t flush_mark_sequences = 256;
 // says up to which sequence number its files go.
 class FlushTracker {
  public:
-  void reset(std::uint64_t sequence, Index applied) {
+  struct Position {
+    Index applied;
+    Revision revision = 0;
+  };
+
+  void reset(std::uint64_t sequence, const StoreMeta& meta) {
     const std::lock_guard lock(mutex_);
+    marks_.clear();
     flushed_sequence_ = sequence;
-    flushed_ = applied;
+    flushed_ = {meta.applied, meta.current};
   }
-  // Everything up to `applied` has sequence numbers up to `sequence`.
-  void on_written(std::uint64_t sequence, Index applied, bool is_exact) {
+  // Everything that `meta` speaks of has sequence numbers up to `sequence`.
+  void on_written(std::uint64_t sequence, const StoreMeta& meta, bool is_exact) {
     const std::lock_guard lock(mutex_);
     if (!is_exact && !marks_.empty() && sequence - marks_.back().first < flush_mark_sequences) return;
-    marks_.emplace_back(sequence, applied);
+    marks_.emplace_back(sequence, Position{meta.applied, meta.current});
     advance();
   }
   void on_flushed(std::uint64_t sequence) {
@@ -43,7 +49,7 @@ class FlushTracker {
     flushed_sequence_ = std::max(flushed_sequence_, sequence);
     advance();
   }
-  [[nodiscard]] Index flushed() const {
+  [[nodiscard]] Position flushed() const {
     const std::lock_guard lock(mutex_);
     return flushed_;
   }
@@ -59,14 +65,14 @@ class FlushTracker {
  private:
   void advance() {
     while (!marks_.empty() && marks_.front().first <= flushed_sequence_) {
-      flushed_ = std::max(flushed_, marks_.front().second);
+      flushed_ = marks_.front().second;
       marks_.pop_front();
     }
   }
   mutable std::mutex mutex_;
-  std::deque<std::pair<std::uint64_t, Index>> marks_;
+  std::deque<std::pair<std::uint64_t, Position>> marks_;
   std::uint64_t flushed_sequence_ = 0;
-  Index flushed_;
+  Position flushed_;
   std::optional<BackendFailure> failure_;
 };
 

@@ -49,14 +49,15 @@ StoreMeta check_everything(rocksdb::DB& db) {
   KeyIndex keys;
   LeaseTable leases;
   AuthTable auth;
-  std::size_t meta_count = 0;
+  std::optional<Revision> table_end;  // of the name before this one, if that was a meta record's
   for (records->SeekToFirst(); records->Valid(); records->Next()) {
     if (records->key().size() != record_name_bytes) throw Damage("it holds a malformed name");
     const RecordId id = decode_name(view(records->key()));
-    if (id.sub == record_sub_meta) {
-      ++meta_count;
-      continue;
+    if (table_end && *table_end >= meta->compacted && id != RecordId{*table_end + 1, 0}) {
+      throw Damage("it lacks the table that follows revision " + std::to_string(*table_end));
     }
+    table_end = id.sub == record_sub_meta ? std::optional(id.main) : std::nullopt;
+    if (table_end) continue;
     const auto checked = check_record(*meta, last, id, view(records->value()));
     const char* problem = checked.problem;
     if (problem == nullptr) problem = restore(checked, id, meta->compacted, keys, leases, auth);
@@ -64,7 +65,6 @@ StoreMeta check_everything(rocksdb::DB& db) {
     last = id;
   }
   if (!records->status().ok()) tell_damage(records->status());
-  if (meta_count != 1) throw Damage("its tables are of different ages");
   if (const char* problem = leases.check_restored()) throw Damage(std::string("it holds ") + problem);
   return *meta;
 }

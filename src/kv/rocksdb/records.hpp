@@ -3,8 +3,8 @@
 // (record.hpp).
 //
 // One column family. The meta record is named (current revision, record_sub_meta) and so sorts behind every record it
-// speaks of: files stay disjoint and move down the levels without being rewritten. A fixed name would make every file
-// overlap.
+// speaks of. Each write group erases the meta record before it, except the one that ends a large table. So the next table
+// does not overlap that one, and both move down the levels without being rewritten. Only the last meta record counts.
 #pragma once
 
 #include <rocksdb/db.h>
@@ -33,8 +33,8 @@ inline constexpr std::size_t open_readahead_bytes = 2UL << 20;
 // The newest name is the meta record's; an empty database is a new store. Throws Damage (rocksdb_errors.hpp).
 [[nodiscard]] std::optional<StoreMeta> read_meta(rocksdb::DB& db);
 
-// Reads every record. Each write group erases the meta record of the one before it, so that a store with two of them is
-// a mixture of tables of different ages. Throws Damage.
+// Reads every record. An older meta record marks the end of a table, so a gap in the history behind it is a missing
+// table. Throws Damage.
 [[nodiscard]] StoreMeta check_everything(rocksdb::DB& db);
 
 }  // namespace whitewater::kv

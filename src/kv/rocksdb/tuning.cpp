@@ -95,12 +95,11 @@ rocksdb::Options make_options(const RocksdbOptions& options) {
   out.max_bytes_for_level_base = 16UL << 20;
   out.max_compaction_bytes = 32UL << 20;
   out.table_properties_collector_factories.push_back(std::make_shared<EraseCollectorFactory>(options.directory));
-  out.compression = rocksdb::kNoCompression;
+  out.periodic_compaction_seconds = 0;  // with a compaction filter RocksDB would rewrite every table once a month
+  // The same in all levels, or a table would be rewritten on its way down.
   const auto supported = rocksdb::GetSupportedCompressions();
-  if (std::find(supported.begin(), supported.end(), rocksdb::kLZ4Compression) != supported.end()) {
-    // Level 0 is always rewritten on its way to level 1. From there tables move down as they are.
-    out.compression_per_level = {rocksdb::kNoCompression, rocksdb::kLZ4Compression};
-  }
+  const bool has_lz4 = std::ranges::find(supported, rocksdb::kLZ4Compression) != supported.end();
+  out.compression = has_lz4 ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
 
   rocksdb::BlockBasedTableOptions table;
   table.block_cache = rocksdb::NewLRUCache(options.block_cache_bytes, 2);

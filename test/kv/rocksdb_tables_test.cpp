@@ -1,0 +1,184 @@
+// How records and erases are laid out in RocksDB's tables, so that a busy store does not rewrite them.
+#include <rocksdb/db.h>
+
+#include <algorithm>
+#include <fstream>
+#include <thread>
+
+#include "kv/rocksdb/backend.hpp"
+#include "kv/rocksdb/folder.hpp"
+#include "kv/rocksdb/old_meta_filter.hpp"
+#include "store_harness.hpp"
+#include "temporary_folder.hpp"
+
+namespace whitewater::kv::test {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct Tables {
+  Tables() {
+    options.directory = folder / "store";
+    options.write_buffer_bytes = 256UL << 10;
+    options.separate_table_bytes_min = 64UL << 10;
+    open();
+  }
+  void open() { h = std::make_unique<StoreHarness>(std::make_unique<RocksdbBackend>(options)); }
+
+  // Until the store has flushed so many write buffers by itself. One at a time, because RocksDB merges those that wait.
+  void fill(int count, std::size_t erases_per_put = 0) {
+    for (int i = 0; i < count; ++i) {
+      const Index before = h->store().durable_applied_index();
+      for (int put = 0; put < 5000 && h->store().durable_applied_index() == before; ++put) {
+        h->put("key" + std::to_string(put % 10), std::string(2000, 'v'));
+        h->store().persist_upto(h->store().applied_index());
+        if (erases_per_put > 0) h->store().compact_step(erases_per_put);
+        std::this_thread::sleep_for(std::chrono::microseconds(300));
+      }
+      REQUIRE(h->store().durable_applied_index() > before);
+    }
+  }
+
+  // What RocksDB itself sees in the closed store.
+  struct Contents {
+    std::vector<rocksdb::LiveFileMetaData> tables;  // by their numbers
+    std::size_t metas = 0;
+    std::size_t records = 0;
+  };
+  Contents close() {
+    h.reset();
+    rocksdb::DB* opened = nullptr;
+    REQUIRE(rocksdb::DB::OpenForReadOnly(rocksdb::Options(), options.directory, &opened).ok());
+    const std::unique_ptr<rocksdb::DB> db(opened);
+    Contents contents;
+    db->GetLiveFilesMetaData(&contents.tables);
+    std::ranges::sort(contents.tables, {}, &rocksdb::LiveFileMetaData::file_number);
+    const std::unique_ptr<rocksdb::Iterator> name(db->NewIterator({}));
+    for (name->SeekToFirst(); name->Valid(); name->Next()) {
+      ++(decode_name(view(name->key())).sub == record_sub_meta ? contents.metas : contents.records);
+    }
+    return contents;
+  }
+
+  TemporaryFolder folder;
+  RocksdbOptions options;
+  std::unique_ptr<StoreHarness> h;
+};
+
+// A table that a compaction has written at the bottom has no sequence numbers.
+bool is_as_flushed(const rocksdb::LiveFileMetaData& table) { return table.smallest_seqno > 0; }
+
+TEST_CASE("0019: full tables move down the levels without being rewritten") {
+  Tables store;
+  store.fill(10);
+  const std::uint64_t hash = store.h->store().hash();
+  const auto tables = store.close().tables;
+  CHECK(tables.size() >= 10);
+  CHECK(std::ranges::all_of(tables, is_as_flushed));
+  CHECK(std::ranges::any_of(tables, [](const auto& table) { return table.level > 0; }));
+  store.open();
+  CHECK(store.h->store().hash() == hash);
+}
+
+TEST_CASE("0019: the meta records that tables were left with go when the tables are rewritten") {
+  Tables store;
+  store.fill(5);
+  REQUIRE(store.close().metas >= 5);
+  store.open();
+  const std::uint64_t hash = store.h->store().hash();
+  store.h->store().start_defragmentation();
+  for (int i = 0; i < 3000 && store.h->store().defragmentation() == BackgroundWork::running; ++i) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  CHECK(store.close().metas == 1);
+  store.open();
+  CHECK(store.h->store().hash() == hash);
+}
+
+TEST_CASE("S55: the last meta record in the tables stays, though a newer one is in memory") {
+  FlushTracker tracker;
+  const OldMetaFilter filter(tracker);
+  const auto is_dropped = [&](RecordId id) { return filter.Filter(0, slice(encode_name(id)), {}, nullptr, nullptr); };
+  StoreMeta meta;
+  meta.current = 5;
+  tracker.reset(100, meta);
+  meta.current = 9;
+  tracker.on_written(200, meta, true);
+  CHECK(is_dropped({4, record_sub_meta}));
+  CHECK_FALSE(is_dropped({4, 0}));
+  CHECK_FALSE(is_dropped({5, record_sub_meta}));
+  tracker.on_flushed(200);
+  CHECK(is_dropped({5, record_sub_meta}));
+}
+
+TEST_CASE("S55: a repair refuses an inventory that lacks a table in the middle of the history") {
+  Tables store;
+  store.fill(3);
+  const auto tables = store.close().tables;
+  const StoreFolder found = look_at(store.options.directory);
+  fs::remove(fs::path(store.options.directory) / manifest_name(found.inventory->manifest));
+  SECTION("with all tables it is repaired") { CHECK_NOTHROW(store.open()); }
+  SECTION("without one it is refused") {
+    StoreInventory inventory = *found.inventory;
+    REQUIRE(inventory.tables.erase(tables.at(1).file_number) == 1);
+    std::ofstream(fs::path(store.options.directory) / inventory_name, std::ios::binary) << encode_inventory(inventory);
+    CHECK_THROWS_WITH(store.open(), contains_text("lacks the table that follows revision"));
+  }
+}
+
+TEST_CASE("0019: the erases of a busy store get tables of their own") {
+  Tables store;
+  store.fill(8);
+  store.h->compact(store.h->store().current_revision());
+  const Revision compacted = store.h->store().current_revision();
+  store.h->store().persist_upto(store.h->store().applied_index());
+  for (int i = 0; i < 1000 && !store.h->store().is_compaction_erasing(); ++i) store.h->store().compact_step(16);
+  store.fill(3, 1);
+  REQUIRE(store.h->store().physically_compacted_revision() < compacted);
+  std::size_t newer_tables = 0;
+  const auto contents = store.close();
+  for (const auto& table : contents.tables) {
+    if (decode_name(table.largestkey).main <= compacted + 200) continue;
+    ++newer_tables;
+    CHECK(decode_name(table.smallestkey).main > compacted);
+    CHECK(is_as_flushed(table));
+  }
+  CHECK(newer_tables > 0);
+  store.open();
+  CHECK(static_cast<Revision>(contents.records) < store.h->store().current_revision() - 100);
+}
+
+TEST_CASE("0019: no erase is held back when a compaction has ended") {
+  Tables store;
+  store.fill(3);
+  store.h->compact(store.h->store().current_revision());
+  SECTION("in one run") {}
+  SECTION("after a restart has lost the held ones") {
+    store.h->store().persist_upto(store.h->store().applied_index());
+    for (int i = 0; i < 20; ++i) REQUIRE(store.h->store().compact_step(16));
+    store.h.reset();
+    store.open();
+  }
+  store.h->compact_physically();
+  CHECK(store.close().records == 10);
+}
+
+TEST_CASE("a store closes while its write thread is at work, and keeps that group") {
+  Tables store;
+  store.h.reset();
+  store.options.has_write_thread = true;
+  for (int round = 0; round < 10; ++round) {
+    store.open();
+    for (int i = 0; i < 50; ++i) store.h->put("key" + std::to_string(i), std::string(2000, 'v'));
+    const Index applied = store.h->store().applied_index();
+    (void)store.h->store().persist_some(applied, overlay_bytes_max, {});
+    REQUIRE(store.h->store().persisted_index() < applied);
+    store.h.reset();
+    store.open();
+    CHECK(store.h->store().applied_index() == applied);
+    store.h.reset();
+  }
+}
+
+}  // namespace
+}  // namespace whitewater::kv::test
