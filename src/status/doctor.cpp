@@ -380,10 +380,12 @@ void add_peers(const DoctorInput& in, const AbsentMembers& absent, Findings& fin
   for (const auto& peer : in.peers) {
     const bool is_told = std::find(absent.members.begin(), absent.members.end(), &peer) != absent.members.end();
     if (peer.is_reachable || is_told) continue;
+    // Peers are listed where there is no Kubernetes.
+    const std::string look = in.discovery.method == "static"
+                                 ? "look at its process and its log (`systemctl status whitewater` at its machine)"
+                                 : "`kubectl get pod " + peer.name + "` and its log";
     findings.push_back({Severity::warning, members_subject, peer.name + " (" + peer.address + "): " + peer.reason,
-                        "`kubectl get pod " + peer.name +
-                            "` and its log; a member that stays away is replaced by a "
-                            "new one of its name"});
+                        look + "; a member that stays away is replaced by a new one of its name"});
   }
   add_doubles(in, findings);
   for (const auto& peer : in.peers) {

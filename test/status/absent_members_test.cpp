@@ -126,6 +126,9 @@ TEST_CASE("a member that merely restarts is not taken for one that is scaled in"
   in.peers[1].absent_ms = status::absent_ms_min - 1;
   CHECK_FALSE(status::judge_absent_members(in).finding.has_value());
   CHECK(has_text(in, "`kubectl get pod ww-2`"));
+  DoctorInput listed = in;
+  listed.discovery.method = "static";
+  CHECK(has_text(listed, "`systemctl status whitewater`"));
   // A StatefulSet never lacks a pod below one that it keeps: this one waits for a node.
   in = cluster_of(3);
   in.peers[0].is_reachable = false;
