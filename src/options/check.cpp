@@ -139,7 +139,7 @@ void check_discovery(const LoadedOptions& loaded, std::vector<std::string>& erro
       if (!options.bootstrap_single) {
         errors.emplace_back(
             "no way to find peers: set SERVICE_NAME (DNS), LABEL_SELECTOR (Kubernetes API), PEERS_FILE, or --peers "
-            "name=host:port,... or, for a cluster of one, --bootstrap-single");
+            "name=host:port,... or, for a cluster of one, --bootstrap-single. To try it out: --dev");
       }
       break;
   }
@@ -159,6 +159,12 @@ void check_bootstrap(LoadedOptions& loaded) {
   if (is_static && !options.peers.empty() && options.bootstrap_expect > options.peers.size()) {
     errors.push_back("bootstrap_expect: " + std::to_string(options.bootstrap_expect) +
                      " members can never agree when " + std::to_string(options.peers.size()) + " peers are listed");
+  }
+  if (options.dev && (!is_static || !options.peers.empty())) {
+    errors.emplace_back("dev: runs one member alone. For a cluster leave it out; else leave out peers and discovery");
+  } else if (options.bootstrap_single && is_static && options.peers.size() > 1) {
+    loaded.warnings.emplace_back(
+        "bootstrap_single: each of the peers that has it may found a cluster of its own. Leave it out, so that they found one together");
   }
   if (options.bootstrap_expect == majority_of_one_pair) {
     loaded.warnings.emplace_back("bootstrap_expect: 2 members survive no failure; 3 survive one");
@@ -275,16 +281,45 @@ std::string reason_of_method(const Options& options) {
 
 namespace {
 
+// Empty if it is not set.
+std::string variable_of(const OptionInputs& inputs, const char* name) {
+  const auto variable = inputs.environment.find(name);
+  return variable == inputs.environment.end() ? std::string() : variable->second;
+}
+
+std::string dev_data_dir(const OptionInputs& inputs) {
+  const std::string state = variable_of(inputs, "XDG_STATE_HOME");
+  if (state.starts_with('/')) return state + "/whitewater/dev";
+  const std::string home = variable_of(inputs, "HOME");
+  return home.starts_with('/') ? home + "/.local/state/whitewater/dev" : "whitewater-dev";
+}
+
+// A developer's shell may have POD_IP, SERVICE_NAME and the like for other programs. They must not open this member
+// to the network, or lead it to a cluster.
+void derive_dev_defaults(const OptionInputs& inputs, LoadedOptions& loaded) {
+  Options& options = loaded.options;
+  const auto derive = [&](std::string_view name, auto& option, auto value) {
+    if (is_given(loaded, name)) return;
+    option = std::move(value);
+    mark_derived(loaded, name);
+  };
+  if (loaded.sources["pod_ip"] == OptionSource::environment) {
+    options.pod_ip.clear();
+    mark_derived(loaded, "pod_ip");
+  }
+  if (options.listen.empty()) derive("pod_ip", options.pod_ip, "127.0.0.1");
+  derive("name", options.name, "dev");
+  derive("data_dir", options.data_dir, dev_data_dir(inputs));
+  derive("discovery", options.discovery, DiscoveryMethod::static_list);
+  derive("bootstrap_single", options.bootstrap_single, true);
+}
+
 // The API server's address, from the variables that every pod gets. An IPv6 address comes without brackets.
 std::string in_cluster_api(const OptionInputs& inputs) {
-  const auto value_of = [&](const char* name) {
-    const auto variable = inputs.environment.find(name);
-    return variable == inputs.environment.end() ? std::string() : variable->second;
-  };
-  const std::string host = value_of("KUBERNETES_SERVICE_HOST");
+  const std::string host = variable_of(inputs, "KUBERNETES_SERVICE_HOST");
   if (host.empty()) return {};
-  std::string port = value_of("KUBERNETES_SERVICE_PORT_HTTPS");
-  if (port.empty()) port = value_of("KUBERNETES_SERVICE_PORT");
+  std::string port = variable_of(inputs, "KUBERNETES_SERVICE_PORT_HTTPS");
+  if (port.empty()) port = variable_of(inputs, "KUBERNETES_SERVICE_PORT");
   if (port.empty()) port = "443";
   const bool needs_brackets = host.find(':') != std::string::npos && host.front() != '[';
   return (needs_brackets ? "[" + host + "]" : host) + ":" + port;
@@ -344,6 +379,7 @@ void check_tls(const Options& options, std::vector<std::string>& errors) {
 
 void derive_defaults(const OptionInputs& inputs, LoadedOptions& loaded) {
   Options& options = loaded.options;
+  if (options.dev) derive_dev_defaults(inputs, loaded);
   if (options.name.empty()) {
     // A pod's host name may be fully qualified; its first label is the pod's name.
     options.name = inputs.host_name.substr(0, inputs.host_name.find('.'));

@@ -298,7 +298,7 @@ std::string options_help() {
   }
   text.append(
       "\nExamples:\n"
-      "  whitewater serve --bootstrap-single --data-dir /tmp/ww        a cluster of one, to try things out\n"
+      "  whitewater serve --dev        a cluster of one on loopback, to try things out\n"
       "  whitewater serve --name a --listen 10.0.0.1:8090 --peers a=10.0.0.1:8090,b=10.0.0.2:8090,c=10.0.0.3:8090\n"
       "  SERVICE_NAME=whitewater-headless POD_NAME=whitewater-0 POD_IP=10.0.0.1 WHITEWATER_BOOTSTRAP_EXPECT=3 "
       "whitewater serve\n"

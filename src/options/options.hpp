@@ -102,6 +102,7 @@ struct Options {
   std::uint64_t bootstrap_first = 0;   // 0: not stated
   std::string bootstrap_token;
   bool bootstrap_single = false;
+  bool dev = false;
   bool join_only = false;
   std::uint64_t bootstrap_settle_ms = 0;
   std::uint64_t bootstrap_infer_settle_ms = 0;

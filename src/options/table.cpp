@@ -153,6 +153,8 @@ std::vector<OptionRow> make_table() {
        "members found a cluster only with members that hold the same token"},
       {"bootstrap_single", "WHITEWATER_BOOTSTRAP_SINGLE", "Founding a cluster", &O::bootstrap_single, "false",
        "allow bootstrap_expect=1: a cluster of this member alone", 0, 0, none, live},
+      {"dev", "WHITEWATER_DEV", "Founding a cluster", &O::dev, "false",
+       "for trying and developing: a cluster of one on 127.0.0.1, with its data in ~/.local/state/whitewater/dev"},
       {"join_only", "WHITEWATER_JOIN_ONLY", "Founding a cluster", &O::join_only, "false",
        "never found a cluster: wait for one that exists"},
       {"bootstrap_settle_ms", "WHITEWATER_BOOTSTRAP_SETTLE_MS", "Founding a cluster", &O::bootstrap_settle_ms, "1000",

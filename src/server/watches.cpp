@@ -14,6 +14,13 @@ constexpr base::Duration note_interval = base::seconds(1);
 constexpr base::Duration look_at_store_interval = base::seconds(5);
 constexpr base::Duration late_write_min = base::milliseconds(100);
 
+void log_first_steps(const Parts& parts) {
+  const std::string& address = parts.peering->advertise;
+  parts.context.sink.info(
+      "server", "try `whitewater put greeting hello --endpoints " + address + "`, and open http://" + address +
+                    "/ui. Ctrl-C stops this member. Its data stays in " + parts.context.options.data_dir);
+}
+
 // A line whenever other checks fail than before. Compares the names of the checks, not their texts: these count up while
 // a member catches up.
 void log_readiness(const Parts& parts, const Facts& facts, std::string& last_failing) {
@@ -27,6 +34,7 @@ void log_readiness(const Parts& parts, const Facts& facts, std::string& last_fai
     // etcd's own test suites wait for these words.
     parts.context.sink.info("server", "ready to serve client requests",
                             {{"since_start_ms", static_cast<std::uint64_t>(since_start / base::milliseconds(1))}});
+    if (parts.context.options.dev) log_first_steps(parts);
   } else {
     parts.context.sink.warn("server", "not ready: " + unreadiness_of(facts));
   }

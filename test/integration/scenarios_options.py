@@ -1,7 +1,7 @@
 """What changes while members run: options in their file, and who leads from where."""
 import json
 
-from harness import FAST, Cluster, b64, check, metric, wait_for
+from harness import FAST, Client, Cluster, Process, b64, check, member_address, metric, wait_for
 from scenarios_doctor import doctor, findings
 
 
@@ -45,6 +45,20 @@ def scenario_options_change_while_running(context):
         member.stop()
         member.start()
         check(member.wait_exit(10) == 2 and "max_txn_ops" in member.last_lines(), member.last_lines())
+
+
+def scenario_dev_member(context):
+    """`serve --dev` serves at both ports of its loopback address, names the next step, and keeps its data in the home folder."""
+    address = member_address(0)  # in the place of 127.0.0.1, which is not this run's alone
+    for request in ("put", "range"):
+        member = Process([context.binary, "serve", "--dev", "--pod-ip", address], context.folder / f"{request}.log", {"HOME": str(context.folder)})
+        try:
+            wait_for("the member names its page", lambda: any(f"http://{address}:8090/ui" in line for line in member.lines()), 30)
+            reply = Client(address, 2379).call(f"/v3/kv/{request}", {"key": b64("a")})
+        finally:
+            code = member.stop()
+        check(reply.status == 200 and code == 0, f"{reply}, exit code {code}")
+    check(reply.json["count"] == "1" and (context.folder / ".local/state/whitewater/dev/log").is_dir(), f"after a restart: {reply}")
 
 
 def scenario_preferred_zone(context):

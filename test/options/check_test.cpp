@@ -241,3 +241,31 @@ TEST_CASE("addresses and labels are checked before anything starts") {
   setting.arguments = {"--data-dir", ""};
   CHECK_FALSE(setting.load().errors.empty());
 }
+
+TEST_CASE("a member for development needs no option, and the variables of other programs do not open it") {
+  Setting setting;
+  setting.arguments = {"--dev"};
+  setting.environment = {{"HOME", "/home/a"}, {"POD_IP", "10.1.2.3"}, {"SERVICE_NAME", "shop"}};
+  auto loaded = setting.load();
+  CHECK(loaded.errors.empty());
+  CHECK(loaded.options.listen == "127.0.0.1:8090");
+  CHECK(loaded.options.bootstrap_expect == 1);
+  CHECK(effective_discovery(loaded.options) == DiscoveryMethod::static_list);
+  CHECK(loaded.options.data_dir == "/home/a/.local/state/whitewater/dev");
+
+  setting.environment["XDG_STATE_HOME"] = "/state";
+  CHECK(setting.load().options.data_dir == "/state/whitewater/dev");
+  setting.arguments = {"--dev", "--listen", "127.0.0.2:9000", "--data-dir", "here"};
+  loaded = setting.load();
+  CHECK(loaded.options.listen == "127.0.0.2:9000");
+  CHECK(loaded.options.pod_ip.empty());
+  CHECK(loaded.options.data_dir == "here");
+  CHECK(mentions(errors_with({"--dev", "--peers", "dev=a:1,b=b:1"}), "one member alone"));
+  CHECK(mentions(errors_with({"--dev", "--discovery", "dns", "--service-name", "a"}), "one member alone"));
+}
+
+TEST_CASE("peers beside the bootstrap_single of the package's options get a warning") {
+  Setting setting;
+  setting.arguments = {"--bootstrap-single", "--peers", "machine=a:1,b=b:1,c=c:1"};
+  CHECK(mentions(setting.load().warnings, "a cluster of its own"));
+}
