@@ -48,11 +48,13 @@ Access
   create-secret NAME  in a pod: make a Kubernetes Secret for the members, unless it exists
 
 Member
-  serve               run a member (whitewater serve --help lists its options)
+  serve               run a member; --dev: one on loopback, to try things out; serve --help lists all options
   config              the options in force, and where each came from
   discover            what each way of finding peers sees now; --method, --min N, --timeout T, --output FILE
   log dump            print the Raft log of a stopped member; --data-dir DIR, --from INDEX, --to INDEX
 
+  completion SHELL    print the completion for bash, zsh or fish
+  manual              print the man page
   version             version of this executable
   --help              this text; COMMAND --help tells more
 
@@ -85,8 +87,9 @@ Exit codes
 const CommandTable& command_table() {
   static const CommandTable table = [] {
     CommandTable made{{}, overview};
-    for (const auto family : {kv_commands, watch_commands, lease_commands, lock_commands, status_commands,
-                              membership_commands, access_commands, backup_commands, local_commands, log_commands}) {
+    for (const auto family :
+         {kv_commands, watch_commands, lease_commands, lock_commands, status_commands, membership_commands,
+          access_commands, backup_commands, local_commands, log_commands, help_commands}) {
       for (Command& command : family()) made.commands.push_back(std::move(command));
     }
     return made;

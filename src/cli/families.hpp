@@ -16,5 +16,6 @@ namespace whitewater::cli {
 [[nodiscard]] Commands backup_commands();      // snapshot, backup, force-new-cluster
 [[nodiscard]] Commands local_commands();       // serve, config, discover, create-secret, version
 [[nodiscard]] Commands log_commands();         // log dump
+[[nodiscard]] Commands help_commands();        // completion, manual
 
 }  // namespace whitewater::cli

@@ -57,19 +57,6 @@ void take_flags(CLI::App& app, WordSpan arguments, Line& line) {
   for (const std::string& word : app.remaining()) line.words.push_back(word);
 }
 
-// Flags may stand before the command's name, as with etcdctl. Only those of the client have their value in the next word.
-std::size_t name_position(const Words& arguments) {
-  const Flags flags = client_flags() + Flags{write_out_flag()};
-  std::size_t at = 0;
-  while (at < arguments.size() && arguments[at].starts_with('-') && arguments[at] != "--") {
-    const auto takes_next = [&](const Flag& flag) {
-      return !flag.value.empty() && (flag.name == arguments[at] || flag.alias == arguments[at]);
-    };
-    at += std::ranges::any_of(flags, takes_next) ? 2 : 1;
-  }
-  return std::min(at, arguments.size());
-}
-
 const Command* find_command(const CommandTable& table, const std::string& name) {
   const auto found = std::ranges::find(table.commands, name, &Command::name);
   return found == table.commands.end() ? nullptr : &*found;
@@ -130,6 +117,18 @@ CliText text_without_command(const CommandTable& table, WordSpan words, const Pr
 
 }  // namespace
 
+std::size_t name_position(const Words& arguments) {
+  const Flags flags = client_flags() + Flags{write_out_flag()};
+  std::size_t at = 0;
+  while (at < arguments.size() && arguments[at].starts_with('-') && arguments[at] != "--") {
+    const auto takes_next = [&](const Flag& flag) {
+      return !flag.value.empty() && (flag.name == arguments[at] || flag.alias == arguments[at]);
+    };
+    at += std::ranges::any_of(flags, takes_next) ? 2 : 1;
+  }
+  return std::min(at, arguments.size());
+}
+
 Line parse_arguments(const Command& command, WordSpan behind, const Process& process, WordSpan before) {
   Line line{&command, process};
   if (command.style == Style::member_options) {
@@ -175,7 +174,7 @@ std::string help_of(const Command& command, const Process& process) {
     return help.insert(help.find('\n', help.find("Usage:")), usage_of(command));
   }
   for (const Argument& argument : command.arguments) {
-    app.add_option(std::string(base::trimmed(argument.name, "[]")))
+    app.add_option(std::string(base::trimmed(argument.name, "[]- ")))
         ->description(argument.help)
         ->type_name("TEXT")
         ->required(!argument.name.starts_with('['));

@@ -26,6 +26,10 @@ struct CommandTable {
 [[nodiscard]] std::variant<Line, CliText> parse_line(const CommandTable& table, Words arguments,
                                                      const Process& process);
 
+// Where the command's name is. Flags may stand before it, as with etcdctl. Only those of the client have their value in
+// the next word.
+[[nodiscard]] std::size_t name_position(const Words& arguments);
+
 // The line of one command: what stands `behind` its name, and the flags `before` it. Throws WrongLine.
 [[nodiscard]] Line parse_arguments(const Command& command, std::span<const std::string> behind,
                                    const Process& process = {}, std::span<const std::string> before = {});

@@ -1,0 +1,36 @@
+// The commands that describe the others: completion and manual. Packages hold what they print.
+#include "cli/commands.hpp"
+#include "cli/completion.hpp"
+#include "cli/families.hpp"
+#include "cli/man_page.hpp"
+#include "cli/output.hpp"
+
+namespace whitewater::cli {
+namespace {
+
+int run_completion(const Line& line) {
+  const auto script = completion_script(line.words[0]);
+  if (!script) throw is_not("SHELL", line.words[0], "bash, zsh or fish");
+  if (line.child.empty()) return finish(line, std::string(*script));
+  std::string text;
+  for (const Completion& one : complete(command_table(), Words(line.child.begin() + 1, line.child.end()))) {
+    text.append(one.word).append("\t").append(one.help).append("\n");
+  }
+  return finish(line, text);
+}
+
+int run_manual(const Line& line) { return finish(line, man_page(command_table(), WHITEWATER_VERSION)); }
+
+}  // namespace
+
+Commands help_commands() {
+  return {
+      {"completion",
+       "Prints the script that completes commands and flags in a shell.",
+       "Example:\n  source <(whitewater completion bash)",
+       run_completion,
+       {{"SHELL", "bash, zsh or fish"}, {"[-- COMMAND...]", "for that script: the line whose last word it completes"}}},
+      {"manual", "Prints the man page.", "Example:\n  whitewater manual | man -l -", run_manual}};
+}
+
+}  // namespace whitewater::cli
