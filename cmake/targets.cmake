@@ -61,6 +61,13 @@ function(ww_library name)
   target_link_libraries(${name} PUBLIC ${ARG_LINK})
 endfunction()
 
+# Makes the source OUTPUT, which defines the std::string_view NAME with the bytes of the file INPUT.
+function(ww_embed input name output)
+  set(script "${CMAKE_SOURCE_DIR}/cmake/embed_file.cmake")
+  add_custom_command(OUTPUT "${output}" DEPENDS "${input}" "${script}" VERBATIM
+    COMMAND "${CMAKE_COMMAND}" "-DINPUT=${input}" "-DOUTPUT=${output}" "-DNAME=${name}" -P "${script}")
+endfunction()
+
 # A library on the reactor. LINK names targets as they are, REACTOR_LINK targets that exist per reactor.
 function(ww_reactor_library name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINK;REACTOR_LINK" ${ARGN})

@@ -29,7 +29,8 @@ MAY_INCLUDE = {
     "founding": {"base", "core", "discovery", "discovery/dns", "net"},
     "api": {"api/json", "base", "kv"},
     "api/json": {"api", "base"},
-    "status": {"api", "api/json", "base"},
+    "ui": {"api"},
+    "status": {"api", "api/json", "base", "ui"},
     "auth": {"api/json", "base", "net"},
     "options": {"base", "core", "discovery", "discovery/dns", "discovery/kubernetes", "log", "net"},
     "watch": {"api", "base", "kv"},
@@ -37,7 +38,7 @@ MAY_INCLUDE = {
     "service/remote": {"base", "net", "service"},
     "gateway": {"api", "net/http", "service"},
     "gateway/grpc": {"api", "base", "gateway", "net", "net/http2", "service"},
-    "gateway/http": {"api/json", "gateway", "net", "net/http", "service"},
+    "gateway/http": {"api/json", "gateway", "net", "net/http", "service", "status"},
     "runtime": {"backup", "base", "core", "discovery", "founding", "kv", "kv/rocksdb", "log", "net", "net/peer", "options", "replica", "service"},
     "cluster": {"api", "base", "core", "discovery", "discovery/dns", "founding", "net", "net/peer", "options", "replica", "runtime", "status"},
     "client": {"api", "api/json", "base", "net", "net/http", "options", "status"},
@@ -83,7 +84,7 @@ IMPURE = [
 ]
 
 # The folders that are pure as a whole, and those that do I/O as a whole.
-PURE_FOLDERS = {"core", "replica", "api", "status", "watch"}
+PURE_FOLDERS = {"core", "replica", "api", "status", "ui", "watch"}
 IO_FOLDERS = {"gateway", "gateway/grpc", "gateway/http", "kv/rocksdb", "runtime", "server", "service", "service/remote"}
 
 # The I/O half of a folder that has both halves: one line "folder/file  reason" each, patterns allowed. Everything else in

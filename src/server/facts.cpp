@@ -84,6 +84,7 @@ status::MemberRow row_of(const Facts& facts) {
   row.address = facts.address;
   row.log_strategy = log::describe(facts.log.strategy);
   row.reactor = facts.reactor;
+  row.version = facts.version;
   row.peer_tls = facts.peer_tls;
   row.zone = facts.zone;
   row.node_name = facts.node_name;

@@ -32,6 +32,7 @@ struct Facts {
   std::string zone;
   std::string node_name;
   std::string preferred_leader_zone;
+  std::string_view version;
   std::string_view reactor;
   std::string peer_tls;  // as status::MemberRow has it
   base::Duration disk_stall_limit{0};

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "net/http/client.hpp"
 #include "server/peering.hpp"
 
 namespace whitewater::server {
@@ -15,43 +14,59 @@ net::Awaitable<void> ask_replicas(Peering* peering, std::optional<discovery::Rep
   *replicas = co_await peering->search->ask_replicas(row_timeout);
 }
 
-net::Awaitable<void> ask_row(Peering* peering, core::Member member, status::MemberRow* row) {
+// Fills the row, or else its reason.
+net::Awaitable<bool> ask_by(net::HttpClient* client, bool wants_stats, status::MemberRow* row) {
+  net::HttpCall question;
+  question.method = "GET";
+  question.target = status::own_row_target;
+  if (wants_stats) question.headers.emplace_back(status::stats_field, "1");
+  const std::int64_t asked_ms = unix_ms_now();
+  const auto reply = co_await client->call(std::move(question));
+  auto told = reply && reply->status == 200 ? status::parse_member_table(reply->body) : std::nullopt;
+  if (!told || told->empty() || told->front().id != row->id) {
+    row->reason = reply ? "another process answers at its address" : "does not answer: " + reply.error().message();
+    co_return false;
+  }
+  *row = std::move(told->front());
+  // The member read its clock about halfway between question and answer.
+  if (row->unix_ms != 0) row->clock_offset_ms = row->unix_ms - (asked_ms + (unix_ms_now() - asked_ms) / 2);
+  co_return true;
+}
+
+net::HttpClientOptions client_options(const Peering& peering, base::NodeId member) {
+  net::HttpClientOptions options;
+  options.connect_timeout = row_timeout;
+  options.request_timeout = row_timeout;
+  options.body_bytes_max = row_bytes_max;
+  const net::PeerLink* link = peering.peers->link_to(member);
+  if (!peering.gate->may_dial_plain() || (link != nullptr && link->is_encrypted()))
+    options.tls = {{}, {}, peering.gate->tls()};
+  return options;
+}
+
+net::Awaitable<void> ask_row(Peering* peering, core::Member member, KeptConnection* kept, status::MemberRow* row) {
   row->id = member.id.value;
   row->name = peering->search->name_at(member.name);
   row->address = member.name;
   row->role = "unreachable";
-  row->reason = "does not answer";
+  const net::HttpClientOptions options = client_options(*peering, member.id);
+  const std::shared_ptr<const void> tls = options.tls ? peering->gate->tls() : nullptr;
+  if (kept != nullptr) {
+    const bool is_usable = kept->client && kept->client->is_connected() && kept->tls == tls;
+    if (is_usable && co_await ask_by(kept->client.get(), true, row)) co_return;
+    *kept = {};
+  }
   const auto endpoints = co_await peering->peers->resolve(member);
   if (!endpoints || endpoints->empty()) {
     row->reason = "its name does not resolve";
     if (!endpoints) row->reason += ": " + endpoints.error().message();
     co_return;
   }
-  net::HttpClientOptions options;
-  options.connect_timeout = row_timeout;
-  options.request_timeout = row_timeout;
-  options.body_bytes_max = row_bytes_max;
-  const net::PeerLink* link = peering->peers->link_to(member.id);
-  if (!peering->gate->may_dial_plain() || (link != nullptr && link->is_encrypted()))
-    options.tls = {{}, {}, peering->gate->tls()};
   for (const net::Endpoint& endpoint : *endpoints) {
-    net::HttpClient client(peering->context.executor, endpoint, member.name, options);
-    net::HttpCall question;
-    question.method = "GET";
-    question.target = status::own_row_target;
-    const std::int64_t asked_ms = unix_ms_now();
-    const auto reply = co_await client.call(std::move(question));
-    auto told = reply && reply->status == 200 ? status::parse_member_table(reply->body) : std::nullopt;
-    if (!reply) {
-      row->reason = "does not answer: " + reply.error().message();
-    } else if (!told || told->empty() || told->front().id != row->id) {
-      row->reason = "another process answers at its address";
-    } else {
-      *row = std::move(told->front());
-      // The member read its clock about halfway between question and answer.
-      if (row->unix_ms != 0) row->clock_offset_ms = row->unix_ms - (asked_ms + (unix_ms_now() - asked_ms) / 2);
-      co_return;
-    }
+    auto client = std::make_unique<net::HttpClient>(peering->context.executor, endpoint, member.name, options);
+    if (!co_await ask_by(client.get(), kept != nullptr, row)) continue;
+    if (kept != nullptr) *kept = {std::move(client), tls};
+    co_return;
   }
 }
 
@@ -84,17 +99,23 @@ void add_standing(const Peering& peering, const std::vector<status::MemberRow>& 
 
 }  // namespace
 
-net::Awaitable<std::vector<status::MemberRow>> ask_all_rows(Peering* peering) {
+net::Awaitable<std::vector<status::MemberRow>> ask_all_rows(Peering* peering, KeptConnections* kept) {
   std::vector<core::Member> members;
   if (peering->member) members = peering->member->replica.node().configuration().members();
   if (members.empty()) co_return std::vector{peering->hooks.own_row()};
+  if (kept != nullptr) {
+    std::erase_if(*kept, [&](const auto& one) {
+      return std::ranges::count(members, base::NodeId(one.first), &core::Member::id) == 0;
+    });
+  }
   std::vector<status::MemberRow> rows(members.size());
   net::TaskGroup questions(peering->context.executor);
   for (std::size_t i = 0; i < members.size(); ++i) {
     if (members[i].id == peering->node()) {
       rows[i] = peering->hooks.own_row();
     } else {
-      questions.spawn(ask_row(peering, members[i], &rows[i]));
+      questions.spawn(
+          ask_row(peering, members[i], kept != nullptr ? &(*kept)[members[i].id.value] : nullptr, &rows[i]));
     }
   }
   std::optional<discovery::Replicas> replicas;

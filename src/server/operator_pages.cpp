@@ -1,10 +1,10 @@
 #include "server/operator_pages.hpp"
 
 #include "server/calling_command.hpp"
-#include "server/member_rows.hpp"
 #include "server/own_facts.hpp"
 #include "server/parts.hpp"
 #include "server/placement.hpp"
+#include "status/overview.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -78,8 +78,9 @@ status::MemberRow OperatorPages::own_row() { return row_of(facts_of(parts_)); }
 
 net::Awaitable<std::vector<status::MemberRow>> OperatorPages::all_rows() { return ask_all_rows(parts_.peering.get()); }
 
-net::Awaitable<status::DoctorInput> OperatorPages::doctor() {
-  std::vector<status::MemberRow> rows = co_await all_rows();
+net::Awaitable<status::DoctorInput> OperatorPages::doctor() { co_return doctor_facts(co_await all_rows()); }
+
+status::DoctorInput OperatorPages::doctor_facts(std::vector<status::MemberRow> rows) {
   const options::Options& options = parts_.context.options;
   status::DoctorInput facts;
   facts.name = options.name;
@@ -111,7 +112,31 @@ net::Awaitable<status::DoctorInput> OperatorPages::doctor() {
     }
     facts.peers.push_back(peer_facts(parts_, std::move(row)));
   }
-  co_return facts;
+  return facts;
+}
+
+std::string OperatorPages::own_stats(bool names_clients) {
+  const status::ServerMetrics& metrics = *parts_.context.metrics;
+  status::MemberStats stats = stats_of(parts_);
+  if (names_clients) stats.clients = metrics.clients().busiest(status::listed_clients_max);
+  return encode_stats(stats, metrics.activity().samples(), net::now());
+}
+
+net::Awaitable<std::string> OperatorPages::overview() {
+  status::Overview overview;
+  overview.id = parts_.node().value;
+  overview.members = co_await ask_all_rows(parts_.peering.get(), &kept_);
+  overview.doctor = doctor_facts(overview.members);
+  for (status::MemberRow& row : overview.members) {
+    if (row.id == overview.id) row.stats = own_stats(true);
+  }
+  if (parts_.peering->member) {
+    const auto& events = parts_.peering->member->membership.history().events();
+    for (std::size_t i = events.size() - std::min(events.size(), status::overview_events_max); i < events.size(); ++i) {
+      overview.events.push_back(encode(events[i]));
+    }
+  }
+  co_return encode_overview(overview);
 }
 
 std::string OperatorPages::membership_history() {

@@ -2,6 +2,7 @@
 // answer.
 #pragma once
 
+#include "server/member_rows.hpp"
 #include "service/operator_view.hpp"
 
 namespace whitewater::server {
@@ -16,6 +17,8 @@ class OperatorPages final : public service::OperatorView {
   status::MemberRow own_row() override;
   net::Awaitable<std::vector<status::MemberRow>> all_rows() override;
   net::Awaitable<status::DoctorInput> doctor() override;
+  std::string own_stats(bool names_clients) override;
+  net::Awaitable<std::string> overview() override;
   std::string membership_history() override;
   net::Awaitable<std::optional<api::Status>> set_peers_closed(bool is_closed) override;
   bool is_command_beside(int connection) override;
@@ -24,7 +27,10 @@ class OperatorPages final : public service::OperatorView {
   net::Awaitable<std::optional<api::Status>> take_restored(std::uint64_t offset, std::string_view bytes) override;
 
  private:
+  [[nodiscard]] status::DoctorInput doctor_facts(std::vector<status::MemberRow> rows);
+
   Parts& parts_;
+  KeptConnections kept_;
 };
 
 }  // namespace whitewater::server

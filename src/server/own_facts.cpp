@@ -68,6 +68,7 @@ Facts facts_of(const Parts& parts) {
   facts.zone = options.zone;
   facts.node_name = options.node_name;
   facts.preferred_leader_zone = options.preferred_leader_zone;
+  facts.version = parts.context.about.version;
   facts.reactor = net::reactor_name();
   facts.disk_stall_limit = base::milliseconds(options.disk_stall_ms);
   facts.quota_bytes = options.quota_backend_bytes;
@@ -102,6 +103,7 @@ status::ServerSnapshot take_metrics(Parts& parts) {
     metrics.peer_received_bytes(base::to_hex(peer)).set(static_cast<double>(bytes));
   }
   Usage usage = usage_now(parts.disk.identity->directory().path());
+  usage.open_fds = count_open_fds();
   usage.start_time_seconds = std::chrono::duration<double>(parts.context.started_at.time_since_epoch()).count();
   if (parts.peering->member) usage.store = parts.peering->member->replica.store().size();
   status::ServerSnapshot snapshot = metrics_of(facts_of(parts), usage);
@@ -119,6 +121,39 @@ status::ServerSnapshot take_metrics(Parts& parts) {
   snapshot.watches_behind = watches.behind;
   snapshot.watch_events = watches.events;
   return snapshot;
+}
+
+std::vector<status::MemoryShare> memory_shares(const Parts& parts) {
+  const Context& context = parts.context;
+  const options::MemoryBudget& budget = context.budget;
+  const kv::Store* store = parts.peering->member ? &parts.peering->member->replica.store() : nullptr;
+  const service::WatchService& watch = parts.services->watch();
+  return {{"index", store != nullptr ? store->index_bytes() : 0, budget.index_bytes},
+          {"records", store != nullptr ? store->persisted_records()->cached_bytes() : 0, budget.record_cache_bytes},
+          {"connections", context.clients.held_bytes(), budget.connections_bytes},
+          {"bodies", context.bodies.held_bytes(), budget.bodies_bytes},
+          {"answers", context.answers.held_bytes(), budget.answers_bytes},
+          {"events", watch.events_bytes(), budget.events_bytes},
+          {"recent_changes", watch.recent_bytes(), budget.recent_changes_bytes}};
+}
+
+status::MemberStats stats_of(const Parts& parts) {
+  const Usage usage = usage_now(parts.disk.identity->directory().path());
+  const log::LogStats& log = parts.disk.log->stats();
+  status::MemberStats stats;
+  stats.resident_bytes = usage.resident_bytes;
+  stats.memory_bytes = parts.context.options.memory_bytes;
+  stats.shares = memory_shares(parts);
+  stats.volume_bytes = static_cast<std::uint64_t>(usage.volume_bytes);
+  stats.volume_free_bytes = static_cast<std::uint64_t>(usage.volume_free_bytes);
+  if (parts.peering->member) stats.store_bytes = parts.peering->member->replica.store().size().in_use_bytes;
+  stats.quota_bytes = parts.context.options.quota_backend_bytes;
+  stats.log_segments = log.segments - log.segments_free;
+  stats.log_segments_max = log.segments_max;
+  if (const WatchedTls* tls = parts.frontend->client_tls())
+    stats.certificate_expires_unix_s = tls->state().expires_unix_s;
+  stats.peer_certificate_expires_unix_s = parts.peering->gate->facts().of_members.expires_unix_s;
+  return stats;
 }
 
 }  // namespace whitewater::server

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "server/facts.hpp"
+#include "status/member_stats.hpp"
 
 namespace whitewater::server {
 
@@ -10,5 +11,9 @@ struct Parts;
 [[nodiscard]] Facts facts_of(const Parts& parts);
 // Also takes over the counters of each peer.
 [[nodiscard]] status::ServerSnapshot take_metrics(Parts& parts);
+// Always the same shares, in the same order.
+[[nodiscard]] std::vector<status::MemoryShare> memory_shares(const Parts& parts);
+// Without the clients.
+[[nodiscard]] status::MemberStats stats_of(const Parts& parts);
 
 }  // namespace whitewater::server

@@ -8,29 +8,18 @@ namespace whitewater::server {
 namespace {
 
 void add_share_metrics(Parts& parts) {
-  const auto add = [&](std::string name, std::size_t limit_bytes, auto used_bytes) {
-    const status::Labels labels{{"share", std::move(name)}};
-    parts.context.registry.gauge_callback(
+  status::Registry& registry = parts.context.registry;
+  for (std::size_t i = 0; const status::MemoryShare& share : memory_shares(parts)) {
+    const status::Labels labels{{"share", std::string(share.name)}};
+    registry.gauge_callback(
         "whitewater_memory_share_used_bytes", "What a share of the memory holds now.",
-        [used_bytes] { return static_cast<double>(used_bytes()); }, labels);
-    parts.context.registry.gauge("whitewater_memory_share_limit_bytes", "The size of a share of the memory.", labels)
-        .set(static_cast<double>(limit_bytes));
-  };
-  add("bodies", parts.context.budget.bodies_bytes, [&parts] { return parts.context.bodies.held_bytes(); });
-  add("answers", parts.context.budget.answers_bytes, [&parts] { return parts.context.answers.held_bytes(); });
-  add("connections", parts.context.budget.connections_bytes, [&parts] { return parts.context.clients.held_bytes(); });
-  add("index", parts.context.budget.index_bytes,
-      [&parts] { return parts.peering->member ? parts.peering->member->replica.store().index_bytes() : 0; });
-  add("records", parts.context.budget.record_cache_bytes, [&parts] {
-    return parts.peering->member ? parts.peering->member->replica.store().persisted_records()->cached_bytes() : 0;
-  });
-  add("events", parts.context.budget.events_bytes, [&parts] { return parts.services->watch().events_bytes(); });
-  add("recent_changes", parts.context.budget.recent_changes_bytes,
-      [&parts] { return parts.services->watch().recent_bytes(); });
-  parts.context.registry.counter_callback(
-      "whitewater_calls_evicted_total",
-      "Calls cut off because their client took nothing while others needed the memory.",
-      [&parts] { return static_cast<double>(parts.context.clients.evictions().count); });
+        [&parts, at = i++] { return static_cast<double>(memory_shares(parts)[at].used_bytes); }, labels);
+    registry.gauge("whitewater_memory_share_limit_bytes", "The size of a share of the memory.", labels)
+        .set(static_cast<double>(share.limit_bytes));
+  }
+  registry.counter_callback("whitewater_calls_evicted_total",
+                            "Calls cut off because their client took nothing while others needed the memory.",
+                            [&parts] { return static_cast<double>(parts.context.clients.evictions().count); });
 }
 
 void make_metrics(Parts& parts) {
@@ -40,7 +29,6 @@ void make_metrics(Parts& parts) {
                           std::string(log::describe(parts.disk.log->stats().strategy)),
                           parts.context.about.reactor_reason},
       [&parts] { return take_metrics(parts); });
-  add_share_metrics(parts);
   parts.context.registry.gauge_callback(
       "whitewater_reactor_longest_turn_cpu_seconds",
       "Upper bound of the CPU time between two looks at sockets and timers, since this member began to serve.",
@@ -102,6 +90,7 @@ Parts::Parts(net::Executor executor, options::ConfigWatch& watched, About about,
   services = std::make_unique<service::Services>(
       of_services,
       service::ServicesContext{host, pages, context.registry, *context.metrics, context.answers, context.tasks, sink});
+  add_share_metrics(*this);
   services->guard().set_waits_for_auth(!root_password.empty());
   services->guard().set_serves_before_catch_up(options.serve_before_catch_up);
   services->set_backup_rate(options.backup_rate_bytes);

@@ -15,6 +15,7 @@ net::Awaitable<void> run(Parts* parts) {
   tasks.spawn(parts->ending.wait_for_signal());
   if (parts->config.has_file()) tasks.spawn(watch_config(parts));
   if (WatchedTls* files = peering->gate->files()) tasks.spawn(files->run());
+  tasks.spawn(watch_activity(parts));
   tasks.spawn(watch_for_new_cluster(peering));
   tasks.spawn(join_the_others(peering));
   co_await tasks.join();

@@ -9,7 +9,6 @@
 #include "log/volume.hpp"
 
 namespace whitewater::server {
-namespace {
 
 std::uint64_t count_open_fds() {
   DIR* directory = ::opendir("/proc/self/fd");
@@ -19,8 +18,6 @@ std::uint64_t count_open_fds() {
   ::closedir(directory);
   return count < 3 ? 0 : count - 3;  // ".", ".." and the directory itself
 }
-
-}  // namespace
 
 Usage usage_now(const std::string& data_dir) {
   Usage usage;
@@ -37,7 +34,6 @@ Usage usage_now(const std::string& data_dir) {
   const auto page_bytes = static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
   usage.virtual_bytes = total_pages * page_bytes;
   usage.resident_bytes = resident_pages * page_bytes;
-  usage.open_fds = count_open_fds();
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) == 0) usage.max_fds = limit.rlim_cur;
   if (const log::VolumeSpace volume = log::volume_space(data_dir); volume.is_known()) {

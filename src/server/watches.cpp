@@ -101,6 +101,13 @@ net::Awaitable<void> watch_member(Parts* parts) {
   }
 }
 
+net::Awaitable<void> watch_activity(Parts* parts) {
+  while (true) {
+    parts->context.metrics->take_sample(net::now());
+    co_await net::sleep_for(status::sample_interval);
+  }
+}
+
 net::Awaitable<void> watch_store(Parts* parts) {
   while (true) {
     co_await net::sleep_for(look_at_store_interval);

@@ -28,16 +28,28 @@ std::vector<base::LogField> audit_fields(const kv::ChangeAuth& change) {
 AuthService::Call<pb::AuthenticateResponse> AuthService::authenticate(pb::AuthenticateRequest request,
                                                                       CallContext* context) {
   if (auto refused = co_await wait_for_store()) co_return to_be_repeated(std::move(*refused));
-  auto answer = co_await log_in(request.name(), request.password(), context);
+  co_return co_await log_in(request.name(), request.password(), TokenUse::api, context);
+}
+
+AuthService::Call<pb::AuthenticateResponse> AuthService::log_in_viewer(std::string name, std::string password,
+                                                                       const CallContext* context) {
+  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
+  // If no leader confirms the store, it is taken as it is.
+  if (!host_.replica()->node().leader().is_zero()) (void)co_await wait_for_store();
+  co_return co_await log_in(std::move(name), std::move(password), TokenUse::viewer, context);
+}
+
+AuthService::Call<pb::AuthenticateResponse> AuthService::log_in(std::string name, std::string password, TokenUse use,
+                                                                const CallContext* context) {
+  auto answer = co_await issue_token(name, std::move(password), use, context);
   if (!answer && table().is_enabled()) {
-    host_.guard().note_refusal({.origin = context->caller.origin, .actor = {request.name()}}, "Authenticate",
-                               answer.error());
+    host_.guard().note_refusal({.origin = context->caller.origin, .actor = {name}}, "Authenticate", answer.error());
   }
   co_return answer;
 }
 
-AuthService::Call<pb::AuthenticateResponse> AuthService::log_in(std::string name, std::string password,
-                                                                const CallContext* context) {
+AuthService::Call<pb::AuthenticateResponse> AuthService::issue_token(std::string name, std::string password,
+                                                                     TokenUse use, const CallContext* context) {
   if (host_.guard().waits_for_auth()) co_return refuse_before_auth();
   if (table().lacks_token_key()) {
     Caller self{.actor = {.is_member = true}};
@@ -52,9 +64,10 @@ AuthService::Call<pb::AuthenticateResponse> AuthService::log_in(std::string name
   }
   if (!auth::is_usable_password(password)) co_return api::to_status(api::Error::authentication_failed);
   auth::Tokens& tokens = host_.guard().tokens();
-  const auth::JwtKey key = tokens.key(table().settings().token_key);
+  auth::JwtKey key = tokens.key(table().settings().token_key);
   if (!key.can_sign())
     co_return api::Status{api::GrpcCode::unknown, "auth: JWT verify-only mode: auth_token has no priv-key"};
+  if (use == TokenUse::viewer) key = host_.guard().viewer_key();
   // The revision is from before the check: if the password is changed meanwhile, the token is void.
   const auth::Claims claims{user == nullptr ? "" : name, table().settings().revision,
                             host_.unix_seconds() + tokens.options().ttl_seconds};

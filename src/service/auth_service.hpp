@@ -18,6 +18,8 @@ class AuthService {
   AuthService(unsigned bcrypt_cost, Host& host) : bcrypt_cost_(bcrypt_cost), host_(host) {}
 
   Call<pb::AuthenticateResponse> authenticate(pb::AuthenticateRequest request, CallContext* context);
+  // For a token that opens the cluster page alone (Guard::is_viewer). It needs no leader.
+  Call<pb::AuthenticateResponse> log_in_viewer(std::string name, std::string password, const CallContext* context);
 
   Call<pb::AuthStatusResponse> status(pb::AuthEmptyRequest request, CallContext* context);
   Call<pb::AuthUserGetResponse> user_get(pb::AuthUserGetRequest request, CallContext* context);
@@ -53,7 +55,13 @@ class AuthService {
   };
   using Hash = boost::system::result<std::string, api::Status>;
 
-  Call<pb::AuthenticateResponse> log_in(std::string name, std::string password, const CallContext* context);
+  enum class TokenUse : std::uint8_t { api, viewer };
+
+  // Notes a refusal.
+  Call<pb::AuthenticateResponse> log_in(std::string name, std::string password, TokenUse use,
+                                        const CallContext* context);
+  Call<pb::AuthenticateResponse> issue_token(std::string name, std::string password, TokenUse use,
+                                             const CallContext* context);
   // Reads the store linearizably.
   net::Awaitable<Guard::Refusal> wait_for_store();
   // Administrators may read everything, others what `is_own` allows.

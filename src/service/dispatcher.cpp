@@ -25,7 +25,7 @@ std::unique_ptr<PendingCall> Dispatcher::open(const api::Method& method, api::Re
 }
 
 net::Awaitable<StreamEnd> Dispatcher::stream(const api::Method* method, ClientStream* client, CallContext* context) {
-  CountedCall counted(metrics_, *method);
+  CountedCall counted(metrics_, *method, context->caller);
   if (auto refused = refusal_of(*method, *context)) {
     counted.code = refused->code;
     co_return std::move(*refused);

@@ -30,6 +30,11 @@ class CountedCall {
   CountedCall(status::ServerMetrics& metrics, const api::Method& method) : metrics_(metrics), method_(method) {
     metrics_.on_started(method_);
   }
+  // Also counts it for its client.
+  CountedCall(status::ServerMetrics& metrics, const api::Method& method, const Caller& caller)
+      : CountedCall(metrics, method) {
+    if (caller.origin) metrics_.on_called_by(method_, caller.origin->address);
+  }
   ~CountedCall() { metrics_.on_handled(method_, code); }
   CountedCall(const CountedCall&) = delete;
   CountedCall& operator=(const CountedCall&) = delete;

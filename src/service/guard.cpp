@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "base/assert.hpp"
+
 namespace whitewater::service {
 namespace {
 
@@ -47,6 +49,7 @@ Guard::Guard(GuardOptions options, Host& host, base::LogSink& sink)
     : host_(host),
       sink_(sink),
       tokens_(std::move(options.tokens)),
+      viewer_tokens_({.ttl_seconds = tokens_.options().ttl_seconds}),
       takes_common_names_(options.takes_common_names),
       lines_(1, refusal_line_interval) {}
 
@@ -147,6 +150,19 @@ Guard::Refusal Guard::identify(Caller& caller, const Need& need) {
   }
   caller.actor = {claims->user, claims->revision};
   return std::nullopt;
+}
+
+std::string Guard::viewer_secret() {
+  const std::string& token_key = host_.replica()->store().auth().settings().token_key;
+  WW_ASSERT(!token_key.empty());
+  return token_key + " viewer";
+}
+
+bool Guard::is_viewer(const Caller& caller) {
+  const kv::Store& store = host_.replica()->store();
+  if (caller.token.empty() || store.auth().settings().token_key.empty()) return false;
+  const auth::Claims* claims = viewer_tokens_.verify(caller.token, viewer_secret(), host_.unix_seconds());
+  return claims != nullptr && !rights_of({.actor = {claims->user, claims->revision}}).identity_refusal();
 }
 
 void Guard::note_refusal(const Caller& caller, std::string_view call, const api::Status& refusal) {

@@ -57,6 +57,12 @@ class Guard {
   // Of a caller that was admitted before, by the store as it is now.
   [[nodiscard]] kv::Rights rights_of(const Caller& caller);
 
+  // A viewer of the cluster page has a token with a key of its own, which admit() does not take. This member's store judges
+  // it, however old that is: the page is needed most without a leader. There is a replica.
+  [[nodiscard]] bool is_viewer(const Caller& caller);
+  // The store has a token key.
+  [[nodiscard]] auth::JwtKey viewer_key() { return viewer_tokens_.key(viewer_secret()); }
+
   // Auth is about to be enabled for the first time: until then only members are admitted.
   void set_waits_for_auth(bool waits) { waits_for_auth_ = waits; }
   [[nodiscard]] bool waits_for_auth();
@@ -71,6 +77,7 @@ class Guard {
  private:
   friend class Audit;
   [[nodiscard]] bool trusts_store();
+  [[nodiscard]] std::string viewer_secret();
   net::Awaitable<Refusal> catch_up(Reach reach);
   [[nodiscard]] bool may_be_behind(const Caller& caller, const Refusal& refusal);
   [[nodiscard]] Refusal check(Caller& caller, const Need& need);
@@ -79,6 +86,7 @@ class Guard {
   Host& host_;
   base::LogSink& sink_;
   auth::Tokens tokens_;
+  auth::Tokens viewer_tokens_;
   bool takes_common_names_;
   bool waits_for_auth_ = false;
   bool serves_before_catch_up_ = false;

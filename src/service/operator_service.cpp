@@ -1,13 +1,24 @@
 #include "service/operator_service.hpp"
 
+#include <boost/json/parse.hpp>
 #include <utility>
 
+#include "api/json/writer.hpp"
+#include "base/json_fields.hpp"
 #include "service/guard.hpp"
 
 namespace whitewater::service {
 namespace {
 
 constexpr base::Duration health_watch_interval = base::milliseconds(200);
+constexpr std::size_t login_bytes_max = 4096;
+
+// A browser or a proxy must not keep it for the next user.
+api::HttpAnswer private_json(std::string text) {
+  api::HttpAnswer answer = status::answer_json(std::move(text));
+  answer.headers.push_back({"Cache-Control", "no-store"});
+  return answer;
+}
 
 }  // namespace
 
@@ -21,8 +32,12 @@ net::Awaitable<api::HttpAnswer> OperatorService::page(PageRequest request, CallC
   if (const auto* wanted = std::get_if<status::RestoreRequest>(&page)) {
     co_return co_await restore(*wanted, std::move(request.body), caller);
   }
+  if (std::holds_alternative<status::ViewerLogin>(page))
+    co_return co_await log_in_viewer(std::move(request.body), context);
+  if (std::holds_alternative<status::OverviewPage>(page)) co_return co_await overview(&request, caller);
   if (const auto refused = co_await admit(&request, caller)) co_return api::to_answer(*refused);
-  if (const auto* wanted = std::get_if<status::MemberTablePage>(&page)) co_return co_await member_table(*wanted);
+  if (const auto* wanted = std::get_if<status::MemberTablePage>(&page))
+    co_return co_await member_table(*wanted, caller);
   if (std::holds_alternative<status::MembershipPage>(page)) co_return status::answer_json(view_.membership_history());
   if (const auto* wanted = std::get_if<status::DoctorPage>(&page)) co_return co_await doctor(*wanted);
   if (const auto* wanted = std::get_if<status::DrainRequest>(&page)) {
@@ -67,10 +82,12 @@ net::Awaitable<api::HttpAnswer> OperatorService::set_peers_closed(bool closes, c
   co_return refused ? api::to_answer(*refused) : status::answer_json("{}\n");
 }
 
-net::Awaitable<api::HttpAnswer> OperatorService::member_table(status::MemberTablePage page) {
+net::Awaitable<api::HttpAnswer> OperatorService::member_table(status::MemberTablePage page, const Caller* caller) {
   std::vector<status::MemberRow> rows;
   if (page.is_own_row) {
     rows.push_back(view_.own_row());
+    // The own row may be open to everybody, so only a member is told who the clients are.
+    if (page.has_stats) rows.back().stats = view_.own_stats(is_member(*caller));
   } else {
     rows = co_await view_.all_rows();
   }
@@ -81,6 +98,31 @@ net::Awaitable<api::HttpAnswer> OperatorService::doctor(status::DoctorPage page)
   status::DoctorInput facts = co_await view_.doctor();
   facts.members_wanted = page.members_wanted;
   co_return status::answer_json(status::encode_doctor(facts, status::diagnose(facts)));
+}
+
+net::Awaitable<api::HttpAnswer> OperatorService::overview(const PageRequest* request, Caller* caller) {
+  if (host_.replica() == nullptr || !host_.guard().is_viewer(*caller)) {
+    // A viewer's login mends each of these refusals, so they get the one status at which the page asks for it.
+    if (auto refused = co_await admit(request, caller)) {
+      co_return api::to_answer(api::Status{api::GrpcCode::unauthenticated, std::move(refused->message)});
+    }
+  }
+  co_return private_json(co_await overview_.get(&view_));
+}
+
+net::Awaitable<api::HttpAnswer> OperatorService::log_in_viewer(std::string body, const CallContext* context) {
+  boost::system::error_code error;
+  const boost::json::value login = body.size() <= login_bytes_max ? boost::json::parse(body, error) : nullptr;
+  if (!login.is_object()) {
+    co_return api::to_answer(api::Status{api::GrpcCode::invalid_argument,
+                                         R"(a login is {"name":"...","password":"..."}, in at most 4 KiB)"});
+  }
+  const auto answer = co_await auth_.log_in_viewer(base::text_of(login.get_object(), "name"),
+                                                   base::text_of(login.get_object(), "password"), context);
+  if (!answer) co_return api::to_answer(answer.error());
+  std::string text;
+  api::JsonWriter(text).begin_object().key("token").string(answer->response.token()).end_object();
+  co_return private_json(text + '\n');
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::drain(status::DrainRequest request, bool is_beside) {

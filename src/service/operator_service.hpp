@@ -1,12 +1,14 @@
-// OperatorService: the operator's pages and who may see them: probes, metrics, members, doctor, drain, restore. Also
-// gRPC's own health check, which says what /readyz says. Owned by Services; reactor thread.
+// OperatorService: the operator's pages and who may see them: probes, metrics, members, doctor, overview, drain,
+// restore. Also gRPC's own health check, which says what /readyz says. Owned by Services; reactor thread.
 #pragma once
 
 #include "api/proto/health.pb.h"
+#include "service/auth_service.hpp"
 #include "service/backup_service.hpp"
 #include "service/boundary.hpp"
 #include "service/commit_probe.hpp"
 #include "service/operator_view.hpp"
+#include "service/shared_overview.hpp"
 #include "status/server_metrics.hpp"
 
 namespace whitewater::service {
@@ -17,9 +19,9 @@ class OperatorService {
   using HealthResponse = grpc::health::v1::HealthCheckResponse;
 
   // All outlive it.
-  OperatorService(Host& host, OperatorView& view, BackupService& backup, status::Registry& registry,
+  OperatorService(Host& host, OperatorView& view, AuthService& auth, BackupService& backup, status::Registry& registry,
                   status::ServerMetrics& metrics)
-      : host_(host), view_(view), backup_(backup), registry_(registry), metrics_(metrics) {}
+      : host_(host), view_(view), auth_(auth), backup_(backup), registry_(registry), metrics_(metrics) {}
 
   net::Awaitable<api::HttpAnswer> page(PageRequest request, CallContext* context);
 
@@ -29,8 +31,10 @@ class OperatorService {
 
  private:
   net::Awaitable<std::optional<api::Status>> admit(const PageRequest* request, Caller* caller);
-  net::Awaitable<api::HttpAnswer> member_table(status::MemberTablePage page);
+  net::Awaitable<api::HttpAnswer> member_table(status::MemberTablePage page, const Caller* caller);
   net::Awaitable<api::HttpAnswer> doctor(status::DoctorPage page);
+  net::Awaitable<api::HttpAnswer> overview(const PageRequest* request, Caller* caller);
+  net::Awaitable<api::HttpAnswer> log_in_viewer(std::string body, const CallContext* context);
   net::Awaitable<api::HttpAnswer> drain(status::DrainRequest request, bool is_beside);
   net::Awaitable<api::HttpAnswer> set_peers_closed(bool closes, const Caller* caller);
   net::Awaitable<api::HttpAnswer> changes(std::string question, CallContext* context);
@@ -39,10 +43,12 @@ class OperatorService {
 
   Host& host_;
   OperatorView& view_;
+  AuthService& auth_;
   BackupService& backup_;
   status::Registry& registry_;
   status::ServerMetrics& metrics_;
   CommitProbe commit_probe_;
+  SharedOverview overview_;
 };
 
 }  // namespace whitewater::service

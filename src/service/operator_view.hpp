@@ -23,6 +23,10 @@ class OperatorView {
   virtual net::Awaitable<std::vector<status::MemberRow>> all_rows() = 0;
   // What there is to know about this member's condition; asks the other members.
   virtual net::Awaitable<status::DoctorInput> doctor() = 0;
+  // status::MemberStats, as JSON.
+  [[nodiscard]] virtual std::string own_stats(bool names_clients) = 0;
+  // status::Overview, as JSON; asks the other members. One call at a time.
+  virtual net::Awaitable<std::string> overview() = 0;
   // What changed in the membership, as JSON.
   [[nodiscard]] virtual std::string membership_history() = 0;
   // Returns when the cluster is closed to plain text between members, or when every member has opened.

@@ -37,7 +37,7 @@ struct Services::All {
         turns(context.tasks, kv, lease, watch),
         lock(turns, kv),
         election(turns, kv, watch),
-        operators(context.host, context.view, backup, context.registry, context.metrics),
+        operators(context.host, context.view, auth, backup, context.registry, context.metrics),
         dispatcher(rows(), std::bind_front(&OperatorService::page, &operators), kv, context.host, context.metrics) {}
 
   std::vector<Row> rows();

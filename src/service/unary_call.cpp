@@ -34,7 +34,7 @@ UnaryCall::UnaryCall(Dispatcher& dispatcher, const api::Method& method, api::Req
       request_(request),
       context_(context),
       listener_(listener),
-      counted_(dispatcher.metrics_, method) {}
+      counted_(dispatcher.metrics_, method, context.caller) {}
 
 void UnaryCall::begin() {
   if (auto refused = dispatcher_.refusal_of(method_, context_)) {

@@ -2,6 +2,7 @@
 
 #include <boost/json/array.hpp>
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <charconv>
 
@@ -39,6 +40,8 @@ void each_field(Io& io, Row& row) {
   io.number_or_empty("first_ordinal", row.first_ordinal);
   io.removals("removals", row.removals);
   io.text("peer_tls", row.peer_tls);
+  io.text("version", row.version);
+  io.nested("stats", row.stats);
 }
 
 template <class Io, class Removal>
@@ -61,6 +64,9 @@ struct Writer {
   }
   void number_or_empty(std::string_view key, std::optional<std::uint32_t> value) {
     json.key(key).string(value ? std::to_string(*value) : std::string());
+  }
+  void nested(std::string_view key, const std::string& value) {
+    if (!value.empty()) json.key(key).raw(value);
   }
   void flag(std::string_view key, bool value) { json.key(key).boolean(value); }
   void removals(std::string_view key, const std::vector<FutureRemoval>& removals) {
@@ -95,6 +101,10 @@ struct Reader {
   }
   void number_or_empty(std::string_view key, std::optional<std::uint32_t>& value) {
     if (const std::string text = base::text_of(object, key); !text.empty()) value = number_in<std::uint32_t>(text, 10);
+  }
+  void nested(std::string_view key, std::string& value) {
+    const boost::json::value* found = object.if_contains(key);
+    if (found != nullptr && found->is_object()) value = boost::json::serialize(*found);
   }
   void flag(std::string_view key, bool& value) { value = base::flag_of(object, key); }
   void removals(std::string_view key, std::vector<FutureRemoval>& removals) {

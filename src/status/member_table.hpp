@@ -13,6 +13,8 @@ namespace whitewater::status {
 
 // Asks a member for its own row alone.
 inline constexpr std::string_view own_row_target = "/whitewater/members?self=1";
+// With this header field the row also has its stats. Earlier versions ignore a field, but not another target.
+inline constexpr std::string_view stats_field = "whitewater-stats";
 
 // A silent member that the leader is going to remove.
 struct FutureRemoval {
@@ -46,14 +48,16 @@ struct MemberRow {
   std::vector<FutureRemoval> removals;         // as the leader plans them, in its own row
   // off: no credentials. open: plain text too. closed: TLS alone. opening: open, but its disk does not say so yet.
   std::string peer_tls{};
+  std::string version{};      // of its executable; empty: an earlier one, which does not tell
+  std::string stats{};        // MemberStats, as a JSON object; empty: not asked for, or not told
   bool is_scaled_in = false;  // the StatefulSet has no place for it; not part of the table
   // Its clock minus the asking member's; not part of the table.
   std::optional<std::int64_t> clock_offset_ms;
 };
 // [{"name":…,"id":…,"role":…,"term":…,"commit_index":…,"applied_index":…,"address":…,"log_strategy":…,"reactor":…,
 //   "zone":…,"node_name":…,"preferred_leader_zone":…,"leader":…,"healthy":…,"reason":…,"unix_ms":…,"votes":…,
-//   "without_vote_since":…,"removed_at":…,"first_ordinal":"…","removals":[{"id":…,"unix_seconds":…},…],"peer_tls":…},…]
-//   followed by a newline. Every key is always there; an ordinal that is not known is "".
+//   "without_vote_since":…,"removed_at":…,"first_ordinal":"…","removals":[{"id":…,"unix_seconds":…},…],"peer_tls":…,
+//   "version":…},…] followed by a newline. Every key is always there; an ordinal that is not known is "". Only "stats":{…} is left out when it is empty.
 [[nodiscard]] std::string encode_member_table(std::span<const MemberRow> rows);
 // Nothing for a body that is no such table. Keys that are missing or of another kind read as empty, zero or false: the
 // writer may be of another version.

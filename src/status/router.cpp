@@ -9,6 +9,7 @@
 #include "api/restore_state.hpp"
 #include "api/target.hpp"
 #include "api/version.hpp"
+#include "ui/files.hpp"
 
 namespace whitewater::status {
 namespace {
@@ -77,6 +78,15 @@ Route route(std::string_view method, std::string_view target, std::string_view w
         if (method != "GET") return api::method_not_allowed();
         return MembershipPage{};
       }
+      if (parsed->path == "/whitewater/overview") {
+        if (method != "GET") return api::method_not_allowed();
+        return OverviewPage{};
+      }
+      if (parsed->path == "/whitewater/login") {
+        if (method != "POST") return api::method_not_allowed("POST");
+        return ViewerLogin{};
+      }
+      if (auto file = ui::file_at(parsed->path)) return method == "GET" ? std::move(*file) : api::method_not_allowed();
       if (parsed->path == "/whitewater/peers/open" || parsed->path == "/whitewater/peers/close") {
         if (method != "POST") return api::method_not_allowed("POST");
         return ClosureRequest{parsed->path.ends_with("close")};

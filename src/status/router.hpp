@@ -1,5 +1,5 @@
 // The client port's HTTP side in one function: tells whether a request is for a method of the API, or for one of the
-// operator's pages: the probes, /version, /metrics or /whitewater/… HEAD is treated like GET. Pure, any thread. It answers
+// operator's pages: the probes, /version, /metrics, /ui or /whitewater/… HEAD is treated like GET. Pure, any thread. It answers
 // what needs no state; everything else comes back as a value for the services.
 #pragma once
 
@@ -15,8 +15,12 @@ namespace whitewater::status {
 struct MetricsPage {};
 struct MemberTablePage {
   bool is_own_row = false;  // "self=1": the other members are not asked
+  bool has_stats = false;   // of the own row; the gateway sets it by stats_field
 };
 struct MembershipPage {};
+struct OverviewPage {};
+// POST: a name and a password, for a token that opens the overview and nothing else.
+struct ViewerLogin {};
 struct DoctorPage {
   std::uint64_t members_wanted = 0;  // of the query ("members=3"); 0: any number is fine
 };
@@ -36,7 +40,7 @@ struct RestoreRequest {
   std::uint64_t offset = 0;
 };
 using Page = std::variant<Probe, MetricsPage, MemberTablePage, DoctorPage, MembershipPage, DrainRequest, ClosureRequest,
-                          ChangesRequest, RestoreRequest>;
+                          ChangesRequest, RestoreRequest, OverviewPage, ViewerLogin>;
 using Route = std::variant<const api::Method*, Page, api::HttpAnswer>;
 
 // Whether the route leads to one of these pages.

@@ -192,6 +192,12 @@ Labels labels_of(const api::Method& method) {
           {"grpc_method", method.name.substr(slash + 1)}};
 }
 
+CallKind kind_of(const api::Method& method) {
+  if (method.name.starts_with("/etcdserverpb.KV/Range")) return &CallCounts::reads;
+  const bool is_write = method.name.starts_with("/etcdserverpb.KV/") && !method.name.ends_with("/Compact");
+  return is_write ? &CallCounts::writes : &CallCounts::others;
+}
+
 }  // namespace
 
 std::string_view describe(Stage stage) {
@@ -276,6 +282,7 @@ ServerMetrics::ServerMetrics(Registry& registry, const ServerFacts& facts, std::
 MethodMetrics& ServerMetrics::of(const api::Method& method) {
   MethodMetrics& made = methods_[method.index];
   if (made.started != nullptr) return made;
+  made.kind = kind_of(method);
   Labels labels = labels_of(method);
   made.started = &registry_.counter("grpc_server_started_total", started_help, labels);
   // etcd's dashboard counts open streams as started minus handled, and shows nothing while one of the two is missing.
@@ -291,7 +298,20 @@ MethodMetrics& ServerMetrics::of(const api::Method& method) {
   return made;
 }
 
-void ServerMetrics::on_started(const api::Method& method) { of(method).started->add(); }
+void ServerMetrics::on_started(const api::Method& method) {
+  const MethodMetrics& found = of(method);
+  found.started->add();
+  activity_.on_call(found.kind);
+}
+
+void ServerMetrics::on_called_by(const api::Method& method, const std::string& address) {
+  clients_.on_call(address, of(method).kind);
+}
+
+void ServerMetrics::take_sample(base::Instant now) {
+  activity_.take_sample(now, stages_);
+  clients_.take_sample();
+}
 
 Counter& ServerMetrics::handled(const api::Method& method, api::GrpcCode code) {
   Counter*& counter = of(method).handled[static_cast<std::size_t>(code)];
@@ -306,6 +326,8 @@ Counter& ServerMetrics::handled(const api::Method& method, api::GrpcCode code) {
 void ServerMetrics::on_handled(const api::Method& method, api::GrpcCode code) {
   handled(method, code).add();
   if (code == api::GrpcCode::resource_exhausted) requests_refused_.add();
+  // Cancelling is the usual way to end a stream.
+  if (code != api::GrpcCode::ok && !method.gives_stream) activity_.on_failure();
 }
 
 void ServerMetrics::on_answered(const api::Method& method, base::Duration duration) {

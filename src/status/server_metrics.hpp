@@ -13,6 +13,7 @@
 #include "api/descriptors.hpp"
 #include "api/errors.hpp"
 #include "base/time.hpp"
+#include "status/busy_clients.hpp"
 #include "status/metrics.hpp"
 
 namespace whitewater::status {
@@ -33,6 +34,7 @@ inline constexpr std::size_t stage_count = 7;
 // One RPC method, called by gRPC or by the gateway (etcd counts the gateway's calls as gRPC calls too).
 struct MethodMetrics {
   Counter* started = nullptr;
+  CallKind kind = &CallCounts::others;
   std::array<Counter*, api::grpc_code_count> handled{};  // by api::GrpcCode; made at the first use of each
   Histogram* duration = nullptr;
   Histogram* handling = nullptr;  // the same in etcd's family; null for a stream
@@ -127,6 +129,7 @@ class ServerMetrics {
 
   // On every request: started first, handled with its outcome.
   void on_started(const api::Method& method);
+  void on_called_by(const api::Method& method, const std::string& address);
   void on_handled(const api::Method& method, api::GrpcCode code);
   void on_answered(const api::Method& method, base::Duration duration);  // of a unary call, from accept to reply
 
@@ -134,6 +137,11 @@ class ServerMetrics {
   void on_log_written(base::Duration duration);  // one durable write
 
   Histogram& stage(Stage stage) { return *stages_[static_cast<std::size_t>(stage)]; }
+
+  // For the cluster page. Once in each sample_interval.
+  void take_sample(base::Instant now);
+  [[nodiscard]] const Activity& activity() const { return activity_; }
+  [[nodiscard]] const BusyClients& clients() const { return clients_; }
 
   // Peers, by the id in hexadecimal; the references live as long as the registry.
   Counter& peer_sent_bytes(std::string_view to);
@@ -159,6 +167,8 @@ class ServerMetrics {
   Counter& requests_refused_;
   std::vector<MethodMetrics> methods_{api::methods().size()};  // by api::Method::index
   std::array<Histogram*, stage_count> stages_{};
+  Activity activity_;
+  BusyClients clients_;
 };
 
 }  // namespace whitewater::status

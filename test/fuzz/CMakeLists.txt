@@ -26,11 +26,12 @@ list(TRANSFORM sources PREPEND "${CMAKE_SOURCE_DIR}/src/")
 list(TRANSFORM sources APPEND ".cpp")
 
 add_subdirectory("${CMAKE_SOURCE_DIR}/src/api/proto" "${CMAKE_BINARY_DIR}/api")
+add_subdirectory("${CMAKE_SOURCE_DIR}/src/ui" "${CMAKE_BINARY_DIR}/ui")
 add_library(fuzz_code STATIC ${pure} ${sources} ../kv/memory_backend.cpp)
 ww_common(fuzz_code)
 target_include_directories(fuzz_code PUBLIC "${CMAKE_SOURCE_DIR}/test")
 target_compile_options(fuzz_code PUBLIC ${fuzz_flags})
-target_link_libraries(fuzz_code PUBLIC fmt::fmt OpenSSL::SSL ww_proto)
+target_link_libraries(fuzz_code PUBLIC fmt::fmt OpenSSL::SSL ww_proto ww_ui)
 target_precompile_headers(fuzz_code PRIVATE ${WHITEWATER_PCH_STANDARD})
 
 # What clients send over gRPC, and the server's side of their connections.

@@ -21,6 +21,8 @@ class View final : public OperatorView {
   status::MemberRow own_row() override { return {}; }
   net::Awaitable<std::vector<status::MemberRow>> all_rows() override { co_return std::vector<status::MemberRow>(); }
   net::Awaitable<status::DoctorInput> doctor() override { co_return status::DoctorInput(); }
+  std::string own_stats(bool) override { return {}; }
+  net::Awaitable<std::string> overview() override { co_return std::string(); }
   std::string membership_history() override { return {}; }
   bool is_command_beside(int) override { return false; }
   bool has_member_credentials() override { return false; }

@@ -23,7 +23,8 @@ TEST_CASE("the members' table has every key in every row") {
                                              .unix_ms = 1700000000000,
                                              .votes = true,
                                              .first_ordinal = 0,
-                                             .removals = {{0xdef, 1700000600}}},
+                                             .removals = {{0xdef, 1700000600}},
+                                             .version = "1.2.3"},
                                             {.name = "whitewater-\"1\"",
                                              .role = "unreachable",
                                              .reason = "timed out",
@@ -34,10 +35,10 @@ TEST_CASE("the members' table has every key in every row") {
       R"([{"name":"whitewater-0","id":"0000000000000abc","role":"leader","term":2,"commit_index":10,"applied_index":9,)"
       R"("address":"127.8.90.1:8090","log_strategy":"uring","reactor":"io_uring","zone":"a","node_name":"n1","preferred_leader_zone":"b","leader":"0000000000000abc",)"
       R"("healthy":true,"reason":"","unix_ms":1700000000000,"votes":true,"without_vote_since":0,"removed_at":0,"first_ordinal":"0",)"
-      R"("removals":[{"id":"0000000000000def","unix_seconds":1700000600}],"peer_tls":""},)"
+      R"("removals":[{"id":"0000000000000def","unix_seconds":1700000600}],"peer_tls":"","version":"1.2.3"},)"
       R"({"name":"whitewater-\"1\"","id":"0000000000000000","role":"unreachable","term":0,"commit_index":0,)"
       R"("applied_index":0,"address":"","log_strategy":"","reactor":"","zone":"","node_name":"","preferred_leader_zone":"","leader":"","healthy":false,)"
-      R"("reason":"timed out","unix_ms":0,"votes":false,"without_vote_since":1700000000,"removed_at":1700000600,"first_ordinal":"","removals":[],"peer_tls":""}])"
+      R"("reason":"timed out","unix_ms":0,"votes":false,"without_vote_since":1700000000,"removed_at":1700000600,"first_ordinal":"","removals":[],"peer_tls":"","version":""}])"
       "\n");
   CHECK(status::encode_member_table({}) == "[]\n");
 }

@@ -78,6 +78,12 @@ mypy: check of the types in Python files that are no tests
 procps: ps
 jq: the commands of the runbooks, which the integration tests run
 openssl: certificates for the integration tests
+chromium: the browser in which the cluster page is tested
+chromium-driver: drives it
+fonts-dejavu-core: the text of that page
+dpkg-dev: finds the dependencies of the Debian package
+file: the same
+lintian: check of the Debian package and its man page
 LIST
 }
 

@@ -30,6 +30,12 @@ class JsonWriter {
   JsonWriter& string(std::string_view text);  // bytes that are not UTF-8 become U+FFFD
   JsonWriter& boolean(bool value) { return raw(value ? "true" : "false"); }
   JsonWriter& number(std::uint64_t value);
+  // `text` is a JSON value already.
+  JsonWriter& raw(std::string_view text) {
+    separate();
+    out_ += text;
+    return *this;
+  }
 
   // Fields of a protobuf message: nothing when the value is the type's zero.
   void bool_field(std::string_view name, bool value) {
@@ -54,11 +60,6 @@ class JsonWriter {
   JsonWriter& close(char c) {
     out_ += c;
     needs_comma_ = true;
-    return *this;
-  }
-  JsonWriter& raw(std::string_view text) {
-    separate();
-    out_ += text;
     return *this;
   }
 

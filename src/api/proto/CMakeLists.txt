@@ -11,12 +11,11 @@ endforeach()
 # The generated headers include one for each import. The options are in no message, and theirs would need all of libprotobuf.
 file(CONFIGURE OUTPUT "${proto_dir}/api/proto/options.pb.h" CONTENT "")
 set(descriptors "${proto_dir}/descriptors")
-add_custom_command(OUTPUT ${proto_sources} ${proto_headers} "${descriptors}.cpp"
+add_custom_command(OUTPUT ${proto_sources} ${proto_headers} "${descriptors}.bin"
   COMMAND protobuf::protoc "--proto_path=${CMAKE_SOURCE_DIR}/src" "--proto_path=${Protobuf_INCLUDE_DIR}" "--cpp_out=${proto_dir}"
           --include_imports "--descriptor_set_out=${descriptors}.bin" ${proto_files}
-  COMMAND "${CMAKE_COMMAND}" "-DINPUT=${descriptors}.bin" "-DOUTPUT=${descriptors}.cpp"
-          -DNAME=whitewater_proto_descriptors -P "${CMAKE_SOURCE_DIR}/cmake/embed_file.cmake"
-  DEPENDS ${proto_inputs} options.proto "${CMAKE_SOURCE_DIR}/cmake/embed_file.cmake" VERBATIM)
+  DEPENDS ${proto_inputs} options.proto VERBATIM)
+ww_embed("${descriptors}.bin" whitewater_proto_descriptors "${descriptors}.cpp")
 # For checks that read the sources without building them.
 add_custom_target(generated_sources DEPENDS ${proto_headers})
 add_library(ww_proto STATIC ${proto_sources} ${proto_headers} "${descriptors}.cpp")

@@ -7,6 +7,7 @@
 #include "gateway/http/json_body.hpp"
 #include "gateway/http/json_stream.hpp"
 #include "net/race.hpp"
+#include "status/member_table.hpp"
 
 namespace whitewater::gateway {
 namespace {
@@ -68,6 +69,8 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
   if (auto* answer = std::get_if<api::HttpAnswer>(&route)) {
     response = to_response(std::move(*answer));
   } else if (auto* page = std::get_if<status::Page>(&route)) {
+    if (auto* table = std::get_if<status::MemberTablePage>(page))
+      table->has_stats = request.headers.contains(status::stats_field);
     response = to_response(co_await services_.page(
         {std::move(*page), std::string(request.path()), std::move(request.body), request.is_local, request.connection},
         &context));

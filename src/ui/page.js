@@ -1,0 +1,315 @@
+// The cluster page. It asks its member for the overview (src/status/overview.hpp) and shows it.
+// Strings reach the document only as text nodes.
+import {plot, swatch} from './plot.js';
+
+const POLL_MS = 2000, TIMEOUT_MS = 5000, LOGIN_TIMEOUT_MS = 20000, STALE_MS = 6000;
+const MINUTES = 5, POINTS = 101, CLIENTS_MAX = 10, CERTIFICATE_DAYS_MIN = 21;
+// These shares are caches. They are full when all is well.
+const CACHES = ['records', 'recent_changes'];
+
+const $ = id => document.getElementById(id);
+const main = document.querySelector('main');
+
+let overview = null;     // the newest one; null before the first, and without a login
+let receivedAt = 0;
+let failure = '';        // of the newest request
+let isPaused = false;
+let request = null;      // aborts the request that is under way
+let timer = 0;
+const known = new Map(); // by id: a member's last row, and when it came
+
+// A browser may refuse its storage. The login then lasts until the page is loaded again.
+let token = '';
+try { token = sessionStorage.getItem('token') ?? ''; } catch { /* see above */ }
+function setToken(value) {
+  token = value;
+  try { sessionStorage.setItem('token', value); } catch { /* see above */ }
+}
+
+// h('p.note', ...) is an element with a class. Children that are empty or false are left out.
+function h(name, ...children) {
+  const [tag, ...classes] = name.split('.');
+  const node = document.createElement(tag);
+  if (classes.some(Boolean)) node.className = classes.join(' ').trim();
+  node.append(...children.flat().filter(child => child || child === 0));
+  return node;
+}
+
+// Nodes that have not changed stay. So do the selection in them, and the silence of a screen reader.
+function fill(id, ...children) {
+  const nodes = [...h('div', ...children).childNodes], old = $(id).childNodes;
+  if (nodes.length !== old.length) return $(id).replaceChildren(...nodes);
+  nodes.forEach((node, i) => node.isEqualNode(old[i]) || old[i].replaceWith(node));
+}
+
+function table(titles, rows) {
+  const cell = (content, i) => {
+    const node = h('td', h('div', content));
+    node.dataset.title = titles[i];
+    return node;
+  };
+  return h('table', h('thead', h('tr', titles.map(title => h('th', title)))), h('tbody', rows.map(row => h('tr', row.map(cell)))));
+}
+
+const number = value => value.toLocaleString('en', value < 100 ? {maximumSignificantDigits: 2} : {maximumFractionDigits: 0});
+const count = (amount, one, many = `${one}s`) => `${number(amount)} ${amount === 1 ? one : many}`;
+const duration = us => us < 1e3 ? `${number(us)} µs` : us < 1e6 ? `${number(us / 1e3)} ms` : `${number(us / 1e6)} s`;
+const utc = unixSeconds => `${new Date(unixSeconds * 1000).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+function bytes(value) {
+  const power = Math.min(4, Math.floor(Math.log2(value || 1) / 10));
+  return `${number(value / 1024 ** power)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
+}
+// Findings have their commands in backticks.
+const withCode = text => text.split('`').map((part, i) => i % 2 ? h('code', part) : part);
+
+const answers = member => member.role !== 'unreachable';
+const lastRow = member => known.get(member.id)?.row ?? member;
+const nameOf = member => lastRow(member).name || member.address;
+
+// A leader that is cut off says for a moment that it leads. It has the older term.
+function findLeader() {
+  const term = Math.max(...overview.members.map(member => member.term));
+  return overview.members.find(member => member.role === 'leader' && member.term === term);
+}
+
+function showSummary() {
+  const {voters, voters_answering: answering, failure_tolerance: tolerance, members, doctor} = overview;
+  const tile = (state, text, note) => h(`p.${state}`, h('strong', text), h('span.note', note));
+  const leader = findLeader(), majority = Math.floor(voters / 2) + 1;
+  const reach = `${answering} of ${count(voters, 'voter')} ${answering === 1 ? 'answers' : 'answer'}, ${majority} needed`;
+  const found = severity => doctor.findings.filter(finding => finding.severity === severity).length;
+  const ready = members.filter(member => member.healthy).length;
+  const headline = leader ? `${nameOf(leader)} leads` : voters ? 'No leader' : 'No cluster yet';
+  document.title = `${headline} · Whitewater`;
+  fill('summary',
+    tile(leader ? 'ok' : 'problem', headline, leader ? `term ${leader.term}` : 'as far as this member can see'),
+    voters > 0 && (answering < majority ? tile('problem', 'No majority', reach) :
+      tile(tolerance ? 'ok' : 'warning', `${tolerance ? count(tolerance, 'member') : 'No member'} may fail`, reach)),
+    tile(ready === members.length ? 'ok' : ready ? 'warning' : 'problem', `${ready} of ${members.length} ready`, 'to serve clients'),
+    tile(found('problem') ? 'problem' : found('warning') ? 'warning' : 'ok',
+      found('problem') ? count(found('problem'), 'problem') : 'No problem', count(found('warning'), 'warning')));
+}
+
+function showMembers() {
+  const committed = findLeader()?.commit_index ?? Math.max(...overview.members.map(member => member.commit_index));
+  fill('members', table(['Member', 'Role', 'State', 'Zone', 'Version', 'Lag'], overview.members.map(member => [
+    [h('strong', nameOf(member)), h('span.note', member.address)],
+    [h(member.role === 'leader' ? 'strong' : 'span', member.role), !answers(member) && !member.votes && h('span.note', 'has no vote')],
+    [member.healthy ? h('span.ok', 'ready') : h('span.problem', member.reason),
+      member.removed_at > 0 && h('span.note', `removed at ${utc(member.removed_at)} if it stays silent`)],
+    [lastRow(member).zone || '–', h('span.note', lastRow(member).node_name)],
+    [lastRow(member).version || (known.has(member.id) ? 'earlier' : '–'), h('span.note', lastRow(member).reactor)],
+    answers(member) ? count(Math.max(0, committed - member.applied_index), 'entry', 'entries') : '–',
+  ])));
+}
+
+function showFindings() {
+  const item = ({severity, about, text, next_step: step}) =>
+    h('li', h(`strong.${severity}`, `${severity} · ${about}: `), withCode(text), step && h('span.note', 'Next: ', withCode(step)));
+  const {name, findings} = overview.doctor;
+  const fine = findings.filter(finding => finding.severity === 'ok');
+  fill('examined', `of doctor at ${name}`);
+  fill('findings', findings.filter(finding => finding.severity !== 'ok').map(item));
+  fill('fine-count', `${count(fine.length, 'check')} passed`);
+  fill('fine', fine.map(item));
+}
+
+// What `read` finds in each member's sample at each point of the plot, joined by `combine`. Members take their samples
+// at different moments. So the newest sample of a member that answers also stands for the time since.
+function series(members, read, combine) {
+  const columns = members.map(member => {
+    const {samples} = lastRow(member).stats;
+    const ages = samples.age_ms.map(age => age + receivedAt - known.get(member.id).at);
+    return ago => {
+      const i = ages.findIndex((age, at) => age <= ago && ago <= age + samples.length_ms[at] + 1);
+      if (i >= 0) return read(samples, i);
+      return member.stats && ago < ages.at(-1) ? read(samples, ages.length - 1) : null;
+    };
+  });
+  return Array.from({length: POINTS}, (_, point) => {
+    const values = columns.map(at => at(MINUTES * 60000 * (1 - point / (POINTS - 1)))).filter(value => value !== null);
+    return values.length ? values.reduce(combine) : null;
+  });
+}
+
+function showPlot(id, title, lines, options) {
+  const legend = Object.entries(lines).map(([name, values], i) =>
+    h('li', swatch(i), `${name} `, h('strong', values.at(-1) === null ? '–' : options.format(values.at(-1)))));
+  const width = Math.max(260, $(id).clientWidth);
+  fill(id, h('figcaption', title), plot({title, lines: Object.values(lines), minutes: MINUTES, width, ...options}), h('ul.legend', legend));
+}
+
+function showLoad() {
+  const choice = $('member').value;
+  fill('member', new Option('all', ''), overview.members.map(member => new Option(nameOf(member), member.id)));
+  if (overview.members.some(member => member.id === choice)) $('member').value = choice;
+  const chosen = overview.members.filter(member => ['', member.id].includes($('member').value));
+  const members = chosen.filter(member => lastRow(member).stats);
+  const rate = name => series(members, (samples, i) => samples[name][i] * 1000 / samples.length_ms[i], (a, b) => a + b);
+  showPlot('throughput', 'Calls a second', {writes: rate('writes'), reads: rate('reads'), other: rate('others'), failed: rate('failures')},
+    {format: number});
+  const stages = Object.keys(overview.members.find(member => member.id === overview.id).stats.samples.stages);
+  const percentile = $('percentile').value;
+  const latency = stage => series(members, (samples, i) => samples.stages[stage]?.[percentile][i] || null, (a, b) => Math.max(a, b));
+  showPlot('latency', `Latency of a write by stage${chosen.length > 1 ? ', at the slowest member' : ''}`,
+    Object.fromEntries(stages.map(stage => [stage, latency(stage)])), {format: duration, isLogarithmic: true});
+  const silent = chosen.filter(member => !member.stats).map(nameOf);
+  fill('unplotted', silent.length > 0 && `No current figures of ${silent.join(', ')}.`);
+}
+
+// Without a limit there is no bar.
+function gauge(name, used, limit, {format = bytes, isPart = false} = {}) {
+  const hasLimit = limit > 0 && limit < 2 ** 60, share = hasLimit ? used / limit : 0;
+  const state = CACHES.includes(name) || share < 0.8 ? '' : share < 0.95 ? 'warning' : 'problem';
+  const filled = h('span');
+  filled.style.width = `${Math.min(100, 100 * share).toFixed(1)}%`;
+  return h(`div.gauge.${isPart ? 'part' : ''}.${state}`, h('span', name.replace('_', ' ')), hasLimit ? h('span.bar', filled) : h('span'),
+    h('span', hasLimit ? `${format(used)} of ${format(limit)}` : format(used)));
+}
+
+function certificate(audience, expires) {
+  if (!expires) return h('p.note', `No certificate for ${audience}`);
+  const days = Math.floor((expires - overview.unix_s) / 86400);
+  return h(`p.${days < 0 ? 'problem' : days < CERTIFICATE_DAYS_MIN ? 'warning' : 'note'}`,
+    `Certificate for ${audience}: ${days < 0 ? `expired at ${utc(expires)}` : `${count(days, 'day')} left`}`);
+}
+
+function showResources() {
+  fill('resources', overview.members.map(member => {
+    const {stats} = member;
+    return h('div', h('h3', nameOf(member)), !stats ? h('p.note', answers(member) ? 'tells no figures' : 'does not answer') : [
+      gauge('memory', stats.resident_bytes, stats.memory_bytes),
+      ...stats.shares.map(share => gauge(share.name, share.used_bytes, share.limit_bytes, {isPart: true})),
+      gauge('volume', stats.volume_bytes - stats.volume_free_bytes, stats.volume_bytes),
+      gauge('store', stats.store_bytes, stats.quota_bytes, {isPart: true}),
+      gauge('log segments', stats.log_segments, stats.log_segments_max, {format: number, isPart: true}),
+      certificate('clients', stats.certificate_expires_unix_s),
+      certificate('members', stats.peer_certificate_expires_unix_s),
+    ]);
+  }));
+}
+
+function showClients() {
+  const callsOf = member => member.stats?.client_calls_per_minute;
+  const total = client => client.writes + client.reads + client.others;
+  const clients = overview.members.flatMap(member => (callsOf(member) ?? []).map(client => ({...client, member})));
+  const rows = clients.sort((a, b) => total(b) - total(a)).slice(0, CLIENTS_MAX).map(({address, member, writes, reads, others}) =>
+    [address || 'a local process', nameOf(member), ...[writes, reads, others].map(calls => number(calls / 60))]);
+  const isPartial = overview.members.some(member => member.stats && !callsOf(member));
+  fill('clients', rows.length ? table(['Address', 'At', 'Writes', 'Reads', 'Other'], rows) : h('p', 'No calls lately.'),
+    isPartial && h('p.note', `Only those of ${overview.doctor.name}. Members name their clients to each other if they have a secret or certificates.`));
+}
+
+function showHistory() {
+  const rows = overview.membership.map(event => {
+    const member = overview.members.find(one => one.id === event.id);
+    return [utc(event.time), [event.kind, h('span.note', event.reason)], member ? nameOf(member) : event.name];
+  });
+  fill('history', rows.length ? table(['When', 'What', 'Member'], rows.reverse()) : h('p', 'Nothing yet.'));
+}
+
+function showAge() {
+  const age = Date.now() - receivedAt;
+  const isStale = overview !== null && (isPaused || failure !== '' || age > STALE_MS);
+  const cause = isPaused ? 'Updates are paused.' : failure ? `${failure} Trying again. The other members have this page too.` : 'Waiting for the member.';
+  main.classList.toggle('stale', isStale);
+  $('stale').hidden = !isStale && !failure;
+  fill('stale', isStale && `Out of date: this is the state of ${utc(overview.unix_s)}. `, cause);
+  fill('source', overview && `as ${overview.doctor.name} saw it ${age < 120000 ? `${Math.round(age / 1000)} s` : `${Math.round(age / 60000)} min`} ago`);
+  if (isStale) document.title = 'Out of date · Whitewater';
+}
+
+function show() {
+  main.hidden = $('pause').hidden = false;
+  $('login').hidden = true;
+  $('logout').hidden = !token;
+  for (const section of [showSummary, showMembers, showFindings, showLoad, showResources, showClients, showHistory]) {
+    // A member of another version may say what one section cannot read. The other sections go on.
+    try { section(); } catch (error) { console.error(error); }
+  }
+}
+
+function take(answer) {
+  overview = answer;
+  receivedAt = Date.now();
+  for (const id of known.keys()) if (!overview.members.some(member => member.id === id)) known.delete(id);
+  for (const member of overview.members.filter(answers)) known.set(member.id, {row: member, at: receivedAt});
+  show();
+}
+
+function stop() {
+  clearTimeout(timer);
+  request?.abort();
+  request = null;
+}
+
+function askForLogin(reason) {
+  stop();
+  setToken('');
+  overview = null;
+  failure = '';
+  known.clear();
+  for (const node of document.querySelectorAll('[data-filled]')) node.replaceChildren();
+  main.hidden = $('pause').hidden = $('logout').hidden = true;
+  document.title = 'Log in · Whitewater';
+  $('login').hidden = false;
+  $('plain').hidden = isSecureContext;
+  fill('refusal', reason);
+  $('login').elements.user.focus();
+  showAge();
+}
+
+async function poll() {
+  stop();
+  if (isPaused || document.hidden) return;
+  const own = request = new AbortController();
+  timer = setTimeout(() => own.abort(), TIMEOUT_MS);
+  let answer = null, body = null;
+  try {
+    answer = await fetch('whitewater/overview', {headers: token ? {Authorization: token} : {}, signal: own.signal});
+    body = await answer.json();
+  } catch { /* the next lines tell what is missing */ }
+  if (request !== own) return;
+  clearTimeout(timer);
+  if (answer?.status === 401) return askForLogin(token && 'The login has ended. Log in again.');
+  timer = setTimeout(poll, POLL_MS);
+  if (answer?.ok && body?.members) {
+    failure = '';
+    take(body);
+  } else {
+    failure = `${location.host} ${answer && !answer.ok ? `answers: ${body?.message ?? answer.status}` : 'does not answer'}.`;
+  }
+  showAge();
+}
+
+function setPaused(value) {
+  isPaused = value;
+  fill('pause', isPaused ? 'Resume' : 'Pause');
+  showAge();
+  poll();
+}
+
+async function logIn(event) {
+  event.preventDefault();
+  const {user, password} = $('login').elements;
+  try {
+    const body = JSON.stringify({name: user.value, password: password.value});
+    const answer = await (await fetch('whitewater/login', {method: 'POST', body, signal: AbortSignal.timeout(LOGIN_TIMEOUT_MS)})).json();
+    if (!answer.token) return fill('refusal', answer.message);
+    setToken(answer.token);
+  } catch {
+    return fill('refusal', `${location.host} does not answer. Try again, or open this page at another member.`);
+  }
+  $('login').reset();
+  setPaused(false);
+}
+
+$('login').addEventListener('submit', logIn);
+$('logout').addEventListener('click', () => askForLogin(''));
+$('pause').addEventListener('click', () => setPaused(!isPaused));
+for (const id of ['member', 'percentile']) $(id).addEventListener('change', showLoad);
+addEventListener('resize', () => overview && showLoad());
+// A page that nobody sees asks nothing.
+document.addEventListener('visibilitychange', () => $('login').hidden && poll());
+setInterval(showAge, 1000);
+poll();
