@@ -18,6 +18,7 @@ if(WHITEWATER_FUZZ)
 endif()
 
 add_subdirectory(src)
+add_subdirectory(packaging)
 add_executable(reactor_probe tools/dev/reactor_probe.cpp)
 target_link_libraries(reactor_probe PRIVATE ww_net_probe)
 

@@ -39,6 +39,9 @@ if(WHITEWATER_HAS_LLD)
   endif()
 endif()
 
+# The table of library functions is read-only from the start.
+add_link_options("LINKER:-z,relro,-z,now")
+
 option(WHITEWATER_WERROR "Treat warnings as errors" OFF)
 set(WHITEWATER_SANITIZER "" CACHE STRING "asan (with UBSan), tsan, or empty")
 option(WHITEWATER_COVERAGE "Instrument for llvm-cov" OFF)

@@ -22,19 +22,19 @@ run_step() { # NAME COMMAND...
   fi
 }
 
-bash_files() {
+shell_files() {
   local file first
   while IFS= read -r -d '' file; do
     [ -f "$file" ] || continue
     first=""
     IFS= read -r first <"$file" 2>/dev/null || true
-    if [[ $file == *.sh ]] || [[ $first == '#!'*bash* ]]; then echo "$file"; fi
+    if [[ $file == *.sh ]] || [[ $first == '#!'*sh ]]; then echo "$file"; fi
   done < <(git ls-files -z --cached --others --exclude-standard)
 }
 
 check_scripts() {
   local -a files
-  mapfile -t files < <(bash_files)
+  mapfile -t files < <(shell_files)
   shellcheck --external-sources "${files[@]}" && say "shellcheck: ${#files[@]} files"
 }
 
@@ -87,6 +87,9 @@ check_kind() { python_tests test/kind/test_kind.py && python_tests bench/kind/te
 # Debian has no helm: it is built with Go, once.
 check_chart() { tools/fetch_helm .deps && python_tests test/chart/run.py; }
 
+# What can be told without Docker. `./dev package --check` installs them.
+check_packages() { (pack deb build/package-test && pack archive build/package-test) && python_tests test/package/test_contents.py; }
+
 # In a shell of its own, since a build that fails ends it.
 run_fuzz() { (build_targets fuzz fuzz && fuzz_tests); }
 
@@ -102,6 +105,7 @@ compiling_checks() {
   run_step headers check_with_commands tools/check_headers
   [ "$quick" = 1 ] || run_step tidy check_with_commands tools/check_tidy
   run_step go tools/check_go
+  run_step package check_packages
 }
 
 # The scenarios mostly wait, so all compiling that they do not need runs beside them at the lowest priority. A build that fails here
@@ -165,6 +169,7 @@ run_tests() {
       build_targets release
       ;;
     unit) build_targets release ;;
+    package) build_product product ;;
     go | tools | chart | seccomp) install_go ;;
     shellcheck | python | layers | format | kind | headers | tidy | fuzz) ;;
     *) die "test: no step \"$only_step\"; ./dev help lists them" ;;

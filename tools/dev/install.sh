@@ -15,9 +15,8 @@ debian_version() {
   return 0
 }
 
-# Lines "package: why": what building and running a cluster needs. CMake uses ccache and lld if it finds them, so they belong here:
-# installed later, they would change every command, and all would be built again.
-cluster_packages() {
+# Lines "package: why": what the build needs.
+build_packages() {
   cat <<'LIST'
 ca-certificates: downloads over https
 clang-19: the compiler (GCC 12 of Debian 12 miscompiles coroutines)
@@ -26,7 +25,6 @@ libstdc++-12-dev: the C++ library's headers
 cmake: the build
 ninja-build: the build
 pkg-config: finds liburing and c-ares
-ccache: a second build takes seconds
 liburing-dev: writing the log by io_uring
 libc-ares-dev: DNS SRV queries
 libnghttp2-dev: HTTP/2, which gRPC needs
@@ -41,6 +39,14 @@ libcrypt-dev: bcrypt, for passwords
 libcli11-dev: command lines
 libfmt-dev: formatting
 libspdlog-dev: log lines
+LIST
+}
+
+# The same for running a cluster from the clone. CMake uses ccache if it finds it, so it belongs here: installed later, it would
+# change every command, and all would be built again.
+cluster_packages() {
+  cat <<'LIST'
+ccache: a second build takes seconds
 dnsmasq-base: a real DNS server for ./dev up and the tests (the program alone, no service)
 curl: readiness checks and examples
 etcd-client: etcdctl, for the README's tour and the compatibility tests
@@ -87,21 +93,22 @@ lintian: check of the Debian package and its man page
 LIST
 }
 
-# release_packages minimal|all. Boost >= 1.86 comes from the release itself on Debian 13, from tools/fetch_boost on Debian 12.
+# release_packages build|minimal|all. Boost >= 1.86 comes from the release itself on Debian 13, from tools/fetch_boost on Debian 12.
 release_packages() {
   case "$(debian_version)" in
     13*)
-      cluster_packages | sed 's/^libstdc++-12-dev:/libstdc++-14-dev:/; s/(GCC 12 of Debian 12 miscompiles coroutines)/(the release'\''s own)/'
+      build_packages | sed 's/^libstdc++-12-dev:/libstdc++-14-dev:/; s/(GCC 12 of Debian 12 miscompiles coroutines)/(the release'\''s own)/'
       echo "libboost1.88-dev: Asio, Beast and JSON"
       ;;
-    *) cluster_packages ;;
+    *) build_packages ;;
   esac
-  [ "$1" = minimal ] || test_packages
+  [ "$1" = build ] || cluster_packages
+  [ "$1" != all ] || test_packages
 }
 
 is_installed() { [ "$(dpkg-query -W -f='${db:Status-Status}' "$1" 2>/dev/null || true)" = installed ]; }
 
-missing_packages() { # minimal|all
+missing_packages() { # build|minimal|all
   local package
   while IFS=: read -r package _; do
     is_installed "$package" || echo "$package"
@@ -186,13 +193,14 @@ add_packages() {
   fi
 }
 
-install_packages() { # [--minimal] [--print]
+install_packages() { # [--minimal | --build] [--print]
   local only_print=0 scope=all argument
   for argument in "$@"; do
     case "$argument" in
       --minimal) scope=minimal ;;
+      --build) scope=build ;;
       --print) only_print=1 ;;
-      *) die "install: unknown argument \"$argument\" (--minimal leaves out what only tests need, --print lists the packages)" ;;
+      *) die "install: unknown argument \"$argument\" (--minimal leaves out what only tests need, --build also what only ./dev up needs, --print lists the packages)" ;;
     esac
   done
   if [ "$only_print" = 1 ]; then
@@ -221,7 +229,16 @@ install_packages() { # [--minimal] [--print]
   esac
 }
 
-# Only tests need Go, so it is no part of install_packages. Debian's Go is too old for them, but can download a newer one.
+require_packages() { # PACKAGE...
+  local package
+  local -a missing=()
+  for package in "$@"; do is_installed "$package" || missing+=("$package"); done
+  [ ${#missing[@]} -gt 0 ] || return 0
+  step "Installing ${missing[*]}"
+  add_packages "${missing[@]}"
+}
+
+# Only tests and the chart's tools need Go, so it is no part of install_packages. Debian's Go is too old for them, but can download a newer one.
 install_go() {
   local needed present
   needed=$(sed -n 's/^go //p' {bench,test,tools}/*/go.mod | sort -V | tail -n 1)
