@@ -1,7 +1,8 @@
-# The images of a member. `./dev image` builds them; by hand, from the repository's root, with BuildKit or with the classic builder:
-#   docker build -f docker/Dockerfile -t whitewater:1 .
-#   docker build -f docker/Dockerfile -t whitewater:1-minimal --target minimal .
-#   docker build -f docker/Dockerfile -t whitewater:1-etcd --target etcd .
+# The images of a member. `./dev image` builds them; by hand, with BuildKit or with the classic builder, from the repository's root
+# or from its git URL. The link Dockerfile in the root leads here.
+#   docker build -t whitewater:1 .
+#   docker build -t whitewater:1-minimal --target minimal .
+#   docker build -t whitewater:1-etcd --target etcd .
 # The base image is a Debian 12 or 13; nothing of it stays in the result but the libraries that the executables load.
 ARG BASE_IMAGE=debian:bookworm-slim
 
@@ -11,15 +12,16 @@ FROM ${BASE_IMAGE} AS tools
 ARG PREBUILT=
 WORKDIR /src
 COPY dev ./
-COPY tools tools
-RUN [ -n "$PREBUILT" ] || { apt-get -qq update && ./dev install; }
+COPY tools/fetch_boost tools/
+COPY tools/dev tools/dev
+RUN [ -n "$PREBUILT" ] || { apt-get -qq update && ./dev install --build; }
 
 FROM tools AS build
 ARG PREBUILT=
 COPY . .
 RUN if [ -n "$PREBUILT" ]; then mv collected /collected; else \
       cmake --preset release -DWHITEWATER_TESTS=OFF -DWHITEWATER_BENCH=OFF && \
-      cmake --build build/release --target whitewater whitewater-epoll etcd && \
+      cmake --build build/release --target product && \
       docker/collect_root build/release/bin /collected build/release/compat/etcd; fi
 
 # The executables, their libraries, CA certificates and a user.
