@@ -160,7 +160,7 @@ void check_bootstrap(LoadedOptions& loaded) {
     errors.push_back("bootstrap_expect: " + std::to_string(options.bootstrap_expect) +
                      " members can never agree when " + std::to_string(options.peers.size()) + " peers are listed");
   }
-  if (options.dev && (!is_static || !options.peers.empty())) {
+  if (options.dev && effective_discovery(options) != DiscoveryMethod::automatic) {
     errors.emplace_back("dev: runs one member alone. For a cluster leave it out; else leave out peers and discovery");
   } else if (options.bootstrap_single && is_static && options.peers.size() > 1) {
     loaded.warnings.emplace_back(
@@ -303,14 +303,15 @@ void derive_dev_defaults(const OptionInputs& inputs, LoadedOptions& loaded) {
     option = std::move(value);
     mark_derived(loaded, name);
   };
-  if (loaded.sources["pod_ip"] == OptionSource::environment) {
-    options.pod_ip.clear();
-    mark_derived(loaded, "pod_ip");
+  for (const OptionRow& row : option_table()) {
+    const bool is_ignored = row.name == "pod_ip" || row.group == "Discovery";
+    if (!is_ignored || loaded.sources[row.name] != OptionSource::environment) continue;
+    copy_value(row, Options(), options);
+    mark_derived(loaded, row.name);
   }
   if (options.listen.empty()) derive("pod_ip", options.pod_ip, "127.0.0.1");
   derive("name", options.name, "dev");
   derive("data_dir", options.data_dir, dev_data_dir(inputs));
-  derive("discovery", options.discovery, DiscoveryMethod::static_list);
   derive("bootstrap_single", options.bootstrap_single, true);
 }
 

@@ -250,7 +250,7 @@ TEST_CASE("a member for development needs no option, and the variables of other 
   CHECK(loaded.errors.empty());
   CHECK(loaded.options.listen == "127.0.0.1:8090");
   CHECK(loaded.options.bootstrap_expect == 1);
-  CHECK(effective_discovery(loaded.options) == DiscoveryMethod::static_list);
+  CHECK(usable_methods(loaded.options).empty());
   CHECK(loaded.options.data_dir == "/home/a/.local/state/whitewater/dev");
 
   setting.environment["XDG_STATE_HOME"] = "/state";
