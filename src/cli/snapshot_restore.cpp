@@ -1,4 +1,6 @@
 #include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <filesystem>
 
@@ -66,6 +68,15 @@ bool do_members_need_data(const BackupCommand& command) {
   return false;
 }
 
+// A service's user cannot open what root has restored into its directory. Root does not hand the files over by itself:
+// that user could swap one for a link meanwhile.
+std::string step_for_owner(const std::string& data_dir) {
+  struct stat directory{};
+  if (::geteuid() != 0 || ::stat(data_dir.c_str(), &directory) != 0 || directory.st_uid == 0) return {};
+  return fmt::format("The files are root's. Give them to the directory's owner: chown -R {}:{} {}\n", directory.st_uid,
+                     directory.st_gid, data_dir);
+}
+
 }  // namespace
 
 void restore_snapshot(const BackupCommand& command) {
@@ -88,9 +99,10 @@ void restore_snapshot(const BackupCommand& command) {
       summary.revision == summary.saved_revision
           ? "Revisions and history are kept."
           : fmt::format("The cluster goes on at revision {}; earlier ones count as compacted.", summary.revision);
-  const std::string next = directory ? fmt::format("Start a member on {} once every founder has the restored data {}.",
-                                                   command.data_dir, summary.origin)
-                                     : "The members found their cluster now.";
+  const std::string next = directory
+                               ? fmt::format("{}Start a member on {} once every founder has the restored data {}.",
+                                             step_for_owner(command.data_dir), command.data_dir, summary.origin)
+                               : "The members found their cluster now.";
   (void)print(fmt::format("Restored revision {}{}: {}.\n{}\n{}\n", summary.saved_revision, source.moment,
                           describe_content(summary), moved, next));
 }

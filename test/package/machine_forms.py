@@ -86,6 +86,11 @@ class DebianPackage(Machines):
         check(listening == ["127.0.0.1:8090"], f"without configuration it listens at {listening}")
         user = machine.sh("stat -c %U /proc/$(systemctl show -P MainPID whitewater)")
         check(user == "whitewater\n", f"it runs as {user}")
+        said = machine.sh(f"whitewater snapshot save /tmp/alone.db; systemctl stop whitewater; rm -r {DATA}/*\n"
+                          "whitewater snapshot restore /tmp/alone.db")
+        step = re.search(r"chown -R .*", said)
+        check(step, f"root is not told that the service cannot read what it has restored: {said}")
+        machine.sh(f"{step[0]}; systemctl start whitewater")
         # Installed second, as at a boot where it starts second: its name and its port must be free.
         machine.sh(f"{APT} etcd-server etcd-client; systemctl start etcd", seconds=600)
         check("Whitewater" not in machine.sh("etcd --version"), "the package hides etcd")
@@ -168,7 +173,7 @@ class Archive(Processes):
 
     def install_files(self, machine, is_upgrade):
         machine.copy(self.archive if is_upgrade else self.earlier, "/tmp/whitewater.tar.gz")
-        machine.sh(f"mkdir -p {self.prefix}; tar -xzf /tmp/whitewater.tar.gz -C {self.prefix} --strip-components=1\n"
+        machine.sh(f"mkdir -p {self.prefix}; tar -xzf /tmp/whitewater.tar.gz -C {self.prefix} --strip-components=1 --no-same-owner\n"
                    f"ln -sf {self.prefix}/bin/whitewater /usr/local/bin/")
 
 
