@@ -34,8 +34,11 @@ AuthService::Call<pb::AuthenticateResponse> AuthService::authenticate(pb::Authen
 AuthService::Call<pb::AuthenticateResponse> AuthService::log_in_viewer(std::string name, std::string password,
                                                                        const CallContext* context) {
   if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
-  // If no leader confirms the store, it is taken as it is.
-  if (!host_.replica()->node().leader().is_zero()) (void)co_await wait_for_store();
+  Guard::Refusal unconfirmed = api::to_status(api::Error::no_leader);
+  if (!host_.replica()->node().leader().is_zero()) unconfirmed = co_await wait_for_store();
+  // A store that no leader confirms may judge a password. It must not make the token key: that enables auth, which
+  // the cluster may have disabled since.
+  if (unconfirmed && table().lacks_token_key()) co_return std::move(*unconfirmed);
   co_return co_await log_in(std::move(name), std::move(password), TokenUse::viewer, context);
 }
 
@@ -67,7 +70,10 @@ AuthService::Call<pb::AuthenticateResponse> AuthService::issue_token(std::string
   auth::JwtKey key = tokens.key(table().settings().token_key);
   if (!key.can_sign())
     co_return api::Status{api::GrpcCode::unknown, "auth: JWT verify-only mode: auth_token has no priv-key"};
-  if (use == TokenUse::viewer) key = host_.guard().viewer_key();
+  if (use == TokenUse::viewer) {
+    if (table().lacks_token_key()) co_return refuse_before_auth();
+    key = host_.guard().viewer_key();
+  }
   // The revision is from before the check: if the password is changed meanwhile, the token is void.
   const auth::Claims claims{user == nullptr ? "" : name, table().settings().revision,
                             host_.unix_seconds() + tokens.options().ttl_seconds};
