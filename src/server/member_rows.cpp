@@ -8,10 +8,19 @@ namespace whitewater::server {
 namespace {
 
 constexpr base::Duration row_timeout = base::milliseconds(500);
+constexpr base::Duration kept_replicas_lifetime = base::seconds(30);
 constexpr std::size_t row_bytes_max = 64UL << 10;
 
-net::Awaitable<void> ask_replicas(Peering* peering, std::optional<discovery::Replicas>* replicas) {
+net::Awaitable<void> ask_replicas(Peering* peering, KeptBetweenQuestions* kept,
+                                  std::optional<discovery::Replicas>* replicas) {
+  if (kept != nullptr && kept->replicas_asked_at && net::now() - *kept->replicas_asked_at < kept_replicas_lifetime) {
+    *replicas = kept->replicas;
+    co_return;
+  }
   *replicas = co_await peering->search->ask_replicas(row_timeout);
+  if (kept == nullptr) co_return;
+  kept->replicas = *replicas;
+  kept->replicas_asked_at = net::now();
 }
 
 // Fills the row, or else its reason.
@@ -99,12 +108,12 @@ void add_standing(const Peering& peering, const std::vector<status::MemberRow>& 
 
 }  // namespace
 
-net::Awaitable<std::vector<status::MemberRow>> ask_all_rows(Peering* peering, KeptConnections* kept) {
+net::Awaitable<std::vector<status::MemberRow>> ask_all_rows(Peering* peering, KeptBetweenQuestions* kept) {
   std::vector<core::Member> members;
   if (peering->member) members = peering->member->replica.node().configuration().members();
   if (members.empty()) co_return std::vector{peering->hooks.own_row()};
   if (kept != nullptr) {
-    std::erase_if(*kept, [&](const auto& one) {
+    std::erase_if(kept->connections, [&](const auto& one) {
       return std::ranges::count(members, base::NodeId(one.first), &core::Member::id) == 0;
     });
   }
@@ -115,11 +124,11 @@ net::Awaitable<std::vector<status::MemberRow>> ask_all_rows(Peering* peering, Ke
       rows[i] = peering->hooks.own_row();
     } else {
       questions.spawn(
-          ask_row(peering, members[i], kept != nullptr ? &(*kept)[members[i].id.value] : nullptr, &rows[i]));
+          ask_row(peering, members[i], kept != nullptr ? &kept->connections[members[i].id.value] : nullptr, &rows[i]));
     }
   }
   std::optional<discovery::Replicas> replicas;
-  if (peering->search->kubernetes() != nullptr) questions.spawn(ask_replicas(peering, &replicas));
+  if (peering->search->kubernetes() != nullptr) questions.spawn(ask_replicas(peering, kept, &replicas));
   co_await questions.join();
   const auto first = first_ordinal(*peering, replicas);
   for (status::MemberRow& row : rows) {

@@ -6,6 +6,7 @@
 #include <memory>
 #include <vector>
 
+#include "discovery/candidate.hpp"
 #include "net/http/client.hpp"
 #include "status/member_table.hpp"
 
@@ -13,15 +14,19 @@ namespace whitewater::server {
 
 struct Peering;
 
-// The cluster page asks again and again, and a TLS handshake costs far more than the question.
 struct KeptConnection {
   std::unique_ptr<net::HttpClient> client;
   std::shared_ptr<const void> tls;  // that it was made with; after a change of the credentials it is not used
 };
-using KeptConnections = std::map<std::uint64_t, KeptConnection>;  // by member
+// For the cluster page, which asks again and again. A TLS handshake costs far more than a question.
+struct KeptBetweenQuestions {
+  std::map<std::uint64_t, KeptConnection> connections;  // by member
+  std::optional<discovery::Replicas> replicas;          // as the API server told them
+  std::optional<base::Instant> replicas_asked_at;
+};
 
 // Sorted by name. Before this process belongs to a cluster: its own row alone. The cluster page passes `kept`, to one
 // call at a time, and gets the other members' stats with their rows.
-net::Awaitable<std::vector<status::MemberRow>> ask_all_rows(Peering* peering, KeptConnections* kept = nullptr);
+net::Awaitable<std::vector<status::MemberRow>> ask_all_rows(Peering* peering, KeptBetweenQuestions* kept = nullptr);
 
 }  // namespace whitewater::server

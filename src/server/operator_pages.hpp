@@ -30,7 +30,7 @@ class OperatorPages final : public service::OperatorView {
   [[nodiscard]] status::DoctorInput doctor_facts(std::vector<status::MemberRow> rows);
 
   Parts& parts_;
-  KeptConnections kept_;
+  KeptBetweenQuestions kept_;
 };
 
 }  // namespace whitewater::server

@@ -57,7 +57,8 @@ struct MemberRow {
 // [{"name":…,"id":…,"role":…,"term":…,"commit_index":…,"applied_index":…,"address":…,"log_strategy":…,"reactor":…,
 //   "zone":…,"node_name":…,"preferred_leader_zone":…,"leader":…,"healthy":…,"reason":…,"unix_ms":…,"votes":…,
 //   "without_vote_since":…,"removed_at":…,"first_ordinal":"…","removals":[{"id":…,"unix_seconds":…},…],"peer_tls":…,
-//   "version":…},…] followed by a newline. Every key is always there; an ordinal that is not known is "". Only "stats":{…} is left out when it is empty.
+//   "version":…},…] followed by a newline. Every key is always there; an ordinal that is not known is "".
+//   "stats":{…} is the exception: it is left out when it is empty.
 [[nodiscard]] std::string encode_member_table(std::span<const MemberRow> rows);
 // Nothing for a body that is no such table. Keys that are missing or of another kind read as empty, zero or false: the
 // writer may be of another version.
