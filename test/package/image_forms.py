@@ -15,7 +15,7 @@ from release import MEMBERS, RELEASE, Chart, clear
 
 FROM_GIT = "whitewater-package-check:from-git"
 UPGRADED = "whitewater-package-check:upgraded"
-NOT_FOR_THE_BUILD = {"ccache", "dnsmasq-base", "etcd-client", "prometheus", "chromium", "clang-tidy-19", "catch2"}
+NOT_FOR_THE_BUILD = {"ccache", "dnsmasq-base", "etcd-client", "prometheus", "chromium", "clang-tidy-19", "libbenchmark-dev"}
 
 
 @contextlib.contextmanager
