@@ -1,8 +1,6 @@
 # Three members on one machine, with a volume each and TLS between them. Build the image first (docs/install.md), then:
 #   docker compose -f docker/compose.yaml up -d
 # Clients connect to 127.0.0.1:2379, :22379 and :32379. The cluster page is at /ui there.
-name: whitewater
-
 x-image: &image
   image: ${WHITEWATER_IMAGE:-whitewater:1}
   pull_policy: never
