@@ -1,6 +1,7 @@
 #include "options/check.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 #include <set>
 
@@ -288,10 +289,10 @@ std::string variable_of(const OptionInputs& inputs, const char* name) {
 }
 
 std::string dev_data_dir(const OptionInputs& inputs) {
-  const std::string state = variable_of(inputs, "XDG_STATE_HOME");
-  if (state.starts_with('/')) return state + "/whitewater/dev";
-  const std::string home = variable_of(inputs, "HOME");
-  return home.starts_with('/') ? home + "/.local/state/whitewater/dev" : "whitewater-dev";
+  const std::filesystem::path state = variable_of(inputs, "XDG_STATE_HOME");
+  if (state.is_absolute()) return state / "whitewater/dev";
+  const std::filesystem::path home = variable_of(inputs, "HOME");
+  return home.is_absolute() ? home / ".local/state/whitewater/dev" : "whitewater-dev";
 }
 
 // A developer's shell may have POD_IP, SERVICE_NAME and the like for other programs. They must not open this member

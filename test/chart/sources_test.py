@@ -17,9 +17,10 @@ SET_BY_CHART = {"name", "pod_ip", "pod_uid", "zone", "node_name", "data_dir", "l
                 "peer_refuse_plain_text", "separate_ports", "trust_loopback", "await_restore"}
 # The chart has one port and one certificate for members, lets them join by themselves, and its hooks are administrators by the members' secret.
 # They need the JSON API, and Kubernetes keeps the log. An option of the chart reaches all members, and only one may be forced to a new cluster.
+# A member with `dev` listens on loopback, where no probe reaches it.
 NOT_FOR_THE_CHART = {"listen_peer", "advertise_peer_urls", "peer_client_cert_file", "peer_client_key_file", "manual_membership",
                      "listen_client_http", "peer_admin", "peer_skip_client_san_verification", "json_api", "log_outputs", "log_rotation_bytes",
-                     "log_rotation_files", "import_etcd", "force_new_cluster"}
+                     "log_rotation_files", "import_etcd", "force_new_cluster", "dev"}
 
 
 def read(path):

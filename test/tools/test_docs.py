@@ -127,7 +127,7 @@ class Links(Case):
 
     def test_every_page_that_a_file_names_exists(self):
         """In messages, comments and scripts. A name that goes on a URL or another folder is not one of ours."""
-        named = r"(?<![\w./-])(?:\.\./)*(docs/[\w/-]+(?:\.(?:md|svg))?(?:#[\w-]+)?)"
+        named = r"(?<![\w./-])(?:\.\./)*(docs/[\w/-]+(?:\.(?:md|png|svg))?(?:#[\w-]+)?)"
         found = [(path, name) for path in files() for name in re.findall(named, path.read_text(errors="replace"))]
         self.assertTrue(found)
         # A decision may be named by its number alone.
