@@ -41,7 +41,7 @@ std::string who_and_mode(const std::string& path) {
 [[noreturn]] void refuse(const std::string& what, const std::string& path, int error) {
   std::string next;
   if (error == EACCES || error == EPERM) {
-    next = who_and_mode(path) + ". Set fsGroup or change the owner of the volume";
+    next = who_and_mode(path) + ". Give the data directory to this user with `chown -R`; in a pod, set fsGroup";
   } else if (error == EROFS) {
     next = "The volume is mounted read-only: mount it writable";
   } else if (error == ENOSPC || error == EDQUOT) {
@@ -157,7 +157,12 @@ void DataDir::judge_filesystem(const std::string& path, const FilesystemKind& ki
 void DataDir::take_lock() {
   const std::string path = path_ + lock_name;
   lock_ = UniqueFd(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-  if (!lock_.is_open()) refuse("cannot write to the data directory", path_, errno);
+  if (!lock_.is_open()) {
+    const int error = errno;
+    // A run as root leaves files of its own in a directory that this user may write.
+    if (::access(path.c_str(), F_OK) == 0) refuse("cannot open", path, error);
+    refuse("cannot write to the data directory", path_, error);
+  }
   if (::flock(lock_.get(), LOCK_EX | LOCK_NB) == 0) return;
   if (errno != EWOULDBLOCK) refuse("cannot lock", path, errno);
   throw FatalError(ExitCode::data_directory,

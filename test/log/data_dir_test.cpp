@@ -192,6 +192,24 @@ TEST_CASE("a directory without write permission says whose it is") {
   ::chmod(temp.path().c_str(), 0755);
 }
 
+TEST_CASE("a lock file that another user has left is named, not the directory that may be written") {
+  const TempDir temp;
+  const std::string lock = temp.path() + "/lock";
+  REQUIRE(try_open(options_for(temp.path())).code == ExitCode::ok);
+  REQUIRE(::chmod(temp.path().c_str(), 0777) == 0);
+  REQUIRE(::chmod(lock.c_str(), 0400) == 0);
+  const pid_t child = ::fork();
+  REQUIRE(child >= 0);
+  if (child == 0) {
+    if (::geteuid() == 0 && ::seteuid(65534) != 0) ::_exit(9);
+    const auto outcome = try_open(options_for(temp.path()));
+    ::_exit(contains(outcome.message, lock + " belongs to uid") && contains(outcome.message, "chown -R") ? 0 : 1);
+  }
+  int status = 0;
+  REQUIRE(::waitpid(child, &status, 0) == child);
+  CHECK(status == 0);
+}
+
 TEST_CASE("a read-only file system is refused with a next step") {
   // Intent: EROFS, by a read-only bind mount.
   const TempDir temp;
