@@ -11,7 +11,7 @@
 //   end_watches       as their time-out does
 //   drop_connections  all that are open, without a word
 //   go_away           nobody listens on the port and every connection ends; come_back: the same port and pods again
-//   status            watches that are open, requests refused for their token, lists, watches and reviews asked for
+//   status            watches that are open, requests refused for their token, gets, lists, watches and reviews asked for
 #include <unistd.h>
 
 #include <array>
@@ -88,6 +88,7 @@ json::object status_of(const ApiServer& server) {
           {"roles", std::move(roles)},
           {"watches", server.watch_count()},
           {"refused", server.refused_count},
+          {"gets_asked", server.count_asked("get")},
           {"lists_asked", server.count_asked("list")},
           {"watches_asked", server.count_asked("watch")},
           {"reviews_asked", server.count_asked("review")}};

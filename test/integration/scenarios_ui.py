@@ -9,6 +9,7 @@ import time
 from browser import DOWN, ENTER, TAB, Browser
 from certificates import Authority
 from harness import DEFAULTS, RAFT_PORT, Client, Cluster, b64, check, metric, wait_for
+from kubernetes_api import KubernetesCluster
 from scenarios_auth import PASSWORD, ROOT, log_in, put_with, with_root
 from scenarios_members_tls import command, make_secret, wait_closed
 
@@ -204,6 +205,17 @@ def scenario_silent_dns_and_frozen_member(context):
             silent = reply and [member["address"] for member in reply.json["members"] if member["role"] == "unreachable"]
             return silent and len(silent) == 1 and frozen.name in silent[0] and count_stats(reply) == 2
         wait_for("an overview with the two members that answer", tells_who_answers, 30, interval=POLL_SECONDS + 0.5)
+
+
+def scenario_kubernetes_api_is_spared(context):
+    """A page that stays open does not ask the API server for each overview."""
+    with KubernetesCluster(context, count=1, environment={**DEFAULTS, "WHITEWATER_BOOTSTRAP_SINGLE": "true"}) as cluster:
+        cluster.api.tell("replicas", count=1)
+        cluster.start()
+        before, answers = cluster.api.status()["gets_asked"], set()
+        wait_for("four overviews", lambda: answers.add(overview(cluster.members[0]).body) or len(answers) == 4, 20, interval=0.2)
+        asked = cluster.api.status()["gets_asked"] - before
+        check(1 <= asked < 4, f"the StatefulSet was asked for {asked} times")
 
 
 def cpu_seconds(member):
