@@ -76,13 +76,18 @@ net::Awaitable<void> watch_as_app(Guarded* g, OneWatch* stream, StreamEnd* end) 
   *end = co_await g->watch.watch(stream, &g->app);
 }
 
+// Auth is on, and there is no key for tokens.
+kv::Store make_restored_store() {
+  kv::MemoryDisk disk;
+  disk.meta = {.applied = base::Index(1), .configuration = {}, .level = kv::level_users, .lease_changes = 2};
+  disk.records[{1, kv::record_sub_lease}] = kv::encode_auth_record(kv::User{"root", "*", 1, {"root"}});
+  disk.records[{1, kv::record_sub_lease + 1}] = kv::encode_auth_record(kv::AuthSettings{true, 1, ""});
+  return kv::Store(std::make_unique<kv::MemoryBackend>(std::make_shared<kv::MemoryDisk>(disk)));
+}
+
 TEST_CASE("S90: a restored store takes no token until it has a key of its own for them") {
   net::fixture::run_on_reactor([](net::Executor) -> net::Awaitable<void> {
-    kv::MemoryDisk disk;
-    disk.meta = {.applied = base::Index(1), .configuration = {}, .level = kv::level_users, .lease_changes = 2};
-    disk.records[{1, kv::record_sub_lease}] = kv::encode_auth_record(kv::User{"root", "*", 1, {"root"}});
-    disk.records[{1, kv::record_sub_lease + 1}] = kv::encode_auth_record(kv::AuthSettings{true, 1, ""});
-    kv::Store restored(std::make_unique<kv::MemoryBackend>(std::make_shared<kv::MemoryDisk>(disk)));
+    kv::Store restored = make_restored_store();
     test::SoloHost host;
     host.solo->installed = &restored;
     Caller forger{.token = "any"};
@@ -91,6 +96,41 @@ TEST_CASE("S90: a restored store takes no token until it has a key of its own fo
     CHECK(restored.auth().was_ever_enabled());
     (void)restored.apply(base::Index(2), kv::encode_command(kv::ChangeAuth{.token_key = "new"}, {.is_member = true}));
     CHECK(restored.auth().settings().token_key == "new");
+  });
+}
+
+TEST_CASE("S71: a viewer's login proposes nothing on the word of a store that no leader confirms") {
+  net::fixture::run_on_reactor([](net::Executor) -> net::Awaitable<void> {
+    const kv::Store restored = make_restored_store();
+    for (const bool has_leader : {false, true}) {
+      test::SoloHost host;
+      host.solo = std::make_unique<test::SoloReplica>(has_leader);
+      host.solo->installed = &restored;
+      host.solo->barrier_outcome = base::Errc::timed_out;
+      AuthService auth(4, host);
+      const CallContext context;
+      CHECK_FALSE((co_await auth.log_in_viewer("root", "any", &context)).has_value());
+      CHECK(host.solo->proposed.empty());
+    }
+  });
+}
+
+TEST_CASE("S68: a viewer's token needs the password and no leader, opens no key, and ends with its user") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Guarded g(executor);
+    co_await g.begin();
+    const CallContext nobody;
+    g.host.solo->barrier_outcome = base::Errc::timed_out;
+    CHECK_FALSE((co_await g.auth.log_in_viewer("app", "wrong", &nobody)).has_value());
+    const auto login = co_await g.auth.log_in_viewer("app", "open sesame", &nobody);
+    REQUIRE(login.has_value());
+    g.host.solo->barrier_outcome = {};
+    const Caller viewer{.token = login->response.token()};
+    CHECK(g.host.guard().is_viewer(viewer));
+    CallContext writer = on_behalf_of(viewer);
+    CHECK(verdict_of(co_await g.kv.put({"a/1", ""}, &writer)) == "etcdserver: invalid auth token");
+    REQUIRE((co_await g.auth.user_delete(fields("app"), &g.root)).has_value());
+    CHECK_FALSE(g.host.guard().is_viewer(viewer));
   });
 }
 
