@@ -1,7 +1,6 @@
 #include "options/check.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <map>
 #include <set>
 
@@ -289,10 +288,11 @@ std::string variable_of(const OptionInputs& inputs, const char* name) {
 }
 
 std::string dev_data_dir(const OptionInputs& inputs) {
-  const std::filesystem::path state = variable_of(inputs, "XDG_STATE_HOME");
-  if (state.is_absolute()) return state / "whitewater/dev";
-  const std::filesystem::path home = variable_of(inputs, "HOME");
-  return home.is_absolute() ? home / ".local/state/whitewater/dev" : "whitewater-dev";
+  const std::string folder = "whitewater/dev";
+  const std::string state = variable_of(inputs, "XDG_STATE_HOME");
+  if (state.starts_with('/')) return state + '/' + folder;
+  const std::string home = variable_of(inputs, "HOME");
+  return home.starts_with('/') ? home + "/.local/state/" + folder : "whitewater-dev";
 }
 
 // A developer's shell may have POD_IP, SERVICE_NAME and the like for other programs. They must not open this member
