@@ -61,8 +61,8 @@ std::string bootstrap_step(const DoctorInput& in) {
   }
   if (!in.discovery.next_step.empty()) return in.discovery.next_step;
   const std::string there =
-      "run `whitewater doctor` at the members that it waits for: it tells why they do not answer; a network "
-      "policy must allow the port from pod to pod";
+      "run `whitewater doctor` at the members that it waits for: it tells why they do not answer; a firewall "
+      "or network policy must allow the port between the members";
   if (in.bootstrap.expect != 0) {
     return there + ". A cluster forms only when all " + std::to_string(in.bootstrap.expect) +
            " are there: is --bootstrap-expect the number of replicas?";
@@ -94,7 +94,7 @@ constexpr CheckRow check_rows[] = {
      "another member tell what it does instead; `whitewater member add ADDRESS` asks it to"},
     {"leader", members_subject,
      "an election takes seconds. If it stays so, the members do not reach each other: a "
-     "network policy must allow their port from pod to pod"},
+     "firewall or network policy must allow their port between them"},
     {"applied", members_subject,
      "wait while the numbers grow; when they stand still, look at the disk here and at the network to the leader"},
     {"disk", disk_subject, "look at the volume and its node (`iostat`)"},
@@ -180,8 +180,8 @@ void add_bootstrap(const DoctorInput& in, Findings& findings) {
                         in.bootstrap.rivalry.empty()
                             ? "another cluster, " + in.bootstrap.other_cluster + ", answers under this service"
                             : in.bootstrap.rivalry,
-                        "find its members with `whitewater members --endpoints` at each pod; stop those of the wrong "
-                        "one and empty their data directories"});
+                        "find its members with `whitewater members --endpoints` at each address; stop those of the "
+                        "wrong one and empty their data directories"});
   }
   if (in.bootstrap.expect != 0 && in.bootstrap.members > in.bootstrap.expect) {
     const std::string members = std::to_string(in.bootstrap.members);
