@@ -7,7 +7,9 @@ Admission once_if(bool is_allowed) { return is_allowed ? Admission::one_request 
 
 Admission admit_member(const PortPolicy& policy, Page page) {
   if (policy.members_administer) return Admission::client;
-  return once_if(page == Page::of_members || page == Page::open_row || page == Page::version);
+  // The cluster page asks every two seconds, and a handshake costs many times more than the answer.
+  const bool is_allowed = page == Page::of_members || page == Page::open_row || page == Page::version;
+  return is_allowed ? Admission::each_request : Admission::wrong_port;
 }
 
 Admission admit_client(const PortPolicy& policy, const Arrival& arrival) {

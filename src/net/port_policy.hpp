@@ -46,7 +46,14 @@ struct Arrival {
   bool is_loopback = false;
 };
 
-enum class Admission : std::uint8_t { peer, client, one_request, needs_tls, wrong_port };
+enum class Admission : std::uint8_t {
+  peer,
+  client,
+  each_request,  // the connection is kept, and every request on it must be admitted again
+  one_request,
+  needs_tls,
+  wrong_port,
+};
 
 [[nodiscard]] bool takes(const PortPolicy& policy, Handshake handshake);
 [[nodiscard]] Admission admit(const PortPolicy& policy, const Arrival& arrival);

@@ -205,7 +205,7 @@ Awaitable<void> Reception::receive(Stream stream, std::optional<Head> known, Por
   const bool is_full = counters_.client_connections >= counters_.client_connections_max ||
                        !memory.try_hold(connection_bytes(head->protocol, stream.is_encrypted()));
   if (is_full || admission != Admission::client) {
-    co_return co_await serve_once(std::move(stream), std::move(*head), admission, policy, is_full);
+    co_return co_await serve_restricted(std::move(stream), std::move(*head), admission, policy, is_full);
   }
   const base::Counted clients(counters_.client_connections);
   co_await serve_client(std::move(stream), std::move(*head));
@@ -225,8 +225,9 @@ Arrival Reception::arrival_of(const Stream& stream, const Head& head) const {
   return arrival;
 }
 
-// For a client beyond the limit, or one that the policy does not admit in full: one request, or the reason why not.
-Awaitable<void> Reception::serve_once(Stream stream, Head head, Admission admission, PortPolicy policy, bool is_full) {
+// For a client beyond the limit, or one that the policy does not admit in full: a part, or the reason why not.
+Awaitable<void> Reception::serve_restricted(Stream stream, Head head, Admission admission, PortPolicy policy,
+                                            bool is_full) {
   const RequestLine line = request_line_of(head.bytes);
   const bool is_http1 = head.protocol == Protocol::http1;
   const bool is_probe = is_http1 && options_.is_probe && options_.is_probe(line.method, line.target);
@@ -245,7 +246,14 @@ Awaitable<void> Reception::serve_once(Stream stream, Head head, Admission admiss
     answer = plain_answer("503 Service Unavailable", "too many connections\n", line.method);
   } else {
     const base::Counted served(is_full ? counters_.probe_connections : counters_.client_connections);
-    stream.allow_one_request();
+    if (admission == Admission::each_request && !is_full) {
+      stream.judge_requests_by([this, policy](std::string_view method, std::string_view target) {
+        const Arrival next{Protocol::http1, Handshake::of_member, options_.page_of(method, target)};
+        return admit(policy, next) == Admission::wrong_port ? purpose_of(policy) : std::string_view();
+      });
+    } else {
+      stream.allow_one_request();
+    }
     co_return co_await serve_client(std::move(stream), std::move(head));
   }
   if (is_http1) co_await refuse(std::move(stream), std::move(answer));

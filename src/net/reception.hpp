@@ -99,7 +99,7 @@ class Reception {
   [[nodiscard]] bool prefers_http1(const PortPolicy& policy) const;
   void note_failed_tls(bool is_of_member, const std::string& cause, const std::string& from);
   Awaitable<void> receive(Stream stream, std::optional<Head> known, PortPolicy policy);
-  Awaitable<void> serve_once(Stream stream, Head head, Admission admission, PortPolicy policy, bool is_full);
+  Awaitable<void> serve_restricted(Stream stream, Head head, Admission admission, PortPolicy policy, bool is_full);
   Awaitable<void> serve_client(Stream stream, Head head);
   Awaitable<void> refuse(Stream stream, std::string text);
   [[nodiscard]] Arrival arrival_of(const Stream& stream, const Head& head) const;

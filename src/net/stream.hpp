@@ -6,9 +6,11 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/write.hpp>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "net/origin.hpp"
@@ -28,6 +30,8 @@ struct InLargePieces {
 class Stream {
  public:
   using executor_type = Executor;
+  // Why an HTTP/1 request is refused; empty if it is admitted.
+  using RequestJudge = std::function<std::string_view(std::string_view method, std::string_view target)>;
 
   explicit Stream(TcpSocket socket) : connection_(std::make_unique<Connection>(std::move(socket))) {}
 
@@ -55,6 +59,11 @@ class Stream {
   // The listener has let the client in for its first request alone: its handler ends the connection after the answer.
   void allow_one_request() { connection_->allows_one_request = true; }
   [[nodiscard]] bool allows_one_request() const { return connection_->allows_one_request || is_withdrawn(); }
+  // The listener has let the client in for some pages alone: its handler asks refusal_of() before each request.
+  void judge_requests_by(RequestJudge judge) { connection_->judge = std::move(judge); }
+  [[nodiscard]] std::string_view refusal_of(std::string_view method, std::string_view target) const {
+    return connection_->judge ? connection_->judge(method, target) : std::string_view();
+  }
   // The other side's credential is trusted no more, and TlsReview ends the connection in a moment.
   [[nodiscard]] bool is_withdrawn() const { return connection_->open.is_withdrawn; }
   void on_withdrawn_call(std::function<void()> call) { connection_->open.on_withdrawn = std::move(call); }
@@ -82,6 +91,7 @@ class Stream {
     std::shared_ptr<const Origin> origin;
     std::optional<TlsEngine> tls;
     OpenTls open;
+    RequestJudge judge;
     bool allows_one_request = false;
   };
 

@@ -241,7 +241,9 @@ def scenario_ten_viewers(context):
         work()
         return 100 * (cpu_seconds(viewed) - used) / (time.monotonic() - started)
 
-    with Cluster(context, environment={**DEFAULTS, **with_secret(context)}) as cluster, concurrent.futures.ThreadPoolExecutor(10) as viewers:
+    # Without peer_admin, as in the program etcd, a member's connection gets the fewest rights.
+    environment = {**DEFAULTS, **with_secret(context), "WHITEWATER_PEER_ADMIN": "false"}
+    with Cluster(context, environment=environment) as cluster, concurrent.futures.ThreadPoolExecutor(10) as viewers:
         cluster.start()
         wait_closed(cluster.members)
         viewed, other, _ = cluster.members

@@ -45,7 +45,7 @@ TEST_CASE("without administrators an address for members serves the API to nobod
       CHECK(admit(policy, arrival) == (arrival.protocol == Protocol::peer ? Admission::peer : Admission::wrong_port));
     }
   }
-  CHECK(admit(policy, {Protocol::http1, Handshake::of_member, Page::of_members}) == Admission::one_request);
+  CHECK(admit(policy, {Protocol::http1, Handshake::of_member, Page::of_members}) == Admission::each_request);
   CHECK(admit(policy, {Protocol::http1, Handshake::none, Page::of_members}) == Admission::wrong_port);
 }
 

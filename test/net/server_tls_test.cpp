@@ -6,7 +6,9 @@
 #include <chrono>
 
 #include "discovery/test_certificates.hpp"
+#include "net/http/client.hpp"
 #include "net/http_fixture.hpp"
+#include "net/member_tls.hpp"
 
 using namespace whitewater;
 using namespace whitewater::net;
@@ -124,6 +126,33 @@ TEST_CASE("without TLS a client gets one answer at most, whatever it says of its
     CHECK((co_await fixture::talk(tls.port.endpoint(), "GET /data HTTP/1.1\r\n\r\n")).starts_with("HTTP/1.1 403 "));
     CHECK((co_await fixture::talk(tls.port.endpoint(), "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")).empty());
     co_await own.port.stop();
+    co_await tls.port.stop();
+  });
+}
+
+TEST_CASE("S66: a member that is no administrator keeps its connection, and each request on it is judged") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    const SharedContext secret = make_member_tls({.secrets = std::string(32, 'a')}).context;
+    ListenerOptions options;
+    options.member_tls = [secret] { return secret; };
+    options.page_of = [](std::string_view method, std::string_view target) {
+      return method == "GET" && target == "/members" ? Page::of_members : Page::other;
+    };
+    TlsPort tls(executor, options, {.members_administer = false});
+    HttpClientOptions as_member;
+    as_member.tls = TlsServer{"", "", secret};
+    HttpClient client(executor, tls.port.endpoint(), "member", as_member);
+    HttpCall call;
+    call.method = "GET";
+    for (const std::string_view target : {"/members", "/members", "/data", "/data"}) {
+      call.target = target;
+      const auto reply = co_await client.call(call);
+      const bool is_of_members = target == "/members";
+      CHECK(client.is_connected() == is_of_members);
+      CHECK(reply.value().status == (is_of_members ? 200 : 404));
+      CHECK(reply.value().body.starts_with("a member's credential is no administrator") != is_of_members);
+    }
+    CHECK(tls.server.counters().connections == 1);
     co_await tls.port.stop();
   });
 }

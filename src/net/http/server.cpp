@@ -273,6 +273,11 @@ HttpRequest HttpServer::Session::take_request(bool is_too_large) {
 Awaitable<bool> HttpServer::Session::handle(bool is_too_large) {
   deadline_.disarm();
   const bool is_head = parser_->method == "HEAD";
+  if (const auto refusal = stream_.refusal_of(parser_->method, parser_->target); !refusal.empty()) {
+    is_head_ = is_head;
+    (void)co_await respond(plain_response(404, std::string(refusal)), false);
+    co_return false;
+  }
   const bool wants_more = parser_->keep_alive() && !is_too_large && !stream_.allows_one_request();
   ++server_.counters_.requests;
   const base::Counted running(server_.counters_.running_requests);
