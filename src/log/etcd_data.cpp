@@ -61,7 +61,7 @@ std::string refusal_of_etcd_data(const std::string& data_dir) {
   return data_dir + "/member holds the data of an etcd" +
          (of_member ? ", which is newer than Whitewater's beside it" : "") +
          ". Nothing was changed. To take it over, leave only that folder in the directory, and start the program `etcd` "
-         "or give --import-etcd (docs/backup.md). To do without it, move that folder away";
+         "or give --import-etcd (docs/moving.md). To do without it, move that folder away";
 }
 
 }  // namespace whitewater::log

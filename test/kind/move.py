@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A control plane that was born on etcd moves to Whitewater and back, as docs/backup.md says, with its workloads intact.
+"""A control plane that was born on etcd moves to Whitewater and back, as docs/moving.md says, with its workloads intact.
 
 Makes one node of its own in this machine's Docker, as control_plane.py does, and removes it."""
 import argparse
