@@ -3,6 +3,25 @@
 #include "api/grpc_timeout.hpp"
 
 namespace whitewater::gateway {
+namespace {
+
+// A page can neither set nor remove these two fields. Browsers from before 2023 send only the second.
+bool is_cross_site(const net::HttpHeaders& headers) {
+  const std::string_view site = headers.get("sec-fetch-site");
+  // "same-site" is another origin too, such as another port of this host. "none" is the user's own address bar.
+  if (!site.empty()) return site != "same-origin" && site != "none";
+  const std::string_view page = headers.get("origin");
+  return !page.empty() && page != "https://" + std::string(headers.get("host"));
+}
+
+// A browser shows its certificate to this member for every page that sends a request here.
+service::Caller caller_of(const net::HttpHeaders& headers, std::shared_ptr<const net::Origin> origin) {
+  if (!origin || !origin->has_certificate || !is_cross_site(headers)) return {.origin = std::move(origin)};
+  net::Origin unproved{.address = origin->address, .is_encrypted = origin->is_encrypted};
+  return {.origin = std::make_shared<const net::Origin>(std::move(unproved)), .borrows_certificate = true};
+}
+
+}  // namespace
 
 service::CallContext context_of(const net::HttpHeaders& headers, std::shared_ptr<const net::Origin> origin) {
   // Each field has one name in gRPC, and another one in etcd's JSON gateway.
@@ -11,7 +30,7 @@ service::CallContext context_of(const net::HttpHeaders& headers, std::shared_ptr
     return value.empty() ? headers.get(http_name) : value;
   };
   service::CallContext context;
-  context.caller.origin = std::move(origin);
+  context.caller = caller_of(headers, std::move(origin));
   context.caller.token = get("token", "authorization");
   context.requires_leader = get("hasleader", "grpc-metadata-hasleader") == "true";
   const base::Duration timeout = api::parse_grpc_timeout(headers.get("grpc-timeout"));

@@ -8,7 +8,8 @@
 
 namespace whitewater::gateway {
 
-// The caller, its deadline, and whether it requires a leader.
+// The caller, its deadline, and whether it requires a leader. A request of another site's page gets no identity from the
+// connection's certificate.
 [[nodiscard]] service::CallContext context_of(const net::HttpHeaders& headers,
                                               std::shared_ptr<const net::Origin> origin);
 

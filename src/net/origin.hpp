@@ -9,8 +9,9 @@ struct Origin {
   std::string address{};      // IP address
   std::string common_name{};  // of a client's verified certificate
   bool is_encrypted = false;
-  bool is_member = false;     // holds the members' secret, or a member's certificate
-  bool is_grpc_only = false;  // it came to an address that serves no pages and no JSON
+  bool has_certificate = false;  // a verified one, of a client or of a member
+  bool is_member = false;        // holds the members' secret, or a member's certificate
+  bool is_grpc_only = false;     // it came to an address that serves no pages and no JSON
 };
 
 }  // namespace whitewater::net

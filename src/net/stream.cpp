@@ -50,6 +50,7 @@ void Stream::note_origin(bool is_member, bool is_grpc_only) {
                 .is_member = is_member,
                 .is_grpc_only = is_grpc_only};
   const X509* certificate = is_encrypted() ? SSL_get0_peer_certificate(connection_->tls->native()) : nullptr;
+  origin.has_certificate = certificate != nullptr;
   if (certificate != nullptr && !is_member) origin.common_name = common_name_of(certificate);
   connection_->origin = std::make_shared<const Origin>(std::move(origin));
 }

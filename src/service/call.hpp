@@ -34,6 +34,8 @@ struct Caller {
   std::string token{};
   // Who that is, once the Guard has checked it. A call keeps its identity, also when its token expires meanwhile.
   kv::Actor actor{};
+  // Another site's page has sent the request over a connection with a certificate. `origin` lacks what that proves.
+  bool borrows_certificate = false;
 };
 
 [[nodiscard]] inline bool is_member(const Caller& caller) { return caller.origin && caller.origin->is_member; }

@@ -4,6 +4,7 @@
 
 #include "base/assert.hpp"
 #include "service/deadline.hpp"
+#include "service/guard.hpp"
 #include "service/unary_call.hpp"
 
 namespace whitewater::service {
@@ -38,6 +39,10 @@ net::Awaitable<StreamEnd> Dispatcher::stream(const api::Method* method, ClientSt
 
 net::Awaitable<api::HttpAnswer> Dispatcher::page(PageRequest request, CallContext* context) {
   if (lacks_wanted_leader(*context)) co_return api::to_answer(api::to_status(api::Error::no_leader));
+  // Probes and metrics are open to everybody, and other pages link to them.
+  if (context->caller.borrows_certificate && !status::leads_to<status::Probe, status::MetricsPage>(request.page)) {
+    if (auto refused = host_.guard().judge_borrower(context->caller, request.path)) co_return api::to_answer(*refused);
+  }
   co_return co_await within_deadline(*context, pages_(std::move(request), context));
 }
 
@@ -54,6 +59,7 @@ bool Dispatcher::lacks_wanted_leader(const CallContext& context) {
 std::optional<api::Status> Dispatcher::refusal_of(const api::Method& method, const CallContext& context) {
   if (rows_[method.index].method.empty()) return api::refuse_unserved(method.name);
   if (lacks_wanted_leader(context)) return api::to_status(api::Error::no_leader);
+  if (context.caller.borrows_certificate) return host_.guard().judge_borrower(context.caller, method.name);
   return std::nullopt;
 }
 

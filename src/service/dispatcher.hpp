@@ -1,5 +1,5 @@
-// Dispatcher: what holds for every call, whatever its method and protocol: its deadline, "hasleader", and the metrics.
-// Then it calls the method's handler. Owned by Services; reactor thread.
+// Dispatcher: what holds for every call, whatever its method and protocol: its deadline, "hasleader", a borrowed
+// certificate, and the metrics. Then it calls the method's handler. Owned by Services; reactor thread.
 #pragma once
 
 #include <functional>

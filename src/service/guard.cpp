@@ -80,6 +80,16 @@ net::Awaitable<Guard::Refusal> Guard::admit_stream() {
   co_return std::nullopt;
 }
 
+// Without auth the certificate alone keeps strangers out, and a caller without a name may do everything.
+Guard::Refusal Guard::judge_borrower(const Caller& caller, std::string_view call) {
+  if (host_.replica() != nullptr && trusts_store() && host_.replica()->store().auth().is_enabled()) return std::nullopt;
+  const api::Status refusal{
+      api::GrpcCode::permission_denied,
+      "a page of another site may not use the browser's certificate; type this address, or open /ui"};
+  note_refusal(caller, call, refusal);
+  return refusal;
+}
+
 kv::Rights Guard::rights_of(const Caller& caller) {
   const kv::Store& store = host_.replica()->store();
   return {store.auth(), store.leases(), caller.actor};

@@ -54,6 +54,8 @@ class Guard {
   [[nodiscard]] bool admits_at_once(Caller& caller, const Need& need);
   // For a stream whose requests are admitted one by one. Refuses without a replica, and before it has caught up.
   net::Awaitable<Refusal> admit_stream();
+  // For every call whose caller borrows a certificate. It may go on only where users are required, as one without a name.
+  [[nodiscard]] Refusal judge_borrower(const Caller& caller, std::string_view call);
   // Of a caller that was admitted before, by the store as it is now.
   [[nodiscard]] kv::Rights rights_of(const Caller& caller);
 

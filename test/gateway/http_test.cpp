@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "api/json/base64.hpp"
+#include "gateway/context.hpp"
 #include "gateway/http/gateway.hpp"
 #include "net/http_fixture.hpp"
 #include "service/far_services.hpp"
@@ -102,6 +103,30 @@ TEST_CASE("a call in JSON ends at its deadline, and gives up what it waited for"
         co_await json.post("/v3/watch", R"({"create_request":{"key":"YQ=="}})", "Grpc-Timeout: 50m\r\n");
     CHECK(watch.find("\"created\":true}}\n{\"error\":{\"grpc_code\":4,") != std::string::npos);
     co_await json.port.stop();
+  });
+}
+
+TEST_CASE(
+    "S66: another site's page is neither the user nor the member of a certificate, and without auth it is refused") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    service::test::SoloServices solo(executor);
+    HttpGateway gateway({}, solo.services.boundary());
+    for (const std::string_view site : {"same-origin", "same-site", "cross-site"}) {
+      const bool is_own = site == "same-origin";
+      net::HttpRequest request;
+      request.method = "POST";
+      request.headers.add("Sec-Fetch-Site", site);
+      request.body = R"({"key":"YQ=="})";
+      request.origin = std::make_shared<const net::Origin>(
+          net::Origin{.common_name = "root", .has_certificate = true, .is_member = true});
+      const service::Caller caller = context_of(request.headers, request.origin).caller;
+      CHECK(service::is_member(caller) == is_own);
+      CHECK(caller.origin->common_name == (is_own ? "root" : ""));
+      for (const char* target : {"/v3/kv/put", "/whitewater/peers/open", "/whitewater/restore?offset=0"}) {
+        request.target = target;
+        CHECK((co_await gateway.handle(request)).status == (is_own ? 200 : 403));
+      }
+    }
   });
 }
 

@@ -1,5 +1,6 @@
 """Clients that use TLS: who gets in, who does not, and certificates that are renewed meanwhile."""
 import http.client
+import json
 import shutil
 import ssl
 import threading
@@ -7,7 +8,8 @@ import threading
 import netns
 from certificates import Authority
 from etcd_programs import Etcdctl
-from harness import FAST, RAFT_PORT, Cluster, check, metric, wait_for
+from harness import FAST, RAFT_PORT, Cluster, b64, check, metric, wait_for
+from scenarios_http2 import curl
 
 TLS_FILES = ("server.crt", "server.key", "clients.crt", "clients.crl")
 
@@ -88,6 +90,48 @@ def scenario_client_certificates(context):
         member = cluster.members[0]
         check(member.call("/v3/kv/range", {"key": "YQ=="}).status == 403, "a plain request got in")
         check(member.is_ready() and member.get("/metrics").status == 200, "probes and metrics stay open")
+
+
+def scenario_another_sites_page(context):
+    """A browser shows root's certificate for every page. That opens no route to another site's page, with auth or without, and the
+    cluster page keeps it. A token counts from anywhere."""
+    authority, folder = Authority(context.folder, "authority"), context.folder / "files"
+    environment = tls_environment(folder, WHITEWATER_TRUSTED_CA_FILE=str(folder / "clients.crt"), WHITEWATER_CLIENT_CERT_AUTH="true",
+                                  WHITEWATER_BOOTSTRAP_SINGLE="true")
+    with Cluster(context, count=1, environment=environment) as cluster:
+        member = cluster.members[0]
+        install(folder, *authority.sign("members", "serverAuth", [member.address]), authority.file)
+        cluster.start()
+        root, own = flags(authority.file, *authority.sign("root", "clientAuth")), f"https://{member.address}:{RAFT_PORT}"
+        etcdctl, key = Etcdctl(cluster.members), {"key": b64("kept")}
+        etcdctl.out(*root, "put", "kept", "1")
+        routes = {"/v3/kv/deleterange": key, "/v3/maintenance/snapshot": {}, "/whitewater/changes": {},
+                  "/whitewater/drain": {}, "/whitewater/doctor": None, "/whitewater/members": None, "/whitewater/overview": None}
+        foreign = (["Sec-Fetch-Site: cross-site"], ["Sec-Fetch-Site: same-site"], ["Origin: null"], [f"Origin: https://{member.address}:1"])
+        familiar = ([], ["Sec-Fetch-Site: none"], ["Sec-Fetch-Site: same-origin", "Origin: https://a-proxy.test"], [f"Origin: {own}"])
+
+        def ask(protocol, path, message, fields):
+            done = curl(protocol, *root, "-m", 5, "-w", "%{http_code}", *(word for field in fields for word in ("-H", field)), own + path,
+                        data=None if message is None else json.dumps(message).encode())
+            return done.stdout.decode(errors="replace")
+
+        def check_pages(refusals):
+            for protocol in ("--http1.1", "--http2"):
+                for path, message, fields in [*((*route, foreign[0]) for route in routes.items()), *(("/v3/kv/range", key, one) for one in foreign)]:
+                    answer = ask(protocol, path, message, fields)
+                    check(any(text in answer for text in refusals), f"{protocol} {path} with {fields}: {answer[-300:]}")
+                for path, message, fields in [*(("/v3/kv/range", key, one) for one in familiar), ("/whitewater/overview", None, familiar[2]),
+                                              ("/ui", None, foreign[0]), ("/readyz", None, foreign[0])]:
+                    check(ask(protocol, path, message, fields).endswith("200"), f"{protocol} {path} with {fields} is refused")
+            check(etcdctl.out(*root, "get", "kept") == "kept\n1", "another site's page has deleted a key")
+
+        check_pages(["another site"])
+        check("another site" in ask("--http2", "/v3/kv/range", key, [*foreign[0], "Authorization: any"]), "without auth any token gets in")
+        for line in (["user", "add", "root:secret"], ["auth", "enable"]):
+            etcdctl.out(*root, *line)
+        check_pages(["user name is empty"])
+        token = json.loads(ask("--http2", "/v3/auth/authenticate", {"name": "root", "password": "secret"}, foreign[0])[:-3])["token"]
+        check(ask("--http2", "/v3/kv/range", key, [*foreign[0], f"Authorization: {token}"]).endswith("200"), "a token of another site's page")
 
 
 def scenario_renewed_certificates(context):

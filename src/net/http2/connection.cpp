@@ -96,6 +96,9 @@ struct Http2Connection::Callbacks {
       stream->method_ = value;
     } else if (name == ":path") {
       stream->path_ = value;
+    } else if (name == ":authority") {
+      // The host is read only to judge whose page uses a certificate, so other requests save the copy.
+      if (stream->origin() && stream->origin()->has_certificate) stream->headers_.add("host", value);
     } else if (!name.starts_with(':')) {
       stream->headers_.add(name, value);
     }
