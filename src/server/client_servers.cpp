@@ -25,6 +25,7 @@ ClientServers::ClientServers(Context& context, const net::Executor& executor, ne
       grpc(services, message_bytes_max(context), watchdog, context.bodies, &bridge),
       http2(executor, grpc, watchdog, context.bodies, context.answers,
             {.streams_max = static_cast<std::uint32_t>(context.options.max_concurrent_streams),
+             .hold_timeout = base::milliseconds(context.options.request_timeout_ms),
              .clients = &context.clients}) {}
 
 void ClientServers::set_draining(bool is_draining) {

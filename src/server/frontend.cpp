@@ -7,6 +7,7 @@
 #include "net/server_tls.hpp"
 #include "net/timeout.hpp"
 #include "server/listen_addresses.hpp"
+#include "service/guard.hpp"
 #include "status/member_table.hpp"
 
 namespace whitewater::server {
@@ -14,6 +15,7 @@ namespace {
 
 constexpr std::size_t silent_connection_bytes = 16UL << 10;
 constexpr base::Duration silence_poll_interval = base::milliseconds(5);
+constexpr base::Duration catch_up_poll_interval = base::milliseconds(20);
 constexpr base::Duration last_answer_time = base::milliseconds(250);
 // A client that has just connected sends its first request at once, unless its machine is busy.
 constexpr base::Duration first_request_time = base::seconds(2);
@@ -55,6 +57,7 @@ std::unique_ptr<WatchedTls> watch_client_tls(const options::Options& options, ba
 Frontend::Frontend(Context& context, base::NodeId node, service::Services& services, const net::PeerGate& gate,
                    net::StreamHandler* members)
     : context_(context),
+      guard_(services.guard()),
       gate_(gate),
       client_tls_(watch_client_tls(context.options, context.sink)),
       servers_(context, context.executor, context.watchdog, services.boundary()) {
@@ -138,9 +141,23 @@ net::ListenerOptions Frontend::listener_options() {
 
 void Frontend::start() {
   for (std::size_t i = 0; i < threads_.size(); ++i) context_.tasks.spawn(threads_[i]->run(i));
+  at_all_servers([](ClientServers& servers) { servers.http2.set_holding(true); });
+  context_.tasks.spawn(hold_until_caught_up());
   context_.tasks.spawn(listener_->run());
   context_.tasks.spawn(local_door_->run());
   if (client_tls_) context_.tasks.spawn(client_tls_->run());
+}
+
+// etcd's Go client gives every member that has answered its connection a share of the calls, whatever becomes of them. A
+// member that has caught up once goes on serving without a leader, as etcd's do: its store is of use for serializable reads.
+net::Awaitable<void> Frontend::hold_until_caught_up() {
+  for (bool holds = true;; co_await net::sleep_for(catch_up_poll_interval)) {
+    if (holds == guard_.serves_clients()) {
+      holds = !holds;
+      at_all_servers([holds](ClientServers& servers) { servers.http2.set_holding(holds); });
+    }
+    if (guard_.has_caught_up()) co_return;
+  }
 }
 
 std::string Frontend::exhausted_share() {

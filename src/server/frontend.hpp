@@ -52,6 +52,7 @@ class Frontend {
  private:
   [[nodiscard]] net::ListenerOptions listener_options();
   void make_threads(service::Services& services);
+  net::Awaitable<void> hold_until_caught_up();
   void move_client(net::MovedConnection connection);
   // Has each thread do this with its servers.
   void at_all_servers(const std::function<void(ClientServers&)>& work);
@@ -60,6 +61,7 @@ class Frontend {
   [[nodiscard]] std::string exhausted_share();
 
   Context& context_;
+  service::Guard& guard_;
   const net::PeerGate& gate_;
   std::unique_ptr<WatchedTls> client_tls_;
   std::atomic<bool> accepts_plain_peers_ = false;  // the gate's word, for the network threads

@@ -16,7 +16,8 @@ std::string name_of(const Caller& caller) {
   return caller.actor.is_member || is_member(caller) ? "(member)" : "(anonymous)";
 }
 
-// Clients know this error as one after which nothing has happened, and ask another member.
+// Clients know this error as one after which nothing has happened. etcd's Go client repeats no write all the same, so the
+// Frontend keeps gRPC's channels away from this member.
 api::Status refuse_before_catch_up(const core::Node& node) {
   api::Status refusal = api::to_status(api::Error::no_leader);
   refusal.reason =

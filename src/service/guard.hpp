@@ -72,6 +72,10 @@ class Guard {
   // The operator's way to the keys of a member whose cluster has no majority any more.
   void set_serves_before_catch_up(bool serves) { serves_before_catch_up_ = serves; }
 
+  // Whether clients are served now, and whether that holds for the rest of this run. Both also without a replica.
+  [[nodiscard]] bool serves_clients() { return serves_before_catch_up_ || has_caught_up(); }
+  [[nodiscard]] bool has_caught_up() { return host_.replica() != nullptr && host_.replica()->has_caught_up(); }
+
   void note_refusal(const Caller& caller, std::string_view call, const api::Status& refusal);
   [[nodiscard]] std::uint64_t refusals() const { return refusals_; }
   [[nodiscard]] auth::Tokens& tokens() { return tokens_; }

@@ -1,5 +1,6 @@
 """HTTP/2 beyond a plain gRPC call: compressed requests, odd headers, and the pages and the JSON API over it."""
 import concurrent.futures
+import contextlib
 import gzip
 import json
 import random
@@ -7,9 +8,9 @@ import re
 import subprocess
 
 from certificates import Authority
-from etcd_programs import ENVIRONMENT, Etcd
+from etcd_programs import ENVIRONMENT, Etcd, Etcdctl
 from harness import DEFAULTS, RAFT_PORT, Cluster, Process, b64, check, wait_for
-from raw_grpc import field
+from raw_grpc import RawGrpc, field
 
 
 def curl(*arguments, data=None):
@@ -96,3 +97,42 @@ def scenario_pages_and_json(context):
             check(member.stop() == 0 and watch.child.wait(20) == 0, "the watch does not end in order with its member")
         finally:
             watch.kill()
+
+
+def scenario_grpc_waits_for_the_catch_up(context):
+    """etcd's Go client leaves out a member that has not caught up, which still answers probes and stops at once. One that has only lost
+    its leader serves, and the operator's option opens one that has restarted since."""
+    with Cluster(context) as cluster:
+        cluster.start()
+        cluster.put("a", "1")
+        stray, survivor, other = cluster.members
+        # With a secret that the others lack, it reaches nobody.
+        (context.folder / "secret").write_text("s" * 32)
+        stray.stop()
+        stray.start("--peer-secret-file", str(context.folder / "secret"), "--peer-refuse-plain-text")
+        wait_for("the stray member runs", lambda: stray.get("/livez"), 30)
+        cluster.put("a", "2", via=survivor)
+        for number in range(12):
+            Etcdctl(cluster.members).out("--command-timeout", "20s", "put", "a", str(number))
+        check('grpc_method="Put"' not in stray.get("/metrics").body.decode(), "a put has reached the member that has not caught up")
+
+        address = f"{stray.address}:{RAFT_PORT}"
+        for path, status in (("/livez", b"200"), ("/readyz", b"503"), ("/whitewater/doctor", b"200"), ("/whitewater/overview", b"200")):
+            done = curl("--http2-prior-knowledge", "-o", "/dev/null", "-w", "%{http_code}", f"http://{address}{path}")
+            check(done.stdout == status, f"{path} over HTTP/2: {done.stdout}")
+        health = curl("--http2-prior-knowledge", "-H", "content-type: application/grpc", f"http://{address}/grpc.health.v1.Health/Check",
+                      data=bytes(5))
+        check(health.stdout == b"\0\0\0\0\2\x08\2", f"gRPC's health check does not say NOT_SERVING: {health.stdout}")
+        with contextlib.closing(RawGrpc(stray)) as channel:
+            stray.get("/livez")
+            check(stray.stop() == 0, "the stray member does not stop")
+            with contextlib.suppress(ConnectionResetError):
+                check(channel.input.read(1) == b"", "a waiting channel was answered")
+
+        other.kill()
+        wait_for("the survivor has no leader", lambda: "no leader" in survivor.readiness(), 20)
+        Etcdctl([survivor]).out("snapshot", "save", str(context.folder / "before.db"))
+        survivor.stop()
+        survivor.start("--serve-before-catch-up")
+        wait_for("a snapshot after the restart",
+                 lambda: Etcdctl([survivor]).run("snapshot", "save", str(context.folder / "after.db")).returncode == 0, 40)

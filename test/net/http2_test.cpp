@@ -51,9 +51,52 @@ class PathHandler final : public Http2Handler {
     stream->end(done);
   }
 
+  [[nodiscard]] bool ends_hold(const Http2Stream& stream) const override { return stream.path() == "/probe"; }
+
   int running = 0;
   int written = 0;
 };
+
+TEST_CASE("a server that holds its connections back answers a probe, and other requests when the hold ends") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    PathHandler handler;
+    Http2Rig rig(executor, handler);
+    rig.server.set_holding(true);
+    const auto early = co_await rig.connect();
+    const std::int32_t waiting = co_await early->ask("/echo", "early");
+    co_await early->reset(co_await early->ask("/echo", "given up"));
+    CHECK(co_await eventually([&] { return rig.server.counters().open_streams == 1; }));
+    CHECK(rig.server.counters().sent_bytes == 0);
+    const auto probe = co_await rig.connect();
+    CHECK((co_await probe->finish(co_await probe->ask("/probe", "well"))).body == "well");
+    CHECK(rig.server.counters().requests == 1);
+    rig.server.set_holding(false);
+    CHECK((co_await early->finish(waiting)).body == "early");
+    CHECK(rig.server.counters().requests == 2);
+    co_await rig.stop();
+  });
+}
+
+TEST_CASE("a request that is held back for too long, or until the server stops, is refused as not begun") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    for (const bool stops : {false, true}) {
+      PathHandler handler;
+      Http2Rig rig(executor, handler, {.hold_timeout = stops ? base::seconds(3600) : base::milliseconds(1)});
+      rig.server.set_holding(true);
+      const auto client = co_await rig.connect();
+      const std::int32_t id = co_await client->ask("/echo", "early");
+      if (stops) {
+        CHECK(co_await eventually([&] { return rig.server.counters().open_streams == 1; }));
+        rig.server.begin_drain();
+        rig.server.end_streams();
+      }
+      CHECK((co_await client->finish(id)).error == NGHTTP2_REFUSED_STREAM);
+      CHECK(rig.server.counters().requests == 0);
+      CHECK(co_await eventually([&] { return rig.server.counters().open_connections == 0; }));
+      co_await rig.stop();
+    }
+  });
+}
 
 TEST_CASE("an HTTP/2 request gets its answer, with trailing fields, whatever its authority is") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {

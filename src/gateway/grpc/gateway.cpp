@@ -187,6 +187,10 @@ std::unique_ptr<net::Http2Task> GrpcGateway::make_task(net::Http2Stream& stream)
   return method != nullptr ? std::make_unique<UnaryTask>(*this, stream, *method) : nullptr;
 }
 
+bool GrpcGateway::ends_hold(const net::Http2Stream& stream) const {
+  return !is_grpc(stream.headers().get("content-type")) || stream.path().starts_with("/grpc.");
+}
+
 net::Awaitable<void> GrpcGateway::serve(net::Http2Stream* stream) {
   if (const api::Method* method = admitted_unary_method(*stream)) return serve_unary(stream, method);
   const bool is_other = others_ != nullptr && !stream->headers().get("content-type").starts_with("application/grpc");

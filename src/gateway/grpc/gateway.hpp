@@ -22,6 +22,8 @@ class GrpcGateway final : public net::Http2Handler {
   net::Awaitable<void> serve(net::Http2Stream* stream) override;
   // For a unary call whose request has arrived with its head, as nearly all do.
   [[nodiscard]] std::unique_ptr<net::Http2Task> make_task(net::Http2Stream& stream) override;
+  // Pages, JSON, and gRPC's own services, such as its health check.
+  [[nodiscard]] bool ends_hold(const net::Http2Stream& stream) const override;
 
  private:
   class UnaryTask;

@@ -1,5 +1,6 @@
 #include "net/http2/connection.hpp"
 
+#include <algorithm>
 #include <array>
 #include <boost/asio/post.hpp>
 #include <boost/asio/write.hpp>
@@ -155,6 +156,7 @@ Http2Connection::Http2Connection(Http2Server& server, Stream stream)
       stream_(std::move(stream)),
       deadline_(server.watchdog_, [this] { abort_connection(stream_.socket()); }),
       stall_look_(server.watchdog_, [this] { look_for_stalls(); }),
+      hold_limit_(server.watchdog_, [this] { turn_away(); }),
       buffers_(server.options_.clients, stream_),
       has_output_(stream_.get_executor()),
       tasks_(stream_.get_executor()) {
@@ -193,6 +195,7 @@ Http2Connection::~Http2Connection() {
 Awaitable<void> Http2Connection::run(std::string head) {
   submit_settings();
   if (server_.is_draining_) begin_drain();
+  is_held_ = server_.is_holding_;
   tasks_.spawn(write_loop());
   in_ = std::move(head);
   tasks_.spawn(read_loop());
@@ -210,6 +213,33 @@ void Http2Connection::submit_settings() {
   }};
   nghttp2_submit_settings(session_.get(), NGHTTP2_FLAG_NONE, settings.data(), settings.size());
   nghttp2_session_set_local_window_size(session_.get(), NGHTTP2_FLAG_NONE, 0, options.connection_window_bytes);
+}
+
+bool Http2Connection::stays_held() {
+  if (starting_.empty()) return true;
+  is_held_ =
+      std::ranges::none_of(starting_, [this](const Http2Stream* one) { return server_.handler_.ends_hold(*one); });
+  if (!is_held_) hold_limit_.disarm();
+  if (is_held_ && !hold_limit_.is_linked()) hold_limit_.arm(server_.options_.hold_timeout);
+  return is_held_;
+}
+
+void Http2Connection::end_hold() {
+  if (is_closing_ || !std::exchange(is_held_, false)) return;
+  hold_limit_.disarm();
+  start_handlers(false);
+  wake_writer();
+}
+
+// Ends a connection that is held. By a GOAWAY that names no stream, the client knows that none of its requests has begun.
+void Http2Connection::turn_away() {
+  // SETTINGS would make a waiting channel send calls.
+  if (starting_.empty()) return stop();
+  starting_.clear();
+  is_stopping_ = true;
+  static constexpr std::string_view reason = "this member has not caught up";
+  nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, 0, NGHTTP2_NO_ERROR, to_bytes(reason), reason.size());
+  end_hold();
 }
 
 Awaitable<void> Http2Connection::read_loop() {
@@ -296,6 +326,7 @@ bool Http2Connection::take(std::string_view& bytes) {
 
 // A client sends the heads of its requests before their bodies, and a handler that has to wait for its body costs more.
 void Http2Connection::start_handlers(bool has_more_input) {
+  if (is_held_ && stays_held()) return;
   std::size_t waiting = 0;
   for (Http2Stream* stream : starting_) {
     if (has_more_input && !stream->is_request_complete_ && !stream->is_refused_ && waiting < 2 * handlers_per_turn) {
@@ -340,6 +371,10 @@ Awaitable<void> Http2Connection::serve_rest(Http2Stream* stream, std::unique_ptr
 }
 
 Awaitable<void> Http2Connection::write_loop() {
+  while (is_held_) {
+    is_writer_awake_ = false;
+    co_await has_output_.wait();
+  }
   while (!is_closing_) {
     is_writer_awake_ = true;
     if (!fill_output()) {
@@ -465,6 +500,7 @@ void Http2Connection::begin_drain() {
 }
 
 void Http2Connection::end_streams() {
+  if (is_held_) return turn_away();
   start_handlers(false);
   is_stopping_ = true;
   for (Http2Stream& stream : streams_) {

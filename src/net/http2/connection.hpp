@@ -25,6 +25,7 @@ class Http2Connection : public Http2Server::Hook {
 
   // `head`: what was read already.
   Awaitable<void> run(std::string head);
+  void end_hold();
   void begin_drain();
   void end_streams();
 
@@ -37,6 +38,9 @@ class Http2Connection : public Http2Server::Hook {
   };
 
   void submit_settings();
+  // Whether the requests that have come still wait.
+  [[nodiscard]] bool stays_held();
+  void turn_away();
   Awaitable<void> read_loop();
   Awaitable<void> write_loop();
   Awaitable<void> serve(Http2Stream* stream);
@@ -70,6 +74,7 @@ class Http2Connection : public Http2Server::Hook {
   Stream stream_;
   Deadline deadline_;
   Deadline stall_look_;        // armed while a stream may have output
+  Deadline hold_limit_;        // armed once a request waits for the end of the hold
   base::Instant progress_at_;  // when the client last took bytes of any answer
   BufferAccount buffers_;
   std::unique_ptr<nghttp2_session, DeleteSession> session_;
@@ -83,6 +88,7 @@ class Http2Connection : public Http2Server::Hook {
   std::string out_;
   Event has_output_;
   bool is_writer_awake_ = false;  // it looks for output before it sleeps again
+  bool is_held_ = false;          // nothing is written, and no handler is started
   bool is_stopping_ = false;
   bool is_over_ = false;     // the last answer has left
   bool is_closing_ = false;  // the handlers are being cancelled

@@ -29,6 +29,12 @@ Awaitable<void> Http2Server::serve(Stream stream, std::string head) {
   co_await connection.run(std::move(head));
 }
 
+void Http2Server::set_holding(bool is_holding) {
+  is_holding_ = is_holding;
+  if (is_holding) return;
+  for (Http2Connection& connection : connections_) connection.end_hold();
+}
+
 void Http2Server::begin_drain() {
   if (std::exchange(is_draining_, true)) return;
   for (Http2Connection& connection : connections_) connection.begin_drain();

@@ -23,6 +23,8 @@ class Http2Handler {
   virtual Awaitable<void> serve(Http2Stream* stream) = 0;
   // Asked first. Null: the request is for serve().
   [[nodiscard]] virtual std::unique_ptr<Http2Task> make_task(Http2Stream& /*stream*/) { return nullptr; }
+  // Whether this request is answered while the server holds its connections back.
+  [[nodiscard]] virtual bool ends_hold(const Http2Stream& /*stream*/) const { return true; }
 };
 
 struct Http2ServerOptions {
@@ -32,6 +34,7 @@ struct Http2ServerOptions {
   std::int32_t connection_window_bytes = 16 << 20;
   base::Duration write_timeout = base::seconds(30);  // until the socket takes something
   base::Duration end_timeout = base::seconds(2);     // for the last answers when the server stops
+  base::Duration hold_timeout = base::seconds(7);    // for the requests of a connection that is held back
   ClientShare* clients = nullptr;                    // counts streams and the buffers of connections
 };
 
@@ -56,6 +59,10 @@ class Http2Server final : public StreamHandler {
 
   Awaitable<void> serve(Stream stream, std::string head) override;
 
+  // While it holds, a new connection hears nothing, not even the server's SETTINGS. A channel of gRPC waits for these, and
+  // gives its calls to other servers meanwhile. Clients of HTTP send their request at once, which ends the hold of their
+  // connection if the handler says so. Other requests wait, and are refused as not begun after hold_timeout.
+  void set_holding(bool is_holding);
   // Tells every client to open its next requests on another connection.
   void begin_drain();
   // From here on new connections are served as before begin_drain().
@@ -82,6 +89,7 @@ class Http2Server final : public StreamHandler {
       connections_;
   Event connection_ended_;
   bool is_draining_ = false;
+  bool is_holding_ = false;
 };
 
 }  // namespace whitewater::net
