@@ -41,9 +41,10 @@ api::ResponseHeader make_header(Host& host, kv::Revision applied_at) {
   return header;
 }
 
-api::Status refuse_without_replica(Host& host) {
+// Host::reason_without_replica() is for the operator. It may advise a step that would be harmful in a client's hands.
+api::Status refuse_without_replica(Host& /*host*/) {
   api::Status refusal = api::to_status(api::Error::no_leader);
-  refusal.reason = host.reason_without_replica();
+  refusal.reason = "this member is not in a cluster now; ask another one. `whitewater doctor` tells its operator why";
   return refusal;
 }
 

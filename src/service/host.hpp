@@ -88,7 +88,7 @@ class Host {
 
   // Null until this process belongs to a cluster; from then on always the same.
   [[nodiscard]] virtual ReplicaAccess* replica() = 0;
-  // Why there is none.
+  // Why there is none, for an operator.
   [[nodiscard]] virtual std::string reason_without_replica() = 0;
   [[nodiscard]] virtual Guard& guard() = 0;
   [[nodiscard]] virtual SpaceAlarm& space_alarm() = 0;

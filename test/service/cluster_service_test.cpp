@@ -107,8 +107,8 @@ TEST_CASE("without a cluster every call is told why there is none") {
     const auto status = co_await maintenance.status({}, &cluster.context);
     REQUIRE_FALSE(list.has_value());
     REQUIRE_FALSE(status.has_value());
-    CHECK(list.error().reason == "waits for peers");
-    CHECK(status.error().reason == "waits for peers");
+    CHECK(list.error().reason.starts_with("this member is not in a cluster now"));
+    CHECK(status.error().reason.starts_with("this member is not in a cluster now"));
   });
 }
 

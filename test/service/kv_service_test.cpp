@@ -85,7 +85,7 @@ TEST_CASE(
     const auto early = co_await kv.service.put(put_of(1), &kv.context);
     REQUIRE_FALSE(early.has_value());
     CHECK(early.error().message == "etcdserver: no leader");
-    CHECK(early.error().reason == "waits for peers");
+    CHECK(early.error().reason.starts_with("this member is not in a cluster now"));
     CHECK(kv.service.calls() == 0);
   });
 }

@@ -441,7 +441,7 @@ TEST_CASE("before there is a replica a watch is refused, and without a leader on
     CHECK(co_await eventually([&] { return early.has_ended; }));
     REQUIRE_FALSE(early.end.has_value());
     CHECK(early.end.error().code == api::GrpcCode::unavailable);
-    CHECK(early.end.error().reason == "waits for peers");
+    CHECK(early.end.error().reason.starts_with("this member is not in a cluster now"));
     co_await early.stop();
   });
 }
