@@ -75,13 +75,20 @@ struct WatchResponse {
   // One for each event, or empty when the client has not asked for them.
   std::vector<SharedEvent> previous = {};
   // A long message comes to the codec in parts, with nothing between them. The client sees one message.
-  bool is_continuation = false;  // its events follow those of the last part
-  std::size_t later_bytes = 0;   // event_size_bytes() of the events in the parts to come
+  bool is_continuation = false;      // its events follow those of the last part
+  std::size_t later_bytes = 0;       // event_size_bytes() of the events in the parts to come
+  std::size_t later_json_bytes = 0;  // their event_json_bytes(); in the first part alone
 
   // What the event has replaced; null: nothing, or the client has not asked.
   [[nodiscard]] const HeldEvent* previous_of(std::size_t event) const {
     return event < previous.size() ? previous[event].get() : nullptr;
   }
 };
+
+// The size of an event in JSON, with the comma or the bracket behind it. `previous` may be null. HTTP states the size of a
+// chunk first, and a long message is never in memory as a whole.
+[[nodiscard]] std::size_t event_json_bytes(const HeldEvent& event, const HeldEvent* previous);
+// Of those that the response holds.
+[[nodiscard]] std::size_t events_json_bytes(const WatchResponse& response);
 
 }  // namespace whitewater::api

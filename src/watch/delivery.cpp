@@ -86,6 +86,7 @@ Delivery::Step Delivery::measure(const kv::Store& store, bool has_room) {
     if (message_.unsent_events > 0 && message_.bytes + bytes >= options_.message_bytes) return false;
     if (message_.unsent_events++ == 0) message_.first = cursor_;
     message_.unsent_bytes += api::event_size_bytes(*event, previous.get());
+    message_.json_bytes += api::event_json_bytes(*event, previous.get());
     if (message_.bytes < options_.part_bytes) add(whole, event, std::move(previous));
     message_.bytes += bytes;
     return true;
@@ -129,6 +130,9 @@ Delivery::Step Delivery::hand_out(api::WatchResponse part, std::size_t size_byte
   part.is_fragment = message_.is_fragment;
   part.is_continuation = std::exchange(message_.has_begun, true);
   part.later_bytes = message_.unsent_bytes;
+  if (!part.is_continuation && part.later_bytes > 0) {
+    part.later_json_bytes = message_.json_bytes - api::events_json_bytes(part);
+  }
   if (message_.unsent_events == 0) is_done_ = !std::exchange(message_, {}).is_fragment;
   return part;
 }

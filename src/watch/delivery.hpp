@@ -1,6 +1,6 @@
 // Delivery: turns the events of one watch into messages where that takes work: previous values, fragments, or a long
-// revision. gRPC states a message's size first, so a long message is measured in one pass and handed out in parts in a
-// second one. Between two steps it holds no previous value and no slice. Pure; owned by ClientWatches.
+// revision. gRPC and HTTP's chunks state a message's size first, so a long message is measured in one pass and handed out
+// in parts in a second one. Between two steps it holds no previous value and no slice. Pure; owned by ClientWatches.
 #pragma once
 
 #include <cstdint>
@@ -52,6 +52,7 @@ class Delivery {
     std::size_t bytes = 0;  // as limits count them
     std::size_t unsent_events = 0;
     std::size_t unsent_bytes = 0;  // in protobuf
+    std::size_t json_bytes = 0;    // of all its events
     bool is_measured = false;
     bool is_fragment = false;
     bool has_begun = false;

@@ -117,10 +117,10 @@ struct ChunkRecorder final : net::HttpBodyWriter {
   explicit ChunkRecorder(std::size_t answers_bytes) : share(answers_bytes) {}
   net::Awaitable<void> write(std::string part) override {
     longest_bytes = std::max(longest_bytes, part.size());
-    ++count;
     text += part;
     co_return;
   }
+  void begin_chunk(std::size_t size_bytes) override { chunks.push_back(size_bytes); }
   void end(std::string) override { FAIL("the stream was refused"); }
   net::HttpResponse* unsent_head() override { return nullptr; }
   void on_request_released() override {}
@@ -130,7 +130,7 @@ struct ChunkRecorder final : net::HttpBodyWriter {
 
   net::MemoryShare share;
   std::string text;
-  std::size_t count = 0;
+  std::vector<std::size_t> chunks;
   std::size_t longest_bytes = 0;
 };
 
@@ -159,6 +159,7 @@ TEST_CASE("a watch's line is the same from the cache, in parts, and in the short
     const api::WatchResponse rest{.events = {whole.events.begin() + 120, whole.events.end()},
                                   .previous = {whole.previous.begin() + 120, whole.previous.end()},
                                   .is_continuation = true};
+    first.later_json_bytes = api::events_json_bytes(rest);
     const api::WatchResponse without_previous{.watch_id = 4, .events = whole.events};
     Script script;
     script.responses = {whole, first, rest, without_previous};
@@ -174,11 +175,33 @@ TEST_CASE("a watch's line is the same from the cache, in parts, and in the short
       const auto answer = gateway::open_json_stream(script, events, *api::find_method_at("/v3/watch"), "", {});
       co_await answer.parts->write_to(client);
       CHECK((client->text == expected));
+      CHECK(client->chunks ==
+            std::vector{line_of(whole).size(), line_of(whole).size(), line_of(without_previous).size()});
     }
     CHECK(events.held_bytes() > 0);
-    CHECK(roomy.count == script.responses.size());
     CHECK(tight.longest_bytes < 8UL << 10);
   });
+}
+
+TEST_CASE("an event has the size in JSON that was stated before it, whichever of its fields are set") {
+  const api::JsonEventCache events;
+  constexpr std::int64_t lowest = std::numeric_limits<std::int64_t>::min();
+  for (const std::int64_t number : std::initializer_list<std::int64_t>{1, 9, 10, -1, -10, lowest, -(lowest + 1)}) {
+    for (unsigned set = 0; set < 256; ++set) {
+      const auto field = [&](unsigned bit) { return (set >> bit & 1U) != 0 ? number : 0; };
+      const auto content = [&](unsigned bit) { return std::string(field(bit) != 0 ? 1 + set % 3 : 0, '"'); };
+      const api::HeldEvent event({field(0) != 0,
+                                  {.key = content(1),
+                                   .create_revision = field(2),
+                                   .mod_revision = field(3),
+                                   .version = field(4),
+                                   .value = content(5),
+                                   .lease = field(6)}});
+      const api::HeldEvent* previous = field(7) != 0 ? &event : nullptr;
+      const std::string text = api::to_json(*events.field().message, api::encode_event(event, previous));
+      REQUIRE(api::event_json_bytes(event, previous) == text.size() + 1);
+    }
+  }
 }
 
 TEST_CASE("a body is cut into its JSON objects, with or without lines") {

@@ -114,6 +114,23 @@ TEST_CASE("each part of a body arrives as soon as it is written, and the next re
   });
 }
 
+TEST_CASE("parts whose size was stated are one chunk, and a body that ends within it is not taken for complete") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    HttpPort http(executor);
+    http.handler.write_parts = [](HttpBodyWriter* writer) -> Awaitable<void> {
+      writer->begin_chunk(20'003);
+      co_await writer->write("one");
+      co_await writer->write(std::string(20'000, 't'));
+      co_await writer->write("next");
+      writer->begin_chunk(9);
+      co_await writer->write("cut");
+    };
+    const std::string answer = co_await http.talk(ask("/parts"));
+    CHECK(answer.ends_with("\r\n\r\n4e23\r\none" + std::string(20'000, 't') + "\r\n4\r\nnext\r\n9\r\ncut"));
+    co_await http.stop();
+  });
+}
+
 TEST_CASE("requests that were pipelined behind a body in parts are answered after it, whatever their size") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     HttpPort http(executor);

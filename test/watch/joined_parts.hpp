@@ -20,12 +20,14 @@ class JoinedParts {
         message_.later_bytes -= api::event_size_bytes(*part.events[i], part.previous_of(i));
       }
       WW_ASSERT(message_.later_bytes == part.later_bytes);
+      message_.later_json_bytes -= api::events_json_bytes(part);
       message_.events.insert(message_.events.end(), part.events.begin(), part.events.end());
       message_.previous.insert(message_.previous.end(), part.previous.begin(), part.previous.end());
     } else {
       message_ = part;
     }
     if (message_.later_bytes > 0) return false;
+    WW_ASSERT(message_.later_json_bytes == 0);
     part = std::exchange(message_, {});
     return true;
   }

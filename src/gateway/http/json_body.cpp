@@ -8,8 +8,8 @@
 namespace whitewater::gateway {
 namespace {
 
-constexpr std::size_t chunk_bytes_min = 4UL << 10;
-constexpr std::size_t unary_chunk_bytes_max = 64UL << 10;
+constexpr std::size_t part_bytes_min = 4UL << 10;
+constexpr std::size_t unary_part_bytes_max = 64UL << 10;
 
 class LargeBody final : public net::HttpBody {
  public:
@@ -30,7 +30,7 @@ class LargeBody final : public net::HttpBody {
       // The response exists already, and may be of a write that has taken effect: it counts whether it fits or not.
       net::MemoryShare::Part memory(writer->answers());
       memory.hold(api::memory_bytes(outcome.response));
-      co_return co_await write_in_chunks(writer, &encoder_, &outcome, unary_chunk_bytes_max);
+      co_return co_await write_in_parts(writer, &encoder_, &outcome, unary_part_bytes_max);
     }
     while (co_await encode_piece(outcome.pieces.get())) co_await writer->write(std::exchange(encoder_.text(), {}));
   }
@@ -71,18 +71,18 @@ net::HttpResponse json_response(const api::Method& method, service::Outcome&& ou
   return response;
 }
 
-std::size_t chunk_bytes(const net::MemoryShare& answers, std::size_t chunk_bytes_max) {
+std::size_t part_bytes(const net::MemoryShare& answers, std::size_t part_bytes_max) {
   const std::size_t spare_bytes = answers.bytes_max() / 4 - std::min(answers.bytes_max() / 4, answers.held_bytes());
-  return std::clamp(spare_bytes / 4, chunk_bytes_min, chunk_bytes_max);
+  return std::clamp(spare_bytes / 4, part_bytes_min, part_bytes_max);
 }
 
-net::Awaitable<void> write_in_chunks(net::HttpBodyWriter* writer, api::JsonEncoder* encoder,
-                                     const service::Reply<api::Response>* reply, std::size_t chunk_bytes_max) {
+net::Awaitable<void> write_in_parts(net::HttpBodyWriter* writer, api::JsonEncoder* encoder,
+                                    const service::Reply<api::Response>* reply, std::size_t part_bytes_max) {
   const net::MemoryShare& answers = writer->answers();
   api::Outline outline = api::outline_of(reply->header, reply->response);
   std::string_view piece = outline.next();
   while (!piece.empty()) {
-    encoder->add(piece, chunk_bytes(answers, chunk_bytes_max));
+    encoder->add(piece, part_bytes(answers, part_bytes_max));
     if (piece.empty()) {
       piece = outline.next();
     } else {

@@ -15,11 +15,11 @@ namespace whitewater::gateway {
 // The answer to a unary call.
 [[nodiscard]] net::HttpResponse json_response(const api::Method& method, service::Outcome&& outcome);
 
-// How long a chunk may be now: the smaller, the more other answers hold.
-[[nodiscard]] std::size_t chunk_bytes(const net::MemoryShare& answers, std::size_t chunk_bytes_max);
+// How long a part may be now: the smaller, the more other answers hold.
+[[nodiscard]] std::size_t part_bytes(const net::MemoryShare& answers, std::size_t part_bytes_max);
 
-// Encodes `reply`, and writes it in such chunks. The last chunk stays in the encoder's text.
-net::Awaitable<void> write_in_chunks(net::HttpBodyWriter* writer, api::JsonEncoder* encoder,
-                                     const service::Reply<api::Response>* reply, std::size_t chunk_bytes_max);
+// Encodes `reply`, and writes it in such parts. The last part stays in the encoder's text.
+net::Awaitable<void> write_in_parts(net::HttpBodyWriter* writer, api::JsonEncoder* encoder,
+                                    const service::Reply<api::Response>* reply, std::size_t part_bytes_max);
 
 }  // namespace whitewater::gateway

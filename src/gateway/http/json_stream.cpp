@@ -12,8 +12,26 @@ namespace {
 constexpr std::string_view white_space = " \t\r\n";
 constexpr std::size_t messages_per_turn = 256;
 constexpr std::size_t usual_head_bytes = 192;  // of a line: its header, and a watch's id
-// Some clients take each chunk for a message, so the largest event fits into one.
-constexpr std::size_t line_chunk_bytes_max = 6UL << 20;
+// Of a line at once. The longest event that the cache takes fits.
+constexpr std::size_t line_part_bytes_max = 2 * api::JsonEventCache::event_bytes_max;
+constexpr std::string_view line_begin = R"({"result":)";
+constexpr std::string_view line_close = "}\n";
+
+// Encodes a message piece by piece, and keeps only the size.
+std::size_t measure_json(const api::MessageType& type, const service::Reply<api::Response>& reply) {
+  api::JsonEncoder encoder(type);
+  api::Outline outline = api::outline_of(reply.header, reply.response);
+  std::size_t size_bytes = 0;
+  for (std::string_view piece = outline.next(); !piece.empty(); piece = outline.next()) {
+    while (!piece.empty()) {
+      encoder.add(piece, line_part_bytes_max);
+      size_bytes += encoder.text().size();
+      encoder.text().clear();
+    }
+  }
+  encoder.end();
+  return size_bytes + encoder.text().size();
+}
 
 // Where the object at the beginning of `text` ends. Its reader checks what is between the braces.
 std::size_t object_size_bytes(std::string_view text) {
@@ -72,25 +90,37 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
     co_return std::move(*request);
   }
 
+  // Some clients take each chunk for a message, so a line is one chunk however many parts it is written in.
   net::Awaitable<void> write(service::Reply<api::Response> reply) override {
     api::encode_deferred(reply.header, reply.response);
     const api::MessagePart part = api::part_of(reply.response);
-    if (part.is_first) line_.emplace(*method_.response, R"({"result":)");
+    if (part.is_first) line_.emplace(*method_.response, std::string(line_begin));
     const std::size_t expected_bytes = usual_head_bytes + api::base64_size_bytes(api::memory_bytes(reply.response));
-    line_->text().reserve(std::min(expected_bytes, chunk_bytes(writer_->answers(), line_chunk_bytes_max)));
+    const std::size_t limit_bytes = part_bytes(writer_->answers(), line_part_bytes_max);
+    line_->text().reserve(std::min(expected_bytes, limit_bytes));
     if (auto* watch = std::get_if<api::WatchResponse>(&reply.response)) {
       const api::WatchResponse changes{.events = std::exchange(watch->events, {}),
                                        .previous = std::exchange(watch->previous, {})};
       add_whole(reply);
+      if (part.is_first) begin_watch_chunk(api::events_json_bytes(changes) + watch->later_json_bytes);
       co_await write_events(&changes);
+    } else if (expected_bytes <= limit_bytes) {
+      add_whole(reply);
     } else {
-      co_await write_in_chunks(writer_, &*line_, &reply, line_chunk_bytes_max);
+      writer_->begin_chunk(line_begin.size() + measure_json(*method_.response, reply) + line_close.size());
+      co_await write_in_parts(writer_, &*line_, &reply, line_part_bytes_max);
     }
     if (part.later_bytes > 0) co_return co_await writer_->write(std::exchange(line_->text(), {}));
     line_->end();
-    std::string last_chunk = std::move(line_->text()) + "}\n";
+    std::string last_part = std::move(line_->text().append(line_close));
     line_.reset();
-    co_await writer_->write(std::move(last_chunk));
+    co_await writer_->write(std::move(last_part));
+  }
+
+  // The line holds all fields before the events. A comma and the list's name follow, and at the end a brace.
+  void begin_watch_chunk(std::size_t events_bytes) {
+    const std::size_t list_bytes = events_bytes == 0 ? 0 : 1 + events_.field().json_prefix.size() + events_bytes;
+    writer_->begin_chunk(line_->text().size() + list_bytes + 1 + line_close.size());
   }
 
   void add_whole(const service::Reply<api::Response>& reply) {
@@ -103,7 +133,7 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
   // Events are the last field of their response.
   net::Awaitable<void> write_events(const api::WatchResponse* changes) {
     for (std::size_t i = 0; i < changes->events.size(); ++i) {
-      const std::size_t limit_bytes = chunk_bytes(writer_->answers(), line_chunk_bytes_max);
+      const std::size_t limit_bytes = part_bytes(writer_->answers(), line_part_bytes_max);
       if (line_->text().size() >= limit_bytes) co_await writer_->write(std::exchange(line_->text(), {}));
       const api::SharedEvent& event = changes->events[i];
       const api::HeldEvent* previous = changes->previous_of(i);
@@ -116,7 +146,7 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
       api::WatchResponse one{.events = {event}, .is_continuation = true};
       if (previous != nullptr) one.previous = {changes->previous[i]};
       const service::Reply<api::Response> part{{}, std::move(one)};
-      co_await write_in_chunks(writer_, &*line_, &part, line_chunk_bytes_max);
+      co_await write_in_parts(writer_, &*line_, &part, line_part_bytes_max);
     }
   }
 

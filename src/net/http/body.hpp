@@ -20,6 +20,9 @@ class HttpBodyWriter {
   // together with the first part; an empty part sends the head alone. One write at a time. Throws operation_aborted
   // when the client is gone.
   virtual Awaitable<void> write(std::string part) = 0;
+  // The next parts, which have exactly this size together, are one chunk of HTTP/1.1. Otherwise each part is one. A body
+  // that ends within a chunk ends its connection.
+  virtual void begin_chunk(std::size_t size_bytes) = 0;
   // Ends the body with this last part, and cancels write_to().
   virtual void end(std::string last_part) = 0;
   // Null once it was sent. Until then the status may still change.

@@ -68,7 +68,9 @@ Awaitable<bool> PartedAnswer::run() {
     tasks_.spawn(write_body());
     co_await tasks_.join();
   }
+  if (chunk_left_bytes_ > 0) lose_client();
   if (is_lost_) co_return false;
+  next_chunk_bytes_ = 0;
   co_return co_await send(std::move(last_part_), true);
 }
 
@@ -153,8 +155,13 @@ Awaitable<bool> PartedAnswer::send(std::string part, bool is_last) {
   const bool is_chunked = options_.head.framing == BodyFraming::chunked && options_.has_body;
   std::string_view tail;
   if (is_chunked && !part.empty()) {
-    append_chunk_head(part.size(), out_);
-    tail = line_end;
+    if (chunk_left_bytes_ == 0) {
+      chunk_left_bytes_ = next_chunk_bytes_ > 0 ? std::exchange(next_chunk_bytes_, 0) : part.size();
+      append_chunk_head(chunk_left_bytes_, out_);
+    }
+    WW_ASSERT_MSG(part.size() <= chunk_left_bytes_, "the parts of a chunk have its size");
+    chunk_left_bytes_ -= part.size();
+    if (chunk_left_bytes_ == 0) tail = line_end;
   }
   if (part.size() <= joined_part_bytes_max) {
     out_.append(std::exchange(part, {})).append(std::exchange(tail, {}));

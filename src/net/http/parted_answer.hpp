@@ -45,6 +45,7 @@ class PartedAnswer final : public HttpBodyWriter {
   void stop();
 
   Awaitable<void> write(std::string part) override;
+  void begin_chunk(std::size_t size_bytes) override { next_chunk_bytes_ = size_bytes; }
   void end(std::string last_part) override;
   [[nodiscard]] HttpResponse* unsent_head() override { return is_head_sent_ ? nullptr : &response_; }
   void on_request_released() override { place_.request.hold(0); }
@@ -73,6 +74,8 @@ class PartedAnswer final : public HttpBodyWriter {
   MemoryShare::Part unread_memory_;
   std::string out_;
   std::string last_part_;
+  std::size_t next_chunk_bytes_ = 0;  // 0: those of the next part
+  std::size_t chunk_left_bytes_ = 0;  // of the chunk that has begun
   base::Instant write_began_;
   bool is_head_sent_ = false;
   bool is_writing_ = false;

@@ -49,6 +49,7 @@ class PartsWriter final : public HttpBodyWriter {
     send(std::move(part));
     co_await stream_.wait_for_room(0);
   }
+  void begin_chunk(std::size_t /*size_bytes*/) override {}  // HTTP/2 has none
   void end(std::string last_part) override {
     if (stream_.has_ended()) return;
     send(std::move(last_part));
