@@ -16,8 +16,8 @@ namespace {
 struct ContextOwner {
   std::unique_ptr<SSL_CTX, Freed<SSL_CTX_free>> context;
   std::function<bool(X509_STORE_CTX*)> verify;
+  std::vector<Certificate> authorities;
   Revocations revocations;
-  OpenTlsList connections;
 
   bool trusts(X509_STORE_CTX* chain) const {
     if (!verify(chain)) return false;
@@ -27,11 +27,21 @@ struct ContextOwner {
   }
 };
 
-ContextOwner& owner_of(const SharedContext& context) {
-  auto* owner = static_cast<ContextOwner*>(SSL_CTX_get_app_data(context.get()));
-  WW_ASSERT(owner != nullptr);
-  return *owner;
+// The deleter of a SharedContext. It holds what one thread has for itself, and keeps the rest alive.
+struct ThreadsPart {
+  void operator()(SSL_CTX* /*context*/) { owner.reset(); }
+
+  std::shared_ptr<ContextOwner> owner;
+  OpenTlsList connections{};
+};
+
+ThreadsPart& threads_part_of(const SharedContext& context) {
+  auto* part = std::get_deleter<ThreadsPart>(context);
+  WW_ASSERT(part != nullptr);
+  return *part;
 }
+
+ContextOwner& owner_of(const SharedContext& context) { return *threads_part_of(context).owner; }
 
 bool is_review(const X509_STORE_CTX* chain) {
   return (X509_VERIFY_PARAM_get_flags(X509_STORE_CTX_get0_param(chain)) & X509_V_FLAG_NO_CHECK_TIME) != 0;
@@ -46,12 +56,12 @@ std::int64_t expiry_of(const Certificate& certificate) {
 }
 
 // A certificate is worth no more than the authority that issued it.
-std::int64_t first_expiry(const TlsTexts& texts) {
+std::int64_t first_expiry(const TlsTexts& texts, const std::vector<Certificate>& authorities) {
   const auto chain = certificates_in(texts.certificates);
   if (chain.empty()) return 0;
   const std::int64_t own = expiry_of(*std::ranges::min_element(chain, {}, expiry_of));
   std::int64_t of_issuer = 0;
-  for (const Certificate& authority : certificates_in(texts.authorities)) {
+  for (const Certificate& authority : authorities) {
     if (X509_check_issued(authority.get(), chain.back().get()) != X509_V_OK) continue;
     of_issuer = std::max(of_issuer, expiry_of(authority));
   }
@@ -69,8 +79,7 @@ std::string use_certificate(SSL_CTX* context, const TlsTexts& texts) {
   return use_chain(context, chain, key) ? std::string() : "the certificate: " + last_reason();
 }
 
-std::string use_authorities(X509_STORE* store, const std::string& pem) {
-  const auto authorities = certificates_in(pem);
+std::string use_authorities(X509_STORE* store, const std::vector<Certificate>& authorities) {
   if (authorities.empty()) return "the authorities: the files hold none in PEM form, or a damaged one";
   trust_each(store, authorities);
   return {};
@@ -84,7 +93,6 @@ TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX
   owner->verify = std::move(verify);
   SSL_CTX* context = owner->context.get();
   WW_ASSERT(context != nullptr);
-  SSL_CTX_set_app_data(context, owner.get());
   // A resumed session would skip the check of the other side's certificate, which may be withdrawn by now.
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_options(context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE);
@@ -99,17 +107,29 @@ TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX
   SSL_CTX_set_cert_verify_callback(context, on_chain, owner.get());
 
   X509_STORE* store = SSL_CTX_get_cert_store(context);
+  owner->authorities = certificates_in(texts.authorities);
   std::string problem;
   if (texts.secrets.empty() || !texts.certificates.empty()) problem = use_certificate(context, texts);
-  if (problem.empty() && !texts.authorities.empty()) problem = use_authorities(store, texts.authorities);
+  if (problem.empty() && !texts.authorities.empty()) problem = use_authorities(store, owner->authorities);
   if (problem.empty() && !texts.revocations.empty())
     problem = owner->revocations.load(texts.revocations, texts.authorities);
   ERR_clear_error();
   if (!problem.empty()) return {.problem = std::move(problem)};
-  return {.context = SharedContext(owner, context), .expires_unix_s = first_expiry(texts)};
+  return {.context = SharedContext(context, ThreadsPart{owner}),
+          .expires_unix_s = first_expiry(texts, owner->authorities)};
 }
 
-OpenTlsList& connections_of(const SharedContext& context) { return owner_of(context).connections; }
+SharedContext for_another_thread(const SharedContext& context) {
+  return {context.get(), ThreadsPart{threads_part_of(context).owner}};
+}
+
+OpenTlsList& connections_of(const SharedContext& context) { return threads_part_of(context).connections; }
+
+std::vector<X509*> authorities_of(const SharedContext& context) {
+  std::vector<X509*> all;
+  for (const Certificate& one : owner_of(context).authorities) all.push_back(one.get());
+  return all;
+}
 
 bool still_trusts(const SharedContext& context, const SSL* connection) {
   if (SSL_CTX_get_verify_mode(context.get()) == SSL_VERIFY_NONE) return true;
@@ -125,9 +145,9 @@ bool still_trusts(const SharedContext& context, const SSL* connection) {
   return is_trusted;
 }
 
-bool share_authority(const std::string& some, const std::string& others) {
-  const auto of_others = certificates_in(others);
-  return std::ranges::any_of(certificates_in(some), [&](const Certificate& one) {
+bool share_authority(const SharedContext& some, const SharedContext& others) {
+  const auto& of_others = owner_of(others).authorities;
+  return std::ranges::any_of(owner_of(some).authorities, [&](const Certificate& one) {
     return std::ranges::any_of(of_others, [&](const Certificate& other) {
       if (X509_cmp(one.get(), other.get()) == 0) return true;
       const bool is_issued = X509_check_issued(other.get(), one.get()) == X509_V_OK &&

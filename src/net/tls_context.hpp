@@ -38,11 +38,15 @@ struct TlsContext {
 // With the own certificate and the authorities, as far as the texts have them. `verify` judges the other side's
 // certificate where one is asked for.
 [[nodiscard]] TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX*)> verify);
+// The same context, with a list of connections of its own (see TlsReview). Parses nothing.
+[[nodiscard]] SharedContext for_another_thread(const SharedContext& context);
+// They live as long as the context.
+[[nodiscard]] std::vector<X509*> authorities_of(const SharedContext& context);
 // Whether the other side of an open connection, which an earlier context has let in, is trusted by this one too. Dates
 // and names are not looked at again: a renewed certificate must not cost its holder a connection.
 [[nodiscard]] bool still_trusts(const SharedContext& context, const SSL* connection);
-// Whether an authority of one PEM text is, or was issued by, an authority of the other.
-[[nodiscard]] bool share_authority(const std::string& some, const std::string& others);
+// Whether an authority of one context is, or was issued by, an authority of the other.
+[[nodiscard]] bool share_authority(const SharedContext& some, const SharedContext& others);
 // Whether the chain leads to an authority, nothing in it has expired, and `is_named` accepts its first.
 [[nodiscard]] bool verify_chain(X509_STORE_CTX* chain, const std::function<bool(X509*)>& is_named);
 // By its alternative names, for one of these DNS names or IP addresses.

@@ -79,9 +79,9 @@ void Frontend::make_threads(service::Services& services) {
   };
   try {
     while (threads_.size() < context_.options.network_threads) {
-      threads_.push_back(std::make_unique<NetworkThread>(context_, services.dispatcher(), options,
-                                                         listener_->counters(),
-                                                         client_tls_ ? client_tls_->copy_context() : nullptr));
+      threads_.push_back(
+          std::make_unique<NetworkThread>(context_, services.dispatcher(), options, listener_->counters(),
+                                          client_tls_ ? net::for_another_thread(client_tls_->context()) : nullptr));
     }
   } catch (const boost::system::system_error& refusal) {
     context_.sink.warn(
@@ -96,7 +96,8 @@ void Frontend::make_threads(service::Services& services) {
   listener_->move_clients_by([this](net::MovedConnection connection) { move_client(std::move(connection)); });
   if (!client_tls_) return;
   client_tls_->on_look_call([this](bool has_new_context) {
-    for (const auto& thread : threads_) thread->review_tls(has_new_context ? client_tls_->copy_context() : nullptr);
+    for (const auto& thread : threads_)
+      thread->review_tls(has_new_context ? net::for_another_thread(client_tls_->context()) : nullptr);
   });
 }
 

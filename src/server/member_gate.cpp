@@ -107,7 +107,7 @@ bool MemberGate::judges_by_hosts() const {
 
 bool MemberGate::shares_authority_with(const WatchedTls* of_clients) const {
   return files_ && judges_by_hosts() && of_clients != nullptr &&
-         net::share_authority(of_clients->authorities(), files_->authorities());
+         net::share_authority(of_clients->context(), files_->context());
 }
 
 // The leader may have joined while this member was away. Then only the leader's log would name its host, so a member

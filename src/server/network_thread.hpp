@@ -18,7 +18,7 @@ namespace whitewater::server {
 
 class NetworkThread {
  public:
-  // All outlive it. `tls` is null without TLS, and no other thread uses it. Throws boost::system::system_error when the
+  // All outlive it. `tls` is null without TLS, and else of net::for_another_thread(). Throws boost::system::system_error when the
   // kernel refuses the reactor.
   NetworkThread(Context& context, service::Dispatcher& services, net::ListenerOptions options,
                 net::ListenerCounters& counters, net::SharedContext tls);

@@ -13,22 +13,27 @@ void log_withdrawn(const std::string& who, std::size_t connections, base::LogSin
 
 WatchedTls::WatchedTls(std::string who, options::TlsFiles files, Make make, base::LogSink& sink)
     : who_(std::move(who)), files_(std::move(files)), make_(std::move(make)), sink_(sink) {
-  take();
+  read();
+  take_found();
   if (in_force_.context) return;
   throw base::FatalError(base::ExitCode::usage, who_ + " cannot use TLS: " + problem_ +
                                                     ". `whitewater config` shows the files that are named");
 }
 
-bool WatchedTls::take() {
+void WatchedTls::read() {
   options::SecretReader reader;
   net::TlsTexts texts = reader.read(files_);
-  if (texts == texts_ && (reader.problem().empty() || reader.problem() == problem_)) return false;
+  if (texts == texts_ && (reader.problem().empty() || reader.problem() == problem_)) return;
   texts_ = std::move(texts);
-  net::TlsContext made = reader.problem().empty() ? make_(texts_) : net::TlsContext{.problem = reader.problem()};
-  problem_ = made.problem;
-  if (made.context && in_force_.context) review_.on_replaced(in_force_.context);
-  if (made.context) texts_in_force_ = texts_;
-  if (made.context) in_force_ = std::move(made);
+  found_ = reader.problem().empty() ? make_(texts_) : net::TlsContext{.problem = reader.problem()};
+}
+
+bool WatchedTls::take_found() {
+  std::optional<net::TlsContext> made = std::exchange(found_, std::nullopt);
+  if (!made) return false;
+  problem_ = made->problem;
+  if (made->context && in_force_.context) review_.on_replaced(in_force_.context);
+  if (made->context) in_force_ = std::move(*made);
   return true;
 }
 
@@ -36,15 +41,12 @@ net::Awaitable<void> WatchedTls::run() {
   constexpr base::Duration look_interval = base::seconds(1);
   while (true) {
     co_await net::sleep_for(look_interval);
-    look();
+    co_await worker_.run([this] { read(); });
+    const bool has_changed = take_found();
+    if (on_look_) on_look_(has_changed && problem_.empty());
+    if (has_changed) log_change();
+    log_withdrawn(who_, review_.step(in_force_.context), sink_);
   }
-}
-
-void WatchedTls::look() {
-  const bool has_changed = take();
-  if (on_look_) on_look_(has_changed && problem_.empty());
-  if (has_changed) log_change();
-  log_withdrawn(who_, review_.step(in_force_.context), sink_);
 }
 
 void WatchedTls::log_change() {

@@ -1,6 +1,8 @@
 """Clients that use TLS: who gets in, who does not, and certificates that are renewed meanwhile."""
+import collections
 import http.client
 import json
+import pathlib
 import shutil
 import ssl
 import threading
@@ -174,3 +176,26 @@ def scenario_renewed_certificates(context):
             stopping.set()
             writer.join()
         check(not failures, f"{len(failures)} of {len(written) + len(failures)} writes failed: {failures[:1]}")
+
+
+def scenario_renewal_beside_the_replica(context):
+    """New files with many authorities are parsed by another thread than the replica's, and not again for each network thread."""
+    authority, folder, bundle = Authority(context.folder, "authority"), context.folder / "files", context.folder / "bundle.crt"
+    environment = tls_environment(folder, WHITEWATER_TRUSTED_CA_FILE=str(folder / "clients.crt"), WHITEWATER_BOOTSTRAP_SINGLE="true")
+    with Cluster(context, count=1, environment=environment) as cluster:
+        member = cluster.members[0]
+        install(folder, *authority.sign("members", "serverAuth", [member.address]), authority.file)
+        member.start("--network-threads", "4")
+        cluster.wait_ready()
+
+        def ticks():
+            """The CPU time of each thread. The replica's has the id of the process."""
+            stats = {int(task.name): (task / "stat").read_text() for task in pathlib.Path(f"/proc/{member.process.pid}/task").iterdir()}
+            return collections.Counter({task: sum(map(int, stat.rpartition(")")[2].split()[11:13])) for task, stat in stats.items()})
+        before = ticks()
+        bundle.write_bytes(authority.file.read_bytes() * 1500)
+        install(folder, None, None, bundle)
+        wait_for("the new files are in force", lambda: any("are in force" in line for line in member.process.lines()), 60, interval=0.2)
+        Etcdctl(cluster.members).out(*flags(authority.file, *authority.sign("client", "clientAuth")), "put", "a", "1")
+        spent = ticks() - before
+        check(spent[member.process.pid] < max(spent.values()), f"the replica's thread {member.process.pid} has parsed them: {spent}")

@@ -212,6 +212,15 @@ TEST_CASE("the request for a client's certificate names the authorities") {
   CHECK(sk_X509_NAME_num(SSL_get0_peer_CA_list(client.ssl.get())) == 1);
 }
 
+TEST_CASE("another thread has the same context, for as long as it likes, and a list of connections of its own") {
+  TlsContext made = make_server_tls(Issuer().issue("a"));
+  const SharedContext other = for_another_thread(made.context);
+  CHECK(other.get() == made.context.get());
+  CHECK(&connections_of(other) != &connections_of(made.context));
+  made.context.reset();
+  CHECK(share_authority(other, other));
+}
+
 TEST_CASE("S70: a withdrawn authority ends both sides of a connection, also of one whose handshake was under way") {
   const Issuer issuer;
   const bool is_server = GENERATE(false, true);
