@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "net/refusals.hpp"
 #include "net/socket_util.hpp"
 #include "net/timeout.hpp"
 
@@ -138,6 +139,7 @@ bool Reception::prefers_http1(const PortPolicy& policy) const {
 
 void Reception::note_failed_tls(bool is_of_member, const std::string& cause, const std::string& from) {
   ++counters_.failed_tls;
+  ++count_of(RefusalKind::connection_tls);
   const auto left_out = tls_lines_.take(now(), cause + " " + from);
   if (!left_out) return;
   std::vector<base::LogField> fields{{"cause", cause}, {"from", from}};
@@ -185,7 +187,10 @@ Awaitable<std::optional<Reception::Head>> Reception::open(Stream* stream, std::o
   }
   if (head && takes_tls) head = co_await with_timeout(open_tls(stream, std::move(*head), policy), give_up - now());
   if (head) co_return std::move(*head);
-  if (head.error() == base::Errc::timed_out) ++counters_.sniff_timeouts;
+  if (head.error() == base::Errc::timed_out) {
+    ++counters_.sniff_timeouts;
+    ++count_of(RefusalKind::connection_silent);
+  }
   co_return std::nullopt;
 }
 
@@ -237,12 +242,15 @@ Awaitable<void> Reception::serve_restricted(Stream stream, Head head, Admission 
   if (admission == Admission::wrong_port ||
       (admission == Admission::needs_tls && policy.audience == Audience::members)) {
     ++counters_.refused_unknown;
+    ++count_of(RefusalKind::connection_not_admitted);
     answer = plain_answer("404 Not Found", purpose_of(policy), line.method);
   } else if (admission == Admission::needs_tls) {
     ++counters_.refused_unknown;
+    ++count_of(RefusalKind::connection_not_admitted);
     answer = plain_answer("403 Forbidden", "clients need TLS here: use https://\n", line.method);
   } else if (is_full && !has_reserve) {
     ++counters_.refused_full;
+    ++count_of(RefusalKind::connection_limit);
     answer = plain_answer("503 Service Unavailable", "too many connections\n", line.method);
   } else {
     const base::Counted served(is_full ? counters_.probe_connections : counters_.client_connections);
@@ -268,6 +276,7 @@ Awaitable<void> Reception::serve_client(Stream stream, Head head) {
     co_return;
   }
   ++counters_.refused_unknown;
+  ++count_of(RefusalKind::connection_not_admitted);
   co_await refuse(std::move(stream), refusal_text(head.protocol, head.bytes));
 }
 

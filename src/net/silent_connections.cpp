@@ -1,6 +1,7 @@
 #include "net/silent_connections.hpp"
 
 #include "base/assert.hpp"
+#include "net/refusals.hpp"
 #include "net/socket_util.hpp"
 
 namespace whitewater::net {
@@ -27,6 +28,7 @@ SilentConnections::Entry::~Entry() {
 
 void SilentConnections::Entry::evict() {
   ++owner_.evicted_count_;
+  ++count_of(RefusalKind::connection_silent);
   owner_.entries_.erase(place_);
   is_listed_ = false;
   abort_connection(socket_);

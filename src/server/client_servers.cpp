@@ -28,6 +28,17 @@ ClientServers::ClientServers(Context& context, const net::Executor& executor, ne
              .hold_timeout = base::milliseconds(context.options.request_timeout_ms),
              .clients = &context.clients}) {}
 
+net::HttpServerCounters ClientServers::traffic() const {
+  net::HttpServerCounters sum = http.counters();
+  const net::Http2ServerCounters& more = http2.counters();
+  sum.connections += more.connections;
+  sum.open_connections += more.open_connections;
+  sum.timeouts += more.timeouts;
+  sum.received_bytes += more.received_bytes;
+  sum.sent_bytes += more.sent_bytes;
+  return sum;
+}
+
 void ClientServers::set_draining(bool is_draining) {
   is_draining ? http.begin_drain() : http.end_drain();
   is_draining ? http2.begin_drain() : http2.end_drain();

@@ -15,6 +15,8 @@ struct ClientServers {
 
   // Answers tell their clients to go elsewhere.
   void set_draining(bool is_draining);
+  // Of both protocols, but for the counts of requests. Any thread.
+  [[nodiscard]] net::HttpServerCounters traffic() const;
 
   gateway::HttpGateway json;
   net::HttpServer http;

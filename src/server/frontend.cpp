@@ -4,6 +4,7 @@
 
 #include "base/small_file.hpp"
 #include "discovery/dns/guesses.hpp"
+#include "net/refusals.hpp"
 #include "net/server_tls.hpp"
 #include "net/timeout.hpp"
 #include "server/listen_addresses.hpp"
@@ -52,6 +53,15 @@ std::unique_ptr<WatchedTls> watch_client_tls(const options::Options& options, ba
   return std::make_unique<WatchedTls>("clients", files, make, sink);
 }
 
+void add_refusal_metrics(status::Registry& registry) {
+  for (const net::RefusalRow& row : net::refusal_rows) {
+    registry.counter_callback("whitewater_refusals_total",
+                              "Refusals that are not the code of a call, by what was refused and why.",
+                              [&count = net::count_of(row.refusal)] { return static_cast<double>(count); },
+                              {{"of", std::string(row.of)}, {"cause", std::string(row.cause)}});
+  }
+}
+
 }  // namespace
 
 Frontend::Frontend(Context& context, base::NodeId node, service::Services& services, const net::PeerGate& gate,
@@ -70,6 +80,7 @@ Frontend::Frontend(Context& context, base::NodeId node, service::Services& servi
   if (context.options.separate_ports) etcd_port_.reason.clear();
   local_door_ = std::make_unique<net::LocalDoor>(context.executor, node, servers_.http, context.sink);
   make_threads(services);
+  add_refusal_metrics(context.registry);
 }
 
 void Frontend::make_threads(service::Services& services) {
@@ -114,6 +125,12 @@ void Frontend::at_all_servers(const std::function<void(ClientServers&)>& work) {
 net::HttpServerCounters Frontend::http_counters() const {
   net::HttpServerCounters sum = servers_.http.counters();
   for (const auto& thread : threads_) sum.add(thread->http_counters());
+  return sum;
+}
+
+net::HttpServerCounters Frontend::traffic() const {
+  net::HttpServerCounters sum = servers_.traffic();
+  for (const auto& thread : threads_) sum.add(thread->traffic());
   return sum;
 }
 

@@ -40,8 +40,9 @@ class Frontend {
   net::Awaitable<base::Result<void>> wait_drained(std::size_t staying);
 
   [[nodiscard]] net::Listener& listener() { return *listener_; }
-  // Of all threads together.
+  // Of all threads together: of HTTP/1.1, and of both protocols.
   [[nodiscard]] net::HttpServerCounters http_counters() const;
+  [[nodiscard]] net::HttpServerCounters traffic() const;
   // Null unless the options name a certificate.
   [[nodiscard]] const WatchedTls* client_tls() const { return client_tls_.get(); }
   // As status::HealthInput has it.

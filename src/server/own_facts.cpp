@@ -2,6 +2,7 @@
 
 #include <chrono>
 
+#include "net/refusals.hpp"
 #include "server/parts.hpp"
 #include "server/usage.hpp"
 
@@ -84,7 +85,7 @@ Facts facts_of(const Parts& parts) {
   facts.discovery_age = parts.peering->search->age();
   facts.log = parts.disk.log->stats();
   facts.snapshots = parts.peering->snapshot_counters;
-  facts.http = parts.frontend->http_counters();
+  facts.http = parts.frontend->traffic();
   facts.listener = parts.frontend->listener().counters();
   facts.acceptor = parts.peering->acceptor->counters();
   for (const auto& [peer, traffic] : parts.peering->peers->traffic())
@@ -115,6 +116,10 @@ status::ServerSnapshot take_metrics(Parts& parts) {
   snapshot.are_peers_closed = !parts.peering->gate->may_dial_plain();
   snapshot.has_auth = security.has_auth;
   snapshot.auth_failures = parts.services->guard().refusals();
+  for (const auto refusal :
+       {net::RefusalKind::request_overload, net::RefusalKind::request_too_large, net::RefusalKind::watch_overload}) {
+    snapshot.refused_beside_calls += net::count_of(refusal);
+  }
   const auto& watches = parts.services->watch().counts();
   snapshot.watch_streams = watches.clients;
   snapshot.watches = watches.watches;

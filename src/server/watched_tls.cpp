@@ -3,11 +3,13 @@
 #include <utility>
 
 #include "base/error.hpp"
+#include "net/refusals.hpp"
 
 namespace whitewater::server {
 
 void log_withdrawn(const std::string& who, std::size_t connections, base::LogSink& sink) {
   if (connections == 0) return;
+  net::count_of(net::RefusalKind::connection_withdrawn) += connections;
   sink.info("net", "ending connections of " + who + " whose credentials are withdrawn", {{"connections", connections}});
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "net/event.hpp"
+#include "net/refusals.hpp"
 #include "net/task_group.hpp"
 #include "net/watchdog.hpp"
 #include "service/guard.hpp"
@@ -52,6 +53,12 @@ bool may_watch(const api::WatchCreateRequest& request, const kv::Rights& rights)
 // As Go prints a gRPC error: etcd's clients compare this text.
 std::string cancel_reason(const api::Status& refusal) {
   return "rpc error: code = " + std::string(describe(refusal.code)) + " desc = " + refusal.message;
+}
+
+// A refused watch is a response, and its stream goes on.
+void count_refused_watch(const api::WatchResponse& response) {
+  const bool lacks_room = response.cancel_reason == api::error_row(api::Error::too_many_requests).message;
+  ++net::count_of(lacks_room ? net::RefusalKind::watch_overload : net::RefusalKind::watch_other);
 }
 
 }  // namespace
@@ -237,6 +244,7 @@ net::Awaitable<void> WatchService::write_responses(Call* call) {
 net::Awaitable<void> WatchService::write(Call* call, watch::Outgoing outgoing) {
   Reply<api::WatchResponse> reply{make_header(host_), std::move(outgoing.response), outgoing.is_followed};
   reply.header.revision = outgoing.header_revision;
+  if (reply.response.is_created && reply.response.is_canceled) count_refused_watch(reply.response);
   const bool is_continued = reply.response.later_bytes > 0;
   {
     Write write(*call);

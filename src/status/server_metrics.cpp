@@ -2,6 +2,7 @@
 
 #include <memory>
 #include <span>
+#include <utility>
 
 #include "api/version.hpp"
 #include "base/assert.hpp"
@@ -238,8 +239,9 @@ ServerMetrics::ServerMetrics(Registry& registry, const ServerFacts& facts, std::
                                 latency_buckets_seconds())),
       slow_apply_(registry.counter("etcd_server_slow_apply_total",
                                    "The total number of slow apply requests (likely overloaded from slow disk).")),
-      requests_refused_(registry.counter("whitewater_requests_refused_total",
-                                         "Requests refused because a bounded queue or the log was full.")) {
+      requests_refused_(
+          registry.counter("whitewater_requests_refused_total",
+                           "Requests and watches refused for want of memory, space or room in a queue.")) {
   for (std::size_t i = 0; i < stage_count; ++i) {
     stages_[i] = &registry.histogram("whitewater_request_stage_duration_seconds",
                                      "Time that a write spent in one stage on this member.", latency_buckets_seconds(),
@@ -268,7 +270,10 @@ ServerMetrics::ServerMetrics(Registry& registry, const ServerFacts& facts, std::
       .set(1);
   // Shared with the callbacks, which the registry may run after this object is gone.
   auto snapshot = std::make_shared<ServerSnapshot>();
-  registry.on_scrape([snapshot, read = std::move(read)] { *snapshot = read(); });
+  registry.on_scrape([snapshot, read = std::move(read), &refused = requests_refused_] {
+    const std::uint64_t before = std::exchange(*snapshot, read()).refused_beside_calls;
+    refused.add(static_cast<double>(snapshot->refused_beside_calls - before));
+  });
   for (const SnapshotRow& row : snapshot_rows) {
     auto value = [snapshot, from = row.read] { return from(*snapshot); };
     if (row.is_counter) {

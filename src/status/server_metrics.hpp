@@ -91,6 +91,7 @@ struct ServerSnapshot {
   std::uint64_t connections_silent = 0;
   std::uint64_t accept_errors = 0;
   std::uint64_t http_bad_requests = 0;
+  std::uint64_t refused_beside_calls = 0;  // requests and watches that found no room, and have no code of a call
   std::uint64_t peer_bad_frames = 0;
   std::uint64_t peer_misrouted_messages = 0;
   std::uint64_t peer_evicted_strangers = 0;

@@ -5,12 +5,13 @@ import gzip
 import json
 import random
 import re
+import socket
 import subprocess
 
 from certificates import Authority
 from etcd_programs import ENVIRONMENT, Etcd, Etcdctl
-from harness import DEFAULTS, RAFT_PORT, Cluster, Process, b64, check, wait_for
-from raw_grpc import RawGrpc, field
+from harness import DEFAULTS, RAFT_PORT, Cluster, Process, b64, check, metric, wait_for
+from raw_grpc import DATA, RawGrpc, field, frame
 
 
 def curl(*arguments, data=None):
@@ -136,3 +137,46 @@ def scenario_grpc_waits_for_the_catch_up(context):
         survivor.start("--serve-before-catch-up")
         wait_for("a snapshot after the restart",
                  lambda: Etcdctl([survivor]).run("snapshot", "save", str(context.folder / "after.db")).returncode == 0, 40)
+
+
+def scenario_traffic_and_refusals_are_counted(context):
+    """The metrics of connections and bytes include gRPC, and each kind of refusal moves its own counter."""
+    with Cluster(context, count=1, environment={**DEFAULTS, "WHITEWATER_BOOTSTRAP_SINGLE": "true"}) as cluster:
+        cluster.start()
+        member = cluster.members[0]
+        address = f"{member.address}:{RAFT_PORT}"
+        check(grpc(address, "KV/Put", field(1, b"a") + field(2, bytes(1_000_000)))[0] == grpc(address, "KV/Range", field(1, b"a"))[0] == 0, "1 MB")
+        for way in ("received", "sent"):
+            check(metric(member, f"etcd_network_client_grpc_{way}_bytes_total") > 1_000_000, f"gRPC's bytes are not counted as {way}")
+        with contextlib.ExitStack() as channels:
+            for _ in range(5):
+                channels.callback(RawGrpc(member).close)
+            wait_for("five channels and the scrape are counted", lambda: metric(member, "whitewater_connections") == 6, 20)
+
+        def send(data):
+            with socket.create_connection((member.address, RAFT_PORT), 20) as connection:
+                connection.sendall(data)
+                while connection.recv(65536):
+                    pass
+
+        def refusals(of, cause):
+            return f'whitewater_refusals_total{{of="{of}",cause="{cause}"}}'
+        too_large = b"POST /v3/kv/put HTTP/1.1\r\nContent-Length: 9999999\r\n\r\n"
+        empty_range = field(1, field(1, b"b") + field(2, b"a"))
+        for series, provoke in (
+                (refusals("connection", "not_admitted"), lambda: curl(f"https://{address}/livez")),
+                (refusals("connection", "protocol"), lambda: send(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(DATA, 0, 0, b"x"))),
+                (refusals("request", "malformed"), lambda: send(b"GET / HTTP/1.1\r\nno field\r\n\r\n")),
+                (refusals("request", "too_large"), lambda: send(too_large)),
+                ("whitewater_requests_refused_total", lambda: send(too_large)),
+                (refusals("request", "not_served"), lambda: member.get("/nothing")),
+                (refusals("request", "not_served"), lambda: grpc(address, "KV/Nothing", b"")),
+                (refusals("request", "page"), lambda: member.call("/whitewater/drain", {})),
+                (refusals("request", "message"), lambda: grpc(address, "Watch/Watch", b"\x0a")),
+                (refusals("request", "message"), lambda: member.call("/v3/watch", [])),
+                (refusals("watch", "other"), lambda: grpc(address, "Watch/Watch", empty_range, "-H", "grpc-timeout: 500m")),
+                ('grpc_server_handled_total{grpc_type="unary",grpc_service="etcdserverpb.KV",grpc_method="Put",grpc_code="InvalidArgument"}',
+                 lambda: member.call("/v3/kv/put", []))):
+            before = metric(member, series) or 0
+            provoke()
+            wait_for(f"{series} grows by one", lambda series=series, before=before: metric(member, series) == before + 1, 10)

@@ -9,6 +9,7 @@
 #include "api/request.hpp"
 #include "base/assert.hpp"
 #include "gateway/grpc/gzip.hpp"
+#include "net/refusals.hpp"
 
 namespace whitewater::gateway {
 namespace {
@@ -149,7 +150,10 @@ net::Awaitable<GrpcCall::Message> GrpcCall::read_as_sent() {
   if (!memory_.try_hold(size_bytes)) co_return api::to_status(api::Error::too_many_requests);
   stream_.consume(prefix_bytes);
   long_message_.reserve(size_bytes);
-  net::Deadline stalled(watchdog_, [this] { stream_.abort(); });
+  net::Deadline stalled(watchdog_, [this] {
+    ++net::count_of(net::RefusalKind::request_stalled);
+    stream_.abort();
+  });
   while (true) {
     const std::string_view part = stream_.unread().substr(0, size_bytes - long_message_.size());
     long_message_.append(part);

@@ -5,6 +5,7 @@
 #include "api/http_routes.hpp"
 #include "gateway/context.hpp"
 #include "gateway/grpc/reflection.hpp"
+#include "net/refusals.hpp"
 
 namespace whitewater::gateway {
 namespace {
@@ -23,6 +24,7 @@ bool is_grpc(std::string_view content_type) {
 }
 
 void refuse_http(net::Http2Stream& stream, std::string_view status) {
+  ++net::count_of(net::RefusalKind::request_not_served);
   const std::array<net::Http2Field, 1> fields{{{":status", status}}};
   stream.end(fields);
 }
@@ -129,6 +131,7 @@ class GrpcStream final : public service::ClientStream {
 
   // The method may read in one of its tasks: all of them end.
   [[noreturn]] void refuse(const api::Status& refusal) override {
+    ++net::count_of(net::RefusalKind::request_message);
     if (!call_.stream().has_ended()) call_.end(refusal);
     call_.stream().cancel_handler_soon();
     net::throw_cancelled();
@@ -210,9 +213,12 @@ net::Awaitable<void> GrpcGateway::serve_other(net::Http2Stream* stream) {
     status = api::to_status(api::Error::too_many_requests);
     if (method != nullptr && method->is_login) status = service::to_be_repeated(std::move(status));
     if (method != nullptr) status = refuse(*method, std::move(status));
+    if (method == nullptr) ++net::count_of(net::RefusalKind::request_overload);
   } else if (is_reflection) {
     status = co_await GrpcReflection::serve(&call);
+    if (status.code != api::GrpcCode::ok) ++net::count_of(net::RefusalKind::request_message);
   } else if (method == nullptr) {
+    ++net::count_of(net::RefusalKind::request_not_served);
     status = api::refuse_unserved(stream->path());
   } else {
     status = co_await serve_stream(&call, method, &context);

@@ -7,6 +7,7 @@
 #include "gateway/http/json_body.hpp"
 #include "gateway/http/json_stream.hpp"
 #include "net/race.hpp"
+#include "net/refusals.hpp"
 #include "status/member_table.hpp"
 
 namespace whitewater::gateway {
@@ -55,12 +56,14 @@ net::Awaitable<service::OutcomeOrRefusal> while_connected(int connection,
 
 net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) {
   if (request.is_body_too_large) {
+    ++net::count_of(net::RefusalKind::request_too_large);
     const std::size_t limit = options_.message_bytes_max;
     const std::size_t size_bytes = request.content_length.value_or(api::http_body_bytes_for(limit));
     co_return to_response(api::to_answer(api::refuse_too_large(size_bytes, limit)));
   }
   status::Route route = status::route(request.method, request.target, options_.version);
   if (!serves(route, request)) {
+    ++net::count_of(net::RefusalKind::request_not_served);
     co_return to_response(api::to_answer(api::Status{api::GrpcCode::not_found, "not served at this address"}));
   }
   service::CallContext context = context_of(request.headers, request.origin);
@@ -68,15 +71,19 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
   net::HttpResponse response;
   if (auto* answer = std::get_if<api::HttpAnswer>(&route)) {
     response = to_response(std::move(*answer));
+    if (response.status >= 400) ++net::count_of(net::RefusalKind::request_not_served);
   } else if (auto* page = std::get_if<status::Page>(&route)) {
     if (auto* table = std::get_if<status::MemberTablePage>(page))
       table->has_stats = request.headers.contains(status::stats_field);
+    const bool is_probe = std::holds_alternative<status::Probe>(*page);  // its 503 is an answer
     response = to_response(co_await services_.page(
         {std::move(*page), std::string(request.path()), std::move(request.body), request.is_local, request.connection},
         &context));
+    if (response.status >= 400 && !is_probe) ++net::count_of(net::RefusalKind::request_page);
   } else if (const api::Method* method = std::get<const api::Method*>(route); method->gives_stream) {
     response = open_json_stream(services_, events_, *method, std::move(request.body), std::move(context));
   } else if (auto decoded = api::decode_json_request(*method, request.body, options_.message_bytes_max); !decoded) {
+    services_.note_refusal(*method, decoded.error().code);
     response = to_response(api::to_answer(decoded.error()));
   } else {
     auto running = services_.call(method, &*decoded, &context);

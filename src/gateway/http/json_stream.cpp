@@ -5,6 +5,7 @@
 
 #include "api/json/writer.hpp"
 #include "gateway/http/json_body.hpp"
+#include "net/refusals.hpp"
 
 namespace whitewater::gateway {
 namespace {
@@ -151,6 +152,7 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
   }
 
   [[noreturn]] void refuse(const api::Status& refusal) override {
+    ++net::count_of(net::RefusalKind::request_message);
     end_with(refusal);
     net::throw_cancelled();
   }

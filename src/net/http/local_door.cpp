@@ -5,6 +5,8 @@
 
 #include <utility>
 
+#include "net/refusals.hpp"
+
 namespace whitewater::net {
 namespace {
 
@@ -48,7 +50,11 @@ Awaitable<void> LocalDoor::accept_loop() {
       co_await sleep_for(accept_pause);
       continue;
     }
-    if (connections_.running_count() > connections_max || !is_own_user_or_root(accepted.native_handle())) continue;
+    const bool is_full = connections_.running_count() > connections_max;
+    if (is_full || !is_own_user_or_root(accepted.native_handle())) {
+      ++count_of(is_full ? RefusalKind::connection_limit : RefusalKind::connection_not_admitted);
+      continue;
+    }
     // The HTTP server reads and writes a TcpSocket, whatever kind of stream the descriptor is.
     TcpSocket socket(acceptor_.get_executor());
     const int descriptor = accepted.release(error);

@@ -11,6 +11,7 @@
 #include "net/http/parser.hpp"
 #include "net/http/parted_answer.hpp"
 #include "net/read_buffer.hpp"
+#include "net/refusals.hpp"
 #include "net/socket_util.hpp"
 
 namespace whitewater::net {
@@ -45,12 +46,14 @@ class HttpServer::Session : public HttpServer::Hook {
     set_stream_options(stream_.socket());
     buffer_.append(head);
     buffers_.count(buffer_.capacity());
+    server_.counters_.received_bytes += head.size();
     ++server_.counters_.connections;
     ++server_.counters_.open_connections;
   }
   ~Session() {
     --server_.counters_.open_connections;
     if (deadline_.has_expired()) ++server_.counters_.timeouts;
+    if (deadline_.has_expired() && !is_idle_) ++count_of(RefusalKind::request_stalled);
     if (deadline_.has_expired_early() && server_.options_.clients != nullptr) {
       server_.options_.clients->on_evicted(stream_.origin().get(), now());
     }
@@ -180,8 +183,8 @@ Awaitable<HttpServer::Session::Got> HttpServer::Session::read_request() {
     is_idle_ = true;
     deadline_.arm(server_.options_.idle_timeout);
     const bool has_read = co_await read_more();
-    is_idle_ = false;
     if (!has_read) co_return Got::closed;
+    is_idle_ = false;
   }
   bool is_body_started = false;
   bool needs_more = false;
@@ -274,6 +277,7 @@ Awaitable<bool> HttpServer::Session::handle(bool is_too_large) {
   deadline_.disarm();
   const bool is_head = parser_->method == "HEAD";
   if (const auto refusal = stream_.refusal_of(parser_->method, parser_->target); !refusal.empty()) {
+    ++count_of(RefusalKind::request_not_served);
     is_head_ = is_head;
     (void)co_await respond(plain_response(404, std::string(refusal)), false);
     co_return false;
@@ -346,6 +350,7 @@ Awaitable<bool> HttpServer::Session::respond_in_parts(HttpResponse response, boo
 
 Awaitable<void> HttpServer::Session::refuse(Got got) {
   ++server_.counters_.bad_requests;
+  ++count_of(got == Got::no_room ? RefusalKind::request_overload : RefusalKind::request_malformed);
   is_head_ = parser_->method == "HEAD";
   auto response = plain_response(400, "400 Bad Request");
   if (const auto& problem = parser_->framing_problem) {

@@ -6,6 +6,7 @@
 #include <boost/asio/write.hpp>
 
 #include "base/assert.hpp"
+#include "net/refusals.hpp"
 #include "net/socket_util.hpp"
 
 namespace whitewater::net {
@@ -63,6 +64,19 @@ bool is_for_one_connection(std::string_view name) {
          name == "upgrade";
 }
 
+// By the frames that leave, because nghttp2 refuses much by itself. A handler that gives up says INTERNAL_ERROR.
+void count_refusal_in(const nghttp2_frame& frame, bool is_stopping) {
+  if (frame.hd.type == NGHTTP2_GOAWAY && frame.goaway.error_code != NGHTTP2_NO_ERROR) {
+    ++count_of(RefusalKind::connection_protocol);
+  }
+  if (frame.hd.type != NGHTTP2_RST_STREAM) return;
+  const std::uint32_t error = frame.rst_stream.error_code;
+  if (error == NGHTTP2_NO_ERROR || error == NGHTTP2_INTERNAL_ERROR) return;
+  if (error == NGHTTP2_REFUSED_STREAM && is_stopping) return ++count_of(RefusalKind::request_stopping);
+  const bool is_overload = error == NGHTTP2_ENHANCE_YOUR_CALM || error == NGHTTP2_REFUSED_STREAM;
+  ++count_of(is_overload ? RefusalKind::request_overload : RefusalKind::request_malformed);
+}
+
 }  // namespace
 
 struct Http2Connection::Callbacks {
@@ -92,7 +106,10 @@ struct Http2Connection::Callbacks {
     const std::string_view value = view(value_bytes, value_size);
     stream->head_bytes_ += name_size + value_size + 32;  // as RFC 9113 §6.5.2 counts them
     const bool is_too_long = stream->head_bytes_ > connection_of(user).server_.options_.head_bytes_max;
-    if (is_too_long || is_for_one_connection(name)) return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
+    if (is_too_long || is_for_one_connection(name)) {
+      ++count_of(RefusalKind::request_malformed);
+      return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
+    }
     if (name == ":method") {
       stream->method_ = value;
     } else if (name == ":path") {
@@ -129,7 +146,8 @@ struct Http2Connection::Callbacks {
     return 0;
   }
 
-  static int on_sent(nghttp2_session* session, const nghttp2_frame* frame, void*) {
+  static int on_sent(nghttp2_session* session, const nghttp2_frame* frame, void* user) {
+    count_refusal_in(*frame, connection_of(user).is_stopping_);
     if (frame->hd.type != NGHTTP2_HEADERS && frame->hd.type != NGHTTP2_DATA) return 0;
     if ((frame->hd.flags & NGHTTP2_FLAG_END_STREAM) == 0) return 0;
     // The client may stop sending: nobody reads the rest of its request.
@@ -189,6 +207,8 @@ Http2Connection::~Http2Connection() {
   for (Http2Stream& stream : streams_) stream.task_.reset();
   server_.counters_.open_streams -= streams_.size();
   --server_.counters_.open_connections;
+  if (deadline_.has_expired()) ++server_.counters_.timeouts;
+  if (is_held_) ++count_of(RefusalKind::connection_not_caught_up);
   server_.connection_ended_.notify();
 }
 
@@ -197,6 +217,7 @@ Awaitable<void> Http2Connection::run(std::string head) {
   if (server_.is_draining_) begin_drain();
   is_held_ = server_.is_holding_;
   tasks_.spawn(write_loop());
+  server_.counters_.received_bytes += head.size();
   in_ = std::move(head);
   tasks_.spawn(read_loop());
   co_await tasks_.join();
@@ -235,6 +256,7 @@ void Http2Connection::end_hold() {
 void Http2Connection::turn_away() {
   // SETTINGS would make a waiting channel send calls.
   if (starting_.empty()) return stop();
+  ++count_of(RefusalKind::connection_not_caught_up);
   starting_.clear();
   is_stopping_ = true;
   static constexpr std::string_view reason = "this member has not caught up";
@@ -304,6 +326,7 @@ void Http2Connection::look_for_stalls() {
     if (stream.stalled_for() < (is_tight ? stall_limit : server_.options_.write_timeout)) continue;
     if (is_tight && server_.options_.clients != nullptr)
       server_.options_.clients->on_evicted(stream_.origin().get(), now());
+    ++count_of(RefusalKind::request_stalled);
     // A stream whose handler has ended is cheap to end.
     if (stream.is_running_) ++aborted;
     stream.abort();
@@ -321,6 +344,7 @@ bool Http2Connection::take(std::string_view& bytes) {
   start_handlers(!bytes.empty());
   if (nghttp2_session_want_write(session_.get()) != 0) wake_writer();
   // A broken rule is answered with GOAWAY, which the writer sends before it ends the connection.
+  if (taken < 0) ++count_of(RefusalKind::connection_protocol);
   return taken >= 0;
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/text.hpp"
 #include "net/http/body.hpp"
+#include "net/refusals.hpp"
 
 namespace whitewater::net {
 namespace {
@@ -28,8 +29,10 @@ void send_whole(Http2Stream& stream, HttpResponse response) {
   stream.end({});
 }
 
-HttpResponse too_many_requests() {
-  return {429, "text/plain; charset=utf-8", "429 Too Many Requests: no memory is left for this request, try again"};
+void refuse_for_memory(Http2Stream& stream) {
+  ++count_of(RefusalKind::request_overload);
+  send_whole(stream, {429, "text/plain; charset=utf-8",
+                      "429 Too Many Requests: no memory is left for this request, try again"});
 }
 
 class PartsWriter final : public HttpBodyWriter {
@@ -82,7 +85,10 @@ class PartsWriter final : public HttpBodyWriter {
 }  // namespace
 
 Awaitable<bool> HttpBridge::read_body(Http2Stream* stream, HttpRequest* request, MemoryShare::Part* memory) {
-  Deadline stalled(watchdog_, [stream] { stream->abort(); });
+  Deadline stalled(watchdog_, [stream] {
+    ++count_of(RefusalKind::request_stalled);
+    stream->abort();
+  });
   stalled.arm(options_.body_timeout, &bodies_);
   std::size_t size_bytes = 0;
   bool has_room = true;
@@ -110,7 +116,7 @@ Awaitable<void> HttpBridge::serve(Http2Stream* stream) {
   HttpRequest request;
   MemoryShare::Part memory(bodies_);
   if (!stream->is_admitted() || !co_await read_body(stream, &request, &memory)) {
-    co_return send_whole(*stream, too_many_requests());
+    co_return refuse_for_memory(*stream);
   }
   request.method = stream->method();
   request.target = stream->path();
@@ -120,7 +126,7 @@ Awaitable<void> HttpBridge::serve(Http2Stream* stream) {
   HttpResponse response = co_await handler_.handle(std::move(request));
   if (!response.parts || stream->method() == "HEAD") co_return send_whole(*stream, std::move(response));
   if (response.is_endless) stream->set_endless();
-  if (!stream->is_admitted()) co_return send_whole(*stream, too_many_requests());
+  if (!stream->is_admitted()) co_return refuse_for_memory(*stream);
   PartsWriter writer(*stream, response, memory);
   co_await response.parts->write_to(&writer);
   writer.finish();

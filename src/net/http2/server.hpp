@@ -38,12 +38,14 @@ struct Http2ServerOptions {
   ClientShare* clients = nullptr;                    // counts streams and the buffers of connections
 };
 
+// Any thread may read the shared ones.
 struct Http2ServerCounters {
-  std::uint64_t connections = 0;  // ever
+  base::SharedCount connections;  // ever
   std::uint64_t requests = 0;
-  std::uint64_t received_bytes = 0;
-  std::uint64_t sent_bytes = 0;
-  base::SharedCount open_connections;  // now; other threads read it
+  base::SharedCount timeouts;  // connections whose client took nothing
+  base::SharedCount received_bytes;
+  base::SharedCount sent_bytes;
+  base::SharedCount open_connections;  // now
   std::size_t open_streams = 0;        // now
 };
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "net/refusals.hpp"
 #include "net/socket_util.hpp"
 
 namespace whitewater::net {
@@ -119,6 +120,7 @@ Awaitable<bool> PeerAcceptor::shake_hands(Session* session) {
 
 Awaitable<void> PeerAcceptor::refuse(Session* session, Refused refused) {
   ++counters_.refused;
+  ++count_of(RefusalKind::peer_handshake);
   // A member may dial itself because its list of peers names it too.
   const bool is_harmless = refused.refusal.reason == RefusalReason::self_connection && !refused.is_own_original;
   const std::string cause(to_string(refused.refusal.reason));
