@@ -1,8 +1,11 @@
 #!/usr/bin/python3
 """What users of the Python library etcd3gw (JSON) do, in one pass. usage: etcd3gw_client.py HOST PORT"""
+import base64
+import queue
 import sys
 
 import etcd3gw
+import etcd3gw.watch
 
 
 def equal(seen, expected, what):
@@ -40,6 +43,32 @@ def watches(client):
     cancel()
 
 
+def put_many(client, count, value):
+    for first in range(0, count, 100):
+        puts = [{"key": base64.b64encode(b"large/%d" % number).decode(), "value": base64.b64encode(value).decode()}
+                for number in range(first, first + 100)]
+        client.transaction({"success": [{"request_put": put} for put in puts]})
+
+
+def large_responses(client):
+    """The library takes each HTTP chunk for a message, and its thread ends without a word at one that is not."""
+    put_many(client, 1100, b"old" * 700)
+    for options in ({"prev_kv": True}, {}):
+        events = queue.Queue()
+        watcher = etcd3gw.watch.Watcher(client, "large/", events.put, range_end="large0", **options)
+        try:
+            put_many(client, 100, b"new" * 3000)
+            equal({events.get(timeout=20)["kv"]["value"] for _ in range(100)}, {b"new" * 3000}, f"a large transaction with {options}")
+            client.delete_prefix("large/")
+            equal(len({events.get(timeout=20)["kv"]["key"] for _ in range(1100)}), 1100, f"a large deletion with {options}")
+        except queue.Empty:
+            sys.exit(f"etcd3gw: a watch with {options} has fallen silent")
+        finally:
+            watcher.stop()
+        put_many(client, 1100, b"old")
+    client.delete_prefix("large/")
+
+
 def leases(client):
     lease = client.lease(100)
     client.put("leased", "1", lease=lease)
@@ -56,4 +85,5 @@ connection = etcd3gw.Etcd3Client(host=sys.argv[1], port=int(sys.argv[2]), timeou
 keys(connection)
 members(connection)
 watches(connection)
+large_responses(connection)
 leases(connection)

@@ -8,7 +8,7 @@ install_applications() {
   local -a missing=()
   # Any version will do. The service of a PostgreSQL that is already here must stay on.
   compgen -G '/usr/lib/postgresql/*/bin/pg_ctl' >/dev/null || missing+=(postgresql)
-  for package in patroni python3-etcd; do
+  for package in patroni python3-etcd python3-etcd3gw; do
     is_installed "$package" || missing+=("$package")
   done
   command -v npm >/dev/null || missing+=(npm)
