@@ -126,6 +126,28 @@ TEST_CASE("S55: a repair refuses an inventory that lacks a table in the middle o
   }
 }
 
+TEST_CASE("S55: a scan that meets a damaged first block of a table fails, and does not leave the table out") {
+  Tables store;
+  store.fill(10);
+  auto tables = store.close().tables;
+  std::erase_if(tables, [](const auto& table) { return table.level != 1; });
+  REQUIRE(tables.size() >= 3);
+  store.options.block_cache_bytes = 0;
+  RocksdbBackend backend(store.options);
+  std::fstream(store.options.directory + tables.at(1).name, std::ios::in | std::ios::out).seekp(20) << "damage";
+  const auto go_on = [](RecordId, std::string_view) { return true; };
+  CHECK_THROWS_AS(backend.for_each(go_on), base::FatalError);
+  CHECK_THROWS_AS(backend.for_each_after({}, go_on), base::FatalError);
+  CHECK_THROWS_AS(backend.open_view()->for_each_after({}, go_on), base::FatalError);
+  const auto rewrite_all = [&] {
+    backend.start_defragmentation();
+    for (int i = 0; i < 3000 && backend.defragmentation() == BackgroundWork::running; ++i) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    }
+  };
+  CHECK_THROWS_AS(rewrite_all(), base::FatalError);
+}
+
 TEST_CASE("0019: the erases of a busy store get tables of their own") {
   Tables store;
   store.fill(8);

@@ -408,7 +408,7 @@ std::unique_ptr<BackendView> RocksdbBackend::open_view() const {
 }
 
 void RocksdbBackend::for_each(const std::function<void(RecordId, std::string_view)>& visit) const {
-  rocksdb::ReadOptions options;
+  rocksdb::ReadOptions options = scan_options();
   options.readahead_size = open_readahead_bytes;
   options.fill_cache = false;
   const std::unique_ptr<rocksdb::Iterator> records(state_->db->NewIterator(options));
@@ -423,7 +423,7 @@ void RocksdbBackend::for_each(const std::function<void(RecordId, std::string_vie
 
 void RocksdbBackend::for_each_after(RecordId after,
                                     const std::function<bool(RecordId, std::string_view)>& visit) const {
-  rocksdb::ReadOptions options;
+  rocksdb::ReadOptions options = scan_options();
   if (state_->before_bulk) options.snapshot = state_->before_bulk->snapshot();
   visit_after(*state_->db, options, after, visit);
 }

@@ -22,7 +22,7 @@ RecordId checked_name(const rocksdb::DB& db, const rocksdb::Slice& name) {
 }
 
 std::optional<StoreMeta> read_meta(rocksdb::DB& db) {
-  const std::unique_ptr<rocksdb::Iterator> last(db.NewIterator(rocksdb::ReadOptions()));
+  const std::unique_ptr<rocksdb::Iterator> last(db.NewIterator(scan_options()));
   last->SeekToLast();
   if (!last->status().ok()) tell_damage(last->status());
   if (!last->Valid()) return std::nullopt;
@@ -41,7 +41,7 @@ std::optional<StoreMeta> read_meta(rocksdb::DB& db) {
 StoreMeta check_everything(rocksdb::DB& db) {
   const auto meta = read_meta(db);
   if (!meta) throw Damage("it holds no meta record");
-  rocksdb::ReadOptions options;
+  rocksdb::ReadOptions options = scan_options();
   options.readahead_size = open_readahead_bytes;
   options.fill_cache = false;
   const std::unique_ptr<rocksdb::Iterator> records(db.NewIterator(options));

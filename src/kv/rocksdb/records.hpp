@@ -28,6 +28,14 @@ inline constexpr std::size_t open_readahead_bytes = 2UL << 20;
 
 [[nodiscard]] inline RecordId meta_id(const StoreMeta& meta) { return {meta.current, record_sub_meta}; }
 
+// For every iterator. One of RocksDB 7.8 that looks for range deletions loses the error of a table that it cannot begin to
+// read: it leaves out the rest of that level, and reports success. A store has no range deletions.
+[[nodiscard]] inline rocksdb::ReadOptions scan_options() {
+  rocksdb::ReadOptions options;
+  options.ignore_range_deletions = true;
+  return options;
+}
+
 [[nodiscard]] RecordId checked_name(const rocksdb::DB& db, const rocksdb::Slice& name);
 
 // The newest name is the meta record's; an empty database is a new store. Throws Damage (rocksdb_errors.hpp).
