@@ -39,6 +39,7 @@ ww_library(ww_kv_rocksdb
     rocksdb/record_cache.cpp
     rocksdb/records.cpp
     rocksdb/repair.cpp
+    rocksdb/table_origin.cpp
     rocksdb/tuning.cpp
     rocksdb/write_thread.cpp
   LINK ww_kv ${WHITEWATER_ROCKSDB})

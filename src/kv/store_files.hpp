@@ -24,18 +24,21 @@
 
 namespace whitewater::kv {
 
-// u32 magic, u16 version, u64 manifest, u64 its bytes, u32 their CRC-32C, u32 count, that many u64 tables, u32 CRC-32C
-// of all before it; little-endian.
+// u32 magic, u16 version, u64 manifest, u64 its bytes, u32 their CRC-32C, u32 count, that many tables, u32 CRC-32C of all
+// before it; little-endian. A table is its u64 number and, from version 2 on, its id as a blob.
 struct StoreInventory {
   std::uint64_t manifest = 0;        // its number
   std::uint64_t manifest_bytes = 0;  // it only grows
   // Needed because RocksDB takes zeroes in the manifest for its end, and would then use an older list as the newest.
   std::uint32_t manifest_checksum = 0;
   std::set<std::uint64_t> tables;  // their numbers
+  // By number (rocksdb/table_origin.hpp). Version 1 has none, and a table that could not be read has none.
+  std::map<std::uint64_t, std::string> ids{};
   bool operator==(const StoreInventory&) const = default;
 };
 inline constexpr std::uint32_t inventory_magic = 0x49535757;
-inline constexpr std::uint16_t inventory_version = 1;
+inline constexpr std::uint16_t inventory_version = 2;
+inline constexpr std::size_t table_id_bytes_max = 64;
 
 [[nodiscard]] inline std::string encode_inventory(const StoreInventory& inventory) {
   std::string out;
@@ -46,7 +49,10 @@ inline constexpr std::uint16_t inventory_version = 1;
   writer.u64(inventory.manifest_bytes);
   writer.u32(inventory.manifest_checksum);
   writer.u32(static_cast<std::uint32_t>(inventory.tables.size()));
-  for (const std::uint64_t table : inventory.tables) writer.u64(table);
+  for (const std::uint64_t table : inventory.tables) {
+    writer.u64(table);
+    writer.blob(inventory.ids.contains(table) ? std::string_view(inventory.ids.at(table)) : std::string_view());
+  }
   writer.u32(base::crc32c(out));
   return out;
 }
@@ -56,13 +62,18 @@ inline constexpr std::uint16_t inventory_version = 1;
   base::ByteReader reader(bytes);
   const std::uint32_t magic = reader.u32();
   const std::uint16_t version = reader.u16();
-  if (!reader.ok() || magic != inventory_magic || version != inventory_version) return std::nullopt;
+  if (!reader.ok() || magic != inventory_magic || version == 0 || version > inventory_version) return std::nullopt;
   StoreInventory inventory;
   inventory.manifest = reader.u64();
   inventory.manifest_bytes = reader.u64();
   inventory.manifest_checksum = reader.u32();
   const std::uint32_t count = reader.u32();
-  for (std::uint32_t i = 0; i < count && reader.ok(); ++i) inventory.tables.insert(reader.u64());
+  for (std::uint32_t i = 0; i < count && reader.ok(); ++i) {
+    const std::uint64_t table = reader.u64();
+    inventory.tables.insert(table);
+    const std::string_view id = version > 1 ? reader.blob(table_id_bytes_max) : std::string_view();
+    if (!id.empty()) inventory.ids.emplace(table, id);
+  }
   const std::size_t covered_bytes = bytes.size() - reader.remaining_bytes();
   const std::uint32_t checksum = reader.u32();
   if (!reader.at_end() || checksum != base::crc32c(bytes.substr(0, covered_bytes))) return std::nullopt;
@@ -83,6 +94,7 @@ inline constexpr std::string_view table_suffix = ".sst";
 
 struct StoreFolder {
   std::optional<std::string> current;                // what CURRENT holds
+  std::string identity;                              // what IDENTITY holds
   std::map<std::uint64_t, std::uint64_t> manifests;  // bytes by number
   std::set<std::uint64_t> tables;
   std::optional<StoreInventory> inventory;
@@ -137,7 +149,9 @@ struct StoreRemedy {
   }
   if (folder.inventory && !folder.inventory->tables.empty() &&
       std::ranges::includes(folder.tables, folder.inventory->tables)) {
-    remedies.push_back({StoreRemedy::Kind::rebuild_manifest});
+    // A whole manifest knows the ids of its tables. An inventory that does not know them cannot overrule it.
+    const bool knows_ids = folder.inventory->ids.size() == folder.inventory->tables.size();
+    if (knows_ids || !folder.has_manifest_of_inventory) remedies.push_back({StoreRemedy::Kind::rebuild_manifest});
   }
   // If the manifest is whole and the store still does not open, there were tables: it is not begun anew.
   if (folder.never_held_data() && !problem_of(folder).empty()) remedies.push_back({StoreRemedy::Kind::begin_anew});

@@ -264,6 +264,14 @@ TEST_CASE("S55: a store that no repair can prove whole is refused with the next 
     refusal = store.refused();
     CHECK_THAT(refusal, contains_text("MANIFEST") && contains_text("a table cannot be read"));
   }
+  SECTION("a block of a table is damaged, and the list of tables is missing") {
+    std::string bytes = read_file(table);
+    bytes[20] ^= 0x55;
+    write_file(table, bytes);
+    fs::remove(store.manifest());
+    refusal = store.refused();
+    CHECK_THAT(refusal, contains_text("MANIFEST") && contains_text("a table cannot be read"));
+  }
   SECTION("both lists of tables are lost") {
     fs::remove(store.manifest());
     fs::remove(store.path() / "INVENTORY");
@@ -330,8 +338,11 @@ TEST_CASE("a repair that a crash cut off begins again") {
 }
 
 TEST_CASE("every change of an inventory is noticed") {
-  const StoreInventory inventory{
-      .manifest = 12, .manifest_bytes = 345, .manifest_checksum = 678, .tables = {7, 9, 1'234'567}};
+  const StoreInventory inventory{.manifest = 12,
+                                 .manifest_bytes = 345,
+                                 .manifest_checksum = 678,
+                                 .tables = {7, 9, 1'234'567},
+                                 .ids = {{7, "seven"}, {9, "nine"}}};
   const std::string bytes = encode_inventory(inventory);
   CHECK(decode_inventory(bytes) == inventory);
   for (std::size_t at = 0; at < bytes.size(); ++at) {

@@ -26,6 +26,7 @@
 #include "kv/rocksdb/old_meta_filter.hpp"
 #include "kv/rocksdb/records.hpp"
 #include "kv/rocksdb/repair.hpp"
+#include "kv/rocksdb/table_origin.hpp"
 #include "kv/rocksdb/tuning.hpp"
 #include "kv/rocksdb/write_thread.hpp"
 #include "kv/store_files.hpp"
@@ -86,7 +87,7 @@ class RocksdbView final : public BackendView {
   // An iterator of its own for each call: one kept from call to call would keep memtables and files from being
   // released.
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override {
-    rocksdb::ReadOptions options;
+    rocksdb::ReadOptions options = scan_options();
     options.snapshot = snapshot_->snapshot();
     options.fill_cache = false;
     visit_after(db_, options, after, visit);
@@ -349,11 +350,14 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
   state.records = std::make_shared<CachedRecords>(*this, options.record_cache_bytes);
   try {
     if (!fs::exists(directory)) take_back_repair(directory);
-    std::string damage = problem_of(look_at(directory));
+    const StoreFolder folder = look_at(directory);
+    std::string damage = problem_of(folder);
     rocksdb::Status status;
     if (damage.empty()) {
-      status = state.open(options);
-      const bool lacks_file = status.IsPathNotFound() && !look_at(directory).tables.empty();
+      if (folder.current) status = compare_tables_with_manifest(options);
+      if (status.IsIOError() && !status.IsPathNotFound()) fail("cannot read " + directory, status);
+      if (status.ok()) status = state.open(options);
+      const bool lacks_file = status.IsPathNotFound() && !folder.tables.empty();
       if (status.IsCorruption() || lacks_file) damage = status.ToString();
     }
     if (!damage.empty()) {

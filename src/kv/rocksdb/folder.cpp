@@ -8,6 +8,7 @@
 
 #include "base/crc32c.hpp"
 #include "base/number.hpp"
+#include "base/text.hpp"
 
 namespace whitewater::kv {
 
@@ -26,6 +27,7 @@ StoreFolder look_at(const std::string& directory) {
   for (const auto& file : fs::directory_iterator(directory, ignored)) {
     const std::string name = file.path().filename().string();
     if (name == "CURRENT") folder.current = read_file(file.path().string());
+    if (name == "IDENTITY") folder.identity = base::trimmed(read_file(file.path().string()));
     if (name == inventory_name) folder.inventory = decode_inventory(read_file(file.path().string()));
     if (const auto table = base::number_between("", name, table_suffix)) folder.tables.insert(*table);
     if (const auto manifest = base::number_between(manifest_prefix, name, "")) {

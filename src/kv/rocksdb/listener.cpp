@@ -5,12 +5,14 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/crc32c.hpp"
 #include "base/number.hpp"
 #include "base/small_file.hpp"
 #include "kv/rocksdb/folder.hpp"
+#include "kv/rocksdb/table_origin.hpp"
 #include "kv/store_files.hpp"
 
 namespace whitewater::kv {
@@ -57,6 +59,11 @@ void BackgroundListener::note_inventory(rocksdb::DB& db) {
     if (const auto table = base::number_between("", name, table_suffix)) inventory.tables.insert(*table);
     if (const auto manifest = base::number_between(manifest_prefix, name, "")) inventory.manifest = *manifest;
   }
+  for (const std::uint64_t table : inventory.tables) {
+    std::string id = table_ids_.contains(table) ? table_ids_.at(table) : origin_of(db.GetName(), table).id;
+    if (!id.empty()) inventory.ids.emplace(table, std::move(id));
+  }
+  table_ids_ = inventory.ids;
   const std::string list = read_file(db.GetName() + "/" + manifest_name(inventory.manifest));
   if (list.size() < inventory.manifest_bytes) return;
   inventory.manifest_checksum = base::crc32c(std::string_view(list).substr(0, inventory.manifest_bytes));

@@ -10,9 +10,11 @@
 #include <atomic>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "kv/backend.hpp"
@@ -102,6 +104,8 @@ class BackgroundListener final : public rocksdb::EventListener {
  private:
   std::shared_ptr<FlushTracker> tracker_;
   std::mutex inventory_mutex_;
+  // Of the last inventory. Each is read once, so that a file that is put in a table's place later does not pass for it.
+  std::map<std::uint64_t, std::string> table_ids_;
   std::atomic<bool> lacks_room_ = false;
 };
 

@@ -15,6 +15,7 @@
 #include "kv/rocksdb/errors.hpp"
 #include "kv/rocksdb/folder.hpp"
 #include "kv/rocksdb/records.hpp"
+#include "kv/rocksdb/table_origin.hpp"
 #include "kv/rocksdb/tuning.hpp"
 #include "kv/store_files.hpp"
 
@@ -29,10 +30,42 @@ namespace {
 std::string trial_folder(const std::string& directory) { return directory + ".repair"; }
 
 // The same file under a second name, which costs no space; a copy where the file system has no such names.
-void link_file(const std::string& from, const std::string& to, const std::string& name) {
+void link_file(const std::string& from, const std::string& to) {
   std::error_code error;
-  fs::create_hard_link(from + "/" + name, to + "/" + name, error);
-  if (error) fs::copy_file(from + "/" + name, to + "/" + name);
+  fs::create_hard_link(from, to, error);
+  if (error) fs::copy_file(from, to);
+}
+
+// The number of the file that is proven to hold this table of the inventory. Throws Damage when there is none.
+std::uint64_t find_table(std::uint64_t table, const StoreFolder& folder, const StoreInventory& inventory,
+                         const std::string& directory) {
+  const std::string name = table_name(table);
+  if (!folder.tables.contains(table)) throw Damage("the table " + name + " is missing");
+  const TableOrigin origin = origin_of(directory, table);
+  if (origin.status.IsIOError()) tell_damage(origin.status);
+  if (!origin.status.ok()) throw Damage("a table cannot be read: " + name + ": " + origin.status.ToString());
+  const auto id = inventory.ids.find(table);
+  if (id == inventory.ids.end()) {
+    // A store gives each number to one table.
+    if (origin.store == folder.identity && origin.number == table) return table;
+    throw Damage("nothing proves that this store has written the table " + name);
+  }
+  if (origin.id == id->second) return table;
+  for (const std::uint64_t other : folder.tables) {
+    if (origin_of(directory, other).id == id->second) return other;
+  }
+  throw Damage("the file " + name + " is not the table that this store has written under that name");
+}
+
+// For a refusal. RocksDB's own words do not always name the table.
+std::string obstacle_in(const StoreFolder& folder, const std::string& directory) {
+  const StoreInventory inventory = folder.inventory.value_or(StoreInventory());
+  try {
+    for (const std::uint64_t table : inventory.tables) (void)find_table(table, folder, inventory, directory);
+  } catch (const Damage& damage) {
+    return damage.what();
+  }
+  return "no list of its tables is left that fits them";
 }
 
 // Fills `trial`, a new folder, with the store that `remedy` leads to, and says what was done. Throws Damage when that
@@ -44,13 +77,17 @@ std::string try_remedy(const StoreRemedy& remedy, const StoreFolder& folder, con
   }
   const bool has_manifest = remedy.kind == StoreRemedy::Kind::name_manifest;
   const std::set<std::uint64_t>& tables = has_manifest ? folder.tables : folder.inventory->tables;
-  for (const std::uint64_t table : tables) link_file(directory, trial, table_name(table));
+  for (const std::uint64_t table : tables) {
+    // With a manifest, RocksDB compares the ids itself.
+    const std::uint64_t file = has_manifest ? table : find_table(table, folder, *folder.inventory, directory);
+    link_file(directory + "/" + table_name(file), trial + "/" + table_name(table));
+  }
   RocksdbOptions backend;
   backend.directory = trial;
   const rocksdb::Options options = make_options(backend);
   if (has_manifest) {
     const std::string name = manifest_name(remedy.manifest);
-    link_file(directory, trial, name);
+    link_file(directory + "/" + name, trial + "/" + name);
     if (base::replace_file(trial, "CURRENT", name + "\n") != 0)
       throw FatalError(ExitCode::disk, "store: cannot write to " + trial);
   } else if (const auto status = rocksdb::RepairDB(trial, options); !status.ok()) {
@@ -87,12 +124,7 @@ std::string repair(const std::string& directory, std::string cause) {
   const StoreFolder folder = look_at(directory);
   if (const std::string problem = problem_of(folder); !problem.empty()) cause = problem;
   cause = "the store in " + directory + " is damaged: " + cause;
-  std::string obstacle = "no whole list of its tables is left";
-  if (folder.inventory) {
-    for (const std::uint64_t table : folder.inventory->tables) {
-      if (!folder.tables.contains(table)) obstacle = "the table " + table_name(table) + " is missing";
-    }
-  }
+  std::string obstacle = obstacle_in(folder, directory);
   const std::string trial = trial_folder(directory);
   for (const StoreRemedy& remedy : remedies_for(folder)) {
     fs::remove_all(trial);
@@ -107,7 +139,7 @@ std::string repair(const std::string& directory, std::string cause) {
       (void)base::sync_directory(fs::path(directory).parent_path().string());
       return cause + "; " + done;
     } catch (const Damage& damage) {
-      obstacle += "; " + std::string(damage.what());
+      if (!obstacle.starts_with(damage.what())) obstacle += "; " + std::string(damage.what());
     }
   }
   fs::remove_all(trial);
