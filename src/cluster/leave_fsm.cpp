@@ -9,8 +9,10 @@ namespace whitewater::cluster {
 using base::Errc;
 
 namespace {
-// A service notices a removal only by the readiness probe, which may have to fail several times.
-constexpr int drain_delays_max = 5;
+// A service notices a removal only by the readiness probe, which may have to fail several times. Until
+// then a pause between two clients proves nothing, so it has to be longer than the delay of a stop.
+constexpr int calm_drain_delays = 3;
+constexpr int drain_delays_max = 10;
 }  // namespace
 
 bool is_unheard(boost::system::error_code refusal) {
@@ -39,7 +41,7 @@ LeaveAction LeaveFsm::next(base::Instant now) {
   has_begun_ = true;
   const base::Duration half = remaining(now) / 2;
   if (step_ != LeaveStep::turn_away) return {step_, half, half};
-  return {step_, std::min(drain_delay_, half), std::min(drain_delays_max * drain_delay_, half)};
+  return {step_, std::min(calm_drain_delays * drain_delay_, half), std::min(drain_delays_max * drain_delay_, half)};
 }
 
 LeaveStep LeaveFsm::after(LeaveStep done, base::Instant now) const {

@@ -111,12 +111,15 @@ TEST_CASE("0009: a member that is removed without its help still answers the req
   }
 }
 
-TEST_CASE("a removal turns clients away for as long as a stop does, if the command's time allows") {
+TEST_CASE("a removal turns clients away until a readiness probe can have failed, if the command's time allows") {
   Leaving leaving;
   const LeaveAction first = leaving.fsm.next(leaving.now);
-  CHECK(first.limit == seconds(3));
-  CHECK(first.longest == seconds(4));  // half of the time
-  CHECK(LeaveFsm(leaving.now, seconds(60), seconds(3)).next(leaving.now).longest == seconds(15));
+  CHECK(first.limit == seconds(4));  // half of the time
+  CHECK(first.longest == seconds(4));
+  // With the chart's values. Its probe fails three times, two seconds apart.
+  const LeaveAction in_pod = LeaveFsm(leaving.now, seconds(60), seconds(3)).next(leaving.now);
+  CHECK(in_pod.limit == seconds(9));
+  CHECK(in_pod.longest == seconds(30));
   LeaveFsm hurried(leaving.now, seconds(2), seconds(3));
   CHECK(hurried.next(leaving.now).limit == seconds(1));
   CHECK(hurried.next(leaving.now + seconds(30)).limit == milliseconds(1));
