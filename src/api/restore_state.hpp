@@ -12,6 +12,8 @@ namespace whitewater::api {
 
 inline constexpr std::string_view restore_path = "/whitewater/restore";
 inline constexpr std::string_view changes_path = "/whitewater/changes";
+// Posted in place of restored data, which never begins so: the member is to wait no longer.
+inline constexpr std::string_view start_empty_body = "start empty\n";
 
 struct RestoreState {
   enum class Phase : std::uint8_t { not_waiting, waiting, restored, member };

@@ -3,7 +3,7 @@
 ww_library(ww_cli COLD
   SOURCES parser.cpp ask.cpp child_process.cpp client_flags.cpp command.cpp commands.cpp discover_report.cpp doctor_report.cpp
           input.cpp local_commands.cpp output.cpp print.cpp quoted_text.cpp scale_plan.cpp stop.cpp entry_line.cpp log_commands.cpp
-          long_work.cpp completion.cpp help_commands.cpp man_page.cpp
+          long_work.cpp completion.cpp help_commands.cpp man_page.cpp release_commands.cpp restore_record.cpp
           access_commands.cpp campaign_fsm.cpp data_flags.cpp election_view.cpp etcdctl_print.cpp kv_commands.cpp lease_commands.cpp
           lease_keeper.cpp lock_commands.cpp membership_commands.cpp status_commands.cpp txn_text.cpp watch_commands.cpp watch_fsm.cpp
           watch_loop.cpp snapshot_download.cpp

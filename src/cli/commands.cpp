@@ -38,6 +38,8 @@ Backup
   snapshot save FILE  save everything as etcd's snapshot file; snapshot status FILE checks one
   backup --to DIR     keep a folder from which any recent revision can be restored
   snapshot restore    make the data of a new cluster from a file or such a folder; --revision N, --time T
+  start-empty         let members that wait for a restore found an empty cluster instead
+  restore-once NAME   in the chart's Job: a restore, unless its values are left from an earlier one
   force-new-cluster   the majority is gone for good: make a new cluster of the member beside
 
 Access
@@ -89,7 +91,7 @@ const CommandTable& command_table() {
     CommandTable made{{}, overview};
     for (const auto family :
          {kv_commands, watch_commands, lease_commands, lock_commands, status_commands, membership_commands,
-          access_commands, backup_commands, local_commands, log_commands, help_commands}) {
+          access_commands, backup_commands, release_commands, local_commands, log_commands, help_commands}) {
       for (Command& command : family()) made.commands.push_back(std::move(command));
     }
     return made;

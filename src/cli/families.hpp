@@ -14,6 +14,7 @@ namespace whitewater::cli {
 [[nodiscard]] Commands membership_commands();  // member, membership, scale, drain
 [[nodiscard]] Commands access_commands();      // auth, user, role, peers
 [[nodiscard]] Commands backup_commands();      // snapshot, backup, force-new-cluster
+[[nodiscard]] Commands release_commands();     // start-empty, restore-once
 [[nodiscard]] Commands local_commands();       // serve, config, discover, create-secret, version
 [[nodiscard]] Commands log_commands();         // log dump
 [[nodiscard]] Commands help_commands();        // completion, manual

@@ -43,6 +43,8 @@ class BootstrapFsm {
   bool on_expect_given(base::Instant now, std::uint32_t expect, bool single) {
     return founding_.on_expect_given(now, expect, single);
   }
+  // Nothing is going to be restored: this member may found an empty cluster after all. Holds until it restarts.
+  void on_restore_waived(base::Instant now) { founding_.on_restore_waived(now); }
   // The source of the peers states the cluster's token. True when it is this member's from now on, under the same
   // conditions.
   bool on_token_stated(base::Instant now, const std::string& token) { return founding_.on_token_stated(now, token); }

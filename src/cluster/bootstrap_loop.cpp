@@ -110,6 +110,12 @@ void BootstrapLoop::on_expect_given(std::uint32_t expect, bool single) {
   pump();
 }
 
+void BootstrapLoop::on_restore_waived() {
+  log_.info("bootstrap", "a command says that nothing is to be restored: this member may found an empty cluster");
+  fsm_.on_restore_waived(net::now());
+  pump();
+}
+
 void BootstrapLoop::on_cluster_view(founding::ClusterView view) {
   const auto before = fsm_.next_tick();
   fsm_.on_cluster_view(std::move(view));
@@ -129,6 +135,7 @@ void BootstrapLoop::pump() {
 
 void BootstrapLoop::report_status() {
   auto text = describe(fsm_.status());
+  if (!fsm_.status().next_step.empty()) text += "; next step: " + fsm_.status().next_step;
   if (text == last_logged_) return;
   if (fsm_.status().phase == founding::BootstrapPhase::refused) {
     log_.error("bootstrap", text);

@@ -51,6 +51,7 @@ class BootstrapLoop {
   void on_replicas(discovery::Replicas replicas);
   // The options bootstrap_expect and bootstrap_single have changed.
   void on_expect_given(std::uint32_t expect, bool single);
+  void on_restore_waived();
   void on_cluster_view(founding::ClusterView view);
   // A member of a cluster was refused at the handshake (net::PeerHandler::on_refused_hello).
   void on_member_heard(base::ClusterId cluster_id, const std::string& name, const std::string& advertise);

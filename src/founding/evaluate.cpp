@@ -195,8 +195,9 @@ void FoundingFsm::evaluate_fresh(base::Instant now, const Round& round, Proposal
   if (lacks_restore()) {
     return set_status(BootstrapPhase::looking,
                       "this member waits for restored data, and no member of a cluster answers",
-                      "run `whitewater snapshot restore --into-members`; the chart's Job does, so read its log. Only "
-                      "for a new, empty cluster leave out --await-restore, or the chart's restore.from");
+                      "start a member that has its data. If all data is lost, run `whitewater snapshot restore "
+                      "--into-members`; with the chart follow docs/runbooks/restore.md, and read the logs of the pods "
+                      "of its backup and its restore. Only for a new, empty cluster run `whitewater start-empty`");
   }
   if (!round.mismatch.empty()) {
     settling_ = {};

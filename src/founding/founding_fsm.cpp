@@ -34,8 +34,9 @@ FoundingFsm::FoundingFsm(BootstrapOptions options, BootstrapMeta meta, base::Ins
                  "belongs to cluster " + base::to_hex(meta_.cluster_id));
       break;
     case MemberState::removed:
+      // Clients are told this reason too. What an operator can do is doctor's next step.
       set_status(BootstrapPhase::refused, "this member was removed from cluster " + base::to_hex(meta_.cluster_id) +
-                                              "; give it an empty data directory to let it join again");
+                                              " and serves nobody; use another member");
       break;
   }
   check_basic();
@@ -140,6 +141,11 @@ bool FoundingFsm::on_token_stated(base::Instant now, const std::string& token) {
   options_.token = token;
   search_anew(now, "the cluster's token is known; asking all again");
   return true;
+}
+
+void FoundingFsm::on_restore_waived(base::Instant now) {
+  options_.awaits_restore = false;
+  if (may_change_terms()) search_anew(now, "this member waits for no restore any more; asking all again");
 }
 
 // Answers that were given under another count or token prove nothing, so all members are asked again. The promises to a

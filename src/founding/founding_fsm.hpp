@@ -36,11 +36,12 @@ class FoundingFsm {
   // PREPARE, COMMIT or ABORT; the answer is a SendReply with the same id, at once or after a Persist.
   void on_request(base::Instant now, std::uint64_t request_id, const BootstrapRequest& request);
   void on_persisted(base::Instant now, std::uint64_t persist_id);
-  // See BootstrapFsm for the following five.
+  // See BootstrapFsm for the following six.
   bool on_expect_stated(base::Instant now, std::uint32_t expect);
   bool on_replicas(base::Instant now, discovery::Replicas replicas);
   bool on_expect_given(base::Instant now, std::uint32_t expect, bool single);
   bool on_token_stated(base::Instant now, const std::string& token);
+  void on_restore_waived(base::Instant now);
   void on_member_heard(base::Instant now, base::ClusterId cluster_id, const std::string& name,
                        const std::string& advertise);
 

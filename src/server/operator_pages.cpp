@@ -160,7 +160,12 @@ bool OperatorPages::has_member_credentials() { return parts_.peering->gate->file
 api::RestoreState OperatorPages::restore_state() { return parts_.inbox.state(); }
 
 net::Awaitable<std::optional<api::Status>> OperatorPages::take_restored(std::uint64_t offset, std::string_view bytes) {
-  return parts_.inbox.take(offset, bytes);
+  if (offset != 0 || bytes != api::start_empty_body) co_return co_await parts_.inbox.take(offset, bytes);
+  if (restore_state().phase == api::RestoreState::Phase::waiting) {
+    parts_.context.options.await_restore = false;
+    parts_.peering->bootstrap->on_restore_waived();
+  }
+  co_return std::nullopt;
 }
 
 }  // namespace whitewater::server

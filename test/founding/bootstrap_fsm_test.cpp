@@ -220,12 +220,12 @@ TEST_CASE("rule 6: another count or token is refused and heals when it is correc
   REQUIRE(bench.all<Persist>().size() == 1);
 }
 
-TEST_CASE("a removed member does nothing and says what to do", "[bootstrap]") {
+TEST_CASE("a removed member does nothing and sends clients elsewhere", "[bootstrap]") {
   Bench bench(2);
   bench.disk = {MemberState::removed, base::ClusterId(9), 0, {}};
   bench.start();
   REQUIRE(bench.phase() == BootstrapPhase::refused);
-  REQUIRE(bench.reason().find("empty data directory") != std::string::npos);
+  REQUIRE(bench.reason().ends_with("use another member"));
   REQUIRE(bench.all<SendExchange>().empty());
 }
 

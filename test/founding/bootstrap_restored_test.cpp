@@ -64,6 +64,17 @@ TEST_CASE("S83: a member that awaits a restore founds nothing empty, and joins a
   CHECK(waiting.persist().cluster_id == base::ClusterId(9));
 }
 
+TEST_CASE("a member that is told to wait for no restore founds an empty cluster") {
+  Bench waiting(0);
+  waiting.options.awaits_restore = true;
+  waiting.start();
+  settle_with(waiting, {waiting.peer(1), waiting.peer(2)});
+  REQUIRE(waiting.all<Persist>().empty());
+  waiting.fsm->on_restore_waived(waiting.now);
+  settle_with(waiting, {waiting.peer(1), waiting.peer(2)});
+  CHECK(waiting.persist().state == MemberState::prepared);
+}
+
 TEST_CASE("S89: an empty member joins the rebuilt cluster, though a member of the old one answers too") {
   Bench empty(0);
   empty.start();
