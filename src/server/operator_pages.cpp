@@ -1,5 +1,7 @@
 #include "server/operator_pages.hpp"
 
+#include <unistd.h>
+
 #include "server/calling_command.hpp"
 #include "server/own_facts.hpp"
 #include "server/parts.hpp"
@@ -8,6 +10,11 @@
 
 namespace whitewater::server {
 namespace {
+
+// In whole MiB, as the option memory_bytes has it.
+std::uint64_t machine_memory_bytes() {
+  return static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE)) >> 20U << 20U;
+}
 
 status::DoctorInput::Bootstrap bootstrap_facts(const Parts& parts) {
   const founding::BootstrapStatus& status = parts.peering->bootstrap->status();
@@ -118,6 +125,13 @@ status::DoctorInput OperatorPages::doctor_facts(std::vector<status::MemberRow> r
 std::string OperatorPages::own_stats(bool names_clients) {
   const status::ServerMetrics& metrics = *parts_.context.metrics;
   status::MemberStats stats = stats_of(parts_);
+  stats.has_memory_limit = stats.memory_bytes != 0 && stats.memory_bytes < machine_memory_bytes();
+  if (parts_.peering->member) {
+    const kv::Store& store = parts_.peering->member->replica.store();
+    stats.revision = store.current_revision();
+    stats.keys = store.size().keys;
+  }
+  stats.backup_verified_unix_s = parts_.services->backup_verified_unix_s();
   if (names_clients) stats.clients = metrics.clients().busiest(status::listed_clients_max);
   return encode_stats(stats, metrics.activity().samples(), net::now());
 }

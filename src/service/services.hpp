@@ -53,6 +53,7 @@ class Services {
   // As in AuthService, BackupService and Turns.
   net::Awaitable<Guard::Refusal> enable_with_root(std::string password);
   void set_backup_rate(std::uint64_t bytes_per_s);
+  [[nodiscard]] std::int64_t backup_verified_unix_s() const;
   void keep_house();
   void end_waits();
 

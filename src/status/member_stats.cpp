@@ -19,14 +19,18 @@ void write_samples(api::JsonWriter& json, const std::deque<Sample>& samples, bas
   column("writes", [](const Sample& sample) { return sample.calls.writes; });
   column("others", [](const Sample& sample) { return sample.calls.others; });
   column("failures", [](const Sample& sample) { return sample.failures; });
-  json.key("stages").begin_object();
-  for (std::size_t i = 0; i < stage_count; ++i) {
-    json.key(describe(static_cast<Stage>(i))).begin_object();
-    column("p50_us", [i](const Sample& sample) { return sample.stages.at(i).p50_us; });
-    column("p99_us", [i](const Sample& sample) { return sample.stages.at(i).p99_us; });
+  const auto latency = [&](std::string_view name, std::size_t i) {
+    const auto of = [i](const Sample& sample) { return i < sample.stages.size() ? sample.stages[i] : Percentiles{}; };
+    json.key(name).begin_object();
+    column("p50_us", [&](const Sample& sample) { return of(sample).p50_us; });
+    column("p99_us", [&](const Sample& sample) { return of(sample).p99_us; });
     json.end_object();
-  }
-  json.end_object().end_object();
+  };
+  json.key("stages").begin_object();
+  for (std::size_t i = 0; i < stage_count; ++i) latency(describe(static_cast<Stage>(i)), i);
+  json.end_object();
+  latency("total", stage_count);  // of whole writes; it follows the stages
+  json.end_object();
 }
 
 void write_clients(api::JsonWriter& json, const std::vector<ClientRate>& clients) {
@@ -48,6 +52,10 @@ std::string encode_stats(const MemberStats& stats, const std::deque<Sample>& sam
   json.begin_object();
   json.key("resident_bytes").number(stats.resident_bytes);
   json.key("memory_bytes").number(stats.memory_bytes);
+  json.key("has_memory_limit").boolean(stats.has_memory_limit);
+  json.key("revision").number(static_cast<std::uint64_t>(stats.revision));
+  json.key("keys").number(stats.keys);
+  json.key("backup_verified_unix_s").number(static_cast<std::uint64_t>(stats.backup_verified_unix_s));
   json.key("shares").begin_array();
   for (const MemoryShare& share : stats.shares) {
     json.begin_object().key("name").string(share.name);

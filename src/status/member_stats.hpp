@@ -24,7 +24,11 @@ struct MemoryShare {
 struct MemberStats {
   std::uint64_t resident_bytes = 0;
   std::uint64_t memory_bytes = 0;  // that the process may use; 0: not known
+  bool has_memory_limit = false;   // otherwise that is all memory of the machine
   std::vector<MemoryShare> shares;
+  std::int64_t revision = 0;  // 0: this member has no cluster
+  std::uint64_t keys = 0;
+  std::int64_t backup_verified_unix_s = 0;  // as a continuous backup has last told this member; 0: never
   std::uint64_t volume_bytes = 0;
   std::uint64_t volume_free_bytes = 0;
   std::uint64_t store_bytes = 0;  // as the quota counts them

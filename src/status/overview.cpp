@@ -28,6 +28,7 @@ std::string encode_overview(const Overview& overview) {
   json.key("voters").number(quorum.voters);
   json.key("voters_answering").number(quorum.answering);
   json.key("failure_tolerance").number(quorum.failure_tolerance);
+  json.key("has_auth").boolean(overview.doctor.security.has_auth);
   json.key("members").raw(encode_member_table(overview.members));
   json.key("doctor").raw(encode_doctor(overview.doctor, diagnose(overview.doctor)));
   json.key("membership").begin_array();

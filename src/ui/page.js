@@ -4,6 +4,7 @@ import {plot, swatch} from './plot.js';
 
 const POLL_MS = 2000, TIMEOUT_MS = 5000, LOGIN_TIMEOUT_MS = 20000, STALE_MS = 6000;
 const MINUTES = 5, POINTS = 101, CLIENTS_MAX = 10, CERTIFICATE_DAYS_MIN = 21;
+const BACKUP_AGE_MAX_S = 300; // as in the alert WhitewaterBackupTooOld
 // These shares are caches. They are full when all is well.
 const CACHES = ['records', 'recent_changes'];
 
@@ -54,6 +55,7 @@ function table(titles, rows) {
 const number = value => value.toLocaleString('en', value < 100 ? {maximumSignificantDigits: 2} : {maximumFractionDigits: 0});
 const count = (amount, one, many = `${one}s`) => `${number(amount)} ${amount === 1 ? one : many}`;
 const duration = us => us < 1e3 ? `${number(us)} µs` : us < 1e6 ? `${number(us / 1e3)} ms` : `${number(us / 1e6)} s`;
+const period = s => s < 120 ? `${Math.round(s)} s` : s < 7200 ? `${Math.round(s / 60)} min` : `${number(Math.round(s / 3600))} h`;
 const utc = unixSeconds => `${new Date(unixSeconds * 1000).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 function bytes(value) {
   const power = Math.min(4, Math.floor(Math.log2(value || 1) / 10));
@@ -90,15 +92,34 @@ function showSummary() {
       found('problem') ? count(found('problem'), 'problem') : 'No problem', count(found('warning'), 'warning')));
 }
 
+function showFacts() {
+  const fact = (name, text, state = '') => h('p', h('span.note', name), h(`strong.${state}`, text));
+  const all = overview.members.map(member => member.stats).filter(stats => stats?.revision);
+  const newest = all.reduce((a, b) => b.revision > a.revision ? b : a, all[0]);
+  // A backup reports to the one member that it asks.
+  const verified = Math.max(0, ...all.map(stats => stats.backup_verified_unix_s)), age = Math.max(0, overview.unix_s - verified);
+  const tls = overview.members.filter(answers).map(member => member.peer_tls);
+  const isClosed = tls.every(state => state === 'closed');
+  fill('facts',
+    fact('Revision', newest ? newest.revision.toLocaleString('en') : '–'),
+    fact('Keys', newest ? newest.keys.toLocaleString('en') : '–'),
+    fact('Continuous backup', verified ? `verified ${period(age)} ago` : 'none has reported', verified && age > BACKUP_AGE_MAX_S ? 'warning' : ''),
+    overview.has_auth ? fact('Clients', 'must log in') : fact('Clients', 'need no login', 'warning'),
+    isClosed ? fact('Between members', 'TLS only') :
+      fact('Between members', tls.every(state => state === 'off') ? 'plain text' : 'TLS, plain text still accepted', 'warning'));
+}
+
 function showMembers() {
   const committed = findLeader()?.commit_index ?? Math.max(...overview.members.map(member => member.commit_index));
-  fill('members', table(['Member', 'Role', 'State', 'Zone', 'Version', 'Lag'], overview.members.map(member => [
+  fill('members', table(['Member', 'Role', 'State', 'Zone', 'Node', 'Version', 'I/O', 'Lag'], overview.members.map(member => [
     [h('strong', nameOf(member)), h('span.note', member.address)],
     [h(member.role === 'leader' ? 'strong' : 'span', member.role), !answers(member) && !member.votes && h('span.note', 'has no vote')],
     [member.healthy ? h('span.ok', 'ready') : h('span.problem', member.reason),
       member.removed_at > 0 && h('span.note', `removed at ${utc(member.removed_at)} if it stays silent`)],
-    [lastRow(member).zone || '–', h('span.note', lastRow(member).node_name)],
-    [lastRow(member).version || (known.has(member.id) ? 'earlier' : '–'), h('span.note', lastRow(member).reactor)],
+    lastRow(member).zone || '–',
+    lastRow(member).node_name || '–',
+    lastRow(member).version || (known.has(member.id) ? 'earlier' : '–'),
+    lastRow(member).reactor || '–',
     answers(member) ? count(Math.max(0, committed - member.applied_index), 'entry', 'entries') : '–',
   ])));
 }
@@ -150,9 +171,11 @@ function showLoad() {
     {format: number});
   const stages = Object.keys(overview.members.find(member => member.id === overview.id).stats.samples.stages);
   const percentile = $('percentile').value;
-  const latency = stage => series(members, (samples, i) => samples.stages[stage]?.[percentile][i] || null, (a, b) => Math.max(a, b));
-  showPlot('latency', `Latency of a write by stage${chosen.length > 1 ? ', at the slowest member' : ''}`,
-    Object.fromEntries(stages.map(stage => [stage, latency(stage)])), {format: duration, isLogarithmic: true});
+  const latency = of => series(members, (samples, i) => of(samples)?.[percentile][i] || null, (a, b) => Math.max(a, b));
+  const lines = {total: latency(samples => samples.total)};
+  for (const stage of stages) lines[stage] = latency(samples => samples.stages[stage]);
+  showPlot('latency', `Latency of a write, in total and by stage${chosen.length > 1 ? ', at the slowest member' : ''}`, lines,
+    {format: duration, isLogarithmic: true});
   const silent = chosen.filter(member => !member.stats).map(nameOf);
   fill('unplotted', silent.length > 0 && `No current figures of ${silent.join(', ')}.`);
 }
@@ -167,8 +190,8 @@ function gauge(name, used, limit, {format = bytes, isPart = false} = {}) {
     h('span', hasLimit ? `${format(used)} of ${format(limit)}` : format(used)));
 }
 
-function certificate(audience, expires) {
-  if (!expires) return h('p.note', `No certificate for ${audience}`);
+function certificate(audience, expires, without) {
+  if (!expires) return h('p.note', without);
   const days = Math.floor((expires - overview.unix_s) / 86400);
   return h(`p.${days < 0 ? 'problem' : days < CERTIFICATE_DAYS_MIN ? 'warning' : 'note'}`,
     `Certificate for ${audience}: ${days < 0 ? `expired at ${utc(expires)}` : `${count(days, 'day')} left`}`);
@@ -179,12 +202,14 @@ function showResources() {
     const {stats} = member;
     return h('div', h('h3', nameOf(member)), !stats ? h('p.note', answers(member) ? 'tells no figures' : 'does not answer') : [
       gauge('memory', stats.resident_bytes, stats.memory_bytes),
+      stats.has_memory_limit === false && h('p.note.part', 'No limit is set: the shares divide the whole machine'),
       ...stats.shares.map(share => gauge(share.name, share.used_bytes, share.limit_bytes, {isPart: true})),
       gauge('volume', stats.volume_bytes - stats.volume_free_bytes, stats.volume_bytes),
       gauge('store', stats.store_bytes, stats.quota_bytes, {isPart: true}),
       gauge('log segments', stats.log_segments, stats.log_segments_max, {format: number, isPart: true}),
-      certificate('clients', stats.certificate_expires_unix_s),
-      certificate('members', stats.peer_certificate_expires_unix_s),
+      certificate('clients', stats.certificate_expires_unix_s, 'Clients: plain text, no certificate'),
+      certificate('members', stats.peer_certificate_expires_unix_s,
+        member.peer_tls === 'off' ? 'Members: plain text' : 'Members: TLS by their shared secret'),
     ]);
   }));
 }
@@ -213,9 +238,10 @@ function showAge() {
   const isStale = overview !== null && (isPaused || failure !== '' || age > STALE_MS);
   const cause = isPaused ? 'Updates are paused.' : failure ? `${failure} Trying again. The other members have this page too.` : 'Waiting for the member.';
   main.classList.toggle('stale', isStale);
+  $('loading').hidden = overview !== null || failure !== '' || !$('login').hidden;
   $('stale').hidden = !isStale && !failure;
   fill('stale', isStale && `Out of date: this is the state of ${utc(overview.unix_s)}. `, cause);
-  fill('source', overview && `as ${overview.doctor.name} saw it ${age < 120000 ? `${Math.round(age / 1000)} s` : `${Math.round(age / 60000)} min`} ago`);
+  fill('source', overview && `as ${overview.doctor.name} saw it ${period(age / 1000)} ago`);
   if (isStale) document.title = 'Out of date · Whitewater';
 }
 
@@ -223,7 +249,7 @@ function show() {
   main.hidden = $('pause').hidden = false;
   $('login').hidden = true;
   $('logout').hidden = !token;
-  for (const section of [showSummary, showMembers, showFindings, showLoad, showResources, showClients, showHistory]) {
+  for (const section of [showSummary, showFacts, showMembers, showFindings, showLoad, showResources, showClients, showHistory]) {
     // A member of another version may say what one section cannot read. The other sections go on.
     try { section(); } catch (error) { console.error(error); }
   }
@@ -312,4 +338,5 @@ addEventListener('resize', () => overview && showLoad());
 // A page that nobody sees asks nothing.
 document.addEventListener('visibilitychange', () => $('login').hidden && poll());
 setInterval(showAge, 1000);
+showAge();
 poll();

@@ -2,7 +2,7 @@
 
 const HEIGHT = 170, LEFT = 54, RIGHT = 14, TOP = 8, BOTTOM = 20;
 // Colour alone must not tell the lines apart.
-const DASHES = ['', '6 4', '1 4', '10 4', '6 4 1 4', '3 4', '1 7'];
+const DASHES = ['', '6 4', '1 4', '10 4', '6 4 1 4', '3 4', '1 7', '12 3 3 3'];
 
 function shape(tag, attributes, ...children) {
   const node = document.createElementNS('http://www.w3.org/2000/svg', tag);

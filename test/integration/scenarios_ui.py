@@ -4,6 +4,7 @@ import json
 import os
 import pathlib
 import signal
+import subprocess
 import time
 
 from browser import DOWN, ENTER, TAB, Browser
@@ -60,6 +61,12 @@ def scenario_leader_is_killed(context):
         browser.wait_text("#summary", f"{leader.name} leads")
         browser.wait_text("#summary", "1 member may fail")
         browser.wait_text("#history", "founded")
+        for text in ("need no login", "plain text", "none has reported"):
+            browser.wait_text("#facts", text)
+        check(browser.text("#loading") == "", "the page says that it is loading")
+        cluster.put("a", "1")
+        cluster.put("a", "2")
+        wait_for("revision and keys", lambda: browser.text("#facts").split()[:4] == ["Revision", "3", "Keys", "1"], 30)
 
         leader.kill()
         killed_at = time.monotonic()
@@ -90,6 +97,7 @@ def scenario_load_text_and_screens(context):
     with Cluster(context, environment={**DEFAULTS, **with_secret(context)}) as cluster, Browser(context) as browser:
         viewed, loaded = cluster.members[:2]
         loaded.environment = {"WHITEWATER_ZONE": MARKUP, "WHITEWATER_NODE_NAME": "n" * 200}
+        viewed.environment = {"WHITEWATER_MEMORY_BYTES": "256MiB"}
         cluster.start()
         wait_closed(cluster.members)
         browser.open(page_at(viewed) + "/")
@@ -100,10 +108,20 @@ def scenario_load_text_and_screens(context):
 
         def is_load_shown():
             cluster.put("private-key", "private-value", via=loaded)
-            return loaded.name in browser.text("#clients") and "commit –" not in browser.text("#latency")
+            return loaded.name in browser.text("#clients") and not any(f"{line} –" in browser.text("#latency") for line in ("total", "commit"))
         wait_for("the writes at another member are shown", is_load_shown, 30)
         check("writes 0\n" not in browser.text("#throughput"), browser.text("#throughput"))
         check(browser.text("#resources").count("log segments") == 3, browser.text("#resources"))
+        check("No limit" not in browser.text("#resources > div"), "a member with a memory limit is said to have none")
+        browser.wait_text("#facts", "TLS only")
+        browser.wait_text("#resources", "TLS by their shared secret")
+        backup = subprocess.Popen([context.binary, "backup", "--to", context.folder / "backup", "--endpoints", loaded.address],
+                                  stderr=subprocess.DEVNULL)
+        try:
+            browser.wait_text("#facts", "verified")
+        finally:
+            backup.kill()
+            backup.wait()
         said = overview(viewed).body.decode()
         check("private-" not in said and b64("private-key") not in said, "the overview holds a key or a value")
 
@@ -159,6 +177,7 @@ def scenario_login(context):
 
         cluster.start(cluster.members[1:])
         browser.wait_text("#summary", "3 of 3 ready")
+        browser.wait_text("#facts", "must log in")
         command(context, viewed, "user", "delete", "viewer", *ROOT)
         check_shows_nothing(browser, cluster)
         check_no_errors(browser)
