@@ -2,18 +2,25 @@ apiVersion: v2
 name: whitewater
 description: A replicated, linearizable key-value store that forms its own cluster
 type: application
-version: 0.4.0
+version: 0.5.0
 appVersion: "0.1.0"
 kubeVersion: ">=1.20.0-0"
 keywords: [key-value store, raft, consensus, etcd, database]
+# src/ui/icon.svg
+icon: data:image/svg+xml;base64,PHN2ZyB4bWxucz0iaHR0cDovL3d3dy53My5vcmcvMjAwMC9zdmciIHZpZXdCb3g9IjAgMCAzMiAzMiI+CjxyZWN0IHdpZHRoPSIzMiIgaGVpZ2h0PSIzMiIgcng9IjciIGZpbGw9IiMwYjYyYjgiLz4KPHBhdGggZD0iTTUgMTJxNS41LTYgMTEgMHQxMSAwTTUgMjFxNS41LTYgMTEgMHQxMSAwIiBmaWxsPSJub25lIiBzdHJva2U9IiNmZmYiIHN0cm9rZS13aWR0aD0iMyIgc3Ryb2tlLWxpbmVjYXA9InJvdW5kIi8+Cjwvc3ZnPgo=
 annotations:
   artifacthub.io/category: database
   artifacthub.io/license: Apache-2.0
+  artifacthub.io/operator: "false"
   artifacthub.io/prerelease: "true"
   artifacthub.io/containsSecurityUpdates: "false"
   artifacthub.io/images: |
     - name: whitewater
       image: whitewater:1
   artifacthub.io/changes: |
+    - kind: changed
+      description: With a backup, a release that has lost all volumes waits for a restore
+    - kind: fixed
+      description: The values of a restore act once, and never decide a later restore
     - kind: added
-      description: A continuous backup, and a restore to any of its revisions
+      description: Values for the namespace, DNS, the scheduler and the runtime class of all pods

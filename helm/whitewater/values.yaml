@@ -10,6 +10,8 @@ global:
 nameOverride: ""
 # -- Replaces the whole name of the objects; at most 52 characters
 fullnameOverride: ""
+# -- Namespace of the objects, instead of the release's. It must exist. Choose it at the installation: volumes cannot follow a change
+namespaceOverride: ""
 # -- Labels of every object
 commonLabels: {}
 # -- Annotations of every object
@@ -170,7 +172,8 @@ persistence:
     whenScaled: Retain
 
 backup:
-  # -- Keep a [continuous backup](#back-up-and-restore) on a volume of its own, from which any recent revision can be restored
+  # -- Keep a [continuous backup](#back-up-and-restore) on a volume of its own, from which any recent revision can be restored. Members that have lost all
+  # volumes then wait for a restore
   enabled: false
   # -- How far back a restore can go
   keep: 3d
@@ -186,6 +189,12 @@ backup:
   # -- Resources of the backup's container
   resources:
     requests: {cpu: 10m, memory: 64Mi}
+  # -- Labels of the backup's pod
+  podLabels: {}
+  # -- Annotations of the backup's pod
+  podAnnotations: {}
+  # -- Affinity of the backup's pod, for example to keep it off the members' nodes
+  affinity: {}
   rclone:
     # -- Also copy the backup to this place of rclone, such as `s3:bucket/folder`. Nothing is deleted there: give the bucket a lifecycle rule
     remote: ""
@@ -201,14 +210,19 @@ backup:
 
 restore:
   # -- Found the cluster from a backup instead of empty: `/backup` for the backup's volume, a snapshot of Whitewater or etcd below it, or a place of
-  # rclone (a folder, or a file that ends in `.db`). No effect on a cluster that exists ([runbook](../../docs/runbooks/restore.md))
+  # rclone (a folder, or a file that ends in `.db`). No effect on a cluster that exists. The values `restore.*` act once: remove them afterwards
+  # ([runbook](../../docs/runbooks/restore.md#from-a-bucket-or-a-file))
   from: ""
+  # -- The cluster to restore, if the folder holds several: its id as `whitewater snapshot status` prints it, in quotes
+  cluster: ""
   # -- The state at this revision, instead of the newest
   revision:
   # -- The state at this time, such as `2026-03-01T12:00:00Z`
   time: ""
   # -- Keep revisions and history exactly, for a move from an etcd that takes no more writes. Otherwise the revision moves ahead
   keepRevisions: false
+  # -- Confirms a state from before an earlier restore: the id of the cluster that this one has made, in quotes. The refusal names it
+  replaces: ""
   # -- Resources of the restore's Job. It holds all keys in memory, without their values
   resources:
     requests: {cpu: 100m, memory: 256Mi}
@@ -224,6 +238,8 @@ updateStrategy:
   partition: 0
 # -- Seconds that a pod must be ready before the next one is updated. At least 10: a new member votes after that time
 minReadySeconds: 10
+# -- Old revisions of the StatefulSet that Kubernetes keeps; empty: its default
+revisionHistoryLimit:
 # -- Time that a pod has to stop
 terminationGracePeriodSeconds: 60
 
@@ -300,14 +316,25 @@ topologySpread:
   matchLabelKeys: []
 # -- Further topology spread constraints
 topologySpreadConstraints: []
-# -- Node labels that the pods need
+# -- Node labels that all pods of the chart need
 nodeSelector: {}
-# -- Tolerations of the pods
+# -- Tolerations of all pods
 tolerations: []
-# -- Priority class of the pods
+# -- Priority class of all pods
 priorityClassName: ""
+# -- Scheduler of all pods
+schedulerName: ""
+# -- Runtime class of all pods
+runtimeClassName: ""
+# -- DNS policy of all pods: `ClusterFirst`, `ClusterFirstWithHostNet`, or `None` with servers in `dnsConfig` that know the cluster's services
+dnsPolicy: ""
+# -- DNS settings of all pods: `nameservers`, `searches`, `options`
+dnsConfig: {}
+# -- Further lines of `/etc/hosts` in all pods, each `{ip: ADDRESS, hostnames: [NAME]}`
+hostAliases: []
 
-# -- Resources of a member. Set no CPU limit: throttling delays heartbeats. Set the memory limit equal to the request
+# -- Resources of a member. Set no CPU limit: throttling delays heartbeats. Set the memory limit equal to the request: without one a member sizes
+# itself for its whole node
 resources:
   requests: {cpu: 100m, memory: 256Mi}
 
@@ -339,7 +366,7 @@ serviceAccount:
   # -- Annotations of the service account
   annotations: {}
 rbac:
-  # -- Create the Role and RoleBinding that `discovery.mode: kubernetes` needs
+  # -- Create the Role and RoleBinding that `discovery.mode: kubernetes` needs, and those of the Job that restores, which gets and creates ConfigMaps
   create: true
 
 networkPolicy:
@@ -465,6 +492,8 @@ patches:
   backupClaim: {}
   # -- For the Job that restores
   restoreJob: {}
+  # -- For the `metadata` of that Job's service account, Role, RoleBinding and ConfigMap
+  restoreMetadata: {}
   # -- For the Job that generates secrets where the chart is rendered without a cluster
   secretsJob: {}
   # -- For cert-manager's Certificates of members and clients

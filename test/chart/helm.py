@@ -92,7 +92,8 @@ class Cluster:
                  revisions=("deployed",), options=None, claim=None, spec=None, generation=None, budget=None, made=MADE, managers=()):
         core = [("configmaps", "ConfigMap"), ("persistentvolumeclaims", "PersistentVolumeClaim"), ("pods", "Pod"), ("secrets", "Secret"),
                 ("serviceaccounts", "ServiceAccount"), ("services", "Service")]
-        others = {"apps/v1": [("statefulsets", "StatefulSet")], "batch/v1": [("jobs", "Job")], "policy/v1": [("poddisruptionbudgets", "PodDisruptionBudget")],
+        others = {"apps/v1": [("statefulsets", "StatefulSet"), ("deployments", "Deployment")], "batch/v1": [("jobs", "Job")],
+                  "policy/v1": [("poddisruptionbudgets", "PodDisruptionBudget")],
                   "networking.k8s.io/v1": [("networkpolicies", "NetworkPolicy")],
                   "rbac.authorization.k8s.io/v1": [("roles", "Role"), ("rolebindings", "RoleBinding")]}
         versions = {group: [{"groupVersion": group, "version": "v1"}] for group in others}

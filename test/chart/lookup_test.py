@@ -187,8 +187,9 @@ class Notes(unittest.TestCase):
             "minReadySeconds is below 10": "minReadySeconds=5",
         }
         calm = self.notes("--set", "podAntiAffinityPreset=hard,seccomp.profile=Localhost,seccomp.localhostProfile=a.json",
-                          "--set-json", 'networkPolicy.clients=[{"podSelector":{}}]')
+                          "--set-json", 'networkPolicy.clients=[{"podSelector":{}}]', "--set", "resources.limits.memory=256Mi")
         self.assertNotIn("WARNINGS", calm)
+        self.assertIn("no memory limit", self.notes())
         values = list(warnings.values())
         values.remove("seccomp.profile=Unconfined")
         shown = self.notes("--set", ",".join(values)) + self.notes("--set", "seccomp.profile=Unconfined")

@@ -9,6 +9,7 @@ GUARDS = [
     ({"bootstrap.token": "a", "bootstrap.existingSecret.name": "b"}, "only one of them can be meant"),
     ({"replicaCount": 4, "podDisruptionBudget.maxUnavailable": 2}, "a majority has to stay: at most 1"),
     ({"replicaCount": 2, "podDisruptionBudget.maxUnavailable": 2}, "a majority has to stay: at most 1"),
+    ({"dnsPolicy": "None"}, "the pods need a DNS server"),
     ({"drain.timeoutSeconds": 50}, "at least 63"),
     ({"terminationGracePeriodSeconds": 20}, "at least 33"),
     ({"seccomp.profile": "Localhost"}, "seccomp.localhostProfile: the profile Localhost needs"),
@@ -40,7 +41,7 @@ GUARDS = [
 
 # Five reasons are given in two ways: a budget, the grace period, a label of the selectors, two times.
 GUARDS_TRIED_HERE = len(GUARDS) - 5
-GUARDS_TRIED_ELSEWHERE = 21  # those that need a cluster, and those of names, texts and ports
+GUARDS_TRIED_ELSEWHERE = 22  # those that need a cluster, and those of names, texts and ports
 
 SCHEMA = [
     ({"replicas": 3}, "replicas"),

@@ -18,7 +18,7 @@ import helm  # noqa: E402
 GOLDEN = HERE / "golden"
 OLDER = ("1.20.15", "1.22.0", "1.24.0", "1.26.0")  # of each gate in the templates one version on either side
 MODULES = ("lookup_test", "first_installation_test", "scaling_test", "options_test", "input_test", "sources_test", "refusals_test", "package_test",
-           "alerts_test", "credentials_test", "ports_test", "backup_test")
+           "alerts_test", "credentials_test", "ports_test", "backup_test", "pods_test")
 CASES = sorted(helm.CHART.glob("ci/*-values.yaml"))
 
 

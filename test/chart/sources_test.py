@@ -9,7 +9,7 @@ import yaml
 
 SOURCES = helm.ROOT / "src"
 # Of the chart's own environment variables those that are no options: read at other places of the server.
-NO_OPTIONS = {"WHITEWATER_CONFIG", "WHITEWATER_ENDPOINTS"}
+NO_OPTIONS = {"WHITEWATER_CONFIG", "WHITEWATER_ENDPOINTS", "RESTORE_DONE"}
 SET_BY_CHART = {"name", "pod_ip", "pod_uid", "zone", "node_name", "data_dir", "listen", "listen_client", "advertise", "discovery", "peers", "peers_file", "label_selector",
                 "kubernetes_folder", "service_name", "service_port_name", "namespace", "bootstrap_expect", "bootstrap_first", "bootstrap_token",
                 "bootstrap_single", "drain_delay_ms", "rejoin_removed", "listen_metrics", "refuse_plain_text", "root_password_file",
@@ -160,12 +160,12 @@ class Sources(unittest.TestCase):
         verbs = set(re.findall(r"^  ([a-z][a-z-]+) ", overview, re.MULTILINE))
         lines = [container["args"] for container in self.containers() if "args" in container and "command" not in container]
         lines += [container["lifecycle"]["preStop"]["exec"]["command"][1:] for container in self.containers() if "lifecycle" in container]
-        self.assertEqual({"serve", "discover", "scale", "drain", "put", "get", "del", "doctor", "create-secret", "backup", "snapshot"},
+        self.assertEqual({"serve", "discover", "scale", "drain", "put", "get", "del", "doctor", "create-secret", "backup", "restore-once", "start-empty"},
                          {line[0] for line in lines})
         self.assertLessEqual({line[0] for line in lines}, verbs)
         texts = "".join(path.read_text() for path in (SOURCES / "cli").glob("*.cpp"))
         for line in lines:
-            for flag in (word.split("=")[0] for word in line if word.startswith("--") and line[0] != "serve"):
+            for flag in (word.split("=")[0] for word in line if word.startswith("--") and word != "--" and line[0] != "serve"):
                 self.assertIn(f'"{flag}"', texts)
 
     def test_exit_code_of_a_refusal(self):

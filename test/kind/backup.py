@@ -8,35 +8,53 @@ import pathlib
 import shutil
 import sys
 import tempfile
+import time
 
 sys.dont_write_bytecode = True
 import chart as runner  # noqa: E402, it also makes tools/kind importable
 import docker_images  # noqa: E402
 from kube import Skip, check, run, say, wait_for  # noqa: E402
-from release import MEMBERS  # noqa: E402
+from release import CHART, MEMBERS, RELEASE  # noqa: E402
 
 RUNBOOK = docker_images.ROOT / "docs/runbooks/restore.md"
 RCLONE = docker_images.ROOT / ".deps/s3/bin/rclone"
 RCLONE_IMAGE = "whitewater-kind-rclone:1"
 PASSWORD = "of root"
+FOUNDING_SECONDS = 10
 
 
-def follow_runbook(chart, values=""):
-    """Its commands word for word, in the namespace of the test. `values` are added where step 3 says so."""
-    lines = [line.strip() for line in RUNBOOK.read_text().splitlines() if line.startswith(" " * 7)]
-    check(len(lines) == 6, f"the runbook has other commands than this test knows: {lines}")
+def commands_of(section):
+    text = RUNBOOK.read_text().split(f"## {section}\n")[1].split("\n## ")[0]
+    return [line.strip() for line in text.splitlines() if line.startswith(" " * 4)]
+
+
+def run_commands(chart, lines):
+    """In the namespace of the test, and beside a file with the release's values."""
     with tempfile.TemporaryDirectory() as folder:
         config = json.loads(chart.kubectl("config", "view", "--minify", "--flatten", "--output=json").stdout)
         config["contexts"][0]["context"]["namespace"] = chart.kube.namespace
         pathlib.Path(folder, "config").write_text(json.dumps(config))
-        os.symlink(chart.helm_path, f"{folder}/helm")
-        environment = {"KUBECONFIG": f"{folder}/config", "PATH": f"{folder}:{os.environ['PATH']}"}
+        pathlib.Path(folder, "values.yaml").write_text(chart.helm("get", "values", RELEASE, "--output", "yaml"))
+        pathlib.Path(folder, "bin").mkdir()
+        os.symlink(chart.helm_path, f"{folder}/bin/helm")
+        os.symlink(docker_images.ROOT / "helm", f"{folder}/helm")
+        environment = {"KUBECONFIG": f"{folder}/config", "PATH": f"{folder}/bin:{os.environ['PATH']}"}
         for line in lines:
-            line += f" {values}" if line.startswith("helm") else ""
             say(f"  $ {line}")
-            done = run(["bash", "-c", f'cd "$0" && {line}', str(docker_images.ROOT)], 400, environment=environment)
+            done = run(["bash", "-c", f'cd "$0" && {line}', folder], 400, environment=environment)
             if not line.startswith("helm"):
                 say("".join(f"    {one}\n" for one in done.stdout.splitlines()[:5]).rstrip())
+
+
+def follow_runbook(chart, flags=""):
+    """Its commands word for word. `flags` are added where step 3 says so."""
+    lines = commands_of("From the backup's volume")
+    check(len(lines) == 7, f"the runbook has other commands than this test knows: {lines}")
+    run_commands(chart, [f"{line} {flags}" if "--into-members" in line else line for line in lines])
+
+
+def destroy_cluster(chart):
+    run_commands(chart, commands_of("From the backup's volume")[1:4])
 
 
 def put(chart, key, value):
@@ -80,34 +98,77 @@ def install(chart):
     wait_backed_up(chart, max(put(chart, f"order/{i}", "paid") for i in range(5)))
 
 
+def check_members_wait(chart):
+    """For longer than members take to found a cluster."""
+    def all_wait():
+        return all("waits for restored data" in chart.exec(i, "doctor", check=False).stdout for i in range(3))
+    wait_for("every member says that it waits", all_wait, 240, 2)
+    time.sleep(FOUNDING_SECONDS)
+    check(all_wait() and not chart.ready(), "the members have formed a cluster")
+
+
 def lose_all_volumes(chart):
-    """The members come back as an empty cluster, as they would at night."""
+    """As at night, and the backup's pod starts anew too."""
     keys = keys_of(chart)
     lose_volumes(chart, range(3))
-    wait_for("an empty cluster", lambda: chart.exec(0, "get", "--prefix", "", "--count-only").stdout.strip() == "0", 240, 2)
+    chart.kubectl("delete", "pod", "-l", "app.kubernetes.io/component=backup", seconds=120)
+    chart.kubectl("rollout", "status", f"deploy/{MEMBERS}-backup", "--timeout=120s", seconds=130)
+    check_members_wait(chart)
     follow_runbook(chart)
     check_holds(chart, keys)
 
 
-def value_stays_set(chart):
-    """An upgrade that runs the Job again, and a member that loses its volume, bring no old data back."""
+def lose_one_volume(chart):
     put(chart, "after", "the restore")
     keys = keys_of(chart)
-    chart.upgrade("--set", "restore.resources.requests.cpu=50m", "--wait-for-jobs")
-    log = chart.kubectl("logs", "-l", "app.kubernetes.io/component=restore").stdout
-    check("nothing was restored" in log, f"the second Job says: {log}")
     lose_volumes(chart, [0])
     wait_for("member 0 is back", lambda: keys_of(chart) == keys, 240, 2)
     check_holds(chart, keys)
 
 
 def undo_a_delete(chart):
+    """Then the runbook once more, for the newest state."""
     revision = put(chart, "order/6", "new")
     keys = keys_of(chart)
     chart.exec(0, "del", "--prefix", "order/")
     wait_backed_up(chart, revision + 1)
-    follow_runbook(chart, f"--set restore.revision={revision}")
+    follow_runbook(chart, f"--revision {revision}")
     check_holds(chart, keys)
+    wait_backed_up(chart, put(chart, "after-restore", "precious"))
+    keys = keys_of(chart)
+    follow_runbook(chart)
+    check_holds(chart, keys)
+
+
+def restore_log(chart):
+    return chart.kubectl("logs", "-l", "app.kubernetes.io/component=restore", "-c", "restore", check=False).stdout
+
+
+def values_act_once(chart):
+    """They stay set while their Job is made again, as Argo CD does it: first beside a cluster, then after the loss of all volumes."""
+    revision = put(chart, "order/7", "new")
+    keys = keys_of(chart)
+    wait_backed_up(chart, put(chart, "a", "mistake"))
+    destroy_cluster(chart)
+    chart.upgrade("--set", f"restore.from=/backup,restore.revision={revision}", "--wait-for-jobs")
+    check_holds(chart, keys)
+    wait_backed_up(chart, put(chart, "after-values", "precious"))
+    keys = keys_of(chart)
+    chart.upgrade("--set", "restore.resources.requests.cpu=50m", "--wait-for-jobs")
+    check("nothing was restored" in restore_log(chart), f"the second Job says: {restore_log(chart)}")
+
+    destroy_cluster(chart)
+    chart.kubectl("delete", "job", "-l", "app.kubernetes.io/component=restore")
+    chart.helm("upgrade", RELEASE, str(CHART), "--reuse-values")
+    wait_for("the Job refuses", lambda: "since an earlier restore" in restore_log(chart), 240, 2)
+    check_members_wait(chart)
+    chart.helm("upgrade", RELEASE, str(CHART), "--reset-then-reuse-values", "--set", "restore.from=,restore.revision=null")
+    wait_for("the record goes with the values", lambda: "restore" not in chart.kubectl("get", "configmaps").stdout, 120, 2)
+    chart.upgrade("--set", "restore.from=/backup", "--wait-for-jobs")
+    check_holds(chart, keys)
+    before = chart.uids()
+    chart.upgrade("--set", "restore.from=")
+    check(chart.uids() == before, "members were replaced when the values were removed")
 
 
 def lose_the_majority(chart):
@@ -140,7 +201,7 @@ def start_bucket(chart):
 
 
 def from_a_bucket(chart):
-    """The release is gone with all its volumes, the backup's too. A new one is installed from the copy in the bucket."""
+    """The release is gone with all its volumes, the backup's too. A new one finds the copy in the bucket, and waits for it."""
     if not RCLONE.exists():
         raise Skip(f"{RCLONE} is missing")
     start_bucket(chart)
@@ -150,12 +211,29 @@ def from_a_bucket(chart):
     chart.upgrade("--set", f"{rclone},backup.rclone.remote=s3:backups/ww,backup.rclone.intervalSeconds=2")
     wait_for("the bucket has every closed file", lambda: in_backup(
         chart, "rclone", "rclone", "check", "/backup", "s3:backups/ww", "--one-way", "--include", "*.db", "--include", "*.changes") == "", 120, 2)
-    chart.install_anew("--set", f"{rclone},restore.from=s3:backups/ww")
+    chart.remove()
+    chart.helm("install", RELEASE, str(CHART), "--set", f"{rclone},backup.enabled=true,backup.rclone.remote=s3:backups/ww")
+    chart.kubectl("rollout", "status", f"deploy/{MEMBERS}-backup", "--timeout=120s", seconds=130)
+    check_members_wait(chart)
+    run_commands(chart, commands_of("From a bucket or a file"))
     check_holds(chart, keys)
 
 
-STEPS = {"install": (install, 500), "lose-all-volumes": (lose_all_volumes, 900), "value-stays-set": (value_stays_set, 700),
-         "undo-a-delete": (undo_a_delete, 700), "lose-the-majority": (lose_the_majority, 700), "from-a-bucket": (from_a_bucket, 1200)}
+def start_empty(chart):
+    """A first installation with a backup forms by itself. After a loss, only a command makes an empty cluster."""
+    has_bucket = chart.kubectl("get", "pod/s3", check=False).returncode == 0
+    bucket = f",backup.rclone.image={RCLONE_IMAGE},backup.rclone.existingSecret=rclone,backup.rclone.remote=s3:backups/new"
+    chart.install_anew("--set", "backup.enabled=true" + (bucket if has_bucket else ""))
+    wait_backed_up(chart, put(chart, "given", "up"))
+    destroy_cluster(chart)
+    check_members_wait(chart)
+    run_commands(chart, commands_of("Start empty instead"))
+    wait_for("an empty cluster", lambda: chart.exec(0, "get", "--prefix", "", "--count-only").stdout.strip() == "0", 240, 2)
+
+
+STEPS = {"install": (install, 500), "lose-all-volumes": (lose_all_volumes, 900), "lose-one-volume": (lose_one_volume, 500),
+         "undo-a-delete": (undo_a_delete, 900), "values-act-once": (values_act_once, 1200), "lose-the-majority": (lose_the_majority, 700),
+         "from-a-bucket": (from_a_bucket, 1200), "start-empty": (start_empty, 700)}
 
 if __name__ == "__main__":
-    runner.main("backup", __doc__, STEPS, without_install=None)
+    runner.main("backup", __doc__, STEPS, without_install="start-empty")

@@ -1,4 +1,3 @@
-# A continuous backup with a copy in a bucket, and a restore to one revision.
-backup: {enabled: true, keep: 7d, rclone: {remote: "s3:backups/ww", existingSecret: rclone}}
-restore: {from: /backup, revision: 1000001199}
+# A continuous backup with a copy in a bucket.
+backup: {enabled: true, keep: 7d, podLabels: {tier: backup}, rclone: {remote: "s3:backups/ww", existingSecret: rclone}}
 separatePorts: true

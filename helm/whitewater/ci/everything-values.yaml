@@ -17,6 +17,10 @@ topologySpreadConstraints: [{topologyKey: rack, maxSkew: 1, whenUnsatisfiable: S
 nodeSelector: {disk: nvme}
 tolerations: [{key: dedicated, operator: Exists}]
 priorityClassName: high
+schedulerName: packing
+runtimeClassName: crun
+dnsConfig: {options: [{name: ndots, value: "2"}]}
+hostAliases: [{ip: 10.3.0.1, hostnames: [bucket.example.com]}]
 resources: {requests: {cpu: "1", memory: 2Gi}, limits: {memory: 2Gi}}
 networkPolicy: {extraIngress: [{from: [{ipBlock: {cidr: 10.1.0.0/16}}]}], extraEgress: [{to: [{ipBlock: {cidr: 10.2.0.0/16}}]}]}
 metrics: {podMonitor: {enabled: true, labels: {release: prometheus}, relabelings: [{action: labeldrop, regex: pod_ip}]}}

@@ -14,9 +14,9 @@
     fieldRef: {fieldPath: metadata.namespace}
 {{- end -}}
 
-{{/* "true" where extraEnv gives the members their zone. */}}
-{{- define "whitewater.statesZone" -}}
-{{- range .Values.extraEnv }}{{ if eq .name "WHITEWATER_ZONE" }}true{{ end }}{{ end -}}
+{{/* (list root name): "true" where extraEnv gives the members this variable. */}}
+{{- define "whitewater.statesEnv" -}}
+{{- range (first .).Values.extraEnv }}{{ if eq .name (last $) }}true{{ end }}{{ end -}}
 {{- end -}}
 
 {{/* Kubernetes 1.35 and later copy the node's zone to the pod's labels; elsewhere it is empty, unless extraEnv knows another way. */}}
@@ -24,7 +24,7 @@
 - name: WHITEWATER_NODE_NAME
   valueFrom:
     fieldRef: {fieldPath: spec.nodeName}
-{{- if not (include "whitewater.statesZone" .) }}
+{{- if not (include "whitewater.statesEnv" (list . "WHITEWATER_ZONE")) }}
 - name: WHITEWATER_ZONE
   valueFrom:
     fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
@@ -71,8 +71,11 @@
 - {name: WHITEWATER_DRAIN_DELAY_MS, value: {{ mul .Values.drain.delaySeconds 1000 | toString | quote }}}
 - {name: WHITEWATER_REJOIN_REMOVED, value: {{ .Values.rejoinRemoved | toString | quote }}}
 {{- include "whitewater.firstFounderEnv" . }}
-{{- if (.Values.restore).from }}
-- {name: WHITEWATER_AWAIT_RESTORE, value: "true"}
+{{- if not (include "whitewater.statesEnv" (list . "WHITEWATER_AWAIT_RESTORE")) }}
+{{- /* By the ConfigMap, so that no member restarts for a backup or a restore. One that has lost its volume starts anew anyway. */}}
+- name: WHITEWATER_AWAIT_RESTORE
+  valueFrom:
+    configMapKeyRef: {name: {{ include "whitewater.liveSettingsName" . }}, key: awaitRestore, optional: true}
 {{- end }}
 {{- if .Values.bootstrap.existingSecret.name }}
 - name: WHITEWATER_BOOTSTRAP_TOKEN

@@ -24,7 +24,7 @@
 {{- $root := index . 0 -}}
 {{- $full := include "whitewater.fullname" $root -}}
 {{- $headless := include "whitewater.headless" $root -}}
-{{- $namespace := $root.Release.Namespace -}}
+{{- $namespace := include "whitewater.namespace" $root -}}
 {{- $domain := default "cluster.local" ($root.Values.config).cluster_domain | trimAll "." -}}
 {{- $isForMembers := eq (index . 1) "members" -}}
 {{- $hosts := list -}}

@@ -52,9 +52,9 @@
 {{- define "whitewater.lockOutGuards" -}}
 {{- $new := include "whitewater.memberCredentials" . | fromJson -}}
 {{- $confirm := printf "--set tls.members.confirmRevision=%d" (int .Release.Revision) -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) -}}
+{{- $live := lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) -}}
 {{- range $name := include "whitewater.podNames" (list . (dig "spec" "replicas" 0 $live) $live) | fromYamlArray -}}
-{{- $pod := lookup "v1" "Pod" $.Release.Namespace $name -}}
+{{- $pod := lookup "v1" "Pod" (include "whitewater.namespace" $) $name -}}
 {{- $old := dig "metadata" "annotations" "whitewater.io/credentials" "{}" $pod | fromJson -}}
 {{- range dig "status" "conditions" list $pod -}}
 {{- if and (eq .type "Ready") (eq .status "True") -}}
@@ -63,7 +63,7 @@
 {{- else if and $old.refusePlainText (not $new) -}}
 {{- fail (printf "tls.members.enabled: %s would refuse members without TLS. First upgrade with TLS and tls.members.refusePlainText: false" $name) -}}
 {{- else if and $old (not $new) -}}
-{{- fail (printf "tls.members.enabled: a member without TLS does not start in a closed cluster. Run `kubectl -n %s exec %s -- whitewater peers open`, then repeat this upgrade with %s" $.Release.Namespace $name $confirm) -}}
+{{- fail (printf "tls.members.enabled: a member without TLS does not start in a closed cluster. Run `kubectl -n %s exec %s -- whitewater peers open`, then repeat this upgrade with %s" (include "whitewater.namespace" $) $name $confirm) -}}
 {{- else if and $old (not (include "whitewater.acceptEachOther" (list $old $new))) -}}
 {{- fail (printf "tls.members: new pods with %s could not talk to %s, which has %s. Add the new entry after the old one, then put a new certificate first, then remove the old entry; let each upgrade replace all pods. If the Secrets differ only by name, confirm with %s" (toJson $new) $name (toJson $old) $confirm) -}}
 {{- end -}}

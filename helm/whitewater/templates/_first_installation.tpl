@@ -16,7 +16,7 @@
      has to say that the members were never all ready: its condition is as old as itself. */}}
 {{- define "whitewater.firstPodsSeconds" -}}
 {{- $seconds := 10 -}}
-{{- $budget := lookup (include "whitewater.budgetVersion" .) "PodDisruptionBudget" .Release.Namespace (include "whitewater.fullname" .) -}}
+{{- $budget := lookup (include "whitewater.budgetVersion" .) "PodDisruptionBudget" (include "whitewater.namespace" .) (include "whitewater.fullname" .) -}}
 {{- range dig "status" "conditions" list $budget -}}
 {{- $age := sub (include "whitewater.seconds" .lastTransitionTime) (include "whitewater.seconds" $budget.metadata.creationTimestamp) | int -}}
 {{- if and (eq .type "DisruptionAllowed") (eq .status "False") (le $age 5) $budget.spec.maxUnavailable }}{{ $seconds = 300 }}{{ end -}}
@@ -36,8 +36,8 @@
 {{- end -}}
 
 {{- define "whitewater.lookForService" -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) -}}
-{{- $service := lookup "v1" "Service" .Release.Namespace (include "whitewater.headless" .) -}}
+{{- $live := lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) -}}
+{{- $service := lookup "v1" "Service" (include "whitewater.namespace" .) (include "whitewater.headless" .) -}}
 {{- if and .Release.IsUpgrade $live $service (not (dig "status" "readyReplicas" 0 $live)) -}}
 {{- $made := include "whitewater.seconds" $live.metadata.creationTimestamp | int -}}
 {{- $begun := include "whitewater.seconds" $service.metadata.creationTimestamp | int -}}
@@ -45,13 +45,13 @@
 {{- $first := 0 -}}
 {{- $hasServed := false -}}
 {{- range $name := include "whitewater.podNames" (list . $live.spec.replicas $live) | fromYamlArray -}}
-{{- with lookup "v1" "Pod" $.Release.Namespace $name -}}
+{{- with lookup "v1" "Pod" (include "whitewater.namespace" $) $name -}}
 {{- $age := sub (include "whitewater.seconds" .metadata.creationTimestamp) $made | int -}}
 {{- if include "whitewater.wasReady" . }}{{ $hasServed = true -}}
 {{- else if and (ge $age 0) (le $age $firstPodsSeconds) }}{{ $first = add1 $first | int }}{{ end -}}
 {{- end -}}
 {{- range $live.spec.volumeClaimTemplates -}}
-{{- with lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "%s-%s" .metadata.name $name) -}}
+{{- with lookup "v1" "PersistentVolumeClaim" (include "whitewater.namespace" $) (printf "%s-%s" .metadata.name $name) -}}
 {{- if lt (include "whitewater.seconds" .metadata.creationTimestamp | int) $begun }}{{ $hasServed = true }}{{ end -}}
 {{- end -}}
 {{- end -}}

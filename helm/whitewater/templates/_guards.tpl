@@ -44,6 +44,9 @@
 {{- if and .Values.metrics.serviceMonitor.enabled .Values.metrics.podMonitor.enabled -}}
 {{- fail "metrics: with a ServiceMonitor and a PodMonitor each member is scraped twice, and sums over members are wrong. Enable one of them" -}}
 {{- end -}}
+{{- if and (eq (default "" .Values.dnsPolicy) "None") (not (.Values.dnsConfig).nameservers) -}}
+{{- fail "dnsConfig.nameservers: with dnsPolicy: None the pods need a DNS server that knows the services of the Kubernetes cluster" -}}
+{{- end -}}
 {{- if has (int .Values.metrics.port) (list 2379 8090) -}}
 {{- fail "metrics.port: 2379 and 8090 are the ports of clients and members. Take another one, for example 2381" -}}
 {{- end -}}
@@ -64,6 +67,9 @@
      longest suffix of a service. */}}
 {{- define "whitewater.nameGuards" -}}
 {{- $full := include "whitewater.fullname" . -}}
+{{- if and .Release.IsUpgrade (ne (include "whitewater.namespace" .) .Release.Namespace) (lookup "apps/v1" "StatefulSet" .Release.Namespace $full) -}}
+{{- fail (printf "namespaceOverride: the members run in the namespace %s, and their volumes cannot follow them to another one. Leave it empty" .Release.Namespace) -}}
+{{- end -}}
 {{- if not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" $full) -}}
 {{- $better := regexReplaceAll "[^a-z0-9]+" (lower $full) "-" | printf "ww-%s" | trunc 52 | trimSuffix "-" -}}
 {{- fail (printf "release name %q: the objects would be named %q, and the name of a service has only a-z, 0-9 and '-', with a letter first. Set fullnameOverride, for example --set fullnameOverride=%s" .Release.Name $full $better) -}}

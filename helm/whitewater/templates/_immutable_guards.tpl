@@ -4,7 +4,7 @@
 {{- $root := index . 0 -}}
 {{- $wanted := index . 1 -}}
 {{- with $root -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) -}}
+{{- $live := lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) -}}
 {{- if and $live (not (include "whitewater.hasNeverServed" .)) -}}
 {{- include "whitewater.sizeGuards" . -}}
 {{- range $field, $value := dict "selector" "nameOverride" "serviceName" "patches.statefulSet.spec.serviceName" "podManagementPolicy" "patches.statefulSet.spec.podManagementPolicy" -}}
@@ -16,7 +16,7 @@
 {{- $new := include "whitewater.claimFields" $claim | fromJson -}}
 {{- range $field, $old := include "whitewater.claimFields" (index $live.spec.volumeClaimTemplates $i) | fromJson -}}
 {{- if ne (toJson $old) (index $new $field | toJson) -}}
-{{- fail (printf "persistence.%s: the %s volumes were made with %s, and Kubernetes lets no upgrade change that. Leave it, or, for the volumes of members to come: kubectl -n %s delete statefulset %s --cascade=orphan (the pods stay), then this upgrade with the number of members as it is" $field $claim.metadata.name (toJson $old) $root.Release.Namespace $live.metadata.name) -}}
+{{- fail (printf "persistence.%s: the %s volumes were made with %s, and Kubernetes lets no upgrade change that. Leave it, or, for the volumes of members to come: kubectl -n %s delete statefulset %s --cascade=orphan (the pods stay), then this upgrade with the number of members as it is" $field $claim.metadata.name (toJson $old) (include "whitewater.namespace" $root) $live.metadata.name) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -65,12 +65,12 @@
 {{- define "whitewater.enlargeSteps" }}
 {{- $root := index . 0 }}
 {{- range $name, $size := index . 1 }}
-  for claim in $(kubectl -n {{ $root.Release.Namespace }} get pvc -o name -l app.kubernetes.io/instance={{ $root.Release.Name }},app.kubernetes.io/component=member | grep /{{ $name }}-); do
-    kubectl -n {{ $root.Release.Namespace }} patch $claim -p '{"spec":{"resources":{"requests":{"storage":"{{ $size }}"}}}}'
+  for claim in $(kubectl -n {{ include "whitewater.namespace" $root }} get pvc -o name -l app.kubernetes.io/instance={{ $root.Release.Name }},app.kubernetes.io/component=member | grep /{{ $name }}-); do
+    kubectl -n {{ include "whitewater.namespace" $root }} patch $claim -p '{"spec":{"resources":{"requests":{"storage":"{{ $size }}"}}}}'
   done
 {{- end }}
 {{- with $root }}
-  kubectl -n {{ .Release.Namespace }} delete statefulset {{ include "whitewater.fullname" . }} --cascade=orphan
+  kubectl -n {{ include "whitewater.namespace" . }} delete statefulset {{ include "whitewater.fullname" . }} --cascade=orphan
   and this upgrade again{{ if gt (int (include "whitewater.expect" .)) (int .Values.replicaCount) }}, with --set bootstrap.expect={{ include "whitewater.expect" . }}{{ end }}
 {{- end }}
 {{- end -}}

@@ -4,7 +4,7 @@
 {{/* The StatefulSet as it is, where the last revision has failed; else nothing. */}}
 {{- define "whitewater.leftByFailure" -}}
 {{- if and (eq (include "whitewater.revisionStatus" (list . (sub .Release.Revision 1))) "failed") (not (include "whitewater.hasNeverServed" .)) -}}
-{{- lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) | toJson -}}
+{{- lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) | toJson -}}
 {{- else }}{}{{ end -}}
 {{- end -}}
 
@@ -23,7 +23,7 @@
 {{- $wanted := list -}}
 {{- range include "whitewater.env" . | fromYamlArray }}{{ $wanted = append $wanted .name }}{{ end -}}
 {{- $hasFailed := include "whitewater.leftByFailure" . | fromJson | empty | not -}}
-{{- range lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) | dig "spec" "template" "spec" "containers" list -}}
+{{- range lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) | dig "spec" "template" "spec" "containers" list -}}
 {{- if eq .name "whitewater" -}}
 {{- range .env -}}
 {{- if and (not (has .name $wanted)) (or $hasFailed (not (or .value .valueFrom))) }}

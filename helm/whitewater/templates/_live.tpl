@@ -1,7 +1,7 @@
 {{/* What the cluster has now. Where templates are rendered without a cluster, `lookup` finds nothing and the answers are empty. */}}
 
 {{- define "whitewater.liveReplicas" -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) -}}
+{{- $live := lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) -}}
 {{- if $live }}{{ int $live.spec.replicas }}{{ end -}}
 {{- end -}}
 
@@ -10,10 +10,10 @@
 {{- $expect := 0 -}}
 {{- if not (include "whitewater.hasNeverServed" .) -}}
 {{- range $name := list (include "whitewater.liveSettingsName" .) (include "whitewater.fullname" .) -}}
-{{- $settings := lookup "v1" "ConfigMap" $.Release.Namespace $name -}}
+{{- $settings := lookup "v1" "ConfigMap" (include "whitewater.namespace" $) $name -}}
 {{- $expect = max $expect ((dig "data" "config.json" "{}" $settings | fromJson).bootstrap_expect | int) -}}
 {{- end -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) -}}
+{{- $live := lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) -}}
 {{- range dig "spec" "template" "spec" "containers" list $live -}}
 {{- if eq .name "whitewater" -}}
 {{- range .env }}{{ if eq .name "WHITEWATER_BOOTSTRAP_EXPECT" }}{{ $expect = max $expect (int .value) }}{{ end }}{{ end -}}
@@ -26,7 +26,7 @@
 {{/* The volumes that the StatefulSet makes for each member, as "whitewater.volumes". */}}
 {{- define "whitewater.liveVolumes" -}}
 {{- $volumes := dict -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) -}}
+{{- $live := lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) -}}
 {{- if $live -}}
 {{- range $live.spec.volumeClaimTemplates -}}
 {{- $_ := dict "size" .spec.resources.requests.storage "storageClass" (default "" .spec.storageClassName) | set $volumes .metadata.name -}}
@@ -66,7 +66,7 @@
 {{- define "whitewater.otherOwnersOfReplicas" -}}
 {{- $isServerSide := false -}}
 {{- $others := list -}}
-{{- range lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) | dig "metadata" "managedFields" list -}}
+{{- range lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) | dig "metadata" "managedFields" list -}}
 {{- if hasKey (dig "fieldsV1" "f:metadata" "f:annotations" dict .) "f:whitewater.io/scale" }}{{ $isServerSide = or $isServerSide (eq .operation "Apply") -}}
 {{- else if hasKey (dig "fieldsV1" "f:spec" dict .) "f:replicas" }}{{ $others = append $others .manager }}{{ end -}}
 {{- end -}}

@@ -19,6 +19,9 @@
 {{- regexReplaceAll "-+$" (trunc 52 $name) "" -}}
 {{- end -}}
 
+{{/* Of the objects. helm's own records stay in the release's namespace. */}}
+{{- define "whitewater.namespace" -}}{{ default .Release.Namespace .Values.namespaceOverride }}{{- end -}}
+
 {{- define "whitewater.headless" -}}{{ include "whitewater.fullname" . }}-headless{{- end -}}
 
 {{- define "whitewater.serviceAccountName" -}}
@@ -45,7 +48,7 @@
 {{- $ours := dict "app.kubernetes.io/version" $root.Chart.AppVersion "app.kubernetes.io/part-of" "whitewater" "app.kubernetes.io/managed-by" $root.Release.Service
       "helm.sh/chart" (printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace "+" "_" | trunc 63 | trimSuffix "-") -}}
 name: {{ index . 2 }}
-namespace: {{ $root.Release.Namespace | quote }}
+namespace: {{ include "whitewater.namespace" $root | quote }}
 labels:
   {{- merge (include "whitewater.selector" . | fromYaml) $labels $root.Values.commonLabels $ours | toYaml | nindent 2 }}
 {{- with merge (dict) $annotations $root.Values.commonAnnotations }}
@@ -119,7 +122,7 @@ imagePullSecrets:
 {{- end -}}
 {{- $all := list -}}
 {{- range include "whitewater.podNames" . | fromYamlArray -}}
-{{- $all = append $all (printf "%s.%s.%s.svc:%d" . (include "whitewater.headless" $root) $root.Release.Namespace (empty $areSeparate | ternary 2379 8090)) -}}
+{{- $all = append $all (printf "%s.%s.%s.svc:%d" . (include "whitewater.headless" $root) (include "whitewater.namespace" $root) (empty $areSeparate | ternary 2379 8090)) -}}
 {{- end -}}
 {{- join "," $all -}}
 {{- end -}}

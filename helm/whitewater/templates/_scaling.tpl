@@ -6,7 +6,7 @@
      Empty where an earlier version of the chart was the last, and where all begins anew. */}}
 {{- define "whitewater.remembered" -}}
 {{- if include "whitewater.hasNeverServed" . }}{}
-{{- else }}{{ lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) | dig "metadata" "annotations" "whitewater.io/scale" "{}" }}{{ end -}}
+{{- else }}{{ lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) | dig "metadata" "annotations" "whitewater.io/scale" "{}" }}{{ end -}}
 {{- end -}}
 
 {{/* "true" where members have to leave before the StatefulSet shrinks. */}}
@@ -17,7 +17,7 @@
 
 {{/* "true" where others have changed the number of pods, by `kubectl scale` or `helm rollback`. A member whose pod went so may still have its vote. */}}
 {{- define "whitewater.wasScaledByOthers" -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) -}}
+{{- $live := lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) -}}
 {{- if and .Release.IsUpgrade $live -}}
 {{- $remembered := include "whitewater.remembered" . | fromJson -}}
 {{- /* `helm template` and `helm diff` know no revision and say 1. */ -}}
@@ -32,7 +32,7 @@
 
 {{/* "true" where the Job has to run: before a shrink, and after one by others. The latter only where all are well: an upgrade may be the cure. */}}
 {{- define "whitewater.hasToRemoveMembers" -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) -}}
+{{- $live := lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) -}}
 {{- $n := int .Values.replicaCount -}}
 {{- if include "whitewater.isScalingIn" . }}true
 {{- else if and (include "whitewater.wasScaledByOthers" .) (eq (int $live.spec.replicas) $n) (eq (dig "status" "readyReplicas" 0 $live | int) $n) }}true{{ end -}}
@@ -49,7 +49,7 @@
 {{- $had := int (default (include "whitewater.liveReplicas" .) $remembered.replicas) -}}
 {{- $isLeftOver := include "whitewater.isMemberLeftOver" . | empty | not -}}
 {{- $next := dict "replicas" $n "revision" (ternary (int $remembered.revision) (int .Release.Revision) $isLeftOver) -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) -}}
+{{- $live := lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) -}}
 {{- $_ := include "whitewater.hasNeverServed" . | empty | ternary (dig "metadata" "generation" 0 $live) 0 | int | set $next "generation" -}}
 {{- if and $had (gt $n $had) }}{{ $_ := set $next "grownIn" (int .Release.Revision) -}}
 {{- else if and $remembered.grownIn (eq $n $had) }}{{ $_ := set $next "grownIn" (int $remembered.grownIn) }}{{ end -}}

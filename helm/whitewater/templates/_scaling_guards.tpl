@@ -17,7 +17,7 @@
 {{- include "whitewater.firstOrdinalGuards" . -}}
 {{- $volumes := int (include "whitewater.membersWithOldVolumes" .) -}}
 {{- if lt $n (add (div $volumes 2) 1 | int) | and $volumes -}}
-{{- fail (printf "replicaCount: volumes of %d members exist, and %d is less than their majority. Install with replicaCount=%d and shrink then. If the cluster had been shrunk before it was uninstalled: --set bootstrap.expect=%d. If nobody needs the data: kubectl -n %s delete pvc -l app.kubernetes.io/instance=%s" $volumes $n $volumes $volumes .Release.Namespace .Release.Name) -}}
+{{- fail (printf "replicaCount: volumes of %d members exist, and %d is less than their majority. Install with replicaCount=%d and shrink then. If the cluster had been shrunk before it was uninstalled: --set bootstrap.expect=%d. To destroy that release for good, with all its data and its backup: kubectl -n %s delete pvc -l app.kubernetes.io/instance=%s" $volumes $n $volumes $volumes (include "whitewater.namespace" .) .Release.Name) -}}
 {{- end -}}
 {{- end -}}
 
@@ -32,7 +32,7 @@
 
 {{/* Another first ordinal takes members away, whose votes stay for some minutes. */}}
 {{- define "whitewater.firstOrdinalGuards" -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) -}}
+{{- $live := lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) -}}
 {{- if and $live (not (include "whitewater.hasNeverServed" .)) -}}
 {{- $old := include "whitewater.firstOrdinal" (list $live) | int -}}
 {{- $new := include "whitewater.firstOrdinal" (list .Values.patches.statefulSet) | int -}}
@@ -50,7 +50,7 @@
 {{- if and .Release.IsInstall .Values.persistence.enabled (not .Values.bootstrap.expect) -}}
 {{- $pattern := printf "^data-%s-[0-9]+$" (include "whitewater.fullname" .) -}}
 {{- $first := include "whitewater.firstOrdinal" (list .Values.patches.statefulSet) | int -}}
-{{- range dig "items" list (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "") -}}
+{{- range dig "items" list (lookup "v1" "PersistentVolumeClaim" (include "whitewater.namespace" .) "") -}}
 {{- if regexMatch $pattern .metadata.name -}}
 {{- $most = max $most (sub (regexFind "[0-9]+$" .metadata.name | atoi | add1) $first) -}}
 {{- end -}}

@@ -45,15 +45,14 @@ topologySpreadConstraints:
   {{- toYaml . | nindent 2 }}
   {{- end }}
 {{- end }}
-{{- with .Values.nodeSelector }}
-nodeSelector:
-  {{- toYaml . | nindent 2 }}
+{{- include "whitewater.podSettings" . }}
+{{- end -}}
+
+{{/* What every pod of the chart has: each runs on the members' nodes, and resolves their names. */}}
+{{- define "whitewater.podSettings" -}}
+{{- range $key, $value := pick .Values "nodeSelector" "tolerations" "priorityClassName" "schedulerName" "runtimeClassName" "dnsPolicy" "dnsConfig" "hostAliases" }}
+{{- if $value }}
+{{ toYaml (dict $key $value) }}
 {{- end }}
-{{- with .Values.tolerations }}
-tolerations:
-  {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- with .Values.priorityClassName }}
-priorityClassName: {{ . }}
 {{- end }}
 {{- end -}}

@@ -6,7 +6,7 @@
 {{- end -}}
 
 {{- define "whitewater.earlierConfigMap" -}}
-{{- $found := lookup "v1" "ConfigMap" .Release.Namespace (include "whitewater.fullname" .) -}}
+{{- $found := lookup "v1" "ConfigMap" (include "whitewater.namespace" .) (include "whitewater.fullname" .) -}}
 {{- $options := dig "data" "config.json" "{}" $found | fromJson -}}
 {{- $live := include "whitewater.liveOptions" . | splitList " " -}}
 {{- range $key := keys $options }}{{ if has $key $live }}{{ $_ := unset $options $key }}{{ end }}{{ end -}}
@@ -19,10 +19,10 @@ data:
     {{- merge (include "whitewater.liveSettings" . | fromJson) $options | toPrettyJson | nindent 4 }}
 {{- end -}}
 
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) -}}
+{{- $live := lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) -}}
 {{- $wanted := include "whitewater.patchedStatefulSet" . | fromYaml -}}
 {{- $isUsed := include "whitewater.mountsEarlierSettings" (list . $wanted) -}}
-{{- if and $live (lookup "v1" "ConfigMap" .Release.Namespace (include "whitewater.fullname" .)) -}}
+{{- if and $live (lookup "v1" "ConfigMap" (include "whitewater.namespace" .) (include "whitewater.fullname" .)) -}}
 {{- $isReplaced := eq (dig "status" "updatedReplicas" 0 $live | int) (int $live.spec.replicas) -}}
 {{- $isUsed = or $isUsed (include "whitewater.mountsEarlierSettings" (list . $live)) (not $isReplaced) -}}
 {{- end -}}

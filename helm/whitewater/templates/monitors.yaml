@@ -30,7 +30,7 @@ spec:
       {{- include "whitewater.selector" (list . "member") | nindent 6 }}
       whitewater.io/service: headless
   namespaceSelector:
-    matchNames: [{{ .Release.Namespace | quote }}]
+    matchNames: [{{ include "whitewater.namespace" . | quote }}]
   endpoints:
     {{- include "whitewater.scrape" (list . .Values.metrics.serviceMonitor) | nindent 4 }}
 {{- end -}}
@@ -45,7 +45,7 @@ spec:
     matchLabels:
       {{- include "whitewater.selector" (list . "member") | nindent 6 }}
   namespaceSelector:
-    matchNames: [{{ .Release.Namespace | quote }}]
+    matchNames: [{{ include "whitewater.namespace" . | quote }}]
   podMetricsEndpoints:
     {{- include "whitewater.scrape" (list . .Values.metrics.podMonitor) | nindent 4 }}
 {{- end -}}

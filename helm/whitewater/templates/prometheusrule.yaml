@@ -1,7 +1,7 @@
 {{- define "whitewater.prometheusRule" -}}
 {{- $rule := .Values.metrics.prometheusRule -}}
 {{- $n := int .Values.replicaCount -}}
-{{- $selector := printf "namespace=%q,pod=~%q" .Release.Namespace (printf "%s-[0-9]+" (include "whitewater.fullname" .)) -}}
+{{- $selector := printf "namespace=%q,pod=~%q" (include "whitewater.namespace" .) (printf "%s-[0-9]+" (include "whitewater.fullname" .)) -}}
 {{- $text := .Files.Get "files/alerts.yaml" | replace "SELECTOR" $selector | replace "MEMBERS" (toString $n) -}}
 {{- /* The number of voters is odd and at most max_voters. */ -}}
 {{- $voters := min $n (default 7 .Values.config.max_voters | int) -}}
@@ -14,7 +14,7 @@
 {{- if not (has .alert $rule.disabled) -}}
 {{- $annotations := dict "summary" .summary -}}
 {{- $one := omit . "summary" -}}
-{{- $_ := set $one "labels" (merge (dict) .labels (dict "release" $.Release.Name "namespace" $.Release.Namespace) $rule.alertLabels) -}}
+{{- $_ := set $one "labels" (merge (dict) .labels (dict "release" $.Release.Name "namespace" (include "whitewater.namespace" $)) $rule.alertLabels) -}}
 {{- if $rule.runbookUrl }}{{ $_ := set $annotations "runbook_url" (printf "%s/%s.md" (trimSuffix "/" $rule.runbookUrl) .alert) }}{{ end -}}
 {{- $_ := set $one "annotations" $annotations -}}
 {{- $rules = append $rules $one -}}

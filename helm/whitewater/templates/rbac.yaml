@@ -34,7 +34,7 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "whitewater.serviceAccountName" . }}
-    namespace: {{ .Release.Namespace | quote }}
+    namespace: {{ include "whitewater.namespace" . | quote }}
 {{- end -}}
 
 {{- if and (eq .Values.discovery.mode "kubernetes") .Values.rbac.create }}

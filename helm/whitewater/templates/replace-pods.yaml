@@ -27,7 +27,7 @@ spec:
 {{- end -}}
 
 {{- if include "whitewater.hasNeverServed" . }}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) }}
+{{- $live := lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) }}
 {{- $set := include "whitewater.patchedStatefulSet" . | fromYaml }}
 {{- $areOthers := ne (include "whitewater.comparableClaims" $live) (include "whitewater.comparableClaims" $set) }}
 {{- $_ := set $set.spec "replicas" 0 }}
@@ -37,7 +37,7 @@ spec:
 {{- range $pod := include "whitewater.podNames" (list . $live.spec.replicas $live) | fromYamlArray }}
 {{- range $live.spec.volumeClaimTemplates }}
 {{- $name := printf "%s-%s" .metadata.name $pod }}
-{{- if lookup "v1" "PersistentVolumeClaim" $.Release.Namespace $name }}
+{{- if lookup "v1" "PersistentVolumeClaim" (include "whitewater.namespace" $) $name }}
 ---
 {{ include "whitewater.replacedClaim" (list $ $name) }}
 {{- end }}

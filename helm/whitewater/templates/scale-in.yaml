@@ -1,5 +1,5 @@
 {{- define "whitewater.scaleInJob" -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "whitewater.fullname" .) -}}
+{{- $live := lookup "apps/v1" "StatefulSet" (include "whitewater.namespace" .) (include "whitewater.fullname" .) -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -27,14 +27,7 @@ spec:
       enableServiceLinks: false
       {{- include "whitewater.pullSecrets" . | nindent 6 }}
       {{- include "whitewater.jobSecurity" . | nindent 6 }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "whitewater.podSettings" . | nindent 6 }}
       {{- with include "whitewater.credentialsVolume" (list . "tool" "optional") }}
       # Optional: a certificate that this upgrade orders from cert-manager does not exist yet.
       volumes: [{{ . }}]

@@ -23,7 +23,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: {{ $entry.name }}
-  namespace: {{ $root.Release.Namespace | quote }}
+  namespace: {{ include "whitewater.namespace" $root | quote }}
   labels: {{ include "whitewater.secretLabels" $root }}
   {{- /* The default policy would delete a Secret that somebody has made since the render. */}}
   annotations: {{ merge (dict "helm.sh/hook" "pre-install,pre-upgrade" "helm.sh/hook-weight" "-1" "helm.sh/hook-delete-policy" "hook-failed") $root.Values.commonAnnotations | toJson }}
@@ -63,12 +63,7 @@ spec:
       enableServiceLinks: false
       {{- include "whitewater.pullSecrets" $root | nindent 6 }}
       {{- include "whitewater.jobSecurity" $root | nindent 6 }}
-      {{- with $root.Values.nodeSelector }}
-      nodeSelector: {{ toJson . }}
-      {{- end }}
-      {{- with $root.Values.tolerations }}
-      tolerations: {{ toJson . }}
-      {{- end }}
+      {{- include "whitewater.podSettings" $root | nindent 6 }}
       containers:
         {{- range $i, $entry := index . 1 }}
         - name: create-{{ $i }}
@@ -93,11 +88,11 @@ spec:
 {{- $all := include "whitewater.credentials" . | fromJson }}
 {{- $missing := list }}
 {{- range concat $all.members.secrets $all.members.certificates $all.clients.certificates }}
-{{- if .generated }}{{ if not (lookup "v1" "Secret" $.Release.Namespace .name) }}{{ $missing = append $missing . }}{{ end }}{{ end }}
+{{- if .generated }}{{ if not (lookup "v1" "Secret" (include "whitewater.namespace" $) .name) }}{{ $missing = append $missing . }}{{ end }}{{ end }}
 {{- end }}
 {{- if $missing }}
 {{- /* A cluster answers with a list, also for a namespace that does not exist yet. */}}
-{{- if lookup "v1" "Service" .Release.Namespace "" }}
+{{- if lookup "v1" "Service" (include "whitewater.namespace" .) "" }}
 {{- range $missing }}
 ---
 {{ include "whitewater.generatedSecret" (list $ .) }}
@@ -121,7 +116,7 @@ kind: RoleBinding
 metadata: {{- $metadata }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
 subjects:
-  - {kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace | quote }}}
+  - {kind: ServiceAccount, name: {{ $name }}, namespace: {{ include "whitewater.namespace" . | quote }}}
 ---
 {{- /* A Job cannot be changed, so another content gets another name. */}}
 {{- $job := include "whitewater.patched" (list . "secretsJob" (include "whitewater.secretsJob" (list . $missing))) | fromYaml }}

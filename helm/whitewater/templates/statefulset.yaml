@@ -30,6 +30,9 @@ spec:
   {{- if semverCompare ">=1.23.0-0" $kube }}
   minReadySeconds: {{ .Values.minReadySeconds }}
   {{- end }}
+  {{- if not (kindIs "invalid" .Values.revisionHistoryLimit) }}
+  revisionHistoryLimit: {{ .Values.revisionHistoryLimit }}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "whitewater.selector" (list . "member") | nindent 6 }}

@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -51,11 +51,6 @@ spec:
           app.kubernetes.io/component: backup
           app.kubernetes.io/instance: ww
           app.kubernetes.io/name: whitewater
-    - podSelector:
-        matchLabels:
-          app.kubernetes.io/component: restore
-          app.kubernetes.io/instance: ww
-          app.kubernetes.io/name: whitewater
     ports:
     - port: 8090
       protocol: TCP
@@ -83,7 +78,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -106,7 +101,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 ---
@@ -121,13 +116,14 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 ---
 apiVersion: v1
 data:
-  config.json: "{\n  \"bootstrap_expect\": 3,\n  \"bootstrap_single\": false\n}"
+  awaitRestore: 'true'
+  config.json: "{\n  \"bootstrap_expect\": 3,\n  \"bootstrap_single\": false\n}\n"
 kind: ConfigMap
 metadata:
   labels:
@@ -137,7 +133,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-live
   namespace: kv
 ---
@@ -154,7 +150,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-backup
   namespace: kv
 spec:
@@ -174,7 +170,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 rules:
@@ -195,7 +191,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 roleRef:
@@ -217,7 +213,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -251,7 +247,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -284,7 +280,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-backup
   namespace: kv
 spec:
@@ -298,10 +294,13 @@ spec:
     type: Recreate
   template:
     metadata:
+      annotations:
+        kubectl.kubernetes.io/default-container: backup
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/instance: ww
         app.kubernetes.io/name: whitewater
+        tier: backup
     spec:
       automountServiceAccountToken: false
       containers:
@@ -367,6 +366,75 @@ spec:
           name: backup
           readOnly: true
       enableServiceLinks: false
+      initContainers:
+      - command:
+        - sh
+        - -c
+        - 'ls /backup/*Z-*.db > /dev/null 2>&1 && exit
+
+          rclone lsf "$0" --files-only --include ''*.db'' > /bucket/list || [ $? = 3 ] || exit 1
+
+          while read -r name; do : > "/bucket/$name"; done < /bucket/list
+
+          '
+        - s3:backups/ww
+        env:
+        - name: RCLONE_CONFIG
+          value: /dev/null
+        envFrom:
+        - secretRef:
+            name: rclone
+        image: rclone/rclone:1.71
+        name: look-in-bucket
+        resources:
+          requests:
+            cpu: 10m
+            memory: 64Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          privileged: false
+          readOnlyRootFilesystem: true
+        volumeMounts:
+        - mountPath: /backup
+          name: backup
+          readOnly: true
+        - mountPath: /bucket
+          name: bucket
+      - args:
+        - start-empty
+        - --unless-backup=/backup
+        - --unless-backup=/bucket
+        env:
+        - name: WHITEWATER_ENDPOINTS
+          value: ww-whitewater-0.ww-whitewater-headless.kv.svc:8090,ww-whitewater-1.ww-whitewater-headless.kv.svc:8090,ww-whitewater-2.ww-whitewater-headless.kv.svc:8090
+        - name: WHITEWATER_PEER_SECRET_FILE
+          value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
+        image: whitewater:1
+        imagePullPolicy: IfNotPresent
+        name: first-start
+        resources:
+          requests:
+            cpu: 10m
+            memory: 64Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          privileged: false
+          readOnlyRootFilesystem: true
+        volumeMounts:
+        - mountPath: /backup
+          name: backup
+          readOnly: true
+        - mountPath: /bucket
+          name: bucket
+        - mountPath: /etc/whitewater-credentials
+          name: whitewater-credentials
+          readOnly: true
       securityContext:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
@@ -387,6 +455,8 @@ spec:
               - key: secret
                 path: ww-whitewater-members-a/secret
               name: ww-whitewater-members-a
+      - emptyDir: {}
+        name: bucket
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -400,7 +470,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -482,7 +552,11 @@ spec:
         - name: WHITEWATER_REJOIN_REMOVED
           value: 'true'
         - name: WHITEWATER_AWAIT_RESTORE
-          value: 'true'
+          valueFrom:
+            configMapKeyRef:
+              key: awaitRestore
+              name: ww-whitewater-live
+              optional: true
         - name: WHITEWATER_PEER_SECRET_FILE
           value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
         - name: WHITEWATER_SEPARATE_PORTS
@@ -604,103 +678,13 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   labels:
-    app.kubernetes.io/component: restore
-    app.kubernetes.io/instance: ww
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: whitewater
-    app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
-  name: ww-whitewater-restore-31c0a0d5
-  namespace: kv
-spec:
-  backoffLimit: 6
-  template:
-    metadata:
-      labels:
-        app.kubernetes.io/component: restore
-        app.kubernetes.io/instance: ww
-        app.kubernetes.io/name: whitewater
-    spec:
-      affinity:
-        podAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-          - labelSelector:
-              matchLabels:
-                app.kubernetes.io/component: backup
-                app.kubernetes.io/instance: ww
-                app.kubernetes.io/name: whitewater
-            topologyKey: kubernetes.io/hostname
-      automountServiceAccountToken: false
-      containers:
-      - args:
-        - snapshot
-        - restore
-        - /backup
-        - --into-members
-        - --if-needed
-        - --timeout=10m
-        - --revision=1000001199
-        env:
-        - name: WHITEWATER_ENDPOINTS
-          value: ww-whitewater-0.ww-whitewater-headless.kv.svc:8090,ww-whitewater-1.ww-whitewater-headless.kv.svc:8090,ww-whitewater-2.ww-whitewater-headless.kv.svc:8090
-        - name: WHITEWATER_PEER_SECRET_FILE
-          value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
-        image: whitewater:1
-        imagePullPolicy: IfNotPresent
-        name: restore
-        resources:
-          requests:
-            cpu: 100m
-            memory: 256Mi
-        securityContext:
-          allowPrivilegeEscalation: false
-          capabilities:
-            drop:
-            - ALL
-          privileged: false
-          readOnlyRootFilesystem: true
-        volumeMounts:
-        - mountPath: /backup
-          name: backup
-          readOnly: true
-        - mountPath: /etc/whitewater-credentials
-          name: whitewater-credentials
-          readOnly: true
-      enableServiceLinks: false
-      restartPolicy: Never
-      securityContext:
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        runAsGroup: 10001
-        runAsNonRoot: true
-        runAsUser: 10001
-        seccompProfile:
-          type: RuntimeDefault
-      volumes:
-      - name: backup
-        persistentVolumeClaim:
-          claimName: ww-whitewater-backup
-      - name: whitewater-credentials
-        projected:
-          sources:
-          - secret:
-              items:
-              - key: secret
-                path: ww-whitewater-members-a/secret
-              name: ww-whitewater-members-a
----
-apiVersion: batch/v1
-kind: Job
-metadata:
-  labels:
     app.kubernetes.io/component: secrets
     app.kubernetes.io/instance: ww
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets-f1458238
   namespace: kv
 spec:
@@ -756,7 +740,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -876,7 +860,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -941,7 +925,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:

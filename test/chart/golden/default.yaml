@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -63,7 +63,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -86,7 +86,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 ---
@@ -101,7 +101,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -117,7 +117,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-live
   namespace: kv
 ---
@@ -131,7 +131,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 rules:
@@ -152,7 +152,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 roleRef:
@@ -174,7 +174,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -208,7 +208,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -243,7 +243,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -324,6 +324,12 @@ spec:
           value: '3000'
         - name: WHITEWATER_REJOIN_REMOVED
           value: 'true'
+        - name: WHITEWATER_AWAIT_RESTORE
+          valueFrom:
+            configMapKeyRef:
+              key: awaitRestore
+              name: ww-whitewater-live
+              optional: true
         - name: WHITEWATER_PEER_SECRET_FILE
           value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
         image: whitewater:1
@@ -449,7 +455,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets-f1458238
   namespace: kv
 spec:
@@ -505,7 +511,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -625,7 +631,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -690,7 +696,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:

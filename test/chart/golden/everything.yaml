@@ -10,7 +10,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
   name: kv
   namespace: kv
@@ -74,7 +74,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
   name: kv
   namespace: kv
@@ -100,7 +100,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
   name: kv-secrets
   namespace: kv
@@ -118,7 +118,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
   name: kv
   namespace: kv
@@ -137,7 +137,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
   name: kv-live
   namespace: kv
@@ -161,7 +161,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
   name: kv-secrets
   namespace: kv
@@ -185,7 +185,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
   name: kv-secrets
   namespace: kv
@@ -210,7 +210,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
     whitewater.io/service: headless
   name: kv-headless
@@ -248,7 +248,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
     whitewater.io/service: client
   name: kv
@@ -284,7 +284,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
     whitewater.io/service: pod
   name: kv-0
@@ -316,7 +316,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
     whitewater.io/service: pod
   name: kv-1
@@ -348,7 +348,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
     whitewater.io/service: pod
   name: kv-2
@@ -380,7 +380,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
     whitewater.io/service: pod
   name: kv-3
@@ -412,7 +412,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
     whitewater.io/service: pod
   name: kv-4
@@ -445,7 +445,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
   name: kv
   namespace: kv
@@ -533,6 +533,12 @@ spec:
           value: '3000'
         - name: WHITEWATER_REJOIN_REMOVED
           value: 'true'
+        - name: WHITEWATER_AWAIT_RESTORE
+          valueFrom:
+            configMapKeyRef:
+              key: awaitRestore
+              name: kv-live
+              optional: true
         - name: WHITEWATER_PEER_SECRET_FILE
           value: /etc/whitewater-credentials/kv-members-a/secret
         - name: WHITEWATER_ELECTION_TIMEOUT_MS
@@ -613,8 +619,16 @@ spec:
           capabilities:
             drop:
             - ALL
+      dnsConfig:
+        options:
+        - name: ndots
+          value: '2'
       dnsPolicy: ClusterFirst
       enableServiceLinks: false
+      hostAliases:
+      - hostnames:
+        - bucket.example.com
+        ip: 10.3.0.1
       imagePullSecrets:
       - name: pull-global
       - name: pull-own
@@ -629,6 +643,8 @@ spec:
       nodeSelector:
         disk: nvme
       priorityClassName: high
+      runtimeClassName: crun
+      schedulerName: packing
       securityContext:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
@@ -724,9 +740,9 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
-  name: kv-secrets-c07b5205
+  name: kv-secrets-36b46161
   namespace: kv
 spec:
   template:
@@ -758,13 +774,24 @@ spec:
             - ALL
           privileged: false
           readOnlyRootFilesystem: true
+      dnsConfig:
+        options:
+        - name: ndots
+          value: '2'
       enableServiceLinks: false
+      hostAliases:
+      - hostnames:
+        - bucket.example.com
+        ip: 10.3.0.1
       imagePullSecrets:
       - name: pull-global
       - name: pull-own
       nodeSelector:
         disk: nvme
+      priorityClassName: high
       restartPolicy: Never
+      runtimeClassName: crun
+      schedulerName: packing
       securityContext:
         runAsGroup: 10001
         runAsNonRoot: true
@@ -788,7 +815,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     release: prometheus
     team: orders
   name: kv
@@ -825,7 +852,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
   name: kv-test-write-read
   namespace: kv
@@ -858,7 +885,15 @@ spec:
     - mountPath: /etc/whitewater-credentials
       name: whitewater-credentials
       readOnly: true
+  dnsConfig:
+    options:
+    - name: ndots
+      value: '2'
   enableServiceLinks: false
+  hostAliases:
+  - hostnames:
+    - bucket.example.com
+    ip: 10.3.0.1
   imagePullSecrets:
   - name: pull-global
   - name: pull-own
@@ -920,7 +955,10 @@ spec:
       readOnly: true
   nodeSelector:
     disk: nvme
+  priorityClassName: high
   restartPolicy: Never
+  runtimeClassName: crun
+  schedulerName: packing
   securityContext:
     runAsGroup: 10001
     runAsNonRoot: true
@@ -955,7 +993,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
   name: kv-test-members
   namespace: kv
@@ -989,13 +1027,24 @@ spec:
     - mountPath: /etc/whitewater-credentials
       name: whitewater-credentials
       readOnly: true
+  dnsConfig:
+    options:
+    - name: ndots
+      value: '2'
   enableServiceLinks: false
+  hostAliases:
+  - hostnames:
+    - bucket.example.com
+    ip: 10.3.0.1
   imagePullSecrets:
   - name: pull-global
   - name: pull-own
   nodeSelector:
     disk: nvme
+  priorityClassName: high
   restartPolicy: Never
+  runtimeClassName: crun
+  schedulerName: packing
   securityContext:
     runAsGroup: 10001
     runAsNonRoot: true
@@ -1030,7 +1079,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     team: orders
   name: kv-test-discovery
   namespace: kv
@@ -1069,13 +1118,24 @@ spec:
     - mountPath: /etc/whitewater-credentials
       name: whitewater-credentials
       readOnly: true
+  dnsConfig:
+    options:
+    - name: ndots
+      value: '2'
   enableServiceLinks: false
+  hostAliases:
+  - hostnames:
+    - bucket.example.com
+    ip: 10.3.0.1
   imagePullSecrets:
   - name: pull-global
   - name: pull-own
   nodeSelector:
     disk: nvme
+  priorityClassName: high
   restartPolicy: Never
+  runtimeClassName: crun
+  schedulerName: packing
   securityContext:
     runAsGroup: 10001
     runAsNonRoot: true

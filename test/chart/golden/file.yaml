@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -63,7 +63,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -86,7 +86,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 ---
@@ -101,7 +101,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -118,7 +118,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-live
   namespace: kv
 ---
@@ -132,7 +132,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 rules:
@@ -153,7 +153,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 roleRef:
@@ -175,7 +175,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -209,7 +209,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -244,7 +244,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -323,6 +323,12 @@ spec:
           value: '3000'
         - name: WHITEWATER_REJOIN_REMOVED
           value: 'true'
+        - name: WHITEWATER_AWAIT_RESTORE
+          valueFrom:
+            configMapKeyRef:
+              key: awaitRestore
+              name: ww-whitewater-live
+              optional: true
         - name: WHITEWATER_BOOTSTRAP_TOKEN
           valueFrom:
             secretKeyRef:
@@ -509,7 +515,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets-f1458238
   namespace: kv
 spec:
@@ -565,7 +571,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -685,7 +691,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -750,7 +756,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:

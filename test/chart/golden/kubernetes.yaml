@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -79,7 +79,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -102,7 +102,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 ---
@@ -119,7 +119,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -135,7 +135,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-live
   namespace: kv
 ---
@@ -149,7 +149,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 rules:
@@ -203,7 +203,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 rules:
@@ -224,7 +224,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 roleRef:
@@ -246,7 +246,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 roleRef:
@@ -268,7 +268,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -302,7 +302,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -335,7 +335,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     whitewater.io/service: leader
   name: ww-whitewater-leader
   namespace: kv
@@ -371,7 +371,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -450,6 +450,12 @@ spec:
           value: '3000'
         - name: WHITEWATER_REJOIN_REMOVED
           value: 'true'
+        - name: WHITEWATER_AWAIT_RESTORE
+          valueFrom:
+            configMapKeyRef:
+              key: awaitRestore
+              name: ww-whitewater-live
+              optional: true
         - name: WHITEWATER_PEER_SECRET_FILE
           value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
         image: whitewater:1
@@ -595,7 +601,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets-f1458238
   namespace: kv
 spec:
@@ -651,7 +657,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -771,7 +777,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -836,7 +842,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:

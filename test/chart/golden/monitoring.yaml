@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -63,7 +63,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -86,7 +86,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 ---
@@ -101,7 +101,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -117,7 +117,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-live
   namespace: kv
 ---
@@ -136,7 +136,7 @@ metadata:
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
     grafana_dashboard: '1'
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-dashboard
   namespace: kv
 ---
@@ -150,7 +150,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 rules:
@@ -171,7 +171,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 roleRef:
@@ -193,7 +193,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -227,7 +227,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -262,7 +262,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -343,6 +343,12 @@ spec:
           value: '3000'
         - name: WHITEWATER_REJOIN_REMOVED
           value: 'true'
+        - name: WHITEWATER_AWAIT_RESTORE
+          valueFrom:
+            configMapKeyRef:
+              key: awaitRestore
+              name: ww-whitewater-live
+              optional: true
         - name: WHITEWATER_PEER_SECRET_FILE
           value: /etc/whitewater-credentials/ww-whitewater-members-a/secret
         image: whitewater:1
@@ -468,7 +474,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets-f1458238
   namespace: kv
 spec:
@@ -520,7 +526,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     release: prometheus
   name: ww-whitewater
   namespace: kv
@@ -946,7 +952,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     release: prometheus
   name: ww-whitewater
   namespace: kv
@@ -980,7 +986,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -1100,7 +1106,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -1165,7 +1171,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:

@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -88,7 +88,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -111,7 +111,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 ---
@@ -126,7 +126,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 ---
@@ -142,7 +142,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-live
   namespace: kv
 ---
@@ -156,7 +156,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 rules:
@@ -177,7 +177,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets
   namespace: kv
 roleRef:
@@ -199,7 +199,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -238,7 +238,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -273,7 +273,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -354,6 +354,12 @@ spec:
           value: '3000'
         - name: WHITEWATER_REJOIN_REMOVED
           value: 'true'
+        - name: WHITEWATER_AWAIT_RESTORE
+          valueFrom:
+            configMapKeyRef:
+              key: awaitRestore
+              name: ww-whitewater-live
+              optional: true
         - name: WHITEWATER_LISTEN_METRICS
           value: :2381
         - name: WHITEWATER_AUTH_TOKEN
@@ -571,7 +577,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-secrets-724b3766
   namespace: kv
 spec:
@@ -640,7 +646,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-members-issued-a
   namespace: kv
 spec:
@@ -677,7 +683,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-members-issued-a-ca
   namespace: kv
 spec:
@@ -707,7 +713,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-clients-issued-b
   namespace: kv
 spec:
@@ -752,7 +758,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-members-issued-a-self-signed
   namespace: kv
 spec:
@@ -768,7 +774,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-members-issued-a-ca
   namespace: kv
 spec:
@@ -785,7 +791,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater
   namespace: kv
 spec:
@@ -817,7 +823,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -981,7 +987,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -1074,7 +1080,7 @@ metadata:
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
     app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.4.0
+    helm.sh/chart: whitewater-0.5.0
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:

@@ -15,14 +15,7 @@ spec:
   {{- nindent 2 . }}
   {{- end }}
   {{- include "whitewater.jobSecurity" $root | nindent 2 }}
-  {{- with $root.Values.nodeSelector }}
-  nodeSelector:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with $root.Values.tolerations }}
-  tolerations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "whitewater.podSettings" $root | nindent 2 }}
   {{- with include "whitewater.credentialsVolume" (list $root "tool") }}
   volumes: [{{ . }}]
   {{- end }}
@@ -52,7 +45,7 @@ spec:
   {{- include "whitewater.containerSecurity" $root | nindent 2 }}
 {{- end -}}
 
-{{- $service := printf "%s.%s.svc:%d" (include "whitewater.fullname" .) .Release.Namespace (int .Values.service.port) -}}
+{{- $service := printf "%s.%s.svc:%d" (include "whitewater.fullname" .) (include "whitewater.namespace" .) (int .Values.service.port) -}}
 {{- $through := list (dict "name" "WHITEWATER_ENDPOINTS" "value" $service) -}}
 {{- $members := list (dict "name" "WHITEWATER_ENDPOINTS" "value" (include "whitewater.endpoints" (list . .Values.replicaCount))) -}}
 {{- /* The service leads to the clients' port, for which these pods then have no credential. */ -}}
@@ -65,7 +58,7 @@ spec:
 {{- $doctor := include "whitewater.testContainer" (list . "doctor" (list "doctor" (printf "--members=%d" (int .Values.replicaCount)) "--timeout=30s") $members) -}}
 {{- $discover := include "whitewater.testContainer" (list . "discover" (list "discover" "--method=dns" (printf "--min=%d" (int .Values.replicaCount)) "--timeout=30s")
       (list (dict "name" "SERVICE_NAME" "value" (include "whitewater.headless" .)) (dict "name" "SERVICE_PORT_NAME" "value" "raft")
-            (dict "name" "NAMESPACE" "value" .Release.Namespace))) -}}
+            (dict "name" "NAMESPACE" "value" (include "whitewater.namespace" .)))) -}}
 # A write through the service, then a linearizable read that has to return just that, and the deletion.
 {{ include "whitewater.patched" (list . "testPods" (include "whitewater.testPod" (list . "write-read" "1" $delete (printf "%s\n%s" $write $read)))) }}
 ---
