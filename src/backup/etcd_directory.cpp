@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/json/parse.hpp>
+#include <iterator>
 
 #include "backup/etcd_wal.hpp"
 #include "backup/files.hpp"
@@ -14,6 +16,9 @@ constexpr const char* database_name = "/member/snap/db";
 constexpr const char* way_by_snapshot =
     "Start etcd again, take `etcdctl snapshot save`, and give each member a new directory from that file with "
     "`etcdutl snapshot restore`";
+constexpr const char* way_to_wal =
+    "If that etcd has a --wal-dir, give the program `etcd` the same flag, or make member/wal a link to that folder. "
+    "Otherwise: ";
 
 [[noreturn]] void refuse_import(const std::string& why) { throw base::FatalError(base::ExitCode::data_directory, why); }
 
@@ -34,6 +39,21 @@ bool has_never_run(const WalSummary& wal) {
   return wal.last_term == 1 && wal.last_index == wal.founders.size() && wal.snapshot_index == wal.last_index;
 }
 
+std::vector<std::string> founders_by(const WalSummary& wal) {
+  std::vector<std::string> founders;
+  if (has_never_run(wal)) std::ranges::transform(wal.founders, std::back_inserter(founders), founder_of);
+  return founders;
+}
+
+// etcd writes each entry to its WAL before it applies it. An older WAL says nothing about the last writes.
+void check_wal_is_current(const SnapshotFile& database, const WalSummary& wal) {
+  const std::uint64_t wal_end = std::max(wal.last_index, wal.snapshot_index);
+  if (database.applied_index().value <= wal_end) return;
+  refuse_import(
+      fmt::format("its database goes to entry {}, and its WAL only to {}, so that WAL is old or another etcd's",
+                  database.applied_index().value, wal_end));
+}
+
 void check_stopped_alone(const SnapshotFile& database, const WalSummary& wal) {
   const std::vector<std::uint64_t> members = database.members();
   if (members.size() > 1) {
@@ -51,7 +71,7 @@ void check_stopped_alone(const SnapshotFile& database, const WalSummary& wal) {
 }  // namespace
 
 EtcdDirectory::EtcdDirectory(const std::string& data_dir) {
-  const char* way = way_by_snapshot;
+  std::string way = way_by_snapshot;
   try {
     auto file = InputFile::open(data_dir + database_name);
     if (!file->try_lock()) {
@@ -59,16 +79,30 @@ EtcdDirectory::EtcdDirectory(const std::string& data_dir) {
       refuse_import("that etcd is running");
     }
     database_ = std::make_unique<SnapshotFile>(std::move(file), Digest::optional, [](auto...) {});
+    way = std::string(way_to_wal) + way_by_snapshot;
     const WalSummary wal = read_wal(Directory(data_dir + "/member/wal"));
-    if (!has_never_run(wal)) {
-      check_stopped_alone(*database_, wal);
-      return;
-    }
-    for (const std::string& member : wal.founders) founders_.push_back(founder_of(member));
+    check_wal_is_current(*database_, wal);
+    way = way_by_snapshot;
+    if (!has_never_run(wal)) check_stopped_alone(*database_, wal);
+    founders_ = founders_by(wal);
+    has_v2_keys_ = wal.writes_v2_keys || holds_v2_keys(Directory(data_dir + "/member/snap"));
   } catch (const base::FatalError& error) {
     refuse_import(
         fmt::format("{}/member holds the data of an etcd that cannot be imported: {}. Nothing was changed. {}",
                     data_dir, error.what(), way));
+  }
+}
+
+std::vector<std::string> founders_in(const std::string& folder) {
+  return founders_by(read_wal(Directory(folder + "/wal")));
+}
+
+std::unique_ptr<Input> lock_etcd_database(const std::string& data_dir) {
+  try {
+    auto file = InputFile::open(data_dir + database_name);
+    return file->try_lock() ? std::move(file) : nullptr;
+  } catch (const base::FatalError&) {
+    return nullptr;
   }
 }
 

@@ -20,15 +20,26 @@ constexpr std::uint64_t wal_record_bytes_max = 256UL << 20;
 // v2 store, reads, alarms, checkpoints of leases, logins, and the versions and names of members.
 constexpr std::array harmless_fields{1, 2, 3, 10, 11, 100, 1012, 1013, 1102, 1106, 1107, 1108, 1202, 1300, 1301, 1302};
 
-// A request of the v2 store stands alone in an entry. Field 2 is its method.
-bool may_write(std::string_view request) {
+constexpr std::array<std::string_view, 5> v2_methods{"PUT", "POST", "DELETE", "SYNC", "QGET"};
+// The v2 store has etcd's own list of members below /0, and the clients' keys below /1.
+constexpr std::string_view v2_keys_prefix = "/1/";
+constexpr std::string_view v2_key_in_json = R"("Path":"/1/)";
+constexpr std::size_t v2_read_bytes = 1UL << 20;
+
+// A request of the v2 store stands alone in an entry. Field 2 is its method, and field 3 its path.
+void take_request(std::string_view request, WalSummary& summary) {
   bool writes = false;
-  bool is_v2 = false;
+  std::string_view method;
+  std::string_view path;
   const bool is_message = base::for_each_field(request, [&](const base::WireField& field) {
-    is_v2 = is_v2 || (field.number == 2 && (field.bytes == "PUT" || field.bytes == "SYNC" || field.bytes == "QGET"));
+    if (field.number == 2) method = field.bytes;
+    if (field.number == 3) path = field.bytes;
     writes = writes || std::ranges::count(harmless_fields, field.number) == 0;
   });
-  return !is_message || (writes && !is_v2);
+  if (!is_message || (writes && std::ranges::count(v2_methods, method) == 0)) {
+    summary.last_write_index = std::max(summary.last_write_index, summary.last_index);
+  }
+  if ((method == "PUT" || method == "POST") && path.starts_with(v2_keys_prefix)) summary.writes_v2_keys = true;
 }
 
 bool take_entry(std::string_view data, WalSummary& summary) {
@@ -40,8 +51,10 @@ bool take_entry(std::string_view data, WalSummary& summary) {
     if (field.number == 3) summary.last_index = field.integer;
     if (field.number == 4) request = field.bytes;
   });
-  if (changes_members || may_write(request)) {
+  if (changes_members) {
     summary.last_write_index = std::max(summary.last_write_index, summary.last_index);
+  } else {
+    take_request(request, summary);
   }
   if (!changes_members || summary.last_term != 1 || summary.founders.size() == wal_founders_max) return is_message;
   return is_message && base::for_each_field(request, [&](const base::WireField& field) {
@@ -104,6 +117,20 @@ WalSummary read_wal(const InputFolder& folder) {
     read_wal_file(*file, checksum, summary);
   }
   return summary;
+}
+
+bool holds_v2_keys(const InputFolder& folder) {
+  std::vector<std::string> names = folder.list();
+  std::erase_if(names, [](const std::string& name) { return !name.ends_with(".snap"); });
+  const auto file = names.empty() ? nullptr : folder.open(std::ranges::max(names));
+  if (!file) return false;
+  std::string bytes;
+  for (std::uint64_t offset = 0; offset < file->size_bytes(); offset += v2_read_bytes) {
+    const std::uint64_t overlapping_bytes = v2_read_bytes + v2_key_in_json.size();
+    file->read(offset, std::min(overlapping_bytes, file->size_bytes() - offset), bytes);
+    if (bytes.find(v2_key_in_json) != std::string::npos) return true;
+  }
+  return false;
 }
 
 }  // namespace whitewater::backup

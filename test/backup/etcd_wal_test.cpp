@@ -60,4 +60,29 @@ TEST_CASE("S88: a WAL of etcd that is torn or damaged is refused") {
   CHECK(refusal_of([&] { (void)wal.read(); }) == "0-0.wal is torn or damaged at byte " + std::to_string(first_bytes));
 }
 
+TEST_CASE("a client's write to the v2 store is noticed in the WAL, and etcd's own is not") {
+  const auto [method, path, is_key] = GENERATE(table<std::string, std::string, bool>(
+      {{"PUT", "/1/a", true}, {"POST", "/1/a", true}, {"DELETE", "/1/a", false}, {"PUT", "/0/version", false}}));
+  std::string request;
+  base::append_field(request, 2, method);
+  base::append_field(request, 3, path);
+  base::append_field(request, 4, "value");
+  Wal wal;
+  wal.add_entry(5, request);
+  CHECK(wal.read().writes_v2_keys == is_key);
+  CHECK(wal.read().last_write_index == 0);
+}
+
+TEST_CASE("a client's key is found in the newest snapshot of the v2 store, also across two reads") {
+  const std::string empty = R"({"Path":"/0/members"},{"Path":"/1","Children":{}})";
+  const std::string key = std::string((1UL << 20) - 4, ' ') + R"({"Path":"/1/a"})";
+  MemoryFolder folder;
+  folder.files = {{"db", key}};
+  CHECK_FALSE(holds_v2_keys(folder));
+  folder.files = {{"02-05.snap", key}, {"02-09.snap", empty}};
+  CHECK_FALSE(holds_v2_keys(folder));
+  folder.files = {{"02-05.snap", empty}, {"02-09.snap", key}};
+  CHECK(holds_v2_keys(folder));
+}
+
 }  // namespace whitewater::backup::test
