@@ -42,26 +42,69 @@ WriteTime last_start_of_member(const std::string& data_dir) {
   return written;
 }
 
+bool has_entry(const std::string& data_dir, const char* name) {
+  std::error_code error;
+  return std::filesystem::exists(data_dir + "/" + name, error);
+}
+
+bool has_own_data(const std::string& data_dir) {
+  return has_entry(data_dir, "identity") || has_entry(data_dir, "store.current");
+}
+
+// What was imported is stale by now, and an empty cluster would be worse.
+std::string refusal_of_stale_import(const std::string& data_dir, const std::string& folder) {
+  return data_dir + "/" + folder +
+         " holds the data of an etcd as it was at its import, and Whitewater's data with all later writes is missing "
+         "beside it. Nothing was changed. Bring that data back. To join a running cluster or to restore a backup, move "
+         "this directory away. To do without the later writes, put that folder into a new directory as `member` "
+         "(docs/moving.md)";
+}
+
 }  // namespace
 
 bool holds_etcd_data(const std::string& data_dir) { return last_write_of_etcd(data_dir).has_value(); }
 
-bool was_imported(const std::string& data_dir) {
-  std::error_code error;
-  return std::filesystem::exists(data_dir + "/" + imported_name, error);
+bool was_imported(const std::string& data_dir) { return has_entry(data_dir, imported_name); }
+
+bool awaits_import(const std::string& data_dir) {
+  if (!holds_etcd_data(data_dir) || has_entry(data_dir, "identity")) return false;
+  return has_entry(data_dir, "restoring") || (!has_own_data(data_dir) && !was_imported(data_dir));
 }
 
 bool has_been_member(const std::string& data_dir) { return last_start_of_member(data_dir).has_value(); }
 
+// A member that joins gets its first snapshot only after it has noted its cluster.
+bool awaits_founding(const std::string& data_dir) {
+  return has_entry(data_dir, "store.current") && !has_been_member(data_dir);
+}
+
+bool was_wiped_like_etcd(const std::string& data_dir) {
+  std::error_code error;
+  const auto note_bytes = std::filesystem::file_size(data_dir + "/" + without_etcd_name, error);
+  return !error && (note_bytes > 0 || !has_entry(data_dir, etcd_folder_name));
+}
+
 std::string refusal_of_etcd_data(const std::string& data_dir) {
   const WriteTime of_etcd = last_write_of_etcd(data_dir);
-  if (!of_etcd || was_imported(data_dir)) return {};
-  const WriteTime of_member = last_start_of_member(data_dir);
-  if (of_member > of_etcd) return {};
-  return data_dir + "/member holds the data of an etcd" +
-         (of_member ? ", which is newer than Whitewater's beside it" : "") +
-         ". Nothing was changed. To take it over, leave only that folder in the directory, and start the program `etcd` "
-         "or give --import-etcd (docs/moving.md). To do without it, move that folder away";
+  if (!has_own_data(data_dir)) {
+    if (of_etcd && was_imported(data_dir)) return refusal_of_stale_import(data_dir, etcd_folder_name);
+    if (!of_etcd && has_entry(data_dir, imported_folder_name)) {
+      return refusal_of_stale_import(data_dir, imported_folder_name);
+    }
+  }
+  if (!of_etcd) return {};
+  // Earlier versions left etcd's folder in its place: after an import, and where they began without one.
+  const bool may_be_left_over = !has_entry(data_dir, without_etcd_name);
+  if (may_be_left_over && (was_imported(data_dir) || last_start_of_member(data_dir) > of_etcd)) return {};
+  if (!has_own_data(data_dir)) {
+    return data_dir +
+           "/member holds the data of an etcd. Nothing was changed. To take it over, start the program `etcd` or give "
+           "--import-etcd (docs/moving.md). To do without it, move that folder away";
+  }
+  return data_dir +
+         "/member holds the data of an etcd, and Whitewater's own data lies beside it. Only one can be served. Nothing "
+         "was changed. To serve etcd's, as after a restore, move everything else away, and start the program `etcd` or "
+         "give --import-etcd (docs/moving.md). To serve Whitewater's, move `member` away";
 }
 
 }  // namespace whitewater::log

@@ -1,12 +1,12 @@
 #include "server/etcd_import.hpp"
 
-#include <filesystem>
-
 #include "backup/etcd_directory.hpp"
+#include "backup/files.hpp"
 #include "log/etcd_data.hpp"
 #include "net/reactor.hpp"
 #include "runtime/restored_data.hpp"
 #include "runtime/whole_file.hpp"
+#include "server/etcd_guard.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -14,53 +14,99 @@ namespace {
 constexpr std::size_t fingerprint_bytes_max = 1024;
 constexpr base::Duration import_line_interval = base::seconds(5);
 
+void put_away_and_tell(const std::string& data_dir, base::LogSink& sink) {
+  put_etcd_folder_away(data_dir);
+  sink.info(
+      "server",
+      "etcd's files get no further write, so etcd is kept out of this directory, and member/snap/db is gone: make "
+      "backups with `etcdctl snapshot save`. The file `member` says how to take the import back",
+      {{"files_of_etcd", data_dir + "/" + log::imported_folder_name}});
+}
+
+// 1. The store and the fingerprint are written while `restoring` exists. After a crash the import begins anew.
+// 2. `restoring` is removed. After a crash finish_import() goes on.
+// 3. etcd's folder is put away. Until then etcd's files are current, because this member serves only afterwards.
 void import_etcd(const std::string& data_dir, base::LogSink& sink) {
   const backup::EtcdDirectory etcd(data_dir);
-  sink.info("server", "importing the data of etcd; its files stay as they are", {{"folder", data_dir + "/member"}});
+  if (const std::string obstacle = obstacle_to_putting_away(data_dir); !obstacle.empty()) {
+    throw base::FatalError(base::ExitCode::data_directory, "the data of etcd is not imported: " + obstacle);
+  }
+  sink.info("server", "importing the data of etcd; its files are kept", {{"folder", data_dir + "/member"}});
   base::Instant told_at = net::now();
   const backup::Restore restore(etcd.database(), {}, [&](const char* step, std::uint64_t done, std::uint64_t total) {
     if (net::now() - told_at < import_line_interval) return;
     told_at = net::now();
     sink.info("server", std::string("importing: ") + step, {{"done_mib", done >> 20}, {"of_about_mib", total >> 20}});
   });
-  runtime::RestoreTarget target(data_dir);
-  target.write(restore);
-  runtime::write_whole(data_dir, log::imported_name, backup::fingerprint_of_etcd_data(data_dir));
-  target.finish();
+  // Before the import counts, so that no crash lets it pass without them.
   const backup::RestoreSummary& summary = restore.summary();
   for (const std::string& warning : summary.warnings) sink.warn("server", warning);
-  sink.info("server", "imported the data of etcd",
+  if (etcd.has_v2_keys()) {
+    sink.warn(
+        "server",
+        "clients have written keys through etcd's v2 API. Those keys are NOT imported, and that API is not served. "
+        "If they are needed, take the import back (docs/moving.md), and copy them to the v3 API first");
+  }
+  runtime::RestoreTarget target(data_dir);
+  for (const char* stale : {log::imported_name, log::without_etcd_name}) runtime::remove_whole(data_dir, stale);
+  target.write(restore);
+  try {
+    runtime::write_whole(data_dir, log::imported_name, backup::fingerprint_of_etcd_data(data_dir));
+    target.finish();
+  } catch (const base::FatalError&) {
+    // `target` removes the store, and the fingerprint alone would say that Whitewater's data was lost.
+    runtime::remove_whole(data_dir, log::imported_name);
+    throw;
+  }
+  sink.info("server", "imported the data of etcd; the cluster and its members get new ids",
             {{"revision", static_cast<std::uint64_t>(summary.revision)},
              {"keys", summary.keys},
              {"leases", summary.leases},
              {"users", summary.users}});
+  put_away_and_tell(data_dir, sink);
 }
 
-void check_unchanged(const std::string& data_dir) {
+// etcd's folder is still in its place: after a crash, or after the import of an earlier version.
+void finish_import(const std::string& data_dir, base::LogSink& sink) {
+  const base::UniqueFd lock = backup::lock_folder(data_dir);
+  if (!lock.is_open()) return;  // opening the directory says so
+  const auto database = backup::lock_etcd_database(data_dir);
   const std::string imported = runtime::read_whole(data_dir + "/" + log::imported_name, fingerprint_bytes_max);
-  if (imported == backup::fingerprint_of_etcd_data(data_dir)) return;
-  throw base::FatalError(base::ExitCode::data_directory,
-                         "the files of etcd in " + data_dir +
-                             "/member have changed since they were imported, so each side may hold writes that the "
-                             "other lacks. Nothing was changed. To go on with Whitewater's data, move `member` away. "
-                             "To import etcd's anew, move everything else away");
+  if (!database || imported != backup::fingerprint_of_etcd_data(data_dir)) {
+    throw base::FatalError(
+        base::ExitCode::data_directory,
+        "the files of etcd in " + data_dir +
+            "/member have changed since they were imported, so each side may hold writes that the "
+            "other lacks. Nothing was changed. Stop that etcd if it runs. To go on with Whitewater's "
+            "data, move `member` away. To import etcd's anew, move everything else away");
+  }
+  try {
+    put_away_and_tell(data_dir, sink);
+  } catch (const base::FatalError& error) {
+    if (!log::has_been_member(data_dir)) throw;
+    // It has served beside that folder before, and must start on a full volume too.
+    sink.warn("server", data_dir + "/member is stale, and an etcd that is started here would serve it: " +
+                            error.what() + ". Move that folder away, and restart this member");
+  }
 }
 
 }  // namespace
 
 void maybe_import_etcd(const options::Options& options, base::LogSink& sink) {
   const std::string& data_dir = options.data_dir;
-  const bool is_half_restored = runtime::is_half_restored(data_dir);
-  if (log::holds_etcd_data(data_dir)) {
-    if (log::was_imported(data_dir) && !is_half_restored) return check_unchanged(data_dir);
-    std::error_code error;
-    if (options.import_etcd && !std::filesystem::exists(data_dir + "/identity", error))
-      return import_etcd(data_dir, sink);
+  const bool awaits_import = log::awaits_import(data_dir);
+  if (awaits_import && options.import_etcd) return import_etcd(data_dir, sink);
+  if (runtime::is_half_restored(data_dir)) {
+    throw base::FatalError(
+        base::ExitCode::data_directory,
+        awaits_import
+            ? "the import of " + data_dir +
+                  "/member is running or was interrupted. etcd's files are whole. To begin it anew, start the "
+                  "program `etcd` or give --import-etcd"
+            : "a restore into " + data_dir + " is running or was interrupted. Run it again");
   }
-  if (!is_half_restored) return;
-  throw base::FatalError(
-      base::ExitCode::data_directory,
-      "a restore into " + data_dir + " is running or was interrupted. Run it again, or empty the directory");
+  const bool is_unfinished = log::was_imported(data_dir) && log::holds_etcd_data(data_dir);
+  if (is_unfinished && log::refusal_of_etcd_data(data_dir).empty()) finish_import(data_dir, sink);
 }
 
 }  // namespace whitewater::server

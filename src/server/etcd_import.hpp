@@ -1,5 +1,5 @@
-// What happens to a data directory before a member opens it: the files of a real etcd are imported, or compared with
-// what was imported before. Blocks for as long as that takes; nothing listens yet.
+// What happens to a data directory before a member opens it: the files of a real etcd are imported, and put away so
+// that nobody takes them for current data. Blocks for as long as that takes; nothing listens yet.
 #pragma once
 
 #include "base/log_line.hpp"

@@ -211,6 +211,8 @@ def scenario_the_data_of_etcd_is_refused(context):
         found([ours])
         ours.ctl.out("put", "key", "ours")
         ours.kill()
+        for name in ("member", "without_etcd"):  # an earlier version made neither
+            (ours.data_dir / name).unlink()
         (etcd.data_dir / "member").rename(ours.data_dir / "member")
         found([ours])
         ours.wait_line("holds older data of an etcd")

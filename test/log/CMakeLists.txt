@@ -4,3 +4,4 @@ ww_test(test_log
 ww_test(test_log_io
   SOURCES raft_log_test.cpp data_dir_test.cpp failing_disk_test.cpp filesystem_test.cpp full_volume_test.cpp uring_shortage_test.cpp
   LINK ww_log_io)
+ww_test(test_etcd_data SOURCES etcd_data_test.cpp LINK ww_etcd_data)
