@@ -45,6 +45,20 @@ std::string add_own_address(const Settings& settings, Translation& out) {
 
 }  // namespace
 
+void follow_data(const FoundData& data, Settings& settings, Translation& out) {
+  if (data.founders) {
+    settings.values["initial-cluster"] = data.founders->size() > 1 ? options::join_list(*data.founders) : "";
+    settings.values["initial-cluster-state"] = "new";
+    return out.add("import-etcd", "true");
+  }
+  if (settings.value_of("initial-cluster-state", "new") != "existing") return;
+  // Restored data joins no cluster, so `existing` would wait for ever.
+  if (data.is_restored) settings.values["initial-cluster-state"] = "new";
+  // etcd's way to replace a member: `member remove`, `member add`, and `rm -r member`. The old data is set aside only
+  // once the cluster has said that its member was removed.
+  if (data.was_wiped_like_etcd) out.add("rejoin-removed", "true");
+}
+
 void add_members(const Settings& settings, Translation& out) {
   const auto pass_on = [&](const std::string& flag, std::string_view option) {
     if (const std::string value = settings.value_of(flag, ""); !value.empty()) out.add(option, value);
