@@ -1,5 +1,4 @@
 """From a real etcd to Whitewater and back: by snapshots, and by the `etcd` program on etcd's own directory."""
-import hashlib
 import os
 import pathlib
 import shutil
@@ -7,8 +6,9 @@ import subprocess
 
 from backups import PASSWORDS, Store, check_same, run
 from etcd_programs import ENVIRONMENT, Etcdctl, fetch
-from harness import Skip, check
-from scenarios_etcd_membership import servers
+from harness import Skip, check, wait_for
+from import_table import ROWS, Site, digests_of, documented_rows, run_rows
+from scenarios_etcd_membership import found, servers
 
 # Folders with `etcd`, and with `etcdutl` from 3.5 on. ./dev backup-test sets them.
 RELEASES = {"3.4": "WHITEWATER_ETCD_3_4", "3.7": "WHITEWATER_ETCD_3_7"}
@@ -50,10 +50,6 @@ def save(server, file):
     Etcdctl(server.client_url).out("snapshot", "save", file, "--user", f"root:{PASSWORDS['root']}")
 
 
-def digests_of(folder):
-    return {path: hashlib.sha256(path.read_bytes()).hexdigest() for path in folder.rglob("*") if path.is_file()}
-
-
 def there_and_back(context, release):
     programs, ours, file = folder_of(release), context.build_dir / "compat/etcd", context.folder / "moved.db"
     with servers(context, 1) as (server,):
@@ -71,7 +67,10 @@ def there_and_back(context, release):
         start(server, ours)
         check_holds("the directory of the stopped etcd")
         server.kill()
-        check(digests_of(server.data_dir / "member") == untouched, "etcd's files were changed")
+        check(digests_of(server.data_dir / "member.imported") == untouched, "etcd's files were changed")
+        start(server, programs / "etcd")
+        check(server.process.child.wait(30) != 0 and "not a directory" in server.log.read_text(), "etcd is not kept out")
+        server.log.write_text("")
         shutil.rmtree(server.data_dir)
         run(context, "snapshot", "restore", file, "--keep-revisions", "--data-dir", server.data_dir)
         start(server, ours)
@@ -111,8 +110,10 @@ def there_and_back(context, release):
 
 
 def scenario_etcd_3_4(context):
-    """etcd 3.4 to Whitewater in three ways and back: every key at every revision, every lease and permission is equal."""
+    """etcd 3.4 to Whitewater in three ways and back: every key at every revision, every lease and permission is equal.
+    Keys of its v2 API are named."""
     there_and_back(context, "3.4")
+    run_rows("v2", Site(context, folder_of("3.4")))
 
 
 def scenario_etcd_3_6(context):
@@ -132,36 +133,49 @@ def check_refused(server, program, why):
     check(digests_of(server.data_dir) == before, f"the refusal with {why!r} has changed the directory")
 
 
-def scenario_one_member_that_may_lack_writes(context):
-    """A running etcd, a killed one whose WAL is ahead, and one that ran again after the import are refused with the way out."""
-    real, ours = fetch() / "etcd", context.build_dir / "compat/etcd"
-    with servers(context, 1) as (server,):
-        server.program = real
-        server.restart("--backend-batch-interval=1h")
-        store_of(server).put("only in the WAL", "1")
-        done = subprocess.run([ours, "--data-dir", server.data_dir], capture_output=True, text=True, timeout=30, env=ENVIRONMENT)
-        check(done.returncode == 3 and "that etcd is running" in done.stderr, done.stderr)
-        server.kill()
-        check_refused(server, ours, "was not stopped cleanly")
-        start(server, real)
-        store_of(server)
-        server.process.stop()
-        said = run(context, "serve", "--data-dir", server.data_dir, "--name", server.name, "--listen", f"{server.host}:2380",
-                   "--bootstrap-single", code=3)
-        check("--import-etcd" in said, said)
-        for count in (1, 2):
-            start(server, ours)
-            store = store_of(server)
-            check(len(store.keys()) == count, "the import lacks a write, or was repeated")
-            store.put("in Whitewater", "1")
-            server.kill()
-        start(server, real)
-        store_of(server).put("in etcd", "1")
-        server.process.stop()
-        check_refused(server, ours, "have changed since they were imported")
-        shutil.rmtree(server.data_dir / "member")
-        start(server, ours)
-        check(len(store_of(server).keys()) == 2, "without etcd's files the member does not go on")
+def scenario_before_an_import(context):
+    """docs/moving.md has the rows that are tested. A directory that may lack writes is refused, and the way out works."""
+    check(documented_rows() == list(ROWS), f"the page and the test differ: {set(documented_rows()) ^ set(ROWS) or 'in their order'}")
+    run_rows("before", Site(context, fetch()))
+
+
+def scenario_during_an_import(context):
+    """A kill or a full volume at every step, and a second start: etcd's files stay whole, and the next start has all data."""
+    run_rows("during", Site(context, fetch()))
+
+
+def scenario_after_an_import(context):
+    """Nothing old passes for current data, whatever is started, copied, deleted or moved in. One step takes the import back."""
+    run_rows("after", Site(context, fetch()))
+
+
+def scenario_habits_of_etcd(context):
+    """Restored data serves with the state `existing`. A member is replaced by remove, add and `rm -r member`, also one that was down."""
+    file = context.folder / "saved.db"
+    with servers(context, 2) as (first, second):
+        found([first])
+        first.ctl.out("put", "key", "kept")
+        first.ctl.out("snapshot", "save", file)
+        first.kill()
+        shutil.rmtree(first.data_dir)
+        run(context, "snapshot", "restore", file, "--data-dir", first.data_dir)
+        first.start([first], "existing")
+        first.wait_ready()
+
+        def join():
+            second.start([first, second], "existing")
+            wait_for("the learner has the key", lambda: "kept" in second.ctl.run("get", "key", "--consistency=s", "--command-timeout=1s").stdout, 40)
+        old_id = first.add(second, "--learner")
+        join()
+        second.kill()
+        first.insist("member", "remove", f"{old_id:x}")
+        new_id = first.add(second, "--learner")
+        (second.data_dir / "member").unlink()
+        second.start([first, second], "existing")
+        check(second.process.child.wait(40) == 8 and "joins again" in second.process.lines()[-1], f"{second.process.lines()[-1:]}")
+        join()
+        check(second.status()["header"]["member_id"] == new_id, "it is not the member that was added")
+        check((second.data_dir / f"removed-{old_id:016x}/identity").exists(), "the old data was not kept")
 
 
 def scenario_three_members(context):
@@ -179,6 +193,8 @@ def scenario_three_members(context):
             server.kill()
             server.log.write_text("")
             restore_by_etcd(fetch(), file, server, cluster)
+        start(cluster[0], ours)  # it is restarted while it waits for the others
+        cluster[0].wait_line("I am ")
         for server in cluster:
             start(server, ours)
         for server in cluster:

@@ -50,12 +50,18 @@ class Node:
     def store_status(self):
         return json.loads(self.kubectl("get", "pod", f"etcd-{self.name}", "--output=json"))["status"].get("containerStatuses", [{}])[0]
 
-    def configure(self, repository):
+    def configure(self, repository, tag=""):
         """Writes kubeadm's configuration, and returns the name of the image that kubeadm wants as etcd."""
         cluster = {"apiVersion": KUBEADM, "kind": "ClusterConfiguration", "kubernetesVersion": self.run("cat", "/kind/version").stdout.strip(),
-                   "controlPlaneEndpoint": f"{self.address}:6443", "etcd": {"local": {"imageRepository": repository}}}
+                   "controlPlaneEndpoint": f"{self.address}:6443", "etcd": {"local": {"imageRepository": repository, "imageTag": tag}}}
         self.run("tee", CONFIG, stdin="".join(f"---\n{json.dumps(one)}\n" for one in (cluster, KUBELET)))
         return next(name for name in self.run("kubeadm", "config", "images", "list", "--config", CONFIG).stdout.split() if "/etcd:" in name)
+
+    def store_configuration(self, repository, tag=""):
+        """The same, and the cluster keeps it for `kubeadm upgrade`."""
+        image = self.configure(repository, tag)
+        self.kubeadm("init", "phase", "upload-config", "kubeadm", "--config", CONFIG)
+        return image
 
     def load_image(self, image, name):
         run(["bash", "-o", "pipefail", "-c", 'docker save "$0" | docker exec -i "$1" ctr -n k8s.io images import -', image, self.name], 300)

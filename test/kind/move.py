@@ -13,7 +13,7 @@ from kube import Failure, check, run, say, wait_for  # noqa: E402
 from kubeadm_node import CREDENTIALS, remove_nodes  # noqa: E402
 
 MANIFESTS = "/etc/kubernetes/manifests"
-IMAGE = f"{control_plane.REPOSITORY}/etcd:moved"
+TAG = "3.6.5-0"
 CTR = ("ctr", "--namespace=k8s.io")
 ETCDUTL = docker_images.ROOT / ".deps/compat/etcdutl"
 
@@ -69,9 +69,9 @@ def stop_writers(plane):
     return node
 
 
-def start_and_verify(plane, is_etcd):
+def start_and_verify(plane, is_etcd, stopped=("etcd", "kube-apiserver")):
     node = plane.nodes[0]
-    node.run("mv", "/root/etcd.yaml", "/root/kube-apiserver.yaml", MANIFESTS)
+    node.run("mv", *(f"/root/{name}.yaml" for name in stopped), MANIFESTS)
     wait_for("the API server is ready", lambda: node.kubectl("get", "--raw=/readyz"), 300, 2)
     control_plane.wait_store(node)
     version = wait_for("the store's version", lambda: node.kubectl("exec", f"etcd-{node.name}", "--", "etcd", "--version"), 120, 2)
@@ -83,12 +83,24 @@ def start_and_verify(plane, is_etcd):
 
 
 def to_whitewater(plane):
-    """Only the image of the static pod changes."""
+    """Only the image changes: in the ClusterConfiguration, and in the static pod."""
+    image = plane.nodes[0].store_configuration(control_plane.REPOSITORY, TAG)
     node = stop_writers(plane)
     stop_static_pod(node, "etcd")
-    node.load_image(control_plane.STORE_IMAGE, IMAGE)
-    node.run("sed", "--in-place=.original", f"s|image: .*|image: {IMAGE}|", "/root/etcd.yaml")
+    node.load_image(control_plane.STORE_IMAGE, image)
+    node.run("sed", "--in-place=.original", f"s|image: .*|image: {image}|", "/root/etcd.yaml")
     start_and_verify(plane, is_etcd=False)
+
+
+def upgrade(plane):
+    """The upgrade of the page, to the same version. Then kubeadm writes etcd.yaml from what the cluster keeps, as its upgrade of etcd would."""
+    node, stored = plane.nodes[0], "/root/stored.yaml"
+    node.kubeadm("upgrade", "node", "phase", "control-plane", "--etcd-upgrade=false", "--certificate-renewal=false")
+    node.run("tee", stored, stdin=node.kubectl("get", "configmap", "kubeadm-config", "--output=jsonpath={.data.ClusterConfiguration}"))
+    stop_writers(plane)
+    stop_static_pod(node, "etcd")
+    node.kubeadm("init", "phase", "etcd", "local", "--config", stored)
+    start_and_verify(plane, is_etcd=False, stopped=("kube-apiserver",))
 
 
 def back_to_etcd(plane):
@@ -103,9 +115,11 @@ def back_to_etcd(plane):
              f"--initial-cluster={node.name}={peer}", f"--initial-advertise-peer-urls={peer}")
     node.run("mv", "/root/etcd.yaml.original", "/root/etcd.yaml")
     start_and_verify(plane, is_etcd=True)
+    node.store_configuration("")
 
 
-STEPS = {"born-on-etcd": (born_on_etcd, 1200), "to-whitewater": (to_whitewater, 900), "back-to-etcd": (back_to_etcd, 900)}
+STEPS = {"born-on-etcd": (born_on_etcd, 1200), "to-whitewater": (to_whitewater, 900), "upgrade": (upgrade, 1200),
+         "back-to-etcd": (back_to_etcd, 900)}
 
 
 def main():
