@@ -71,7 +71,7 @@ void check_stopped_alone(const SnapshotFile& database, const WalSummary& wal) {
 }  // namespace
 
 EtcdDirectory::EtcdDirectory(const std::string& data_dir) {
-  std::string way = way_by_snapshot;
+  std::string way = "If that cannot be mended, restore a backup into a new directory";
   try {
     auto file = InputFile::open(data_dir + database_name);
     if (!file->try_lock()) {
