@@ -1,5 +1,5 @@
 // What each member is known to have acknowledged: the newest committed entry that its log held durably. A healthy log
-// never loses such an entry, so a member that lacks it runs on an older disk than before. The leader learns this from
+// never loses such an entry, so a member that lacks it runs on an older or a damaged disk. The leader learns this from
 // the answers to its appends and tells all members with its heartbeats. Plain values; Node draws the conclusions
 // (missing_entries.cpp).
 #pragma once
@@ -33,7 +33,7 @@ struct Testimony {
   bool operator==(const Testimony&) const = default;
 };
 
-// A committed entry that a member's log lacks, as others have told it.
+// A committed entry that a member's log lacks, as others or its own notes tell.
 struct MissingEntry {
   EntryId entry;
   bool was_acknowledged = false;  // by this member itself, so its disk is older than it was

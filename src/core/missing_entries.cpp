@@ -1,7 +1,7 @@
-// What other members tell this one about itself when it connects. If its disk was restored from a copy, it lacks
-// committed entries that it has acknowledged, and votes that it has given, although the cluster still counts on those
-// acknowledgements.
-// So a member that hears of a committed entry that its log lacks does not campaign, and votes only for logs that may
+// What other members tell this one about itself when it connects, and what it had noted itself. If its disk was
+// restored from a copy or has lost the end of its log, it lacks committed entries that it has acknowledged, and votes
+// that it has given, although the cluster still counts on those acknowledgements.
+// So a member that knows of a committed entry that its log lacks does not campaign, and votes only for logs that may
 // hold the entry, until it holds the entry itself. This keeps no rightful leader from being elected, because each holds
 // the entry. New acknowledgements of this member count as usual: it acknowledges only what its disk holds now.
 #include "base/assert.hpp"
@@ -28,6 +28,16 @@ void Node::note_missing(const EntryId& entry, bool was_acknowledged) {
   missing_->was_acknowledged = missing_->was_acknowledged || was_acknowledged;
   // Votes for a log that lacks committed entries do not count: step back from a campaign or from leading.
   if (role_ != Role::follower) become_follower(hard_state_.term, NodeId{});
+}
+
+// At the start. The own notes are a witness that is there when all others are down.
+void Node::note_lost_entries() {
+  for (const auto& [member, entry] : acknowledged_.all()) {
+    // Notes from before the cluster was forced or copied name other ids, and entries that this cluster never has.
+    if (member == options_.id || configuration().contains(member)) note_missing(entry, member == options_.id);
+  }
+  // The term may be lost with the entries. A leader of an earlier term must not get this member's acknowledgement.
+  if (missing_) known_term_ = std::max(known_term_, missing_->entry.term);
 }
 
 void Node::note_recovered_entries() {

@@ -64,6 +64,7 @@ Node::Node(NodeOptions options, NodeStart start)
     if (entry.type == EntryType::configuration) push_configuration(i, entry.payload.view());
   }
   note_recovered_entries();
+  note_lost_entries();
   set_term(std::max(hard_state_.term, known_term_));
   if (options_.lease_reads) {
     // Before the restart this member may have promised a leader to vote for nobody else for as long.

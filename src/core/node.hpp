@@ -75,7 +75,7 @@ struct NodeStart {
   // The newest term that other members have told this one since its start. It does not vote in terms up to there: if
   // its disk is older than it was, it may have forgotten a vote.
   Term known_term{};
-  std::vector<Acknowledged> acknowledged{};  // by the others, as far as this member knew before the restart
+  std::vector<Acknowledged> acknowledged{};  // by each member, as far as this one knew before the restart
   std::optional<MissingEntry> missing{};     // as missing() was before the restart
 };
 
@@ -267,6 +267,7 @@ class Node {
   // missing_entries.cpp
   [[nodiscard]] bool holds(const EntryId& entry) const;
   void note_missing(const EntryId& entry, bool was_acknowledged);
+  void note_lost_entries();
   void note_recovered_entries();
   [[nodiscard]] bool may_hold_missing_entry(const VoteRequest& request) const;
   void note_acknowledged();

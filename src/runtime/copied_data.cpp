@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <sstream>
 
+#include "runtime/member_notes.hpp"
 #include "runtime/whole_file.hpp"
 
 namespace whitewater::runtime {
@@ -105,6 +106,8 @@ bool finish_renaming(log::DataDir& directory) {
   }
   move_segments(new_log_dir(directory), directory.log_dir());
   directory.become(base::NodeId(node), base::ClusterId(cluster));
+  // Before the plan goes, or a crash would leave this member waiting for entries of the old cluster.
+  MemberNotes(directory.path()).forget_members();
   remove_whole(directory.path(), plan_name);
   fs::remove_all(new_log_dir(directory));
   fs::remove_all(old_log_dir(directory));

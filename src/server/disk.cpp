@@ -26,7 +26,6 @@ Disk open_identity(const options::Options& options, base::LogSink& sink) {
   disk.identity = std::make_unique<runtime::Identity>(std::move(directory));
   disk.notes = std::make_unique<runtime::MemberNotes>(disk.identity->directory().path());
   if (was_renamed) {
-    disk.notes->forget_members();
     disk.notes->store_is_copy(false);
     disk.notes->store(cluster::place_of(options, options::advertised_address(options)));
   }

@@ -119,12 +119,12 @@ void note_missing(Peering& peering, const std::optional<core::MissingEntry>& mis
   const bool is_only_behind = missing && !missing->was_acknowledged && !peering.introduction;
   if (!is_only_behind) notes.store(missing);
   std::string& returned_disk = peering.context.condition.returned_disk;
-  if (missing && missing->was_acknowledged && !was_back) {
-    returned_disk = "this member's disk is an older copy: it lacks entries up to " +
-                    std::to_string(missing->entry.index.value) +
-                    " that this member had acknowledged, and gets them from the others";
-    peering.context.sink.warn(
-        "server", returned_disk + ". Until it holds them it does not lead, and votes only for members that do");
+  if (missing && missing->was_acknowledged && (!was_back || returned_disk.empty())) {
+    returned_disk = "this member's disk is an older copy, or has lost the end of its log: it lacks entries up to " +
+                    std::to_string(missing->entry.index.value) + " that this member had acknowledged";
+    peering.context.sink.warn("server", returned_disk +
+                                            ". Until it gets them from another member it does not lead, and votes "
+                                            "only for members that hold them. If no leader comes: `whitewater doctor`");
   } else if (!missing && was_back) {
     peering.context.sink.info("server", "this member has got back the entries that it had acknowledged");
   }

@@ -115,6 +115,16 @@ void explain_lost_majority(const DoctorInput& in, Finding& finding) {
   finding.next_step += lost_volumes_step;
 }
 
+// The members that run may be a majority, and still elect nobody.
+void explain_lost_entries(const DoctorInput& in, Finding& finding) {
+  if (in.disk.returned.empty() || in.health.has_caught_up) return;
+  finding.text += "; " + in.disk.returned + ", and helps elect no leader without them";
+  finding.next_step =
+      "start every other member with its volume: one that holds the entries is elected, and nothing is lost. Only if "
+      "no such member is left: restore a backup, or run `whitewater force-new-cluster` here to go on without these "
+      "writes";
+}
+
 const CheckRow* row_of(std::string_view check) {
   const auto* row = std::find_if(std::begin(check_rows), std::end(check_rows),
                                  [check](const CheckRow& one) { return one.check == check; });
@@ -154,7 +164,10 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
       finding.next_step = "wait: this member's log shows the progress";
     }
     if (result.name == "member" && !in.health.phase_text.empty()) finding.text += ": " + in.health.phase_text;
-    if (result.name == "leader") explain_lost_majority(in, finding);
+    if (result.name == "leader") {
+      explain_lost_majority(in, finding);
+      explain_lost_entries(in, finding);
+    }
     findings.push_back(std::move(finding));
   }
 }
@@ -265,10 +278,9 @@ void add_disk(const DoctorInput& in, Findings& findings) {
                      "for data that must survive a crash use a block volume, or a folder on a disk of this machine"});
   }
   if (!disk.returned.empty()) {
-    found.push_back(
-        {Severity::warning, disk_subject, disk.returned,
-         "nothing, if you restored this disk; else find out who did. Do not restore the disk of a member that "
-         "the others can bring up to date: an empty one does as well"});
+    found.push_back({Severity::warning, disk_subject, "at its start, " + disk.returned,
+                     "it gets them back from the others. If nobody has restored this disk, it has lost synced data: "
+                     "look at the volume and its write cache"});
   }
   if (!disk.space_risk.empty()) {
     found.push_back({Severity::warning, disk_subject, disk.space_risk, disk.space_advice});

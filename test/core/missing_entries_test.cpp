@@ -70,6 +70,32 @@ TEST_CASE("S61: an entry that the log holds, or that is committed here, is not m
   CHECK_FALSE(env.node.missing());
 }
 
+TEST_CASE("S61: a member whose log ends before what its own notes say lacks entries, though nobody tells it") {
+  // Intent: the end of the log reads as zeros, and the only other member that holds the entries is down.
+  const std::uint64_t noted_for = GENERATE(1, 2);
+  NodeStart start;
+  start.configuration = make_configuration({1, 2, 3});
+  start.hard_state = {Term(2), NodeId{}};
+  start.acknowledged = {{NodeId(noted_for), {Index(204), Term(3)}}, {NodeId(3), {Index(4), Term(2)}}};
+  Node node(solo_options(1), start);
+  REQUIRE(node.missing() == MissingEntry{{Index(204), Term(3)}, noted_for == 1});
+  const auto answer_to = [&](std::uint64_t term, const MessageBody& body) {
+    node.on_message(base::Instant(), {NodeId(3), NodeId(1), Term(term), body});
+    return node.take_output();
+  };
+  (void)answer_to(2, AppendRequest{Index(0), Term(0), Index(0), {{Term(2), Index(1), EntryType::noop, {}, {}}}});
+  CHECK(node.log().last_index().is_zero());  // a deposed leader commits nothing with this member
+  CHECK_FALSE(vote_in(answer_to(4, VoteRequest{false, false, Index(203), Term(3)}))->granted);
+  CHECK(vote_in(answer_to(5, VoteRequest{false, false, Index(204), Term(3)}))->granted);
+}
+
+TEST_CASE("S61: notes about the members of an earlier cluster make no entry missing") {
+  NodeStart start;
+  start.configuration = make_configuration({1});
+  start.acknowledged = {{NodeId(7), {Index(204), Term(3)}}};
+  CHECK_FALSE(Node(solo_options(1), start).missing());
+}
+
 TEST_CASE("S62: a member votes in no term that others had reached before it asked them") {
   // Intent: a disk that went back may have forgotten a vote in that term, and a second one would make a second leader.
   NodeStart start;
