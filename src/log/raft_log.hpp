@@ -39,6 +39,7 @@ struct LogOptions {
   bool must_exist = false;                 // a member's log: an empty one is damage, not a beginning
   Index keep_from;                         // recovered entries from here on are handed over in memory ...
   std::size_t keep_bytes_max = 64U << 20;  // ... the newest up to this much
+  Index applied;                           // as RecoveryOptions::applied
   UringOptions uring;                      // of the strategy `uring`
 };
 

@@ -97,16 +97,22 @@ OpenedLog RaftLog::open(const LogOptions& options, base::LogSink& sink) {
   auto files =
       SegmentFiles::open(options.dir, options.segment_bytes, std::max(options.initial_segments, 2U), options.direct_io);
   TellingImage image(files, sink);
-  auto result = recover(image, {options.node, options.cluster, options.keep_from, options.keep_bytes_max});
+  auto result =
+      recover(image, {options.node, options.cluster, options.keep_from, options.keep_bytes_max, options.applied});
   files.drop_read_buffer();
   if (const auto* refusal = std::get_if<RecoveryRefusal>(&result)) refuse(*refusal, options.dir);
   OpenedLog opened{nullptr, std::move(std::get<RecoveredLog>(result))};
   RecoveredLog& recovered = opened.recovered;
   if (recovered.is_fresh && options.must_exist) {
-    throw FatalError(ExitCode::corrupt,
-                     "the identity record says that this member has a log, and " + options.dir +
-                         " is empty. Mount the right volume; or, only while a majority of the other members is "
-                         "ready, empty the data directory too: the member then joins again as a new one");
+    throw FatalError(ExitCode::corrupt, "the identity record says that this member has a log, and " + options.dir +
+                                            " is empty. Mount the right volume, if there is one. " +
+                                            base::replace_disk_advice);
+  }
+  if (recovered.damaged_batches > 0) {
+    sink.warn("log",
+              "the log is damaged, but only in entries that the store holds. Nothing is lost, and the log begins "
+              "behind them. Check the disk",
+              {{"folder", options.dir}, {"damaged_batches", recovered.damaged_batches}});
   }
   const std::uint64_t log_id = recovered.is_fresh ? random_id() : recovered.log_id;
   const Incarnation incarnation = std::max(options.incarnation, recovered.next_incarnation);

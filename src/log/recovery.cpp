@@ -1,6 +1,6 @@
 // The order of steps: read every segment header; follow the links from the newest segment back to the oldest; read
 // batches forward while each continues the one before; then look behind the end for proof that more had been
-// acknowledged.
+// acknowledged. With such proof the scan goes on behind the damaged batch, if the store makes up for it.
 #include "log/recovery.hpp"
 
 #include <algorithm>
@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "base/assert.hpp"
 #include "log/format.hpp"
@@ -70,7 +71,7 @@ class Recovery {
   Recovery(LogImage& image, const RecoveryOptions& options) : image_(image), options_(options), window_(image) {}
 
   RecoveryResult run() {
-    const bool is_done = read_heads() && (is_fresh_ || (scan() && look_for_proof() && finish()));
+    const bool is_done = read_heads() && (is_fresh_ || (scan() && finish()));
     if (!is_done) {
       WW_ASSERT(refusal_.has_value());
       return *refusal_;
@@ -101,6 +102,9 @@ class Recovery {
   std::optional<Slot> successor() const;
   enum class Step : std::uint8_t { batch, end, refused };
   Step step();
+  [[nodiscard]] bool continues_log(const BatchHeader& header) const;
+  void move_behind(const BatchHeader& header);
+  bool pass_over_damage();
   bool apply(const BatchHeader& header, std::string_view batch);
   bool apply_record(Record record, const BatchHeader& header, std::uint32_t& entries);
   void keep(core::Entry entry);
@@ -125,6 +129,8 @@ class Recovery {
   std::uint64_t incarnation_max_ = 0;  // ever seen
   std::uint64_t segment_sequence_max_ = 0;
   std::size_t kept_bytes_ = 0;
+  std::optional<RecoveryRefusal> unproven_;  // of the batch passed over last, until one behind it vouches for it
+  std::uint64_t unproven_sequence_ = 0;
 };
 
 bool Recovery::read_heads() {
@@ -213,6 +219,7 @@ void Recovery::enter_segment(Slot slot) {
   log_.live.push_back({slot, header.sequence, Index(0), 0});
   log_.tail_offset_bytes = block_bytes;
   incarnation_ = header.incarnation;
+  if (header.durable_upto >= unproven_sequence_) unproven_.reset();
   visited_.insert(slot);
 }
 
@@ -229,9 +236,14 @@ bool Recovery::scan() {
     const Step result = step();
     if (result == Step::refused) return false;
     if (result == Step::batch) continue;
-    const auto next = successor();
-    if (!next) return true;
-    enter_segment(*next);
+    if (const auto next = successor()) {
+      enter_segment(*next);
+    } else if (look_for_proof()) {
+      refusal_ = unproven_;
+      return !refusal_;
+    } else if (!pass_over_damage()) {
+      return false;
+    }
   }
 }
 
@@ -264,13 +276,23 @@ Recovery::Step Recovery::step() {
   }
   if (check != HeaderCheck::valid || !is_here) return Step::end;
   incarnation_max_ = std::max(incarnation_max_, header.incarnation);
-  if (header.sequence != log_.next_sequence || header.prev_crc != log_.chain) return Step::end;
-  if (header.incarnation < incarnation_) return Step::end;
-  if (header.length_bytes > image_.segment_bytes() - offset) return Step::end;
+  if (!continues_log(header)) return Step::end;
   const auto batch = window_.view(segment.slot, offset, header.length_bytes);
   if (batch.empty()) return unreadable(), Step::refused;
   if (!is_payload_intact(header, batch)) return Step::end;
   if (!apply(header, batch)) return Step::refused;
+  move_behind(header);
+  return Step::batch;
+}
+
+bool Recovery::continues_log(const BatchHeader& header) const {
+  if (header.sequence != log_.next_sequence || header.prev_crc != log_.chain) return false;
+  if (header.incarnation < incarnation_) return false;
+  return header.length_bytes <= image_.segment_bytes() - log_.tail_offset_bytes;
+}
+
+void Recovery::move_behind(const BatchHeader& header) {
+  if (header.durable_upto >= unproven_sequence_) unproven_.reset();
   incarnation_ = header.incarnation;
   first_live_ = std::max(first_live_, header.first_live);
   log_.chain = header.crc;
@@ -278,7 +300,38 @@ Recovery::Step Recovery::step() {
   log_.tail_offset_bytes += header.length_bytes;
   log_.live.back().last_sequence = header.sequence;
   ++log_.batches;
-  return Step::batch;
+}
+
+// The batch at the tail was acknowledged and is damaged. Its header must show that nothing but entries of the store is
+// lost: no vote and no truncation. Their term is known if the entry before them is of the newest term already.
+// The header might also be that of a torn batch, whose replacement is lost. Then no batch behind it vouches for it.
+bool Recovery::pass_over_damage() {
+  RecoveredSegment& segment = log_.live.back();
+  const std::uint32_t offset = log_.tail_offset_bytes;
+  if (refusal_->kind != RefusalKind::corrupt || offset + block_bytes > image_.segment_bytes()) return false;
+  const auto block = window_.view(segment.slot, offset, block_bytes);
+  BatchHeader header;
+  if (block.empty() || check_batch_header(block, log_.log_id, header) != HeaderCheck::valid) return false;
+  if (header.segment_sequence != segment.sequence || header.offset_bytes != offset || !continues_log(header)) {
+    return false;
+  }
+  const Index last = log_.last_index + header.entry_count;
+  const Term term = log_.hard_state.term;
+  const bool holds_only_entries = header.entry_count > 0 && header.record_count == header.entry_count &&
+                                  Index(header.first_index) == log_.last_index.next();
+  if (!holds_only_entries || last > options_.applied) return false;
+  if (term.is_zero() || log_.terms.term_at(log_.last_index) != term) return false;
+  move_behind(header);
+  unproven_ = std::exchange(refusal_, std::nullopt);
+  unproven_sequence_ = header.sequence;
+  segment.max_index = std::max(segment.max_index, last);
+  log_.last_index = last;
+  log_.terms.reset(last, term);
+  log_.index.clear();
+  drop_kept_from(Index(0));
+  log_.torn_bytes = 0;
+  ++log_.damaged_batches;
+  return true;
 }
 
 // The checksums are right, so content that does not fit was written wrongly. Refuse it instead of dropping it like a

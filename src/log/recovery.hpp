@@ -3,7 +3,8 @@
 // bytes come through LogImage. Runs once, on the thread that opens the log, before the planner exists.
 //
 // A batch that cannot be read is a torn tail when nothing later proves that it was acknowledged, and damage when a
-// later batch or segment header carries a `durable_upto` at or above its sequence.
+// later batch or segment header carries a `durable_upto` at or above its sequence. Damage is passed over where it has hit
+// only entries that the store holds: the log then begins behind them.
 #pragma once
 
 #include <cstdint>
@@ -36,6 +37,7 @@ struct RecoveryOptions {
   ClusterId cluster;                       // zero: not known, not compared
   Index keep_from;                         // entries from here on are kept in memory ...
   std::size_t keep_bytes_max = 64U << 20;  // ... the newest of them up to this much payload
+  Index applied{};                         // the store holds the entries up to here durably
 };
 
 // One segment that holds live batches.
@@ -68,6 +70,7 @@ struct RecoveredLog {
   std::uint64_t batches = 0;
   std::uint64_t torn_bytes = 0;  // of batches that were under way at the stop and are dropped
   std::uint64_t scanned_bytes = 0;
+  std::uint64_t damaged_batches = 0;  // that were passed over
 };
 
 enum class RefusalKind : std::uint8_t {
