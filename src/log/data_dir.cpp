@@ -244,8 +244,11 @@ void DataDir::load_or_create(const DataDirOptions& options) {
   if (choice->needs_rewrite) warnings_.push_back("one copy of " + path + " was damaged or behind and is written again");
   if (!options.pod_name.empty() && !meta_.pod_name.empty() && meta_.pod_name != options.pod_name) {
     if (!options.allow_other_name) {
-      throw FatalError(ExitCode::data_directory, path_ + " belongs to member '" + meta_.pod_name + "', this is '" +
-                                                     options.pod_name + "'. Mount this member's own volume");
+      throw FatalError(
+          ExitCode::data_directory,
+          path_ + " belongs to member '" + meta_.pod_name + "', this is '" + options.pod_name +
+              "'. Mount this member's own volume. If only the host was renamed, set the option `name` (--name) to '" +
+              meta_.pod_name + "'");
     }
     warnings_.push_back(path_ + " belonged to member '" + meta_.pod_name + "' and is taken over by '" +
                         options.pod_name + "'");

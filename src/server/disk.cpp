@@ -3,6 +3,7 @@
 #include "backup/restore.hpp"
 #include "base/text.hpp"
 #include "cluster/data_place.hpp"
+#include "options/check.hpp"
 #include "options/discovery_setup.hpp"
 #include "replica/log_start.hpp"
 #include "runtime/copied_data.hpp"
@@ -18,9 +19,16 @@ using base::FatalError;
 constexpr std::size_t recovered_entries_bytes_max = 1UL << 30;
 constexpr std::size_t command_framing_bytes = 1UL << 20;  // more than the longest transaction adds to its request
 
+// The name guards against the volume of another member. As in etcd it is only a label where commands state the members,
+// and a member without peers has nobody to be mistaken for.
+log::DataDirOptions data_dir_options(const options::Options& options) {
+  const bool is_alone = options.bootstrap_single && options::usable_methods(options).empty();
+  return {options.data_dir, options.name, options.allow_unsafe_fs, options.manual_membership || is_alone};
+}
+
 Disk open_identity(const options::Options& options, base::LogSink& sink) {
-  log::DataDir directory = runtime::open_data_dir({options.data_dir, options.name, options.allow_unsafe_fs, false},
-                                                  {options.rejoin_removed, options.pod_uid}, sink);
+  log::DataDir directory =
+      runtime::open_data_dir(data_dir_options(options), {options.rejoin_removed, options.pod_uid}, sink);
   const bool was_renamed = runtime::finish_renaming(directory);
   Disk disk;
   disk.identity = std::make_unique<runtime::Identity>(std::move(directory));
@@ -148,7 +156,7 @@ Disk open_disk(const options::Options& options, const kv::RocksdbOptions& store_
 
 void take_assigned_id(const options::Options& options, base::NodeId id, base::LogSink& sink) {
   sink.info("server", "this member takes the id that `member add` has given it", {{"node_id", base::to_hex(id)}});
-  log::DataDir::open({options.data_dir, options.name, options.allow_unsafe_fs, false}).begin_anew_as(id);
+  log::DataDir::open(data_dir_options(options)).begin_anew_as(id);
 }
 
 bool holds_entries(const Disk& disk) {

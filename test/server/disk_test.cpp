@@ -27,9 +27,8 @@ class Folder {
   Folder(const Folder&) = delete;
   Folder& operator=(const Folder&) = delete;
 
-  [[nodiscard]] Disk open() const {
-    options::Options options;
-    options.name = "ww-0";
+  [[nodiscard]] Disk open(options::Options options = {}) const {
+    if (options.name.empty()) options.name = "ww-0";
     options.data_dir = path_;
     options.listen = "127.0.0.1:8090";
     options.allow_unsafe_fs = true;
@@ -63,6 +62,21 @@ core::Entry founding_entry() {
   entry.type = core::EntryType::configuration;
   entry.payload = base::SharedBytes(core::encode(configuration));
   return entry;
+}
+
+TEST_CASE("a renamed host starts where the name is only a label, and is told the option elsewhere") {
+  const Folder folder;
+  const base::NodeId node = folder.open().identity->node();
+  options::Options renamed;
+  renamed.name = "db-1";
+  renamed.bootstrap_single = true;
+  SECTION("alone") { CHECK(folder.open(renamed).identity->node() == node); }
+  SECTION("with peers") {
+    renamed.peers = {"db-1=127.0.0.1:8090"};
+    CHECK_THROWS_WITH(folder.open(renamed), contains_text("(--name) to 'ww-0'"));
+    renamed.manual_membership = true;
+    CHECK(folder.open(renamed).identity->node() == node);
+  }
 }
 
 TEST_CASE("an empty directory becomes a new member, and the next start is the same member once more") {
