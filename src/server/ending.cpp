@@ -232,23 +232,23 @@ void end_removed(Parts& parts) {
   throw FatalError(
       ExitCode::superseded,
       "this member was removed from its cluster (" + how + "); " +
-          (options.rejoin_removed ? "it joins again as a new member when it is started again" +
-                                        std::string(is_of_this_pod && !options.pod_uid.empty() ? " in another pod" : "")
-                                  : "it will not take part any more until " + path + " is empty"));
+          (options.rejoin_removed
+               ? "it joins again as a new member when it is started again" +
+                     std::string(is_of_this_pod && !options.pod_uid.empty() ? " in another pod" : "")
+               : "it will not take part any more. With --rejoin-removed it joins as a new member, and sets its data aside"));
 }
 
-// The cluster that this member waited to be added to is gone.
+// The cluster that this member waited to be added to is gone. The process goes on, since nobody may be there to start it.
 void end_orphaned(Parts& parts) {
   WW_ASSERT_MSG(parts.peering->member->replica.node().log().last_index().is_zero(),
                 "a member that holds entries was taken in");
-  const auto cluster = base::to_hex(parts.disk.identity->cluster());
+  parts.context.sink.warn("server", "this member waited to be added to cluster " +
+                                        base::to_hex(parts.disk.identity->cluster()) + ", which is gone or replaced");
   founding::BootstrapMeta meta;
-  meta.state = founding::MemberState::removed;  // and no cluster id: the next start begins as a new member
+  meta.state = founding::MemberState::removed;  // and no cluster id: the next run begins as a new member
   parts.disk.identity->store(meta);
-  throw FatalError(ExitCode::superseded,
-                   "this member waited to be added to cluster " + cluster +
-                       ", which is gone: no member that answers has its configuration. Start this member again: it "
-                       "then joins or founds a cluster as a new member");
+  parts.peering->member->replica.stop();
+  throw DiskChanged{};
 }
 
 }  // namespace whitewater::server

@@ -46,7 +46,7 @@ class Ending final : public StopSteps, public cluster::OwnRemoval {
   Parts& parts_;
 };
 
-// Each throws the FatalError that ends the process, after it has written down what the next start has to know.
+// Each writes down what the next run has to know. A removed member then throws FatalError, an orphan DiskChanged.
 [[noreturn]] void end_removed(Parts& parts);
 [[noreturn]] void end_orphaned(Parts& parts);
 

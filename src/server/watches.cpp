@@ -93,7 +93,7 @@ net::Awaitable<void> watch_member(Parts* parts) {
       parts->disk.notes->store(member.replica.acknowledged_by_all());
       if (member.takes_part()) identity.note_run(parts->context.options.pod_uid);
     }
-    if (parts->context.condition.is_orphaned) end_orphaned(*parts);
+    if (parts->context.condition.is_orphaned && !parts->context.condition.is_stopping) end_orphaned(*parts);
     // As in etcd: from the moment at which it serves clients, and also as a learner.
     if (!is_announced && member.replica.has_caught_up()) is_announced = notify_systemd("READY=1");
     log_readiness(*parts, own, last_failing);

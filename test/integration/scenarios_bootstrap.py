@@ -223,7 +223,7 @@ def scenario_dns_gone_after_forming(context):
 
 def scenario_joiners_of_a_dead_cluster(context):
     """The last member of a cluster is met by a new one and dies with its disk, as when all pods without volumes are deleted: the joiners
-    give the cluster up, and found another one after a restart each."""
+    give the cluster up, and found another one without a restart."""
     environment = {**FAST, "WHITEWATER_REPLACE_AFTER_MS": "1000"}
     with Cluster(context, count=4, expect=3, environment=environment) as cluster:
         founders, late = cluster.members[:3], cluster.members[3]
@@ -240,9 +240,7 @@ def scenario_joiners_of_a_dead_cluster(context):
         for member in founders:
             shutil.rmtree(member.data_dir)
             member.start()
-        check(late.wait_exit(30) == 8, late.last_lines())
-        check("is gone" in "\n".join(late.process.lines()), late.last_lines())
-        late.start()
+        wait_for("it begins anew", lambda: any("is gone" in line for line in late.process.lines()), 30)
         cluster.wait_ready(seconds=40)
         check(cluster.check_one_cluster() != dead, "a cluster came back without a disk")
         cluster.put("key", "value")

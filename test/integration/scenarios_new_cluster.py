@@ -38,14 +38,14 @@ def scenario_by_the_command(context):
         check_same(store.everything(), before, "the new cluster")
         new_id = survivor.cluster_id()
         check(new_id != old_id, "the cluster has its old id")
-        check(waiting.wait_exit(30) == 8, "the member that waited for the old cluster does not begin anew")
+        wait_for_line(waiting, "begins anew")
 
         cluster.dns.serve(range(4))
         for member in lost:
             member.start()
         for member in lost:
             wait_for_line(member, "was rebuilt to replace the other one: this member takes no clients")
-        cluster.start([waiting])
+        cluster.wait_ready([waiting])
         check(survivor.is_ready() and waiting.cluster_id() == new_id, "the old members harm the new cluster")
         store.put("after", "1")
         wipe(lost)
