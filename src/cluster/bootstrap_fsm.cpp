@@ -15,9 +15,10 @@ BootstrapFsm::BootstrapFsm(founding::BootstrapOptions options, founding::Bootstr
 void BootstrapFsm::maybe_call_roll(base::Instant now) {
   if (roll_call_ || founding_.meta().state != MemberState::member) return;
   const founding::BootstrapOptions& options = founding_.options();
-  roll_call_.emplace(RollCallOptions{founding_.has_founded(), founding_.meta().founded_at, options.poll_min,
-                                     options.exchange_timeout, options.orphan_after, founding_.meta().is_rebuilt},
-                     founding_.own_info(), founding_.first_members(), founding_.status(), now, book_, outbox_);
+  roll_call_.emplace(
+      RollCallOptions{founding_.has_founded(), founding_.meta().founded_at, options.poll_min, options.exchange_timeout,
+                      options.orphan_after, founding_.meta().is_rebuilt, founding_.meta().is_restored},
+      founding_.own_info(), founding_.first_members(), founding_.status(), now, book_, outbox_);
 }
 
 void BootstrapFsm::on_tick(base::Instant now) {

@@ -47,6 +47,9 @@ std::string reason_to_stay(const Contender& a, const Contender& b) {
     return &stated == &a ? "" : "may hold data, while the other one holds none";
   }
   if (a.facts.has_data != b.facts.has_data) return a.facts.has_data ? "holds data, while the other one holds none" : "";
+  if (is_stray(a.facts, b.facts)) return "";
+  if (is_stray(b.facts, a.facts))
+    return "goes on with its majority, while the other one is a single member that was restored";
   if (a.facts.is_rebuilt != b.facts.is_rebuilt) return a.facts.is_rebuilt ? "was rebuilt to replace the other one" : "";
   if (a.facts.founded_at != b.facts.founded_at) {
     if (a.facts.is_rebuilt) return a.facts.founded_at > b.facts.founded_at ? "was rebuilt last" : "";
@@ -55,11 +58,20 @@ std::string reason_to_stay(const Contender& a, const Contender& b) {
   return a.id < b.id ? "has the smaller id, with all else equal" : "";
 }
 
-std::string how_to_end(const Contender& loser) {
+// The facts cannot tell which data the operator wants, so the text names the other way too.
+std::string how_to_end(const Contender& loser, const Contender& winner) {
+  const std::string id = base::to_hex(loser.id);
+  const std::string stays = base::to_hex(winner.id);
   const bool is_empty = loser.facts.is_stated && !loser.facts.has_data;
-  return (is_empty ? "Empty" : "Save what you need of it, then empty") +
-         std::string(" the data directories of cluster ") + base::to_hex(loser.id) +
-         " (Kubernetes: delete its members' volume claims and pods): they join the other one";
+  std::string other_way;
+  if (winner.facts.is_lone_restore && !loser.facts.is_lone_restore && !is_empty) {
+    other_way = "If cluster " + id + " can get its majority back, start its other members: it then stays. Otherwise: ";
+  } else if (!is_empty) {
+    other_way = "If cluster " + id + " is the right one, stop the members of cluster " + stays + ". Otherwise: ";
+  }
+  return other_way + "Check that cluster " + stays + " has a ready majority (`whitewater members`)" +
+         (is_empty ? "" : ", and save a snapshot of cluster " + id) +
+         ". Only then empty the data directories of cluster " + id + ": its members join the other one";
 }
 
 }  // namespace
@@ -168,6 +180,8 @@ void RollCallFsm::on_answer(base::Instant now, const base::HostPort& address, co
 // Includes what other members have told, because a joiner does not know yet what its cluster holds.
 founding::ClusterFacts RollCallFsm::own_facts() const {
   founding::ClusterFacts facts{true, view_.has_data, options_.founded_at, options_.is_rebuilt};
+  facts.has_leader = view_.is_in_configuration && !view_.is_without_leader;
+  facts.is_lone_restore = options_.is_restored && (view_.members.empty() ? first_members_ : view_.members).size() <= 1;
   merge(facts, told_);
   return facts;
 }
@@ -179,6 +193,11 @@ bool RollCallFsm::is_of_this_service(const PeerInfo& info) const {
   if (!address || info.token != self_.token) return false;
   if (const auto known = book_.discovered.find(*address); known != book_.discovered.end())
     return known->second.is_current;
+  // A restore may have left this member a list of itself alone. Listed addresses are chosen by people and not used again.
+  if (book_.is_list && own_facts().is_lone_restore &&
+      std::ranges::find(info.members, self_.advertise, &core::Member::name) != info.members.end()) {
+    return true;
+  }
   const auto own = base::parse_host_port(self_.advertise);
   WW_ASSERT(own.has_value());
   if (base::is_ip_literal(address->host) || base::is_ip_literal(own->host) ||
@@ -191,7 +210,10 @@ bool RollCallFsm::is_of_this_service(const PeerInfo& info) const {
 
 void RollCallFsm::note_other_cluster(base::Instant now, const PeerInfo& info) {
   if (info.cluster_id.is_zero()) return;
-  if (info.cluster_id == self_.cluster_id) return merge(told_, info.cluster);
+  if (info.cluster_id == self_.cluster_id) {
+    if (info.cluster.has_leader) told_leader_at_ = now;
+    return merge(told_, info.cluster);
+  }
   if (other_clusters_.size() == clusters_max && !other_clusters_.contains(info.cluster_id)) return;
   auto& other = other_clusters_[info.cluster_id];
   if (other.who.empty()) other.who = info.name + " at " + info.advertise;
@@ -200,6 +222,11 @@ void RollCallFsm::note_other_cluster(base::Instant now, const PeerInfo& info) {
   if (!info.members.empty() && is_of_this_service(info)) {
     other.rival_at = now;
     merge(other.facts, info.cluster);
+    other.facts.is_lone_restore = info.cluster.is_lone_restore;
+    // Both sides remember a leader for as long as they hear of each other, so that an election changes no verdict. A
+    // member that has restarted learns it from the stray one.
+    other.facts.has_leader = other.facts.has_leader || info.cluster.has_leader;
+    other.has_led_beside = other.has_led_beside || (info.cluster.is_lone_restore && info.cluster.is_outranked);
   }
   judge_other_clusters(now);
 }
@@ -215,23 +242,26 @@ void RollCallFsm::judge_other_clusters(base::Instant now) {
     status_.reason = "belongs to cluster " + base::to_hex(self_.cluster_id);
     return;
   }
-  const Contender own{self_.cluster_id, own_facts()};
+  Contender own{self_.cluster_id, own_facts()};
+  const bool has_leader = own.facts.has_leader || (told_leader_at_ && now - *told_leader_at_ <= 2 * ask_interval);
   std::optional<Contender> rival;  // the strongest
   for (auto& [id, other] : other_clusters_) {
     if (other.rival_at && now - *other.rival_at >= other_cluster_keep) other.rival_at.reset();
+    other.has_led_beside = other.has_led_beside || has_leader;
     const Contender one{id, other.facts};
     if (other.rival_at && (!rival || reason_to_stay(*rival, one).empty())) rival = one;
   }
   const auto reported = rival ? rival->id : other_clusters_.begin()->first;
+  own.facts.has_leader = other_clusters_.at(reported).has_led_beside;
   const auto reason = rival ? reason_to_stay(*rival, own) : std::string();
   auto text = "belongs to cluster " + base::to_hex(self_.cluster_id) + "; cluster " + base::to_hex(reported) +
               " also answers under this service (" + other_clusters_.at(reported).who + ")";
   if (!rival) {
     text += ": stop the members of the wrong one";
   } else if (!reason.empty()) {
-    text += " and stays, for it " + reason + ": this member takes no clients. " + how_to_end(own);
+    text += " and stays, for it " + reason + ": this member takes no clients. " + how_to_end(own, *rival);
   } else {
-    text += " and has to go, for this one " + reason_to_stay(own, *rival) + ". " + how_to_end(*rival);
+    text += " and has to go, for this one " + reason_to_stay(own, *rival) + ". " + how_to_end(*rival, own);
   }
   status_.reason = std::move(text);
   status_.other_cluster = reported;
@@ -305,10 +335,11 @@ std::map<base::HostPort, std::string> RollCallFsm::targets(base::Instant now) {
     }
     return out;
   }
-  // Raft itself dials the addresses of the configuration. While no member is silent, skip other addresses at which a
-  // member has answered.
+  // Raft itself dials the addresses of the configuration. But another cluster may answer at that of a silent member.
+  // While no member is silent, also skip other addresses at which a member has answered.
   for (const auto& member : view_.members) {
-    if (const auto address = base::parse_host_port(member.name)) out.erase(*address);
+    const auto address = base::parse_host_port(member.name);
+    if (address && (!view_.has_silent_members || answered_.contains(*address))) out.erase(*address);
   }
   if (!view_.has_silent_members) {
     for (const auto& [address, at] : answered_) out.erase(address);

@@ -20,6 +20,7 @@ struct RollCallOptions {
   base::Duration exchange_timeout = base::seconds(2);
   base::Duration orphan_after = base::seconds(30);  // silence after which the cluster that was joined counts as gone
   bool is_rebuilt = false;                          // as ClusterFacts::is_rebuilt
+  bool is_restored = false;                         // as BootstrapMeta::is_restored
 };
 
 class RollCallFsm {
@@ -62,6 +63,7 @@ class RollCallFsm {
     founding::ClusterFacts facts;
     base::Instant heard_at;
     std::optional<base::Instant> rival_at;  // when a member spoke that discovery finds under this very service
+    bool has_led_beside = false;            // the own cluster has had a leader while this one was known
   };
 
   void on_answer(base::Instant now, const base::HostPort& address, const founding::PeerInfo& info);
@@ -95,6 +97,7 @@ class RollCallFsm {
   base::Index witnessed_commit_;
   std::map<base::HostPort, base::Instant> answered_;  // where a configured member answered, and when
   founding::ClusterFacts told_;                       // of the own cluster, by its other members
+  std::optional<base::Instant> told_leader_at_;       // when one of them last said that it has a leader
   std::map<base::ClusterId, OtherCluster> other_clusters_;
   base::Instant begun_;
   // For a joiner that was never added: when a member that has the configuration spoke last, and which addresses

@@ -30,7 +30,8 @@ struct BootstrapMeta {
   std::string founders;        // empty unless prepared, or a member that founded
   // Of a member: when its cluster was founded, as ClusterFacts::founded_at.
   std::uint32_t founded_at = 0;
-  bool is_rebuilt = false;  // as ClusterFacts::is_rebuilt
+  bool is_rebuilt = false;   // as ClusterFacts::is_rebuilt
+  bool is_restored = false;  // this member founded it with restored data
   bool operator==(const BootstrapMeta&) const = default;
 };
 // Entry 1 of a founder's log (term 1, index 1), the same bytes on each; nothing for any other member, or when

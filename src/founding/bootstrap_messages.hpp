@@ -40,8 +40,15 @@ struct ClusterFacts {
   std::uint32_t founded_at = 0;  // seconds since 1970; 0: founded by an earlier version, so before any that says when
   bool is_rebuilt = false;       // made from the data of a cluster that was given up: restored, or forced
   bool is_outranked = false;     // the sender knows another cluster of its service, and that one stays
+  bool has_leader = false;       // the sender knows one now
+  bool is_lone_restore = false;  // it was restored from a backup, and the sender is its only member
   bool operator==(const ClusterFacts&) const = default;
 };
+
+// Somebody has restored a backup onto one member while its cluster goes on: that member replaces nothing.
+[[nodiscard]] inline bool is_stray(const ClusterFacts& one, const ClusterFacts& beside) {
+  return one.is_lone_restore && beside.has_data && beside.has_leader && !beside.is_lone_restore;
+}
 
 // What a process says of itself in HELLO and in every reply to it.
 struct PeerInfo {

@@ -62,8 +62,13 @@ void FoundingFsm::compare_origins(Round& round, const FounderSet& founders) cons
 }
 
 // An operator has given up every cluster but the one that was rebuilt last. Their members must not keep a new one from
-// joining it.
+// joining it. A stray restored member is the exception: with a joiner it would count as a cluster that replaces.
 void FoundingFsm::leave_out_replaced(Round& round) const {
+  std::erase_if(round.clusters, [&](const auto& cluster) {
+    return std::ranges::any_of(round.infos, [&](const auto& other) {
+      return other.second.token == options_.token && is_stray(cluster.second->cluster, other.second.cluster);
+    });
+  });
   const PeerInfo* newest = nullptr;
   for (const auto& [id, witness] : round.clusters) {
     if (!witness->cluster.is_rebuilt || witness->token != options_.token) continue;

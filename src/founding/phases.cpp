@@ -124,8 +124,9 @@ void FoundingFsm::commit_own() {
   WW_ASSERT(!prepared_.empty());
   WW_ASSERT(prepared_.find(options_.node_id) != nullptr);
   PendingPersist pending;
-  pending.meta = {MemberState::member, cluster_id_of(prepared_), set_hash(prepared_),
-                  encode(prepared_),   founding_time(prepared_), !options_.origin.empty()};
+  pending.meta = {MemberState::member, cluster_id_of(prepared_), set_hash(prepared_), encode(prepared_),
+                  founding_time(prepared_)};
+  pending.meta.is_rebuilt = pending.meta.is_restored = !options_.origin.empty();
   persist(std::move(pending));
 }
 

@@ -50,6 +50,8 @@ log::MetaState to_log(founding::MemberState state) {
 constexpr const char* removed_in_name = "removed_in";
 constexpr const char* ran_in_name = "ran_in";
 constexpr const char* founded_at_name = "founded_at";
+// The id of the cluster that this member founded with restored data. Earlier versions read no more in `founded_at`.
+constexpr const char* restored_name = "restored";
 
 std::string founders_name(std::uint64_t set_hash) { return "founders-" + base::to_hex(set_hash); }
 
@@ -71,6 +73,7 @@ void read_founded_at(const std::string& directory, founding::BootstrapMeta& meta
   founding::BootstrapMeta read = meta;
   std::from_chars(text.data() + prefix.size(), text.data() + text.size(), read.founded_at);
   read.is_rebuilt = text.ends_with(" rebuilt\n");
+  read.is_restored = read_bounded(directory, restored_name) == base::to_hex(meta.cluster_id) + "\n";
   if (text == founded_at_text(read)) meta = read;
 }
 
@@ -201,6 +204,7 @@ void Identity::store(founding::BootstrapMeta meta) {
   // 3. Only then remove the old set. A stop in between leaves a file that no record names.
   if (meta.set_hash != 0) write_whole(directory_.path(), founders_name(meta.set_hash), meta.founders);
   if (meta.founded_at != 0) write_whole(directory_.path(), founded_at_name, founded_at_text(meta));
+  if (meta.is_restored) write_whole(directory_.path(), restored_name, base::to_hex(meta.cluster_id) + "\n");
   const std::uint64_t old_hash = bootstrap_.set_hash;
   log::MetaRecord record = directory_.meta();
   record.state = to_log(meta.state);

@@ -131,7 +131,9 @@ TEST_CASE("while a configured member is silent the others are asked each second"
   bench.fsm->on_cluster_view(bench.view(2));
   bench.asked(seconds(15));
   bench.fsm->on_cluster_view(bench.view(2, true));
-  bench.asked(seconds(1));
+  // Another cluster may answer at a configured address. So that is asked too, until the member answers there.
+  const auto first = bench.asked(seconds(1), {member_of(bench.peer(1), own_cluster.value)});
+  REQUIRE(first.front() == "whitewater-1");
   REQUIRE(bench.asked(seconds(10)) == std::vector<std::string>(10, "whitewater-2"));
 }
 

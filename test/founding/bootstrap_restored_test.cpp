@@ -86,6 +86,17 @@ TEST_CASE("S89: an empty member joins the rebuilt cluster, though a member of th
   CHECK(joined.is_rebuilt);
 }
 
+TEST_CASE("S89: an empty member joins the cluster that has a leader, and not a stray restored member") {
+  Bench empty(0);
+  empty.start();
+  PeerInfo healthy = member_of(empty.peer(1), 9);
+  healthy.cluster = {.is_stated = true, .has_data = true, .has_leader = true};
+  PeerInfo stray = member_of(empty.peer(2), 7);
+  stray.cluster = {.is_stated = true, .has_data = true, .is_rebuilt = true, .is_lone_restore = true};
+  empty.round({healthy, stray});
+  CHECK(empty.persist().cluster_id == base::ClusterId(9));
+}
+
 TEST_CASE("S89: an empty member does not join a replaced cluster that answers first") {
   Bench empty(0);
   empty.start();

@@ -13,14 +13,16 @@ constexpr std::uint32_t tuesday = monday + 86'400;
 // A member that belongs to a cluster of its own.
 struct Side : Bench {
   Side(std::uint32_t ordinal, std::uint64_t cluster, ClusterFacts facts) : Bench(ordinal) {
-    disk = {MemberState::member, base::ClusterId(cluster), 0, {}, facts.founded_at, facts.is_rebuilt};
+    disk = {MemberState::member, base::ClusterId(cluster), 0, {}, facts.founded_at,
+            facts.is_rebuilt,    facts.is_lone_restore};
     start();
     see(facts.has_data);
   }
-  void see(bool has_data) {
+  void see(bool has_data, bool has_leader = true) {
     ClusterView view{base::Term(2), base::Index(7), {{options.node_id, options.advertise}}};
     view.is_in_configuration = true;
     view.has_data = has_data;
+    view.is_without_leader = !has_leader;
     fsm->on_cluster_view(std::move(view));
   }
   PeerInfo answer(const PeerInfo& sender) {
@@ -34,6 +36,9 @@ struct Side : Bench {
     take();
   }
 };
+
+constexpr ClusterFacts restored_alone{
+    .is_stated = true, .has_data = true, .founded_at = tuesday, .is_rebuilt = true, .is_lone_restore = true};
 
 // HELLO in both directions.
 void meet(Side& a, Side& b) {
@@ -70,10 +75,10 @@ TEST_CASE(
   REQUIRE(winner.reason().find("(whitewater-0 at whitewater-0.ww:8090) and has to go, for this one " + row.reason) !=
           std::string::npos);
   for (const Side* side : {&loser, &winner}) {
-    REQUIRE(side->reason().find(row.goes.has_data
-                                    ? "Save what you need of it, then empty the data directories of "
-                                      "cluster 0000000000000009 "
-                                    : "Empty the data directories of cluster 0000000000000009 ") != std::string::npos);
+    const std::string check = "Check that cluster 0000000000000005 has a ready majority (`whitewater members`)";
+    REQUIRE(side->reason().find(check + (row.goes.has_data ? ", and save a snapshot of cluster 0000000000000009" : "") +
+                                ". Only then empty the data directories of cluster 0000000000000009") !=
+            std::string::npos);
   }
   REQUIRE(loser.phase() == BootstrapPhase::joined);  // no member leaves by itself
   REQUIRE(loser.all<Persist>().empty());
@@ -135,7 +140,8 @@ TEST_CASE("a member knows from the others what its cluster holds before its own 
   side.answer(mate);
   auto other = member_of(side.peer(1), 5);
   other.cluster = {true, false, monday};
-  REQUIRE(side.answer(other).cluster == ClusterFacts{true, true, tuesday});
+  REQUIRE(side.answer(other).cluster ==
+          ClusterFacts{.is_stated = true, .has_data = true, .founded_at = tuesday, .has_leader = true});
   REQUIRE_FALSE(side.is_outranked());
 }
 
@@ -205,4 +211,65 @@ TEST_CASE("S89: an outranked member says so, and reports no joiner to its leader
   CHECK_FALSE(rebuilt.answer(joiner).cluster.is_outranked);
   joiner.commit = base::Index(3);  // a former member still has to learn of its removal
   CHECK(is_reported(joiner));
+}
+
+TEST_CASE("S89: a stray restored member never outranks a cluster that has a leader", "[bootstrap]") {
+  const bool is_rebuilt = GENERATE(false, true);
+  Side healthy(0, 9, {true, true, monday, is_rebuilt});
+  Side stray(1, 5, restored_alone);
+  const auto check_verdict = [&](Side& side) {
+    meet(side, stray);
+    CHECK_FALSE(side.is_outranked());
+    CHECK(stray.is_outranked());
+    CHECK(side.reason().find("empty the data directories of cluster 0000000000000005") != std::string::npos);
+  };
+  check_verdict(healthy);
+  healthy.see(true, false);  // an election
+  healthy.wait(seconds(5));
+  check_verdict(healthy);
+  Side restarted(0, 9, {true, true, monday, is_rebuilt});
+  restarted.see(true, false);
+  check_verdict(restarted);
+}
+
+TEST_CASE("S89: a single restored member replaces a cluster that has no leader, until that one has one",
+          "[bootstrap]") {
+  Side old(0, 9, {true, true, monday});
+  old.see(true, false);
+  Side restored(1, 5, restored_alone);
+  meet(old, restored);
+  CHECK(old.is_outranked());
+  CHECK_FALSE(restored.is_outranked());
+  CHECK(old.reason().find("can get its majority back, start its other members") != std::string::npos);
+  old.see(true);
+  meet(old, restored);
+  CHECK_FALSE(old.is_outranked());
+  CHECK(restored.is_outranked());
+}
+
+TEST_CASE("S89: a stray restored member that lists only itself gives way to the cluster that counts it",
+          "[bootstrap]") {
+  const bool is_counted = GENERATE(false, true);
+  Side stray(1, 5, restored_alone);
+  discovery::PeerSet set;
+  set.is_list = true;
+  stray.fsm->on_peers(stray.now, set);
+  auto healthy = member_of(stray.peer(0), 9);
+  healthy.advertise = "10.0.0.9:8090";
+  healthy.cluster = {.is_stated = true, .has_data = true, .founded_at = monday, .has_leader = true};
+  if (is_counted) healthy.members.push_back({base::NodeId(77), stray.options.advertise});
+  stray.answer(healthy);
+  CHECK(stray.is_outranked() == is_counted);
+}
+
+TEST_CASE("S89: a joiner stays with its cluster beside a stray restored member", "[bootstrap]") {
+  Side joiner(0, 9, {true, false, monday});
+  joiner.fsm->on_cluster_view({});
+  auto mate = member_of(joiner.peer(2), 9);
+  mate.cluster = {.is_stated = true, .has_data = true, .founded_at = monday, .has_leader = true};
+  joiner.answer(mate);
+  auto stray = member_of(joiner.peer(1), 5);
+  stray.cluster = restored_alone;
+  joiner.answer(stray);
+  CHECK_FALSE(joiner.is_outranked());
 }

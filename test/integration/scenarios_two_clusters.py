@@ -2,6 +2,7 @@
 import json
 import shutil
 
+from backups import run
 from harness import Cluster, check, wait_for
 from kubernetes_api import KubernetesCluster
 
@@ -49,6 +50,42 @@ def scenario_the_one_without_data_takes_no_clients(context):
         shutil.rmtree(first.data_dir)
         first.environment.clear()
         first.start()
+        check_whole(cluster, old)
+
+
+def scenario_a_stray_restored_member(context):
+    """A snapshot is restored onto one broken member of three, which founds alone. The two others stay ready, also after a restart."""
+    with Cluster(context) as cluster:
+        cluster.start()
+        old = cluster.check_one_cluster()
+        stray, *healthy = cluster.members
+        cluster.put("key", "old")
+        run(context, "snapshot", "save", cluster.folder / "old.db", "--endpoints", stray.address)
+        cluster.put("key", "value")
+        for member in cluster.members:
+            member.kill()
+        shutil.rmtree(stray.data_dir)
+        run(context, "snapshot", "restore", cluster.folder / "old.db", "--data-dir", stray.data_dir)
+        cluster.dns.serve([0])
+        stray.environment.update(ALONE)
+        cluster.start([stray])
+        stray.kill()  # it must remember how it was founded
+        cluster.dns.serve([0, 1, 2])
+        for member in cluster.members:
+            member.start()
+        wait_for("the stray member gives way", lambda: "a single member that was restored" in stray.readiness(), 30)
+        cluster.wait_ready(healthy)
+        healthy[0].kill()
+        cluster.start(healthy[:1])
+        cluster.wait_ready(healthy)
+        check(not stray.is_ready(), "the stray member takes clients")
+        advice = f"empty the data directories of cluster {int(stray.cluster_id()):016x}"
+        wait_for("doctor points at the stray member", lambda: advice in healthy[0].get("/whitewater/doctor").body.decode(), 20)
+
+        stray.stop()
+        shutil.rmtree(stray.data_dir)
+        stray.environment.clear()
+        stray.start()
         check_whole(cluster, old)
 
 
