@@ -57,8 +57,9 @@ void force_new_cluster(const BackupCommand& command) {
   }
   if (!answer.starts_with(runtime::new_cluster_done))
     throw base::FatalError(base::ExitCode::data_directory, "nothing was changed: " + answer);
-  (void)print(answer.substr(std::strlen(runtime::new_cluster_done)) +
-              "\nNext: empty the data directories of the other members, and they join it.\n");
+  (void)print(
+      answer.substr(std::strlen(runtime::new_cluster_done)) +
+      "\nNext: stop the other members. Once this one is ready, move their data directories aside and start them: they join it. Keep what you moved, since it may hold writes that this member lacks.\n");
 }
 
 }  // namespace whitewater::cli

@@ -51,7 +51,7 @@ std::string describe_foreign_data(const std::string& member, const runtime::Plac
   return "this is the data of " + member + " in namespace " + before.name_space + ", and this is namespace " +
          now.name_space + "; " + found + ". Moved, and the original is gone for good: set --moved-from " +
          before.name_space + " on all members. Copied: set --copy-as NAME on all members, and they become a cluster " +
-         "of their own with new ids and all keys, or delete this data";
+         "of their own with new ids and all keys";
 }
 
 net::Awaitable<std::string> find_any_name(net::Executor executor, discovery::ResolverOptions resolver,

@@ -161,8 +161,8 @@ bool FoundingFsm::maybe_join(const Round& round) {
     set_status(
         BootstrapPhase::refused,
         "this member holds restored data, and " + witness->name + " answers for cluster " + base::to_hex(cluster_id),
-        "stop all members of that cluster, and the restored one is founded. To join it instead, empty this "
-        "member's data directory");
+        "if the restored data is to replace that cluster, stop all its members. A single broken member needs no "
+        "restore: once `whitewater members` shows a ready majority there, start this one with an empty data directory");
     return true;
   }
   if (!witness->token.empty() && !options_.token.empty() && witness->token != options_.token) {

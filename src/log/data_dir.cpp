@@ -11,6 +11,7 @@
 #include <cstdio>
 #include <cstring>
 
+#include "base/advice.hpp"
 #include "base/assert.hpp"
 #include "base/error.hpp"
 #include "base/small_file.hpp"
@@ -237,8 +238,7 @@ void DataDir::load_or_create(const DataDirOptions& options) {
     throw FatalError(ExitCode::newer_format, path + " was written by a newer version. Start that version again");
   }
   if (choice.has_error() || !choice->record) {
-    throw FatalError(ExitCode::corrupt,
-                     path + " is damaged in both copies. Give this member an empty disk: it rejoins");
+    throw FatalError(ExitCode::corrupt, path + " is damaged in both copies. " + base::replace_disk_advice);
   }
   meta_ = *choice->record;
   if (choice->needs_rewrite) warnings_.push_back("one copy of " + path + " was damaged or behind and is written again");
@@ -264,9 +264,9 @@ void DataDir::load_or_create(const DataDirOptions& options) {
 // with another node id; no other member has heard of the first one.
 void DataDir::create_record(const DataDirOptions& options) {
   if (holds_segments(log_dir())) {
-    throw FatalError(ExitCode::corrupt,
-                     log_dir() + " holds a log, and " + path_ + " no identity record. Restore " + path_ + meta_name +
-                         ", or give this member an empty disk (two, where the log has its own): it rejoins");
+    throw FatalError(ExitCode::corrupt, log_dir() + " holds a log, and " + path_ +
+                                            " no identity record. Mount the right volume, if there is one. " +
+                                            base::replace_disk_advice);
   }
   is_new_ = true;
   std::uint64_t id = 0;

@@ -90,7 +90,7 @@ class ReadOnlySegments final : public LogImage {
     const std::uintmax_t size = std::filesystem::file_size(path_of(slot), error);
     if (error == std::errc::no_such_file_or_directory) {
       throw base::FatalError(base::ExitCode::corrupt,
-                             "the log lacks " + path_of(slot) + ". Restore the file, or mount the log's volume");
+                             "the log lacks " + path_of(slot) + ". Mount the log's volume, if it has its own");
     }
     if (error) refuse_to_read(path_of(slot), error);
     const bool is_possible = size >= segment_bytes_min && size <= segment_bytes_max && size % block_bytes == 0;

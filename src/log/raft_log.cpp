@@ -9,6 +9,7 @@
 #include <cstring>
 #include <utility>
 
+#include "base/advice.hpp"
 #include "base/assert.hpp"
 #include "log/thread_executor.hpp"
 #include "log/volume.hpp"
@@ -45,8 +46,9 @@ void RaftLog::check_room_for(std::size_t payload_bytes) const {
   throw base::FatalError(base::ExitCode::usage,
                          "the log in " + files_.dir() + " was made with log_segment_bytes of " +
                              std::to_string(files_.segment_bytes() >> 20) +
-                             "MiB, too small for the requests that max_request_bytes allows. Lower that, or let this "
-                             "member join again with an empty disk and segments of 16MiB");
+                             "MiB, too small for the requests that max_request_bytes allows. Lower that. "
+                             "Segments of 16MiB need a new log. " +
+                             base::replace_disk_advice);
 }
 
 void RaftLog::append(LogAppend append) {
@@ -254,8 +256,8 @@ void RaftLog::on_read_completion(const Completion& completion, LogEvents& events
   auto entries = read_entries(*ref, log_id_, next, owner, batch);
   if (entries.has_error() || entries->empty()) {
     failure_ = "the log is corrupt: segment file " + std::to_string(ref->slot) + ", offset " +
-               std::to_string(ref->offset_bytes) +
-               ": a batch that was acknowledged does not read back. Replace this member's disk";
+               std::to_string(ref->offset_bytes) + ": a batch that was acknowledged does not read back. " +
+               base::replace_disk_advice;
     throw base::FatalError(base::ExitCode::corrupt, failure_);
   }
   for (auto& entry : *entries) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "base/advice.hpp"
 #include "base/assert.hpp"
 #include "log/data_dir.hpp"
 #include "log/probe.hpp"
@@ -42,11 +43,7 @@ std::uint64_t random_id() {
     case RefusalKind::corrupt:
       break;
   }
-  throw FatalError(
-      ExitCode::corrupt,
-      what +
-          "Nothing was changed. Give this member an empty disk (two, where the log has its own): it rejoins and is "
-          "caught up");
+  throw FatalError(ExitCode::corrupt, what + "Nothing was changed. " + base::replace_disk_advice);
 }
 
 PlannerLimits limits_of(const LogOptions& options, const SegmentFiles& files) {

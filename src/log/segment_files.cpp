@@ -12,6 +12,7 @@
 #include <optional>
 #include <thread>
 
+#include "base/advice.hpp"
 #include "base/assert.hpp"
 #include "base/error.hpp"
 #include "base/number.hpp"
@@ -118,8 +119,8 @@ SegmentFiles SegmentFiles::open(const std::string& dir, std::uint32_t segment_by
   for (const auto& [slot, path] : list_segments(dir)) {
     if (slot != files.files_.size()) {
       throw FatalError(ExitCode::corrupt, "the log lacks segment file " +
-                                              in_dir(dir, segment_name(files.slot_count())) +
-                                              ". Restore it, or start with an empty directory to join as a new member");
+                                              in_dir(dir, segment_name(files.slot_count())) + ". " +
+                                              base::replace_disk_advice);
     }
     UniqueFd file(::open(path.c_str(), open_flags(direct_io)));
     if (!file.is_open()) refuse_dir("cannot open the log's", path, errno);
@@ -129,8 +130,11 @@ SegmentFiles SegmentFiles::open(const std::string& dir, std::uint32_t segment_by
       files.segment_bytes_ = static_cast<std::uint32_t>(std::min<off_t>(status.st_size, segment_bytes_max));
     const bool is_plausible = files.segment_bytes_ >= segment_bytes_min && files.segment_bytes_ % block_bytes == 0;
     if (!is_plausible || status.st_size != static_cast<off_t>(files.segment_bytes_)) {
-      throw FatalError(ExitCode::corrupt, path + " has " + std::to_string(status.st_size) + " bytes, not " +
-                                              std::to_string(files.segment_bytes_) + ". Restore the file");
+      const std::string why = is_plausible ? "and " + segment_name(0) + " has " + std::to_string(files.segment_bytes_) +
+                                                 ": one of them was cut"
+                                           : "which is not the size of a segment";
+      throw FatalError(ExitCode::corrupt, path + " has " + std::to_string(status.st_size) + " bytes, " + why + ". " +
+                                              base::replace_disk_advice);
     }
     // Syncs what an earlier run wrote: recovery must not rely on bytes that a power cut could still take away.
     if (::fsync(file.get()) != 0) {

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <iterator>
 
+#include "base/advice.hpp"
 #include "base/assert.hpp"
 #include "base/error.hpp"
 #include "runtime/whole_file.hpp"
@@ -150,8 +151,7 @@ Identity::Identity(log::DataDir directory) : directory_(std::move(directory)) {
   const auto set = founding::decode_founder_set(bootstrap_.founders);
   if (!set || founding::set_hash(*set) != meta.prepared_set_hash) {
     throw FatalError(ExitCode::corrupt, "the set of founders that this member promised (" + path +
-                                            ") is missing or damaged; this member holds no data yet, so empty " +
-                                            directory_.path() + " and let it join as a new member");
+                                            ") is missing or damaged. " + base::replace_disk_advice);
   }
 }
 

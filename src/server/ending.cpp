@@ -228,7 +228,6 @@ void end_removed(Parts& parts) {
   const auto& [how, is_of_this_pod] = *parts.context.condition.removed;
   const options::Options& options = parts.context.options;
   parts.disk.identity->store_removed(is_of_this_pod ? options.pod_uid : "");
-  const std::string path = parts.disk.identity->directory().path();
   throw FatalError(
       ExitCode::superseded,
       "this member was removed from its cluster (" + how + "); " +

@@ -1,5 +1,6 @@
 #include "server/joining.hpp"
 
+#include "base/advice.hpp"
 #include "base/backoff.hpp"
 #include "replica/log_start.hpp"
 #include "server/introduce.hpp"
@@ -83,9 +84,9 @@ core::NodeStart node_start(Peering& peering) {
 void found_with_restored_store(Disk& disk, const std::optional<core::Entry>& founding_entry) {
   const auto founders = founding::decode_founder_set(disk.identity->bootstrap().founders);
   if (!founding_entry || !founders->token.ends_with(disk.origin)) {
-    throw FatalError(ExitCode::corrupt,
-                     "this member holds restored data that its cluster was not founded with. Empty " +
-                         disk.identity->directory().path() + ": it then joins as a new member");
+    throw FatalError(ExitCode::corrupt, disk.identity->directory().path() +
+                                            " holds restored data that this member's cluster was not founded with. " +
+                                            base::replace_disk_advice);
   }
   disk.store->rename_configuration(founding_entry->payload.view());
   disk.origin.clear();

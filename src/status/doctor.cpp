@@ -5,6 +5,7 @@
 #include <map>
 
 #include "api/json/writer.hpp"
+#include "base/advice.hpp"
 #include "status/absent_members.hpp"
 #include "status/security.hpp"
 
@@ -52,8 +53,8 @@ std::string bootstrap_step(const DoctorInput& in) {
     return "choose one of the two, with the same option on all members; until then this member speaks to no other";
   }
   if (in.bootstrap.is_removed) {
-    return "to bring it back, delete its pod where rejoin_removed is set (the chart sets it); else empty its data "
-           "directory, or start it once with --rejoin-removed. If it is not to come back, delete it";
+    return "to bring it back, delete its pod where rejoin_removed is set (the chart sets it); else start it once "
+           "with --rejoin-removed, which sets its data aside. If it is not to come back, stop it";
   }
   if (in.bootstrap.is_refused) {
     return "this does not pass by itself. All members need the same --bootstrap-expect and --bootstrap-token, a name "
@@ -81,12 +82,8 @@ constexpr CheckRow check_rows[] = {
      "is the process starved of CPU (limits, a busy node) or stopped? The liveness probe restarts it"},
     {"disk_watchdog", disk_subject, "look at the volume and its node: the liveness probe restarts this member"},
     {"fatal", "process", "the log of this member says what failed; it ends by itself"},
-    {"data_corruption", disk_subject,
-     "if a majority of the other members is ready: copy the data directory, then empty it; the member joins again as a "
-     "new one"},
-    {"serializable_read", disk_subject,
-     "the store cannot be read: look at the volume. If a majority of the other members is ready: copy the data "
-     "directory, then empty it; the member joins again as a new one"},
+    {"data_corruption", disk_subject, base::replace_disk_advice},
+    {"serializable_read", disk_subject, base::replace_disk_advice},
     {"non_learner", members_subject,
      "it gets its vote once it keeps up with the leader; `whitewater member promote` gives it now"},
     {"member", members_subject,
@@ -193,8 +190,8 @@ void add_bootstrap(const DoctorInput& in, Findings& findings) {
                         in.bootstrap.rivalry.empty()
                             ? "another cluster, " + in.bootstrap.other_cluster + ", answers under this service"
                             : in.bootstrap.rivalry,
-                        "find its members with `whitewater members --endpoints` at each address; stop those of the "
-                        "wrong one and empty their data directories"});
+                        "find its members with `whitewater members --endpoints` at each address, and stop those of the "
+                        "wrong one. The runbook WhitewaterSeveralLeaders tells how they join again"});
   }
   if (in.bootstrap.expect != 0 && in.bootstrap.members > in.bootstrap.expect) {
     const std::string members = std::to_string(in.bootstrap.members);
