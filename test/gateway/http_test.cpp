@@ -122,7 +122,7 @@ TEST_CASE(
       const service::Caller caller = context_of(request.headers, request.origin).caller;
       CHECK(service::is_member(caller) == is_own);
       CHECK(caller.origin->common_name == (is_own ? "root" : ""));
-      for (const char* target : {"/v3/kv/put", "/whitewater/peers/open", "/whitewater/restore?offset=0"}) {
+      for (const char* target : {"/v3/kv/put", "/whitewater/peers/open", "/whitewater/restore"}) {
         request.target = target;
         CHECK((co_await gateway.handle(request)).status == (is_own ? 200 : 403));
       }

@@ -98,7 +98,7 @@ struct StreamPort {
 struct Script final : service::Boundary {
   net::Awaitable<service::StreamEnd> stream(const api::Method*, service::ClientStream* client,
                                             service::CallContext*) override {
-    for (const api::WatchResponse& response : responses) co_await client->write({{.revision = 9}, response});
+    for (const api::Response& response : responses) co_await client->write({{.revision = 9}, response});
     co_return service::StreamEnd();
   }
   std::unique_ptr<service::PendingCall> open(const api::Method&, api::Request&, service::CallContext&,
@@ -110,7 +110,7 @@ struct Script final : service::Boundary {
   }
   void note_refusal(const api::Method&, api::GrpcCode) override {}
 
-  std::vector<api::WatchResponse> responses;
+  std::vector<api::Response> responses;
 };
 
 struct ChunkRecorder final : net::HttpBodyWriter {
@@ -179,6 +179,22 @@ TEST_CASE("a watch's line is the same from the cache, in parts, and in the short
             std::vector{line_of(whole).size(), line_of(whole).size(), line_of(without_previous).size()});
     }
     CHECK(events.held_bytes() > 0);
+    CHECK(tight.longest_bytes < 8UL << 10);
+  });
+}
+
+TEST_CASE("a long message of another stream is one chunk too, in the short parts of a member without room") {
+  run_on_reactor([](net::Executor) -> net::Awaitable<void> {
+    kv::RangeResponse range;
+    range.kvs.assign(3, {.key = "k", .mod_revision = 7, .value = std::string(700'000, 'v')});
+    Script script;
+    script.responses = {range};
+    api::JsonEventCache events;
+    ChunkRecorder tight(0);
+    const auto answer = gateway::open_json_stream(script, events, *api::find_method_at("/v3/kv/range"), "", {});
+    co_await answer.parts->write_to(&tight);
+    CHECK(tight.text.ends_with("\"}]}}\n"));
+    CHECK(tight.chunks == std::vector{tight.text.size()});
     CHECK(tight.longest_bytes < 8UL << 10);
   });
 }
