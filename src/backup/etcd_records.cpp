@@ -12,6 +12,7 @@ namespace {
 constexpr std::size_t number_bytes = 8;
 constexpr std::size_t revision_bytes = 2 * number_bytes + 1;
 constexpr char tombstone_mark = 't';
+constexpr std::uint64_t alarm_kind_corrupt = 2;
 
 std::int64_t signed_of(const base::WireField& field) { return static_cast<std::int64_t>(field.integer); }
 
@@ -69,11 +70,20 @@ std::optional<kv::RecordView> decode_key_value(std::string_view name, std::strin
   return is_put ? std::optional(record) : std::nullopt;
 }
 
+std::optional<std::uint64_t> decode_corrupt_alarm(std::string_view key) {
+  std::uint64_t member = 0;
+  std::uint64_t kind = 0;
+  const bool is_message = base::for_each_field(key, [&](const base::WireField& field) {
+    if (field.number == 1) member = field.integer;
+    if (field.number == 2) kind = field.integer;
+  });
+  return is_message && kind == alarm_kind_corrupt ? std::optional(member) : std::nullopt;
+}
+
 std::string encode_etcd_lease(const kv::Lease& lease) {
   std::string out;
   base::append_field(out, 1, lease.id);
   base::append_field(out, 2, lease.ttl_seconds);
-  base::append_field(out, 3, lease.remaining_seconds);
   return out;
 }
 
@@ -82,11 +92,9 @@ std::optional<kv::Lease> decode_etcd_lease(std::string_view value) {
   const bool is_message = base::for_each_field(value, [&](const base::WireField& field) {
     if (field.number == 1) lease.id = signed_of(field);
     if (field.number == 2) lease.ttl_seconds = signed_of(field);
-    if (field.number == 3) lease.remaining_seconds = signed_of(field);
   });
   if (!is_message || lease.id == 0 || lease.ttl_seconds <= 0 || lease.ttl_seconds > kv::ttl_seconds_max)
     return std::nullopt;
-  lease.remaining_seconds = std::clamp<std::int64_t>(lease.remaining_seconds, 0, lease.ttl_seconds);
   return lease;
 }
 

@@ -2,11 +2,13 @@
 // big-endian; the fields of a protobuf message are listed from 1 on. Pure. A decoder returns nothing for wrong bytes.
 //
 //   key        revision, with `t` behind it for a deletion -> key, create revision, mod revision, version, value, lease
-//   lease      u64 id -> id, TTL, remaining TTL
+//   lease      u64 id -> id, TTL. The remaining TTL is left out: by default etcd would grant no more than that at each renewal
 //   authUsers  name -> name, bcrypt hash, roles, options (no password)
 //   authRoles  name -> name, permissions (access, key, range end)
 //   auth       authEnabled -> u8; authRevision -> u64
 //   meta       scheduledCompactRev, finishedCompactRev -> revision; consistent_index -> u64
+//              whitewaterSaved -> u64 cluster id, u64 seconds since 1970. Ours; etcd ignores it, and keeps it
+//   alarm      (member id, kind) -> nothing
 //   members    id in hexadecimal -> JSON
 //
 // A revision is u64 main, `_`, u64 sub.
@@ -28,6 +30,7 @@ inline constexpr const char* roles = "authRoles";
 inline constexpr const char* auth = "auth";
 inline constexpr const char* meta = "meta";
 inline constexpr const char* members = "members";
+inline constexpr const char* alarms = "alarm";
 }  // namespace bucket
 
 inline constexpr std::string_view auth_enabled_key = "authEnabled";
@@ -35,6 +38,7 @@ inline constexpr std::string_view auth_revision_key = "authRevision";
 inline constexpr std::string_view applied_index_key = "consistent_index";
 inline constexpr std::string_view finished_compaction_key = "finishedCompactRev";
 inline constexpr std::string_view scheduled_compaction_key = "scheduledCompactRev";
+inline constexpr std::string_view provenance_key = "whitewaterSaved";
 
 // Leaves room to move any revision forward.
 inline constexpr kv::Revision revision_max = 1LL << 62;
@@ -49,6 +53,9 @@ inline constexpr kv::Revision revision_max = 1LL << 62;
 void encode_key_value(kv::RecordId id, const kv::RecordView& record, std::string& out);
 // Points into `value`. An empty key marks the record by which `etcdutl snapshot restore` moves the revision forward.
 [[nodiscard]] std::optional<kv::RecordView> decode_key_value(std::string_view name, std::string_view value);
+
+// The member that this alarm calls CORRUPT. Nothing for any other alarm.
+[[nodiscard]] std::optional<std::uint64_t> decode_corrupt_alarm(std::string_view key);
 
 [[nodiscard]] std::string encode_etcd_lease(const kv::Lease& lease);
 [[nodiscard]] std::optional<kv::Lease> decode_etcd_lease(std::string_view value);

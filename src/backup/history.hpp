@@ -2,13 +2,21 @@
 // end. A snapshot file is one (snapshot_file.hpp), and so is a snapshot with increments (chain.hpp). Pure.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <map>
 #include <string>
 
+#include "base/ids.hpp"
 #include "kv/record.hpp"
 
 namespace whitewater::backup {
+
+// Which cluster has saved a snapshot, and when by the clock of its member.
+struct Provenance {
+  base::ClusterId cluster;
+  std::chrono::sys_seconds time;
+};
 
 // Everything of a store but its keys. The key that signs tokens is never a part of it.
 struct Tables {

@@ -27,7 +27,8 @@ bool write_rows(const std::map<Key, Row>& table, std::optional<Key>& last, Write
 
 }  // namespace
 
-SnapshotExport::SnapshotExport(std::unique_ptr<kv::BackendView> view) : view_(std::move(view)), meta_(view_->meta()) {}
+SnapshotExport::SnapshotExport(std::unique_ptr<kv::BackendView> view, Provenance provenance)
+    : view_(std::move(view)), meta_(view_->meta()), provenance_(provenance) {}
 
 std::size_t SnapshotExport::measure_some() {
   WW_ASSERT(!is_measured());
@@ -119,10 +120,8 @@ bool SnapshotExport::write_keys() {
     throw base::FatalError(base::ExitCode::corrupt, "a record of the store does not decode");
   });
   if (has_more) return false;
-  // etcd takes its revision from the last record or the last finished compaction. An empty record covers other cases.
-  if (meta_.current > std::max(pass_.last_change, meta_.compaction_finished)) {
-    pass_.writer.add(encode_revision({meta_.current, 0}), {});
-  }
+  // etcdutl takes the revision from the last record alone, also to move it ahead. It writes an empty one itself then.
+  if (meta_.current > pass_.last_change) pass_.writer.add(encode_revision({meta_.current, 0}), {});
   return true;
 }
 
@@ -136,8 +135,10 @@ void SnapshotExport::write_rest() {
   if (meta_.compaction_finished >= 0)
     writer.add(finished_compaction_key, encode_revision({meta_.compaction_finished, 0}));
   if (meta_.compacted >= 0) writer.add(scheduled_compaction_key, encode_revision({meta_.compacted, 0}));
+  const auto saved_at = static_cast<std::uint64_t>(provenance_.time.time_since_epoch().count());
+  writer.add(provenance_key, base::to_big_endian(provenance_.cluster.value) + base::to_big_endian(saved_at));
   writer.end_bucket(bucket::meta);
-  for (const char* name : {"alarm", "cluster", bucket::members, "members_removed"}) writer.end_bucket(name);
+  for (const char* name : {bucket::alarms, "cluster", bucket::members, "members_removed"}) writer.end_bucket(name);
 }
 
 }  // namespace whitewater::backup

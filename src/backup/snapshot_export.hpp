@@ -16,7 +16,7 @@ namespace whitewater::backup {
 
 class SnapshotExport {
  public:
-  explicit SnapshotExport(std::unique_ptr<kv::BackendView> view);
+  SnapshotExport(std::unique_ptr<kv::BackendView> view, Provenance provenance);
 
   [[nodiscard]] const kv::StoreMeta& meta() const { return meta_; }
   // The first pass. Returns how many bytes it has gone on by; call it until is_measured().
@@ -48,6 +48,7 @@ class SnapshotExport {
 
   std::unique_ptr<kv::BackendView> view_;
   kv::StoreMeta meta_;
+  Provenance provenance_;
   Tables tables_;
   Pass pass_;
   std::optional<BoltMeta> layout_;

@@ -20,9 +20,16 @@ bool is_known_storage_version(std::string_view version) {
   return minor.size() == newest_storage_version.size() && minor <= newest_storage_version;
 }
 
+std::optional<Provenance> decode_provenance(std::string_view value) {
+  const auto cluster = from_big_endian(value.substr(0, value.size() / 2));
+  const auto seconds = from_big_endian(value.substr(value.size() / 2));
+  if (!cluster || !seconds || *seconds > UINT32_MAX) return std::nullopt;
+  return Provenance{base::ClusterId(*cluster), std::chrono::sys_seconds(std::chrono::seconds(*seconds))};
+}
+
 }  // namespace
 
-SnapshotFile::SnapshotFile(std::unique_ptr<Input> file, Digest digest, const Progress& progress)
+SnapshotFile::SnapshotFile(std::unique_ptr<Input> file, Digest digest, const Progress& progress, CorruptAlarm alarm)
     : file_(std::move(file)), bolt_(std::make_unique<BoltReader>(*file_)) {
   if (!bolt_->has_bucket(bucket::keys) || !bolt_->has_bucket(bucket::meta)) {
     file_->refuse("is a bbolt file of another program than etcd, or is damaged");
@@ -37,6 +44,7 @@ SnapshotFile::SnapshotFile(std::unique_ptr<Input> file, Digest digest, const Pro
         "the last writes; --skip-hash-check takes it");
   }
   read_marks();
+  if (alarm == CorruptAlarm::refuses) check_no_corrupt_alarm();
 }
 
 bool SnapshotFile::has_digest() const { return size_bytes() % sector_bytes == base::digest_bytes; }
@@ -57,6 +65,8 @@ void SnapshotFile::check_digest(const Progress& progress) const {
 void SnapshotFile::read_marks() {
   bolt_->for_each(bucket::meta, [&](std::string_view key, std::string_view value) {
     if (key == applied_index_key) applied_ = base::Index(from_big_endian(value).value_or(0));
+    // Only etcd's files have members. An etcd that was restored from our file still holds that file's key.
+    if (key == provenance_key && members().empty()) provenance_ = decode_provenance(value);
     if (key == "storageVersion" && !is_known_storage_version(value)) {
       file_->refuse("is of an etcd after " + std::string(newest_storage_version) +
                     ", which this version does not read");
@@ -74,6 +84,23 @@ std::vector<std::uint64_t> SnapshotFile::members() const {
     std::from_chars(id.data(), id.data() + id.size(), members.emplace_back(), 16);
   });
   return members;
+}
+
+std::vector<std::uint64_t> SnapshotFile::corrupt_members() const {
+  std::vector<std::uint64_t> members;
+  bolt_->for_each(bucket::alarms, [&](std::string_view key, std::string_view) {
+    if (const auto member = decode_corrupt_alarm(key)) members.push_back(*member);
+  });
+  return members;
+}
+
+void SnapshotFile::check_no_corrupt_alarm() const {
+  const std::vector<std::uint64_t> members = corrupt_members();
+  if (members.empty()) return;
+  file_->refuse("holds etcd's alarm CORRUPT for member " + base::to_hex(members.front()) +
+                ", so its keys may be wrong. Prefer a snapshot from before the alarm, or from another member. To take "
+                "this data as it is, run `etcdctl alarm disarm` at that etcd first, or restore the file with "
+                "`whitewater snapshot restore --ignore-corrupt-alarm`");
 }
 
 Tables SnapshotFile::tables() const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,16 +17,24 @@ enum class Digest : std::uint8_t {
   optional,  // checked if the file has one
 };
 
+enum class CorruptAlarm : std::uint8_t { refuses, is_ignored };
+
 class SnapshotFile final : public History {
  public:
   // Reads the whole file if it has a digest.
-  SnapshotFile(std::unique_ptr<Input> file, Digest digest, const Progress& progress);
+  SnapshotFile(std::unique_ptr<Input> file, Digest digest, const Progress& progress,
+               CorruptAlarm alarm = CorruptAlarm::refuses);
 
   [[nodiscard]] bool has_digest() const;
   // The last entry of the Raft log that the file holds.
   [[nodiscard]] base::Index applied_index() const { return applied_; }
   // The ids of etcd's members.
   [[nodiscard]] std::vector<std::uint64_t> members() const;
+  // Nothing in the file of an etcd, or of an earlier version.
+  [[nodiscard]] const std::optional<Provenance>& provenance() const { return provenance_; }
+  // The members that etcd has marked CORRUPT. The file does not say which member it is from.
+  [[nodiscard]] std::vector<std::uint64_t> corrupt_members() const;
+  void check_no_corrupt_alarm() const;
 
   [[nodiscard]] const std::string& name() const override { return file_->name(); }
   [[nodiscard]] std::uint64_t size_bytes() const override { return file_->size_bytes(); }
@@ -40,6 +49,7 @@ class SnapshotFile final : public History {
   std::unique_ptr<Input> file_;
   std::unique_ptr<BoltReader> bolt_;
   base::Index applied_;
+  std::optional<Provenance> provenance_;
   kv::Revision compacted_ = -1;
 };
 

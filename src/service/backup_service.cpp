@@ -20,6 +20,7 @@ constexpr base::Duration persist_limit = base::seconds(5);
 constexpr base::Duration persist_poll_interval = base::milliseconds(1);
 constexpr base::Duration stalled_save_limit = base::seconds(60);
 constexpr std::size_t increment_bytes = 1UL << 20;
+constexpr auto verified_age_max = std::chrono::years(10);        // keeps the subtraction in range
 constexpr base::Duration history_hold_limit = base::seconds(2);  // `compact --physical` waits for it
 
 net::Awaitable<base::Result<void>> send(BackupService::SnapshotStream* stream, Reply<pb::SnapshotResponse> reply) {
@@ -67,10 +68,13 @@ net::Awaitable<StreamEnd> BackupService::snapshot(SnapshotStream* stream, CallCo
   } save{*this};
   ++saves_;
   co_await wait_until_persisted();
-  backup::SnapshotExport file(host_.replica()->store().open_view());
+  backup::SnapshotExport file(host_.replica()->store().open_view(),
+                              {host_.cluster(), std::chrono::sys_seconds(std::chrono::seconds(host_.unix_seconds()))});
   // Only the first message has a header.
   api::ResponseHeader header = make_header(host_, file.meta().current);
+  // The reader's work goes on when the save is cancelled. So it touches only what is declared before the reader.
   std::size_t measured_bytes = 0;
+  std::string blob;
   // Most of a large store is in no cache, and the reactor must not wait for the disk.
   net::WorkerThread reader;
   while (!file.is_measured()) {
@@ -79,9 +83,10 @@ net::Awaitable<StreamEnd> BackupService::snapshot(SnapshotStream* stream, CallCo
   }
   while (!save.is_whole) {
     const bool is_last = file.remaining_bytes() == 0;
-    Reply<pb::SnapshotResponse> reply{std::exchange(header, {}), {}};
     co_await reader.run(
-        [&] { reply.response.set_blob(is_last ? file.take_digest() : file.take(snapshot_blob_bytes)); });
+        [&file, &blob, is_last] { blob = is_last ? file.take_digest() : file.take(snapshot_blob_bytes); });
+    Reply<pb::SnapshotResponse> reply{std::exchange(header, {}), {}};
+    reply.response.set_blob(std::exchange(blob, {}));
     reply.response.set_remaining_bytes(file.remaining_bytes());
     reply.response.set_version(std::string(api::emulated_storage_version));
     if (!co_await net::with_timeout(send(stream, std::move(reply)), stalled_save_limit)) {
@@ -112,13 +117,23 @@ net::Awaitable<BackupService::Increment> BackupService::increment(std::string qu
   held_ = store.hold(asked->cursor == backup::Cursor() ? store.current_revision() : asked->cursor.revision());
   held_since_ = net::now();
   if (asked->verified_age) {
-    counters_.verified_unix_s =
-        std::max(counters_.verified_unix_s, host_.unix_seconds() - *asked->verified_age / std::chrono::seconds(1));
+    const base::Instant at = net::now() - std::min<std::chrono::milliseconds>(*asked->verified_age, verified_age_max);
+    verified_at_ = std::max(verified_at_.value_or(at), at);
+    publish_verified_time();
   }
   co_return std::get<std::string>(std::move(made));
 }
 
+// Calculated anew from the age, so that a clock that was ahead leaves no time in the future, which would silence the
+// alert. A difference of one second is only rounding.
+void BackupService::publish_verified_time() {
+  if (!verified_at_) return;
+  const std::int64_t unix_s = host_.unix_seconds() - (net::now() - *verified_at_) / base::seconds(1);
+  if (std::abs(unix_s - counters_.verified_unix_s) > 1) counters_.verified_unix_s = unix_s;
+}
+
 void BackupService::keep_house() {
+  publish_verified_time();
   if (net::now() - held_since_ > history_hold_limit) held_.reset();
 }
 

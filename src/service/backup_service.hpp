@@ -44,12 +44,14 @@ class BackupService {
  private:
   net::Awaitable<void> wait_until_persisted();
   net::Awaitable<void> pace(std::size_t bytes);
+  void publish_verified_time();
 
   Host& host_;
   std::optional<net::TokenBucket> bucket_;
   std::size_t saves_ = 0;
   std::unique_ptr<kv::HeldRevisions::Hold> held_;  // what the continuous backup asks for next
   base::Instant held_since_;
+  std::optional<base::Instant> verified_at_;  // by the clock that never jumps
   BackupCounters counters_;
 };
 

@@ -9,8 +9,6 @@ namespace {
 using namespace std::chrono_literals;
 using FileKind = BackupFile::Kind;
 
-constexpr base::ClusterId own_cluster{5};
-
 // What `whitewater backup` does, without a network and a disk. Each call takes a second.
 struct Recorder {
   explicit Recorder(std::uint64_t seed) : source(seed) { poll(); }

@@ -49,11 +49,14 @@ class MemoryFolder final : public InputFolder {
   std::string name_ = "folder";
 };
 
+inline constexpr base::ClusterId own_cluster{5};
+inline constexpr std::chrono::sys_seconds saved_time{std::chrono::seconds(1'772'366'400)};
+
 inline void no_progress(const char*, std::uint64_t, std::uint64_t) {}
 
 // Calls `between` after each step.
 inline std::string export_of(const kv::Store& store, const std::function<void()>& between = [] {}) {
-  SnapshotExport file(store.open_view());
+  SnapshotExport file(store.open_view(), {own_cluster, saved_time});
   for (; !file.is_measured(); between()) file.measure_some();
   std::string bytes;
   for (; file.remaining_bytes() != 0; between()) bytes += file.take(32UL << 10);

@@ -25,7 +25,9 @@ std::string changes_from(const kv::Store& store, kv::Revision first) {
 }
 
 // etcd's database with these records at revision 2, 3, ...
-std::string database_of(const std::vector<kv::RecordView>& records, std::string_view storage_version = "3.7.0") {
+std::string database_of(
+    const std::vector<kv::RecordView>& records, std::string_view storage_version = "3.7.0",
+    const std::function<void(BoltWriter&)>& add_buckets = [](BoltWriter&) {}) {
   BoltWriter writer;
   kv::Revision revision = 1;
   std::string value;
@@ -35,7 +37,9 @@ std::string database_of(const std::vector<kv::RecordView>& records, std::string_
   }
   writer.end_bucket(bucket::keys);
   writer.add("storageVersion", storage_version);
+  writer.add(provenance_key, std::string(8, '\7') + std::string(8, '\0'));
   writer.end_bucket(bucket::meta);
+  add_buckets(writer);
   const BoltMeta meta = writer.finish(2);
   return encode_meta_page(0, meta) + encode_meta_page(1, meta) + writer.output();
 }
@@ -89,6 +93,51 @@ TEST_CASE("the revision moves well beyond the newest that the folder knows, in w
   CHECK(restored(bytes, {1000, 400})->current_revision() == 1002);
   CHECK(restored(bytes, {1000, 1010})->current_revision() == 2002);
   CHECK_THAT(refusal_of([&] { restored(bytes, {revision_max}); }), Catch::Matchers::EndsWith("moved that far"));
+}
+
+TEST_CASE("a snapshot names its cluster and its time, but not once an etcd has gone on with it") {
+  const RandomStore source(1);
+  const auto provenance = snapshot_of(export_of(source.store)).provenance();
+  REQUIRE(provenance);
+  CHECK(provenance->cluster == own_cluster);
+  CHECK(provenance->time == saved_time);
+  const auto add_member = [](BoltWriter& writer) {
+    writer.add("1", "{}");
+    writer.end_bucket(bucket::members);
+  };
+  CHECK(snapshot_of(database_of({}), Digest::optional).provenance());
+  CHECK_FALSE(snapshot_of(database_of({}, "3.7.0", add_member), Digest::optional).provenance());
+}
+
+TEST_CASE("S84: a store that etcd has marked CORRUPT is refused, and one that was only full is not") {
+  const auto with_alarm = [](const char* key) {
+    return database_of({}, "3.7.0", [&](BoltWriter& writer) {
+      writer.add(key, "");
+      writer.end_bucket(bucket::alarms);
+    });
+  };
+  CHECK(refusal_of([&] { restored(with_alarm("\x08\x2a\x10\x01")); }).empty());
+  CHECK_THAT(refusal_of([&] { restored(with_alarm("\x08\x2a\x10\x02")); }),
+             Catch::Matchers::StartsWith("file holds etcd's alarm CORRUPT for member 000000000000002a"));
+}
+
+TEST_CASE("etcd is told no remaining time of a lease, and a restore takes none") {
+  const kv::Lease whole{.id = 7, .ttl_seconds = 100};
+  kv::Lease checkpointed = whole;
+  checkpointed.remaining_seconds = 9;
+  CHECK(encode_etcd_lease(checkpointed) == "\x08\x07\x10\x64");
+  const std::string bytes = database_of({}, "3.7.0", [&](BoltWriter& writer) {
+    writer.add("7", encode_etcd_lease(whole) + "\x18\x09");
+    writer.end_bucket(bucket::leases);
+  });
+  CHECK(restored(bytes)->leases().find(7)->lease.remaining_seconds == 0);
+}
+
+TEST_CASE("the last record of a snapshot has its revision, because etcdutl looks at nothing else") {
+  const MemoryFile file(export_of(*restored(database_of({{false, "a", 2, 1, 0, "1"}}), {1000})));
+  std::string last;
+  BoltReader(file).for_each(bucket::keys, [&](std::string_view name, std::string_view) { last = name; });
+  CHECK(last == encode_revision({1002, 0}));
 }
 
 TEST_CASE("what etcd tolerates is restored: a key without its lease, and the deletion of a key that is not there") {
