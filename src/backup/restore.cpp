@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
+#include <charconv>
 
 #include "backup/etcd_records.hpp"
 #include "base/codec.hpp"
@@ -19,6 +20,11 @@ namespace whitewater::backup {
 namespace {
 
 constexpr std::string_view origin_prefix = "restored ";
+constexpr std::string_view origin_limit_word = " after ";
+// Until 2056 these give revisions of at most 14 digits, which Lua and JavaScript still print exactly. All founders must
+// calculate alike, so neither ever changes.
+constexpr std::int64_t revision_epoch_unix_s = 1'735'689'600;  // 2025-01-01
+constexpr kv::Revision revisions_per_second = 100'000;
 constexpr std::size_t origin_hash_bytes = 12;
 constexpr std::size_t restore_chunk_bytes = 256UL << 10;
 constexpr std::size_t shown_name_bytes = 100;
@@ -45,7 +51,19 @@ std::string restore_frame(RestoreFrame kind, std::string_view bytes) {
 }  // namespace
 
 std::string origin_of(std::string_view configuration) {
-  return std::string(configuration.starts_with(origin_prefix) ? configuration.substr(origin_prefix.size()) : "");
+  if (!configuration.starts_with(origin_prefix)) return {};
+  configuration.remove_prefix(origin_prefix.size());
+  return std::string(configuration.substr(0, configuration.find(origin_limit_word)));
+}
+
+std::optional<kv::Revision> revision_at_founding(std::string_view configuration, std::uint32_t founded_at) {
+  const std::size_t word = configuration.find(origin_limit_word);
+  if (word == std::string_view::npos) return std::nullopt;
+  const std::string_view digits = configuration.substr(word + origin_limit_word.size());
+  kv::Revision limit = revision_max;
+  std::from_chars(digits.data(), digits.data() + digits.size(), limit);
+  const kv::Revision revision = (founded_at - revision_epoch_unix_s) * revisions_per_second;
+  return revision > limit ? std::optional(revision) : std::nullopt;
 }
 
 struct Restore::Survey {
@@ -70,22 +88,27 @@ Restore::Restore(const History& history, RestoreOptions options, Progress progre
   meta_.applied = base::Index(1);
   meta_.current = saved;
   meta_.compacted = history.compacted();
+  std::string limit;
   if (options.bump != 0) {
     // In whole bumps, so that members that read the folder of a running backup come to the same revision.
     const kv::Revision later = std::max<kv::Revision>(options.seen - saved, 0);
     const kv::Revision bumps = 1 + (later + options.bump / 2) / options.bump;
     if (bumps > (revision_max - saved) / options.bump) refuse("cannot have its revision moved that far");
     meta_.compacted = meta_.current = saved + bumps * options.bump;
+    if (options.follows_founding_time)
+      limit = std::string(origin_limit_word) + std::to_string(bumps == 1 ? saved : meta_.current);
   }
+  // The founding may set a revision below the bump.
+  tables_revision_ = limit.empty() ? meta_.current : saved;
   meta_.compaction_finished = meta_.compacted;
   check_sizes(survey);
   encode_tables(history.tables(), survey);
   for (const std::string& record : table_records_) survey.content.add(record);
-  survey.content.add(kv::encode_meta(meta_));
+  survey.content.add(kv::encode_meta(meta_) + limit);
   for (const char byte : survey.content.take_digest().substr(0, origin_hash_bytes)) {
     summary_.origin += fmt::format("{:02x}", static_cast<std::uint8_t>(byte));
   }
-  meta_.configuration = base::SharedBytes(std::string(origin_prefix) + summary_.origin);
+  meta_.configuration = base::SharedBytes(std::string(origin_prefix) + summary_.origin + limit);
   summary_.revision = meta_.current;
   summary_.compacted = meta_.compacted;
   summary_.keys = survey.alive.size();
@@ -155,7 +178,11 @@ void Restore::encode_tables(Tables tables, const Survey& survey) {
         fmt::format("keys refer to {} leases that {} does not hold; they are restored as leases that never end",
                     lost_leases, history_.name()));
   }
-  for (const auto& [id, lease] : tables.leases) table_records_.push_back(kv::encode_record(lease));
+  for (auto& [id, lease] : tables.leases) {
+    // No backup knows of the last renewal. A lease must not end early, so it gets its whole time.
+    lease.remaining_seconds = 0;
+    table_records_.push_back(kv::encode_record(lease));
+  }
 
   std::size_t auth_bytes = 0;
   const auto add_auth = [&](const kv::AuthRecord& record, const std::string& name) {
@@ -201,7 +228,7 @@ void Restore::write(const std::function<void(std::string_view)>& take) const {
     if (obsolete == obsolete_.end() || *obsolete != id) add(id, kv::encode_record(record));
   });
   std::uint32_t sub = kv::record_sub_lease;
-  for (const std::string& record : table_records_) add({meta_.current, sub++}, record);
+  for (const std::string& record : table_records_) add({tables_revision_, sub++}, record);
   if (!encoder.is_empty()) take(restore_frame(RestoreFrame::chunk, encoder.take_chunk()));
   std::string total;
   base::ByteWriter writer(total);

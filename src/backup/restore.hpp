@@ -6,10 +6,13 @@
 // The stream: frames of u8 kind and a blob. One header (1), the chunks (2), and the total (3): u64 records, u32 checksum.
 //
 // The store has applied entry 1, which stands for the founding of its cluster. Until then it has no configuration, and
-// that field holds its origin: "restored " and a hash of the content.
+// that field holds its origin: "restored " and a hash of the content. " after REVISION" follows if the time of the founding
+// is to set the revision. An earlier version takes these words for a part of the origin, so it founds no cluster with
+// members that understand them.
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,6 +32,8 @@ struct RestoreOptions {
   kv::Revision bump = 0;
   // The newest revision that clients are known to have seen. The bump is repeated until it is well beyond.
   kv::Revision seen = 0;
+  // The bump only stands in for revision_at_founding(). No bump can tell a second restore of a backup from the first.
+  bool follows_founding_time = false;
 };
 
 struct RestoreSummary {
@@ -46,6 +51,11 @@ struct RestoreSummary {
 
 // The origin of a restored store that has not founded its cluster yet; else empty.
 [[nodiscard]] std::string origin_of(std::string_view configuration);
+// The revision at which such a store goes on when its cluster is founded at this time, in seconds since 1970. It grows
+// faster than a cluster writes, so it is beyond every revision of the clusters before. Nothing: the store keeps its
+// revision, because its restore has said so or the clock is behind the backup.
+[[nodiscard]] std::optional<kv::Revision> revision_at_founding(std::string_view configuration,
+                                                               std::uint32_t founded_at);
 
 class Restore {
  public:
@@ -68,6 +78,7 @@ class Restore {
   Progress progress_;
   RestoreSummary summary_;
   kv::StoreMeta meta_;
+  kv::Revision tables_revision_ = 1;    // names the table records
   std::vector<kv::RecordId> obsolete_;  // ascending
   std::vector<std::string> table_records_;
 };

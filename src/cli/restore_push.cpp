@@ -37,6 +37,9 @@ std::variant<api::RestoreState, std::string> ask_restore_state(const client::End
   return call_restore(endpoint, {std::string(api::restore_path), ""}, restore_state_limit);
 }
 
+// An earlier version reports the words behind the origin too (backup/restore.hpp).
+bool holds(const api::RestoreState& state, const std::string& origin) { return state.origin.starts_with(origin); }
+
 void send_piece(const std::vector<client::Endpoint>& members, std::uint64_t offset, std::string piece) {
   const std::string query = offset == 0 ? "" : "?offset=" + std::to_string(offset);
   const client::Request request{std::string(api::restore_path) + query, std::move(piece), true};
@@ -58,7 +61,7 @@ void wait_until_held(const client::Endpoint& member, const std::string& origin) 
   for (const auto give_up = Clock::now() + reopening_limit; Clock::now() < give_up; pause_for(restore_ask_interval)) {
     const auto answer = ask_restore_state(member);
     const auto* state = std::get_if<api::RestoreState>(&answer);
-    if (state != nullptr && (state->origin == origin || state->phase == RestorePhase::member)) return;
+    if (state != nullptr && (holds(*state, origin) || state->phase == RestorePhase::member)) return;
   }
   throw base::FatalError(base::ExitCode::network,
                          describe(member) + " does not come back with the restored data: read its log");
@@ -91,7 +94,7 @@ void push_restore(const client::Target& client, const backup::Restore& restore) 
   std::vector<client::Endpoint> members = client.endpoints;
   std::erase_if(members, [&](const client::Endpoint& member) {
     const auto answer = ask_restore_state(member);
-    return std::holds_alternative<api::RestoreState>(answer) && std::get<api::RestoreState>(answer).origin == origin;
+    return std::holds_alternative<api::RestoreState>(answer) && holds(std::get<api::RestoreState>(answer), origin);
   });
   if (members.empty()) return;
   std::string pending;

@@ -95,6 +95,24 @@ TEST_CASE("the revision moves well beyond the newest that the folder knows, in w
   CHECK_THAT(refusal_of([&] { restored(bytes, {revision_max}); }), Catch::Matchers::EndsWith("moved that far"));
 }
 
+TEST_CASE("S83: the time of the founding sets the revision, unless the clock is behind the backup") {
+  const std::string bytes = database_of({{false, "a", 2, 1, 7, "1"}});
+  const RestoreOptions by_time{.bump = 1'000'000, .follows_founding_time = true};
+  const std::uint32_t new_year = 1'735'689'600;
+  const auto store = restored(bytes, by_time);
+  const std::string configuration(store->configuration());
+  CHECK(origin_of(configuration).size() == 24);
+  CHECK(origin_of(configuration) != origin_of(restored(bytes, {by_time.bump})->configuration()));
+  CHECK(revision_at_founding(configuration, new_year + 1) == 100'000);
+  CHECK(revision_at_founding(configuration, new_year + 2) == 200'000);
+  CHECK_FALSE(revision_at_founding(configuration, new_year));
+  CHECK_FALSE(revision_at_founding(configuration, 0));
+  CHECK_FALSE(revision_at_founding(restored(bytes, {1000})->configuration(), new_year + 1));
+  const auto with_successor = restored(bytes, {by_time.bump, 5'000'000, true});
+  CHECK_FALSE(revision_at_founding(with_successor->configuration(), new_year + 50));
+  CHECK(with_successor->current_revision() > 5'000'000);
+}
+
 TEST_CASE("a snapshot names its cluster and its time, but not once an etcd has gone on with it") {
   const RandomStore source(1);
   const auto provenance = snapshot_of(export_of(source.store)).provenance();
