@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <map>
+#include <span>
 #include <tuple>
 
 #include "backup/etcd_records.hpp"
@@ -75,6 +75,13 @@ auto order_of(const BackupFile& file) {
   return std::tuple(file.at.cluster, file.at.index, file.at.position, file.time, file.kind);
 }
 
+// The last snapshot from before the window, unless too few would stay. Their times need not ascend.
+std::size_t first_to_keep(const std::vector<BackupFile>& fulls, Time keep_since, std::size_t count_min) {
+  std::size_t first = fulls.size() - std::min(fulls.size(), count_min);
+  while (first > 0 && fulls[first].time > keep_since) --first;
+  return first;
+}
+
 }  // namespace
 
 std::string format_time(Time time) {
@@ -133,13 +140,18 @@ Catalog::Catalog(const std::vector<std::string>& names) {
   std::ranges::sort(files_, {}, order_of);
 }
 
-std::vector<base::ClusterId> Catalog::clusters() const {
+std::vector<base::ClusterId> Catalog::all_clusters() const {
   std::vector<base::ClusterId> clusters;
   for (const BackupFile& file : files_) {
-    const bool is_new = clusters.empty() || clusters.back() != file.at.cluster;
-    if (file.kind == BackupFile::Kind::full && is_new) clusters.push_back(file.at.cluster);
+    if (clusters.empty() || clusters.back() != file.at.cluster) clusters.push_back(file.at.cluster);
   }
   std::ranges::sort(clusters, {}, [&](base::ClusterId cluster) { return last(cluster).time; });
+  return clusters;
+}
+
+std::vector<base::ClusterId> Catalog::clusters() const {
+  std::vector<base::ClusterId> clusters = all_clusters();
+  std::erase_if(clusters, [&](base::ClusterId cluster) { return fulls(cluster).empty(); });
   return clusters;
 }
 
@@ -162,6 +174,12 @@ std::vector<BackupFile> Catalog::changes_after(const BackupFile& full) const {
   return changes;
 }
 
+const BackupFile& Catalog::first(base::ClusterId cluster) const {
+  const auto found = std::ranges::find(files_, cluster, [](const BackupFile& file) { return file.at.cluster; });
+  WW_ASSERT(found != files_.end());
+  return *found;
+}
+
 const BackupFile& Catalog::last(base::ClusterId cluster) const {
   const auto end =
       std::ranges::upper_bound(files_, cluster, {}, [](const BackupFile& file) { return file.at.cluster; });
@@ -169,21 +187,33 @@ const BackupFile& Catalog::last(base::ClusterId cluster) const {
   return *std::prev(end);
 }
 
-std::vector<BackupFile> Catalog::expired(base::ClusterId current, Time keep_since) const {
-  if (fulls(current).empty()) return {};
+std::vector<BackupFile> Catalog::expired(const Retention& retention) const {
+  const base::ClusterId current = retention.verified.at.cluster;
+  const std::vector<BackupFile> current_fulls = fulls(current);
+  const auto verified = std::ranges::find(current_fulls, retention.verified);
+  if (verified == current_fulls.end()) return {};
+  const Time keep_since = retention.now - retention.keep;
+  const auto from_verified_on = static_cast<std::size_t>(current_fulls.end() - verified);
   std::vector<BackupFile> needed;
   for (const base::ClusterId cluster : clusters()) {
-    const bool is_passed = cluster != current && last(cluster).at.revision() < last(current).at.revision();
+    const bool is_passed = cluster != current && last(cluster).at.revision() < last(current).at.revision() &&
+                           current_fulls.size() >= retention.fulls_min;
+    const std::vector<BackupFile> all = fulls(cluster);
     if (is_passed && last(cluster).time < keep_since) continue;
-    std::vector<BackupFile> kept = fulls(cluster);
-    while (kept.size() > 1 && kept[1].time <= keep_since) kept.erase(kept.begin());
+    // Nobody verifies the snapshots of another cluster, so its last one has one to fall back on.
+    const std::size_t count_min = std::max(retention.fulls_min, cluster == current ? from_verified_on : 2);
+    const auto kept = std::span(all).subspan(first_to_keep(all, keep_since, count_min));
     std::ranges::copy(changes_after(kept.front()), std::back_inserter(needed));
     std::ranges::copy(kept, std::back_inserter(needed));
   }
   std::ranges::sort(needed, {}, order_of);
   std::vector<BackupFile> expired;
   std::ranges::set_difference(files_, needed, std::back_inserter(expired), {}, order_of, order_of);
-  std::erase_if(expired, [&](const BackupFile& file) { return file.time >= keep_since; });
+  std::erase_if(expired, [&](const BackupFile& file) {
+    if (file.at.cluster != current) return file.at.cluster == retention.followed || file.time >= keep_since;
+    // A time in the future is from a clock that was ahead.
+    return file.time >= keep_since && file.time <= retention.now;
+  });
   return expired;
 }
 

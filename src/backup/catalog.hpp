@@ -32,24 +32,35 @@ struct BackupFile {
 // RFC 3339; the seconds may be left out, and a blank may stand for the T. The zone is needed.
 [[nodiscard]] std::optional<Time> parse_time(std::string_view text);
 
+struct Retention {
+  BackupFile verified;       // a snapshot that was read back whole. It stays, with everything after it
+  base::ClusterId followed;  // the cluster that is backed up now
+  Time now;
+  std::chrono::milliseconds keep{0};
+  // So many snapshots stay whatever their times, because the clock may be wrong.
+  std::size_t fulls_min = 1;
+};
+
 class Catalog {
  public:
   explicit Catalog(const std::vector<std::string>& names);
 
   // The files of each cluster stand together, in the order of its history.
   [[nodiscard]] const std::vector<BackupFile>& files() const { return files_; }
-  // Those that have a full snapshot, the one with the newest file last.
+  // The one whose history ends last comes last.
+  [[nodiscard]] std::vector<base::ClusterId> all_clusters() const;
+  // Those of them that have a full snapshot.
   [[nodiscard]] std::vector<base::ClusterId> clusters() const;
   [[nodiscard]] std::vector<BackupFile> fulls(base::ClusterId cluster) const;
   // All files of increments that may hold changes after this snapshot.
   [[nodiscard]] std::vector<BackupFile> changes_after(const BackupFile& full) const;
-  // The last file in the history of a cluster that has any.
+  // The first and the last file in the history of a cluster that has any.
+  [[nodiscard]] const BackupFile& first(base::ClusterId cluster) const;
   [[nodiscard]] const BackupFile& last(base::ClusterId cluster) const;
 
-  // What a restore to any moment since `keep_since` does not need. `current` is the cluster that is backed up now. The
-  // last state of an earlier cluster stays until the current one has passed its revision, because the current one may
-  // have begun empty by mistake.
-  [[nodiscard]] std::vector<BackupFile> expired(base::ClusterId current, Time keep_since) const;
+  // What a restore to any moment of the last `keep` does not need, the oldest first. The last state of an earlier
+  // cluster stays until the verified one has passed its revision, because that one may have begun empty by mistake.
+  [[nodiscard]] std::vector<BackupFile> expired(const Retention& retention) const;
 
  private:
   std::vector<BackupFile> files_;

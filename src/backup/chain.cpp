@@ -9,10 +9,6 @@ namespace {
 
 using Step = std::function<bool(const Cursor& known, Time, const Increment&)>;
 
-[[noreturn]] void refuse_folder(const InputFolder& folder, const std::string& what) {
-  throw base::FatalError(base::ExitCode::corrupt, folder.name() + " " + what);
-}
-
 // The backup may have closed a file since the folder was listed.
 std::unique_ptr<Input> open_listed(const InputFolder& folder, BackupFile file) {
   auto input = folder.open(file.name());
@@ -21,125 +17,106 @@ std::unique_ptr<Input> open_listed(const InputFolder& folder, BackupFile file) {
   return folder.open(file.name());
 }
 
-// Visits the increments that add something to `known`, until `step` returns false or one is later than `until`. Returns
-// the obstacle that ends it before that. A damaged file is none if other files hold the same changes.
-std::string follow(const InputFolder& folder, const std::vector<BackupFile>& files, Cursor known,
-                   std::optional<Time> until, const Step& step) {
+// Visits the increments that add something to `known`, until `step` returns false. Returns the obstacle that ends it
+// before that. A damaged file is none if other files hold the same changes.
+std::string follow(const InputFolder& folder, const std::vector<BackupFile>& files, Cursor known, const Step& step) {
   std::string damage;
   std::string obstacle;
   bool is_over = false;
   for (auto file = files.begin(); file != files.end() && !is_over; ++file) {
-    const auto input = open_listed(folder, *file);
-    if (!input) continue;
-    const std::uint64_t whole_bytes = for_each_increment(*input, [&](Time time, const Increment& increment) {
+    std::string torn = read_changes(folder, *file, [&](Time time, const Increment& increment) {
       const bool continues = known.covers(increment.from);
       if (continues) damage.clear();
       if (known.covers(increment.to)) return true;
-      const bool is_late = until && time > *until;
-      if (!continues && !is_late) obstacle = "changes are missing before " + file->name();
-      is_over = is_late || !continues || !step(known, time, increment);
+      if (!continues) obstacle = "changes are missing before " + file->name();
+      is_over = !continues || !step(known, time, increment);
       known.position = std::max(known.position, increment.to.position);
       known.index = std::max(known.index, increment.to.index);
       return !is_over;
     });
-    const bool is_torn = whole_bytes < input->size_bytes() || input->size_bytes() == 0;
-    if (!is_over && is_torn && file->kind != BackupFile::Kind::open && damage.empty()) {
-      damage = file->name() + " is cut short or damaged at byte " + std::to_string(whole_bytes);
-    }
+    if (damage.empty()) damage = std::move(torn);
   }
   return damage.empty() ? obstacle : damage;
 }
 
-std::string describe_cluster(const Catalog& catalog, base::ClusterId cluster) {
-  const BackupFile& last = catalog.last(cluster);
-  return fmt::format("\n  cluster {} got to about revision {} at {}; its last snapshot is {}", base::to_hex(cluster),
-                     last.at.revision(), format_time(last.time), catalog.fulls(cluster).back().name());
-}
-
-[[noreturn]] void refuse_choice(const InputFolder& folder, const Catalog& catalog, const std::string& why) {
-  std::string text = "holds the backups of several clusters, and " + why +
-                     ". Choose with --time, or name a snapshot in that folder and add --revision:";
-  for (const base::ClusterId cluster : catalog.clusters()) text += describe_cluster(catalog, cluster);
-  refuse_folder(folder, text);
-}
-
-std::optional<BackupFile> last_full_before(const Catalog& catalog, base::ClusterId cluster, Target target) {
-  std::optional<BackupFile> found;
-  for (const BackupFile& full : catalog.fulls(cluster)) {
-    if (full.at.revision() <= target.revision.value_or(INT64_MAX) && full.time <= target.time.value_or(Time::max()))
-      found = full;
-  }
-  return found;
+bool is_reached(const Goal& goal, const Reach& reach) {
+  if (goal.cursor) return reach.end.revision() >= goal.cursor->revision() && reach.end.index >= goal.cursor->index;
+  return goal.revision ? reach.end.revision() >= *goal.revision : reach.obstacle.empty();
 }
 
 }  // namespace
 
-Reach reach_of(const InputFolder& folder, const Catalog& catalog, const BackupFile& full, Target target) {
+void refuse_folder(const InputFolder& folder, const std::string& what) {
+  throw base::FatalError(base::ExitCode::corrupt, folder.name() + " " + what);
+}
+
+bool Goal::is_after(const BackupFile& full) const {
+  return full.at.revision() <= revision.value_or(INT64_MAX) && (!cursor || cursor->covers(full.at));
+}
+
+std::string read_changes(const InputFolder& folder, const BackupFile& file,
+                         const std::function<bool(Time, const Increment&)>& visit) {
+  const auto input = open_listed(folder, file);
+  if (!input) return file.kind == BackupFile::Kind::open ? "" : file.name() + " is gone";
+  bool is_over = false;
+  const std::uint64_t whole_bytes = for_each_increment(*input, [&](Time time, const Increment& increment) {
+    is_over = !visit(time, increment);
+    return !is_over;
+  });
+  const bool is_torn = whole_bytes < input->size_bytes() || input->size_bytes() == 0;
+  if (is_over || !is_torn || file.kind == BackupFile::Kind::open) return {};
+  return file.name() + " is cut short or damaged at byte " + std::to_string(whole_bytes);
+}
+
+Reach reach_of(const InputFolder& folder, const Catalog& catalog, const BackupFile& full, Goal goal) {
   Reach reach{full.at, full.time, -1, 0, {}};
-  const auto step = [&](const Cursor&, Time time, const Increment& increment) {
-    const kv::Revision revision = std::min(increment.to.revision(), target.revision.value_or(INT64_MAX));
+  const kv::Revision revision_limit = goal.cursor ? goal.cursor->revision() : goal.revision.value_or(INT64_MAX);
+  const base::Index index_limit = goal.cursor ? goal.cursor->index : base::Index(UINT64_MAX);
+  const auto step = [&](const Cursor& known, Time time, const Increment& increment) {
+    if (goal.cursor && known.covers(*goal.cursor)) return false;
+    const kv::Revision revision = std::min(increment.to.revision(), revision_limit);
     if (revision > reach.end.revision() || revision == increment.to.revision()) reach.time = time;
     reach.end = Cursor::after(full.at.cluster, std::max(revision, reach.end.revision()),
-                              std::max(increment.to.index, reach.end.index));
+                              std::max(std::min(increment.to.index, index_limit), reach.end.index));
     if (increment.compacted <= revision) reach.compacted = std::max(reach.compacted, increment.compacted);
     for (const kv::RecordWrite& record : increment.records) reach.size_bytes += record.bytes.size();
     return revision == increment.to.revision();
   };
-  reach.obstacle = follow(folder, catalog.changes_after(full), full.at, target.time, step);
+  reach.obstacle = follow(folder, catalog.changes_after(full), full.at, step);
+  // A later snapshot proves changes of which no file tells.
+  const BackupFile& last = catalog.last(full.at.cluster);
+  const bool is_short = last.kind == BackupFile::Kind::full && goal.is_after(last) && !reach.end.covers(last.at);
+  if (reach.obstacle.empty() && is_short) reach.obstacle = "changes are missing before " + last.name();
   return reach;
 }
 
-BackupFile choose_full(const InputFolder& folder, const Catalog& catalog, Target target) {
-  const std::vector<base::ClusterId> clusters = catalog.clusters();
-  if (clusters.empty()) refuse_folder(folder, "holds no full snapshot of `whitewater backup`");
-  std::vector<BackupFile> candidates;
-  for (const base::ClusterId cluster : clusters) {
-    if (const auto full = last_full_before(catalog, cluster, target)) candidates.push_back(*full);
+std::unique_ptr<SnapshotFile> open_full(const InputFolder& folder, const BackupFile& full, const Progress& progress) {
+  try {
+    auto input = folder.open(full.name());
+    if (!input) refuse_folder(folder, "has lost " + full.name());
+    auto snapshot = std::make_unique<SnapshotFile>(std::move(input), Digest::required, progress);
+    const bool is_foreign = snapshot->provenance() && snapshot->provenance()->cluster != full.at.cluster;
+    if (is_foreign || snapshot->applied_index() != full.at.index)
+      refuse_folder(folder, "holds another snapshot under the name " + full.name());
+    return snapshot;
+  } catch (const base::FatalError& error) {
+    if (error.code() != base::ExitCode::corrupt && error.code() != base::ExitCode::disk) throw;
+    throw UnusableSnapshot(error.what());
   }
-  if (candidates.empty()) {
-    const BackupFile first = catalog.fulls(clusters.front()).front();
-    refuse_folder(folder, fmt::format("does not go back that far: it begins with revision {} at {}",
-                                      first.at.revision(), format_time(first.time)));
-  }
-  if (target.time) return std::ranges::max(candidates, {}, &BackupFile::time);
-  if (!target.revision) {
-    const auto revision_of = [&](base::ClusterId cluster) { return catalog.last(cluster).at.revision(); };
-    if (revision_of(std::ranges::max(clusters, {}, revision_of)) > revision_of(clusters.back())) {
-      refuse_choice(folder, catalog, "the newest has a lower revision than an earlier one");
-    }
-    return candidates.back();
-  }
-  if (candidates.size() == 1) return candidates.back();
-  const BackupFile nearest =
-      std::ranges::max(candidates, {}, [](const BackupFile& full) { return full.at.revision(); });
-  std::erase_if(candidates, [&](const BackupFile& full) {
-    return reach_of(folder, catalog, full, target).end.revision() < *target.revision;
-  });
-  if (candidates.size() > 1) refuse_choice(folder, catalog, "more than one of them had that revision");
-  return candidates.empty() ? nearest : candidates.back();
 }
 
-Chain::Chain(const InputFolder& folder, const Catalog& catalog, const BackupFile& full, Target target,
-             const Progress& progress)
+Chain::Chain(const InputFolder& folder, const Catalog& catalog, const BackupFile& full,
+             std::unique_ptr<SnapshotFile> snapshot, Goal goal)
     : folder_(folder),
       full_(full),
       changes_(catalog.changes_after(full)),
-      reach_(reach_of(folder, catalog, full, target)) {
-  if (full.at.revision() > target.revision.value_or(INT64_MAX) || full.time > target.time.value_or(Time::max())) {
-    refuse_folder(folder, "cannot go back from " + full.name() + ": name an earlier snapshot, or the folder");
-  }
+      reach_(reach_of(folder, catalog, full, goal)),
+      snapshot_(std::move(snapshot)) {
+  if (is_reached(goal, reach_)) return;
   const kv::Revision reached = reach_.end.revision();
-  if (target.revision ? reached < *target.revision : !reach_.obstacle.empty()) {
-    refuse_folder(
-        folder,
-        fmt::format("leads from its snapshot only to revision {} of {}{}{}. --revision {} restores that", reached,
-                    format_time(reach_.time), reach_.obstacle.empty() ? "" : ": ", reach_.obstacle, reached));
-  }
-  auto input = folder.open(full.name());
-  if (!input) refuse_folder(folder, "has lost " + full.name());
-  snapshot_ = std::make_unique<SnapshotFile>(std::move(input), Digest::required, progress);
-  if (snapshot_->applied_index() != full.at.index)
-    refuse_folder(folder, "holds another snapshot under the name " + full.name());
+  refuse_folder(folder, fmt::format("leads in cluster {} only to revision {} of {}{}{}. --revision {} restores that",
+                                    base::to_hex(full.at.cluster), reached, format_time(reach_.time),
+                                    reach_.obstacle.empty() ? "" : ": ", reach_.obstacle, reached));
 }
 
 kv::Revision Chain::compacted() const { return std::max(snapshot_->compacted(), reach_.compacted); }
@@ -147,7 +124,7 @@ kv::Revision Chain::compacted() const { return std::max(snapshot_->compacted(), 
 void Chain::replay(const std::function<void(const Cursor&, const Increment&)>& visit) const {
   bool is_whole = full_.at.covers(reach_.end);
   if (is_whole) return;
-  follow(folder_, changes_, full_.at, std::nullopt, [&](const Cursor& known, Time, const Increment& increment) {
+  follow(folder_, changes_, full_.at, [&](const Cursor& known, Time, const Increment& increment) {
     visit(known, increment);
     is_whole = std::max(known.position, increment.to.position) >= reach_.end.position &&
                std::max(known.index, increment.to.index) >= reach_.end.index;
@@ -158,11 +135,10 @@ void Chain::replay(const std::function<void(const Cursor&, const Increment&)>& v
 
 Tables Chain::tables() const {
   Tables tables = snapshot_->tables();
-  // Increments do not tell of renewals. A lease must not end early, so it gets its whole time.
-  for (auto& [id, lease] : tables.leases) lease.remaining_seconds = 0;
   replay([&](const Cursor& known, const Increment& increment) {
     for (const kv::TableChange& change : increment.table_changes) {
-      if (change.index <= known.index || change.revision > reach_.end.revision()) continue;
+      if (change.index <= known.index) continue;
+      if (change.index > reach_.end.index || change.revision > reach_.end.revision()) continue;
       if (!tables.apply(change.record, change.is_removal))
         refuse_folder(folder_, "holds a change that does not decode");
     }

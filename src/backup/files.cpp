@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <chrono>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
@@ -139,6 +140,36 @@ void OutputFile::rename(const std::string& final_path) {
   sync();
   rename_durably(path_, final_path);
   is_kept_ = true;
+}
+
+std::optional<FileStamp> stamp_of(const std::string& path) {
+  struct stat status{};
+  if (::stat(path.c_str(), &status) != 0) {
+    if (errno == ENOENT) return std::nullopt;
+    fail_on("examine", path);
+  }
+  const auto changed = std::chrono::seconds(status.st_mtim.tv_sec) + std::chrono::nanoseconds(status.st_mtim.tv_nsec);
+  return FileStamp{static_cast<std::uint64_t>(status.st_size), changed.count()};
+}
+
+bool is_at(const base::UniqueFd& file, const std::string& path) {
+  struct stat opened{};
+  struct stat named{};
+  return ::fstat(file.get(), &opened) == 0 && ::stat(path.c_str(), &named) == 0 && opened.st_dev == named.st_dev &&
+         opened.st_ino == named.st_ino;
+}
+
+std::uint64_t device_of(const std::string& path) {
+  struct stat status{};
+  for (fs::path at = fs::absolute(path); ::stat(at.c_str(), &status) != 0; at = at.parent_path()) {
+    if (errno != ENOENT || !at.has_relative_path()) fail_on("examine", at);
+  }
+  return status.st_dev;
+}
+
+void drop_from_cache(const std::string& path) {
+  const base::UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  if (file.is_open()) ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED);
 }
 
 void write_all(int fd, std::string_view bytes, const std::string& name) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -70,6 +71,21 @@ class OutputFile {
   std::uint64_t unflushed_bytes_ = 0;
   bool is_kept_ = false;
 };
+
+// Changes with every write to a file.
+struct FileStamp {
+  std::uint64_t size_bytes = 0;
+  std::int64_t changed_unix_ns = 0;
+  bool operator==(const FileStamp&) const = default;
+};
+// Nothing when there is no such file.
+[[nodiscard]] std::optional<FileStamp> stamp_of(const std::string& path);
+// False when the open file was deleted or moved, or another one has its name.
+[[nodiscard]] bool is_at(const base::UniqueFd& file, const std::string& path);
+// The file system of this path, or of the nearest folder above it that exists.
+[[nodiscard]] std::uint64_t device_of(const std::string& path);
+// So that the next read shows what the disk holds.
+void drop_from_cache(const std::string& path);
 
 void write_all(int fd, std::string_view bytes, const std::string& name);
 // Durable when it returns.

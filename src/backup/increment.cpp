@@ -34,6 +34,19 @@ Cursor take_cursor(base::ByteReader& reader) {
   return {base::ClusterId(reader.u64()), take_position(reader), base::Index(reader.u64())};
 }
 
+std::string increment_header(const Cursor& from, const Cursor& to, kv::Revision compacted, bool has_more,
+                             std::uint32_t record_count) {
+  std::string out;
+  base::ByteWriter header(out);
+  header.u8(increment_format);
+  put_cursor(header, from);
+  put_cursor(header, to);
+  header.u64(static_cast<std::uint64_t>(compacted));
+  header.u8(has_more ? 1 : 0);
+  header.u32(record_count);
+  return out;
+}
+
 bool is_place(const Cursor& cursor) { return cursor.position.main > 0 && cursor.position.main <= revision_max; }
 
 std::optional<Gap> gap_after(const kv::Store& store, const Cursor& now, const Cursor& cursor) {
@@ -103,16 +116,10 @@ std::variant<std::string, Gap> make_increment(const kv::Store& store, base::Clus
     to.index = std::max(to.index, change.index);
     return true;
   });
-  std::string out;
-  base::ByteWriter header(out);
-  header.u8(increment_format);
-  put_cursor(header, cursor);
-  put_cursor(header, to);
-  header.u64(static_cast<std::uint64_t>(store.compact_revision()));
-  header.u8(to != now ? 1 : 0);
-  header.u32(record_count);
-  return out + body;
+  return increment_header(cursor, to, store.compact_revision(), to != now, record_count) + body;
 }
+
+std::string empty_increment(const Cursor& at) { return increment_header(at, at, -1, false, 0); }
 
 base::Result<Increment> decode_increment(std::string_view bytes) {
   base::ByteReader reader(bytes);

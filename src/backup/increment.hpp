@@ -6,7 +6,8 @@
 // Increment: u8 format (1), cursor from, cursor to, u64 compacted revision, u8 whether more follows, u32 number of
 //   records; each record as u64 main, u32 sub, blob (kv/record.hpp); then to the end each change of a lease, user or role
 //   as u64 index, u64 revision, u8 removal, blob.
-// In a file: u32 CRC-32C of the rest, u64 milliseconds since 1970, blob increment.
+// In a file: u32 CRC-32C of the rest, u64 milliseconds since 1970, blob increment. An increment that ends where it
+//   begins notes that nothing had changed by that time.
 #pragma once
 
 #include <chrono>
@@ -74,6 +75,9 @@ struct Gap {
 // The encoded increment after `cursor`, with about `bytes_max` of records. Bounded work on the store's thread.
 [[nodiscard]] std::variant<std::string, Gap> make_increment(const kv::Store& store, base::ClusterId cluster,
                                                             Cursor cursor, std::size_t bytes_max);
+
+// The encoded increment from `at` to `at`.
+[[nodiscard]] std::string empty_increment(const Cursor& at);
 
 [[nodiscard]] std::string frame_increment(Time time, std::string_view encoded);
 // Visits the increments of a file until `visit` returns false or one is damaged. Returns the bytes before that one.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <charconv>
 #include <csignal>
 #include <filesystem>
 
@@ -34,7 +35,7 @@ Examples
 
 constexpr const char* restore_examples =
     R"(The members found a new cluster once each founder holds the same restored data. Stop the old cluster first.
-By default the revision moves a billion ahead and the past counts as compacted, so that every watcher starts anew.
+By default the revision moves past all that clients have seen, and the past counts as compacted: every watcher starts anew.
 
 Examples
   whitewater snapshot restore backup.db --data-dir /var/lib/whitewater
@@ -142,6 +143,15 @@ kv::Revision read_revision(const Line& line, std::string_view flag) {
   return revision;
 }
 
+base::ClusterId read_cluster(const Line& line) {
+  const std::string& text = line.text("--cluster");
+  std::uint64_t id = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), id, 16);
+  if (error != std::errc() || end != text.data() + text.size())
+    throw is_not("--cluster", text, "a cluster's id as `snapshot status` prints it");
+  return base::ClusterId(id);
+}
+
 BackupCommand with_path(const std::string& path) {
   if (path.empty()) throw WrongLine{"the path must not be empty"};
   BackupCommand command;
@@ -177,7 +187,14 @@ int run_snapshot_restore(const Line& line) {
                    "a time with its zone, such as 2026-03-01T12:00:00Z or 2026-03-01T13:00+01:00");
     }
   }
-  command.bump = line.is_on("--keep-revisions") ? 0 : read_revision(line, "--bump-revision");
+  if (line.has("--cluster")) command.target.cluster = read_cluster(line);
+  if (line.has("--bump-revision")) {
+    command.revisions.bump = read_revision(line, "--bump-revision");
+  } else if (!line.is_on("--keep-revisions")) {
+    command.revisions = {.bump = backup::revision_bump_default, .follows_founding_time = true};
+  }
+  command.is_json = line.output == Output::json;
+  command.ignores_corrupt_alarm = line.is_on("--ignore-corrupt-alarm");
   command.skips_hash_check = line.is_on("--skip-hash-check");
   command.is_into_members = line.is_on("--into-members");
   command.is_if_needed = line.is_on("--if-needed");
@@ -216,12 +233,11 @@ Flags restore_flags() {
        .value = "TIME",
        .help = "from a folder: the newest state that it had received by then",
        .excludes = "--revision"},
-      {.name = "--bump-revision",
-       .value = "N",
-       .help = "how far the revision moves ahead",
-       .fallback = std::to_string(backup::revision_bump_default)},
+      {"--cluster", "ID", "from a folder that holds several clusters: this one"},
+      {"--bump-revision", "N", "move the revision exactly this far; by default it follows the time of the founding"},
       {.name = "--keep-revisions", .help = "keep the revision and the history exactly", .excludes = "--bump-revision"},
-      {"--skip-hash-check", "", "take a file without SHA-256, such as etcd's member/snap/db"}};
+      {"--skip-hash-check", "", "take a file without SHA-256, such as etcd's member/snap/db"},
+      {"--ignore-corrupt-alarm", "", "take the file of an etcd that had the alarm CORRUPT"}};
 }
 
 Flags continuous_flags() {
@@ -261,7 +277,7 @@ Commands backup_commands() {
            with_codes(restore_examples),
            run_snapshot_restore,
            {{"SOURCE", "a snapshot of Whitewater or etcd, - for standard input, or the folder of `whitewater backup`"}},
-           restore_flags() + client},
+           restore_flags() + client + Flags{output}},
           {"backup",
            "Keeps a folder from which any recent revision can be restored.",
            with_codes(backup_examples),

@@ -1,17 +1,17 @@
 #include <fmt/format.h>
 
-#include <future>
+#include <algorithm>
 
 #include "backup/backup_folder.hpp"
 #include "cli/backup_commands.hpp"
 #include "cli/increment_source.hpp"
 #include "cli/long_work.hpp"
 #include "cli/snapshot_download.hpp"
+#include "cli/snapshot_keeper.hpp"
 
 namespace whitewater::cli {
 namespace {
 
-using backup::BackupFile;
 using backup::Cursor;
 using base::ExitCode;
 using base::FatalError;
@@ -19,40 +19,18 @@ using base::FatalError;
 // The precision of `restore --time`.
 constexpr auto increment_interval = std::chrono::milliseconds(250);
 constexpr auto disk_retry_pause = std::chrono::seconds(5);
-constexpr auto full_retry_pause = std::chrono::seconds(5);
 constexpr auto repeat_line_after = std::chrono::minutes(1);
-constexpr auto expiry_interval = std::chrono::minutes(1);
-
-void tell(const char* level, const std::string& text) {
-  std::fputs(fmt::format("{} {} {}\n", backup::format_time(time_of_day()), level, text).c_str(), stderr);
-}
-
-void only_check_not_stopped(const char*, std::uint64_t, std::uint64_t) { check_not_stopped(); }
-
-// Reads it back from the disk as a restore would, and returns the state that it holds.
-Cursor verify_snapshot(const std::string& path, base::ClusterId cluster) {
-  const backup::SnapshotFile file(backup::InputFile::open(path), backup::Digest::required, only_check_not_stopped);
-  (void)file.tables();
-  const kv::Revision revision = file.read([](kv::RecordId, const kv::RecordView&) { check_not_stopped(); });
-  return Cursor::after(cluster, revision, file.applied_index());
-}
-
-BackupFile take_snapshot(const client::Target& client, const backup::BackupFolder& folder) {
-  std::optional<backup::OutputFile> part;
-  const SnapshotSink sink{[&] { return part.emplace(folder.part_path()), true; },
-                          [&](std::string_view bytes) { part->append(bytes); }};
-  const Downloaded done = download_snapshot(client, sink, only_check_not_stopped);
-  part->sync();
-  const BackupFile full{BackupFile::Kind::full, done.time, verify_snapshot(part->path(), done.cluster)};
-  part->rename(folder.path_of(full));
-  tell("info", fmt::format("saved and verified {} ({})", full.name(), describe_size(done.size_bytes)));
-  return full;
-}
+// A longer silence is noted in the folder, so that a restore can tell a quiet cluster from a backup that was away.
+constexpr auto unnoted_quiet_max = std::chrono::seconds(1);
+constexpr auto look_interval = std::chrono::seconds(1);
+// Many files on a slow volume are looked at less often.
+constexpr int look_pause_factor = 20;
+constexpr auto clock_jump_min = std::chrono::seconds(5);
 
 class ContinuousBackup {
  public:
   explicit ContinuousBackup(const BackupCommand& command)
-      : command_(command), folder_(command.path), source_(command.client) {}
+      : command_(command), folder_(command.path), source_(command.client), keeper_(command, folder_) {}
   ~ContinuousBackup() { work_stop().request(); }
   ContinuousBackup(const ContinuousBackup&) = delete;
   ContinuousBackup& operator=(const ContinuousBackup&) = delete;
@@ -60,161 +38,204 @@ class ContinuousBackup {
   void run();
 
  private:
+  enum class Need : std::uint8_t { nothing, recover, reopen };
+
   void resume();
-  // True when more waits.
+  // These three return true when more waits.
+  bool turn();
   bool follow();
-  bool take(const std::string& encoded, Clock::time_point asked_at);
-  void tend_snapshots();
-  void tend_files();
+  bool take(const std::string& encoded, Clock::time_point asked_at, backup::Time asked_time);
+  void prepare_chain(const Cursor& first);
+  void note_quiet();
+  void look_at_folder();
+  void look_at_clock();
+  [[nodiscard]] bool is_done() const;
+  void on_interference(const backup::Interference& what);
   void on_trouble(const FatalError& error);
 
   const BackupCommand& command_;
   backup::BackupFolder folder_;
   IncrementSource source_;
+  SnapshotKeeper keeper_;
+  Need need_ = Need::reopen;
   Cursor cursor_;
-  Cursor unbroken_from_;                            // the increments have no gap from here to the cursor
-  std::optional<BackupFile> base_;                  // a verified snapshot that they continue
+  Cursor before_gap_;
   std::optional<Clock::time_point> up_to_date_at_;  // the increments hold everything from before
-  backup::Time followed_since_ = time_of_day();     // since the start, or the last gap
+  std::optional<Clock::time_point> verified_at_;    // the same, and the folder was seen to be whole afterwards
+  Clock::time_point appended_at_;
+  std::optional<backup::Time> quiet_until_;  // not in the folder yet
+  Clock::time_point next_look_;
+  Clock::time_point next_write_;
+  std::chrono::nanoseconds clock_offset_ = time_of_day().time_since_epoch() - Clock::now().time_since_epoch();
   bool has_been_served_ = false;
-  std::future<BackupFile> snapshot_;  // being taken or verified
-  Clock::time_point next_snapshot_try_;
-  Clock::time_point next_expiry_;
   std::optional<Clock::time_point> troubled_at_;  // of the last line about it
 };
 
 // Goes on where the folder ends.
 void ContinuousBackup::resume() {
-  unbroken_from_ = cursor_ = folder_.recover();
+  if (need_ == Need::reopen) folder_.reopen();
+  const Cursor end = folder_.recover();
+  if (need_ == Need::reopen) keeper_.on_reopened(end);
+  // A failed write leaves the folder at the cursor, and then what was verified still holds.
+  if (!end.covers(cursor_)) keeper_.on_new_chain(end);
+  cursor_ = end;
   up_to_date_at_.reset();
-  const backup::Catalog catalog = folder_.catalog();
-  const std::vector<BackupFile> fulls = catalog.fulls(cursor_.cluster);
-  const std::optional<BackupFile> verified = std::exchange(base_, std::nullopt);
-  if (fulls.empty()) return;
-  const BackupFile& full = fulls.back();
-  const backup::Reach reach = reach_of(folder_.directory(), catalog, full, {});
-  if (!reach.obstacle.empty()) return tell("warn", "gap: " + reach.obstacle + ". A new full snapshot follows");
-  unbroken_from_ = full.at;
-  if (!cursor_.covers(full.at)) cursor_ = reach.end;
-  if (verified == full) base_ = full;
-  if (base_ || snapshot_.valid()) return;
-  snapshot_ = std::async(std::launch::async, [full, path = folder_.path_of(full)] {
-    if (verify_snapshot(path, full.at.cluster) != full.at)
-      throw FatalError(ExitCode::corrupt, path + " is another snapshot than its name says");
-    return full;
-  });
+  quiet_until_.reset();
+  need_ = Need::nothing;
 }
 
 bool ContinuousBackup::follow() {
   const auto asked_at = Clock::now();
+  const backup::Time asked_time = time_of_day();
   backup::Question question{cursor_, std::nullopt};
-  if (base_ && up_to_date_at_)
-    question.verified_age = std::chrono::ceil<std::chrono::milliseconds>(asked_at - *up_to_date_at_);
+  if (verified_at_) question.verified_age = std::chrono::ceil<std::chrono::milliseconds>(asked_at - *verified_at_);
   const IncrementSource::Answer answer = source_.ask(question);
   if (const auto* failure = std::get_if<IncrementSource::Failure>(&answer)) {
+    note_quiet();
     throw FatalError(failure->is_refusal ? ExitCode::corrupt : ExitCode::network, failure->text);
   }
   has_been_served_ = true;
   const auto* gap = std::get_if<backup::Gap>(&answer);
-  if (gap == nullptr) return take(std::get<std::string>(answer), asked_at);
-  tell(
+  if (gap == nullptr) return take(std::get<std::string>(answer), asked_at, asked_time);
+  log_backup(
       "warn",
       fmt::format("gap after revision {}: {}. A new full snapshot follows; the revisions in between cannot be restored",
                   cursor_.revision(), gap->reason));
+  note_quiet();
   folder_.close();
-  cursor_ = {};
-  base_.reset();
+  before_gap_ = std::exchange(cursor_, {});
+  keeper_.on_new_chain(cursor_);
   up_to_date_at_.reset();
   return true;
 }
 
-bool ContinuousBackup::take(const std::string& encoded, Clock::time_point asked_at) {
+bool ContinuousBackup::take(const std::string& encoded, Clock::time_point asked_at, backup::Time asked_time) {
   const auto increment = backup::decode_increment(encoded);
   const bool is_first = cursor_ == Cursor();
   if (!increment || (!is_first && increment->from != cursor_)) {
     throw FatalError(ExitCode::network, "the answer is no increment that this version knows");
   }
-  if (is_first) {
-    // It may have been founded empty where a restore was meant.
-    if (increment->to.revision() == 1 && !folder_.catalog().clusters().empty() &&
-        folder_.catalog().fulls(increment->to.cluster).empty()) {
-      throw FatalError(
-          ExitCode::network,
-          "the cluster is new and holds no key, and the folder holds the backup of another one; it is left as it is until a key is written");
-    }
-    unbroken_from_ = increment->from;
-    followed_since_ = time_of_day();
-    tell("info", fmt::format("following cluster {} from revision {}", base::to_hex(increment->to.cluster),
-                             increment->to.revision()));
+  if (is_first) prepare_chain(increment->to);
+  if (is_first || increment->to != cursor_) {
+    note_quiet();
+    folder_.append(time_of_day(), *increment, encoded);
+    appended_at_ = Clock::now();
+  } else if (asked_at - appended_at_ > unnoted_quiet_max) {
+    quiet_until_ = asked_time;
   }
-  if (is_first || increment->to != cursor_) folder_.append(time_of_day(), *increment, encoded);
   cursor_ = increment->to;
+  if (is_first) {
+    keeper_.on_new_chain(increment->from);
+    log_backup("info",
+               fmt::format("following cluster {} from revision {}", base::to_hex(cursor_.cluster), cursor_.revision()));
+  }
   if (!increment->has_more) up_to_date_at_ = asked_at;
   if (std::exchange(troubled_at_, std::nullopt))
-    tell("info", fmt::format("going on at revision {}", cursor_.revision()));
+    log_backup("info", fmt::format("going on at revision {}", cursor_.revision()));
   return increment->has_more;
 }
 
-void ContinuousBackup::tend_snapshots() {
-  if (snapshot_.valid() && snapshot_.wait_for(std::chrono::seconds(0)) == std::future_status::ready) {
-    try {
-      const BackupFile full = snapshot_.get();
-      // A gap may have come meanwhile, or a member without a leader may have served an older state.
-      if (cursor_ != Cursor() && full.at.covers(unbroken_from_)) base_ = full;
-      if (base_ != full && full.time >= followed_since_) next_snapshot_try_ = Clock::now() + full_retry_pause;
-      next_expiry_ = {};
-    } catch (const FatalError& error) {
-      if (command_.is_once && error.code() != ExitCode::corrupt) throw;
-      if (!is_stopped()) tell("error", std::string("no full snapshot: ") + error.what());
-      next_snapshot_try_ = Clock::now() + full_retry_pause;
-    }
+void ContinuousBackup::prepare_chain(const Cursor& first) {
+  // It may have been founded empty where a restore was meant.
+  const std::vector<base::ClusterId> known = folder_.catalog().clusters();
+  if (first.revision() == 1 && !known.empty() && std::ranges::count(known, first.cluster) == 0) {
+    throw FatalError(
+        ExitCode::network,
+        "the cluster is new and holds no key, and the folder holds the backup of another one; it is left as it is until a key is written");
   }
-  const bool is_due = !base_ || time_of_day() - base_->time >= command_.full_every;
-  if (!is_due || snapshot_.valid() || cursor_ == Cursor() || Clock::now() < next_snapshot_try_) return;
-  snapshot_ = std::async(std::launch::async, take_snapshot, std::cref(command_.client), std::cref(folder_));
+  const Cursor end = std::exchange(before_gap_, {});
+  if (first.cluster != end.cluster || first.covers(end)) return;
+  // Its disks were replaced by older copies. A restore would join the two histories, which have the same revisions.
+  log_backup("warn", fmt::format("the cluster has gone back from revision {} to {}. Its backup so far is now in {}, "
+                                 "which can be restored and is never deleted",
+                                 end.revision(), first.revision(), folder_.set_aside(end)));
+  keeper_.on_reopened({});
 }
 
-void ContinuousBackup::tend_files() {
+void ContinuousBackup::note_quiet() {
+  if (const auto time = std::exchange(quiet_until_, std::nullopt))
+    folder_.append(*time, {cursor_, cursor_, -1, false, {}, {}}, backup::empty_increment(cursor_));
+}
+
+void ContinuousBackup::look_at_folder() {
+  const auto began = Clock::now();
+  if (began < next_look_ && !command_.is_once) return;
+  folder_.check_untouched();
+  if (keeper_.is_restorable() && up_to_date_at_) verified_at_ = up_to_date_at_;
+  next_look_ = began + std::max<Clock::duration>(look_interval, (Clock::now() - began) * look_pause_factor);
+}
+
+void ContinuousBackup::look_at_clock() {
+  const std::chrono::nanoseconds offset = time_of_day().time_since_epoch() - Clock::now().time_since_epoch();
+  const auto jump = std::chrono::round<std::chrono::seconds>(offset - std::exchange(clock_offset_, offset));
+  if (std::chrono::abs(jump) < clock_jump_min) return;
+  log_backup("warn", fmt::format("the clock has jumped by {:+} s at revision {}. The backup goes on; restore the times "
+                                 "in between by --revision",
+                                 jump.count(), std::max<kv::Revision>(cursor_.revision(), 0)));
+}
+
+bool ContinuousBackup::turn() {
+  look_at_clock();
+  const bool may_write = Clock::now() >= next_write_;
+  if (need_ != Need::nothing && may_write) resume();
+  if (need_ == Need::reopen) return false;
+  // Before anything is written, and also while nothing can be: it makes the room.
+  keeper_.tend(cursor_);
+  if (need_ != Need::nothing) return false;
+  look_at_folder();
+  if (is_done()) return false;
   folder_.maybe_close(time_of_day());
-  if (!base_ || Clock::now() < next_expiry_) return;
-  next_expiry_ = Clock::now() + expiry_interval;
-  const std::size_t deleted = folder_.delete_expired(cursor_.cluster, time_of_day() - command_.keep);
-  if (deleted != 0) tell("info", fmt::format("deleted {} files that --keep does not need", deleted));
+  return follow();
+}
+
+bool ContinuousBackup::is_done() const {
+  return command_.is_once && verified_at_ && keeper_.is_restorable() && !keeper_.is_busy();
+}
+
+void ContinuousBackup::on_interference(const backup::Interference& what) {
+  log_backup("warn",
+             std::string(what.what()) + ", and not by this backup. It is not verified until it has been read again");
+  need_ = Need::reopen;
+  verified_at_.reset();
 }
 
 void ContinuousBackup::on_trouble(const FatalError& error) {
-  if (command_.is_once || (error.code() == ExitCode::corrupt && !has_been_served_)) throw error;
+  const bool is_of_folder = error.code() != ExitCode::network && error.code() != ExitCode::corrupt;
+  if (is_of_folder) {
+    need_ = std::max(need_, Need::recover);
+    keeper_.on_write_failed();
+    next_write_ = Clock::now() + disk_retry_pause;
+  }
+  const bool may_get_room = is_of_folder && need_ != Need::reopen && keeper_.may_make_room();
+  if ((command_.is_once && !may_get_room) || (error.code() == ExitCode::corrupt && !has_been_served_)) throw error;
   if (!troubled_at_ || Clock::now() - *troubled_at_ >= repeat_line_after) {
     troubled_at_ = Clock::now();
-    tell("error", std::string("the backup stands still: ") + error.what());
+    log_backup("error", std::string("the backup stands still: ") + error.what());
   }
 }
 
 void ContinuousBackup::run() {
   resume();
-  if (cursor_ != Cursor()) tell("info", fmt::format("{} ends at revision {}", command_.path, cursor_.revision()));
-  bool is_resumed = true;
+  if (cursor_ != Cursor()) log_backup("info", fmt::format("{} ends at revision {}", command_.path, cursor_.revision()));
   while (!is_stopped()) {
     bool has_more = false;
     try {
-      if (!is_resumed) resume();
-      is_resumed = true;
-      tend_files();
-      has_more = follow();
-      tend_snapshots();
+      has_more = turn();
+    } catch (const backup::Interference& what) {
+      on_interference(what);
     } catch (const FatalError& error) {
       if (is_stopped()) break;
       on_trouble(error);
-      is_resumed = error.code() == ExitCode::network || error.code() == ExitCode::corrupt;
     }
-    if (command_.is_once && base_ && up_to_date_at_ && !snapshot_.valid()) {
-      tend_files();
-      break;
-    }
-    if (!has_more) pause_for(is_resumed ? increment_interval : disk_retry_pause);
+    if (is_done()) break;
+    if (!has_more) pause_for(increment_interval);
   }
-  if (is_resumed) folder_.close();
-  tell("info", fmt::format("stopped at revision {}", std::max<kv::Revision>(cursor_.revision(), 0)));
+  if (need_ == Need::nothing) {
+    note_quiet();
+    folder_.close();
+  }
+  log_backup("info", fmt::format("stopped at revision {}", std::max<kv::Revision>(cursor_.revision(), 0)));
+  if (command_.is_once && !is_done()) check_not_stopped();
 }
 
 }  // namespace

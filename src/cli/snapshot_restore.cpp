@@ -2,6 +2,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+#include <boost/json/value.hpp>
 #include <filesystem>
 
 #include "backup/files.hpp"
@@ -18,41 +21,61 @@ struct RestoreSource {
   std::unique_ptr<backup::Directory> folder;
   std::unique_ptr<backup::History> history;
   kv::Revision seen = 0;
-  std::string moment;  // for the last line
+  std::optional<base::ClusterId> cluster;
+  std::optional<backup::Time> time;
+  std::vector<std::string> warnings;
 };
 
-RestoreSource open_chain(const std::string& path, std::optional<backup::BackupFile> full, backup::Target target,
-                         const backup::Progress& progress) {
+RestoreSource open_folder(const std::string& path, const backup::Target& target, const backup::Progress& progress) {
   RestoreSource source;
   source.folder = std::make_unique<backup::Directory>(path);
   const backup::Catalog catalog(source.folder->list());
-  if (!full) full = choose_full(*source.folder, catalog, target);
-  auto chain = std::make_unique<backup::Chain>(*source.folder, catalog, *full, target, progress);
-  source.moment = " as of " + backup::format_time(chain->time());
-  source.history = std::move(chain);
+  backup::Choice choice = choose_state(*source.folder, catalog, target, progress);
+  source.cluster = choice.chain->full().at.cluster;
+  source.time = choice.chain->reach().time;
+  source.warnings = std::move(choice.warnings);
+  source.history = std::move(choice.chain);
   for (const backup::BackupFile& file : catalog.files()) source.seen = std::max(source.seen, file.at.revision());
+  return source;
+}
+
+RestoreSource open_file(const BackupCommand& command, const backup::Progress& progress) {
+  const std::string spool =
+      command.is_into_members ? std::filesystem::temp_directory_path().string() : command.data_dir;
+  auto file = std::make_unique<backup::SnapshotFile>(
+      command.path == "-" ? backup::InputFile::of_standard_input(spool, progress)
+                          : backup::InputFile::open(command.path),
+      command.skips_hash_check ? backup::Digest::optional : backup::Digest::required, progress,
+      command.ignores_corrupt_alarm ? backup::CorruptAlarm::is_ignored : backup::CorruptAlarm::refuses);
+  RestoreSource source;
+  if (const auto& provenance = file->provenance()) {
+    source.cluster = provenance->cluster;
+    source.time = provenance->time;
+  }
+  if (!file->corrupt_members().empty())
+    source.warnings.push_back(file->name() + " holds etcd's alarm CORRUPT, so its keys may be wrong");
+  source.history = std::move(file);
   return source;
 }
 
 RestoreSource open_source(const BackupCommand& command, const backup::Progress& progress) {
   std::error_code error;
-  if (std::filesystem::is_directory(command.path, error))
-    return open_chain(command.path, std::nullopt, command.target, progress);
-  if (command.target.revision || command.target.time) {
-    const std::filesystem::path path = std::filesystem::absolute(command.path);
-    const auto full = backup::BackupFile::of_name(path.filename().string());
-    if (full && full->kind == backup::BackupFile::Kind::full)
-      return open_chain(path.parent_path(), full, command.target, progress);
-    throw base::FatalError(base::ExitCode::usage,
-                           "--revision and --time need the folder of `whitewater backup`, or a snapshot in it");
+  backup::Target target = command.target;
+  if (std::filesystem::is_directory(command.path, error)) return open_folder(command.path, target, progress);
+  const std::filesystem::path path = std::filesystem::absolute(command.path);
+  target.full = backup::BackupFile::of_name(path.filename().string());
+  if (target.full && target.full->kind != backup::BackupFile::Kind::full) target.full.reset();
+  if (target.revision || target.time || target.cluster) {
+    if (target.full) return open_folder(path.parent_path(), target, progress);
+    throw base::FatalError(
+        base::ExitCode::usage,
+        "--revision, --time and --cluster need the folder of `whitewater backup`, or a snapshot in it");
   }
-  const std::string spool =
-      command.is_into_members ? std::filesystem::temp_directory_path().string() : command.data_dir;
-  RestoreSource source;
-  source.history = std::make_unique<backup::SnapshotFile>(
-      command.path == "-" ? backup::InputFile::of_standard_input(spool, progress)
-                          : backup::InputFile::open(command.path),
-      command.skips_hash_check ? backup::Digest::optional : backup::Digest::required, progress);
+  RestoreSource source = open_file(command, progress);
+  if (!target.full) return source;
+  source.cluster = source.cluster.value_or(target.full->at.cluster);
+  source.time = source.time.value_or(target.full->time);
+  source.warnings.emplace_back("this snapshot is restored alone. For the changes after it, name its folder");
   return source;
 }
 
@@ -64,7 +87,7 @@ bool do_members_need_data(const BackupCommand& command) {
   if (!command.is_if_needed) {
     throw base::FatalError(base::ExitCode::data_directory, why + ". A restore needs members that have no data");
   }
-  (void)print(why + "\n");
+  print_result(command, boost::json::object{{"restored", false}, {"reason", why}}, why + "\n");
   return false;
 }
 
@@ -77,6 +100,54 @@ std::string step_for_owner(const std::string& data_dir) {
                      directory.st_gid, data_dir);
 }
 
+std::string describe_source(const BackupCommand& command, const RestoreSource& source) {
+  if (source.cluster && source.time)
+    return fmt::format("cluster {} as of {}", base::to_hex(*source.cluster), backup::format_time(*source.time));
+  std::string text = "a cluster and a time that the file does not name";
+  const auto stamp = command.path == "-" ? std::nullopt : backup::stamp_of(command.path);
+  if (!stamp) return text;
+  const auto written = std::chrono::floor<std::chrono::milliseconds>(std::chrono::nanoseconds(stamp->changed_unix_ns));
+  return fmt::format("{} (it was written at {})", text, backup::format_time(backup::Time(written)));
+}
+
+std::string describe_revisions(const BackupCommand& command, const backup::RestoreSummary& summary) {
+  if (command.revisions.follows_founding_time)
+    return "The cluster gets a revision beyond all earlier ones when it is founded; those count as compacted.";
+  const std::string moved =
+      summary.revision == summary.saved_revision
+          ? "Revisions and history are kept."
+          : fmt::format("The cluster goes on at revision {}; earlier ones count as compacted.", summary.revision);
+  return moved + " That is safe only if no client has seen a later revision.";
+}
+
+void report_restore(const BackupCommand& command, const RestoreSource& source, const backup::RestoreSummary& summary) {
+  using Json = boost::json::value;
+  std::vector<std::string> warnings = source.warnings;
+  warnings.insert(warnings.end(), summary.warnings.begin(), summary.warnings.end());
+  for (const std::string& warning : warnings) complain(CliExit::ok, warning);
+  const std::string next = command.is_into_members
+                               ? "The members found their cluster now."
+                               : fmt::format("{}Start a member on {} once every founder has the restored data {}.",
+                                             step_for_owner(command.data_dir), command.data_dir, summary.origin);
+  const boost::json::object json{
+      {"restored", true},
+      {"cluster", source.cluster ? Json(base::to_hex(*source.cluster)) : Json()},
+      {"revision", summary.saved_revision},
+      {"time", source.time ? Json(backup::format_time(*source.time)) : Json()},
+      {"new_revision", command.revisions.follows_founding_time ? Json() : Json(summary.revision)},
+      {"keys", summary.keys},
+      {"leases", summary.leases},
+      {"users", summary.users},
+      {"roles", summary.roles},
+      {"origin", summary.origin},
+      {"warnings", boost::json::array(warnings.begin(), warnings.end())},
+      {"next", next}};
+  print_result(
+      command, json,
+      fmt::format("Restored revision {} of {}: {}.\n{}\n{}\n", summary.saved_revision, describe_source(command, source),
+                  describe_content(summary), describe_revisions(command, summary), next));
+}
+
 }  // namespace
 
 void restore_snapshot(const BackupCommand& command) {
@@ -85,7 +156,9 @@ void restore_snapshot(const BackupCommand& command) {
   if (!command.is_into_members) directory.emplace(command.data_dir);
   ProgressLine line;
   const RestoreSource source = open_source(command, line.callback());
-  const backup::Restore restore(*source.history, {command.bump, source.seen}, line.callback());
+  backup::RestoreOptions options = command.revisions;
+  options.seen = source.seen;
+  const backup::Restore restore(*source.history, options, line.callback());
   if (directory) {
     directory->write(restore);
     directory->finish();
@@ -93,18 +166,7 @@ void restore_snapshot(const BackupCommand& command) {
     push_restore(command.client, restore);
   }
   line.clear();
-  const backup::RestoreSummary& summary = restore.summary();
-  for (const std::string& warning : summary.warnings) complain(CliExit::ok, warning);
-  const std::string moved =
-      summary.revision == summary.saved_revision
-          ? "Revisions and history are kept."
-          : fmt::format("The cluster goes on at revision {}; earlier ones count as compacted.", summary.revision);
-  const std::string next = directory
-                               ? fmt::format("{}Start a member on {} once every founder has the restored data {}.",
-                                             step_for_owner(command.data_dir), command.data_dir, summary.origin)
-                               : "The members found their cluster now.";
-  (void)print(fmt::format("Restored revision {}{}: {}.\n{}\n{}\n", summary.saved_revision, source.moment,
-                          describe_content(summary), moved, next));
+  report_restore(command, source, restore.summary());
 }
 
 }  // namespace whitewater::cli

@@ -13,21 +13,21 @@
 namespace whitewater::cli {
 namespace {
 
-void print_status(const BackupCommand& command, const boost::json::value& json, const std::string& text) {
-  if (print(command.is_json ? serialize(json) + "\n" : text)) return;
-  throw base::FatalError(base::ExitCode::failure, "cannot write the output");
-}
-
 void show_file(const BackupCommand& command) {
   ProgressLine line;
   const backup::SnapshotFile file(command.path == "-" ? backup::InputFile::of_standard_input(
                                                             std::filesystem::temp_directory_path(), line.callback())
                                                       : backup::InputFile::open(command.path),
-                                  backup::Digest::optional, line.callback());
+                                  backup::Digest::optional, line.callback(), backup::CorruptAlarm::is_ignored);
   const backup::RestoreSummary summary = backup::Restore(file, {}, line.callback()).summary();
   line.clear();
   for (const std::string& warning : summary.warnings) complain(CliExit::ok, warning);
-  const boost::json::object json{{"revision", summary.revision},
+  using Json = boost::json::value;
+  const auto& saved = file.provenance();
+  const bool is_corrupt = !file.corrupt_members().empty();
+  const boost::json::object json{{"cluster", saved ? Json(base::to_hex(saved->cluster)) : Json()},
+                                 {"time", saved ? Json(backup::format_time(saved->time)) : Json()},
+                                 {"revision", summary.revision},
                                  {"compact_revision", summary.compacted},
                                  {"keys", summary.keys},
                                  {"leases", summary.leases},
@@ -35,42 +35,62 @@ void show_file(const BackupCommand& command) {
                                  {"roles", summary.roles},
                                  {"auth_enabled", summary.has_auth},
                                  {"size_bytes", file.size_bytes()},
-                                 {"has_sha256", file.has_digest()}};
-  print_status(
+                                 {"has_sha256", file.has_digest()},
+                                 {"has_corrupt_alarm", is_corrupt}};
+  const std::string cluster = saved ? fmt::format("cluster    {}, saved at {}\n", base::to_hex(saved->cluster),
+                                                  backup::format_time(saved->time))
+                                    : "";
+  print_result(
       command, json,
-      fmt::format(
-          "revision   {}, with the history from {} on\nholds      {}\nauth       {}\nsize       {}\nSHA-256    {}\n",
-          summary.revision, std::max<kv::Revision>(summary.compacted, 1), describe_content(summary),
-          summary.has_auth ? "enabled" : "disabled", describe_size(file.size_bytes()),
-          file.has_digest() ? "matches" : "none: a restore needs --skip-hash-check"));
+      cluster +
+          fmt::format(
+              "revision   {}, with the history from {} on\nholds      {}\nauth       {}\nsize       {}\nSHA-256    {}\n",
+              summary.revision, std::max<kv::Revision>(summary.compacted, 1), describe_content(summary),
+              summary.has_auth ? "enabled" : "disabled", describe_size(file.size_bytes()),
+              file.has_digest() ? "matches" : "none: a restore needs --skip-hash-check") +
+          (is_corrupt ? "alarm      CORRUPT\n" : ""));
+  file.check_no_corrupt_alarm();
 }
 
 // Empty: it is whole.
 std::string damage_of(const backup::Directory& folder, const backup::BackupFile& full, ProgressLine& line) {
   try {
-    const backup::SnapshotFile file(backup::InputFile::open(folder.name() + "/" + full.name()),
-                                    backup::Digest::required, line.callback());
+    (void)open_full(folder, full, line.callback());
     return {};
-  } catch (const base::FatalError& error) {
-    check_not_stopped();
+  } catch (const backup::UnusableSnapshot& error) {
     return error.what();
   }
+}
+
+// By the code of the restore itself, so that the two never disagree.
+void check_newest_state(const backup::Directory& folder, const backup::Catalog& catalog) {
+  ProgressLine line;
+  backup::Choice choice;
+  try {
+    choice = choose_state(folder, catalog, {.cluster = catalog.all_clusters().back()}, line.callback());
+    (void)backup::Restore(*choice.chain, {.bump = backup::revision_bump_default}, line.callback());
+  } catch (const base::FatalError& error) {
+    throw base::FatalError(error.code(), std::string("the newest state cannot be restored: ") + error.what());
+  }
+  line.clear();
+  for (const std::string& warning : choice.warnings) complain(CliExit::ok, warning);
+  if (const std::string doubt = doubt_about_newest(catalog); !doubt.empty())
+    complain(CliExit::ok, "the folder holds several clusters, and " + doubt + ": a restore asks for --cluster");
 }
 
 void show_folder(const BackupCommand& command) {
   const backup::Directory folder(command.path);
   const backup::Catalog catalog(folder.list());
-  if (catalog.clusters().empty()) (void)choose_full(folder, catalog, {});  // refuses
+  if (catalog.all_clusters().empty()) (void)choose_state(folder, catalog, {}, {});  // refuses
   ProgressLine line;
   boost::json::array json;
   std::string text;
-  std::string problem;
-  for (const base::ClusterId cluster : catalog.clusters()) {
+  for (const base::ClusterId cluster : catalog.all_clusters()) {
     text += "cluster " + base::to_hex(cluster) + "\n";
     for (const backup::BackupFile& full : catalog.fulls(cluster)) {
       const std::string damage = damage_of(folder, full, line);
       const backup::Reach reach = reach_of(folder, catalog, full, {});
-      problem = damage.empty() ? reach.obstacle : damage;
+      const std::string& problem = damage.empty() ? reach.obstacle : damage;
       json.push_back(boost::json::object{{"cluster", base::to_hex(cluster)},
                                          {"snapshot", full.name()},
                                          {"first_revision", full.at.revision()},
@@ -86,9 +106,8 @@ void show_folder(const BackupCommand& command) {
     }
   }
   line.clear();
-  print_status(command, json, text);
-  if (!problem.empty())
-    throw base::FatalError(base::ExitCode::corrupt, "the newest state cannot be restored: " + problem);
+  print_result(command, json, text);
+  check_newest_state(folder, catalog);
 }
 
 }  // namespace
@@ -96,6 +115,11 @@ void show_folder(const BackupCommand& command) {
 void show_snapshot_status(const BackupCommand& command) {
   std::error_code error;
   return std::filesystem::is_directory(command.path, error) ? show_folder(command) : show_file(command);
+}
+
+void print_result(const BackupCommand& command, const boost::json::value& json, const std::string& text) {
+  if (print(command.is_json ? serialize(json) + "\n" : text)) return;
+  throw base::FatalError(base::ExitCode::failure, "cannot write the output");
 }
 
 std::string describe_content(const backup::RestoreSummary& summary) {

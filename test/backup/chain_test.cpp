@@ -1,5 +1,4 @@
-#include "backup/chain.hpp"
-
+#include "backup/choice.hpp"
 #include "backup/random_store.hpp"
 #include "catch.hpp"
 
@@ -8,6 +7,8 @@ namespace {
 
 using namespace std::chrono_literals;
 using FileKind = BackupFile::Kind;
+
+using Catch::Matchers::Contains;
 
 // What `whitewater backup` does, without a network and a disk. Each call takes a second.
 struct Recorder {
@@ -25,11 +26,14 @@ struct Recorder {
     held = source.store.hold(cursor.revision());
     has_more = increment->has_more;
   }
-  void save() {
+  // Returns the file's name.
+  std::string save() {
     now += 1s;
     source.persist();
     const Cursor at = Cursor::after(own_cluster, source.store.current_revision(), source.store.applied_index());
-    folder.files[BackupFile{FileKind::full, now, at}.name()] = export_of(source.store);
+    std::string name = BackupFile{FileKind::full, now, at}.name();
+    folder.files[name] = export_of(source.store);
+    return name;
   }
   // One write in a file of its own. Returns the file's name.
   std::string put() {
@@ -38,10 +42,24 @@ struct Recorder {
     poll();
     return file;
   }
-  [[nodiscard]] std::unique_ptr<kv::Store> restore(Target target) const {
-    const Catalog catalog(folder.list());
-    return store_of(
-        Restore(Chain(folder, catalog, choose_full(folder, catalog, target), target, no_progress), {}, no_progress));
+  [[nodiscard]] Choice choose(const Target& target) const {
+    return choose_state(folder, Catalog(folder.list()), target, no_progress);
+  }
+  [[nodiscard]] std::unique_ptr<kv::Store> restore(const Target& target) const {
+    return store_of(Restore(*choose(target).chain, {}, no_progress));
+  }
+  // The refusal, or the revision with the warnings.
+  [[nodiscard]] std::string outcome(const Target& target) const {
+    std::string text;
+    const std::string refusal = refusal_of([&] {
+      const Choice choice = choose(target);
+      text = fmt::format("revision {}.{}", choice.chain->reach().end.revision(), fmt::join(choice.warnings, ""));
+    });
+    return text + refusal;
+  }
+  // The files of another cluster, by their names alone.
+  void add(const std::vector<BackupFile>& files) {
+    for (const BackupFile& one : files) folder.files[one.name()] = "";
   }
 
   RandomStore source;
@@ -63,6 +81,12 @@ std::vector<std::string> names_of(const std::vector<BackupFile>& files) {
 BackupFile file_at(FileKind kind, int hour, kv::Revision revision, base::ClusterId cluster = own_cluster) {
   return {kind, Time(std::chrono::hours(hour)),
           Cursor::after(cluster, revision, base::Index(static_cast<std::uint64_t>(revision)))};
+}
+
+std::vector<std::string> expired_of(const std::vector<BackupFile>& files, const BackupFile& verified, int since_hour,
+                                    std::size_t fulls_min = 1) {
+  return names_of(
+      Catalog(names_of(files)).expired({verified, own_cluster, Time(100h), 100h - since_hour * 1h, fulls_min}));
 }
 
 }  // namespace
@@ -192,25 +216,121 @@ TEST_CASE("S87: retention keeps what a restore to any moment of its window needs
   const std::vector<BackupFile> files{file_at(FileKind::changes, 0, 10), file_at(FileKind::full, 1, 15),
                                       file_at(FileKind::changes, 2, 20), file_at(FileKind::full, 3, 25),
                                       file_at(FileKind::changes, 4, 30), file_at(FileKind::full, 6, 35)};
-  const Catalog catalog(names_of(files));
-  CHECK(catalog.expired(own_cluster, Time(2h)).empty());
-  CHECK(names_of(catalog.expired(own_cluster, Time(5h))) == names_of({files[0], files[1]}));
-  CHECK(names_of(catalog.expired(own_cluster, Time(99h))) == names_of({files[0], files[1], files[2], files[3]}));
-  CHECK(catalog.expired(base::ClusterId(6), Time(99h)).empty());
+  CHECK(expired_of(files, files[5], 2).empty());
+  CHECK(expired_of(files, files[5], 5) == names_of({files[0], files[1]}));
+  CHECK(expired_of(files, files[5], 99) == names_of({files[0], files[1], files[2], files[3]}));
+  CHECK(expired_of(files, file_at(FileKind::full, 7, 35), 99).empty());
+}
+
+TEST_CASE("S87: retention trusts neither a snapshot that is not verified nor the clock") {
+  std::vector<BackupFile> files{file_at(FileKind::full, 1, 10), file_at(FileKind::full, 2, 20),
+                                file_at(FileKind::full, 3, 30), file_at(FileKind::full, 4, 40)};
+  CHECK(expired_of(files, files[1], 99) == names_of({files[0]}));
+  CHECK(expired_of(files, files[3], 99, 3) == names_of({files[0]}));
+  files[1].time += 9000h;
+  CHECK(expired_of(files, files[3], 3) == names_of({files[0], files[1]}));
 }
 
 TEST_CASE("S87: the last state of an earlier cluster stays until the present one has passed its revision") {
   const BackupFile earlier = file_at(FileKind::full, 1, 500, base::ClusterId(9));
-  const MemoryFolder folder;
-  const Catalog by_mistake(names_of({earlier, file_at(FileKind::full, 2, 3)}));
-  CHECK(by_mistake.expired(own_cluster, Time(99h)).empty());
-  CHECK_THAT(refusal_of([&] { (void)choose_full(folder, by_mistake, {}); }),
-             Catch::Matchers::StartsWith("folder holds the backups of several clusters"));
-  CHECK(choose_full(folder, by_mistake, {.time = Time(1h)}) == earlier);
-  const Catalog restored(names_of({earlier, file_at(FileKind::full, 2, 1500)}));
-  CHECK(names_of(restored.expired(own_cluster, Time(99h))) == names_of({earlier}));
-  CHECK(choose_full(folder, restored, {}).at.revision() == 1500);
-  CHECK(choose_full(folder, restored, {500}) == earlier);
+  const BackupFile by_mistake = file_at(FileKind::full, 2, 3);
+  const BackupFile restored = file_at(FileKind::full, 2, 1500);
+  CHECK(expired_of({earlier, by_mistake}, by_mistake, 99).empty());
+  CHECK(expired_of({earlier, restored}, restored, 99) == names_of({earlier}));
+  CHECK(expired_of({earlier, restored}, restored, 99, 2).empty());
+  // The first snapshot of the present cluster will need these changes.
+  CHECK(expired_of({earlier, file_at(FileKind::changes, 2, 1500)}, earlier, 99).empty());
+}
+
+TEST_CASE("S86: a restore stops where several clusters could be meant") {
+  Recorder backup(1);
+  backup.save();
+  backup.put();
+  const auto other = [&](FileKind kind, std::chrono::seconds later, kv::Revision revision) {
+    return BackupFile{kind, backup.now + later, Cursor::after(base::ClusterId(9), revision, base::Index(1))};
+  };
+  std::string why;
+  SECTION("an empty one has followed") {
+    backup.add({other(FileKind::full, -1h, 500)});
+    why = "the newest has a lower revision";
+  }
+  SECTION("the newest has no snapshot yet") {
+    backup.add({other(FileKind::changes, 1h, 500)});
+    why = "the newest has no full snapshot";
+  }
+  SECTION("both were backed up at once") {
+    backup.add({other(FileKind::full, -1h, 1), other(FileKind::full, 1h, 500)});
+    why = "they ran at the same time";
+    CHECK_THAT(backup.outcome({.time = backup.now}), Contains("more than one of them ran at that time"));
+    CHECK_THAT(backup.outcome({2}), Contains("more than one of them had that revision"));
+  }
+  CHECK_THAT(backup.outcome({}), Contains(why) && Contains("Choose with --cluster"));
+  CHECK(backup.outcome({.cluster = own_cluster}) == "revision 2.");
+  CHECK_THAT(backup.outcome({.cluster = base::ClusterId(7)}), Contains("holds no backup of cluster"));
+}
+
+TEST_CASE("a damaged snapshot gives way to the one before it, if the changes lead as far") {
+  Recorder backup(1);
+  const std::string first = backup.save();
+  const std::string between = backup.put();
+  const std::string newest = backup.save();
+  backup.folder.files[newest][9000] ^= 1;
+  for (const Target& target : {Target{}, Target{2}, Target{.time = backup.now}}) {
+    CHECK_THAT(backup.outcome(target),
+               Contains("revision 2." + newest + " is damaged") && Contains("begins with " + first));
+  }
+  backup.folder.files.erase(between);
+  CHECK_THAT(backup.outcome({}), Contains("is damaged") && Contains("--revision 1 restores that"));
+  CHECK(backup.outcome({1}) == "revision 1.");
+  backup.folder.files[first] = backup.folder.files[newest];
+  CHECK_THAT(backup.outcome({}), Contains("No other snapshot can stand in"));
+}
+
+TEST_CASE("S86: a restore to a time of which the backup knows nothing says so") {
+  Recorder backup(1);
+  backup.save();
+  backup.put();
+  const Target wanted{.time = backup.now + 30s};
+  backup.now += 60s;
+  SECTION("after its end") {
+    CHECK_THAT(backup.outcome(wanted), Contains("revision 2.the backup of this cluster ends"));
+  }
+  SECTION("it was away, and has caught up") {
+    backup.put();
+    CHECK_THAT(backup.outcome(wanted), Contains("revision 2.the backup received nothing between"));
+  }
+  SECTION("the cluster was quiet") {
+    backup.folder.files[backup.file] += frame_increment(backup.now, empty_increment(backup.cursor));
+    backup.put();
+    CHECK(backup.outcome(wanted) == "revision 2.");
+  }
+  SECTION("a gap") {
+    backup.source.apply(kv::PutRequest{"k", "lost"});
+    backup.cursor = {};
+    if (GENERATE(false, true)) backup.put();
+    backup.save();
+    CHECK_THAT(backup.outcome(wanted), Contains("has a gap") && Contains("--revision 2 restores"));
+  }
+}
+
+TEST_CASE("S86: a time that the backup's clock has gone back across is refused, and all others are restored") {
+  Recorder backup(1);
+  backup.save();
+  backup.put();
+  const Time before = backup.now;
+  const auto jump = GENERATE(2h, -2h);
+  backup.now += jump;
+  backup.put();
+  backup.save();
+  backup.now -= jump;
+  backup.put();
+  const Time after = backup.now;
+  backup.put();
+  const bool was_ahead = jump > 0h;
+  CHECK_THAT(backup.outcome({.time = was_ahead ? after : before - 1s}),
+             Contains("clock has gone back") && Contains(was_ahead ? "revision 4 came" : "revision 1 came"));
+  CHECK(backup.outcome({.time = was_ahead ? before : after}) == (was_ahead ? "revision 2." : "revision 4."));
+  CHECK(backup.outcome({}) == "revision 5.");
 }
 
 TEST_CASE("a time is read in the forms that logs and people write, and only with its zone") {

@@ -46,7 +46,7 @@ target_link_libraries(fuzz_grpc PUBLIC fuzz_code ww_proto OpenSSL::SSL PkgConfig
 target_precompile_headers(fuzz_grpc PRIVATE ${WHITEWATER_PCH_STANDARD} ${WHITEWATER_PCH_REACTOR})
 
 file(GLOB backup_sources CONFIGURE_DEPENDS "${CMAKE_SOURCE_DIR}/src/backup/*.cpp")
-list(FILTER backup_sources EXCLUDE REGEX "/(backup_folder|catalog|chain|etcd_directory|files)\\.cpp$")
+list(FILTER backup_sources EXCLUDE REGEX "/(backup_folder|catalog|chain|choice|etcd_directory|files|timeline)\\.cpp$")
 
 add_library(fuzz_main OBJECT fuzz_main.cpp)
 target_link_libraries(fuzz_main PRIVATE fuzz_code)

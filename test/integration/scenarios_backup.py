@@ -2,6 +2,7 @@
 import contextlib
 import gzip
 import hashlib
+import json
 import os
 import random
 import signal
@@ -51,7 +52,8 @@ def scenario_save_and_restore(context):
 
         check("holds data" in run(context, "snapshot", "restore", file, "--data-dir", founders[0].data_dir, code=4), "a restore replaces data")
         wipe(founders)
-        run(context, "snapshot", "restore", "-", "--data-dir", founders[0].data_dir, stdin=file.read_bytes())
+        taken = json.loads(run(context, "snapshot", "restore", "-", "--data-dir", founders[0].data_dir, "--output", "json", stdin=file.read_bytes()))
+        check((taken["cluster"], taken["revision"], taken["time"]) == (f"{int(old_id):016x}", revision, status["time"]), taken)
         for member in founders[1:]:
             run(context, "restore", file, "--data-dir", member.data_dir)
         cluster.dns.serve(range(4))
@@ -62,13 +64,16 @@ def scenario_save_and_restore(context):
             check_same(restored.present(), before, member.name)
         restored.check_guarded()
         check(restored.call("cluster/member/list")["header"]["cluster_id"] != old_id, "the cluster has its old id")
-        check(restored.revision() == revision + BUMP, f"the revision is {restored.revision()}")
+        moved = restored.revision()
+        check(moved >= revision + BUMP, f"the revision is {moved}")
+        check({Store(member.address).as_root().revision() for member in cluster.members} == {moved}, "the members have different revisions")
         check(b"compacted" in restored.ask("kv/range", {"key": b64("a"), "revision": revision}).body, "the past can be read")
-        check(restored.put("after", "1") == revision + BUMP + 1, "the next write has another revision")
+        check(restored.put("after", "1") == moved + 1, "the next write has another revision")
         for member in cluster.members:
             member.kill()
         cluster.start()
         check(len(Store(joiner.address).as_root().keys()) == len(before["keys"]) + 1, "a restart loses keys")
+        check(Store(founders[0].address).as_root().revision() == moved + 1, "a restart moves the revision")
 
 
 def scenario_different_files_found_nothing(context):
@@ -105,7 +110,7 @@ def scenario_into_members(context):
     with Cluster(context, environment={**QUICK, SECRET: secret}) as cluster:
         cluster.start()
         fill_megabytes(Store(cluster.members[0].address), 3)
-        before = Store(cluster.members[0].address).everything()
+        before, cluster_id = Store(cluster.members[0].address).everything(), int(cluster.members[0].cluster_id())
         run(context, "snapshot", "save", file, "--endpoints", cluster.members[0].address)
         wipe(cluster.members)
         cluster.environment["WHITEWATER_AWAIT_RESTORE"] = "true"
@@ -119,7 +124,7 @@ def scenario_into_members(context):
         push += ("--peer-secret-file", secret)
         # As if a first attempt had ended after one member, and with other flags.
         run(context, "snapshot", "restore", file, "--into-members", "--endpoints", cluster.members[0].address, "--peer-secret-file", secret)
-        run(context, *push)
+        check(f"of cluster {cluster_id:016x} as of 2" in run(context, *push), "the restore does not name what it took")
         cluster.wait_ready()
         check_same(Store(cluster.members[2].address).everything(), before, "restored")
 
@@ -222,3 +227,18 @@ def scenario_clients_that_stand_still(context):
         for one in stuck:
             one.close()
         wait_for("the saves are counted as cut off", lambda: metric(member, "whitewater_backup_snapshot_failures_total") == 3, 20)
+
+
+def scenario_cancelled_saves(context):
+    """Saves that are given up while the member reads for them leave nothing behind. Under AddressSanitizer one late write fails it."""
+    with Cluster(context, 1, environment={**ALONE, "WHITEWATER_BACKUP_RATE_BYTES": "0"}) as cluster:
+        member, = cluster.members
+        cluster.start()
+        fill_megabytes(Store(member.address), 2)
+        for _ in range(60):
+            with socket.create_connection((member.address, RAFT_PORT), 20) as client:
+                client.sendall(b"POST /v3/maintenance/snapshot HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n{}")
+                client.recv(1)
+        wait_for("a save is served", lambda: Etcdctl([member]).run("snapshot", "save", context.folder / "saved.db").returncode == 0, 30)
+        check(metric(member, "whitewater_backup_snapshot_failures_total") > 0, "no save was cut off")
+        check(member.stop() == 0, member.last_lines())

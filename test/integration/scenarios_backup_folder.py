@@ -3,6 +3,7 @@ import contextlib
 import datetime
 import http.client
 import itertools
+import json
 import os
 import pathlib
 import random
@@ -13,7 +14,7 @@ import time
 
 from backups import Store, check_same, run, start_backup, status_of, wipe
 from etcd_programs import ENVIRONMENT
-from harness import NET, Cluster, Member, Process, Skip, b64, check, metric, wait_for
+from harness import NET, ROOT, Cluster, Member, Process, Skip, b64, check, metric, wait_for
 from scenarios_backup import ALONE, BUMP, QUICK
 
 ROUNDS = int(os.environ.get("WHITEWATER_BACKUP_ROUNDS", "6"))
@@ -124,6 +125,15 @@ def scenario_gaps_and_retention(context):
               "the empty cluster is restored")
         with restored(context, cluster, folder, "--time", moment) as earlier:
             check_same(earlier.present(), last, "the earlier cluster")
+
+
+def scenario_first_format(context):
+    """A folder from before snapshots named their cluster and quiet times were noted is restored: newest, by revision and by time."""
+    subprocess.run(["tar", "-xf", ROOT / "test/integration/data/backup-folder-1.tar.xz", "-C", context.folder], check=True, timeout=30)
+    wanted = {(): (4, 1, 1), ("--revision", 2): (2, 1, 1), ("--time", "2026-12-28T07:34:35Z"): (2, 1, 0)}
+    for number, (flags, content) in enumerate(wanted.items()):
+        taken = json.loads(run(context, "restore", context.folder / "backup", "--data-dir", context.folder / str(number), "--output", "json", *flags))
+        check((taken["revision"], taken["keys"], taken["leases"]) == content and taken["cluster"] == "8221da37233dd62f", f"{flags}: {taken}")
 
 
 class Writers:
