@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
@@ -25,10 +26,12 @@ constexpr const char* first_name = "store";
 constexpr const char* prefix = "store-";
 constexpr const char* damaged_suffix = ".damaged";  // kv/rocksdb/repair.cpp
 constexpr const char* record_name = "store.current";
-// u32 magic, u16 version, blob name, u64 index, u64 term, u32 CRC-32C of all before it; little-endian.
+// u32 magic, u16 version, blob name, u64 index, u64 term, u32 CRC-32C of all before it; little-endian. Every
+// later version begins with the same two fields and ends with that checksum.
 constexpr std::uint32_t record_magic = 0x54535757;
 constexpr std::uint16_t record_version = 1;
-constexpr std::size_t record_bytes_max = 256;
+constexpr std::size_t record_bytes_max = 4096;
+constexpr std::size_t checksum_bytes = 4;
 constexpr std::size_t name_bytes_max = 64;
 
 // Folders are counted from 1.
@@ -76,19 +79,21 @@ void StoreSlots::read_record() {
   std::string bytes(record_bytes_max, '\0');
   in.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
   bytes.resize(static_cast<std::size_t>(in.gcount()));
-  base::ByteReader reader(bytes);
+  // The checksum comes first: a flipped bit in the version is damage, and no newer version.
+  const std::string_view covered =
+      std::string_view(bytes).substr(0, bytes.size() - std::min(bytes.size(), checksum_bytes));
+  base::ByteReader checksum(std::string_view(bytes).substr(covered.size()));
+  const bool is_intact = checksum.u32() == base::crc32c(covered) && checksum.ok();
+  base::ByteReader reader(covered);
   const std::uint32_t magic = reader.u32();
   const std::uint16_t version = reader.u16();
-  if (reader.ok() && magic == record_magic && version > record_version) {
+  if (is_intact && reader.ok() && magic == record_magic && version > record_version) {
     throw FatalError(ExitCode::newer_format, path + " was written by a newer version; start that version again");
   }
   const std::string name(reader.blob(name_bytes_max));
   const core::Index index(reader.u64());
   const core::Term term(reader.u64());
-  const std::size_t covered_bytes = bytes.size() - reader.remaining_bytes();
-  const std::uint32_t checksum = reader.u32();
-  const bool is_whole = reader.ok() && reader.at_end() && magic == record_magic && number_of(name) &&
-                        checksum == base::crc32c(std::string_view(bytes).substr(0, covered_bytes));
+  const bool is_whole = is_intact && reader.ok() && reader.at_end() && magic == record_magic && number_of(name);
   if (!is_whole) {
     do_without_record(path + " is damaged");
     return;

@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "base/codec.hpp"
+#include "base/crc32c.hpp"
 #include "base/error.hpp"
 #include "catch.hpp"
 
@@ -142,7 +144,13 @@ TEST_CASE("a record of a newer version is refused as such") {
     folder.make("store-1");
     slots.activate(folder.path() + "/store-1", end);
   }
-  damage(folder, 4, 2);
+  std::string bytes;
+  base::ByteWriter writer(bytes);
+  writer.u32(0x54535757);
+  writer.u16(2);
+  writer.bytes("what a later version keeps");
+  writer.u32(base::crc32c(bytes));
+  std::ofstream(folder.path() + "/store.current", std::ios::binary) << bytes;
   CHECK(exit_code_of(folder.path()) == static_cast<int>(base::ExitCode::newer_format));
 }
 
@@ -158,6 +166,7 @@ TEST_CASE("S55: without a whole record the only folder that holds files is the s
   SECTION("missing") { fs::remove(folder.path() + "/store.current"); }
   SECTION("empty") { fs::resize_file(folder.path() + "/store.current", 0); }
   SECTION("damaged") { damage(folder, 12, 'x'); }
+  SECTION("a flipped bit in its version") { damage(folder, 4, 3); }
   {
     StoreSlots slots(folder.path());
     CHECK(slots.active() == folder.path() + "/store-1");
