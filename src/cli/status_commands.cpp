@@ -12,13 +12,15 @@
 #include "cli/print.hpp"
 #include "options/config.hpp"
 #include "options/value.hpp"
+#include "status/door.hpp"
 
 namespace whitewater::cli {
 namespace {
 
 int run_members(const Line& line) {
   const client::Target target = connect(line);
-  const std::string body = body_of(line, call(target, {"/whitewater/members"}, target.deadline()));
+  const std::string path = "/whitewater/members";
+  const std::string body = body_of(line, call(target, {.path = path, .path_beside = path}, target.deadline()));
   const auto members = status::parse_member_table(body);
   if (!members) return complain(CliExit::failure, "the server's answer is no list of members");
   if (line.output != Output::json) return finish(line, format_members(line.output, *members));
@@ -41,7 +43,8 @@ Words status_row(const std::string& endpoint, const etcdserverpb::StatusResponse
 int run_status(const Line& line) {
   const client::Target target = connect(line);
   const auto deadline = target.deadline();
-  const auto request = request_of(reading("/etcdserverpb.Maintenance/Status"), etcdserverpb::StatusRequest());
+  auto request = request_of(reading("/etcdserverpb.Maintenance/Status"), etcdserverpb::StatusRequest());
+  request.path_beside = status::status_path;
   std::vector<Words> rows;
   Words answers;
   Words problems;
@@ -75,6 +78,7 @@ int run_doctor(const Line& line) {
   client::Request request{"/whitewater/doctor"};
   if (!line.text("--members").empty())
     request.path += "?members=" + std::to_string(read_member_count(line, "--members"));
+  request.path_beside = request.path;
   const client::Target target = connect(line);
   const auto deadline = target.deadline();
   std::vector<DoctorReport> reports;

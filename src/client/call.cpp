@@ -1,10 +1,12 @@
 #include "client/call.hpp"
 
+#include <optional>
 #include <utility>
 #include <variant>
 
 #include "api/errors.hpp"
 #include "client/login.hpp"
+#include "status/door.hpp"
 #include "status/member_table.hpp"
 
 namespace whitewater::client {
@@ -13,6 +15,44 @@ namespace {
 bool is_anonymous(const HttpReply& reply) {
   return reply.status == 400 &&
          reply.body.find(api::error_row(api::Error::user_name_empty).message) != std::string::npos;
+}
+
+bool is_success(const HttpAnswer& answer) {
+  const auto* reply = std::get_if<HttpReply>(&answer);
+  return reply != nullptr && reply->status == 200;
+}
+
+// Nothing from an earlier version.
+std::optional<status::Door> door_in(const HttpAnswer& answer) {
+  return is_success(answer) ? status::parse_door(std::get<HttpReply>(answer).body) : std::nullopt;
+}
+
+// Nothing if the member takes logins, runs elsewhere or as another user.
+std::optional<HttpAnswer> ask_without_login(const Endpoint& endpoint, const std::string& path,
+                                            Clock::time_point deadline) {
+  HttpAnswer told = http_call(endpoint, {std::string(status::door_path)}, deadline);
+  if (const auto* problem = std::get_if<HttpProblem>(&told); problem != nullptr && !problem->may_have_arrived)
+    return told;
+  const auto door = door_in(told);
+  if (!door || door->takes_logins) return std::nullopt;
+  HttpAnswer answer = http_call_beside(door->member, {path}, deadline);
+  if (!is_success(answer)) return std::nullopt;
+  return answer;
+}
+
+HttpAnswer ask_endpoint(const Endpoint& endpoint, const Request& request, Clock::time_point deadline) {
+  if (request.path_beside.empty()) return call_as_user(endpoint, request, deadline);
+  // A login would wait for a leader until the deadline.
+  if (endpoint.login) {
+    auto beside = ask_without_login(endpoint, request.path_beside, deadline);
+    return beside ? std::move(*beside) : call_as_user(endpoint, request, deadline);
+  }
+  HttpAnswer answer = call_as_user(endpoint, request, deadline);
+  const auto* reply = std::get_if<HttpReply>(&answer);
+  // 503: the member has not caught up, and so judges no caller.
+  if (reply == nullptr || (!is_anonymous(*reply) && reply->status != 503)) return answer;
+  auto beside = ask_without_login(endpoint, request.path_beside, deadline);
+  return beside && is_success(*beside) ? std::move(*beside) : std::move(answer);
 }
 
 // What may pass is asked of the next endpoint.
@@ -35,7 +75,7 @@ Outcome judge(const std::string& place, const Request& request, HttpAnswer answe
 Outcome call(const Target& target, const Request& request, Clock::time_point deadline) {
   Outcome all{Fate::unreachable, "", "", true, true};
   for (const Endpoint& endpoint : target.endpoints) {
-    Outcome one = judge(describe(endpoint), request, call_as_user(endpoint, request, deadline));
+    Outcome one = judge(describe(endpoint), request, ask_endpoint(endpoint, request, deadline));
     if (!one.may_pass) return one;
     if (one.fate != Fate::unreachable) all.fate = one.fate;
     all.problem.append(all.problem.empty() ? "" : "; ").append(one.problem);
@@ -48,6 +88,7 @@ Outcome call(const Target& target, const Request& request, Clock::time_point dea
 Outcome call_beside(const Target& target, const Request& request, Clock::time_point deadline) {
   Outcome row = call(target, {std::string(status::own_row_target)}, deadline);
   if (row.fate == Fate::unreachable) return row;
+  Request over_network = request;
   const auto members = status::parse_member_table(row.body);
   if (members && members->size() == 1) {
     const status::MemberRow& member = members->front();
@@ -59,8 +100,12 @@ Outcome call_beside(const Target& target, const Request& request, Clock::time_po
     // That socket has no TLS, so a certificate or the members' secret proves nothing there.
     const bool lacks_user = failure == nullptr && is_anonymous(std::get<HttpReply>(answer));
     if (!is_elsewhere && !lacks_user) return judge(member.name, request, std::move(answer));
+    if (lacks_user && target.endpoints.front().tls) {
+      const auto door = door_in(http_call_beside(base::NodeId(member.id), {std::string(status::door_path)}, deadline));
+      if (door) over_network.path += "&pass=" + door->pass;
+    }
   }
-  return call(target, request, deadline);
+  return call(target, over_network, deadline);
 }
 
 }  // namespace whitewater::client

@@ -34,8 +34,8 @@ struct Outcome {
 }
 
 // A request that a member accepts only from its own machine or pod, for the member behind the endpoint. It goes by the
-// member's local socket. If the member runs elsewhere, or an earlier version has no such socket, it goes over the
-// network, and the member judges it by the source address.
+// member's local socket. If the member runs elsewhere, or the caller is known by its certificate, it goes over the
+// network (status::Door). The request's path has a query.
 [[nodiscard]] Outcome call_beside(const Target& target, const Request& request, Clock::time_point deadline);
 
 }  // namespace whitewater::client

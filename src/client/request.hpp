@@ -14,6 +14,8 @@ struct Request {
   std::string body{};  // empty: GET
   bool is_write = false;
   std::string token{};  // of a login
+  // While the member takes no logins, its Unix socket gives the same answer to a GET of this path. Empty: it does not.
+  std::string path_beside{};
 };
 
 enum class AnswerMeaning : std::uint8_t {

@@ -39,12 +39,8 @@ bool is_version(std::string_view text) {
 
 }  // namespace
 
-net::Awaitable<Answer<pb::StatusResponse>> MaintenanceService::status(pb::StatusRequest /*request*/,
-                                                                      CallContext* context) {
-  if (auto refused = co_await host_.guard().admit(&context->caller, any_user("Status"))) {
-    co_return std::move(*refused);
-  }
-  const ReplicaAccess* replica = host_.replica();
+Reply<pb::StatusResponse> status_of(Host& host) {
+  const ReplicaAccess* replica = host.replica();
   const core::Node& node = replica->node();
   const kv::StoreSize size = replica->store().size();
   pb::StatusResponse status;
@@ -60,12 +56,20 @@ net::Awaitable<Answer<pb::StatusResponse>> MaintenanceService::status(pb::Status
   status.set_islearner(node.configuration().is_learner(node.id()));
   status.set_dbsizequota(static_cast<std::int64_t>(replica->quota_bytes()));
   status.mutable_downgradeinfo();  // etcd sends it even when it is empty
-  for (const pb::AlarmType alarm : alarms_of(host_, pb::NONE)) {
+  for (const pb::AlarmType alarm : alarms_of(host, pb::NONE)) {
     // As etcd's servers print it.
-    status.add_errors("memberID:" + std::to_string(host_.node().value) + " alarm:" + pb::AlarmType_Name(alarm) + " ");
+    status.add_errors("memberID:" + std::to_string(host.node().value) + " alarm:" + pb::AlarmType_Name(alarm) + " ");
   }
   if (node.leader().is_zero()) status.add_errors(api::to_status(api::Error::no_leader).message);
-  co_return Reply<pb::StatusResponse>{make_header(host_), std::move(status)};
+  return {make_header(host), std::move(status)};
+}
+
+net::Awaitable<Answer<pb::StatusResponse>> MaintenanceService::status(pb::StatusRequest /*request*/,
+                                                                      CallContext* context) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, any_user("Status"))) {
+    co_return std::move(*refused);
+  }
+  co_return status_of(host_);
 }
 
 net::Awaitable<Answer<pb::AlarmResponse>> MaintenanceService::alarm(pb::AlarmRequest request, CallContext* context) {

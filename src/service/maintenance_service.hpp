@@ -7,6 +7,9 @@
 
 namespace whitewater::service {
 
+// For a caller that was admitted. The member has a replica.
+[[nodiscard]] Reply<pb::StatusResponse> status_of(Host& host);
+
 class MaintenanceService {
  public:
   explicit MaintenanceService(Host& host) : host_(host) {}

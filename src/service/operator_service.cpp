@@ -3,9 +3,13 @@
 #include <boost/json/parse.hpp>
 #include <utility>
 
+#include "api/descriptors.hpp"
+#include "api/json/codec.hpp"
 #include "api/json/writer.hpp"
 #include "base/json_fields.hpp"
 #include "service/guard.hpp"
+#include "service/maintenance_service.hpp"
+#include "status/door.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -35,13 +39,16 @@ net::Awaitable<api::HttpAnswer> OperatorService::page(PageRequest request, CallC
   if (std::holds_alternative<status::ViewerLogin>(page))
     co_return co_await log_in_viewer(std::move(request.body), context);
   if (std::holds_alternative<status::OverviewPage>(page)) co_return co_await overview(&request, caller);
+  if (std::holds_alternative<status::DoorPage>(page))
+    co_return private_json(status::encode_door({host_.node(), takes_logins(), request.is_local ? pass_ : ""}));
+  if (std::holds_alternative<status::StatusPage>(page)) co_return co_await own_status(&request, caller);
   if (const auto refused = co_await admit(&request, caller)) co_return api::to_answer(*refused);
   if (const auto* wanted = std::get_if<status::MemberTablePage>(&page))
     co_return co_await member_table(*wanted, caller);
   if (std::holds_alternative<status::MembershipPage>(page)) co_return status::answer_json(view_.membership_history());
   if (const auto* wanted = std::get_if<status::DoctorPage>(&page)) co_return co_await doctor(*wanted);
   if (const auto* wanted = std::get_if<status::DrainRequest>(&page)) {
-    const bool is_beside = request.is_local || is_member(*caller) || view_.is_command_beside(request.connection);
+    const bool is_beside = request.is_local || is_member(*caller) || net::are_equal_secrets(wanted->pass, pass_);
     co_return co_await drain(*wanted, is_beside);
   }
   co_return co_await set_peers_closed(std::get<status::ClosureRequest>(page).closes, caller);
@@ -60,10 +67,30 @@ net::Awaitable<std::optional<api::Status>> OperatorService::admit(const PageRequ
   const auto* table = std::get_if<status::MemberTablePage>(&request->page);
   const bool is_own_row = table != nullptr && table->is_own_row;
   if (is_own_row && view_.own_row().peer_tls != "closed") co_return std::nullopt;
-  // `doctor` is needed most when no login is possible.
-  const bool takes_logins = replica->has_caught_up() && !replica->node().leader().is_zero();
-  if (!takes_logins && view_.is_command_beside(request->connection)) co_return std::nullopt;
+  if (stands_in_for_login(*request)) co_return std::nullopt;
   co_return co_await host_.guard().admit(caller, any_user(request->path));
+}
+
+bool OperatorService::takes_logins() {
+  const ReplicaAccess* replica = host_.replica();
+  return replica != nullptr && replica->has_caught_up() && !replica->node().leader().is_zero();
+}
+
+// `doctor` is needed most when no login is possible. The Unix socket serves only root and this process's user.
+bool OperatorService::stands_in_for_login(const PageRequest& request) {
+  const ReplicaAccess* replica = host_.replica();
+  return request.is_local && replica != nullptr && replica->store().auth().is_enabled() && !takes_logins();
+}
+
+net::Awaitable<api::HttpAnswer> OperatorService::own_status(const PageRequest* request, Caller* caller) {
+  if (!stands_in_for_login(*request)) {
+    if (const auto refused = co_await host_.guard().admit(caller, any_user("Status")))
+      co_return api::to_answer(*refused);
+  }
+  const Reply<pb::StatusResponse> reply = status_of(host_);
+  std::string wire;
+  api::append_response(reply.header, api::Encoded{reply.response.SerializeAsString()}, wire);
+  co_return private_json(api::to_json(api::message_type(reply.response.GetTypeName()), wire));
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::set_peers_closed(bool closes, const Caller* caller) {

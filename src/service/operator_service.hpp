@@ -3,6 +3,7 @@
 #pragma once
 
 #include "api/proto/health.pb.h"
+#include "net/keys.hpp"
 #include "service/auth_service.hpp"
 #include "service/backup_service.hpp"
 #include "service/boundary.hpp"
@@ -31,6 +32,9 @@ class OperatorService {
 
  private:
   net::Awaitable<std::optional<api::Status>> admit(const PageRequest* request, Caller* caller);
+  [[nodiscard]] bool takes_logins();
+  [[nodiscard]] bool stands_in_for_login(const PageRequest& request);
+  net::Awaitable<api::HttpAnswer> own_status(const PageRequest* request, Caller* caller);
   net::Awaitable<api::HttpAnswer> member_table(status::MemberTablePage page, const Caller* caller);
   net::Awaitable<api::HttpAnswer> doctor(status::DoctorPage page);
   net::Awaitable<api::HttpAnswer> overview(const PageRequest* request, Caller* caller);
@@ -49,6 +53,7 @@ class OperatorService {
   status::ServerMetrics& metrics_;
   CommitProbe commit_probe_;
   SharedOverview overview_;
+  const std::string pass_ = net::random_secret();  // status::Door
 };
 
 }  // namespace whitewater::service

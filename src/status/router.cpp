@@ -9,6 +9,7 @@
 #include "api/restore_state.hpp"
 #include "api/target.hpp"
 #include "api/version.hpp"
+#include "status/door.hpp"
 #include "ui/files.hpp"
 
 namespace whitewater::status {
@@ -34,6 +35,9 @@ std::optional<api::HttpAnswer> read_number(std::string_view query, std::string_v
 Route drain_request(std::string_view query) {
   DrainRequest request;
   if (auto refusal = read_number(query, "timeout_ms", drain_timeout_ms_max, request.timeout_ms)) return *refusal;
+  for (const auto& [name, value] : api::parse_query(query)) {
+    if (name == "pass") request.pass = value;
+  }
   return request;
 }
 
@@ -81,6 +85,14 @@ Route route(std::string_view method, std::string_view target, std::string_view w
       if (parsed->path == "/whitewater/overview") {
         if (method != "GET") return api::method_not_allowed();
         return OverviewPage{};
+      }
+      if (parsed->path == door_path) {
+        if (method != "GET") return api::method_not_allowed();
+        return DoorPage{};
+      }
+      if (parsed->path == status_path) {
+        if (method != "GET") return api::method_not_allowed();
+        return StatusPage{};
       }
       if (parsed->path == "/whitewater/login") {
         if (method != "POST") return api::method_not_allowed("POST");

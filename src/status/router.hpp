@@ -3,6 +3,7 @@
 // what needs no state; everything else comes back as a value for the services.
 #pragma once
 
+#include <string>
 #include <string_view>
 #include <variant>
 
@@ -27,7 +28,11 @@ struct DoctorPage {
 // POST: the member stops being ready and hands leadership over, within the time-out of the query ("timeout_ms=5000").
 struct DrainRequest {
   std::uint64_t timeout_ms = 10'000;
+  std::string pass{};  // of the query; see door.hpp
 };
+// Both in door.hpp.
+struct DoorPage {};
+struct StatusPage {};
 // POST: members refuse plain text from each other, or accept it again.
 struct ClosureRequest {
   bool closes = false;
@@ -40,7 +45,7 @@ struct RestoreRequest {
   std::uint64_t offset = 0;
 };
 using Page = std::variant<Probe, MetricsPage, MemberTablePage, DoctorPage, MembershipPage, DrainRequest, ClosureRequest,
-                          ChangesRequest, RestoreRequest, OverviewPage, ViewerLogin>;
+                          ChangesRequest, RestoreRequest, OverviewPage, ViewerLogin, DoorPage, StatusPage>;
 using Route = std::variant<const api::Method*, Page, api::HttpAnswer>;
 
 // Whether the route leads to one of these pages.

@@ -2,7 +2,9 @@
 import concurrent.futures
 import contextlib
 import json
+import os
 import shutil
+import subprocess
 import time
 
 from certificates import Authority, openssl
@@ -132,6 +134,54 @@ def scenario_common_names_and_jwt(context):
         check("permission denied" in command(context, member, "get", "b", *app, code=4), "JSON: beyond the rights")
         wait_for_line(member, "refused a client", "permission denied", '"app"', '"from"')
         check("https://" in etcdctl.out(*app, "member", "list"), "the list of members leads a client out of TLS")
+        check("permission denied" in command(context, member, "drain", *app, code=4), "a certificate without the role root drains")
+        for guess in ("", "0" * 64):
+            reply = member.client().request("POST", f"/whitewater/drain?pass={guess}", "{}", {"Authorization": log_in(member)})
+            check(reply.status == 403, f"drained over the network: {reply}")
+        certificate, private = authority.sign("root", "clientAuth")
+        command(context, member, "drain", "--cacert", authority.file, "--cert", certificate, "--key", private)
+        check(not member.is_ready(), "root's certificate does not drain")
+
+
+def status_at_door(member_id, path, user=None):
+    """The HTTP status at the member's Unix socket; "000": no answer."""
+    curl = ["curl", "-sm", "10", "-o", os.devnull, "-w", "%{http_code}", "--abstract-unix-socket", f"whitewater/{member_id}"]
+    return subprocess.run([*curl, f"http://localhost{path}"], capture_output=True, text=True, timeout=30, env={"PATH": os.defpath}, user=user).stdout
+
+
+def scenario_beside_a_member_without_a_leader(context):
+    """While no login is possible, doctor, members and status need none at the member's Unix socket. Everybody else is refused."""
+    pages = ("/whitewater/doctor", "/whitewater/members", "/whitewater/status")
+    with Cluster(context, environment=with_root(context, **{SECRET: make_secret(context)})) as cluster:
+        cluster.start()
+        survivor, gone, _ = cluster.members
+        log_in(survivor)
+        wait_closed(cluster.members)
+        door = survivor.get("/whitewater/door").json
+        check(set(door) == {"id", "takes_logins"}, f"told over the network: {door}")
+        check({status_at_door(door["id"], page) for page in pages} == {"400"}, "no login is needed although one is possible")
+
+        def check_answers(refusals):
+            wait_for("it takes no logins", lambda: (reply := survivor.get("/whitewater/door")) and not reply.json["takes_logins"], 30)
+            wait_for("it has opened its store", lambda: survivor.get(pages[0]).status != 200, 30)
+            for user in ((), ROOT):
+                check(gone.name in command(context, survivor, "members", *user), f"members {user}")
+                check(gone.name in command(context, survivor, "doctor", *user, code=1), f"doctor {user}")
+                status = command(context, survivor, "status", *user)
+                check(door["id"] in status and "no leader" in status, f"status {user}: {status}")
+            check({survivor.get(page).status for page in pages} <= refusals, "served over the network")
+            check(status_at_door(door["id"], "/v3/maintenance/status") != "200", "the socket serves etcd's API")
+            if os.geteuid() == 0:
+                check(status_at_door(door["id"], pages[0], user=65534) == "000", "the socket serves another user")
+
+        check(survivor.stop() == 0, "the survivor does not stop")  # its store then knows of auth without a leader's help
+        cluster.start([survivor])
+        for member in cluster.members[1:]:
+            member.kill()
+        check_answers({400})
+        survivor.kill()
+        survivor.start()
+        check_answers({503})
 
 
 def scenario_storm_of_logins(context):

@@ -2,12 +2,9 @@
 import concurrent.futures
 import contextlib
 import http.client
-import os
 import pathlib
-import shutil
 import socket
 import subprocess
-import sys
 import threading
 
 import netns
@@ -109,23 +106,6 @@ def scenario_drain_is_for_the_members_own_machine(context):
         subprocess.run(["cp", "-a", member.data_dir, copy], check=True, timeout=60)
         strange = [entry.name for entry in copy.iterdir() if not entry.is_file() and not entry.is_dir()]
         check(not strange, f"no files and no folders: {strange}")
-
-
-def scenario_drain_by_a_command_of_an_earlier_version(context):
-    """It asks over TCP. The member sees that the process at the other end is `whitewater`, and believes nobody else. (503: done, and nobody
-    else can lead.)"""
-    post = ("import http.client, sys; c = http.client.HTTPConnection(sys.argv[1], 8090, timeout=10); "
-            "c.request('POST', '/whitewater/drain?timeout_ms=500', '{}'); print(c.getresponse().status)")
-    with Cluster(context, 1, environment=ALONE) as cluster:
-        member = cluster.members[0]
-        cluster.start()
-        for name, status in (("proxy", "403"), ("whitewater", "503")):
-            program = cluster.folder / name
-            shutil.copy(os.path.realpath(sys.executable), program)
-            done = subprocess.run([program, "-c", post, member.address], capture_output=True, text=True, timeout=30,
-                                  env={"PYTHONHOME": sys.base_prefix})
-            check(done.stdout.strip() == status, f"as {name}: {done.stdout}{done.stderr}")
-            check(member.is_ready() == (status == "403"), f"after {name}: {member.readiness()}")
 
 
 class Pod:
