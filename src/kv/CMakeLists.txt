@@ -36,6 +36,7 @@ ww_library(ww_kv_rocksdb
     rocksdb/errors.cpp
     rocksdb/folder.cpp
     rocksdb/listener.cpp
+    rocksdb/quota_env.cpp
     rocksdb/record_cache.cpp
     rocksdb/records.cpp
     rocksdb/repair.cpp

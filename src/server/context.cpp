@@ -40,6 +40,12 @@ kv::RocksdbOptions store_options(Context& context) {
   options.on_write = [&context](base::Duration duration) {
     if (context.metrics) context.metrics->backend_commit.record_ns(duration.count());
   };
+  options.on_no_room = [&context](const std::string& cause) {
+    context.sink.warn(
+        "store",
+        "the store cannot grow, so writes are refused once the log is full. Free space on its volume, or raise the quota",
+        {{"cause", cause}});
+  };
   options.on_repair = [&context](const std::string& what) { context.sink.warn("store", what); };
   // Operators delete a pod that seems to hang.
   base::LineLimiter lines(1, base::seconds(5));

@@ -1,10 +1,13 @@
 """A volume that is full, on a file system where even overwriting the log needs space."""
+import functools
 import pathlib
+import random
 import subprocess
 
 from disk import PATH, Disk
 from harness import Cluster, b64, check, wait_for
 from scenarios_doctor import check_found, doctor
+from scenarios_snapshot import SMALL_LOG
 
 NO_SPACE = 429  # "mvcc: database space exceeded"
 
@@ -33,6 +36,11 @@ def fill(path):
                 return
 
 
+def run_btrfs(disk, *command):
+    subprocess.run(["nsenter", f"--mount=/proc/{disk.helper.pid}/ns/mnt", "btrfs", "-q", *map(str, command)],
+                   check=True, timeout=30, env={"PATH": PATH})
+
+
 def scenario_full_by_snapshots(context):
     """btrfs, full by a snapshot and a foreign file: the member serves reads, also after a restart, and takes writes again afterwards."""
     make = ("mkfs.btrfs", "-q", "--mixed")  # --mixed: no block group has to be given back before deleted space counts as free
@@ -41,11 +49,7 @@ def scenario_full_by_snapshots(context):
         member = cluster.members[0]
         disk.attach(member)
         volume = pathlib.Path(f"/proc/{disk.helper.pid}/root{disk.folder}")  # as the helper sees it
-
-        def btrfs(*command):
-            subprocess.run(["nsenter", f"--mount=/proc/{disk.helper.pid}/ns/mnt", "btrfs", "-q", *map(str, command)],
-                           check=True, timeout=30, env={"PATH": PATH})
-
+        btrfs = functools.partial(run_btrfs, disk)
         btrfs("subvolume", "create", disk.folder / "data")
         cluster.start()
         check_found(doctor(cluster, member, expect=0)[0], "warning", "disk", "btrfs")
@@ -63,3 +67,23 @@ def scenario_full_by_snapshots(context):
         btrfs("subvolume", "delete", disk.folder / "snapshot")
         btrfs("filesystem", "sync", disk.folder)  # what was deleted is free then, not up to 30 s later
         wait_for("writes go on", lambda: change(member, value=b64("value")) == 200, 60)
+
+
+def scenario_quota_of_the_store(context):
+    """A quota that the free space does not show keeps the store from growing: writes are refused, reads go on, and so do writes later."""
+    with Disk(context.folder, "volume", 600, make=("mkfs.btrfs", "-q"), package="btrfs-progs") as disk, \
+            Cluster(context, count=1, environment={**SMALL_LOG, "WHITEWATER_BOOTSTRAP_SINGLE": "true"}) as cluster:
+        member, store = cluster.members[0], disk.folder / "data" / "store"
+        disk.attach(member)
+        run_btrfs(disk, "quota", "enable", disk.folder)
+        for folder in (store.parent, store):
+            run_btrfs(disk, "subvolume", "create", folder)
+        cluster.start()
+        run_btrfs(disk, "qgroup", "limit", "2M", store)
+        value = b64(random.Random(1).randbytes(256 << 10))
+        wait_for("its log names the quota", lambda: change(member, value=value) and "quota exceeded" in member.last_lines(20), 60, interval=0)
+        wait_for("writes are refused", lambda: change(member, value=value) == NO_SPACE, 60, interval=0)
+        check(member.ask("/v3/kv/range", {"key": b64("key")}).json.get("count") == "1", "the key is not read")
+        run_btrfs(disk, "qgroup", "limit", "none", store)
+        for _ in range(80):  # more than the log holds
+            wait_for("writes go on", lambda: change(member, value=value) == 200, 60)

@@ -138,6 +138,7 @@ struct RocksdbBackend::State {
   [[nodiscard]] rocksdb::Status open(const RocksdbOptions& options) {
     rocksdb::Options all = make_options(options);
     background_rate.emplace(all.rate_limiter, options);
+    listener->on_no_room_call(options.on_no_room);
     all.listeners.push_back(listener);
     all.compaction_filter = &old_metas;
     // A little before RocksDB would. It begins a flush within a write, too late for that write to leave the meta record.

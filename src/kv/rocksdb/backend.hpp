@@ -34,6 +34,8 @@ struct RocksdbOptions {
   std::function<void(base::Duration)> on_write;  // called with the duration of each group's write
   // Called while the store is opened, with a sentence for the log: what was damaged and what was done.
   std::function<void(const std::string&)> on_repair;
+  // Called on a thread of RocksDB when the disk begins to refuse the store's writes for lack of room, with its words.
+  std::function<void(const std::string&)> on_no_room;
   // Called while for_each() lasts, after every 1,024 records, with the revision that it has reached and the last one.
   std::function<void(Revision, Revision)> on_reading;
 };

@@ -25,7 +25,7 @@ void BackgroundListener::OnFlushCompleted(rocksdb::DB* db, const rocksdb::FlushJ
 void BackgroundListener::OnBackgroundError(rocksdb::BackgroundErrorReason, rocksdb::Status* error) {
   if (error->severity() < rocksdb::Status::kHardError) return;
   if (error->IsNoSpace()) {
-    lacks_room_ = true;
+    if (!lacks_room_.exchange(true) && on_no_room_) on_no_room_(error->getState() != nullptr ? error->getState() : "");
     return;
   }
   tracker_->set_failure(BackendFailure{"store: background work failed: " + error->ToString(), error->IsCorruption()});

@@ -10,6 +10,7 @@
 #include <atomic>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -82,6 +83,8 @@ class FlushTracker {
 class BackgroundListener final : public rocksdb::EventListener {
  public:
   explicit BackgroundListener(std::shared_ptr<FlushTracker> tracker) : tracker_(std::move(tracker)) {}
+  // Before the store is opened.
+  void on_no_room_call(std::function<void(const std::string&)> call) { on_no_room_ = std::move(call); }
   // There is one flush thread, so files are finished in the order of their writes, and everything up to this one is
   // durable. The inventory is written first: once the index is known to be durable the log is released up to there, and
   // a repair by an older inventory would need those entries.
@@ -103,6 +106,7 @@ class BackgroundListener final : public rocksdb::EventListener {
 
  private:
   std::shared_ptr<FlushTracker> tracker_;
+  std::function<void(const std::string&)> on_no_room_;
   std::mutex inventory_mutex_;
   // Of the last inventory. Each is read once, so that a file that is put in a table's place later does not pass for it.
   std::map<std::uint64_t, std::string> table_ids_;

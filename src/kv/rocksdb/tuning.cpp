@@ -15,6 +15,7 @@
 
 #include "kv/rocksdb/backend.hpp"
 #include "kv/rocksdb/log.hpp"
+#include "kv/rocksdb/quota_env.hpp"
 
 namespace whitewater::kv {
 namespace {
@@ -67,6 +68,7 @@ bool is_room_short(const std::string& directory) {
 rocksdb::Options make_options(const RocksdbOptions& options) {
   rocksdb::Options out;
   out.create_if_missing = true;
+  out.env = quota_env();
   out.info_log = std::make_shared<RocksdbLog>(options.directory);
   out.max_manifest_file_size = 4UL << 20;
   out.stats_dump_period_sec = 0;  // no timer thread of its own
