@@ -6,6 +6,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/container/static_vector.hpp>
 
+#include "base/or_terminate.hpp"
 #include "kv/command_codec.hpp"
 #include "log/volume.hpp"
 #include "net/task_group.hpp"
@@ -80,8 +81,10 @@ net::Awaitable<void> ReplicaLoop::tick_loop() {
     // drive() cuts this short. After a cancellation of the coroutine the next await throws.
     const auto [interrupted] = co_await tick_timer_.async_wait(net::as_result);
     if (interrupted) continue;
-    poll_log();  // If the kernel lost a signal of the log, a write waits for one tick, and not for ever.
-    fsm_.on_tick(net::now(), log_status());
+    base::or_terminate([this] {
+      poll_log();  // If the kernel lost a signal of the log, a write waits for one tick, and not for ever.
+      fsm_.on_tick(net::now(), log_status());
+    });
     drive();
   }
 }
@@ -89,7 +92,7 @@ net::Awaitable<void> ReplicaLoop::tick_loop() {
 net::Awaitable<void> ReplicaLoop::log_loop() {
   while (true) {
     co_await log_descriptor_.async_wait(LogDescriptor::wait_read, net::use_awaitable);
-    poll_log();
+    base::or_terminate([this] { poll_log(); });
     drive();
   }
 }
@@ -142,15 +145,23 @@ net::Awaitable<void> ReplicaLoop::housekeeping_loop() {
       (void)co_await net::with_timeout(wait_until_pressed(), housekeeping_interval);
     }
     const base::Instant now = net::now();
-    pause = fsm_.compact_some(now, now < compaction_awaited_until_);
+    pause = base::or_terminate([&] { return fsm_.compact_some(now, now < compaction_awaited_until_); });
     if (pause && !is_log_pressed() && now - kept_at < housekeeping_interval) continue;
     kept_at = now;
-    log_.look_for_space();
-    const log::VolumeSpace volume = log::volume_space(data_dir_);
-    const auto upto = fsm_.keep_house(
-        log_status(), {volume.free_bytes, volume.reserve_bytes, volume.is_known() ? volume.total_bytes : 0});
-    if (upto) log_.release(*upto);
+    base::or_terminate([this] { keep_house(); });
   }
+}
+
+void ReplicaLoop::keep_house() {
+  log_.look_for_space();
+  const log::VolumeSpace volume = log::volume_space(data_dir_);
+  const auto upto = fsm_.keep_house(
+      log_status(), {volume.free_bytes, volume.reserve_bytes, volume.is_known() ? volume.total_bytes : 0});
+  if (upto) log_.release(*upto);
+}
+
+void ReplicaLoop::on_message(core::Message message) {
+  base::or_terminate([&] { fsm_.replica().on_message(net::now(), std::move(message)); });
 }
 
 void ReplicaLoop::drive_soon() {
@@ -170,8 +181,10 @@ void ReplicaLoop::drive() {
   requests_ = 0;
   WW_ASSERT(!is_driving_);
   is_driving_ = true;
-  perform(fsm_.take_effects(log_.is_full()));
-  if (replica().is_apply_put_off()) perform(fsm_.take_effects(log_.is_full()));
+  base::or_terminate([this] {
+    perform(fsm_.take_effects(log_.is_full()));
+    if (replica().is_apply_put_off()) perform(fsm_.take_effects(log_.is_full()));
+  });
   if (fsm_.has_more()) has_more_.notify();
   if (std::max(replica().next_deadline(), replica().now()) + 2 * tick_interval_min < next_tick_) {
     next_tick_ = {};
@@ -244,7 +257,8 @@ void ReplicaLoop::on_snapshot_sent(base::NodeId peer, base::Index index) {
 
 std::unique_ptr<kv::Store> ReplicaLoop::install_snapshot(core::SnapshotPoint point, std::unique_ptr<kv::Store> store) {
   if (observers_.on_snapshot_configuration) observers_.on_snapshot_configuration(point.configuration);
-  std::unique_ptr<kv::Store> replaced = fsm_.replica().install_snapshot(net::now(), std::move(point), std::move(store));
+  std::unique_ptr<kv::Store> replaced = base::or_terminate(
+      [&] { return fsm_.replica().install_snapshot(net::now(), std::move(point), std::move(store)); });
   drive_soon();
   return replaced;
 }
@@ -314,8 +328,10 @@ void ReplicaLoop::on_peer_connected(base::NodeId peer) {
 }
 
 void ReplicaLoop::on_told(const core::Testimony& testimony) {
-  fsm_.replica().on_told(net::now(), testimony);
-  if (observers_.on_missing) observers_.on_missing(node().missing());
+  base::or_terminate([&] {
+    fsm_.replica().on_told(net::now(), testimony);
+    if (observers_.on_missing) observers_.on_missing(node().missing());
+  });
   drive_soon();
 }
 
@@ -346,7 +362,7 @@ net::Awaitable<bool> ReplicaLoop::move_leadership(base::NodeId target, base::Dur
 
 void ReplicaLoop::stop() {
   fsm_.replica().stop();
-  perform(fsm_.take_effects(log_.is_full()));
+  base::or_terminate([this] { perform(fsm_.take_effects(log_.is_full())); });
 }
 
 }  // namespace whitewater::runtime

@@ -1,7 +1,8 @@
 // ReplicaLoop: carries out what MemberFsm decides: moves its effects to the log, the peers and the waiting requests,
 // and completions, messages and time back into it. Everything that happens in one turn of the reactor is taken
 // together, which is what makes batches. Owned by the server once this process belongs to a cluster; reactor thread.
-// Decides nothing.
+// Decides nothing. A failure of the log or the store in the middle of the replica's work ends the process at once: an entry
+// may be half applied then, and nothing may be answered or sent from that state.
 #pragma once
 
 #include <boost/asio/posix/basic_stream_descriptor.hpp>
@@ -94,7 +95,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
     return uses_leases() ? net::protocol_version_leases : net::protocol_version_min;
   }
 
-  void on_message(core::Message message) { fsm_.replica().on_message(net::now(), std::move(message)); }
+  void on_message(core::Message message);
   // After a batch of inputs: acts on all of them at once.
   void drive();
   void on_peer_connected(base::NodeId peer);
@@ -131,6 +132,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   net::Awaitable<base::Result<void>> wait_until_pressed();
   [[nodiscard]] replica::LogStatus log_status() const;
   [[nodiscard]] bool is_log_pressed() const;
+  void keep_house();
   void drive_soon();
   void on_request();
   void perform(replica::MemberEffects effects);

@@ -1,8 +1,18 @@
-"""A store whose files were damaged while no member ran, as by a power failure on disks that lose what they have promised to keep."""
+"""A store whose files were damaged, as by a power failure on disks that lose what they have promised to keep, and disks that fail."""
+import concurrent.futures
+import contextlib
+import fcntl
+import http.client
+import os
 import random
+import struct
 
-from harness import Cluster, check, wait_for
+from disk import Disk
+from harness import FAST, Cluster, b64, check, wait_for
 from scenarios_snapshot import SMALL_LOG, check_same, digest, fill
+
+ALONE = {**FAST, "WHITEWATER_BOOTSTRAP_SINGLE": "true"}
+EXT4_IOC_SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2
 
 
 def store_of(member):
@@ -39,3 +49,68 @@ def scenario_damaged_on_all_members(context):
         check_same(cluster)
         left = [str(path) for member in cluster.members for path in member.data_dir.glob("store*.*") if path.is_dir()]
         check(not left, f"the damaged files stay after the repair: {left}")
+
+
+def check_ends(member, code, *causes):
+    found, last = member.wait_exit(30), member.last_lines(1)
+    check(found == code and any(cause in last for cause in causes), f"exit code {found} instead of {code}: {last}")
+
+
+@contextlib.contextmanager
+def under_writes(member):
+    """Ends the member in the end."""
+    written = []
+
+    def write():
+        with contextlib.suppress(OSError, http.client.HTTPException), contextlib.closing(member.client()) as client:
+            for _ in range(10_000):
+                written.append(client.call("/v3/kv/put", {"key": b64("busy")}).status)
+
+    with concurrent.futures.ThreadPoolExecutor(12) as writers:
+        try:
+            for _ in range(12):
+                writers.submit(write)
+            wait_for("writes are under way", lambda: written.count(200) > 100, 30)
+            yield
+        finally:
+            member.kill()
+
+
+def scenario_damage_under_a_request(context):
+    """A value is damaged under a running member. Whichever request meets it, the member ends with the cause and exit code 4."""
+    key, value = b64("key/20"), random.Random(20).randbytes(20_000)
+    # The write comes last, because every later start would apply it again.
+    requests = (("/v3/kv/range", {"key": key}),
+                ("/v3/watch", {"create_request": {"key": key, "start_revision": 1}}),
+                ("/v3/kv/txn", {"compare": [{"key": key, "target": "VALUE", "value": b64("other")}], "failure": [{"request_put": {"key": key}}]}))
+    with Cluster(context, count=1, environment=ALONE) as cluster:
+        member = cluster.members[0]
+        cluster.start()
+        for number in range(40):
+            cluster.put(f"key/{number:02}", random.Random(number).randbytes(20_000))
+        check(member.stop() == 0, "the member does not stop")
+        table = next(path for path in store_of(member).glob("*.sst") if value[9000:9020] in path.read_bytes())
+        whole = table.read_bytes()
+        for path, message in requests:
+            cluster.start()
+            with open(table, "r+b") as file:
+                file.seek(whole.index(value[9000:9020]))
+                file.write(b"damage")
+            with under_writes(member) if path.endswith("txn") else contextlib.nullcontext():
+                with contextlib.suppress(OSError, http.client.HTTPException):
+                    member.call(path, message)
+                check_ends(member, 4, "checksum mismatch")
+            table.write_bytes(whole)
+
+
+def scenario_disk_fails_under_writes(context):
+    """Every write to the disk fails from one moment on: the member ends with the cause and exit code 6."""
+    with Disk(context.folder, "volume", 600) as disk, Cluster(context, count=1, environment=ALONE) as cluster:
+        member = cluster.members[0]
+        disk.attach(member)
+        cluster.start()
+        with under_writes(member):
+            volume = os.open(f"/proc/{disk.helper.pid}/root{disk.folder}", os.O_RDONLY)
+            fcntl.ioctl(volume, EXT4_IOC_SHUTDOWN, struct.pack("I", WITHOUT_FLUSH))
+            os.close(volume)
+            check_ends(member, 6, "Input/output error", "Read-only file system")
