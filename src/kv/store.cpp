@@ -202,12 +202,16 @@ void Store::set_configuration(Index index, std::string_view encoded) {
   advance(index);
 }
 
-void Store::rename_configuration(std::string_view encoded) {
+void Store::rename_configuration(std::string_view encoded, std::optional<Revision> revision) {
   WW_ASSERT(encoded.size() <= configuration_bytes_max);
   WW_ASSERT(persisted_index() == applied_);
   configuration_ = base::SharedBytes(std::string(encoded));
   StoreMeta meta = backend_->meta();
   meta.configuration = configuration_;
+  if (revision) {
+    current_ = compacted_ = history_start_ = *revision;
+    meta.current = meta.compacted = meta.compaction_finished = *revision;
+  }
   const bool is_written = backend_->write({{}, {}, meta}, WriteMode::must_accept);
   WW_ASSERT(is_written);
   backend_->flush();

@@ -114,8 +114,9 @@ class Store {
   // The same for a configuration entry: its payload is kept with the records, because the log entry will be released.
   void set_configuration(Index index, std::string_view encoded);
   // Replaces the names and ids in the configuration, durably on return. For a store that becomes that of another
-  // cluster, before anything is applied.
-  void rename_configuration(std::string_view encoded);
+  // cluster, before anything is applied. With a `revision` the store goes on there, and all before it counts as
+  // compacted. No record is newer than that revision, and none is obsolete.
+  void rename_configuration(std::string_view encoded, std::optional<Revision> revision = std::nullopt);
   // What this cluster uses: see kv::Level.
   [[nodiscard]] Level level() const { return level_; }
   [[nodiscard]] const LeaseTable& leases() const { return *leases_; }

@@ -1,5 +1,6 @@
 #include "server/joining.hpp"
 
+#include "backup/restore.hpp"
 #include "base/advice.hpp"
 #include "base/backoff.hpp"
 #include "replica/log_start.hpp"
@@ -18,6 +19,9 @@ constexpr base::Duration ask_replicas_timeout = base::milliseconds(1500);
 constexpr base::Duration ask_replicas_min = base::milliseconds(100);
 constexpr base::Duration ask_replicas_max = base::seconds(10);
 constexpr base::Duration watch_replicas_interval = base::seconds(30);
+// The time of a founding is in whole seconds, and up to two behind. A cluster whose revision follows from it hands out
+// none for that long, so that its successor gets a later time.
+constexpr base::Duration founding_time_precision = base::seconds(2);
 
 // The own StatefulSet states how many members found the cluster, where the account may read it. Read repeatedly until
 // there is a cluster, because it may be scaled before.
@@ -80,16 +84,19 @@ core::NodeStart node_start(Peering& peering) {
   return start;
 }
 
-// The restored store stands for the founding entry, and gets its configuration.
-void found_with_restored_store(Disk& disk, const std::optional<core::Entry>& founding_entry) {
+// The restored store stands for the founding entry, and gets its configuration. True when the time of the founding has
+// set its revision.
+bool found_with_restored_store(Disk& disk, const std::optional<core::Entry>& founding_entry) {
   const auto founders = founding::decode_founder_set(disk.identity->bootstrap().founders);
   if (!founding_entry || !founders->token.ends_with(disk.origin)) {
     throw FatalError(ExitCode::corrupt, disk.identity->directory().path() +
                                             " holds restored data that this member's cluster was not founded with. " +
                                             base::replace_disk_advice);
   }
-  disk.store->rename_configuration(founding_entry->payload.view());
+  const auto revision = backup::revision_at_founding(disk.store->configuration(), founding::founding_time(*founders));
+  disk.store->rename_configuration(founding_entry->payload.view(), revision);
   disk.origin.clear();
+  return revision.has_value();
 }
 
 // The log's beginning, and then the cluster that this member belongs to from now on.
@@ -102,7 +109,10 @@ net::Awaitable<void> find_cluster(Peering* peering) {
   auto entry = founding::founding_entry(disk.identity->bootstrap());
   const bool is_restored = !disk.origin.empty();
   if (is_restored) {
-    found_with_restored_store(disk, entry);
+    const bool is_set_by_time = found_with_restored_store(disk, entry);
+    peering->context.sink.info("restore", "the restored cluster goes on at this revision",
+                               {{"revision", static_cast<std::uint64_t>(disk.store->current_revision())}});
+    if (is_set_by_time) co_await net::sleep_for(founding_time_precision);
   } else if (entry && !holds_entries(disk)) {
     co_await write_founding_entry(peering->context.executor, &disk, std::move(*entry));
   }
