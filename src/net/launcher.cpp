@@ -73,6 +73,10 @@ Reactor choose_reactor(ReactorChoice wanted, char** argv) {
   Reactor reactor{std::make_unique<IoContext>(1),
                   wanted == ReactorChoice::uring ? "--reactor uring" : "the start-up probe succeeded",
                   {}};
+  if (wanted == ReactorChoice::uring && probe.cause == UringCause::burst) {
+    reactor.reason += ", although before Linux 5.13 a burst can cut connections";
+    probe = {};
+  }
   if (probe.ok()) probe = probe_ring(*reactor.context);
   if (probe.ok()) return reactor;
   if (wanted == ReactorChoice::uring) {

@@ -86,6 +86,7 @@ std::string_view next_step(UringCause cause) {
       return "set the sysctl kernel.io_uring_disabled to 0 on the node; no seccomp profile helps there";
     case UringCause::kernel:
     case UringCause::opcode:
+    case UringCause::burst:
       return "run this member on a node with a newer kernel";
     case UringCause::memlock:
       // Neither a capability nor a resource limit of the pod raises it: the process is not root, and pods have no such
@@ -129,6 +130,14 @@ UringProbe classify_uring_setup_error(int error_number, std::string_view sysctl_
   return refused(UringCause::other, "io_uring was refused (" + error_text + "): using epoll");
 }
 
+UringProbe judge_uring_features(unsigned features) {
+  // No flag names the change itself. This one came with the same release.
+  if ((features & IORING_FEAT_RSRC_TAGS) != 0) return {.cause = UringCause::ok, .text = "io_uring is available"};
+  return refused(UringCause::burst,
+                 "before Linux 5.13 io_uring refuses submissions while its completion queue is full, which can cut "
+                 "connections in a burst: using epoll");
+}
+
 UringProbe probe_uring() {
   const auto sysctl_value = read_first_line("/proc/sys/kernel/io_uring_disabled");
   const auto seccomp_mode = read_seccomp_mode();
@@ -137,7 +146,7 @@ UringProbe probe_uring() {
   if (!ring.is_open()) return classify_uring_setup_error(errno, sysctl_value, seccomp_mode);
   if (auto opcodes = check_opcodes(ring.get(), sysctl_value, seccomp_mode); !opcodes.ok()) return opcodes;
   if (auto enter = check_enter(ring.get(), sysctl_value, seccomp_mode); !enter.ok()) return enter;
-  return {.cause = UringCause::ok, .text = "io_uring is available"};
+  return judge_uring_features(params.features);
 }
 
 }  // namespace whitewater::net

@@ -16,6 +16,7 @@ enum class UringCause {
   sysctl,   // kernel.io_uring_disabled is 1 or 2
   kernel,   // no io_uring in this kernel, or too old
   opcode,   // io_uring is there, an operation that Asio needs is not
+  burst,    // io_uring works, but fails operations while many complete at once: Linux before 5.13
   memlock,  // RLIMIT_MEMLOCK, which all processes of a user share, has no room for the ring
   other,    // any other errno
 };
@@ -30,6 +31,9 @@ struct UringProbe {
 };
 
 [[nodiscard]] UringProbe probe_uring();
+
+// `features` as io_uring_setup reports them. They tell the kernel's age also where a distribution has ported io_uring back.
+[[nodiscard]] UringProbe judge_uring_features(unsigned features);
 
 // What a failed io_uring_setup means. `sysctl_value` is the content of /proc/sys/kernel/io_uring_disabled ("" when it
 // does not exist), `seccomp_mode` the Seccomp field of /proc/self/status (0 none, 1 strict, 2 filter).

@@ -39,6 +39,14 @@ TEST_CASE("every refusal of io_uring says that epoll is used, and each cause has
   CHECK_FALSE(mentions(UringCause::memlock, "seccomp"));
 }
 
+TEST_CASE("the io_uring of Linux before 5.13 is not taken") {
+  // The features that 5.10, 5.12 and 5.13 report.
+  CHECK(judge_uring_features(0x7f).cause == UringCause::burst);
+  CHECK(judge_uring_features(0x3ff).text.find("before Linux 5.13") != std::string::npos);
+  CHECK(judge_uring_features(0x7ff).ok());
+  CHECK(!next_step(UringCause::burst).empty());
+}
+
 TEST_CASE("the probe answers on this machine, with a text either way") {
   const auto probe = probe_uring();
   CHECK(!probe.text.empty());
