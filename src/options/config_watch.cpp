@@ -6,26 +6,57 @@
 #include "options/value.hpp"
 
 namespace whitewater::options {
+namespace {
+
+// A pipe or a terminal, which cannot be read twice.
+bool is_stream(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::is_other(path, error);
+}
+
+}  // namespace
 
 ConfigWatch::ConfigWatch(OptionInputs inputs, LoadedOptions loaded, base::LogSink& sink)
     : inputs_(std::move(inputs)),
       path_(std::move(loaded.config_path)),
       options_(std::move(loaded.options)),
-      sink_(sink) {}
+      sink_(sink),
+      is_reloadable_(!path_.empty() && !is_stream(path_)) {}
 
 bool ConfigWatch::has_file() const {
   std::error_code error;
   return !path_.empty() && std::filesystem::is_regular_file(path_, error);
 }
 
-void ConfigWatch::look() {
+OptionInputs::FileText ConfigWatch::read() const {
   // Opening a pipe would block until another process writes into it.
   std::error_code error;
-  const bool is_pipe = std::filesystem::is_fifo(path_, error);
-  OptionInputs::FileText text = is_pipe ? OptionInputs::FileText{"", "it is a pipe now"} : inputs_.read_file(path_);
+  if (std::filesystem::is_fifo(path_, error)) return {"", "it is a pipe now"};
+  return inputs_.read_file(path_);
+}
+
+void ConfigWatch::look() {
+  OptionInputs::FileText text = read();
   const bool is_settled = text == found_;
   found_ = std::move(text);
-  if (!is_settled || found_ == taken_) return;
+  if (is_settled && found_ != taken_) take_found();
+}
+
+void ConfigWatch::reload() {
+  if (!is_reloadable_) {
+    return sink_.info("options",
+                      "SIGHUP: there is no options file to read again. Certificates and secrets are read "
+                      "again by themselves, and other settings need a restart");
+  }
+  sink_.info("options", "SIGHUP: reading the options file again", {{"file", path_}});
+  found_ = read();
+  // Whoever asks is told again what is wrong, and what waits.
+  problem_.clear();
+  waiting_for_restart_.clear();
+  take_found();
+}
+
+void ConfigWatch::take_found() {
   taken_ = found_;
   OptionInputs inputs = inputs_;
   inputs.read_file = [this](const std::string&) { return taken_; };

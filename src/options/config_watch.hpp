@@ -25,6 +25,8 @@ class ConfigWatch {
 
   // Reads the file. A change counts when two reads in a row find it, because an editor may still be writing.
   void look();
+  // On request: takes the file as it is now, and logs the outcome even if nothing has changed.
+  void reload();
   // Called with the options in force after a live one has changed.
   void on_change(std::function<void(const Options&)> observer) { observers_.push_back(std::move(observer)); }
 
@@ -34,12 +36,15 @@ class ConfigWatch {
   [[nodiscard]] const std::vector<std::string>& waiting_for_restart() const { return waiting_for_restart_; }
 
  private:
+  [[nodiscard]] OptionInputs::FileText read() const;
+  void take_found();
   void take(const LoadedOptions& loaded);
 
   OptionInputs inputs_;
   std::string path_;
   Options options_;
   base::LogSink& sink_;
+  bool is_reloadable_;            // as at the start: a file that is gone since is a problem
   OptionInputs::FileText found_;  // as the last look() found it
   OptionInputs::FileText taken_;
   std::vector<std::function<void(const Options&)>> observers_;

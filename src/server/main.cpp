@@ -16,6 +16,7 @@
 #include "server/parts.hpp"
 #include "server/process.hpp"
 #include "server/startup.hpp"
+#include "server/systemd.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -34,20 +35,43 @@ void make_room_for_connections(const options::Options& options, base::LogSink& s
             {{"open_files", open_files}, {"wanted", wanted}});
 }
 
+net::Awaitable<void> reload_on_hangup(options::ConfigWatch* config) {
+  constexpr base::Duration look_interval = base::milliseconds(100);
+  while (true) {
+    co_await net::sleep_for(look_interval);
+    if (take_hangup()) config->reload();
+  }
+}
+
+// A removed member that joins as a new one at its next start asks its service manager for that start.
+[[noreturn]] void rethrow_for_manager(const std::exception_ptr& failure, const Parts& parts) {
+  try {
+    std::rethrow_exception(failure);
+  } catch (const base::FatalError& error) {
+    const options::Options& options = parts.context.options;
+    const bool is_removed = parts.disk.identity->bootstrap().state == founding::MemberState::removed;
+    const bool rejoins = is_removed && options.rejoin_removed && options.pod_uid.empty();
+    if (error.code() != base::ExitCode::superseded || !rejoins || !has_service_manager()) throw;
+    throw base::FatalError(static_cast<base::ExitCode>(exit_code_start_again), error.what());
+  }
+}
+
 int run_server(options::ConfigWatch& config, const net::Reactor& reactor, ProcessLogSink& sink) {
   net::IoContext& context = *reactor.context;
   Parts parts(context.get_executor(), config, {version, reactor.reason, reactor.next_step}, sink);
   keep_free_memory_for(parts.context.budget.free_memory_time);
   sink.set_member_fields({{"member", config.options().name}});
+  parts.context.tasks.spawn(reload_on_hangup(&config));
   std::exception_ptr failure;
   boost::asio::co_spawn(context.get_executor(), run(&parts), [&](const std::exception_ptr& error) { failure = error; });
   context.run();
-  if (failure) std::rethrow_exception(failure);
+  if (failure) rethrow_for_manager(failure, parts);
   sink.info("server", "stopped");
   return 0;
 }
 
 int serve(int argc, char** argv) {
+  hold_hangups();
   end_on_signals();
   const options::OptionInputs inputs = options::gather_option_inputs({argv + std::min(argc, 2), argv + argc});
   const options::LoadedOptions loaded = load_options(inputs);

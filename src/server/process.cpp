@@ -7,9 +7,32 @@
 #include <csignal>
 
 namespace whitewater::server {
+namespace {
+
+sigset_t hangup_alone() {
+  sigset_t signals;
+  ::sigemptyset(&signals);
+  ::sigaddset(&signals, SIGHUP);
+  return signals;
+}
+
+}  // namespace
 
 void end_on_signals() {
   for (const int signal : {SIGTERM, SIGINT}) std::signal(signal, [](int) { ::_exit(0); });
+}
+
+void hold_hangups() {
+  const sigset_t signals = hangup_alone();
+  ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+  // For a thread that a library has started before main(). Linux keeps a blocked signal, even one that is ignored.
+  std::signal(SIGHUP, SIG_IGN);
+}
+
+bool take_hangup() {
+  const sigset_t signals = hangup_alone();
+  const timespec no_wait{};
+  return ::sigtimedwait(&signals, nullptr, &no_wait) == SIGHUP;
 }
 
 std::uint64_t raise_open_files() {

@@ -10,6 +10,12 @@ namespace whitewater::server {
 // the container's first, and a pod that is deleted while it replays its log costs its whole grace period.
 void end_on_signals();
 
+// SIGHUP asks for a reload, and never ends the process. It is blocked, so it interrupts no system call of any thread, and
+// waits for take_hangup(), also over an exec. To be called before any thread is started.
+void hold_hangups();
+// True once for all that have come since the last call. Never waits.
+[[nodiscard]] bool take_hangup();
+
 // More than a million cost time wherever a library goes through all of them.
 inline constexpr std::uint64_t open_files_max = 1'048'576;
 // Raises the limit of open files as far as this process may, to at most open_files_max: container runtimes start with

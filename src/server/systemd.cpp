@@ -8,10 +8,19 @@
 #include <cstdlib>
 
 namespace whitewater::server {
+namespace {
+
+std::string_view notify_socket() {
+  const char* variable = std::getenv("NOTIFY_SOCKET");
+  return variable == nullptr ? "" : variable;
+}
+
+}  // namespace
+
+bool has_service_manager() { return !notify_socket().empty(); }
 
 bool notify_systemd(std::string_view state) {
-  const char* variable = std::getenv("NOTIFY_SOCKET");
-  const std::string_view path = variable == nullptr ? "" : variable;
+  const std::string_view path = notify_socket();
   if (path.empty()) return true;
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
   if (path.size() >= sizeof address.sun_path) return false;

@@ -77,6 +77,19 @@ TEST_CASE("a file that an editor of Windows has saved again is the same file") {
   CHECK(rig.changes == 0);
 }
 
+TEST_CASE("a reload takes the file at once, and says each time what is wrong with it") {
+  Rig rig("{}");
+  rig.file = {R"({"max_txn_ops": 300})", ""};
+  rig.watch->reload();
+  CHECK(rig.watch->options().max_txn_ops == 300);
+  rig.write("{");
+  rig.sink.lines.clear();
+  rig.watch->reload();
+  CHECK(rig.sink.lines.back().level == base::LogLevel::error);
+  CHECK_FALSE(rig.watch->problem().empty());
+  CHECK(rig.watch->options().max_txn_ops == 300);
+}
+
 TEST_CASE("other options wait for the next start, and are named until they have their old value again") {
   Rig rig("{}");
   rig.write(R"({"election_timeout_ms": 3000, "log_level": "debug"})");

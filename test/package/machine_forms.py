@@ -65,6 +65,7 @@ class DebianPackage(Machines):
         first = self.machines[0]
         self.check_unit(first)
         self.check_alone(first)
+        self.check_service(first)
         self.share_secret()
         self.configure()
         for machine in self.machines:
@@ -96,6 +97,23 @@ class DebianPackage(Machines):
         check("Whitewater" not in machine.sh("etcd --version"), "the package hides etcd")
         check(machine.sh("etcdctl get alone") == "", "etcd's port leads to Whitewater")
         machine.sh("systemctl disable --now etcd")
+
+    def check_service(self, machine):
+        """A reload, and the start of the machine's services without a majority. Leaves the options and the data as they were."""
+        pid = "systemctl show -P MainPID whitewater"
+        options, before = machine.sh(f"cat {OPTIONS}"), machine.sh(pid)
+        machine.sh("systemctl reload whitewater")
+        wait_for("the reload is logged", lambda: "SIGHUP" in machine.sh("journalctl -u whitewater -o cat"), 30)
+        machine.write(OPTIONS, "{")
+        machine.sh("if systemctl reload whitewater; then echo a wrong file is not told; exit 1; fi")
+        check(machine.sh(pid) == before, "a reload has ended the member")
+        machine.write(OPTIONS, json.dumps({"name": "a", "data_dir": f"{DATA}/lonely", "listen": "127.0.0.1:8090",
+                                           "peers": [f"{name}=127.0.0.{number}:8090" for number, name in enumerate("abc", 1)]}))
+        machine.sh("systemctl stop whitewater; systemctl stop multi-user.target; systemctl start --no-block multi-user.target")
+        states = "systemctl is-active multi-user.target whitewater"
+        wait_for("the target is reached while the member waits", lambda: machine.sh(states, check=False) == "active\nactivating\n", 30)
+        machine.write(OPTIONS, options)
+        machine.sh(f"systemctl stop whitewater; rm -rf {DATA}/lonely; systemctl start whitewater")
 
     def upgrade_one(self, machine):
         state = "systemctl show -P MainPID whitewater; dpkg-query -W whitewater"
