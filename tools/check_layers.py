@@ -55,7 +55,7 @@ ONLY_HEADERS = {
     ("founding", "core"): re.compile(r"core/types\.hpp$"),
     ("options", "core"): re.compile(r"core/types\.hpp$"),
     ("auth", "net"): re.compile(r"net/keys\.hpp$"),
-    ("etcd", "options"): re.compile(r"options/value\.hpp$"),
+    ("etcd", "options"): re.compile(r"options/(as_etcd|value)\.hpp$"),
     ("etcd", "log"): re.compile(r"log/etcd_data\.hpp$"),
     ("etcd", "net"): re.compile(r"net/keys\.hpp$"),
     ("etcd", "backup"): re.compile(r"backup/etcd_directory\.hpp$"),

@@ -6,7 +6,9 @@
 #include <iterator>
 #include <optional>
 #include <set>
+#include <sstream>
 
+#include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "options/value.hpp"
 
@@ -40,6 +42,36 @@ std::optional<std::string> text_of(const YAML::Node& node) {
   return list;
 }
 
+// Go's reader ends a line at each of these, and yaml-cpp only at LF.
+std::string with_line_feeds(const std::string& file) {
+  constexpr std::string_view line_ends[] = {"\r\n", "\r", "\u0085", "\u2028", "\u2029"};
+  const std::string text = base::to_utf8(file);
+  std::string lines;
+  for (std::string_view rest = text; !rest.empty();) {
+    const auto* end = std::ranges::find_if(line_ends, [&](std::string_view one) { return rest.starts_with(one); });
+    const bool is_end = end != std::end(line_ends);
+    lines += is_end ? '\n' : rest.front();
+    rest.remove_prefix(is_end ? end->size() : 1);
+  }
+  return lines;
+}
+
+// Looks at the lines: etcd never parses that far, and what follows need not be YAML.
+bool has_second_document(const std::string& lines) {
+  std::istringstream stream(lines);
+  bool is_begun = false;
+  bool is_over = false;
+  for (std::string line; std::getline(stream, line);) {
+    const std::string_view content = base::trimmed(line);
+    if (content.empty() || content.starts_with('#') || line.starts_with('%')) continue;
+    const bool is_mark = line.starts_with("---") || line.starts_with("...");
+    if (is_over && !is_mark) return true;
+    is_over = is_over || (is_mark && is_begun);
+    is_begun = true;
+  }
+  return false;
+}
+
 class ConfigReader {
  public:
   ConfigReader(const std::string& path, Translation& out) : path_(path), out_(out) {}
@@ -54,6 +86,8 @@ class ConfigReader {
       const auto* inner = std::ranges::find(sections, key, &Section::key);
       if (section.key.empty() && inner != std::end(sections)) {
         read_map(entry.second, *inner);
+      } else if (section.key == "discovery-config" && (key == "secure" || key == "auth")) {
+        continue;  // how to reach the service, which is never asked
       } else {
         read_value(key, entry.second, section, place_of(entry.first.Mark()) + key + ": ");
       }
@@ -74,7 +108,11 @@ class ConfigReader {
       return out_.refuse(place + (flag == nullptr ? "etcd has no such section" : "takes one value, or a list"));
     if (text->empty()) return;
     if (flag == nullptr || flag->name == "config-file" || flag->name == "help" || flag->name == "version") {
-      if (*text == "false") return;
+      // etcd has this key in both TLS sections, and checks the names of members alone.
+      if (*text == "false" || key == "skip-client-san-verification") return;
+      if (key == "allowed-cn" && section.key == "client-transport-security") {
+        return out_.refuse(place + "is not supported for clients: use allowed-hostname, or users and client-cert-auth");
+      }
       if (!section.allowed_prefix.empty()) return out_.refuse(place + "no such setting in " + std::string(section.key));
       out_.warnings.push_back(place + "unknown key, ignored" + (flag == nullptr ? suggest_flag(key) : ""));
       return;
@@ -87,8 +125,12 @@ class ConfigReader {
     // Tools write the old name of a setting beside the new one, with its default.
     const bool is_repeated = !keys_.insert(std::string(section.key) + "/" + key).second;
     if (earlier.empty() || earlier == settings_.value_of(name, "")) return;
-    if (is_repeated || flag->is_guard) return out_.refuse(place + "was given another value before");
-    if (key.starts_with(experimental_prefix)) settings_.values[name] = earlier;
+    if (flag->is_guard) return out_.refuse(place + "was given another value before");
+    if (is_repeated) {
+      out_.warnings.push_back(place + "was given another value before; the last one counts, as in etcd");
+    } else if (key.starts_with(experimental_prefix)) {
+      settings_.values[name] = earlier;
+    }
   }
 
   const std::string& path_;
@@ -101,14 +143,21 @@ class ConfigReader {
 
 Settings read_config_file(const std::string& path, const std::string& text, Translation& out) {
   // A template that failed leaves such a file. With the defaults the member would found a new cluster in another folder.
-  if (base::trimmed(text).empty()) out.refuse(path + ": the file is empty");
+  const std::string lines = with_line_feeds(text);
+  if (base::trimmed(lines).empty()) out.refuse(path + ": the file is empty");
   ConfigReader reader(path, out);
   try {
-    reader.read_map(YAML::Load(text), top_level);
+    reader.read_map(YAML::Load(lines), top_level);
+    if (has_second_document(lines)) out.warnings.push_back(path + ": as in etcd, nothing after a further `---` counts");
   } catch (const YAML::Exception& error) {
     out.refuse(reader.place_of(error.mark) + "not valid YAML: " + error.msg);
   }
-  return reader.take_settings();
+  Settings settings = reader.take_settings();
+  if (settings.values.empty() && out.refusal.empty()) {
+    out.warnings.push_back(path + " holds no setting, so this member is a cluster of its own on localhost, in " +
+                           settings.data_dir());
+  }
+  return settings;
 }
 
 }  // namespace whitewater::etcd

@@ -10,7 +10,7 @@
 namespace whitewater::etcd {
 namespace {
 
-// Flags with a common fate. Behind a name, ? marks a switch and ! a guard.
+// Flags with a common fate. Behind a name, ? marks a switch, ?* one that takes any value, and ! a guard.
 struct Group {
   Effect effect;
   std::string_view names;  // between commas
@@ -33,11 +33,13 @@ constexpr Group groups[] = {
     {passed_on, "force-new-cluster?",
      "the majority is gone for good: go on alone with this member's data; takes effect once while it stays set"},
     {interpreted, "strict-reconfig-check?", "refuse a change of members while too few are connected (true)"},
-    {interpreted, "heartbeat-interval, election-timeout", "in milliseconds (100, 1000)"},
+    {interpreted, "heartbeat-interval, election-timeout",
+     "in milliseconds (100, 1000); a request may take 5 s and two election timeouts"},
     {passed_on, "cert-file!, key-file!", "TLS of clients; read again when they change"},
     {passed_on, "trusted-ca-file!, client-crl-file!, client-cert-allowed-hostname!", "which clients get in"},
     {passed_on, "client-cert-auth?!", "a certificate's common name is its user"},
-    {passed_on, "tls-min-version!, tls-max-version, cipher-suites!", "for clients; members always use TLS 1.3"},
+    {passed_on, "tls-max-version", "for clients; members always use TLS 1.3"},
+    {interpreted, "tls-min-version!, cipher-suites!", "the same; suites with RC4 or 3DES are left out"},
     {passed_on, "peer-cert-file!, peer-key-file!, peer-client-cert-file, peer-client-key-file",
      "TLS between members; the last two for dialling"},
     {passed_on, "peer-trusted-ca-file!, peer-crl-file!, peer-cert-allowed-cn!, peer-cert-allowed-hostname!",
@@ -45,11 +47,12 @@ constexpr Group groups[] = {
     {interpreted, "peer-client-cert-auth?!, peer-skip-client-san-verification?",
      "a member shows a certificate, which names its host unless the second is given"},
     {interpreted, "auto-tls?, peer-auto-tls?, self-signed-cert-validity", "TLS without a CA; the validity in years"},
-    {passed_on, "auth-token, auth-token-ttl, bcrypt-cost",
+    {interpreted, "auth-token, auth-token-ttl, bcrypt-cost",
      "simple or jwt,...; seconds (300); work for a password (10)"},
-    {passed_on, "auto-compaction-mode, auto-compaction-retention", "periodic or revision; how much history is kept"},
+    {passed_on, "auto-compaction-mode", "periodic or revision"},
+    {interpreted, "auto-compaction-retention", "how much history is kept: a time, or a number of hours or revisions"},
     {interpreted, "quota-backend-bytes", "what keys, values and history may take (the volume)"},
-    {passed_on, "max-request-bytes, max-txn-ops", "up to 10 MiB (1.5 MiB); up to 32768 (128)"},
+    {interpreted, "max-request-bytes, max-txn-ops", "up to 10 MiB (1.5 MiB); up to 32768 (128)"},
     {interpreted, "max-concurrent-streams", "of one connection, at most 32768"},
     {interpreted, "watch-progress-notify-interval", "as 5s or 1m30s (10m)"},
     {interpreted, "enable-grpc-gateway?", "the API in JSON below /v3/ (true)"},
@@ -68,7 +71,7 @@ constexpr Group groups[] = {
      "txn-mode-write-with-shared-buffer?",
      "tune etcd's storage"},
     {harmless,
-     "client-cert-file, client-key-file, downgrade-check-time, enable-v2?, v2-deprecation, logger, raft-read-timeout, "
+     "client-cert-file, client-key-file, downgrade-check-time, v2-deprecation, logger, raft-read-timeout, "
      "raft-write-timeout, warning-apply-duration, warning-unary-request-duration",
      "are about parts of etcd that do not exist here"},
     {harmless,
@@ -81,20 +84,27 @@ constexpr Group groups[] = {
      "mean nothing without discovery, tracing or the proxy"},
 
     {warned, "wal-dir", "the Raft log is in the data directory; mount a second disk at its folder `log`"},
+    {warned, "enable-v2?, enable-v2v3", "there is no v2 API, so its clients get 404, and v2 keys are not imported"},
     {warned, "unsafe-no-fsync?", "every write is synced"},
     {warned, "initial-corrupt-check?, corrupt-check-time, compact-hash-check-enabled?, compact-hash-check-time",
      "each member checks the checksums of its own data; `etcdctl endpoint hashkv` compares members", "0s"},
     {warned, "grpc-keepalive-interval, grpc-keepalive-min-time, grpc-keepalive-timeout",
      "TCP's keepalive finds dead clients, and clients may ping as often as they like"},
     {warned, "debug?, log-output, log-package-levels", "use --log-level and --log-outputs"},
-    {warned,
-     "enable-distributed-tracing?, enable-pprof?, feature-gates, max-learners, memory-mlock?, socket-reuse-port?",
+    {warned, "feature-gates",
+     "no gate changes anything. InitialCorruptCheck and CompactHashCheck compare no members; `etcdctl endpoint hashkv` does"},
+    {warned, "enable-distributed-tracing?, enable-pprof?, max-learners, memory-mlock?, socket-reuse-port?",
      "Whitewater does not have it"},
+    // Not `config`, which etcd ignores too: who writes it means config-file, and would get a new cluster.
+    {warned,
+     "cluster-active-size?*, cluster-remove-delay?*, cluster-sync-interval?*, force?*, max-result-buffer?*, "
+     "max-retry-attempts?*, peer-election-timeout?*, peer-heartbeat-interval?*, retry-interval?*, snapshot?*, v?*, vv?*",
+     "etcd ignores it too"},
 
     {refused, "cors!, host-whitelist!",
      "every origin and every Host is served. Require client certificates or a user instead, and leave it out", "*"},
     {refused, "discovery, discovery-endpoints, discovery-srv, discovery-token",
-     "list the members in --initial-cluster, or let `whitewater serve` find them by DNS"},
+     "a member without data needs the members in --initial-cluster"},
     {refused, "proxy", "there is no v2 proxy; `etcd grpc-proxy` of the real etcd works in front of Whitewater", "off"},
 };
 
@@ -107,6 +117,7 @@ std::vector<Flag> flags_of(const Group& group) {
                      .effect = group.effect,
                      .text = group.text,
                      .is_switch = word.find('?') != std::string_view::npos,
+                     .takes_any_value = word.ends_with('*'),
                      .is_guard = word.ends_with('!'),
                      .neutral = group.neutral});
   }

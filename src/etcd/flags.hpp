@@ -20,6 +20,7 @@ struct Flag {
   Effect effect;
   std::string_view text;          // what it does here, or why it does not
   bool is_switch = false;         // may stand without a value, and never takes the next argument for one
+  bool takes_any_value = false;   // although it is a switch
   bool is_guard = false;          // keeps somebody out
   std::string_view neutral = {};  // a value that asks for nothing, beside the empty one and false
 };

@@ -1,19 +1,40 @@
 #include "etcd/listeners.hpp"
 
 #include <algorithm>
+#include <initializer_list>
 
-#include "base/number.hpp"
 #include "options/value.hpp"
 
 namespace whitewater::etcd {
 namespace {
 
 constexpr std::size_t token_as_secret_bytes_min = 32;
-constexpr int self_signed_years_max = 1000;
+constexpr std::uint64_t self_signed_years_max = 1000;
 
 using Urls = std::vector<std::string>;
 
 bool is_tls_url(const std::string& url) { return url.starts_with("https://") || url.starts_with("unixs://"); }
+
+Urls urls_of(const Settings& settings, std::initializer_list<const char*> flags) {
+  std::string lists;
+  for (const char* flag : flags) lists += settings.value_of(flag, "") + ",";
+  return options::split_list(lists);
+}
+
+// Go listens on both families at 0.0.0.0, as "[::]" does here, also on a machine without IPv6. A port that is named with
+// an IPv6 address too stays as it is, because the two would overlap.
+void widen_wildcard(const Settings& settings, std::string& url) {
+  constexpr std::string_view wildcard = "0.0.0.0";
+  const std::size_t host = url.find("://") + 3;
+  if (!url.starts_with("http") || url.substr(host, url.rfind(':') - host) != wildcard) return;
+  const std::string ipv6_end = "]" + url.substr(url.rfind(':'));
+  const Urls all =
+      urls_of(settings, {"listen-client-urls", "listen-client-http-urls", "listen-metrics-urls", "listen-peer-urls"});
+  const bool overlaps = std::ranges::any_of(all, [&](const std::string& other) {
+    return address_of(other).value_or("").ends_with(ipv6_end) && address_of(other) != "[::" + ipv6_end;
+  });
+  if (!overlaps) url.replace(host, wildcard.size(), "[::]");
+}
 
 Urls listen_urls(const Settings& settings, Translation& out, const std::string& flag, const std::string& otherwise) {
   Urls urls;
@@ -27,6 +48,7 @@ Urls listen_urls(const Settings& settings, Translation& out, const std::string& 
     }
     // unix:/run/etcd.sock is unix:///run/etcd.sock.
     if (!url.starts_with(scheme + "://")) url.insert(scheme.size() + 1, "//");
+    widen_wildcard(settings, url);
     if (std::ranges::count(urls, url) == 0) urls.push_back(url);
   }
   if (urls.empty() && !otherwise.empty()) out.refuse("--" + flag + " names no URL");
@@ -60,10 +82,10 @@ void warn_of_plain_urls(const Settings& settings, Translation& out, const std::s
 void add_self_signed(const Settings& settings, Translation& out) {
   if (!settings.is_on("auto-tls")) return out.refuse("an https:// URL needs --cert-file and --key-file");
   const std::string years = settings.value_of("self-signed-cert-validity", "10");
-  out.self_signed_years = base::parse_number<int>(years).value_or(0);
-  if (out.self_signed_years < 1 || out.self_signed_years > self_signed_years_max) {
-    return out.refuse("--self-signed-cert-validity: \"" + years + "\" is no number of years from 1 to 1000");
-  }
+  const auto number = options::parse_count(years);
+  if (!number) return out.refuse("--self-signed-cert-validity: \"" + years + "\" is no number of years");
+  // To etcd's file, 0 is one year.
+  out.self_signed_years = static_cast<int>(std::clamp<std::uint64_t>(*number, 1, self_signed_years_max));
   out.self_signed_file = settings.data_dir() + "/fixtures/client.pem";
   out.add("cert-file", out.self_signed_file);
   out.add("key-file", out.self_signed_file);
@@ -107,6 +129,9 @@ void add_peer_listeners(const Settings& settings, Translation& out) {
   const Urls urls = listen_urls(settings, out, "listen-peer-urls", "http://localhost:2380");
   if (urls.empty()) return;
   out.add("listen", urls.front());
+  // No address follows from port 0 or a socket file, so etcd's default counts.
+  const bool has_port = urls.front().starts_with("http") && !urls.front().ends_with(":0");
+  if (!has_port && settings.value_of("initial-advertise-peer-urls", "").empty()) out.add("advertise", "localhost:2380");
   add_urls(out, "listen-peer", {urls.begin() + 1, urls.end()});
   if (settings.is_on("peer-skip-client-san-verification")) out.add("peer-skip-client-san-verification", "true");
   const bool wants_tls =
@@ -123,7 +148,63 @@ void add_peer_listeners(const Settings& settings, Translation& out) {
   }
 }
 
+void drop_flags(Settings& settings, std::initializer_list<const char*> flags, const std::string& side,
+                Translation& out) {
+  std::vector<std::string> dropped;
+  for (const std::string flag : flags) {
+    if (settings.asks_for(*find_flag(flag))) dropped.push_back("--" + flag);
+    settings.values.erase(flag);
+  }
+  if (dropped.empty()) return;
+  out.warnings.push_back("no URL for " + side +
+                         " has TLS, so these have no effect: " + options::join_list(dropped, ", "));
+}
+
 }  // namespace
+
+void drop_unused_tls(Settings& settings, const std::map<std::string, std::string>& environment, Translation& out) {
+  // Such a variable may add the address or the file with which the flags do guard something.
+  for (const auto& [name, value] : environment) {
+    const bool may_add = name.starts_with("WHITEWATER_LISTEN_") || name.ends_with("_FILE") ||
+                         name.ends_with("_CONFIG") || name.ends_with("_PLAIN_TEXT");
+    if (name.starts_with("WHITEWATER_") && may_add && !value.empty()) return;
+  }
+  if (std::ranges::none_of(urls_of(settings, {"listen-client-urls", "listen-client-http-urls", "listen-metrics-urls"}),
+                           is_tls_url)) {
+    drop_flags(settings,
+               {"cert-file", "key-file", "trusted-ca-file", "client-cert-auth", "client-crl-file",
+                "client-cert-allowed-hostname"},
+               "clients", out);
+  }
+  // With both files this member can dial others by TLS, whatever its own URLs say.
+  const bool is_whole =
+      !settings.value_of("peer-cert-file", "").empty() && !settings.value_of("peer-trusted-ca-file", "").empty();
+  const bool has_tls_peer =
+      std::ranges::any_of(urls_of(settings, {"listen-peer-urls", "initial-advertise-peer-urls"}), is_tls_url) ||
+      settings.value_of("initial-cluster", "").find(tls_scheme) != std::string::npos;
+  if (is_whole || has_tls_peer) return;
+  drop_flags(
+      settings,
+      {"peer-cert-file", "peer-key-file", "peer-client-cert-file", "peer-client-key-file", "peer-trusted-ca-file",
+       "peer-client-cert-auth", "peer-crl-file", "peer-cert-allowed-cn", "peer-cert-allowed-hostname"},
+      "members", out);
+}
+
+void drop_undialable_urls(Settings& settings, Translation& out) {
+  const std::string cluster = settings.value_of("initial-cluster", "");
+  const bool is_alone =
+      cluster.empty() || cluster == settings.name() + "=" + settings.value_of("initial-advertise-peer-urls", "");
+  for (const std::string flag : {"advertise-client-urls", "initial-advertise-peer-urls"}) {
+    const bool is_of_peers = flag == "initial-advertise-peer-urls";
+    if (is_of_peers && !is_alone) continue;
+    Urls urls = options::split_list(settings.value_of(flag, ""));
+    if (std::erase_if(urls, [](const std::string& url) { return address_of(url).value_or("").ends_with(":0"); }) == 0)
+      continue;
+    out.warnings.push_back("--" + flag + ": a URL with port 0 is left out, because nobody can dial it");
+    settings.values[flag] = options::join_list(urls);
+    if (is_of_peers) settings.values.erase("initial-cluster");
+  }
+}
 
 void add_listeners(const Settings& settings, Translation& out) {
   out.add("separate-ports", "true");

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <climits>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -16,6 +17,7 @@
 #include "etcd/flags.hpp"
 #include "etcd/translate.hpp"
 #include "log/etcd_data.hpp"
+#include "options/as_etcd.hpp"
 
 namespace {
 
@@ -26,7 +28,7 @@ std::map<std::string, std::string> environment() {
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string text = *entry;
     const auto equals = text.find('=');
-    if (text.starts_with("ETCD_") && equals != std::string::npos) {
+    if ((text.starts_with("ETCD_") || text.starts_with("WHITEWATER_")) && equals != std::string::npos) {
       variables[text.substr(0, equals)] = text.substr(equals + 1);
     }
   }
@@ -61,6 +63,7 @@ std::optional<std::vector<std::string>> read_founders(const std::string& data_di
 
 int main(int argc, char** argv) {
   using namespace whitewater;
+  std::signal(SIGHUP, SIG_IGN);  // it asks for a reload, and the member has yet to read its files
   const auto read_file = [](const std::string& path) {
     auto [text, problem] = base::read_small_file(path, config_file_bytes_max);
     return etcd::ConfigFile{std::move(text), std::move(problem)};
@@ -75,6 +78,9 @@ int main(int argc, char** argv) {
     std::printf("etcd Version: %s\nThis is Whitewater, which speaks etcd's API\n", api::emulated_etcd_version.data());
     return 0;
   }
+  if (!translation.refusal_without_data.empty() && !log::has_been_member(translation.data_dir)) {
+    translation.refuse(translation.refusal_without_data);
+  }
   for (const std::string& warning : translation.warnings) std::fprintf(stderr, "etcd: %s\n", warning.c_str());
   if (!translation.refusal.empty()) {
     std::fprintf(stderr, "etcd: %s\netcd: see `etcd --help`\n", translation.refusal.c_str());
@@ -85,6 +91,7 @@ int main(int argc, char** argv) {
   std::vector<char*> arguments{program.data()};
   for (std::string& argument : translation.arguments) arguments.push_back(argument.data());
   arguments.push_back(nullptr);
+  ::setenv(options::as_etcd_variable, "1", 1);
   ::execv(program.c_str(), arguments.data());
   std::fprintf(stderr, "etcd: %s cannot be started: %s\n", program.c_str(), std::strerror(errno));
   return 1;

@@ -10,10 +10,11 @@ std::string Settings::value_of(const std::string& flag, const std::string& other
 }
 
 std::string Settings::set(const Flag& flag, std::string_view text) {
-  if (flag.is_switch) {
-    // Go also knows t and f.
+  if (flag.is_switch && !flag.takes_any_value) {
+    // Go also knows t and f, and its YAML y and n.
     const std::string word = options::folded(text);
-    const auto is_on = word == "t" || word == "f" ? std::optional(word == "t") : options::parse_bool(word);
+    const bool is_letter = word == "t" || word == "f" || word == "y" || word == "n";
+    const auto is_on = is_letter ? std::optional(word == "t" || word == "y") : options::parse_bool(word);
     if (!is_on) return "\"" + std::string(text) + "\" is not true or false";
     text = *is_on ? "true" : "false";
   }

@@ -9,7 +9,7 @@ namespace {
 
 void read_variable(const std::string& variable, const std::string& value, Settings& settings, Translation& out) {
   // Images name their release in ETCD_VERSION, and manifests set variables that they leave empty.
-  if (value.empty() || variable == "ETCD_VERSION") return;
+  if (!variable.starts_with("ETCD_") || value.empty() || variable == "ETCD_VERSION") return;
   std::string name = options::folded(std::string_view(variable).substr(std::string_view("ETCD_").size()));
   std::ranges::replace(name, '_', '-');
   if (const Flag* flag = find_flag(name)) {
@@ -56,6 +56,7 @@ Settings read_flags_and_variables(const std::vector<std::string>& arguments,
   for (const auto& [variable, value] : environment) read_variable(variable, value, settings, out);
   for (std::size_t i = 0; i < arguments.size() && out.refusal.empty(); ++i) {
     const std::string* next = i + 1 < arguments.size() ? &arguments[i + 1] : nullptr;
+    if (arguments[i] == "--" && next == nullptr) break;  // ends Go's flags
     if (!arguments[i].starts_with('-')) {
       out.refuse("'" + arguments[i] + "' is not a valid flag");
     } else if (read_flag(arguments[i], next, settings, out)) {

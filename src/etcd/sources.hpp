@@ -11,8 +11,7 @@
 
 namespace whitewater::etcd {
 
-// `arguments`: without the program's name. `environment`: the variables that begin with ETCD_. A flag outweighs its
-// variable, ETCD_NAME for --name.
+// `arguments`: without the program's name. A flag outweighs its variable, ETCD_NAME for --name.
 [[nodiscard]] Settings read_flags_and_variables(const std::vector<std::string>& arguments,
                                                 const std::map<std::string, std::string>& environment,
                                                 Translation& out);

@@ -1,13 +1,13 @@
 #include "etcd/translate.hpp"
 
 #include <algorithm>
-#include <chrono>
 
 #include "etcd/config_file.hpp"
 #include "etcd/listeners.hpp"
 #include "etcd/logging.hpp"
 #include "etcd/members.hpp"
 #include "etcd/sources.hpp"
+#include "etcd/values.hpp"
 #include "options/value.hpp"
 
 namespace whitewater::etcd {
@@ -16,7 +16,6 @@ namespace {
 // etcd leaves at once, even when the others cannot go on without it. Its users stop whole clusters, one member after the
 // other.
 constexpr int shutdown_timeout_ms = 2000;
-constexpr std::uint64_t streams_max = 32768;
 
 // etcd drops all other settings for a file. To merge them could open a port or a data directory that etcd would not.
 Settings replace_by_file(const Settings& given, const FileReader& read_file, Translation& out) {
@@ -37,6 +36,10 @@ Settings replace_by_file(const Settings& given, const FileReader& read_file, Tra
   return settings;
 }
 
+std::string unsupported(const Flag& flag) {
+  return "--" + std::string(flag.name) + " is not supported: " + std::string(flag.text);
+}
+
 void add_by_table(const Settings& settings, Translation& out) {
   for (const auto& [name, value] : settings.values) {
     const Flag& flag = *find_flag(name);
@@ -44,33 +47,22 @@ void add_by_table(const Settings& settings, Translation& out) {
     if (!settings.asks_for(flag)) continue;
     if (flag.effect == Effect::warned)
       out.warnings.push_back("--" + name + " has no effect here: " + std::string(flag.text));
-    if (flag.effect == Effect::refused) out.refuse("--" + name + " is not supported: " + std::string(flag.text));
+    if (flag.effect == Effect::refused) out.refuse(unsupported(flag));
   }
 }
 
-void add_times(const Settings& settings, Translation& out) {
-  for (const std::string flag : {"heartbeat-interval", "election-timeout"}) {
-    if (const std::string value = settings.value_of(flag, ""); !value.empty()) out.add(flag + "-ms", value);
+// etcd asks a discovery service only while it has no data. Without the members' list this one must never found a cluster.
+void pass_over_discovery(Settings& settings, Translation& out) {
+  const bool is_import = std::ranges::count(out.arguments, "--import-etcd=true") > 0;
+  for (const std::string name : {"discovery", "discovery-endpoints", "discovery-srv", "discovery-token"}) {
+    const Flag& flag = *find_flag(name);
+    if (!settings.asks_for(flag)) continue;
+    out.warnings.push_back("--" + name + " has no effect here: only a member that has its data starts with it");
+    settings.values.erase(name);
+    if (is_import) continue;
+    settings.values["initial-cluster-state"] = "existing";
+    out.refusal_without_data = unsupported(flag);
   }
-  out.add("shutdown-timeout-ms", std::to_string(shutdown_timeout_ms));
-  using namespace std::chrono_literals;
-  const std::string text = settings.value_of("watch-progress-notify-interval", "0");
-  const auto interval = options::parse_duration(text);
-  if (!interval) return out.refuse("--watch-progress-notify-interval: \"" + text + "\" is no duration, such as 5s");
-  // etcd's default, and its least.
-  const std::chrono::nanoseconds wanted =
-      *interval == 0ns ? 10min : std::max<std::chrono::nanoseconds>(*interval, 100ms);
-  out.add("watch-progress-interval-ms", std::to_string(wanted / 1ms));
-}
-
-void add_limits(const Settings& settings, Translation& out) {
-  // Without a quota the volume is the limit. To etcd 0 is the default, and a negative number no quota.
-  const std::string quota = settings.value_of("quota-backend-bytes", "0");
-  if (quota != "0" && !quota.starts_with('-')) out.add("quota-backend-bytes", quota);
-  const std::string streams = settings.value_of("max-concurrent-streams", "0");
-  if (streams != "0" && options::parse_count(streams).value_or(0) < streams_max)
-    out.add("max-concurrent-streams", streams);
-  if (settings.value_of("enable-grpc-gateway", "true") == "false") out.add("json-api", "false");
 }
 
 }  // namespace
@@ -83,6 +75,8 @@ Translation translate(const std::vector<std::string>& arguments, const std::map<
   out.is_help = settings.is_on("help");
   if (!out.refusal.empty() || out.is_version || out.is_help) return out;
   if (!settings.value_of("config-file", "").empty()) settings = replace_by_file(settings, read_file, out);
+  drop_unused_tls(settings, environment, out);
+  drop_undialable_urls(settings, out);
   out.arguments = {"serve"};
   out.data_dir = settings.data_dir();
   out.add("name", settings.name());
@@ -93,11 +87,14 @@ Translation translate(const std::vector<std::string>& arguments, const std::map<
     settings.values["initial-cluster-state"] = "new";
     out.add("import-etcd", "true");
   }
+  pass_over_discovery(settings, out);
   add_by_table(settings, out);
   add_listeners(settings, out);
   add_members(settings, out);
-  add_times(settings, out);
-  add_limits(settings, out);
+  add_values(settings, out);
+  if (!environment.contains("WHITEWATER_SHUTDOWN_TIMEOUT_MS")) {
+    out.add("shutdown-timeout-ms", std::to_string(shutdown_timeout_ms));
+  }
   add_logging(settings, out);
   return out;
 }

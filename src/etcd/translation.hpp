@@ -10,8 +10,9 @@ namespace whitewater::etcd {
 
 struct Translation {
   std::vector<std::string> arguments;  // of `whitewater`, its name left out
-  std::vector<std::string> warnings;   // flags that have no effect here
+  std::vector<std::string> warnings;   // what is not honoured as it was given
   std::string refusal;                 // why it does not start; empty: it does
+  std::string refusal_without_data;    // the same, unless the data directory is a member's
   bool is_version = false;             // only the version is asked for
   bool is_help = false;
   std::string data_dir;

@@ -4,9 +4,11 @@
 #include <map>
 #include <set>
 
+#include "base/text.hpp"
 #include "base/url.hpp"
 #include "core/types.hpp"
 #include "discovery/candidate.hpp"
+#include "options/as_etcd.hpp"
 #include "options/auth_token.hpp"
 #include "options/check_listeners.hpp"
 #include "options/choices.hpp"
@@ -54,6 +56,11 @@ void check_peers(const Options& options, std::vector<std::string>& errors) {
     if (!is_pair || !base::parse_host_port(std::string_view(peer).substr(equals + 1), base::raft_port_default)) {
       errors.push_back("peers: \"" + peer + "\" is not name=host:port");
       continue;
+    }
+    if (effective_discovery(options) == DiscoveryMethod::static_list &&
+        !base::is_member_name_valid(base::trimmed(peer.substr(0, equals)))) {
+      errors.push_back("peers: the name \"" + peer.substr(0, equals) +
+                       "\" may hold only letters, digits, '-', '_' and '.'");
     }
     const auto place = base::parse_host_port(std::string_view(peer).substr(equals + 1), base::raft_port_default);
     const auto [other, is_new] = owners.emplace(describe(*place), peer.substr(0, equals));
@@ -171,18 +178,58 @@ void check_bootstrap(LoadedOptions& loaded) {
   }
 }
 
-void check_times(const Options& options, std::vector<std::string>& errors) {
+void check_times(const LoadedOptions& loaded, std::vector<std::string>& errors) {
+  const Options& options = loaded.options;
   // A follower must be able to miss one heartbeat without asking for an election.
   if (options.heartbeat_interval_ms * 2 >= options.election_timeout_ms) {
+    // An election timeout that was not given is too short only if the request timeout holds it down.
+    const std::string limit = is_given(loaded, "election_timeout_ms") ? "election_timeout_ms" : "request_timeout_ms";
     errors.push_back("heartbeat_interval_ms: " + std::to_string(options.heartbeat_interval_ms) +
-                     " must be less than half of election_timeout_ms (" + std::to_string(options.election_timeout_ms) +
-                     ")");
+                     " must be less than half of " + limit + " (" + std::to_string(options.election_timeout_ms) + ")");
   }
   if (options.request_timeout_ms < options.election_timeout_ms) {
     errors.push_back("request_timeout_ms: " + std::to_string(options.request_timeout_ms) +
                      " must not be less than election_timeout_ms (" + std::to_string(options.election_timeout_ms) +
                      "), or every election fails the requests that it delays");
   }
+}
+
+// A time that was not given follows those that were. The election timeout leaves its default only where that does not
+// fit: lease reads need the same one on all members, those of an earlier version too.
+void derive_times(LoadedOptions& loaded) {
+  constexpr std::uint64_t heartbeats_per_election = 10;
+  constexpr std::uint64_t election_timeout_ms_max = 60'000;
+  constexpr std::uint64_t request_work_ms = 5000;  // for queues and disks, beside two elections; etcd's rule
+  Options& options = loaded.options;
+  const auto derive = [&](std::string_view name, std::uint64_t& option, std::uint64_t value) {
+    if (is_given(loaded, name) || option == value) return false;
+    option = value;
+    mark_derived(loaded, name);
+    return true;
+  };
+  const std::uint64_t& election = options.election_timeout_ms;
+  std::uint64_t fitting = election;
+  std::string cause;
+  if (options.heartbeat_interval_ms * 2 >= fitting) {
+    fitting = std::min(options.heartbeat_interval_ms * heartbeats_per_election, election_timeout_ms_max);
+    cause = "heartbeat_interval_ms";
+  }
+  if (is_given(loaded, "request_timeout_ms") && options.request_timeout_ms < fitting) {
+    fitting = options.request_timeout_ms;
+    cause = "request_timeout_ms";
+  }
+  if (derive("election_timeout_ms", options.election_timeout_ms, fitting)) {
+    loaded.warnings.push_back("election_timeout_ms: is " + std::to_string(election) + ", to fit " + cause +
+                              ". It should be the same on every member, so better state it");
+  }
+  if (options.heartbeat_interval_ms * 2 >= election) {
+    derive("heartbeat_interval_ms", options.heartbeat_interval_ms, election / heartbeats_per_election);
+  }
+  derive("request_timeout_ms", options.request_timeout_ms,
+         std::max(options.request_timeout_ms, request_work_ms + 2 * election));
+  // Where a leader may be silent for this long, a disk or a member that is silent for less has not failed.
+  derive("disk_stall_ms", options.disk_stall_ms, std::max(options.disk_stall_ms, election));
+  derive("replace_after_ms", options.replace_after_ms, std::max(options.replace_after_ms, 2 * election));
 }
 
 void check_sizes(const Options& options, std::vector<std::string>& errors) {
@@ -424,6 +471,8 @@ void derive_defaults(const OptionInputs& inputs, LoadedOptions& loaded) {
     options.log_format = inputs.stderr_is_terminal ? LogFormatChoice::text : LogFormatChoice::json;
     mark_derived(loaded, "log_format");
   }
+  derive_times(loaded);
+  if (is_started_as_etcd(inputs)) fit_to_etcd(inputs, loaded);
 }
 
 void check_options(LoadedOptions& loaded) {
@@ -444,7 +493,7 @@ void check_options(LoadedOptions& loaded) {
   check_bootstrap(loaded);
   check_label("moved_from", options.moved_from, errors);
   check_label("copy_as", options.copy_as, errors);
-  check_times(options, errors);
+  check_times(loaded, errors);
   check_sizes(options, errors);
   check_request_limit(options, errors);
   check_advertised_urls("advertise_client_urls", options.advertise_client_urls, true, errors);

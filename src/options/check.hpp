@@ -6,7 +6,7 @@
 
 namespace whitewater::options {
 
-// Fills name, listen, bootstrap_expect and log_format where they are not set, and marks them as derived.
+// Fills name, listen, bootstrap_expect, times and more where they are not set, and marks them as derived.
 void derive_defaults(const OptionInputs& inputs, LoadedOptions& loaded);
 
 // Appends one sentence to `loaded.errors` for each broken rule, and to `loaded.warnings` for each doubtful choice.

@@ -68,7 +68,7 @@ void check_listeners(const Options& options, std::vector<std::string>& errors) {
   check(is_of_pod ? "pod_ip, where this member listens" : "listen", options.listen, true);
   if (!taken.empty() && taken.front().second.port == 0 && options.advertise.empty()) {
     errors.push_back("listen: " + options.listen +
-                     " has no port that members could know; give it one, or set advertise");
+                     " has no port that members could know; give it one, or set --advertise");
   }
   for (const auto& address : options.listen_peer) check("listen_peer", address, true);
   for (const auto& address : options.listen_client) check("listen_client", address, false);

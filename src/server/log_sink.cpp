@@ -194,6 +194,7 @@ struct ProcessLogSink::Impl {
   std::vector<base::LogField> member_fields;
   spdlog::logger logger;
   bool has_stderr = false;
+  std::string (*reword)(std::string_view) = nullptr;
   std::mutex mutex{};
   base::LineLimiter limiter{lines_at_once, line_interval};
 };
@@ -214,6 +215,13 @@ void ProcessLogSink::write(base::LogLine line) {
   if (!is_audit && !is_enabled(line.level)) return;
   const auto left_out = is_audit ? std::optional<std::uint64_t>(0) : impl_->take(line);
   if (!left_out) return;
+  if (impl_->reword != nullptr && !is_audit) {
+    line.message = impl_->reword(line.message);
+    for (base::LogField& field : line.fields) {
+      // A single word is a name or a path, and no sentence.
+      if (field.value.find(' ') != std::string::npos) field.value = impl_->reword(field.value);
+    }
+  }
   if (*left_out != 0) line.fields.emplace_back("lines_left_out", *left_out);
   impl_->logger.log(is_audit ? spdlog::level::critical : spdlog_level(line.level),
                     spdlog::string_view_t(format_log_line(impl_->format, line, impl_->member_fields)));
@@ -235,6 +243,8 @@ void ProcessLogSink::add_stderr() {
 }
 
 void ProcessLogSink::set_member_fields(std::vector<base::LogField> fields) { impl_->member_fields = std::move(fields); }
+
+void ProcessLogSink::set_wording(std::string (*reword)(std::string_view)) { impl_->reword = reword; }
 
 void ProcessLogSink::flush() { impl_->logger.flush(); }
 

@@ -41,6 +41,8 @@ class ProcessLogSink final : public base::LogSink {
   void add_stderr();
   // Fields that every later line carries (member, node_id, cluster_id). Before other threads write.
   void set_member_fields(std::vector<base::LogField> fields);
+  // Every later message and field passes through it. Before other threads write.
+  void set_wording(std::string (*reword)(std::string_view));
   void flush();
 
  private:

@@ -9,6 +9,8 @@
 #include "cli/create_secret.hpp"
 #include "cli/discover.hpp"
 #include "net/launcher.hpp"
+#include "net/timeout.hpp"
+#include "options/as_etcd.hpp"
 #include "options/config.hpp"
 #include "options/discovery_setup.hpp"
 #include "server/allocator.hpp"
@@ -75,13 +77,17 @@ int serve(int argc, char** argv) {
   end_on_signals();
   const options::OptionInputs inputs = options::gather_option_inputs({argv + std::min(argc, 2), argv + argc});
   const options::LoadedOptions loaded = load_options(inputs);
+  const bool is_etcd = options::is_started_as_etcd(inputs);
   if (!loaded.errors.empty()) {
-    for (const std::string& error : loaded.errors) std::cerr << "whitewater: " << error << "\n";
-    std::cerr << "whitewater: see `whitewater serve --help`\n";
+    for (const std::string& error : loaded.errors) {
+      std::cerr << (is_etcd ? "etcd: " + options::in_etcd_terms(error) : "whitewater: " + error) << "\n";
+    }
+    std::cerr << (is_etcd ? "etcd: see `etcd --help`\n" : "whitewater: see `whitewater serve --help`\n");
     return static_cast<int>(base::ExitCode::usage);
   }
   const bool is_json = loaded.options.log_format == options::LogFormatChoice::json;
   ProcessLogSink sink(is_json ? LogLineFormat::json : LogLineFormat::text, loaded.options.log_level);
+  if (is_etcd) sink.set_wording(options::in_etcd_terms);
   try {
     sink.set_outputs(
         {loaded.options.log_outputs, loaded.options.log_rotation_bytes, loaded.options.log_rotation_files});

@@ -1,6 +1,9 @@
 // etcd's configuration file, as people and tools write it.
+#include <tuple>
+
 #include "catch.hpp"
 #include "etcd/translate.hpp"
+#include "options/value.hpp"
 
 namespace whitewater::etcd {
 namespace {
@@ -52,11 +55,39 @@ socket-options: {reuse-address: true}
   CHECK(file.arguments == flags.arguments);
 }
 
-TEST_CASE("a file from Windows, and one of comments alone, is read") {
-  CHECK(with_file("\xef\xbb\xbf"
-                  "data-dir: /d\r\nname: a\r\n")
-            .data_dir == "/d");
-  CHECK(with_file("# name: a\n").arguments == translate({}, {}).arguments);
+TEST_CASE("a file is read with any line ends, and in the encodings that editors save") {
+  for (const std::string end : {"\n", "\r\n", "\r", "\u0085", "\u2028"}) {
+    const Translation file =
+        with_file(options::join_list({"\ufeff# first", "---", "data-dir: /d", "name: a", ""}, end));
+    CHECK(file.data_dir == "/d");
+    CHECK(file.warnings.empty());
+  }
+  std::string utf16 = "\xff\xfe";
+  for (const char c : std::string("# first\rdata-dir: /d\r")) utf16 += {c, '\0'};
+  CHECK(with_file(utf16).data_dir == "/d");
+}
+
+TEST_CASE("what etcd drops from a file in silence is dropped with a warning") {
+  const std::tuple<std::string, std::string, std::string> cases[] = {
+      {"# name: a\n", "default.etcd", "holds no setting"},
+      {"name: a\n---\nname: b", "a.etcd", "nothing after a further `---` counts"},
+      {"name: a\nname: b", "b.etcd", ":2: name: was given another value"}};
+  for (const auto& [text, data_dir, warning] : cases) {
+    const Translation file = with_file(text);
+    CHECK(file.refusal.empty());
+    CHECK(file.data_dir == data_dir);
+    CHECK(file.warnings.at(0).find(warning) != std::string::npos);
+  }
+}
+
+TEST_CASE("a file that a tool has written from etcd's own structure is read") {
+  const Translation file = with_file(R"(name: a
+pre-vote: y
+discovery-config: {endpoints: null, secure: {cert: "", insecure-transport: true}, auth: {username: ""}}
+client-transport-security: {skip-client-san-verification: true}
+)");
+  CHECK(file.refusal.empty());
+  CHECK(file.warnings.empty());
 }
 
 TEST_CASE("flags beside a file are dropped as in etcd, but never a guard") {
@@ -72,10 +103,10 @@ TEST_CASE("what may be a misspelt guard is refused with its line") {
       {"name: a\nclient-transport-securty:\n  client-cert-auth: true",
        ":2: client-transport-securty: etcd has no such"},
       {"client-transport-security:\n  client-cert-aut: true", ":2: client-cert-aut: no such setting"},
-      {"client-transport-security:\n  allowed-cn: [a]", ":2: allowed-cn: no such setting"},
+      {"client-transport-security:\n  allowed-cn: [a]", ":2: allowed-cn: is not supported for clients"},
       {"peer-transport-security:\n  client-cert-auth: ture", ":2: client-cert-auth: \"ture\" is not true or false"},
       {"client-transport-security: true", ":1: lines of the form"},
-      {"name: a\nname: b", ":2: name: was given another value"},
+      {"cipher-suites: [A]\ncipher-suites: [B]", ":2: cipher-suites: was given another value"},
       {"name: [[a]]", ":1: name: takes one value"},
       {"\n", "the file is empty"},
       {"name=a", ":1: lines of the form"},

@@ -30,7 +30,7 @@ TEST_CASE("a member of three is told of the others, in both forms of a flag") {
                  "http://127.0.0.2:2379,http://127.0.0.3:2379", "--initial-advertise-peer-urls=http://127.0.0.2:2380",
                  "--initial-cluster=a=http://127.0.0.1:2380,b=http://127.0.0.2:2380,c=http://127.0.0.3:2380",
                  "--initial-cluster-token=t", "--initial-cluster-state=new", "--strict-reconfig-check=false",
-                 "--enable-v2", "--heartbeat-interval=50"},
+                 "--pre-vote", "--heartbeat-interval=50"},
                 {});
   CHECK(translation.refusal.empty());
   CHECK(translation.warnings.empty());
@@ -75,7 +75,7 @@ TEST_CASE("a flag that was an experiment is known by both names") {
   CHECK(has(translate({}, {{"ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL", "5s"}}),
             "--watch-progress-interval-ms=5000"));
   CHECK(has(translate({}, {}), "--watch-progress-interval-ms=600000"));
-  for (const std::string wrong : {"5", "s", "-1s", "5 s", "1e9h", "999999999h", "1s2"}) {
+  for (const std::string wrong : {"5", "s", "5 s", "1e9h", "999999999h", "1s2"}) {
     INFO(wrong);
     CHECK(translate({"--watch-progress-notify-interval=" + wrong}, {}).refusal.find(wrong) != std::string::npos);
   }
@@ -93,13 +93,13 @@ TEST_CASE("a switch does not take the next argument for its value") {
 TEST_CASE("what has no effect is told, and what would be missing is refused") {
   CHECK(translate({"--experimental-x=1", "--wal-dir=a"}, {}).warnings.size() == 2);
   CHECK(translate({"--auto-tls=false"}, {}).refusal.empty());
-  CHECK(has(translate({"--peer-client-cert-file=a.pem"}, {}), "--peer-client-cert-file=a.pem"));
+  CHECK(has(translate({"--peer-client-cert-file=a.pem", "--listen-peer-urls=https://a:1"}, {}),
+            "--peer-client-cert-file=a.pem"));
   CHECK(translate({"--grpc-keepalive-interval=1m"}, {{"ETCD_NAEM", "a"}, {"ETCD_SERVICE_HOST", "a"}}).warnings.size() ==
         2);
-  for (const std::string flag : {"--cors", "--host-whitelist", "--discovery-srv", "--proxy"}) {
+  for (const std::string flag : {"--cors", "--host-whitelist", "--proxy"}) {
     CHECK(translate({flag, "on"}, {}).refusal.starts_with(flag + " is not supported: "));
   }
-  CHECK(translate({"--discovery-srv=a"}, {}).refusal.starts_with("--discovery-srv is not supported: "));
   CHECK(translate({"--cors=*", "--host-whitelist=*", "--proxy=off", "--force-new-cluster=False"}, {}).refusal.empty());
   CHECK(translate({"--data-dri=a"}, {}).refusal.ends_with("did you mean data-dir?"));
   CHECK(translate({"--listen-peer-urls=https://a:1"}, {}).refusal.find("needs --peer-cert-file") != std::string::npos);
@@ -115,7 +115,7 @@ TEST_CASE("no flag swallows the next one") {
   for (const std::string before : {"--experimental-initial-corrupt-check", "--experimental-of-tomorrow",
                                    "--tls-min-version=", "--discovery-insecure-transport"}) {
     INFO(before);
-    const Translation translation = translate({before, guard}, {});
+    const Translation translation = translate({before, guard, "--auto-tls", "--listen-client-urls=https://a:1"}, {});
     CHECK(translation.refusal.empty());
     CHECK(has(translation, guard));
     CHECK(std::ranges::none_of(translation.arguments, [](const std::string& one) { return one.ends_with('='); }));
@@ -130,7 +130,8 @@ TEST_CASE("an empty variable is not set, and a switch is read as Go reads it") {
       translate({}, {{"ETCD_CERT_FILE", ""}, {"ETCD_CLIENT_CERT_AUTH", ""}, {"ETCD_CONFIG_FILE", ""}});
   CHECK(empty.arguments == translate({}, {}).arguments);
   for (const std::string on : {"1", "t", "T", "true", "True", "TRUE"}) {
-    CHECK(has(translate({"--trusted-ca-file=a"}, {{"ETCD_CLIENT_CERT_AUTH", on}}), "--client-cert-auth=true"));
+    CHECK(has(translate({"--trusted-ca-file=a", "--listen-client-urls=https://a:1"}, {{"ETCD_CLIENT_CERT_AUTH", on}}),
+              "--client-cert-auth=true"));
   }
   for (const std::string off : {"0", "f", "F", "false", "False", "FALSE"}) {
     const Translation translation = translate({"--enable-grpc-gateway=" + off}, {{"ETCD_CLIENT_CERT_AUTH", off}});

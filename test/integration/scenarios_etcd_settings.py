@@ -1,6 +1,7 @@
 """The `etcd` program with the settings that people have: a configuration file, systemd, log files."""
 import contextlib
 import json
+import re
 import socket
 
 from etcd_programs import ENVIRONMENT, Etcdctl, fetch
@@ -38,6 +39,11 @@ def own_etcd(context):
     return (context.program.parent.parent / "compat/etcd").absolute()
 
 
+def is_listening():
+    with contextlib.suppress(OSError):
+        return Client(HOST, 2381).get("/metrics").status == 200
+
+
 def scenario_a_file_means_what_it_means_to_etcd(context):
     """The same configuration file gives the same member here and in etcd. Flags beside it count in neither."""
     for name, program in (("real", fetch() / "etcd"), ("own", None)):
@@ -52,6 +58,36 @@ def scenario_a_file_means_what_it_means_to_etcd(context):
             wait_for("the log file", lambda: "ready to serve client requests" in (context.folder / f"{name}-data.log").read_text(), 10)
             check("ready to serve" not in (context.folder / f"{name}.log").read_text(), f"{name} also logs to stderr")
             check((context.folder / f"{name}-data").is_dir() and not (context.folder / "dropped").exists(), f"{name}: the data directory")
+
+
+def scenario_what_starts_etcd_starts_a_member(context):
+    """Values without a counterpart here start both programs. Each is named, and no line names an option that etcd lacks."""
+    flags = ["--heartbeat-interval=1000", "--election-timeout=10000", "--max-request-bytes=33554432", "--max-txn-ops=100000", "--bcrypt-cost=1",
+             "--auto-compaction-mode=revision", "--auto-compaction-retention=5m", "--auth-token=simple,ttl=5m", "--client-cert-auth", "-vv",
+             "--cipher-suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_3DES_EDE_CBC_SHA"]
+    for name, program in (("real", fetch() / "etcd"), ("own", None)):
+        with contextlib.ExitStack() as stack:
+            process = start_etcd(context, stack, name, [*URLS, *flags], program)
+            wait_for(f"{name} listens", lambda: not process.is_running() or is_listening(), 40)
+            check(process.is_running(), f"{name}: {process.lines()[-2:]}")
+    log = (context.folder / "own.log").read_text()
+    unnamed = [flag for flag in flags[2:] if flag.split("=")[0] not in log]
+    check(not unnamed, f"no warning names {unnamed}")
+    refused = run(context, own_etcd(context), *URLS, "--heartbeat-interval=600", "--election-timeout=1000", text=True)
+    check(refused.returncode == 2 and "half of --election-timeout" in refused.stderr, str(refused))
+    named = set(re.findall(r"(?<= )--[a-z-]+", re.sub(r"`[^`]*`", "", log + refused.stderr)))
+    known = set(run(context, own_etcd(context), "--help", text=True).stdout.split())
+    check(named <= known, f"etcd lacks {named - known}")
+
+
+def scenario_discovery_flags_need_data(context):
+    """As in etcd, a member that has its data does not look at them. Without data they are refused, and found no cluster."""
+    flags = [*URLS, "--discovery-srv=example.invalid"]
+    refused = run(context, own_etcd(context), "--name=a", *flags, text=True)
+    check(refused.returncode == 2 and not (context.folder / "a.etcd").exists(), str(refused))
+    for these in (URLS, flags):
+        with contextlib.ExitStack() as stack:
+            wait_healthy(start_etcd(context, stack, "a", these), HOST)
 
 
 def scenario_help_names_every_flag_of_etcd(context):
@@ -97,4 +133,4 @@ def scenario_log_files(context):
         for text in (second.stderr, (context.folder / "b-file.log").read_text()):
             check("cannot listen" in text, f"the port is taken: {second}")
     refused = run(context, own_etcd(context), "--log-outputs=/dev/null/log", *URLS, text=True)
-    check(refused.returncode == 2 and "log_outputs" in refused.stderr, str(refused))
+    check(refused.returncode == 2 and "--log-outputs" in refused.stderr, str(refused))

@@ -192,11 +192,41 @@ TEST_CASE("a cluster of one member needs bootstrap_single") {
   CHECK(mentions(setting.load().warnings, "2 members survive no failure"));
 }
 
-TEST_CASE("times must fit each other") {
-  CHECK(mentions(errors_with({"--heartbeat-interval-ms", "500"}),
+TEST_CASE("times that are given must fit each other") {
+  CHECK(mentions(errors_with({"--heartbeat-interval-ms", "500", "--election-timeout-ms", "1000"}),
                  "must be less than half of election_timeout_ms (1000)"));
-  CHECK(errors_with({"--heartbeat-interval-ms", "499"}).empty());
-  CHECK(mentions(errors_with({"--request-timeout-ms", "900"}), "must not be less than election_timeout_ms"));
+  CHECK(mentions(errors_with({"--request-timeout-ms", "900", "--election-timeout-ms", "1000"}),
+                 "must not be less than election_timeout_ms"));
+  CHECK(mentions(errors_with({"--request-timeout-ms", "900", "--heartbeat-interval-ms", "450"}),
+                 "must be less than half of request_timeout_ms (900)"));
+}
+
+TEST_CASE("times that are not given follow those that are") {
+  // Heartbeat, election, request, disk stall, replacement.
+  using Times = std::vector<std::uint64_t>;
+  const std::pair<std::vector<std::string>, Times> cases[] = {
+      {{}, {100, 1000, 7000, 5000, 10'000}},
+      {{"--election-timeout-ms=60s"}, {100, 60'000, 125'000, 60'000, 120'000}},
+      {{"--election-timeout-ms=10s", "--request-timeout-ms=11s", "--disk-stall-ms=1s"},
+       {100, 10'000, 11'000, 1000, 20'000}},
+      {{"--election-timeout-ms=201"}, {100, 201, 7000, 5000, 10'000}},
+      {{"--election-timeout-ms=50"}, {5, 50, 7000, 5000, 10'000}},
+      {{"--heartbeat-interval-ms=499"}, {499, 1000, 7000, 5000, 10'000}},
+      {{"--heartbeat-interval-ms=500"}, {500, 5000, 15'000, 5000, 10'000}},
+      {{"--heartbeat-interval-ms=10s"}, {10'000, 60'000, 125'000, 60'000, 120'000}},
+      {{"--heartbeat-interval-ms=1s", "--request-timeout-ms=3s"}, {1000, 3000, 3000, 5000, 10'000}},
+      {{"--request-timeout-ms=100"}, {10, 100, 100, 5000, 10'000}}};
+  for (const auto& [arguments, times] : cases) {
+    Setting setting;
+    setting.arguments = arguments;
+    const LoadedOptions loaded = setting.load();
+    const Options& got = loaded.options;
+    CHECK(loaded.errors.empty());
+    CHECK(Times{got.heartbeat_interval_ms, got.election_timeout_ms, got.request_timeout_ms, got.disk_stall_ms,
+                got.replace_after_ms} == times);
+    CHECK(mentions(loaded.warnings, "election_timeout_ms: is") ==
+          (loaded.sources.at("election_timeout_ms") == OptionSource::derived));
+  }
 }
 
 TEST_CASE("sizes must fit each other") {

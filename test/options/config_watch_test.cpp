@@ -95,7 +95,7 @@ TEST_CASE("other options wait for the next start, and are named until they have 
   rig.write(R"({"election_timeout_ms": 3000, "log_level": "debug"})");
   CHECK(rig.watch->options().election_timeout_ms == 1000);
   CHECK(rig.watch->options().log_level == base::LogLevel::debug);
-  CHECK(rig.watch->waiting_for_restart() == std::vector<std::string>{"election_timeout_ms"});
+  CHECK(rig.watch->waiting_for_restart() == std::vector<std::string>{"election_timeout_ms", "request_timeout_ms"});
   REQUIRE(rig.sink.lines.size() == 2);
   CHECK(rig.sink.lines[1].level == base::LogLevel::warn);
   rig.write("{}");

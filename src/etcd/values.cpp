@@ -1,0 +1,175 @@
+#include "etcd/values.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <limits>
+
+#include "options/value.hpp"
+
+namespace whitewater::etcd {
+namespace {
+
+using namespace std::chrono_literals;
+
+// The range is the option's. A test loads both ends of each.
+struct NumberFlag {
+  std::string_view flag;
+  std::string_view option;
+  std::uint64_t minimum;
+  std::uint64_t maximum;
+  bool is_zero_default = false;
+};
+constexpr NumberFlag number_flags[] = {{"heartbeat-interval", "heartbeat-interval-ms", 5, 10'000},
+                                       {"election-timeout", "election-timeout-ms", 50, 60'000},
+                                       {"max-request-bytes", "max-request-bytes", 1UL << 10, 10UL << 20},
+                                       {"max-txn-ops", "max-txn-ops", 1, 32'768},
+                                       {"max-concurrent-streams", "max-concurrent-streams", 1, 32'768, true},
+                                       {"quota-backend-bytes", "quota-backend-bytes", 1, 1UL << 50, true},
+                                       {"auth-token-ttl", "auth-token-ttl", 1, 31'536'000, true}};
+
+// Go and YAML also write +5, 1_000 and 0x10.
+std::optional<std::uint64_t> parse_go_number(std::string text) {
+  std::erase(text, '_');
+  if (text.starts_with('+')) text.erase(0, 1);
+  if (!text.starts_with("0x")) return options::parse_count(text);
+  std::uint64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data() + 2, text.data() + text.size(), number, 16);
+  return error == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
+}
+
+void warn_of_value(Translation& out, std::string_view flag, const std::string& given, const std::string& instead) {
+  out.warnings.push_back("--" + std::string(flag) + ": " + given + " " + instead);
+}
+
+void add_number(const Settings& settings, const NumberFlag& row, Translation& out) {
+  const std::string text = settings.value_of(std::string(row.flag), "");
+  // A negative quota is none, as is the default here: the volume is the limit.
+  if (text.empty() || (row.flag == "quota-backend-bytes" && text.starts_with('-'))) return;
+  const auto number = parse_go_number(text);
+  if (!number) return out.add(row.option, text);
+  if (*number == 0 && row.is_zero_default) return;
+  // Tools write out etcd's default.
+  if (row.flag == "max-concurrent-streams" && *number == std::numeric_limits<std::uint32_t>::max()) return;
+  const std::uint64_t taken = std::clamp(*number, row.minimum, row.maximum);
+  if (taken != *number) {
+    warn_of_value(
+        out, row.flag, text,
+        (taken < *number ? "is lowered to the most here, " : "is raised to the least here, ") + std::to_string(taken));
+  }
+  out.add(row.option, std::to_string(taken));
+}
+
+void add_bcrypt_cost(const Settings& settings, Translation& out) {
+  const std::string text = settings.value_of("bcrypt-cost", "");
+  if (text.empty()) return;
+  const auto cost = parse_go_number(text);
+  if (!cost || (*cost >= 4 && *cost <= 31)) return out.add("bcrypt-cost", cost ? std::to_string(*cost) : text);
+  warn_of_value(out, "bcrypt-cost", text, "is outside 4 to 31, so the default counts, as in etcd");
+}
+
+// With a sign, which Go allows.
+std::optional<std::chrono::nanoseconds> parse_go_duration(std::string_view text) {
+  const bool is_negative = text.starts_with('-');
+  if (is_negative || text.starts_with('+')) text.remove_prefix(1);
+  const auto duration = options::parse_duration(text);
+  return duration && is_negative ? -*duration : duration;
+}
+
+void add_progress_interval(const Settings& settings, Translation& out) {
+  const std::string flag = "watch-progress-notify-interval";
+  const std::string text = settings.value_of(flag, "0");
+  const auto interval = parse_go_duration(text);
+  if (!interval) return out.refuse("--" + flag + ": \"" + text + "\" is no duration, such as 5s");
+  if (*interval > 24h) warn_of_value(out, flag, text, "is lowered to the most here, 24h");
+  // etcd's default, and its least.
+  const std::chrono::nanoseconds wanted =
+      *interval <= 0ns ? 10min : std::clamp<std::chrono::nanoseconds>(*interval, 100ms, 24h);
+  out.add("watch-progress-interval-ms", std::to_string(wanted / 1ms));
+}
+
+// No reading here drops history that etcd would have kept.
+void add_retention(const Settings& settings, Translation& out) {
+  constexpr std::uint64_t hours_max = 100'000;
+  const std::string flag = "auto-compaction-retention";
+  const std::string text = settings.value_of(flag, "");
+  if (text.empty()) return;
+  const auto time = parse_go_duration(text);
+  const auto number = options::parse_count(text);
+  const bool is_by_revision = options::folded(settings.value_of("auto-compaction-mode", "")) == "revision";
+  if (time && *time == 0ns) return out.add(flag, "0");
+  if (time && is_by_revision) {
+    // etcd takes its nanoseconds for the number of revisions.
+    return warn_of_value(out, flag, text,
+                         "is a time, and --auto-compaction-mode is revision, so nothing is compacted automatically. "
+                         "Give a number of revisions, or the mode periodic");
+  }
+  const bool is_endless = time ? *time < 0ns || *time > std::chrono::hours(hours_max) : number > hours_max;
+  if (is_endless && !is_by_revision) {
+    return warn_of_value(out, flag, text, "is outside 1ms to 100000h, so nothing is compacted automatically");
+  }
+  if (time && *time < 1ms) {
+    warn_of_value(out, flag, text, "is raised to the least here, 1ms");
+    return out.add(flag, "1ms");
+  }
+  out.add(flag, text.substr(text.starts_with('+') ? 1 : 0));
+}
+
+// etcd passes over the parts that it does not know.
+void add_token(const Settings& settings, Translation& out) {
+  const std::vector<std::string> parts = options::split_list(settings.value_of("auth-token", ""));
+  if (parts.empty()) return;
+  std::vector<std::string> taken{parts.front()};
+  for (std::size_t i = 1; i < parts.size(); ++i) {
+    const std::string name = parts[i].substr(0, parts[i].find('='));
+    const bool is_pair = name != parts[i];
+    const std::string value = is_pair ? parts[i].substr(name.size() + 1) : "";
+    if (is_pair && name == "ttl" && (value.empty() || parse_go_duration(value) == 0ns)) continue;  // the default
+    const bool is_known = name == "sign-method" || name == "priv-key" || name == "pub-key" || name == "ttl";
+    if (is_pair && (parts.front() == "simple" || !is_known)) {
+      warn_of_value(out, "auth-token", name, "has no effect on " + parts.front() + " tokens, as in etcd");
+    } else {
+      taken.push_back(parts[i]);
+    }
+  }
+  out.add("auth-token", options::join_list(taken));
+}
+
+// Go still has suites with RC4 and 3DES, and OpenSSL does not. To leave one out admits no further client.
+void add_cipher_suites(const Settings& settings, Translation& out) {
+  std::string version_min = settings.value_of("tls-min-version", "");
+  std::vector<std::string> suites = options::split_list(settings.value_of("cipher-suites", ""));
+  const bool is_listed = !suites.empty();
+  std::erase_if(suites, [&](const std::string& suite) {
+    const bool is_broken = suite.ends_with("_WITH_RC4_128_SHA") || suite.ends_with("_WITH_3DES_EDE_CBC_SHA");
+    if (is_broken) warn_of_value(out, "cipher-suites", suite, "is left out, because its cipher is broken");
+    return is_broken;
+  });
+  const auto is_of_tls13 = [](const std::string& suite) {
+    return suite.starts_with("TLS_AES_") || suite.starts_with("TLS_CHACHA20_");
+  };
+  if (is_listed && std::ranges::all_of(suites, is_of_tls13)) {
+    if (settings.value_of("tls-max-version", "") == "TLS1.2") {
+      return out.refuse("--cipher-suites names no usable suite of TLS 1.2, and --tls-max-version leaves out TLS 1.3");
+    }
+    out.warnings.emplace_back("--cipher-suites names no usable suite of TLS 1.2, so clients need TLS 1.3");
+    version_min = "TLS1.3";
+  } else if (is_listed) {
+    out.add("cipher-suites", options::join_list(suites));
+  }
+  if (!version_min.empty()) out.add("tls-min-version", version_min);
+}
+
+}  // namespace
+
+void add_values(const Settings& settings, Translation& out) {
+  for (const NumberFlag& row : number_flags) add_number(settings, row, out);
+  add_bcrypt_cost(settings, out);
+  add_progress_interval(settings, out);
+  add_retention(settings, out);
+  add_token(settings, out);
+  add_cipher_suites(settings, out);
+  if (settings.value_of("enable-grpc-gateway", "true") == "false") out.add("json-api", "false");
+}
+
+}  // namespace whitewater::etcd
