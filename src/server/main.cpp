@@ -5,6 +5,7 @@
 #include <exception>
 #include <iostream>
 
+#include "base/or_terminate.hpp"
 #include "cli/commands.hpp"
 #include "cli/create_secret.hpp"
 #include "cli/discover.hpp"
@@ -14,6 +15,7 @@
 #include "options/config.hpp"
 #include "options/discovery_setup.hpp"
 #include "server/allocator.hpp"
+#include "server/fail_stop.hpp"
 #include "server/log_sink.hpp"
 #include "server/parts.hpp"
 #include "server/process.hpp"
@@ -66,7 +68,7 @@ int run_server(options::ConfigWatch& config, const net::Reactor& reactor, Proces
   parts.context.tasks.spawn(reload_on_hangup(&config));
   std::exception_ptr failure;
   boost::asio::co_spawn(context.get_executor(), run(&parts), [&](const std::exception_ptr& error) { failure = error; });
-  context.run();
+  base::or_terminate([&] { context.run(); });
   if (failure) rethrow_for_manager(failure, parts);
   sink.info("server", "stopped");
   return 0;
@@ -88,6 +90,7 @@ int serve(int argc, char** argv) {
   const bool is_json = loaded.options.log_format == options::LogFormatChoice::json;
   ProcessLogSink sink(is_json ? LogLineFormat::json : LogLineFormat::text, loaded.options.log_level);
   if (is_etcd) sink.set_wording(options::in_etcd_terms);
+  const FailStop fail_stop(sink);
   try {
     sink.set_outputs(
         {loaded.options.log_outputs, loaded.options.log_rotation_bytes, loaded.options.log_rotation_files});
@@ -111,10 +114,7 @@ int serve(int argc, char** argv) {
       reactor.context->restart();
     }
   } catch (const base::FatalError& error) {
-    sink.add_stderr();
-    sink.error("server", error.what(), {{"exit_code", static_cast<std::uint64_t>(error.code())}});
-    sink.flush();
-    return static_cast<int>(error.code());
+    return report_end(error, sink);
   } catch (const std::exception& error) {
     sink.add_stderr();
     sink.error("server", std::string("unexpected failure: ") + error.what());
