@@ -8,7 +8,7 @@ ww_reactor_library(ww_server
           users.cpp watches.cpp frontend.cpp facts.cpp listen_addresses.cpp watched_tls.cpp
           introduce.cpp joining.cpp large_requests.cpp member_gate.cpp member_rows.cpp new_cluster.cpp
           peer_calls.cpp peer_search.cpp peering.cpp placement.cpp running_member.cpp own_attributes.cpp
-          calling_command.cpp context.cpp disk.cpp etcd_guard.cpp etcd_import.cpp log_beginning.cpp restore_inbox.cpp
+          context.cpp disk.cpp etcd_guard.cpp etcd_import.cpp log_beginning.cpp restore_inbox.cpp
           stop_order.cpp systemd.cpp usage.cpp client_servers.cpp network_thread.cpp
   REACTOR_LINK ww_cluster_io ww_discovery_setup ww_gateway ww_service)
 ww_reactor_executable(whitewater SOURCES main.cpp allocator.cpp LINK ww_cli ww_log_sink ww_process REACTOR_LINK ww_server ww_discover)

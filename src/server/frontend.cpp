@@ -40,8 +40,8 @@ net::Page page_of(bool accepts_plain_peers, std::string_view method, std::string
 bool is_probe(std::string_view method, std::string_view target) {
   return status::parse_probe(method, target).has_value() || target == status::own_row_target || target == "/ui" ||
          target.starts_with("/ui/") ||
-         status::leads_to<status::MetricsPage, status::DoctorPage, status::OverviewPage, status::ViewerLogin>(
-             status::route(method, target, {}));
+         status::leads_to<status::MetricsPage, status::DoctorPage, status::OverviewPage, status::ViewerLogin,
+                          status::DoorPage>(status::route(method, target, {}));
 }
 
 std::unique_ptr<WatchedTls> watch_client_tls(const options::Options& options, base::LogSink& sink) {

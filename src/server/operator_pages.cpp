@@ -2,7 +2,6 @@
 
 #include <unistd.h>
 
-#include "server/calling_command.hpp"
 #include "server/own_facts.hpp"
 #include "server/parts.hpp"
 #include "server/placement.hpp"
@@ -166,8 +165,6 @@ std::string OperatorPages::membership_history() {
 net::Awaitable<std::optional<api::Status>> OperatorPages::set_peers_closed(bool is_closed) {
   return is_closed ? parts_.peering->gate->close() : parts_.peering->gate->open();
 }
-
-bool OperatorPages::is_command_beside(int connection) { return is_called_by_command(connection); }
 
 bool OperatorPages::has_member_credentials() { return parts_.peering->gate->files() != nullptr; }
 

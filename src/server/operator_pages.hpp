@@ -21,7 +21,6 @@ class OperatorPages final : public service::OperatorView {
   net::Awaitable<std::string> overview() override;
   std::string membership_history() override;
   net::Awaitable<std::optional<api::Status>> set_peers_closed(bool is_closed) override;
-  bool is_command_beside(int connection) override;
   bool has_member_credentials() override;
   api::RestoreState restore_state() override;
   net::Awaitable<std::optional<api::Status>> take_restored(std::uint64_t offset, std::string_view bytes) override;

@@ -69,7 +69,6 @@ struct PageRequest {
   std::string path;
   std::string body;
   bool is_local = false;  // see net::HttpRequest
-  int connection = -1;
 };
 
 // What the arguments refer to lives as long as the call.

@@ -31,8 +31,6 @@ class OperatorView {
   [[nodiscard]] virtual std::string membership_history() = 0;
   // Returns when the cluster is closed to plain text between members, or when every member has opened.
   virtual net::Awaitable<std::optional<api::Status>> set_peers_closed(bool is_closed) = 0;
-  // Whether the process at the other end of a connection runs beside this one and is the command `whitewater`.
-  [[nodiscard]] virtual bool is_command_beside(int connection) = 0;
   // Members prove themselves to each other, by a secret or by certificates.
   [[nodiscard]] virtual bool has_member_credentials() = 0;
   [[nodiscard]] virtual api::RestoreState restore_state() = 0;

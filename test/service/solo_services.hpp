@@ -24,7 +24,6 @@ class View final : public OperatorView {
   std::string own_stats(bool) override { return {}; }
   net::Awaitable<std::string> overview() override { co_return std::string(); }
   std::string membership_history() override { return {}; }
-  bool is_command_beside(int) override { return false; }
   bool has_member_credentials() override { return false; }
   api::RestoreState restore_state() override { return {}; }
   net::Awaitable<std::optional<api::Status>> take_restored(std::uint64_t, std::string_view) override {

@@ -77,8 +77,7 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
       table->has_stats = request.headers.contains(status::stats_field);
     const bool is_probe = std::holds_alternative<status::Probe>(*page);  // its 503 is an answer
     response = to_response(co_await services_.page(
-        {std::move(*page), std::string(request.path()), std::move(request.body), request.is_local, request.connection},
-        &context));
+        {std::move(*page), std::string(request.path()), std::move(request.body), request.is_local}, &context));
     if (response.status >= 400 && !is_probe) ++net::count_of(net::RefusalKind::request_page);
   } else if (const api::Method* method = std::get<const api::Method*>(route); method->gives_stream) {
     response = open_json_stream(services_, events_, *method, std::move(request.body), std::move(context));

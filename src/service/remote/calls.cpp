@@ -1,13 +1,10 @@
 #include "service/remote/calls.hpp"
 
-#include <fcntl.h>
-
 #include <boost/asio/post.hpp>
 #include <exception>
 #include <optional>
 #include <utility>
 
-#include "base/unique_fd.hpp"
 #include "service/unary_call.hpp"
 
 namespace whitewater::service {
@@ -187,13 +184,7 @@ class CrossingCall final : public PendingCall {
 class RemotePage final : public Question {
  public:
   RemotePage(Sides& sides, PageRequest request, CallContext context)
-      : Question(sides),
-        request_(std::move(request)),
-        context_(std::move(context)),
-        connection_(::fcntl(request_.connection, F_DUPFD_CLOEXEC, 0)) {
-    // The connection may end meanwhile, and its number must not come to stand for that of a privileged caller.
-    request_.connection = connection_.get();
-  }
+      : Question(sides), request_(std::move(request)), context_(std::move(context)) {}
 
   std::optional<api::HttpAnswer> page;
 
@@ -204,11 +195,10 @@ class RemotePage final : public Question {
     leave();
     answer();
   }
-  void release() override { connection_ = {}; }
+  void release() override {}
 
   PageRequest request_;
   CallContext context_;
-  base::UniqueFd connection_;
 };
 
 }  // namespace
