@@ -11,12 +11,12 @@
 #include <string>
 
 #include "api/version.hpp"
-#include "backup/etcd_directory.hpp"
+#include "base/error.hpp"
 #include "base/small_file.hpp"
 #include "etcd/auto_tls.hpp"
+#include "etcd/data_directory.hpp"
 #include "etcd/flags.hpp"
 #include "etcd/translate.hpp"
-#include "log/etcd_data.hpp"
 #include "options/as_etcd.hpp"
 
 namespace {
@@ -45,14 +45,10 @@ std::string server_program() {
 }
 
 // Exit code 3 at once, before make_files() has written into a directory that is refused.
-std::optional<std::vector<std::string>> read_founders(const std::string& data_dir) {
+whitewater::etcd::FoundData read_data(const std::string& data_dir, const std::string& wal_dir) {
   using namespace whitewater;
   try {
-    const bool is_to_import = log::holds_etcd_data(data_dir) && !log::has_been_member(data_dir);
-    if (is_to_import) return backup::EtcdDirectory(data_dir).founders();
-    const std::string refusal = log::refusal_of_etcd_data(data_dir);
-    if (refusal.empty()) return std::nullopt;
-    std::fprintf(stderr, "etcd: %s\n", refusal.c_str());
+    return etcd::examine_data_directory(data_dir, wal_dir);
   } catch (const base::FatalError& error) {
     std::fprintf(stderr, "etcd: %s\n", error.what());
   }
@@ -68,7 +64,7 @@ int main(int argc, char** argv) {
     auto [text, problem] = base::read_small_file(path, config_file_bytes_max);
     return etcd::ConfigFile{std::move(text), std::move(problem)};
   };
-  etcd::Translation translation = etcd::translate({argv + 1, argv + argc}, environment(), read_file, read_founders);
+  etcd::Translation translation = etcd::translate({argv + 1, argv + argc}, environment(), read_file, read_data);
   if (translation.is_help) {
     std::fputs(etcd::help_text().c_str(), stdout);
     return 0;

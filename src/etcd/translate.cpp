@@ -68,7 +68,7 @@ void pass_over_discovery(Settings& settings, Translation& out) {
 }  // namespace
 
 Translation translate(const std::vector<std::string>& arguments, const std::map<std::string, std::string>& environment,
-                      const FileReader& read_file, const FounderReader& read_founders) {
+                      const FileReader& read_file, const DataReader& read_data) {
   Translation out;
   Settings settings = read_flags_and_variables(arguments, environment, out);
   out.is_version = settings.is_on("version");
@@ -81,12 +81,7 @@ Translation translate(const std::vector<std::string>& arguments, const std::map<
   out.data_dir = settings.data_dir();
   out.add("name", settings.name());
   out.add("data-dir", out.data_dir);
-  // As in etcd, data tells who the members are, whatever the flags say.
-  if (const auto founders = read_founders ? read_founders(out.data_dir) : std::nullopt) {
-    settings.values["initial-cluster"] = founders->size() > 1 ? options::join_list(*founders) : "";
-    settings.values["initial-cluster-state"] = "new";
-    out.add("import-etcd", "true");
-  }
+  if (read_data) follow_data(read_data(out.data_dir, settings.value_of("wal-dir", "")), settings, out);
   pass_over_discovery(settings, out);
   add_by_table(settings, out);
   add_listeners(settings, out);

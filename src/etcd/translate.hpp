@@ -4,10 +4,10 @@
 
 #include <functional>
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
+#include "etcd/members.hpp"
 #include "etcd/translation.hpp"
 
 namespace whitewater::etcd {
@@ -17,13 +17,11 @@ struct ConfigFile {
   std::string problem;  // not empty: why it cannot be read
 };
 using FileReader = std::function<ConfigFile(const std::string& path)>;
-// The founders of the etcd data in this directory that is still to found its cluster, NAME=URL each. None or one: its
-// member is alone. Nothing where there is no such data.
-using FounderReader = std::function<std::optional<std::vector<std::string>>(const std::string& data_dir)>;
+using DataReader = std::function<FoundData(const std::string& data_dir, const std::string& wal_dir)>;
 
 // `arguments`: without the program's name. `read_file` is called for --config-file alone.
 [[nodiscard]] Translation translate(const std::vector<std::string>& arguments,
                                     const std::map<std::string, std::string>& environment,
-                                    const FileReader& read_file = {}, const FounderReader& read_founders = {});
+                                    const FileReader& read_file = {}, const DataReader& read_data = {});
 
 }  // namespace whitewater::etcd

@@ -7,6 +7,7 @@
 #include "options/discovery_setup.hpp"
 #include "replica/log_start.hpp"
 #include "runtime/copied_data.hpp"
+#include "server/etcd_guard.hpp"
 #include "server/etcd_import.hpp"
 #include "server/new_cluster.hpp"
 
@@ -140,6 +141,7 @@ Disk open_disk(const options::Options& options, const kv::RocksdbOptions& store_
   while (true) {
     Disk disk = open_identity(options, sink);
     log_identity(disk, options, about, sink);
+    keep_etcd_out(disk.identity->directory().path(), sink);
     open_store(disk, store_options, sink);
     auto opened = log::RaftLog::open(log_options(disk, options), sink);
     disk.log = std::move(opened.log);
