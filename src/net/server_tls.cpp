@@ -23,13 +23,13 @@ int version_of(std::string_view text) {
 
 // By these names a client with several certificates chooses one. Without any it sends its first, so a bundle that would
 // not fit into the handshake is left out whole.
-void name_authorities(SSL_CTX* context, const std::string& pem) {
+void name_authorities(const SharedContext& context) {
   constexpr int names_bytes_max = 24 << 10;
-  const auto authorities = certificates_in(pem);
+  const auto authorities = authorities_of(context);
   int bytes = 0;
-  for (const Certificate& one : authorities) bytes += 2 + i2d_X509_NAME(X509_get_subject_name(one.get()), nullptr);
+  for (const X509* one : authorities) bytes += 2 + i2d_X509_NAME(X509_get_subject_name(one), nullptr);
   if (bytes > names_bytes_max) return;
-  for (const Certificate& one : authorities) SSL_CTX_add_client_CA(context, one.get());
+  for (X509* one : authorities) SSL_CTX_add_client_CA(context.get(), one);
 }
 
 // Empty on success.
@@ -57,7 +57,7 @@ TlsContext make_server_tls(const TlsTexts& texts, const ServerTlsRules& rules) {
   });
   if (!made.context) return made;
   if (std::string problem = apply_rules(made.context.get(), rules); !problem.empty()) return {.problem = problem};
-  name_authorities(made.context.get(), texts.authorities);
+  name_authorities(made.context);
   SSL_CTX_set_alpn_select_cb(made.context.get(), choose_http, nullptr);
   return made;
 }
