@@ -237,7 +237,13 @@ void add_discovery(const DoctorInput& in, Findings& findings) {
   const std::size_t wanted = wanted_peers(in);
   const std::string since = std::to_string(discovery.stale_ms / 1000) + " s";
   const std::string error = discovery.last_error.empty() ? "" : ": " + discovery.last_error;
-  if (!discovery.is_known) {
+  // A peers file is written once, and the first pod's is written before any peer exists.
+  const bool is_needless = !discovery.names_everybody && !is_waiting_for_cluster(in) && !in.peers.empty() &&
+                           std::ranges::all_of(in.peers, &DoctorInput::Peer::is_reachable);
+  if (!discovery.is_known && is_needless) {
+    findings.push_back(
+        {Severity::ok, discovery_subject, "all members answer, although none is named by " + where + error, {}});
+  } else if (!discovery.is_known) {
     findings.push_back(
         {severity, discovery_subject, "no answer for " + since + " from " + where + error, discovery_step(in)});
   } else if (discovery.names_everybody && discovery.found < wanted && discovery.is_settling) {

@@ -231,6 +231,10 @@ TEST_CASE("missing records are a problem before there is a cluster and a warning
   CHECK(count_of(in, Severity::problem) == 0);
   in.discovery.names_everybody = false;  // a peers file
   CHECK(of_subject(in, "discovery", Severity::ok).size() == 1);
+  in.discovery.is_known = false;  // that of the first pod
+  CHECK(contains(only(in, "discovery", Severity::ok).text, "all members answer"));
+  in.peers.front().is_reachable = false;
+  CHECK(contains(only(in, "discovery", Severity::warning).text, "no answer"));
 }
 
 TEST_CASE("discovery without an answer is a problem, with an old answer a warning, and switched off neither") {
