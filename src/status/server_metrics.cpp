@@ -314,7 +314,9 @@ void ServerMetrics::on_called_by(const api::Method& method, const std::string& a
 }
 
 void ServerMetrics::take_sample(base::Instant now) {
-  activity_.take_sample(now, stages_);
+  std::vector<const Histogram*> latencies(stages_.begin(), stages_.end());
+  latencies.push_back(&write_total_);
+  activity_.take_sample(now, latencies);
   clients_.take_sample();
 }
 
@@ -338,6 +340,7 @@ void ServerMetrics::on_handled(const api::Method& method, api::GrpcCode code) {
 void ServerMetrics::on_answered(const api::Method& method, base::Duration duration) {
   const MethodMetrics& found = of(method);
   found.duration->record_ns(duration.count());
+  if (found.kind == &CallCounts::writes) write_total_.record_ns(duration.count());
   if (found.handling != nullptr) found.handling->record_ns(duration.count());
 }
 

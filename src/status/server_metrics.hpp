@@ -168,6 +168,7 @@ class ServerMetrics {
   Counter& requests_refused_;
   std::vector<MethodMetrics> methods_{api::methods().size()};  // by api::Method::index
   std::array<Histogram*, stage_count> stages_{};
+  Histogram write_total_{latency_buckets_seconds()};  // for the cluster page; /metrics has one for each method
   Activity activity_;
   BusyClients clients_;
 };
