@@ -45,7 +45,9 @@ class Options(unittest.TestCase):
         for values in ({"config": None}, {"config": {"log_level": "INFO"}},
                        {"config": {"heartbeat_interval_ms": "0.4s"}}, {"config": {"election_timeout_ms": "1e+03"}},
                        {"config": {"log_budget_bytes": 33554432.0}}, {"config": {"log_segment_bytes": "4 MiB", "log_budget_bytes": "8m"}},
-                       {"config": {"heartbeat_interval_ms": 900}, "extraArgs": ["--election-timeout-ms=2000"]},
+                       {"config": {"election_timeout_ms": "12s"}}, {"config": {"heartbeat_interval_ms": 900}},
+                       {"config": {"request_timeout_ms": 900}},
+                       {"config": {"heartbeat_interval_ms": 900, "election_timeout_ms": 1000}, "extraArgs": ["--election-timeout-ms=2000"]},
                        {"config": {"heartbeat_interval_ms": 900}, "extraEnv": [{"name": "WHITEWATER_ELECTION_TIMEOUT_MS", "value": "2000"}]}):
             with self.subTest(values):
                 helm.template(*STATEFUL_SET, *helm.with_values(values))

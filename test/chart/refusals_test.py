@@ -20,10 +20,13 @@ GUARDS = [
     ({"extraEnv": [{"name": "POD_NAME", "value": "x"}]}, "extraEnv: POD_NAME is set by the chart"),
     ({"podLabels": {"app.kubernetes.io/component": "x"}}, "part of the selectors"),
     ({"commonLabels": {"app.kubernetes.io/name": "x"}}, "part of the selectors"),
-    ({"config.heartbeat_interval_ms": 900}, "heartbeat_interval_ms: 900 ms must be less than half of election_timeout_ms (1000 ms)"),
-    ({"config.heartbeat_interval_ms": "0.5 s"}, "heartbeat_interval_ms: 500 ms must be"),
-    ({"config.request_timeout_ms": 900}, "request_timeout_ms: 900 ms must not be less than election_timeout_ms (1000 ms)"),
-    ({"config.election_timeout_ms": "0.2m"}, "request_timeout_ms: 7000 ms must not be less than election_timeout_ms (12000 ms)"),
+    ({"config.heartbeat_interval_ms": 900, "config.election_timeout_ms": 1000},
+     "heartbeat_interval_ms: 900 ms must be less than half of election_timeout_ms (1000 ms)"),
+    ({"config.heartbeat_interval_ms": "0.5 s", "config.request_timeout_ms": 900}, "500 ms must be less than half of request_timeout_ms"),
+    ({"config.request_timeout_ms": 900, "config.election_timeout_ms": 1000},
+     "request_timeout_ms: 900 ms must not be less than election_timeout_ms (1000 ms)"),
+    ({"config.election_timeout_ms": "0.2m", "config.request_timeout_ms": "7s"},
+     "request_timeout_ms: 7000 ms must not be less than election_timeout_ms (12000 ms)"),
     ({"config.log_segment_bytes": "5MB"}, "log_segment_bytes: 5000000 is not a multiple of 4 KiB"),
     ({"config.log_budget_bytes": "31M"}, "log_budget_bytes: 32505856 bytes must hold at least two segments of 16777216 bytes"),
     ({"restore.from": "/backup", "restore.revision": 5, "restore.time": "2026-03-01T12:00:00Z"}, "only one of them can be meant"),
@@ -40,7 +43,7 @@ GUARDS = [
 ]
 
 # Five reasons are given in two ways: a budget, the grace period, a label of the selectors, two times.
-GUARDS_TRIED_HERE = len(GUARDS) - 5
+GUARDS_TRIED_HERE = len(GUARDS) - 4
 GUARDS_TRIED_ELSEWHERE = 22  # those that need a cluster, and those of names, texts and ports
 
 SCHEMA = [

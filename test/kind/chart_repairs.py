@@ -119,7 +119,7 @@ def survive_a_bad_option(chart):
 
 
 def try_a_bad_option(chart, writer):
-    refusal = fails(chart, "upgrade", RELEASE, str(CHART), "--set", "config.heartbeat_interval_ms=900", *FAILS)
+    refusal = fails(chart, "upgrade", RELEASE, str(CHART), "--set", "config.heartbeat_interval_ms=900,config.election_timeout_ms=1200", *FAILS)
     check("less than half of election_timeout_ms" in refusal, f"refused for another reason: {refusal}")
     check(not any(chart.restarts().values()), "a pod was restarted for an upgrade that was refused")
     # What the chart does not check: the first pod of the roll-out finds it.

@@ -24,15 +24,19 @@
 {{- end -}}
 
 {{- define "whitewater.optionsGuards" -}}
-{{- $election := include "whitewater.optionNumber" (list . "election_timeout_ms" 1000) | int64 -}}
-{{- $heartbeat := include "whitewater.optionNumber" (list . "heartbeat_interval_ms" 100) | int64 -}}
-{{- $request := include "whitewater.optionNumber" (list . "request_timeout_ms" 7000) | int64 -}}
+{{- /* A time that is not given, here 0, follows the others. */ -}}
+{{- $election := include "whitewater.optionNumber" (list . "election_timeout_ms" 0) | int64 -}}
+{{- $heartbeat := include "whitewater.optionNumber" (list . "heartbeat_interval_ms" 0) | int64 -}}
+{{- $request := include "whitewater.optionNumber" (list . "request_timeout_ms" 0) | int64 -}}
 {{- $segment := include "whitewater.optionNumber" (list . "log_segment_bytes" "16MiB") | int64 -}}
 {{- $budget := include "whitewater.optionNumber" (list . "log_budget_bytes" "4GiB") | int64 -}}
-{{- if and (ge (mul 2 $heartbeat) $election) (not (include "whitewater.isStatedElsewhere" (list . "heartbeat_interval_ms" "election_timeout_ms"))) -}}
+{{- if and $election (ge (mul 2 $heartbeat) $election) (not (include "whitewater.isStatedElsewhere" (list . "heartbeat_interval_ms" "election_timeout_ms"))) -}}
 {{- fail (printf "config.heartbeat_interval_ms: %d ms must be less than half of election_timeout_ms (%d ms)" $heartbeat $election) -}}
 {{- end -}}
-{{- if and (lt $request $election) (not (include "whitewater.isStatedElsewhere" (list . "request_timeout_ms" "election_timeout_ms"))) -}}
+{{- if and $request (ge (mul 2 $heartbeat) $request) (not (include "whitewater.isStatedElsewhere" (list . "heartbeat_interval_ms" "request_timeout_ms"))) -}}
+{{- fail (printf "config.heartbeat_interval_ms: %d ms must be less than half of request_timeout_ms (%d ms)" $heartbeat $request) -}}
+{{- end -}}
+{{- if and $request (lt $request $election) (not (include "whitewater.isStatedElsewhere" (list . "request_timeout_ms" "election_timeout_ms"))) -}}
 {{- fail (printf "config.request_timeout_ms: %d ms must not be less than election_timeout_ms (%d ms)" $request $election) -}}
 {{- end -}}
 {{- if not (include "whitewater.isStatedElsewhere" (list . "log_segment_bytes" "log_budget_bytes")) -}}
