@@ -171,8 +171,8 @@ check_machine() {
   minor=${kernel#*.}
   minor=${minor%%.*}
   minor=${minor%%[!0-9]*}
-  if [ "$major" -lt 5 ] || { [ "$major" -eq 5 ] && [ "${minor:-0}" -lt 15 ]; }; then
-    warn "kernel $kernel: io_uring of kernels before 5.15 is not used; members will run on epoll, and say so"
+  if [ "$major" -lt 5 ] || { [ "$major" -eq 5 ] && [ "${minor:-0}" -lt 13 ]; }; then
+    warn "kernel $kernel: io_uring of kernels before 5.13 is not used; members will run on epoll, and say so"
   fi
   case "$(uname -m)" in
     x86_64 | aarch64) ;;
