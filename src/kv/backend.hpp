@@ -55,12 +55,6 @@ struct BackendFailure {
   bool is_damage = false;  // what was written before does not match its checksum
 };
 
-// The next step in every message about a store that is beyond repair. An emptied member gets its data back from the
-// others, and only while they can commit.
-inline constexpr std::string_view damaged_store_advice =
-    "restore the data directory from a copy; or, only while a majority of the other members is ready, empty it: the "
-    "member then joins again as a new one";
-
 // A backend as it was when the view was opened, for a reader that takes its time while writes, erases and flushes go
 // on. Any thread may read it. Owned by whoever opened it, and destroyed on the backend's thread before the backend.
 // Records that are erased meanwhile keep their disk space until the view is destroyed.

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "base/advice.hpp"
 #include "base/assert.hpp"
 #include "base/crc32c.hpp"
 #include "kv/command_codec.hpp"
@@ -30,7 +31,7 @@ static_assert(auth_names_max < lease_list_max, "deleting a role may change every
 
 [[noreturn]] void refuse_store(const std::string& why) {
   throw base::FatalError(base::ExitCode::corrupt,
-                         "the store is damaged: it holds " + why + "; " + std::string(damaged_store_advice));
+                         "the store is damaged: it holds " + why + ". " + base::replace_disk_advice);
 }
 
 // Sebastiano Vigna's SplitMix64 finaliser: spreads every bit over all 64.

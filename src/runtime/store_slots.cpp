@@ -9,6 +9,7 @@
 #include <fstream>
 #include <set>
 
+#include "base/advice.hpp"
 #include "base/codec.hpp"
 #include "base/crc32c.hpp"
 #include "base/error.hpp"
@@ -109,7 +110,7 @@ void StoreSlots::do_without_record(const std::string& problem) {
   const auto folders = folders_with_files(data_dir_);
   if (folders.size() != 1) {
     throw FatalError(ExitCode::corrupt, problem + ", so that it is not known which folder of " + data_dir_ +
-                                            " holds the store; " + std::string(kv::damaged_store_advice));
+                                            " holds the store. " + base::replace_disk_advice);
   }
   name_ = *folders.begin();
   next_ = number_of(name_).value_or(0) + 1;

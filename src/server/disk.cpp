@@ -1,6 +1,7 @@
 #include "server/disk.hpp"
 
 #include "backup/restore.hpp"
+#include "base/advice.hpp"
 #include "base/text.hpp"
 #include "cluster/data_place.hpp"
 #include "options/check.hpp"
@@ -125,11 +126,11 @@ void check_that_store_fits_log(const Disk& disk) {
   const core::Index applied = disk.store->applied_index();
   if (applied > disk.recovered.last_index) {
     throw FatalError(ExitCode::corrupt, "the store in " + disk.slots->active() + " is ahead of the log in " + log_dir +
-                                            ": part of the log is missing; " + std::string(kv::damaged_store_advice));
+                                            ": part of the log is missing. " + base::replace_disk_advice);
   }
   if (applied.next() < disk.recovered.first_index) {
     throw FatalError(ExitCode::corrupt, "the log in " + log_dir + " begins after what the store in " +
-                                            disk.slots->active() + " holds; " + std::string(kv::damaged_store_advice));
+                                            disk.slots->active() + " holds. " + base::replace_disk_advice);
   }
 }
 

@@ -331,7 +331,7 @@ TEST_CASE("bit rot in a record's file is found, not served") {
     FAIL("the damaged store opened");
   } catch (const base::FatalError& error) {
     CHECK(error.code() == base::ExitCode::corrupt);
-    CHECK_THAT(error.what(), contains_text(".sst") && contains_text("only while a majority of the other members"));
+    CHECK_THAT(error.what(), contains_text(".sst") && contains_text("Keep this disk until"));
   }
 }
 

@@ -278,7 +278,7 @@ TEST_CASE("S55: a store that no repair can prove whole is refused with the next 
     refusal = store.refused();
     CHECK_THAT(refusal, contains_text("MANIFEST"));
   }
-  CHECK_THAT(refusal, contains_text("only while a majority of the other members is ready"));
+  CHECK_THAT(refusal, contains_text("shows a ready majority without this one"));
 }
 
 TEST_CASE("files that a store can do without are written anew when they are missing or damaged") {

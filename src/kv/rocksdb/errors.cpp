@@ -1,5 +1,6 @@
 #include "kv/rocksdb/errors.hpp"
 
+#include "base/advice.hpp"
 #include "base/error.hpp"
 #include "kv/backend.hpp"
 
@@ -9,7 +10,7 @@ using base::ExitCode;
 using base::FatalError;
 
 void refuse_damaged(const std::string& what) {
-  throw FatalError(ExitCode::corrupt, "store: " + what + "; " + std::string(damaged_store_advice));
+  throw FatalError(ExitCode::corrupt, "store: " + what + ". " + base::replace_disk_advice);
 }
 
 void fail(const std::string& doing, const rocksdb::Status& status) {
