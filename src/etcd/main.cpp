@@ -17,6 +17,7 @@
 #include "etcd/data_directory.hpp"
 #include "etcd/flags.hpp"
 #include "etcd/translate.hpp"
+#include "log/etcd_data.hpp"
 #include "options/as_etcd.hpp"
 
 namespace {
