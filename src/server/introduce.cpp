@@ -143,7 +143,7 @@ void end_copied(Disk& disk, const std::string& how) {
   throw base::FatalError(
       base::ExitCode::superseded,
       disk.identity->directory().path() + " is a copy: the member that it was copied from is alive (" + how +
-          ") and stays. Moved: stop the original for good, and this one goes on. Copied: set --copy-as "
+          ") and stays. Moved: stop the original for good, and start this one again. Copied: set --copy-as "
           "NAME on all members, and they become a cluster of their own with new ids and all keys");
 }
 
