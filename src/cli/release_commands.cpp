@@ -119,9 +119,7 @@ std::optional<base::ClusterId> restored_since(const Line& restore) {
   if (first.at.revision() < catalog.last(clusters[clusters.size() - 2]).at.revision()) return std::nullopt;
   const auto revision = restore.has("--revision") ? read_int64(restore.text("--revision")) : std::nullopt;
   const auto time = restore.has("--time") ? backup::parse_time(restore.text("--time")) : std::nullopt;
-  const auto named = restore.values.find("--cluster");
-  const bool is_other =
-      named != restore.values.end() && named->second.is_given && named->second.text != base::to_hex(clusters.back());
+  const bool is_other = restore.has("--cluster") && restore.text("--cluster") != base::to_hex(clusters.back());
   const bool is_earlier = is_other || (revision && *revision <= first.at.revision()) || (time && *time < first.time);
   return is_earlier || restore.is_on("--keep-revisions") ? std::optional(clusters.back()) : std::nullopt;
 }

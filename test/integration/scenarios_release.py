@@ -62,6 +62,7 @@ def scenario_all_volumes_are_lost(context):
 
         lose_all()  # with the namespace, so there is no record
         check(second["cluster"] in run(context, "restore-once", "ww", *earlier, code=4), "a revision from before the last restore is taken")
+        check(second["cluster"] in run(context, "restore-once", "ww", *restore, "--cluster", first["cluster"], code=4), "an earlier cluster is taken")
         run(context, "restore-once", "ww", "--replaces", first["cluster"], *earlier, code=4)
         run(context, "restore-once", "ww", "--replaces", second["cluster"], *earlier)
         cluster.wait_ready()
