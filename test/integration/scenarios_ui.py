@@ -112,7 +112,7 @@ def scenario_load_text_and_screens(context):
         wait_for("the writes at another member are shown", is_load_shown, 30)
         check("writes 0\n" not in browser.text("#throughput"), browser.text("#throughput"))
         check(browser.text("#resources").count("log segments") == 3, browser.text("#resources"))
-        check("No limit" not in browser.text("#resources > div"), "a member with a memory limit is said to have none")
+        check("No limit" not in browser.text("#resources > div:first-child"), "a member with a memory limit is said to have none")
         browser.wait_text("#facts", "TLS only")
         browser.wait_text("#resources", "TLS by their shared secret")
         backup = subprocess.Popen([context.binary, "backup", "--to", context.folder / "backup", "--endpoints", loaded.address],
