@@ -209,7 +209,17 @@ TEST_CASE("of two clusters under one service the one that has to go is not ready
 TEST_CASE("S61: a disk that went back is a warning for the rest of the run") {
   DoctorInput in = ready_member();
   in.disk.returned = "it lacks entries up to 9";
-  CHECK(only(in, "disk", Severity::warning).text == "it lacks entries up to 9");
+  CHECK(only(in, "disk", Severity::warning).text == "at its start, it lacks entries up to 9");
+}
+
+TEST_CASE("S61: a member that lacks entries names them as the cause of no leader, although all members answer") {
+  DoctorInput in = ready_member();
+  in.disk.returned = "it lacks entries up to 9";
+  in.health.is_leader_known = false;
+  in.health.has_caught_up = GENERATE(false, true);
+  const Finding finding = only(in, "members", Severity::problem);
+  CHECK(contains(finding.text, "up to 9") == !in.health.has_caught_up);
+  CHECK(contains(finding.next_step, "start every other member") == !in.health.has_caught_up);
 }
 
 TEST_CASE("data that belongs to another namespace is for a person to judge") {
