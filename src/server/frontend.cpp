@@ -134,9 +134,10 @@ net::HttpServerCounters Frontend::traffic() const {
   return sum;
 }
 
-std::size_t Frontend::http2_connections() const {
-  std::size_t sum = servers_.http2.counters().open_connections;
-  for (const auto& thread : threads_) sum += thread->http2_connections();
+// Also those that have left the listener and have not reached a server yet. No other count holds them.
+std::size_t Frontend::connections_of_threads() const {
+  std::size_t sum = 0;
+  for (const auto& thread : threads_) sum += thread->connections();
   return sum;
 }
 
@@ -228,7 +229,7 @@ net::Awaitable<base::Result<void>> Frontend::wait_answered(std::size_t staying) 
 net::Awaitable<base::Result<void>> Frontend::wait_drained(std::size_t staying) {
   (void)co_await wait_answered(staying);
   co_await servers_.http2.drained(staying);
-  while (http2_connections() > staying) co_await net::sleep_for(silence_poll_interval);
+  while (connections_of_threads() > staying) co_await net::sleep_for(silence_poll_interval);
   co_return base::Result<void>{};
 }
 

@@ -58,7 +58,7 @@ class Frontend {
   // Has each thread do this with its servers.
   void at_all_servers(const std::function<void(ClientServers&)>& work);
   net::Awaitable<base::Result<void>> wait_answered(std::size_t staying);
-  [[nodiscard]] std::size_t http2_connections() const;
+  [[nodiscard]] std::size_t connections_of_threads() const;
   [[nodiscard]] std::string exhausted_share();
 
   Context& context_;

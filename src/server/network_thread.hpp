@@ -41,7 +41,6 @@ class NetworkThread {
   [[nodiscard]] std::size_t connections() const { return connections_; }
   [[nodiscard]] const net::HttpServerCounters& http_counters() const { return servers_.http.counters(); }
   [[nodiscard]] net::HttpServerCounters traffic() const { return servers_.traffic(); }
-  [[nodiscard]] std::size_t http2_connections() const { return servers_.http2.counters().open_connections; }
 
  private:
   [[nodiscard]] net::ListenerOptions with_own_tls(net::ListenerOptions options);
