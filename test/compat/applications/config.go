@@ -106,6 +106,7 @@ func follow(a application, last <-chan int64) error {
 	for end < 0 || revision < end {
 		select {
 		case end = <-last:
+			last = nil // A watcher that is behind must not take another one's too.
 			late = time.After(patience)
 		case <-late:
 			return fmt.Errorf("the watch is at revision %d after %v, the last change is %d", revision, patience, end)
