@@ -145,8 +145,9 @@ class Sources(unittest.TestCase):
         defaults = {row.split('"')[1]: re.search(r'&O::\w+, "([^"]*)"', row)[1] for row in rows_of_options()}
         guards = re.findall(r'"whitewater.optionNumber" \(list . "(\w+)" "?(\w+)"?\)', (helm.CHART / "templates/_options_guards.tpl").read_text())
         self.assertEqual(5, len(guards))
+        derived = ("election_timeout_ms", "heartbeat_interval_ms", "request_timeout_ms")  # from those that are given
         for name, default in guards:
-            self.assertEqual(defaults[name], default, name)
+            self.assertEqual("0" if name in derived else defaults[name], default, name)
 
     def test_probe_paths(self):
         served = set(re.findall(r'ProbePath\{"(/[a-z]+)"', read("status/health.cpp")))
