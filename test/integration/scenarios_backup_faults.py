@@ -356,6 +356,12 @@ def second_restore(trial):
             check(b"compacted" in store.ask("kv/range", {"key": b64("key"), "revision": seen}).body, "a client that resumes is not told")
             store.call("lease/revoke", ID=7)
             seen = store.put("later", "1")
+            trial.run("snapshot", "save", trial.home / "successor.db", "--endpoints", f"{store.address}:{store.port}")
+    # The revision of a restored cluster's own backup is close to that of the next founding.
+    for _ in range(2):
+        with restored(trial.context, trial.cluster, trial.home / "successor.db") as store:
+            check(store.revision() > seen, f"clients have seen revision {seen}, and the next successor begins at {store.revision()}")
+            seen = store.put("later", "2")
     with restored(trial.context, trial.cluster, file, "--bump-revision", 1000) as store:
         check(store.revision() == trial.store.revision() + 1000, "--bump-revision is not exact")
     check("holds data" in trial.run("snapshot", "restore", file, "--data-dir", trial.member.data_dir, code=4), "a directory")

@@ -148,6 +148,28 @@ TEST_CASE("a killed process leaves data and applied index of one moment, at leas
   CHECK(durable > 100);
 }
 
+TEST_CASE("a restored store goes on at the revision of its founding, also below its provisional one") {
+  const Revision founded = GENERATE(500, 2000);
+  TemporaryFolder folder;
+  const auto options = options_in(folder / "store");
+  {
+    RocksdbBackend restored(options);
+    StoreMeta meta;
+    meta.applied = Index(1);
+    meta.current = meta.compacted = meta.compaction_finished = 1000;
+    REQUIRE(restored.write({{}, {}, meta}, WriteMode::must_accept));
+    restored.flush();
+  }
+  open(options)->store().rename_configuration("founders", founded);
+  {
+    auto h = open(options);
+    CHECK(h->store().current_revision() == founded);
+    h->put("k", "v");
+    persist(*h);
+  }
+  CHECK(open(options)->store().current_revision() == founded + 1);
+}
+
 TEST_CASE("a store that takes long to open tells how far it is") {
   TemporaryFolder folder;
   auto options = options_in(folder / "store");

@@ -179,10 +179,19 @@ struct RocksdbBackend::State {
     return true;
   }
 
+  // The founding of a restored store may set a revision below the provisional one. The old meta record must go, because
+  // the newest name counts. And the filter must not take the new one for an old one.
+  void prepare_lower_revision(const WriteGroup& group) {
+    WW_ASSERT_MSG(group.meta.applied == Index(1) && group.puts.empty(), "only a founding lowers the revision");
+    WW_ASSERT(tracker->flushed().applied == meta.applied);
+    is_meta_left = false;
+    tracker->reset(db->GetLatestSequenceNumber(), group.meta);
+  }
+
   // On either thread.
   [[nodiscard]] bool write_group(const WriteGroup& group, WriteMode mode, std::span<const RecordId> more_erases = {}) {
     WW_ASSERT(group.meta.applied >= meta.applied);
-    WW_ASSERT(group.meta.current >= meta.current);
+    if (group.meta.current < meta.current) prepare_lower_revision(group);
     batch.Clear();
     if (has_meta && !is_meta_left && meta_id(meta) != meta_id(group.meta)) {
       batch.Delete(slice(encode_name(meta_id(meta))));
