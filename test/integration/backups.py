@@ -21,7 +21,8 @@ def run(context, *arguments, code=0, stdin=None, seconds=120):
 
 
 def status_of(context, source):
-    return json.loads(run(context, "snapshot", "status", source, "--output", "json"))
+    # Long work adds lines of progress, which follow the answer here.
+    return json.JSONDecoder().raw_decode(run(context, "snapshot", "status", source, "--output", "json"))[0]
 
 
 def wipe(members):
