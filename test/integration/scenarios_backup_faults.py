@@ -20,6 +20,8 @@ from scenarios_backup_folder import restored, running, wait_backed_up
 from scenarios_clock import libfaketime
 
 VERIFIED = "whitewater_backup_verified_timestamp_seconds"
+ROUNDING_SECONDS = 2  # of that metric, and the way of the backup's report to the member
+RETRY_SECONDS = 5  # after a write to the folder has failed
 # By the first cell of a row: the scenario that tests it, or the group of its function below.
 ROWS = {
     "`snapshot save` is interrupted, or its member ends": scenarios_backup.scenario_interrupted,
@@ -81,10 +83,11 @@ class Trial:
         wait_for("the metric goes on", lambda: metric(self.member, VERIFIED) > since, 60, 0.1)
 
     def check_not_verified(self):
-        """The backup has logged its trouble. Time has to pass to see that a timestamp stands still."""
-        before = metric(self.member, VERIFIED)
-        time.sleep(3)
-        check(metric(self.member, VERIFIED) <= before, "a backup that stands still counts as verified")
+        """The backup has logged its trouble. The metric may still move up to that moment, since it is rounded and reported late."""
+        stalled_at = time.time()
+        time.sleep(RETRY_SECONDS + 2)
+        verified = metric(self.member, VERIFIED)
+        check(verified < stalled_at + ROUNDING_SECONDS, f"a backup that stands still since {stalled_at} counts as verified at {verified}")
 
     def restore(self, *flags, source=None, code=0):
         """What it says, as JSON if it succeeds."""
