@@ -1,4 +1,4 @@
-"""Draws what bench/latency_profile --json wrote: one bar per stage of a put, from p1 to p99.9, on a logarithmic scale."""
+"""Draws what latency_profile --json wrote: one bar per stage of a put, from p1 to p99.9, on a logarithmic scale."""
 import svg
 
 WIDTH, LEFT, BAR, TOP = 860, 110, 34, 60

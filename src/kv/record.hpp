@@ -32,7 +32,7 @@ using base::Index;
 
 inline constexpr std::size_t record_name_bytes = 12;
 // Subs of one revision end below this value; the name (main, record_sub_meta) belongs to the meta record
-// (rocksdb_records.hpp).
+// (rocksdb/records.hpp).
 inline constexpr std::uint32_t record_sub_meta = 0xffffffffU;
 // Subs from here on belong to leases, users and roles.
 inline constexpr std::uint32_t record_sub_lease = 0x80000000U;

@@ -1,6 +1,6 @@
 // StoreFolder: what the folder of a store in RocksDB holds, by names and sizes, and what may be tried when that does
 // not fit together, as after a power failure on a disk that loses what it has promised to keep. Pure:
-// rocksdb_folder.cpp reads the folder and rocksdb_repair.cpp tries the remedies.
+// rocksdb/folder.cpp reads the folder and rocksdb/repair.cpp tries the remedies.
 //
 // RocksDB keeps the list of its tables in one place, the manifest, and the manifest's name in one place, CURRENT. A
 // folder without that list still holds tables of compactions that were cut off or not yet cleaned up after, and with

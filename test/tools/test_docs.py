@@ -13,6 +13,9 @@ from manual import ROOT, code, differences, prose, rows  # noqa: E402
 
 STRING = r'"(?:[^"\\\n]|\\.)*"'
 
+# The files of libraries, and names that stand for any file: a.cpp, LIBRARY_client.py.
+NOT_OURS = re.compile(r"^(?:boost|google)/|^\w\.|[A-Z]{2}")
+
 
 def files(*patterns):
     """Those of the repository, also if they are not committed yet."""
@@ -27,6 +30,17 @@ def without_comments(text):
 
 def sources():
     return "\n".join(without_comments(path.read_text()) for path in files("src/*.cpp", "src/*.hpp"))
+
+
+def commentary(path):
+    """A page's text, or the comments and docstrings of a source file."""
+    text = path.read_text(errors="replace")
+    if path.suffix in (".md", ".gotmpl"):
+        return text
+    if path.suffix in (".cpp", ".hpp", ".go", ".js", ".proto"):
+        return "\n".join(re.findall(rf"""{STRING}|'\\?.'|(//[^\n]*)""", text))
+    docstrings = re.findall(r'^ *"""(.*?)"""', text, re.MULTILINE | re.DOTALL)
+    return "\n".join([*docstrings, *re.findall(r"(?:^| )# (.*)", text, re.MULTILINE)])
 
 
 def options():
@@ -133,6 +147,18 @@ class Links(Case):
         # A decision may be named by its number alone.
         self.assert_none([f"{path.relative_to(ROOT)}: {name}: {fault}" for path, name in found
                           if (fault := fault_of(ROOT, name)) and not (name[-4:].isdigit() and list(ROOT.glob(f"{name}-*.md")))])
+
+    def test_every_file_that_a_comment_or_page_names_exists(self):
+        """A source file may be named by the end of its path. Other files and folders count where their path begins at the root."""
+        paths = [path.relative_to(ROOT).parts for path in files()]
+        known = {"/".join(parts[start:end]) for parts in paths for end in range(1, len(parts) + 1) for start in range(end)}
+        source = r"(?:[\w.-]+/)*[\w-]+\.(?:[ch]pp|py|go|sh|cmake|proto|tpl)"
+        rooted = r"(?:bench|cmake|docker|helm|packaging|src|test|tools)(?:/[\w.-]*\w)+"
+        named = rf"(?<![\w./*{{}}$<>-])({rooted}|{source})(?!/?[\w*{{<$-]|\.\w)"
+        found = [(path, name) for path in files() for name in re.findall(named, commentary(path))]
+        self.assertTrue(found)
+        self.assert_none([f"{path.relative_to(ROOT)}: {name}: no such file" for path, name in found
+                          if name not in known and not NOT_OURS.search(name)])
 
     def test_every_page_can_be_reached_from_the_readme(self):
         reached, waiting = set(), [ROOT / "README.md"]

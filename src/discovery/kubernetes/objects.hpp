@@ -1,6 +1,6 @@
 // What is read of the Kubernetes API's JSON: a page of a pod list, an event of a watch, a Status, an access review's
 // answer, a StatefulSet's replicas. Everything is bounded before it is kept; unknown fields are ignored. Pure values;
-// no request is made here (kubernetes_request.hpp writes them, kubernetes_client.hpp sends them).
+// no request is made here (request.hpp writes them, client.hpp sends them).
 #pragma once
 
 #include <cstdint>

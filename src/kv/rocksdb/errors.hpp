@@ -1,6 +1,6 @@
 // What becomes of a status of RocksDB that is not ok: tried again, taken for damage that a repair may mend, or the end
 // of the process with one line. Functions without state; any thread. Does not note failures of background work
-// (rocksdb_listener.hpp).
+// (rocksdb/listener.hpp).
 #pragma once
 
 #include <rocksdb/status.h>

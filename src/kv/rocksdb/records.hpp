@@ -38,7 +38,7 @@ inline constexpr std::size_t open_readahead_bytes = 2UL << 20;
 
 [[nodiscard]] RecordId checked_name(const rocksdb::DB& db, const rocksdb::Slice& name);
 
-// The newest name is the meta record's; an empty database is a new store. Throws Damage (rocksdb_errors.hpp).
+// The newest name is the meta record's; an empty database is a new store. Throws Damage (rocksdb/errors.hpp).
 [[nodiscard]] std::optional<StoreMeta> read_meta(rocksdb::DB& db);
 
 // Reads every record. An older meta record marks the end of a table, so a gap in the history behind it is a missing

@@ -1,6 +1,6 @@
 // How RocksDB is set up: buffers, levels, compression, background work, and what changes while the disk has little
 // room. make_options() is called on the store's thread when a store is opened or repaired; RocksDB's threads run what
-// it sets up. Does not open anything; what a user of the store may choose is RocksdbOptions (rocksdb_backend.hpp).
+// it sets up. Does not open anything; what a user of the store may choose is RocksdbOptions (rocksdb/backend.hpp).
 #pragma once
 
 #include <rocksdb/options.h>
