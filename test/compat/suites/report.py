@@ -6,7 +6,7 @@ import re
 NO_END = "no end within"
 MARKER = "<!-- ./dev compat writes what follows -->"
 # The heading of each part of the page, and how a row of it names its suite.
-SECTIONS = [("| Tests of | Version | Passed | Failed | Skipped |\n|---|---|---|---|---|", r"\| (\w+) \| v"),
+SECTIONS = [("| Tests of | Version | Passed | Failed | Skipped | Whitewater's commit |\n|---|---|---|---|---|---|", r"\| (\w+) \| v"),
             ("## Failed\n\n| Test | Reason |\n|---|---|", r"\| (\w+): `"),
             ("## Skipped\n\n| Reason | Tests |\n|---|---|", r"\|.* \| (\w+): `")]
 
@@ -94,7 +94,9 @@ def rows(suite, part):
     results = {suite: part}
     numbers = " | ".join(str(count(results, suite, outcome)) for outcome in ("passed", "failed", "skipped"))
     skipped = tests_with(results, "skipped")
-    return ([f"| {suite} | {part['version']} | {numbers} |"],
+    # --only and --resume keep results of other commits.
+    commits = ", ".join(sorted({function.get("commit", "unknown") for function in part["functions"].values()}))
+    return ([f"| {suite} | {part['version']} | {numbers} | {commits} |"],
             [f"| {suite}: `{name}` | {cell(reason)} |" for _, name, reason in tests_with(results, "failed")],
             [f"| {cell(reason)} | {suite}: {functions_of([test for test in skipped if test[2] == reason])} |"
              for reason in sorted({reason for _, _, reason in skipped})])

@@ -136,6 +136,13 @@ def check_program(etcd):
         sys.exit(f"compat: {etcd} is not Whitewater's: {version}")
 
 
+def tested_commit():
+    """HEAD, and whether the product or these tests differ from it."""
+    def git(*arguments):
+        return subprocess.run(["git", *arguments], cwd=ROOT, stdout=subprocess.PIPE, text=True, check=True).stdout.strip()
+    return git("rev-parse", "--short=8", "HEAD") + (" with changes" if git("status", "--porcelain", "src", "test/compat") else "")
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", metavar="REGEX", default="", help="such as etcd/TestWatch or kubernetes/")
@@ -145,6 +152,7 @@ def main():
     options = parser.parse_args()
     etcd = options.build_dir.resolve() / "compat/etcd"
     check_program(etcd)
+    commit = tested_commit()
     (FOLDER / "bin").mkdir(parents=True, exist_ok=True)
     for program in (etcd, ETCDCTL):
         link = FOLDER / "bin" / program.name
@@ -167,7 +175,7 @@ def main():
         running = {pool.submit(run_with_control, suite, program, folder, name, etcd, launcher): name for name in names}
         for done in concurrent.futures.as_completed(running):
             name = running[done]
-            of_suite[name] = done.result()
+            of_suite[name] = {**done.result(), "commit": commit}
             counts = collections.Counter(test["outcome"] for test in of_suite[name]["tests"].values())
             print(f"{suite.name}/{name}: {', '.join(f'{count} {outcome}' for outcome, count in sorted(counts.items()))}"
                   f" in {of_suite[name]['seconds']} s", flush=True)

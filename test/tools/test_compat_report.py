@@ -1,0 +1,24 @@
+"""The tables that test/compat/suites/report.py writes into docs/compatibility.md."""
+import pathlib
+import sys
+import tempfile
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "test/compat/suites"))
+import report  # noqa: E402
+
+
+class Tables(unittest.TestCase):
+    def test_a_suite_names_each_commit_of_its_results_and_the_others_keep_their_rows(self):
+        before = (ROOT / "docs/compatibility.md").read_text()
+        functions = {name: {"commit": commit, "tests": {name: {"outcome": "passed"}}}
+                     for name, commit in (("TestA", "1111aaaa"), ("TestB", "2222bbbb"), ("TestC", "1111aaaa"))}
+        with tempfile.TemporaryDirectory() as folder:
+            page = pathlib.Path(folder, "page.md")
+            page.write_text(before)
+            report.write({"gateway": {"version": "v1", "functions": functions}}, page)
+            added = set(page.read_text().splitlines()) - set(before.splitlines())
+            self.assertEqual({"| gateway | v1 | 3 | 0 | 0 | 1111aaaa, 2222bbbb |"}, added)
+            report.write({}, page)
+            self.assertRegex(page.read_text(), r"\n\| etcd \| v.* \| [0-9a-f]{8}[^|]* \|\n")
