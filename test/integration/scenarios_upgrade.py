@@ -190,7 +190,40 @@ def scenario_mixed_features(context):
             check_contents(cluster, features, session.contents())
 
 
+def earlier_takes_large_requests(context):
+    """A version without large entries refuses the option that allows them."""
+    with Cluster(context, count=1, environment={**DEFAULTS, **LARGE, "WHITEWATER_BOOTSTRAP_SINGLE": "true"}) as cluster:
+        earlier(cluster)
+        member = cluster.members[0]
+        cluster.dns.serve([0])
+        member.start()
+        wait_for("the earlier version is ready or ends", lambda: not member.is_running() or member.is_ready(), 40)
+        takes = member.is_running()
+        check(takes or member.wait_exit(1) == 2, f"the earlier version ends for another reason: {member.last_lines()}")
+    context.figure("the earlier version takes large requests", takes)
+    return takes
+
+
 def scenario_mixed_large_requests(context):
+    """Requests over 2 MiB pass through every member under each mixture, up and down. From a version without them, they wait."""
+    if not earlier_takes_large_requests(context):
+        check_large_requests_wait_for_the_last_member(context)
+        return
+    with Cluster(context, environment={**DEFAULTS, **LARGE}) as cluster:
+        earlier(cluster)
+        cluster.start()
+        size = 3 << 20
+        steps = [(member, binary) for binary in (context.binary, cluster.binary) for member in cluster.members]
+        for member, cluster.binary in steps:
+            member.kill()  # so that it reads the other version's large entries from its log
+            cluster.start([member])
+            for asked in cluster.members:
+                size += 1
+                wait_for(f"{asked.name} takes a large request", lambda: put_large(asked, size).status == 200, 20, interval=0.2)
+                check(len(cluster.get("large", via=member)) == size, f"{member.name} lacks the value that {asked.name} took")
+
+
+def check_large_requests_wait_for_the_last_member(context):
     """A request over 2 MiB waits for the last member, also one that went back. Afterwards an earlier version refuses the data."""
     with Cluster(context, environment=DEFAULTS) as cluster:
         earlier(cluster)

@@ -6,14 +6,15 @@
 
 upgrade_from_default=cf8a4a8
 
-# build_earlier COMMIT FILE. Only the executable for epoll, which runs on every machine. A build that was interrupted goes on.
+# build_earlier COMMIT FILE, with the commit's own CMake files. Only the executable for epoll, which runs on every machine, and without
+# optimisation, which takes most of a build's time. A build that was interrupted goes on.
 build_earlier() {
   local commit=$1 file=$2 source=$2.source log=$log_dir/configure-earlier.log
   step "Building $(git log -1 --format='%h (%s)' "$commit"): some minutes, once"
   mkdir -p "$source" "$log_dir"
   git archive "$commit" | tar -x -C "$source"
   cmake -S "$source" --preset release -DWHITEWATER_REACTORS=epoll -DWHITEWATER_TESTS=OFF -DWHITEWATER_BENCH=OFF -DWHITEWATER_WERROR=OFF \
-    "-DWHITEWATER_BOOST_INCLUDE_DIR=$PWD/.deps/boost/usr/include" >"$log" 2>&1 ||
+    -DCMAKE_BUILD_TYPE=Plain "-DCMAKE_CXX_FLAGS_PLAIN=-O0 -DNDEBUG" "-DWHITEWATER_BOOST_INCLUDE_DIR=$PWD/.deps/boost/usr/include" >"$log" 2>&1 ||
     die "upgrade-test: CMake failed on $commit; its output is in $log. Choose another commit, or name an executable with --binary"
   NINJA_STATUS='[%f/%t] ' cmake --build "$source/build/release" --target whitewater-epoll | every_tenth_step ||
     die "upgrade-test: $commit does not build. Choose another commit, or name an executable with --binary"
@@ -40,7 +41,7 @@ run_upgrade_test() {
     from=${from:-$upgrade_from_default}
     commit=$(git rev-parse --quiet --verify --end-of-options "$from^{commit}") ||
       die "upgrade-test: this clone has no commit \"$from\". A shallow clone needs: git fetch --unshallow"
-    binary=build/earlier/whitewater-$commit
+    binary=.deps/earlier/whitewater-$commit
   fi
   install_packages
   [ -x "$binary" ] || build_earlier "$commit" "$binary"
