@@ -5,6 +5,7 @@ import argparse
 import difflib
 import io
 import pathlib
+import re
 import sys
 import unittest
 
@@ -20,6 +21,7 @@ OLDER = ("1.20.15", "1.22.0", "1.24.0", "1.26.0")  # of each gate in the templat
 MODULES = ("lookup_test", "first_installation_test", "scaling_test", "options_test", "input_test", "sources_test", "refusals_test", "package_test",
            "alerts_test", "credentials_test", "ports_test", "backup_test", "pods_test")
 CASES = sorted(helm.CHART.glob("ci/*-values.yaml"))
+ABOUT = yaml.safe_load((helm.CHART / "Chart.yaml").read_text())
 
 
 def render(case, kube):
@@ -28,21 +30,51 @@ def render(case, kube):
     for document in documents:
         if document and "whitewater.json" in (document.get("data") or {}):
             document["data"]["whitewater.json"] = "files/dashboard.json"
-    return yaml.safe_dump_all([one for one in documents if one], sort_keys=True, width=160)
+    text = yaml.safe_dump_all([one for one in documents if one], sort_keys=True, width=160)
+    # A new version changes no recording.
+    for label, key in (("app.kubernetes.io/version: ", "appVersion"), ("helm.sh/chart: whitewater-", "version")):
+        text = text.replace(f"{label}{ABOUT[key]}\n", f"{label}${key}\n")
+    return text
+
+
+def places(text):
+    """For each line of a render, its object and the keys above it. Unlike a line number, that stays when other lines change."""
+    found = []
+    for document in re.split(r"(?m)^(?=---$)", text):
+        name, keys = "/".join(re.search(r"(?ms)^kind: (\S+).*?^metadata:.*?^  name: (\S+)", document).groups()), []
+        for line in document.splitlines():
+            depth = len(line) - len(line.lstrip(" -"))
+            keys = [(above, key) for above, key in keys if above < depth]
+            found.append(f"{name} {'.'.join(key for _, key in keys)}".strip())
+            keys.append((depth, line[depth:].partition(":")[0]))
+    return found
+
+
+def difference(old, new):
+    """A unified diff whose hunks are headed by their place in the new render."""
+    old_lines, new_lines, where, lines = old.splitlines(), new.splitlines(), places(new), []
+    for hunk in difflib.SequenceMatcher(None, old_lines, new_lines, autojunk=False).get_grouped_opcodes(2):
+        lines.append(f"@@ {where[hunk[0][3]]}")
+        for tag, old_begin, old_end, new_begin, new_end in hunk:
+            lines += [(" " if tag == "equal" else "-") + line for line in old_lines[old_begin:old_end]]
+            lines += ["+" + line for line in new_lines[new_begin:new_end] if tag != "equal"]
+    return "".join(line + "\n" for line in lines)
 
 
 def recordings():
-    """File name and text of each recording: the newest version as a whole, the older ones as their difference from it."""
-    wanted = [(case, kube) for case in CASES for kube in (helm.NEWEST, *OLDER)]
-    renders = dict(zip(wanted, helm.in_parallel(lambda one: render(*one), wanted)))
-    for case in CASES:
-        name = case.name.removesuffix("-values.yaml")
-        newest = renders[case, helm.NEWEST]
-        yield f"{name}.yaml", newest
-        for kube in OLDER:
-            lines = difflib.unified_diff(newest.splitlines(), renders[case, kube].splitlines(), helm.NEWEST, kube, lineterm="", n=2)
-            # Where a difference stands does not matter.
-            yield f"{name}-{kube}.diff", "".join(("@@" if line.startswith("@@") else line) + "\n" for line in lines)
+    """File name and text of each recording. Only default.yaml is a whole render. CASE.diff is how a case differs from it, and
+    CASE-VERSION.diff how an older Kubernetes changes that case. The latter is left out where it equals default-VERSION.diff."""
+    cases = {case.name.removesuffix("-values.yaml"): case for case in CASES}
+    wanted = [(name, kube) for name in cases for kube in (helm.NEWEST, *OLDER)]
+    renders = dict(zip(wanted, helm.in_parallel(lambda one: render(cases[one[0]], one[1]), wanted)))
+    default = renders["default", helm.NEWEST]
+    yield "default.yaml", default
+    for name in cases:
+        if name != "default":
+            yield f"{name}.diff", difference(default, renders[name, helm.NEWEST])
+    for kube in OLDER:
+        changes = {name: difference(renders[name, helm.NEWEST], renders[name, kube]) for name in cases}
+        yield from ((f"{name}-{kube}.diff", text) for name, text in changes.items() if name == "default" or text != changes["default"])
 
 
 class Renders(unittest.TestCase):
@@ -58,7 +90,7 @@ class Renders(unittest.TestCase):
                 old = path.read_text() if path.exists() else ""
                 changes = "\n".join(list(difflib.unified_diff(old.splitlines(), text.splitlines(), "recorded", "rendered", lineterm=""))[:60])
                 self.assertEqual("", changes, "\nIf this is meant: python3 test/chart/run.py --record, and look at git diff")
-        self.assertEqual(names, {path.name for path in GOLDEN.iterdir()}, "recordings of no values file")
+        self.assertEqual(names, {path.name for path in GOLDEN.iterdir()}, "recordings that are missing or no longer needed")
 
 
 def run_class(tests):

@@ -7,8 +7,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.5.0
+    app.kubernetes.io/version: $appVersion
+    helm.sh/chart: whitewater-$version
   name: ww-whitewater
   namespace: kv
 spec:
@@ -62,8 +62,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.5.0
+    app.kubernetes.io/version: $appVersion
+    helm.sh/chart: whitewater-$version
   name: ww-whitewater
   namespace: kv
 spec:
@@ -85,8 +85,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.5.0
+    app.kubernetes.io/version: $appVersion
+    helm.sh/chart: whitewater-$version
   name: ww-whitewater-secrets
   namespace: kv
 ---
@@ -100,8 +100,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.5.0
+    app.kubernetes.io/version: $appVersion
+    helm.sh/chart: whitewater-$version
   name: ww-whitewater
   namespace: kv
 ---
@@ -116,8 +116,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.5.0
+    app.kubernetes.io/version: $appVersion
+    helm.sh/chart: whitewater-$version
   name: ww-whitewater-live
   namespace: kv
 ---
@@ -130,8 +130,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.5.0
+    app.kubernetes.io/version: $appVersion
+    helm.sh/chart: whitewater-$version
   name: ww-whitewater-secrets
   namespace: kv
 rules:
@@ -151,8 +151,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.5.0
+    app.kubernetes.io/version: $appVersion
+    helm.sh/chart: whitewater-$version
   name: ww-whitewater-secrets
   namespace: kv
 roleRef:
@@ -173,8 +173,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.5.0
+    app.kubernetes.io/version: $appVersion
+    helm.sh/chart: whitewater-$version
     whitewater.io/service: headless
   name: ww-whitewater-headless
   namespace: kv
@@ -207,8 +207,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.5.0
+    app.kubernetes.io/version: $appVersion
+    helm.sh/chart: whitewater-$version
     whitewater.io/service: client
   name: ww-whitewater
   namespace: kv
@@ -242,8 +242,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.5.0
+    app.kubernetes.io/version: $appVersion
+    helm.sh/chart: whitewater-$version
   name: ww-whitewater
   namespace: kv
 spec:
@@ -454,8 +454,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.5.0
+    app.kubernetes.io/version: $appVersion
+    helm.sh/chart: whitewater-$version
   name: ww-whitewater-secrets-f1458238
   namespace: kv
 spec:
@@ -510,8 +510,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.5.0
+    app.kubernetes.io/version: $appVersion
+    helm.sh/chart: whitewater-$version
   name: ww-whitewater-test-write-read
   namespace: kv
 spec:
@@ -630,8 +630,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.5.0
+    app.kubernetes.io/version: $appVersion
+    helm.sh/chart: whitewater-$version
   name: ww-whitewater-test-members
   namespace: kv
 spec:
@@ -695,8 +695,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: whitewater
     app.kubernetes.io/part-of: whitewater
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: whitewater-0.5.0
+    app.kubernetes.io/version: $appVersion
+    helm.sh/chart: whitewater-$version
   name: ww-whitewater-test-discovery
   namespace: kv
 spec:
