@@ -19,9 +19,11 @@ RUN [ -n "$PREBUILT" ] || { apt-get -qq update && ./dev install --build; }
 FROM tools AS build
 ARG PREBUILT=
 COPY . .
+# The context has no .git, so `whitewater version` learns the commit from here.
+ARG REVISION=unknown
 RUN if [ -n "$PREBUILT" ]; then mv collected /collected; else \
       cmake --preset release -DWHITEWATER_TESTS=OFF -DWHITEWATER_BENCH=OFF && \
-      cmake --build build/release --target product && \
+      WHITEWATER_COMMIT=$REVISION cmake --build build/release --target product && \
       docker/collect_root build/release/bin /collected build/release/compat/etcd; fi
 
 # The executables, their libraries, CA certificates and a user.

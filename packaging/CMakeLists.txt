@@ -38,7 +38,7 @@ install(FILES whitewater.service DESTINATION lib/systemd/system)
 install(FILES whitewater.sysusers DESTINATION lib/sysusers.d RENAME whitewater.conf)
 install(FILES config.json DESTINATION share/whitewater)
 # Messages refer to the manual. The context of `docker build` lacks it.
-install(FILES ../README.md ../LICENSE DESTINATION share/doc/whitewater OPTIONAL)
+install(FILES ../README.md ../CHANGELOG.md ../LICENSE DESTINATION share/doc/whitewater OPTIONAL)
 install(DIRECTORY ../docs DESTINATION share/doc/whitewater OPTIONAL)
 
 set(CPACK_GENERATOR DEB TGZ)

@@ -59,7 +59,7 @@ ONLY_HEADERS = {
     ("etcd", "log"): re.compile(r"log/etcd_data\.hpp$"),
     ("etcd", "net"): re.compile(r"net/keys\.hpp$"),
     ("etcd", "backup"): re.compile(r"backup/etcd_directory\.hpp$"),
-    ("cli", "runtime"): re.compile(r"runtime/(new_cluster_files|restored_data|whole_file)\.hpp$"),
+    ("cli", "runtime"): re.compile(r"runtime/(new_cluster_files|restored_data|version|whole_file)\.hpp$"),
     ("options", "log"): re.compile(r"log/strategy\.hpp$"),
     ("cli", "core"): re.compile(r"core/types\.hpp$"),
     ("cli", "kv"): re.compile(r"kv/command_codec\.hpp$"),

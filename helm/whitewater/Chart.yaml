@@ -2,8 +2,8 @@ apiVersion: v2
 name: whitewater
 description: A replicated, linearizable key-value store that forms its own cluster
 type: application
-version: 0.5.0
-appVersion: "0.1.0"
+version: 1.0.0
+appVersion: "1.0.0"
 kubeVersion: ">=1.20.0-0"
 keywords: [key-value store, raft, consensus, etcd, database]
 # src/ui/icon.svg
@@ -17,10 +17,3 @@ annotations:
   artifacthub.io/images: |
     - name: whitewater
       image: whitewater:1
-  artifacthub.io/changes: |
-    - kind: changed
-      description: With a backup, a release that has lost all volumes waits for a restore
-    - kind: fixed
-      description: The values of a restore act once, and never decide a later restore
-    - kind: added
-      description: Values for the namespace, DNS, the scheduler and the runtime class of all pods

@@ -22,7 +22,7 @@ image:
   registry: ""
   # -- Name of the image
   repository: whitewater
-  # -- Tag of the image. Write it in quotes, or with `--set-string`, if it looks like a number: 1.10 would become 1.1
+  # -- Tag of the image. `1` is whichever 1.x a node or the registry has, so name a full version to upgrade. Empty: the chart's version. Write it in quotes, or with `--set-string`, if it looks like a number: 1.10 would become 1.1
   tag: "1"
   # -- Digest of the image (`sha256:...`); replaces the tag
   digest: ""

@@ -8,7 +8,6 @@
 namespace whitewater::backup {
 namespace {
 
-constexpr std::uint8_t increment_format = 1;
 constexpr std::uint64_t never_verified = UINT64_MAX;
 constexpr std::size_t frame_sum_bytes = 4;
 constexpr std::size_t frame_header_bytes = frame_sum_bytes + 8 + 4;

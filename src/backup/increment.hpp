@@ -27,6 +27,8 @@ class Store;
 
 namespace whitewater::backup {
 
+inline constexpr std::uint8_t increment_format = 1;
+
 using Time = std::chrono::sys_time<std::chrono::milliseconds>;
 
 // How far a backup has got. Keys are counted by their records. Leases, users and roles change without a revision, so

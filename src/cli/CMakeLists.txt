@@ -9,8 +9,7 @@ ww_library(ww_cli COLD
           watch_loop.cpp snapshot_download.cpp
           backup_commands.cpp continuous_backup.cpp force_new_cluster.cpp increment_source.cpp restore_push.cpp
           snapshot_keeper.cpp snapshot_restore.cpp snapshot_status.cpp snapshot_verification.cpp
-  LINK ww_backup ww_client ww_core_types ww_kv ww_log_io ww_restored_data)
-target_compile_definitions(ww_cli PRIVATE WHITEWATER_VERSION="${PROJECT_VERSION}")
+  LINK ww_backup ww_client ww_core_types ww_kv ww_log_io ww_restored_data ww_version)
 
 # The two that ask DNS or the Kubernetes API as a member does. main() hands them to the table.
 ww_reactor_library(ww_discover SOURCES create_secret.cpp discover.cpp LINK ww_cli REACTOR_LINK ww_discovery_setup)

@@ -57,7 +57,7 @@ Member
 
   completion SHELL    print the completion for bash, zsh or fish
   manual              print the man page
-  version             version of this executable
+  version             version, commit and formats of this executable
   --help              this text; COMMAND --help tells more
 
 Flags of the client commands

@@ -4,6 +4,7 @@
 #include "cli/families.hpp"
 #include "cli/man_page.hpp"
 #include "cli/output.hpp"
+#include "runtime/version.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -19,7 +20,7 @@ int run_completion(const Line& line) {
   return finish(line, text);
 }
 
-int run_manual(const Line& line) { return finish(line, man_page(command_table(), WHITEWATER_VERSION)); }
+int run_manual(const Line& line) { return finish(line, man_page(command_table(), runtime::version_number())); }
 
 }  // namespace
 

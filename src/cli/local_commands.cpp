@@ -8,6 +8,7 @@
 #include "cli/families.hpp"
 #include "cli/output.hpp"
 #include "options/config.hpp"
+#include "runtime/version.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -39,7 +40,7 @@ int run_create_secret(const Line& line) {
   return line.process.create_secret(order);
 }
 
-int run_version(const Line& line) { return finish(line, "whitewater " WHITEWATER_VERSION "\n"); }
+int run_version(const Line& line) { return finish(line, runtime::describe_version()); }
 
 }  // namespace
 
@@ -71,7 +72,8 @@ Commands local_commands() {
            run_create_secret,
            {{"NAME", "of the Secret, in the pod's namespace"}},
            {label, hosts}},
-          client_command({"version", "Prints the version of this executable.", "", run_version})};
+          client_command(
+              {"version", "Prints the version, the commit and the formats of this executable.", "", run_version})};
 }
 
 }  // namespace whitewater::cli

@@ -152,7 +152,7 @@ std::string encode_meta(const StoreMeta& meta) {
 base::Result<StoreMeta> decode_meta(std::string_view bytes) {
   base::ByteReader reader(bytes);
   const auto version = reader.u8();
-  if (reader.ok() && (version < meta_version_without_level || version > meta_version_closed)) {
+  if (reader.ok() && (version < meta_version_without_level || version > meta_version_max)) {
     return base::Errc::unsupported_version;
   }
   StoreMeta meta;

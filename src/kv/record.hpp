@@ -42,6 +42,8 @@ inline constexpr std::size_t record_bytes_max = (11UL << 20) + 64;
 inline constexpr std::int64_t version_max = (std::int64_t{1} << 50) - 1;
 // The configuration in the meta record: 64 members with the longest names take 17 KiB.
 inline constexpr std::size_t configuration_bytes_max = 64UL << 10;
+// The newest format of the meta record, which is the format of the store.
+inline constexpr std::uint8_t meta_version_max = 3;
 
 // One change of one key: the revision of its transaction and its running number in it.
 struct RecordId {

@@ -18,7 +18,6 @@ namespace {
 
 using base::Errc;
 
-constexpr std::uint8_t format_version = 2;
 // A store that uses nothing new is sent in format 1, so that earlier versions take it.
 std::uint8_t format_for(const StoreMeta& meta) { return meta.level == 0 ? 1 : 2; }
 constexpr std::size_t checksum_bytes = sizeof(std::uint32_t);
@@ -114,7 +113,7 @@ base::Result<SnapshotHeader> decode_snapshot_header(std::string_view bytes) {
   if (bytes.size() > snapshot_header_bytes_max) return Errc::limit_exceeded;
   base::ByteReader reader(bytes);
   const auto version = reader.u8();
-  if (reader.ok() && (version < 1 || version > format_version)) return Errc::unsupported_version;
+  if (reader.ok() && (version < 1 || version > snapshot_format_max)) return Errc::unsupported_version;
   const auto checksum = reader.u32();
   if (!reader.ok()) return Errc::malformed;
   if (checksum != base::crc32c(bytes.substr(bytes.size() - reader.remaining_bytes()))) return Errc::checksum_mismatch;

@@ -30,6 +30,7 @@ class KeyIndex;
 class LeaseTable;
 class Store;
 
+inline constexpr std::uint8_t snapshot_format_max = 2;
 inline constexpr std::size_t snapshot_header_bytes_max = configuration_bytes_max + 64;
 // A chunk holds at least one record, and any record fits. The index takes about 1.5 µs a record, small ones are 40
 // bytes: chunks of a quarter of a megabyte keep the receiver's thread free.

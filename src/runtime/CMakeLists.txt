@@ -5,6 +5,14 @@ ww_library(ww_whole_file SOURCES whole_file.cpp LINK ww_base)
 # A data directory that a restore fills.
 ww_library(ww_restored_data SOURCES restored_data.cpp LINK ww_backup_io ww_kv_rocksdb ww_store_slots ww_whole_file)
 
+# The version and the commit. The generated file includes nothing, so it takes neither the precompiled header nor a unity build.
+set(version_source "${CMAKE_CURRENT_BINARY_DIR}/version_and_commit.cpp")
+add_custom_command(OUTPUT "${version_source}" DEPFILE "${version_source}.d" COMMENT "Reading the commit" VERBATIM
+  COMMAND "${CMAKE_COMMAND}" "-DSOURCE_DIR=${CMAKE_SOURCE_DIR}" "-DVERSION=${PROJECT_VERSION}" "-DOUTPUT=${version_source}"
+          -P "${CMAKE_SOURCE_DIR}/cmake/write_version.cmake")
+set_source_files_properties("${version_source}" PROPERTIES SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON)
+ww_library(ww_version COLD SOURCES version.cpp "${version_source}" LINK ww_base)
+
 # The running replica: the loop around it, its links to the others, and what it keeps on disk.
 ww_reactor_library(ww_runtime
   SOURCES copied_cluster.cpp copied_data.cpp identity.cpp member_notes.cpp peers.cpp replica_loop.cpp snapshots.cpp

@@ -15,7 +15,6 @@ ww_reactor_executable(whitewater SOURCES main.cpp allocator.cpp LINK ww_cli ww_l
 foreach(reactor ${WHITEWATER_REACTORS})
   string(REPLACE "uring" "whitewater" target "${reactor}")
   string(REPLACE "epoll" "whitewater-epoll" target "${target}")
-  target_compile_definitions(${target} PRIVATE WHITEWATER_VERSION="${PROJECT_VERSION}")
   if(NOT WHITEWATER_SANITIZER)  # the sanitizers have an allocator of their own
     target_compile_definitions(${target} PRIVATE WHITEWATER_JEMALLOC)
     target_link_libraries(${target} PRIVATE PkgConfig::JEMALLOC)

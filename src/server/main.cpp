@@ -14,6 +14,7 @@
 #include "options/as_etcd.hpp"
 #include "options/config.hpp"
 #include "options/discovery_setup.hpp"
+#include "runtime/version.hpp"
 #include "server/allocator.hpp"
 #include "server/fail_stop.hpp"
 #include "server/log_sink.hpp"
@@ -25,7 +26,6 @@
 namespace whitewater::server {
 namespace {
 
-constexpr const char* version = WHITEWATER_VERSION;
 // What the log, the store, the peers and the event loop have open beside the clients' connections.
 constexpr std::uint64_t files_beside_connections = 1024;
 
@@ -62,7 +62,7 @@ net::Awaitable<void> reload_on_hangup(options::ConfigWatch* config) {
 
 int run_server(options::ConfigWatch& config, const net::Reactor& reactor, ProcessLogSink& sink) {
   net::IoContext& context = *reactor.context;
-  Parts parts(context.get_executor(), config, {version, reactor.reason, reactor.next_step}, sink);
+  Parts parts(context.get_executor(), config, {runtime::version_number(), reactor.reason, reactor.next_step}, sink);
   keep_free_memory_for(parts.context.budget.free_memory_time);
   sink.set_member_fields({{"member", config.options().name}});
   parts.context.tasks.spawn(reload_on_hangup(&config));

@@ -241,9 +241,7 @@ class Sources(unittest.TestCase):
         image = f"{self.values['image']['repository']}:{self.values['image']['tag']}"
         self.assertEqual(image, yaml.safe_load(chart["annotations"]["artifacthub.io/images"])[0]["image"])
         self.assertIn(f"image_name={image} ", (helm.ROOT / "tools/dev/image.sh").read_text())
-        version = re.search(r"project\(whitewater VERSION ([0-9.]+)", (helm.ROOT / "CMakeLists.txt").read_text())[1]
-        self.assertEqual(version, chart["appVersion"])
-        self.assertIn(f"## {chart['version']}\n", (helm.CHART / "CHANGELOG.md").read_text())
+        self.assertIn(f'whitewater:{chart["appVersion"]}', helm.template("--set-string", "image.tag="))
 
     def test_readme_is_made_from_the_values(self):
         before = (helm.CHART / "README.md").read_text()

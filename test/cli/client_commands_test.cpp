@@ -2,6 +2,7 @@
 
 #include "catch.hpp"
 #include "run_command.hpp"
+#include "runtime/version.hpp"
 
 using namespace whitewater::cli;
 
@@ -115,13 +116,21 @@ TEST_CASE("status asks every endpoint and fails if one is silent") {
   CHECK(run({"status", "--endpoints", server.endpoint()}).exit == 0);
 }
 
-TEST_CASE("wrong usage has its own exit code and version prints one line") {
+TEST_CASE("wrong usage has its own exit code") {
   CHECK(run({"put", "k"}).exit == CliExit::usage);
   CHECK(run({}).exit == CliExit::usage);
   CHECK(run({"--help"}).exit == 0);
   CHECK(run({"config", "--output", "xml"}).exit == CliExit::usage);
-  CHECK(run({"version"}).out.starts_with("whitewater "));
+}
+
+TEST_CASE("version has the number alone in its first line, and then the commit and the formats") {
+  const auto version = run({"version"});
+  CHECK(version.out.starts_with(std::string("whitewater ") + whitewater::runtime::version_number() +
+                                "\ncommit: " + whitewater::runtime::source_commit() + "\n"));
+  CHECK(version.out.find("\npeer protocol: 1 to 4\n") != std::string::npos);
+  CHECK(version.out.find("\nlog format: 1\n") != std::string::npos);
   CHECK(run({"--version"}).exit == 0);
+  CHECK(run({"--version"}).out == version.out);
 }
 
 TEST_CASE("the doctor's exit code tells a problem from a warning, from silence and from an answer that is no report") {

@@ -3,13 +3,14 @@
 
 : "${log_dir:?this file is sourced by ./dev}"
 
-image_name=whitewater:1 # the name in the manifests of the Kubernetes guide
+image_name=whitewater:1 # the major version: the name in the manifests of the Kubernetes guide
 # kubeadm 1.34.3 asks for this name with `imageRepository: localhost/whitewater`. A node that lacks it pulls no stranger's image.
 kubeadm_image_name=localhost/whitewater/etcd:3.6.5-0
 declare -A image_mb_max=([minimal]=45 [default]=47 [etcd]=65)
 
 image_usage="image: builds $image_name (with a busybox to look around with), $image_name-minimal (without a shell)
-  and $image_name-etcd (in the place of etcd's image; for kubeadm also named $kubeadm_image_name)
+  and $image_name-etcd (in the place of etcd's image; for kubeadm also named $kubeadm_image_name).
+  Each is also tagged with the full version in the place of the major one
   --from-build DIR    takes the executables of a build folder (build/release) instead of compiling in the image
   --base IMAGE        another Debian 12 or 13 to compile in (debian:bookworm-slim)
   --tag NAME          another name ($image_name); the others are NAME-minimal and NAME-etcd
@@ -44,9 +45,11 @@ source_url() {
     sed -nE 's#^git@([^:/]+):(.+)$#https://\1/\2#; s#\.git$##; \#^https://#p' | grep . || echo unknown
 }
 
+product_version() { sed -n 's/^project(whitewater VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt; }
+
 image_arguments() {
-  echo "--build-arg=VERSION=$(sed -n 's/^project(whitewater VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)"
-  echo "--build-arg=REVISION=$(git describe --always --dirty --abbrev=12 2>/dev/null || echo unknown)"
+  echo "--build-arg=VERSION=$(product_version)"
+  echo "--build-arg=REVISION=$(git describe --exclude='*' --always --dirty --abbrev=12 2>/dev/null || echo unknown)"
   echo "--build-arg=SOURCE=$(source_url)"
 }
 
@@ -80,6 +83,7 @@ build_image() { # TAG TARGET BUILD BASE
   started=$(now_ms)
   mapfile -t arguments < <(image_arguments)
   [ -z "$4" ] || arguments+=(--build-arg "BASE_IMAGE=$4")
+  [ "$1" != "$image_name" ] || arguments+=(--tag "$(tag_of "whitewater:$(product_version)" "$target")")
   [ "$tag" != "$image_name-etcd" ] || arguments+=(--tag "$kubeadm_image_name")
   if [ -n "$build" ]; then
     step "Image $tag from the executables of $build"

@@ -1,0 +1,32 @@
+#include "runtime/version.hpp"
+
+#include <string_view>
+
+#include "backup/increment.hpp"
+#include "kv/record.hpp"
+#include "kv/snapshot.hpp"
+#include "kv/types.hpp"
+#include "log/format.hpp"
+#include "net/peer/handshake.hpp"
+
+namespace whitewater::runtime {
+namespace {
+
+std::string format_line(std::string_view name, unsigned oldest, unsigned newest) {
+  const std::string from = oldest == newest ? "" : std::to_string(oldest) + " to ";
+  return std::string(name) + ": " + from + std::to_string(newest) + "\n";
+}
+
+}  // namespace
+
+std::string describe_version() {
+  // Every format on disk is read back to its first version.
+  return std::string("whitewater ") + version_number() + "\ncommit: " + source_commit() + "\n" +
+         format_line("peer protocol", net::protocol_version_min, net::protocol_version_max) +
+         format_line("feature level", 0, kv::level_max) + format_line("log format", 1, log::format_version) +
+         format_line("store format", 1, kv::meta_version_max) +
+         format_line("peer snapshot format", 1, kv::snapshot_format_max) +
+         format_line("continuous backup format", 1, backup::increment_format);
+}
+
+}  // namespace whitewater::runtime
