@@ -1,4 +1,4 @@
-// Hazards of the catalogue that concern terms, votes and the durability of the log. docs/internals/hazards.md names the
+// Hazards of the catalogue that concern terms, votes and the durability of the log. test/mutations names the
 // mutation that each of these catches.
 #include "catch.hpp"
 #include "core/cluster_env.hpp"

@@ -1,5 +1,5 @@
 // Hazards of the catalogue that concern elections: pre-vote, stickiness, CheckQuorum and who may lead.
-// docs/internals/hazards.md names the mutation that each of these catches.
+// test/mutations names the mutation that each of these catches.
 #include "catch.hpp"
 #include "core/cluster_env.hpp"
 #include "core/solo_env.hpp"

@@ -1,4 +1,4 @@
-// Hazards of the catalogue that concern replication, truncation, configurations and reads. docs/internals/hazards.md
+// Hazards of the catalogue that concern replication, truncation, configurations and reads. test/mutations
 // names the mutation that each of these catches.
 #include <sys/resource.h>
 #include <sys/wait.h>

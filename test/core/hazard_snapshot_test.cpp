@@ -1,5 +1,5 @@
 // Hazards of the catalogue that concern snapshots, and changes of the configuration while one is on its way.
-// docs/internals/hazards.md names the mutation that each of these catches.
+// test/mutations names the mutation that each of these catches.
 #include "catch.hpp"
 #include "core/solo_env.hpp"
 

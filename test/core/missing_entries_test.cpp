@@ -1,5 +1,5 @@
 // A member whose disk went back: restored from a copy, it has forgotten entries that it acknowledged and votes that it
-// gave. docs/internals/hazards.md names the mutation that each of these catches.
+// gave. test/mutations names the mutation that each of these catches.
 #include "catch.hpp"
 #include "core/cluster_env.hpp"
 #include "core/solo_env.hpp"

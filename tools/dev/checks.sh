@@ -54,7 +54,7 @@ check_python() {
   mapfile -t files < <(python_files)
   mapfile -t typed < <(printf '%s\n' "${files[@]}" | grep -v '^test/')
   [ ${#files[@]} -eq 0 ] || flake8 --max-line-length 150 "${files[@]}" || return 1
-  [ ${#typed[@]} -eq 0 ] || mypy --strict "${typed[@]}" || return 1
+  [ ${#typed[@]} -eq 0 ] || mypy --strict --scripts-are-modules "${typed[@]}" || return 1
   say "flake8: ${#files[@]} files, mypy: ${#typed[@]}"
 }
 
