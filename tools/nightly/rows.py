@@ -1,0 +1,56 @@
+"""The checks outside CI: the command of each, how long it takes, and what it needs of the machine."""
+import dataclasses
+import pathlib
+
+
+@dataclasses.dataclass(frozen=True)
+class Need:
+    what: str
+    probe: str  # a shell command that succeeds where the need is met
+
+
+@dataclasses.dataclass(frozen=True)
+class Row:
+    name: str
+    command: str  # for bash, in the root of the repository
+    minutes: int  # a guess for two cores with nothing built; the record's measured time replaces it in plans
+    needs: tuple[Need, ...] = ()
+
+
+DOCKER = Need("Docker", "docker info")
+CLUSTER = Need("kubectl, and kind or KUBECONFIG", 'command -v kubectl && { command -v kind || [ -n "${KUBECONFIG:-}" ]; }')
+NAMESPACES = Need("root", '[ "$(id -u)" = 0 ] && unshare --mount --pid --net --fork true')
+DEBIAN = Need("Debian", "grep -qx ID=debian /etc/os-release")
+EMULATION = Need("x86-64 with Linux 6.7 or later",
+                 '[ "$(uname -m)" = x86_64 ] && unshare --map-root-user --mount mount -t binfmt_misc binfmt_misc /proc/sys/fs/binfmt_misc')
+S3 = Need("micromamba, for rclone and SeaweedFS", "command -v micromamba || [ -x .deps/s3/bin/weed ]")
+
+IMAGES = "./dev build release product && ./dev image --from-build build/release"
+# A cluster that was there before stays.
+ON_CLUSTER = f"""[ -n "${{KUBECONFIG:-}}" ] || [ -f .run/kind/kubeconfig ] || trap './dev kind down' EXIT; {IMAGES} && ./dev kind up"""
+
+
+def unit_tests(preset: str, options: str = "") -> str:
+    return (f'./dev build {preset} && ctest --preset {preset} --parallel "$(nproc)" {options} && '
+            f"test/integration/skips.py build/{preset}/Testing/Temporary/LastTest.log")
+
+
+def all_rows(root: pathlib.Path) -> list[Row]:
+    return [
+        Row("asan-unit", unit_tests("asan"), 45),
+        Row("asan-scenarios", "./dev asan-test --jobs 2", 45, (NAMESPACES,)),
+        Row("tsan-unit", unit_tests("tsan", "--exclude-regex '^test_sim'"), 35),  # the simulator has one thread
+        Row("tsan-scenarios", "./dev tsan-test --jobs 2", 45, (NAMESPACES,)),
+        Row("upgrade", "./dev upgrade-test", 10),
+        Row("upgrade-688f752d", "./dev upgrade-test --from 688f752d", 10),
+        Row("backup", "./dev backup-test", 20, (S3,)),
+        Row("compat", "./dev compat", 60),
+        Row("endure", "./dev endure", 20),
+        Row("debian-13", "./dev debian13-test", 15, (NAMESPACES, DEBIAN)),
+        Row("arm64", "./dev arm64-test", 45, (NAMESPACES, DEBIAN, EMULATION)),
+        Row("package", f"{ON_CLUSTER} && ./dev package --check", 45, (DOCKER, CLUSTER)),
+        *(Row(f"kind-{suite}", f"{ON_CLUSTER} && ./dev kind test {suite}", 40, (DOCKER, CLUSTER))
+          for suite in ("discovery", "chart", "tls", "backup")),
+        *(Row(f"kind-{suite}", f"{IMAGES} && ./dev kind test {suite}", 30, (DOCKER,)) for suite in ("move", "control-plane")),
+        *(Row(f"mutate-{path.stem}", f"./dev install && tools/mutate {path.stem}", 10) for path in sorted(root.glob("test/mutations/*.json"))),
+    ]
