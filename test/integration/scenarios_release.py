@@ -1,4 +1,4 @@
-"""What the chart runs around a loss of all volumes: start-empty and restore-once. test/kind/backup.py has the part that needs Kubernetes."""
+"""What the chart runs around a loss of all volumes: start-empty and restore-once. `./dev kind test backup` has the part on Kubernetes."""
 import subprocess
 
 from backups import run, status_of, wipe

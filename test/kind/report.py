@@ -1,44 +1,73 @@
-"""Figures of a run as Markdown: the table of docs/kubernetes-results.md."""
+"""Figures as rows of Markdown tables, for the terminal and for the page of results. The page is also their store: a recording replaces
+the rows of what it ran, and keeps the others."""
+import os
+import platform
+import re
+import shlex
+import statistics
+import sys
 import time
 
-from machine import load_average, machine
+import docker_images
+from kube import say
 
-METHOD = """\
-# Results on Kubernetes
-
-`./dev kind test discovery --record` wrote this file. It applies [the example manifests](../test/kind/manifests), one method of discovery after the
-other, and disturbs each cluster while a load runs. The figures show the order of magnitude; [kubernetes-bench.md](kubernetes-bench.md) measures speed.
-
-## Method
-
-- The load runs in a pod of its own beside the cluster, on the control plane node: three clients, one request each at a time with 30 ms between
-  them (35 % writes of shared keys, 20 % writes of keys of their own, 15 % compare-and-swap, 30 % linearizable reads), through the addresses of the
-  headless service as DNS gives them, time limit 3 s. A client that gets no answer or a refusal counts a failed operation, and goes on with another pod.
-- *Longest write gap*: another client writes one key every 10 ms and tries the next pod at once when one fails or is silent for 0.4 s; the longest time between two acknowledged writes.
-- *Failed*: refused or without an answer. Both figures cover the time from the disturbance until the membership is whole again, and 5 s more.
-- In the end every acknowledged write must be there on every pod and the history of all clients must be linearizable.
-- Membership is what the pods answer to `/v3/cluster/member/list` and `/v3/maintenance/status`, asked four times a second. A run prints its changes.
-- Unless a section says otherwise, the manifests mount no volumes: a pod that was deleted comes back with an empty disk, as a new member, which takes the place of the old one after it caught up as a learner.
-"""
+PAGE = docker_images.ROOT / "docs/internals/kubernetes-results.md"
+RUNS = "Runs"
 
 
-def as_markdown(kube, results):
-    lines = [METHOD, "## Machine", "", f"{machine(kube)}; load average {load_average():.1f} at the end of the run; {time.strftime('%Y-%m-%d', time.gmtime())}.", ""]
-    for result in results:
-        trial = result["trial"]
-        lines += [f"## {trial.option.title[0].upper()}{trial.option.title[1:]}", ""]
-        others = [(name, outcome) for name, outcome in result["steps"] if not outcome.startswith("ok")]
-        lines += ["| What | Seen |", "|---|---|", f"| steps that passed | {len(result['steps']) - len(others)} of {len(result['steps'])} |"]
-        lines += [f"| step {name} | {outcome} |" for name, outcome in others]
-        lines += [f"| {what} | {value} |" for what, value in trial.figures] + [""]
-        if trial.disturbances:
-            lines += ["| Under load | operations | failed | longest write gap | median write | until whole again |", "|---|---:|---:|---:|---:|---:|"]
-            lines += [row(entry) for entry in trial.disturbances] + [""]
-    return "\n".join(lines).rstrip("\n") + "\n"
+def spread(values, unit="", digits=0):
+    """The median of several rounds, with the least and the greatest value."""
+    text = f"{statistics.median(values):.{digits}f} {unit}".rstrip()
+    return text if min(values) == max(values) else f"{text} ({min(values):.{digits}f} to {max(values):.{digits}f})"
 
 
-def row(entry):
-    failed = entry["failed"] + entry["unknown"]
-    median = f"{1000 * entry['median']:.1f} ms" if entry["median"] is not None else "–"
-    return (f"| {entry['title']} | {entry['operations']} | {failed} ({100 * failed / max(1, entry['operations']):.2f} %) | "
-            f"{1000 * entry['gap']:.0f} ms | {median} | {entry['seconds'] - 5:.0f} s |")
+def as_table(rows, columns=()):
+    """Each row is a dict from column to text."""
+    columns = list(dict.fromkeys([*columns, *(column for row in rows for column in row)]))
+    lines = [columns, ["---"] * len(columns), *([str(row.get(column, "")) for column in columns] for row in rows)]
+    return "".join(f"| {' | '.join(cells)} |\n" for cells in lines)
+
+
+def change_table(page, heading, change):
+    """Gives `change` the rows of the first table below the heading, and writes back the rows that it returns."""
+    table = re.compile(r"(?:^\|.*\n)+", re.MULTILINE).search(page, page.index(f"## {heading}\n"))
+    columns, _, *lines = ([cell.strip() for cell in line[1:-1].split("|")] for line in table[0].splitlines())
+    return page[:table.start()] + as_table(change([dict(zip(columns, cells)) for cells in lines]), columns) + page[table.end():]
+
+
+def with_rows(old, column, key, new):
+    """Puts the new rows where the old rows of this key were, or at the end."""
+    at = next((index for index, row in enumerate(old) if row[column] == key), len(old))
+    return old[:at] + new + [row for row in old[at:] if row[column] != key]
+
+
+def recorded(page, column, key, tables, run):
+    """The page with `tables`, rows by heading, in the place of the rows whose `column` is `key`. `run` is a row of the table of runs."""
+    for heading, rows in tables.items():
+        new = [{column: key, **row, "Commit": run["Commit"]} for row in rows]
+        page = change_table(page, heading, lambda old: with_rows(old, column, key, new))
+    figures = page[:page.index(f"## {RUNS}\n")]
+    return change_table(page, RUNS, lambda old: [row for row in [*(one for one in old if one != run), run] if f"| {row['Commit']} |" in figures])
+
+
+class Report:
+    def __init__(self, kube, command, column, is_recorded):
+        self.column, self.is_recorded, self.tables = column, is_recorded, {}
+        nodes = kube.nodes()
+        versions, memory_gib = nodes[0]["status"]["nodeInfo"], os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 2**30
+        self.run = {"Commit": docker_images.label(docker_images.PRODUCT, "org.opencontainers.image.revision"),
+                    "Date": time.strftime("%Y-%m-%d", time.gmtime()), "Command": f"`{command} {shlex.join(sys.argv[1:])}`",
+                    "Machine": f"{len(nodes)} nodes{' of kind' if kube.kind_name else ''}; {os.cpu_count()} cores, {memory_gib:.0f} GiB, "
+                               f"Linux {platform.release().partition('-')[0]}; Kubernetes {versions['kubeletVersion']}, "
+                               f"{versions['containerRuntimeVersion'].replace('://', ' ')}"}
+
+    def add(self, name, tables):
+        """The rows of one scenario or option, by heading. They are recorded at once, so a run that is ended early leaves what it saw."""
+        for heading, rows in tables.items():
+            self.tables.setdefault(heading, []).extend({self.column: f"`{name}`", **row} for row in rows)
+        if self.is_recorded:
+            PAGE.write_text(recorded(PAGE.read_text(), self.column, f"`{name}`", tables, self.run))
+            say(f"recorded in {PAGE.relative_to(docker_images.ROOT)}")
+
+    def __str__(self):
+        return "".join(f"\n{heading}\n{as_table(rows)}" for heading, rows in self.tables.items() if rows)

@@ -2,39 +2,20 @@
 import contextlib
 import time
 
+from docker_images import PRODUCT
 from kube import check, say, wait_for
 
 NAME = "writer"
-# Without service account and rights, as Pod Security `restricted` wants it.
-POD = """apiVersion: v1
-kind: Pod
-metadata: {{name: {name}}}
-spec:
-  terminationGracePeriodSeconds: 0
-  automountServiceAccountToken: false
-  securityContext: {{runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, seccompProfile: {{type: RuntimeDefault}}}}
-  volumes: [{{name: files, secret: {{secretName: {name}, optional: true}}}}]
-  containers:
-    - name: whitewater
-      image: whitewater:1
-      imagePullPolicy: IfNotPresent
-      securityContext: {{allowPrivilegeEscalation: false, capabilities: {{drop: [ALL]}}}}
-      volumeMounts: [{{name: files, mountPath: /files}}]
-      command:
-        - sh
-        - -c
-        - |
-          i=0
-          while true; do
-            i=$((i + 1))
-            if said=$(whitewater put "{prefix}$i" "$i" --endpoints {service}:8090 --timeout 7s {options} 2>&1); then
-              echo "written $i"
-            else
-              echo "failed $i: $said"
-            fi
-            sleep {pause_seconds}
-          done
-"""
+LOOP = """i=0
+while true; do
+  i=$((i + 1))
+  if said=$(whitewater put "{prefix}$i" "$i" --endpoints {service}:8090 --timeout 7s {options} 2>&1); then
+    echo "written $i"
+  else
+    echo "failed $i: $said"
+  fi
+  sleep {pause_seconds}
+done"""
 
 
 class Writer:
@@ -66,8 +47,8 @@ def writing(chart, service, options="", pause_seconds=0):
     """`options` of `whitewater put` may name the keys of the Secret NAME, as files in /files."""
     chart.kubectl("delete", "pod", NAME, "--ignore-not-found", seconds=60)
     writer = Writer(chart)
-    pod = POD.format(name=NAME, service=service, prefix=writer.prefix, options=options, pause_seconds=pause_seconds)
-    chart.kubectl("apply", "-f", "-", stdin=pod)
+    loop = LOOP.format(service=service, prefix=writer.prefix, options=options, pause_seconds=pause_seconds)
+    chart.kube.start_pod(NAME, PRODUCT, ["sh", "-c", loop], volume={"secret": {"secretName": NAME, "optional": True}})
     try:
         wait_for("the first write", lambda: writer.lines("written"), 60)
         time.sleep(1)

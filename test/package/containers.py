@@ -6,7 +6,7 @@ import sys
 import uuid
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tools/kind"), str(ROOT / "test/kind")]
+sys.path[:0] = [str(ROOT / "test/kind")]
 from kube import run  # noqa: E402
 
 DEBIAN = "debian:bookworm-slim"

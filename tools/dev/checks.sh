@@ -82,7 +82,7 @@ python_tests() {
 }
 
 # What these decide without a cluster.
-check_kind() { python_tests test/kind/test_kind.py && python_tests bench/kind/test_bench.py; }
+check_kind() { python_tests test/kind/test_kind.py; }
 
 # Debian has no helm: it is built with Go, once.
 check_chart() { tools/fetch_helm .deps && python_tests test/chart/run.py; }

@@ -49,37 +49,22 @@ kind_up() {
   say "use it with: export KUBECONFIG=$KUBECONFIG"
 }
 
-kind_test() {
-  local what=${1:-}
-  local -a program
-  case "$what" in
-    discovery) program=(test/kind/run.py discovery) ;;
-    chart | tls | backup | control-plane | move) program=("test/kind/${what/-/_}.py") ;;
-    *) die "$kind_usage" ;;
-  esac
-  shift
+# kind_run SUITE ARGUMENT...
+kind_run() {
   case " $* " in
-    *" --help "* | *" --list "*) exec python3 "${program[@]}" "$@" ;;
+    *" --help "* | *" -h "* | *" --list "*) exec python3 test/kind/run.py "$@" ;;
   esac
-  if [ "$what" = control-plane ] || [ "$what" = move ]; then require_docker; else use_cluster; fi
-  [ "$what" != discovery ] || build_judge
-  python3 "${program[@]}" "$@"
+  require_docker
+  [ "$1" = control-plane ] || [ "$1" = move ] || use_cluster
+  [ "$1" != discovery ] || build_judge
+  python3 test/kind/run.py "$@"
 }
 
-# kind_bench [--build-dir DIR] ARGUMENT...: the load generator comes from a build folder, the members from the image.
-kind_bench() {
-  local build=build/release
-  case " $* " in
-    *" --help "* | *" -h "* | *" --list "*) exec python3 bench/kind/run.py "$@" ;;
+kind_test() {
+  case "${1:-}" in
+    discovery | chart | tls | backup | control-plane | move) kind_run "$@" ;;
+    *) die "$kind_usage" ;;
   esac
-  if [ "${1:-}" = --build-dir ]; then
-    [ $# -ge 2 ] || die "kind bench: --build-dir needs a folder"
-    build=$2
-    shift 2
-  fi
-  use_cluster
-  build_load_image "$build"
-  python3 bench/kind/run.py "$@"
 }
 
 # Removes what the tests left in the cluster, and the cluster itself if `kind up` made it.
@@ -88,7 +73,6 @@ kind_down() {
   if [ -n "${KUBECONFIG:-}" ] && [ "$KUBECONFIG" != "$kind_config" ]; then
     use_cluster
     python3 test/kind/run.py clean
-    python3 bench/kind/run.py --clean
   elif [ -f "$kind_config" ]; then
     kind delete cluster --name "$kind_name" --kubeconfig "$kind_config"
     rm -f "$kind_config" "$run_dir/kind/cluster.yaml" # what failed steps left stays
@@ -103,7 +87,7 @@ kind_command() {
   case "$command" in
     up) kind_up "$@" ;;
     test) kind_test "$@" ;;
-    bench) kind_bench "$@" ;;
+    bench) kind_run bench "$@" ;;
     down) kind_down "$@" ;;
     *) die "$kind_usage" ;;
   esac
