@@ -32,6 +32,26 @@ def scenario_commands(context):
     check_agree("cli.md", [(name, None) for name in documented], [(name, None) for name in real])
 
 
+def scenario_limits_of_sizing(context):
+    """sizing.md has the limits that a member of each size has."""
+    def number(cell):
+        return int(re.match(r"[\d,]+", cell)[0].replace(",", ""))
+    table = [row for _, row in rows("sizing.md", "Memory")]
+    check(table, "sizing.md has no table of limits")
+    with Cluster(context, count=3) as cluster:
+        member = cluster.members[0]
+        for row in table:
+            member.start("--memory-bytes", row["Memory"].replace(" ", ""))
+            line = wait_for("the shares are logged", lambda: next((one for one in member.process.lines() if "waiting writes" in one), None), 30)
+            member.kill()
+            member.log.write_text("")
+            mib = {name: int(size) for name, size in re.findall(r"(index|connections|waiting writes) (\d+)MiB", line)}
+            check([number(row["Index"]), number(row["Writes that wait for commit"])] == [mib["index"], mib["waiting writes"]], f"{row}: {line}")
+            # By memory.md such a connection holds 84 KiB, and one address gets 7/8 of the share.
+            connections = min(mib["connections"] * 1024 * 7 / 8 / 84, 8192)
+            check(0.98 * connections <= number(row["Connections with TLS and a watch"]) <= connections, f"{row}: there is room for {connections}")
+
+
 def exported(member):
     """By family: its type and its labels."""
     text, families = member.get("/metrics").body.decode(), {}
