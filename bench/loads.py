@@ -1,117 +1,148 @@
 #!/usr/bin/env python3
-"""Whitewater's speed as two tables in Markdown, each row with its targets: throughput beside etcd, and bounds on latency and CPU time.
-A third table says which threads the CPU time went to.
+"""Measures Whitewater on this machine, and prints tables in Markdown. docs/internals/benchmarks.md has the method.
 
-Three members of each system and the load generator run on this machine; requests go to the leader, over gRPC. "4 x 64" is 64 requests
-under way on each of 4 connections. In a round each system runs once, in random order. A ratio is taken within a round, and the median
-over the rounds counts. An error or a wrong answer in any run takes the place of the row's verdict.
+  ./dev bench --only Throughput      beside etcd, with the targets
+  ./dev bench --before HEAD~3        beside an earlier build: which rows have changed beyond the noise
+  ./dev bench --record               writes the figures into docs/performance.md and README.md
 
-Exit code: 0 all was measured, whether or not the targets are met; 1 there were errors; 2 usage."""
+Exit code: 0 all was measured, whatever the verdicts; 1 there were errors; 2 usage."""
 import argparse
 import dataclasses
 import json
 import os
 import pathlib
+import platform
 import re
 import shlex
 import signal
-import subprocess
 import sys
 import time
 
 sys.dont_write_bytecode = True
-from clusters import REPO, build_etcd, say  # noqa: E402
-from tables import rows  # noqa: E402
-from tables.markdown import render  # noqa: E402
-from tables.measure import Session  # noqa: E402
-from tables.results import OURS, Result  # noqa: E402
-from tables.systems import BEFORE, ETCD, System  # noqa: E402
+from tables import markdown, programs, rounds  # noqa: E402
+from tables.clusters import ETCD, REPO, Options, output_of, say  # noqa: E402
+from tables.results import ROUNDS_MIN, Result, Row  # noqa: E402
+from tables.rows import TOPICS, disturbances, internals  # noqa: E402
 
-BUILD = REPO / "build" / "release"
+PAGE, README = REPO / "docs" / "performance.md", REPO / "README.md"
+SOURCES = ("src", "bench", "cmake", "CMakeLists.txt", "CMakePresets.json")
+FLAG_OPTIONS = ("--server-flag", "--before-flag")
 
 
 def absolute(text: str) -> pathlib.Path:
     return pathlib.Path(text).absolute()
 
 
-def parse_arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, allow_abbrev=False,
-                                     epilog="rows:\n" + "\n".join(f"  {row.name}" for row in rows.ALL))
-    parser.add_argument("--only", default="", metavar="REGEX", help="the rows in whose names it is found")
-    parser.add_argument("--rounds", type=int, default=5, metavar="N", help="(5)")
-    parser.add_argument("--seconds", type=float, default=1.5, metavar="S", help="of one run (1.5)")
-    parser.add_argument("--heartbeat-rounds", type=int, default=1, metavar="N", help="(1)")
-    parser.add_argument("--heartbeat-seconds", type=float, default=300, metavar="S", help="(300); 0 leaves the heartbeats out")
-    parser.add_argument("--binary", type=absolute, metavar="PATH", help="the server; without it the release preset's is built")
-    parser.add_argument("--before", type=absolute, metavar="PATH", help="another Whitewater, in etcd's place; the targets stay those for etcd")
-    parser.add_argument("--server-flag", action="append", default=[], metavar="FLAG",
-                        help="for our members, not those of --before; may be repeated: --server-flag '--log-strategy thread'")
-    parser.add_argument("--tools", type=absolute, metavar="DIR", help="holds whitewater-load, write_floor and bench_log; without it they are built")
-    parser.add_argument("--etcd", type=absolute, default=REPO / ".deps" / "etcd", metavar="PATH", help="where to build or find etcd")
+def parse(words: list[str]) -> tuple[Options, list[Row]]:
+    names = {row: f"{topic.name}: {row.name}" for topic in TOPICS for row in topic.rows}
+    parser = argparse.ArgumentParser(prog="./dev bench", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
+                                     allow_abbrev=False, epilog="rows:\n" + "\n".join(f"  {name}" for name in names.values()))
+    add = parser.add_argument
+    add("--only", default="", metavar="REGEX", help="the rows in whose names it is found, with or without their topics")
+    add("--before", metavar="PATH|COMMIT", help="an earlier Whitewater in the peers' place: its executable, its folder, or a commit, which is built")
+    add("--record", action="store_true", help="measure the rows of docs/performance.md and write it: about 15 minutes, as root, on a quiet machine")
+    add("--alone", action="store_true", help="leave etcd out")
+    add("--rounds", type=int, metavar="N", help=f"(5; with --before 10, of which a verdict needs {ROUNDS_MIN})")
+    add("--seconds", type=float, default=1.5, metavar="S", help="of one run; some rows take a multiple (1.5)")
+    add("--keys", type=int, default=1_000_000, metavar="N", help="of the topic Many keys (1000000)")
+    add("--backup-keys", type=int, default=100_000, metavar="N", help="of the topic Backups, which needs 20 kB of free space for each (100000)")
+    add("--heartbeat-rounds", type=int, default=1, metavar="N", help="(1)")
+    add("--heartbeat-seconds", type=float, default=300, metavar="S", help="(300); 0 leaves the heartbeats out")
+    add("--binary", type=absolute, metavar="PATH", help="the server or its folder; without it the release preset's is built")
+    add("--server-flag", action="append", default=[], metavar="FLAG", help="for today's members; may be repeated: '--network-threads 2'")
+    add("--before-flag", action="append", default=[], metavar="FLAG", help="the same for the members of --before")
+    add("--tools", type=absolute, metavar="DIR", help="holds whitewater-load, write_floor and bench_log; without it they are built")
+    add("--etcd", type=absolute, default=REPO / ".deps" / "etcd", metavar="PATH", help="where to find or build etcd, with etcdutl beside it")
     # Not /tmp: that may be a memory file system, where neither system waits for a disk.
-    parser.add_argument("--data-dir", type=absolute, default=REPO / "build", metavar="DIR", help="where the clusters' folders are made (build)")
-    parser.add_argument("--json", type=absolute, metavar="FILE", help="write everything measured to this file")
+    add("--data-dir", type=absolute, default=REPO / "build", metavar="DIR", help="where the clusters' folders are made (build)")
+    add("--json", type=absolute, metavar="FILE", help="write everything measured to this file")
     # argparse would take the server's flag for one of its own.
-    words = iter(sys.argv[1:])
-    arguments = parser.parse_args([f"{word}={next(words, '')}" if word == "--server-flag" else word for word in words])
-    if min(arguments.rounds, arguments.heartbeat_rounds) < 1 or arguments.seconds < 0.1 or not (
-            arguments.heartbeat_seconds == 0 or arguments.heartbeat_seconds >= 1):
-        parser.error("there is at least one round, a run takes at least 0.1 s, and the heartbeats at least 1 s")
+    rest = iter(words)
+    options = parser.parse_args([f"{word}={next(rest, '')}" if word in FLAG_OPTIONS else word for word in rest])
+    if options.rounds is None:
+        options.rounds = 10 if options.before else 5
+    if min(options.rounds, options.heartbeat_rounds, options.keys, options.backup_keys) < 1 or not options.seconds >= 0.1 or not (
+            options.heartbeat_seconds == 0 or options.heartbeat_seconds >= 1):
+        parser.error("rounds and keys are at least 1, a run takes at least 0.1 s, and the heartbeats at least 1 s")
+    if options.before_flag and not options.before:
+        parser.error("--before-flag needs --before")
+    if options.record and (options.only or options.before or options.alone or options.binary or options.server_flag):
+        parser.error("--record measures the whole page, with this commit at its defaults: leave out --only, --before, --alone, --binary and "
+                     "--server-flag")
     try:
-        arguments.rows = [row for row in rows.ALL
-                          if re.search(arguments.only, row.name) and (row != rows.HEARTBEATS or arguments.heartbeat_seconds)]
+        rows = [row for topic in TOPICS if topic.method or not options.record for row in topic.rows
+                if re.search(options.only, row.name) or re.search(options.only, names[row])]
     except re.error as error:
         parser.error(f"--only: {error}")
-    if not arguments.rows:
-        parser.error("--only: no row has such a name; --help lists them")
-    return arguments
+    for row, is_left_out, reason in ((internals.HEARTBEATS, not options.heartbeat_seconds, "--heartbeat-seconds is 0"),
+                                     (internals.LOG_APPEND, options.before, "it runs no server, so --before has nothing to compare"),
+                                     (disturbances.SLOW_DISK, os.geteuid() != 0, "only root can freeze a disk")):
+        if is_left_out and row in rows:
+            say(f'Leaving out "{row.name}": {reason}')
+            rows.remove(row)
+    if not rows:
+        parser.error("--only: no row is left; --help lists them")
+    return options, rows
 
 
-def make_session(arguments: argparse.Namespace) -> Session:
-    """Builds what the chosen rows need and was not given."""
-    needs_server = arguments.rows != [rows.LOG_APPEND]
-    programs = [name for name, is_needed in (("whitewater-load", needs_server), ("write_floor", rows.SINGLE_PUT in arguments.rows),
-                                             ("bench_log", rows.LOG_APPEND in arguments.rows)) if is_needed]
-    targets = ([] if arguments.tools else programs) + (["whitewater", "whitewater-epoll"] if needs_server and not arguments.binary else [])
-    if targets and subprocess.run([REPO / "dev", "build", "release", *targets], stdout=sys.stderr).returncode != 0:
-        sys.exit("loads: the build has failed")
-    tools = arguments.tools or BUILD / "bench"
-    ours = System(OURS, arguments.binary or BUILD / "bin" / "whitewater", tuple(shlex.split(" ".join(arguments.server_flag))))
-    for path in (*(tools / name for name in programs), ours.binary if needs_server else None, arguments.before):
-        if path and not os.access(path, os.X_OK):
-            sys.exit(f"loads: {path} is no executable")
-    needs_etcd = not arguments.before and any(row in rows.THROUGHPUT for row in arguments.rows)
-    peer = System(BEFORE, arguments.before) if arguments.before else System(ETCD, build_etcd(arguments.etcd) if needs_etcd else arguments.etcd)
-    arguments.data_dir.mkdir(parents=True, exist_ok=True)
-    return Session(ours, peer, tools, arguments.data_dir, arguments.rounds, arguments.seconds, arguments.heartbeat_rounds,
-                   arguments.heartbeat_seconds)
+def commit_to_record() -> str:
+    """Also checks, before the long run, that its figures can be written."""
+    if changed := output_of("git", "status", "--porcelain", "--", *SOURCES, folder=REPO):
+        sys.exit(f"bench: --record names the commit that it measures, so commit these changes first:\n{changed}")
+    for path in (PAGE, README):
+        try:
+            markdown.with_part(path.read_text(), "")
+        except ValueError as error:
+            sys.exit(f"bench: {path}: {error}; put them around the figures")
+    return output_of("git", "rev-parse", "--short=8", "HEAD", folder=REPO).strip()
 
 
-def describe(session: Session) -> str:
-    peer = str(session.peer.binary)
-    if session.peer.name == ETCD and session.peer.binary.exists():
-        peer = subprocess.run([session.peer.binary, "--version"], capture_output=True, text=True, timeout=30).stdout.split("\n")[0]
-    return (f"{shlex.join([str(session.ours.binary), *session.ours.flags])} beside {peer}. Rounds: {session.round_count} of {session.seconds:g} s. "
-            f"Cores: {len(os.sched_getaffinity(0))}. Load average before: {os.getloadavg()[0]:.1f}.")
+def describe_machine(options: Options) -> str:
+    model = re.search(r"model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text())
+    memory_gib = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / (1 << 30)
+    file_system = output_of("df", "--output=fstype", options.data_dir).split()[-1]
+    return (f"{len(os.sched_getaffinity(0))} cores ({model[1] if model else platform.machine()}), {memory_gib:.0f} GiB, {file_system}, "
+            f"Linux {'.'.join(platform.release().split('.')[:2])}")
+
+
+def machine_ticks() -> list[int]:
+    """The machine's CPU time so far, by kind. The last kind is what its host took."""
+    return [int(field) for field in pathlib.Path("/proc/stat").read_text().split()[1:9]]
+
+
+def record(commit: str, conditions: str, results: list[Result], options: Options) -> None:
+    etcd = f"etcd {output_of(options.systems[ETCD].binary, '--version').split()[2]}"
+    heading = f"One run at commit `{commit}`, beside {etcd}. {conditions}"
+    for path, part in ((PAGE, markdown.page_part(heading, TOPICS, results, vars(options))), (README, markdown.readme_part(etcd, results))):
+        path.write_text(markdown.with_part(path.read_text(), part))
+    say("Wrote docs/performance.md and README.md" + (", without the rows that had errors" if any(one.troubles() for one in results) else ""))
 
 
 def main() -> int:
-    arguments = parse_arguments()
+    options, rows = parse(sys.argv[1:])
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the clusters are ended then too
-    session = make_session(arguments)
-    heading, began = describe(session), time.monotonic()
+    commit = commit_to_record() if options.record else ""
+    programs.provide(rows, options)
+    options.data_dir.mkdir(parents=True, exist_ok=True)
+    conditions = f"Rounds: {options.rounds} of {options.seconds:g} s. Machine: {describe_machine(options)}."
+    load_average, ticks_before, began = os.getloadavg()[0], machine_ticks(), time.monotonic()
     results: list[Result] = []
     try:
-        for result in session.measure(arguments.rows):
+        for result in rounds.measure(rows, options):
             results.append(result)
     except KeyboardInterrupt:
-        say("loads: interrupted; the tables hold the rows that were finished")
-    say(f"  {time.monotonic() - began:.0f} s in all")
-    print(f"{heading}\n\n{render(results, session.peer.name)}", end="")
-    if arguments.json:
-        everything = [{**dataclasses.asdict(result), "verdict": result.verdict()} for result in results]
-        arguments.json.write_text(json.dumps({"heading": heading, "results": everything}))
-    is_complete = {result.row for result in results} == set(arguments.rows)
+        say("bench: interrupted; the tables hold the rows that were finished" + (", and nothing is recorded" if options.record else ""))
+    ticks = [after - before for before, after in zip(ticks_before, machine_ticks())]
+    heading = "".join(f"{name}: {shlex.join([str(system.binary), *system.flags])}\n" for name, system in options.systems.items()) + (
+        f"{conditions}\nIt took {time.monotonic() - began:.0f} s. The load average was {load_average:.1f} before it, "
+        f"and the machine's host took {ticks[-1] / max(1, sum(ticks)):.0%} of the CPU time.")
+    print(f"{heading}\n\n{markdown.render(TOPICS, results, bool(options.before))}", end="")
+    if options.json:
+        everything = [{"row": one.row.name, "figure": one.row.figure, "verdict": one.verdict(), "rounds": one.rounds} for one in results]
+        options.json.write_text(json.dumps({"heading": heading, "results": everything}, default=dataclasses.asdict))
+    is_complete = len(results) == len(rows)
+    if options.record and is_complete:
+        record(commit, conditions, results, options)
     return 0 if is_complete and not any(result.verdict() == "ERRORS" for result in results) else 1
 
 

@@ -1,4 +1,4 @@
-// The etcd that bench/compare_etcd.py measures beside Whitewater, pinned as a Go tool. `go install pkg@version` refuses the
+// The etcd that ./dev bench measures beside Whitewater, pinned as a Go tool. `go install pkg@version` refuses the
 // replace directives of etcd's own module, a module that requires it does not.
 module whitewater/bench/etcd
 

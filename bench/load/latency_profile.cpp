@@ -1,6 +1,5 @@
 // latency_profile: where the time of a put goes. Sends puts that ask the server for its own stage times (Server-Timing)
-// and prints p50, p99 and p99.9 of each stage beside what the client saw, as a table, and as JSON for
-// tools/plot_latency.
+// and prints p50, p99 and p99.9 of each stage beside what the client saw, as a table and as JSON.
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <charconv>
@@ -92,7 +91,7 @@ int main(int argc, char** argv) {
   options.seconds = 3;
   options.warmup_seconds = 0.5;
   std::string json_path;
-  CLI::App app("The latency of a put by stage: a table on stdout, JSON for tools/plot_latency");
+  CLI::App app("The latency of a put by stage: a table on stdout, and JSON with --json");
   app.add_option("--endpoints", options.endpoints, "host:port; take the leader's alone to see every stage")
       ->required()
       ->delimiter(',');

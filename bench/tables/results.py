@@ -1,54 +1,83 @@
-"""What was measured, and how it is judged. Nothing here starts a process."""
+"""What a row is, what was measured for it, and how that is judged. Nothing here starts a process."""
 import dataclasses
+import itertools
+import math
 import statistics
+from collections.abc import Callable, Sequence
 from typing import Any
 
-from load_tool import troubles_of
-from tables.rows import Row
+from tables.clusters import BEFORE, ETCD, OURS, Cluster, Setup
 
-OURS = "ours"
-NETWORK_THREAD_NAME = "ww-net"  # how the names of these threads begin
+PER_SECOND = "per_second"  # the only figure of which more is better
+CONFIDENCE = 0.99  # high, because one run judges dozens of rows
+ROUNDS_MIN = math.ceil(math.log2(2 / (1 - CONFIDENCE)))  # fewer rounds all favour one side too often by chance
 # IDs and revisions in an answer take more or fewer bytes from one cluster to another.
 ANSWER_SLACK_BYTES = 16
 ANSWER_SLACK_SHARE = 0.02
-
-Figures = dict[str, float]
 
 
 @dataclasses.dataclass
 class Run:
     """One contender's turn in a round. It has no figures when it has failed altogether."""
-    figures: Figures = dataclasses.field(default_factory=dict)
+    figures: dict[str, float] = dataclasses.field(default_factory=dict)
     troubles: list[str] = dataclasses.field(default_factory=list)
     output: Any = None  # all that the program has printed
 
 
 Round = dict[str, Run]  # by contender
+Step = Callable[[Cluster], Run]  # measures once, and leaves all members running
+
+
+@dataclasses.dataclass(frozen=True)
+class Peer:
+    """What runs beside a row in each round. Without a step, it is the row's own step on a cluster of etcd."""
+    name: str
+    step: Step | None = None
+    setup: Setup | None = None  # of a cluster of its own; without it, the step runs on the row's
+
+
+@dataclasses.dataclass(frozen=True, eq=False)
+class Row:
+    """Rows that differ only in their figures share their runs."""
+    name: str
+    setup: Setup
+    step: Step
+    figure: str
+    must: float | None = None
+    aim: float | None = None
+    peer: Peer | None = Peer(ETCD)
+    is_absolute: bool = False  # the targets bound the figure, not its ratio to the peer's
+
+
+@dataclasses.dataclass(frozen=True)
+class Topic:
+    """One table. A topic with a method is a section of docs/performance.md. The method may name options, as {keys}."""
+    name: str
+    rows: Sequence[Row]
+    method: str = ""
 
 
 @dataclasses.dataclass
 class Result:
-    """A row is judged by the figure of `subject`, or by its ratio to that of `peer`."""
     row: Row
-    figure: str
     rounds: list[Round]
-    peer: str = ""
-    is_ratio: bool = True
-    is_upper_bound: bool = True
-    subject: str = OURS
 
-    def values(self, contender: str, figure: str) -> list[float]:
-        return [one[contender].figures[figure] for one in self.rounds if contender in one and figure in one[contender].figures]
+    @property
+    def peer(self) -> str:
+        return next((name for one in self.rounds for name in one if name != OURS), "")
 
-    def median(self, contender: str, figure: str) -> float | None:
+    def values(self, contender: str, figure: str = "") -> list[float]:
+        found = [one[contender].figures.get(figure or self.row.figure) for one in self.rounds if contender in one]
+        return [value for value in found if value is not None]
+
+    def median(self, contender: str, figure: str = "") -> float | None:
         values = self.values(contender, figure)
         return statistics.median(values) if values else None
 
-    def judged_values(self) -> list[float]:
-        if not self.is_ratio:
-            return self.values(self.subject, self.figure)
-        pairs = [(one[self.subject].figures.get(self.figure), one[self.peer].figures.get(self.figure)) for one in self.rounds]
-        return [own / other for own, other in pairs if own is not None and other]
+    def ratios(self) -> list[float]:
+        """Ours to the peer's, within each round."""
+        pairs = [[one.get(name, Run()).figures.get(self.row.figure) for name in (OURS, self.peer)] for one in self.rounds]
+        return [own / other for own, other in pairs if own and other]
 
     def troubles(self) -> list[str]:
         return [f"round {number}, {contender}: {'; '.join(run.troubles)}"
@@ -56,35 +85,40 @@ class Result:
 
     def verdict(self) -> str:
         """One trouble in any round is enough for there to be no other verdict."""
-        values = self.judged_values()
-        if self.troubles() or not values:
+        row = self.row
+        if self.troubles() or not self.values(OURS):
             return "ERRORS"
+        if self.peer == BEFORE:
+            return change_of(self.ratios(), is_more_better=row.figure == PER_SECOND)
+        values = self.values(OURS) if row.is_absolute or not row.peer else self.ratios()
+        if row.must is None or not values:
+            return ""
         value = statistics.median(values)
-        for name, target in (("aim", self.row.aim), ("must", self.row.must)):
-            if value <= target if self.is_upper_bound else value >= target:
+        for name, target in (("aim", row.aim), ("must", row.must)):
+            if target is not None and (value >= target if row.figure == PER_SECOND else value <= target):
                 return name
         return "missed"
 
 
-def run_of_load(row: Row, output: dict[str, Any], leader_pid: int) -> Run:
-    """From the result of whitewater-load without a warm-up. With watchers a unit of work is an event, else a request."""
-    watch = output.get("watch")
-    count, seconds = (watch["events"], watch["seconds"]) if watch else (output["completed"], output["busy_seconds"])
-    if not count:
-        return Run(troubles=["nothing was done", *troubles_of(output)], output=output)
-    leader = next(server for server in output["servers"] if server["pid"] == leader_pid)
-    members = sum(server["cpu_seconds"] for server in output["servers"])
-    network = sum(used for name, used in leader["thread_seconds"].items() if name.startswith(NETWORK_THREAD_NAME))
-    cpu_seconds = {"members_us": members, "main_us": leader["main_thread_seconds"], "network_us": network,
-                   "other_us": max(0, leader["cpu_seconds"] - leader["main_thread_seconds"] - network),
-                   "followers_us": members - leader["cpu_seconds"], "generator_us": output["cpu_seconds"]}
-    figures = {name: used * 1e6 / count for name, used in cpu_seconds.items()}
-    figures.update(per_second=count / seconds, p50_us=output["latency_us"]["p50"], p99_ms=output["latency_us"]["p99"] / 1000,
-                   answer_bytes=(watch["event_bytes"] if watch else output["answer_bytes"]["total"]) / count)
-    troubles = troubles_of(output, row.missed_share_max)
-    if output["answer_bytes"]["min"] < row.answer_bytes_min:
-        troubles.append(f"an answer has {output['answer_bytes']['min']} bytes, and must have at least {row.answer_bytes_min}")
-    return Run(figures, troubles, output)
+def interval_of(ratios: Sequence[float]) -> tuple[float, float] | None:
+    """The exact confidence interval of Wilcoxon's signed-rank test, on the logarithms. None for too few rounds.
+
+    It assumes no normal distribution, so one disturbed round cannot decide it."""
+    ways = [1]  # ways[s]: how many choices of signs give the positive ranks the sum s
+    for rank in range(1, len(ratios) + 1):
+        ways = [without + with_it for without, with_it in zip(ways + [0] * rank, [0] * rank + ways)]
+    tail = sum(count / 2 ** len(ratios) <= (1 - CONFIDENCE) / 2 for count in itertools.accumulate(ways))
+    means = sorted(math.sqrt(a * b) for a, b in itertools.combinations_with_replacement(ratios, 2))
+    return (means[tail - 1], means[-tail]) if tail else None
+
+
+def change_of(ratios: Sequence[float], is_more_better: bool) -> str:
+    interval = interval_of(ratios)
+    if not interval:
+        return "too few rounds"
+    if interval[0] <= 1 <= interval[1]:
+        return "within noise"
+    return "gain" if (interval[0] > 1) == is_more_better else "loss"
 
 
 def compare_answers(one: Round) -> None:
