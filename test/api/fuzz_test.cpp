@@ -60,6 +60,12 @@ bool boost_accepts(std::string_view text) {
   return !error;
 }
 
+// Zero if the request is not answered at once.
+int status_of(const auto& result) {
+  const auto* answer = std::get_if<api::HttpAnswer>(&result);
+  return answer == nullptr ? 0 : answer->status;
+}
+
 }  // namespace
 
 TEST_CASE("mutated bodies are requests or refusals of 400, and refusals have a reason") {
@@ -94,18 +100,30 @@ TEST_CASE("the reader and Boost.JSON agree on what is JSON") {
   }
 }
 
-TEST_CASE("random bytes as body, target and method never do harm") {
+TEST_CASE("random bytes as body, target and method are refused, and as a query they change no page") {
   base::Rng rng(13);
   for (int i = 0; i < 20'000; ++i) {
-    std::string bytes;
-    const std::size_t size = rng.next() % 64;
-    for (std::size_t j = 0; j < size; ++j) bytes.push_back(static_cast<char>(rng.next()));
-    (void)api::parse_call("POST", "/v3/kv/txn", bytes);
-    (void)status::route("GET", "/" + bytes, "0");
-    (void)status::route(bytes, bytes, "0");
-    (void)status::route("GET", "/readyz?" + bytes, "0");
+    std::string bytes(rng.in_range(0, 63), '\0');
+    for (char& byte : bytes) byte = static_cast<char>(rng.next());
+    INFO("round " << i);
+    const int of_body = status_of(api::parse_call("POST", "/v3/kv/txn", bytes));
+    const bool is_blank = bytes.find_first_not_of(" \t\r\n") == std::string::npos;
+    REQUIRE(of_body == (is_blank ? 0 : 400));
+    // 307 leads to the cleaned path, and 400 refuses a wrong percent escape.
+    const auto of_path = status::route("GET", "/" + bytes, "0");
+    const int code = status_of(of_path);
+    const bool is_root = bytes.empty() || bytes.front() == '?';
+    REQUIRE((is_root ? status::leads_to<status::Probe>(of_path) : code == 404 || code == 307 || code == 400));
+    const int of_both = status_of(status::route(bytes, bytes, "0"));
+    if (!bytes.starts_with('/')) REQUIRE(of_both == 400);
+    REQUIRE(status_of(status::route(bytes, "/readyz", "0")) == 405);
+    const auto with_query = status::route("GET", "/readyz?" + bytes, "0");
+    REQUIRE(status::leads_to<status::Probe>(with_query));
+    const auto& probe = std::get<status::Probe>(std::get<status::Page>(with_query));
+    REQUIRE(probe.kind == status::ProbeKind::readyz);
+    REQUIRE(probe.need == status::ProbeNeed::nothing);
+    REQUIRE(probe.excluded.empty());
   }
-  SUCCEED();
 }
 
 TEST_CASE("every prefix of a request is refused, but for the empty one") {

@@ -1,6 +1,7 @@
 #include "discovery/dns/source.hpp"
 
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
 
 #include "catch.hpp"
@@ -305,25 +306,41 @@ namespace {
 net::Awaitable<void> discover_once(DnsSource& source) { (void)co_await source.discover(); }
 net::Awaitable<void> resolve_once(DnsSource& source) { (void)co_await source.resolve(host(0), 1); }
 
+// The responder's sockets count too. It closes those of a connection when it sees the other end closed.
+auto open_descriptors() { return std::distance(std::filesystem::directory_iterator("/proc/self/fd"), {}); }
+
 }  // namespace
 
 // Sockets, timers and c-ares' own state at every point of a question: nothing may run on freed memory (ASan).
 TEST_CASE("questions cancelled at any moment leave nothing behind", "[dns]") {
   with_responder([](net::Executor executor, DnsResponder& responder) -> net::Awaitable<void> {
     publish(responder, 5);
+    DnsSourceOptions options = options_for(responder, 9);
+    options.resolver.try_timeout = seconds(10);  // no question times out, also on a busy machine
+    options.resolver.total_timeout = seconds(30);
+    const auto descriptors = open_descriptors();
     for (int i = 0; i < 120; ++i) {
       responder.knobs = {};
       responder.knobs.truncates_udp = i % 3 == 0;
       responder.knobs.drops_udp = i % 5 == 0;
       responder.knobs.delay = i % 2 == 0 ? milliseconds(1) : milliseconds(0);
-      DnsSource source(executor, options_for(responder, 9));
+      DnsSource source(executor, options);
       net::TaskGroup tasks(executor);
       tasks.spawn(discover_once(source));
       tasks.spawn(resolve_once(source));
       co_await net::sleep_for(base::microseconds(i * 37));
       tasks.cancel();
       co_await tasks.join();
+      // A cancelled question is no failure of DNS, and the source answers the next one.
+      INFO("round " << i);
+      REQUIRE(source.last_known().last_error.empty());
+      responder.knobs = {};
+      const auto set = co_await source.discover();
+      REQUIRE(set.has_value());
+      REQUIRE(set->peers.size() == 5);
     }
+    for (int i = 0; i < 500 && open_descriptors() > descriptors; ++i) co_await net::sleep_for(milliseconds(10));
+    REQUIRE(open_descriptors() == descriptors);
   });
 }
 

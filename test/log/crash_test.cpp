@@ -164,8 +164,10 @@ TEST_CASE("bit rot of what is durable is refused or touches only the last batche
   }
 }
 
-TEST_CASE("arbitrary bytes in a segment never crash recovery") {
-  // Intent: robustness of the scan; lengths are bounded before use.
+TEST_CASE("arbitrary bytes in a segment are refused, or cost at most the last batch") {
+  // Intent: whatever recovery returns is what was written. Only the last batch has no later one that vouches for it.
+  int refused = 0;
+  int recovered = 0;
   for (std::uint64_t seed = 1; seed <= 80; ++seed) {
     base::Rng rng(seed);
     LogRig rig;
@@ -174,10 +176,25 @@ TEST_CASE("arbitrary bytes in a segment never crash recovery") {
       rig.append_entry(i, 1, std::string(500, 'd'));
       rig.complete_all();
     }
-    for (int i = 0; i < 40; ++i) {
+    // Few changes may all miss what is in use; many never do.
+    for (std::uint64_t i = 0; i <= seed % 40; ++i) {
       auto& bytes = rig.disk().bytes(static_cast<Slot>(rng.in_range(0, 2)));
       bytes[rng.in_range(0, bytes.size() - 1)] = static_cast<char>(rng.next());
     }
-    (void)recover(rig.disk(), {rig_node, ClusterId(0), Index(0), 64U << 20});
+    INFO("seed " << seed);
+    const auto result = recover(rig.disk(), {rig_node, ClusterId(0), Index(0), 64U << 20});
+    if (const auto* refusal = std::get_if<RecoveryRefusal>(&result)) {
+      REQUIRE(refusal->kind == RefusalKind::corrupt);
+      ++refused;
+      continue;
+    }
+    const auto& log = std::get<RecoveredLog>(result);
+    ModelState written = rig.durable();
+    if (log.last_index != written.last) written.truncate_from(written.last);
+    REQUIRE(log.first_index == Index(1));
+    REQUIRE(difference(log, written) == "");
+    ++recovered;
   }
+  CHECK(refused >= 10);
+  CHECK(recovered >= 10);
 }
