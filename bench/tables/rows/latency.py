@@ -59,7 +59,8 @@ TOPIC = Topic("Latency", [
     Row("linearizable read, p99, ms", SMALL, ONE_READ, "p99_ms"),
     Row("put, p50, µs", SMALL, ONE_PUT, "p50_us"),
     Row("put, p99, ms", SMALL, ONE_PUT, "p99_ms"),
-    Row("from a put to its event, p50, ms", EMPTY, deliver, "p50_ms"),
-    Row("from a put to its event, p99, ms", EMPTY, deliver, "p99_ms", 50, is_absolute=True),
+    # Not beside etcd: its gateway does not always create all the watches of one request.
+    Row("from a put to its event, p50, ms", EMPTY, deliver, "p50_ms", peer=None),
+    Row("from a put to its event, p99, ms", EMPTY, deliver, "p99_ms", 50, peer=None),
 ], """One client sends one request at a time. For the events, 1,000 puts a second go to 10,000 keys, each with a watch of its own, over
 HTTP/JSON.""")
