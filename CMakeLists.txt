@@ -6,7 +6,7 @@ list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(compiler)      # the compilers that work, and why the others are refused
 include(profile)       # profile-guided optimisation of the release
 include(dependencies)  # every third-party library, as an imported target
-include(targets)       # ww_library, ww_reactor_library, ww_test, ww_bench
+include(targets)       # ww_library, ww_test, ww_bench
 
 # ./dev up turns these off: they alone need Catch2 and google-benchmark.
 option(WHITEWATER_TESTS "Build the tests" ON)
@@ -19,8 +19,6 @@ endif()
 
 add_subdirectory(src)
 add_subdirectory(packaging)
-add_executable(reactor_probe tools/dev/reactor_probe.cpp)
-target_link_libraries(reactor_probe PRIVATE ww_net_probe)
 
 # The preset `release` compiles up to 20 sources of a library as one, so that Asio's and the standard library's templates are
 # instantiated and optimised once for all of them. Tests and benchmarks repeat each other's local names, so they take fewer.

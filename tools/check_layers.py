@@ -20,6 +20,7 @@ MAY_INCLUDE = {
     "backup": {"base", "kv"},
     "replica": {"base", "core", "kv", "log"},
     "net": {"base"},
+    "net/backend": {"net"},
     "net/http": {"base", "net"},
     "net/http2": {"base", "net", "net/http"},
     "net/peer": {"base", "core", "net"},
@@ -83,6 +84,14 @@ IMPURE = [
     (re.compile(r"^(unistd|fcntl|poll|netdb|pthread|dirent|signal)\.h$|^(sys|netinet|linux)/"), "the kernel"),
 ]
 
+# Asio's sockets, timers and signals differ between its backends. All other code is compiled once, so it would break the
+# one-definition rule with them. It may include these headers of Asio alone, and name no such type from them.
+BACKEND_FILES = re.compile(r"net/(backend/.*|http/client_connection\.cpp)$")
+ASIO_FOR_ALL = re.compile(r"boost/asio/(any_completion_handler|as_tuple|associated_cancellation_slot|async_result|awaitable|buffer"
+                          r"|bind_cancellation_slot|cancellation_signal|co_spawn|compose|deferred|executor_work_guard|io_context|ip/address"
+                          r"|ip/tcp|local/stream_protocol|post|ssl/error|ssl/impl/src|this_coro|thread_pool|use_awaitable|write)\.hpp$")
+BACKEND_TYPE = re.compile(r"\b([Tt]cp|stream_protocol)::(socket|acceptor|resolver|iostream)\b|\basio::(basic_|steady_timer)")
+
 # The folders that are pure as a whole, and those that do I/O as a whole.
 PURE_FOLDERS = {"core", "replica", "api", "status", "ui", "watch"}
 IO_FOLDERS = {"gateway", "gateway/grpc", "gateway/http", "kv/rocksdb", "runtime", "server", "service", "service/remote"}
@@ -138,6 +147,8 @@ def problems_of_file(root, path, exceptions, arrows):
         yield f"src/{relative}: folder \"{folder}\" is no layer; add it to tools/check_layers.py"
         return
     io_file = is_io_file(relative, exceptions)
+    if not BACKEND_FILES.match(relative) and (named := BACKEND_TYPE.search(path.read_text(errors="replace"))):
+        yield f"src/{relative}: {named[0]} depends on Asio's backend; use net/socket.hpp or net/timer.hpp"
     for number, header in included(path):
         place = f"src/{relative}:{number}"
         target = layer_of(header)
@@ -149,6 +160,8 @@ def problems_of_file(root, path, exceptions, arrows):
                 yield f"{place}: {folder} must not include {header}"
             elif (folder, target) in ONLY_HEADERS and not ONLY_HEADERS[(folder, target)].search(header) and not io_file:
                 yield f"{place}: of {target}, {folder} may include only {ONLY_HEADERS[(folder, target)].pattern}"
+        if io_file and header.startswith("boost/asio") and not ASIO_FOR_ALL.match(header) and not BACKEND_FILES.match(relative):
+            yield f"{place}: <{header}> may depend on Asio's backend; use net/socket.hpp, net/timer.hpp or net/descriptor.hpp"
         if io_file:
             continue
         if header in exceptions:

@@ -22,6 +22,12 @@ def problems_of(files, exceptions=""):
 
 
 class CheckLayers(unittest.TestCase):
+    def test_only_the_backend_uses_what_depends_on_it(self):
+        timer, socket = "#include <boost/asio/steady_timer.hpp>\n", "net::Tcp::socket socket;\n"
+        self.assertEqual([], problems_of({"net/backend/timer.cpp": timer + socket}, "net/backend/* the backend\n"))
+        for text in timer, socket:
+            self.assertIn("Asio's backend", problems_of({"service/turns.cpp": text})[0])
+
     def test_a_tree_that_keeps_the_layers_has_no_problems(self):
         self.assertEqual([], problems_of({
             "base/ids.hpp": "#include <cstdint>\n",
@@ -62,7 +68,7 @@ class CheckLayers(unittest.TestCase):
                 self.assertIn("pure code includes", problems[0])
 
     def test_pure_code_does_not_reach_io_through_a_header_of_its_own_folder(self):
-        problems = problems_of({"net/listener.hpp": "#include <boost/asio.hpp>\n", "net/peer/frame.cpp": '#include "net/listener.hpp"\n'},
+        problems = problems_of({"net/listener.hpp": "#include <boost/asio/post.hpp>\n", "net/peer/frame.cpp": '#include "net/listener.hpp"\n'},
                                "net/listener.hpp the accept loop\n")
         self.assertEqual(1, len(problems))
         self.assertIn("which is I/O", problems[0])

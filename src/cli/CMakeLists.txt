@@ -12,4 +12,4 @@ ww_library(ww_cli COLD
   LINK ww_backup ww_client ww_core_types ww_kv ww_log_io ww_restored_data ww_version)
 
 # The two that ask DNS or the Kubernetes API as a member does. main() hands them to the table.
-ww_reactor_library(ww_discover SOURCES create_secret.cpp discover.cpp LINK ww_cli REACTOR_LINK ww_discovery_setup)
+ww_library(ww_discover ASIO COLD SOURCES create_secret.cpp discover.cpp LINK ww_cli ww_discovery_setup)

@@ -4,7 +4,7 @@ ww_library(ww_cluster COLD
           member_attributes.cpp member_messages.cpp membership_fsm.cpp roll_call_fsm.cpp
   LINK ww_founding ww_replica ww_json)
 
-ww_reactor_library(ww_cluster_io
+ww_library(ww_cluster_io ASIO COLD
   SOURCES bootstrap_loop.cpp data_place.cpp farewell.cpp introduction.cpp lease_questions.cpp membership.cpp removals.cpp
           attribute_exchange.cpp kept_places.cpp
-  LINK ww_cluster ww_status REACTOR_LINK ww_runtime)
+  LINK ww_cluster ww_status ww_runtime)

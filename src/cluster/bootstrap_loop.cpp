@@ -205,7 +205,7 @@ net::Awaitable<void> BootstrapLoop::tick_task() {
     }
     const auto due = fsm_.next_tick();
     const auto delay = due ? std::max(*due - net::now(), base::Duration(0)) : base::Duration(idle);
-    timer_.expires_after(std::chrono::duration_cast<std::chrono::steady_clock::duration>(delay));
+    timer_.expires_after(delay);
     // Throws when this task is cancelled: the awaitable checks before the next wait.
     co_await timer_.async_wait(net::as_result);
   }

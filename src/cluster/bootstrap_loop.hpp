@@ -15,8 +15,8 @@
 #include "cluster/bootstrap_fsm.hpp"
 #include "founding/meta_store.hpp"
 #include "net/event.hpp"
-#include "net/reactor.hpp"
 #include "net/task_group.hpp"
+#include "net/timer.hpp"
 
 namespace whitewater::cluster {
 

@@ -6,9 +6,8 @@ ww_library(ww_discovery COLD
   LINK ww_base ww_core_types ww_json)
 
 # c-ares and TLS on the reactor, the sources and the refresh loop.
-ww_reactor_library(ww_discovery_io
+ww_library(ww_discovery_io ASIO COLD
   SOURCES file_source.cpp peer_refresher.cpp peer_source.cpp static_source.cpp
     dns/guessing_source.cpp dns/lookup.cpp dns/query.cpp dns/resolver.cpp dns/source.cpp
     kubernetes/access.cpp kubernetes/client.cpp kubernetes/label.cpp kubernetes/service_account.cpp kubernetes/source.cpp
-  LINK ww_discovery PkgConfig::CARES
-  REACTOR_LINK ww_net_io)
+  LINK ww_discovery PkgConfig::CARES ww_net_io)

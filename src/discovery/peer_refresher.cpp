@@ -28,7 +28,7 @@ net::Awaitable<void> PeerRefresher::run() {
   while (true) {
     const auto delay = fsm_.next_delay();
     if (!std::exchange(is_woken_, false)) {
-      timer_.expires_after(std::chrono::duration_cast<std::chrono::steady_clock::duration>(delay));
+      timer_.expires_after(delay);
       co_await timer_.async_wait(net::as_result);
       const auto state = co_await boost::asio::this_coro::cancellation_state;
       if (state.cancelled() != boost::asio::cancellation_type::none) {

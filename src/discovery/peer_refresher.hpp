@@ -12,7 +12,7 @@
 #include "discovery/peer_source.hpp"
 #include "discovery/refresh_fsm.hpp"
 #include "net/event.hpp"
-#include "net/reactor.hpp"
+#include "net/timer.hpp"
 
 namespace whitewater::discovery {
 

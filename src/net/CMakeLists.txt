@@ -17,13 +17,22 @@ ww_library(ww_net_probe SOURCES reactor_probe.cpp LINK PkgConfig::LIBURING)
 # Beast's HTTP parser, for the reactor and for the blocking client. Of Asio it needs the type of a buffer alone.
 ww_library(ww_http_parser SOURCES beast_sources.cpp http/parser.cpp LINK ww_net)
 
-# Everything on the reactor, once per backend, together with Asio's own sources.
-ww_reactor_library(ww_net_io
-  SOURCES asio_sources.cpp asio_ssl_sources.cpp event.cpp launcher.cpp listener.cpp mailbox.cpp pacer.cpp reactor.cpp reception.cpp
-          silent_connections.cpp socket_file.cpp socket_util.cpp stream.cpp task_group.cpp tls_engine.cpp turn_meter.cpp watchdog.cpp
+# Everything on the reactor.
+ww_library(ww_net_io ASIO
+  SOURCES asio_ssl_sources.cpp event.cpp launcher.cpp listen.cpp listener.cpp mailbox.cpp pacer.cpp reactor.cpp reception.cpp
+          silent_connections.cpp socket_util.cpp stream.cpp task_group.cpp timeout.cpp tls_engine.cpp turn_meter.cpp watchdog.cpp
           worker_thread.cpp
-          http/client.cpp http/client_connection.cpp http/local_door.cpp http/parted_answer.cpp http/server.cpp
+          http/client.cpp http/local_door.cpp http/parted_answer.cpp http/server.cpp
           http2/connection.cpp http2/http_bridge.cpp http2/server.cpp http2/stream.cpp
           peer/frame_stream.cpp peer/peer_acceptor.cpp peer/peer_dial.cpp peer/peer_link.cpp peer/snapshot_receiver.cpp
           peer/snapshot_sender.cpp
-  LINK ww_http_parser ww_net_probe ww_tls PkgConfig::NGHTTP2)
+  LINK ww_http_parser ww_net_probe ww_tls PkgConfig::NGHTTP2 Threads::Threads)
+
+# What depends on Asio's backend. The client's connection is here because Asio's ssl::stream holds timers.
+foreach(reactor ${WHITEWATER_REACTORS})
+  add_library(ww_reactor_${reactor} OBJECT
+    http/client_connection.cpp backend/descriptor.cpp backend/socket.cpp backend/timer.cpp backend/asio_sources.cpp)
+  ww_common(ww_reactor_${reactor})
+  target_compile_definitions(ww_reactor_${reactor} PRIVATE ${WHITEWATER_${reactor}_DEFINITIONS})
+  target_link_libraries(ww_reactor_${reactor} PUBLIC ww_net_io PkgConfig::LIBURING)
+endforeach()

@@ -8,8 +8,8 @@
 #include <cstring>
 
 #include "base/error.hpp"
-#include "net/reactor.hpp"
 #include "net/reactor_probe.hpp"
+#include "net/timer.hpp"
 
 namespace whitewater::net {
 namespace {

@@ -2,12 +2,11 @@
 
 #include <unistd.h>
 
-#include <boost/asio/ip/v6_only.hpp>
 #include <utility>
 
 #include "base/assert.hpp"
 #include "base/number.hpp"
-#include "net/socket_file.hpp"
+#include "net/listen.hpp"
 #include "net/socket_util.hpp"
 
 namespace whitewater::net {
@@ -29,33 +28,19 @@ bool is_resource_shortage(error_code error) {
                          "cannot listen on " + describe(endpoint) + ": " + error.message() + "; " + next);
 }
 
-TcpAcceptor try_bind(Executor executor, const Endpoint& endpoint, int backlog, error_code& error) {
-  TcpAcceptor acceptor(executor);
-  acceptor.open(endpoint.protocol(), error);
-  if (!error) acceptor.set_option(TcpAcceptor::reuse_address(true), error);
-  // "[::]" takes IPv4 too, whatever the machine's default is.
-  if (!error && endpoint.address() == asio::ip::address_v6::any()) {
-    acceptor.set_option(asio::ip::v6_only(false), error);
-  }
-  if (!error) acceptor.bind(endpoint, error);
-  if (!error) acceptor.listen(backlog, error);
-  return acceptor;
-}
-
 bool is_missing_here(error_code error) {
   namespace errc = boost::system::errc;
   return error == errc::address_not_available || error == errc::address_family_not_supported;
 }
 
 TcpAcceptor bind(Executor executor, const Endpoint& endpoint, int backlog, base::LogSink& sink) {
-  error_code error;
-  auto acceptor = try_bind(executor, endpoint, backlog, error);
-  if (is_missing_here(error) && endpoint.address() == asio::ip::address_v6::any()) {
+  auto acceptor = listen_at(executor, endpoint, backlog);
+  if (is_missing_here(acceptor.error()) && endpoint.address() == asio::ip::address_v6::any()) {
     sink.info("net", "this machine has no IPv6: listening on IPv4 alone", {{"port", endpoint.port()}});
-    acceptor = try_bind(executor, {asio::ip::address_v4::any(), endpoint.port()}, backlog, error);
+    acceptor = listen_at(executor, {asio::ip::address_v4::any(), endpoint.port()}, backlog);
   }
-  if (error) fail_bind(endpoint, error);
-  return acceptor;
+  if (!acceptor) fail_bind(endpoint, acceptor.error());
+  return std::move(*acceptor);
 }
 
 }  // namespace
@@ -109,12 +94,10 @@ Listener::Listener(Executor executor, const std::vector<ListenAddress>& addresse
       doors_.push_back({bind(executor_, endpoint, options_.backlog, sink_), address});
       continue;
     }
-    error_code error;
-    auto acceptor = try_bind(executor_, endpoint, options_.backlog, error);
-    if (error) {
-      refused_.push_back({endpoint, error.message(), is_missing_here(error)});
+    if (auto acceptor = listen_at(executor_, endpoint, options_.backlog)) {
+      doors_.push_back({std::move(*acceptor), address});
     } else {
-      doors_.push_back({std::move(acceptor), address});
+      refused_.push_back({endpoint, acceptor.error().message(), is_missing_here(acceptor.error())});
     }
   }
   for (Door& door : doors_) {
@@ -153,8 +136,7 @@ void Listener::stop_accepting() {
       ::unlink(door.address.socket_file.c_str());
     }
     take_backlog(door);
-    error_code ignored;
-    door.acceptor.close(ignored);
+    door.acceptor.close();
   }
 }
 
@@ -165,13 +147,11 @@ void Listener::end_silent() {
 
 // Accepts the connections that the kernel has already established: closing the socket would reset them.
 void Listener::take_backlog(Door& door) {
-  error_code error;
-  door.acceptor.non_blocking(true, error);
-  for (int n = 0; n < options_.backlog && !error; ++n) {
-    auto socket = door.acceptor.accept(error);
-    if (error) return;
+  for (int n = 0; n < options_.backlog; ++n) {
+    auto socket = door.acceptor.accept_now();
+    if (!socket) return;
     ++counters_.accepted;
-    connections_.spawn(reception_.serve(std::move(socket), door.address.policy));
+    connections_.spawn(reception_.serve(std::move(*socket), door.address.policy));
   }
 }
 

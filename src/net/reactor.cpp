@@ -5,18 +5,9 @@
 #include <ctime>
 
 #include "base/assert.hpp"
+#include "net/timer.hpp"
 
 namespace whitewater::net {
-
-std::string_view reactor_name() {
-#if defined(BOOST_ASIO_HAS_IO_URING_AS_DEFAULT)
-  return "io_uring";
-#elif defined(BOOST_ASIO_HAS_EPOLL)
-  return "epoll";
-#else
-#error "neither io_uring nor epoll: this platform has no reactor that Whitewater is tested on"
-#endif
-}
 
 base::Instant now() {
   timespec time{};
@@ -28,7 +19,7 @@ base::Instant now() {
 Awaitable<void> sleep_for(base::Duration duration) {
   const auto executor = co_await asio::this_coro::executor;
   Timer timer(executor);
-  timer.expires_after(std::chrono::duration_cast<std::chrono::steady_clock::duration>(duration));
+  timer.expires_after(duration);
   co_await timer.async_wait(use_awaitable);
 }
 

@@ -1,14 +1,10 @@
-// The reactor that this executable was compiled for, and the types of every coroutine, socket and timer on it. One
-// io_context(1) for each thread, no strands; the concrete executor type instead of any_io_executor halves the cost of a
-// post. Which backend it is follows from the CMake target (ww_net_io_uring or ww_net_io_epoll), never from the source.
-// Does not own an io_context: the executable's main function does.
+// The reactor, and the types of every coroutine on it. One io_context(1) for each thread, no strands; the concrete executor
+// type instead of any_io_executor halves the cost of a post. Nothing here depends on Asio's backend: the executable that links
+// net/backend chooses it. Does not own an io_context: the executable's main function does.
 #pragma once
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/basic_socket_acceptor.hpp>
-#include <boost/asio/basic_stream_socket.hpp>
-#include <boost/asio/basic_waitable_timer.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -36,12 +32,8 @@ inline constexpr asio::as_tuple_t<UseAwaitable> as_result{use_awaitable};
 
 using Tcp = asio::ip::tcp;
 using Endpoint = Tcp::endpoint;
-using TcpSocket = asio::basic_stream_socket<Tcp, Executor>;
-using TcpAcceptor = asio::basic_socket_acceptor<Tcp, Executor>;
-using Timer =
-    asio::basic_waitable_timer<std::chrono::steady_clock, asio::wait_traits<std::chrono::steady_clock>, Executor>;
 
-// "io_uring" or "epoll": what was compiled in.
+// "io_uring" or "epoll": what was linked in.
 [[nodiscard]] std::string_view reactor_name();
 
 // For a further thread. Rings count as locked memory, of which a user may have 8 MiB, so this one has a sixteenth of

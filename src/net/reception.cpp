@@ -154,14 +154,10 @@ Awaitable<void> Reception::serve(TcpSocket socket, PortPolicy policy) {
 
 Awaitable<void> Reception::take_over(MovedConnection moved) {
   --counters_.silent_connections;
-  TcpSocket socket(co_await asio::this_coro::executor);
-  error_code error;
-  // The family matters only to a socket that is yet to be opened or bound.
-  socket.assign(Tcp::v6(), moved.socket.get(), error);
-  if (error) co_return;
-  (void)moved.socket.release();
+  auto socket = TcpSocket::adopt(co_await asio::this_coro::executor, std::move(moved.socket));
+  if (!socket) co_return;
   const Protocol protocol = sniff(moved.head);
-  co_await receive(Stream(std::move(socket)), Head{protocol, std::move(moved.head)}, moved.policy);
+  co_await receive(Stream(std::move(*socket)), Head{protocol, std::move(moved.head)}, moved.policy);
 }
 
 bool Reception::is_of_client(const Head& head) const {
@@ -182,7 +178,7 @@ Awaitable<std::optional<Reception::Head>> Reception::open(Stream* stream, std::o
   }
   if (head && move_client_ && is_of_client(*head)) {
     ++counters_.silent_connections;  // until take_over()
-    move_client_({base::UniqueFd(stream->socket().release()), std::move(head->bytes), policy});
+    move_client_({stream->socket().release(), std::move(head->bytes), policy});
     co_return std::nullopt;
   }
   if (head && takes_tls) head = co_await with_timeout(open_tls(stream, std::move(*head), policy), give_up - now());

@@ -8,7 +8,7 @@
 #include <list>
 
 #include "base/shared_count.hpp"
-#include "net/reactor.hpp"
+#include "net/socket.hpp"
 
 namespace whitewater::net {
 

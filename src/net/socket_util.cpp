@@ -40,14 +40,11 @@ void set_stream_options(TcpSocket& socket, base::Duration user_timeout) {
 }
 
 std::string remote_address(const TcpSocket& socket) {
-  error_code error;
-  // The name of a Unix socket need not fit into an endpoint, and Asio would throw.
-  asio::detail::socket_option::integer<SOL_SOCKET, SO_DOMAIN> family;
-  socket.get_option(family, error);
-  if (error || family.value() == AF_UNIX) return {};
-  const auto address = socket.remote_endpoint(error).address();
-  if (error) return {};
-  return in_own_form(address).to_string();
+  Endpoint remote;
+  auto size = static_cast<socklen_t>(remote.capacity());
+  if (::getpeername(socket.native_handle(), remote.data(), &size) != 0 || remote.data()->sa_family == AF_UNIX)
+    return {};
+  return in_own_form(remote.address()).to_string();
 }
 
 void ignore_new_connections(TcpAcceptor& acceptor) {
@@ -63,14 +60,12 @@ void ignore_new_connections(TcpAcceptor& acceptor) {
   (void)::setsockopt(acceptor.native_handle(), SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter);
 }
 
-void abort_connection(TcpSocket& socket) {
-  error_code ignored;
-  socket.shutdown(TcpSocket::shutdown_both, ignored);
-}
+void abort_connection(TcpSocket& socket) { (void)::shutdown(socket.native_handle(), SHUT_RDWR); }
+
+void end_sending(TcpSocket& socket) { (void)::shutdown(socket.native_handle(), SHUT_WR); }
 
 Awaitable<void> close_politely(TcpSocket* socket, std::size_t discard_bytes_max, base::Duration timeout) {
-  error_code ignored;
-  socket->shutdown(TcpSocket::shutdown_send, ignored);
+  end_sending(*socket);
   const auto end = now() + timeout;
   std::array<char, discard_buffer_bytes> buffer;
   std::size_t discarded_bytes = 0;

@@ -23,6 +23,9 @@ void set_stream_options(TcpSocket& socket, base::Duration user_timeout = base::s
 // its number cannot be reused under an operation that has not completed yet; its owner closes it.
 void abort_connection(TcpSocket& socket);
 
+// The other side reads what was sent, and then the end.
+void end_sending(TcpSocket& socket);
+
 // From now on the kernel drops each SYN for this listening socket. Handshakes that have begun are completed. A client
 // whose SYN was dropped sends it again after a second.
 void ignore_new_connections(TcpAcceptor& acceptor);

@@ -14,7 +14,7 @@
 #include <utility>
 
 #include "net/origin.hpp"
-#include "net/reactor.hpp"
+#include "net/socket.hpp"
 #include "net/tls_engine.hpp"
 #include "net/tls_review.hpp"
 
@@ -71,11 +71,10 @@ class Stream {
   [[nodiscard]] TcpSocket& socket() { return connection_->socket; }
   [[nodiscard]] executor_type get_executor() { return connection_->socket.get_executor(); }
 
-  template <class Buffers, class Token>
-  auto async_read_some(const Buffers& buffers, Token&& token) {
-    if (is_encrypted())
-      return compose(TlsRead{connection_.get(), *asio::buffer_sequence_begin(buffers)}, std::forward<Token>(token));
-    return connection_->socket.async_read_some(buffers, std::forward<Token>(token));
+  template <class Token>
+  auto async_read_some(asio::mutable_buffer into, Token&& token) {
+    if (is_encrypted()) return compose(TlsRead{connection_.get(), into}, std::forward<Token>(token));
+    return connection_->socket.async_read_some(into, std::forward<Token>(token));
   }
   template <class Buffers, class Token>
   auto async_write_some(const Buffers& buffers, Token&& token) {

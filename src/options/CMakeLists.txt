@@ -6,4 +6,4 @@ ww_library(ww_options COLD
   LINK ww_base ww_discovery ww_json ww_memory_budget ww_option_values CLI11::CLI11)
 
 # Options turned into discovery, for a member and for `whitewater discover`.
-ww_reactor_library(ww_discovery_setup SOURCES discovery_setup.cpp LINK ww_options REACTOR_LINK ww_discovery_io)
+ww_library(ww_discovery_setup ASIO COLD SOURCES discovery_setup.cpp LINK ww_options ww_discovery_io)

@@ -14,7 +14,6 @@ set_source_files_properties("${version_source}" PROPERTIES SKIP_PRECOMPILE_HEADE
 ww_library(ww_version COLD SOURCES version.cpp "${version_source}" LINK ww_base)
 
 # The running replica: the loop around it, its links to the others, and what it keeps on disk.
-ww_reactor_library(ww_runtime
+ww_library(ww_runtime ASIO
   SOURCES copied_cluster.cpp copied_data.cpp identity.cpp member_notes.cpp peers.cpp replica_loop.cpp snapshots.cpp
-  LINK ww_founding ww_json ww_kv_rocksdb ww_log_io ww_options ww_replica ww_restored_data ww_store_check ww_store_slots
-  REACTOR_LINK ww_discovery_io ww_service)
+  LINK ww_founding ww_json ww_kv_rocksdb ww_log_io ww_options ww_replica ww_restored_data ww_store_check ww_store_slots ww_discovery_io ww_service)

@@ -91,7 +91,7 @@ net::Awaitable<void> ReplicaLoop::tick_loop() {
 
 net::Awaitable<void> ReplicaLoop::log_loop() {
   while (true) {
-    co_await log_descriptor_.async_wait(LogDescriptor::wait_read, net::use_awaitable);
+    co_await log_descriptor_.async_wait(net::Descriptor::Ready::to_read, net::use_awaitable);
     base::or_terminate([this] { poll_log(); });
     drive();
   }

@@ -5,7 +5,6 @@
 // may be half applied then, and nothing may be answered or sent from that state.
 #pragma once
 
-#include <boost/asio/posix/basic_stream_descriptor.hpp>
 #include <functional>
 #include <memory>
 #include <set>
@@ -16,9 +15,10 @@
 #include "base/log_line.hpp"
 #include "kv/leases.hpp"
 #include "log/raft_log.hpp"
+#include "net/descriptor.hpp"
 #include "net/event.hpp"
 #include "net/peer/handshake.hpp"
-#include "net/reactor.hpp"
+#include "net/timer.hpp"
 #include "replica/member_fsm.hpp"
 #include "runtime/waiting_calls.hpp"
 #include "service/host.hpp"
@@ -123,8 +123,6 @@ class ReplicaLoop final : public service::ReplicaAccess {
   [[nodiscard]] const replica::Replica& replica() const { return fsm_.replica(); }
 
  private:
-  using LogDescriptor = boost::asio::posix::basic_stream_descriptor<net::Executor>;
-
   net::Awaitable<void> tick_loop();
   net::Awaitable<void> log_loop();
   net::Awaitable<void> slice_loop();
@@ -156,7 +154,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   net::Timer tick_timer_;
   base::Instant next_tick_;
   base::Instant compaction_awaited_until_;
-  LogDescriptor log_descriptor_;
+  net::Descriptor log_descriptor_;
   net::Event log_pressed_;  // half of its budget is in use
   net::Event has_more_;     // the replica has work that waits for no input
   log::LogEvents log_events_;

@@ -1,10 +1,10 @@
 #include "server/ending.hpp"
 
 #include <algorithm>
-#include <boost/asio/signal_set.hpp>
 #include <csignal>
 
 #include "cluster/leave_fsm.hpp"
+#include "net/descriptor.hpp"
 #include "net/timeout.hpp"
 #include "server/parts.hpp"
 #include "server/systemd.hpp"
@@ -31,8 +31,8 @@ base::Duration hand_over_max(const options::Options& options) {
 }  // namespace
 
 net::Awaitable<void> Ending::wait_for_signal() {
-  boost::asio::basic_signal_set<net::Executor> signals(parts_.context.executor, SIGTERM, SIGINT);
-  const int signal = co_await signals.async_wait(net::use_awaitable);
+  net::Signals signals(parts_.context.executor, {SIGTERM, SIGINT});
+  const int signal = co_await signals.next();
   parts_.context.sink.info("server", std::string("stopping on ") + (signal == SIGTERM ? "SIGTERM" : "SIGINT"));
   co_await stop();
 }

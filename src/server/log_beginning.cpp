@@ -2,8 +2,7 @@
 
 #include <unistd.h>
 
-#include <boost/asio/posix/basic_stream_descriptor.hpp>
-
+#include "net/descriptor.hpp"
 #include "replica/log_start.hpp"
 
 namespace whitewater::server {
@@ -14,10 +13,10 @@ constexpr std::uint64_t token_found = 2;
 constexpr std::uint64_t token_reset = log_tokens_used;
 
 net::Awaitable<void> wait_durable(net::Executor executor, log::RaftLog* log, std::uint64_t token) {
-  boost::asio::posix::basic_stream_descriptor<net::Executor> completions(executor, ::dup(log->completion_fd()));
+  net::Descriptor completions(executor, ::dup(log->completion_fd()));
   log::LogEvents events;
   for (log->poll(events); events.durable_token < token; log->poll(events)) {
-    co_await completions.async_wait(decltype(completions)::wait_read, net::use_awaitable);
+    co_await completions.async_wait(net::Descriptor::Ready::to_read, net::use_awaitable);
   }
 }
 

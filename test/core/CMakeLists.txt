@@ -13,5 +13,5 @@ ww_test(test_core_hazards
           hazard_snapshot_test.cpp missing_entries_test.cpp
   LINK core_test_env)
 ww_test(test_core_transcripts SOURCES transcript_test.cpp LINK core_test_env)
-target_compile_definitions(test_core_transcripts PRIVATE WHITEWATER_TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata")
+target_compile_definitions(test_core_transcripts_objects PRIVATE WHITEWATER_TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata")
 ww_test(test_core_random SOURCES random_test.cpp LINK core_test_env)

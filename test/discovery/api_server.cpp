@@ -11,6 +11,7 @@
 #include <stdexcept>
 
 #include "net/http/parser.hpp"
+#include "net/listen.hpp"
 #include "net/socket_util.hpp"
 
 namespace whitewater::discovery {
@@ -85,9 +86,7 @@ ApiServer::~ApiServer() = default;
 
 void ApiServer::use_certificate(const TestAuthority& authority, const std::string& alternative_names) {
   const auto issued = authority.issue(alternative_names);
-  context_ = std::make_shared<asio::ssl::context>(asio::ssl::context::tls_server);
-  context_->use_certificate_chain(asio::buffer(issued.certificate_pem));
-  context_->use_private_key(asio::buffer(issued.key_pem), asio::ssl::context::pem);
+  context_ = net::make_context({.certificates = issued.certificate_pem, .key = issued.key_pem}, {}).context;
 }
 
 int ApiServer::count_asked(const std::string& verb) const {
@@ -95,12 +94,7 @@ int ApiServer::count_asked(const std::string& verb) const {
       std::count_if(asked.begin(), asked.end(), [&](const auto& line) { return line.starts_with(verb + " "); }));
 }
 
-void ApiServer::come_back() {
-  acceptor_.open(endpoint_.protocol());
-  acceptor_.set_option(asio::socket_base::reuse_address(true));
-  acceptor_.bind(endpoint_);
-  acceptor_.listen();
-}
+void ApiServer::come_back() { acceptor_ = net::listen_at(executor_, endpoint_, SOMAXCONN).value(); }
 
 void ApiServer::go_away() {
   acceptor_.close();
@@ -132,17 +126,15 @@ net::Awaitable<void> ApiServer::run() {
 
 net::Awaitable<void> ApiServer::serve(net::TcpSocket socket) {
   ++connection_count_;
-  const auto context = context_;
-  Stream stream(std::move(socket), *context);
+  Stream stream(std::move(socket));
   struct Open {
     std::set<net::TcpSocket*>& set;
     net::TcpSocket* socket;
     ~Open() { set.erase(socket); }
   };
-  open_.insert(&stream.next_layer());
-  const Open open{open_, &stream.next_layer()};
-  const auto [error] = co_await stream.async_handshake(asio::ssl::stream_base::server, net::as_result);
-  if (error) co_return;
+  open_.insert(&stream.socket());
+  const Open open{open_, &stream.socket()};
+  if (!co_await stream.accept_tls(context_, {})) co_return;
   std::string input;
   while (true) {
     net::HttpRequestParser parser(net::HttpLimits{1UL << 20, 64U << 10});
@@ -326,7 +318,7 @@ net::Awaitable<bool> ApiServer::answer_watch(Stream& stream, const Query& query)
       if (std::exchange(knobs.cuts_next_event, false)) {
         out += line.substr(0, line.size() / 2);
         (void)co_await asio::async_write(stream, asio::buffer(out), net::as_result);
-        net::abort_connection(stream.next_layer());
+        net::abort_connection(stream.socket());
         co_return false;
       }
       out += line;

@@ -3,8 +3,6 @@
 // recorded facts of a real server in api_server_test.cpp.
 #pragma once
 
-#include <boost/asio/ssl/context.hpp>
-#include <boost/asio/ssl/stream.hpp>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -14,7 +12,7 @@
 
 #include "api_store.hpp"
 #include "net/http/message.hpp"
-#include "net/reactor.hpp"
+#include "net/stream.hpp"
 #include "net/task_group.hpp"
 #include "test_certificates.hpp"
 
@@ -82,7 +80,7 @@ class ApiServer {
   [[nodiscard]] int count_asked(const std::string& verb) const;
 
  private:
-  using Stream = boost::asio::ssl::stream<net::TcpSocket>;
+  using Stream = net::Stream;
   struct Query {
     std::string path;
     std::map<std::string, std::string> values;
@@ -100,7 +98,7 @@ class ApiServer {
   net::Executor executor_;
   net::TaskGroup tasks_;
   TestAuthority authority_;
-  std::shared_ptr<boost::asio::ssl::context> context_;
+  net::SharedContext context_;
   net::TcpAcceptor acceptor_;
   net::Endpoint endpoint_;
   std::set<net::TcpSocket*> open_;

@@ -15,12 +15,12 @@
 #include <unistd.h>
 
 #include <array>
-#include <boost/asio/posix/basic_stream_descriptor.hpp>
 #include <boost/json.hpp>
 #include <cstdio>
 #include <string>
 
 #include "api_server.hpp"
+#include "net/descriptor.hpp"
 #include "reactor_env.hpp"
 
 namespace whitewater::discovery {
@@ -137,7 +137,7 @@ json::object answer_to(ApiServer& server, const std::string& line) {
 }
 
 net::Awaitable<void> obey_input(net::Executor executor, ApiServer& server) {
-  boost::asio::posix::basic_stream_descriptor<net::Executor> input(executor, ::dup(STDIN_FILENO));
+  net::Descriptor input(executor, ::dup(STDIN_FILENO));
   std::string pending;
   std::array<char, 4096> buffer{};
   while (pending.size() <= line_bytes_max) {
@@ -148,9 +148,10 @@ net::Awaitable<void> obey_input(net::Executor executor, ApiServer& server) {
       server.requests.clear();  // nobody here reads them
       continue;
     }
-    const auto [error, size] = co_await input.async_read_some(boost::asio::buffer(buffer), net::as_result);
-    if (error) break;
-    pending.append(buffer.data(), size);
+    const auto [error] = co_await input.async_wait(net::Descriptor::Ready::to_read, net::as_result);
+    const ssize_t size = error ? 0 : ::read(STDIN_FILENO, buffer.data(), buffer.size());
+    if (size <= 0) break;
+    pending.append(buffer.data(), static_cast<std::size_t>(size));
   }
   server.stop();
 }

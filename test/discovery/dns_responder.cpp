@@ -9,22 +9,22 @@
 #include <boost/asio/write.hpp>
 
 #include "dns_message.hpp"
+#include "net/descriptor.hpp"
+#include "net/listen.hpp"
 
 namespace whitewater::discovery {
 
 namespace asio = boost::asio;
 
-DnsResponder::DnsResponder(net::Executor executor) : tasks_(executor), udp_(executor), tcp_(executor) {
+DnsResponder::DnsResponder(net::Executor executor) : tasks_(executor), tcp_(executor) {
   const auto loopback = asio::ip::make_address("127.0.0.1");
   // The kernel gives a free TCP port; the same number is then almost always free for UDP.
   for (int i = 0; i < 20; ++i) {
-    tcp_ = net::TcpAcceptor(executor, net::Endpoint(loopback, 0));
-    port_ = tcp_.local_endpoint().port();
-    boost::system::error_code error;
-    udp_.open(Udp::v4(), error);
-    udp_.bind(Udp::endpoint(loopback, port_), error);
-    if (!error) return;
-    udp_.close(error);
+    tcp_ = net::listen_at(executor, net::Endpoint(loopback, 0), SOMAXCONN).value();
+    const net::Endpoint own = tcp_.local_endpoint();
+    port_ = own.port();
+    udp_ = base::UniqueFd(::socket(AF_INET, SOCK_DGRAM, 0));
+    if (::bind(udp_.get(), own.data(), static_cast<socklen_t>(own.size())) == 0) return;
   }
   throw std::runtime_error("no port is free for UDP and TCP");
 }
@@ -140,13 +140,19 @@ std::string DnsResponder::answer(std::string_view query, bool is_tcp) {
 
 net::Awaitable<void> DnsResponder::serve_udp() {
   std::array<char, 4096> buffer{};
+  net::Descriptor questions(tasks_.executor(), ::dup(udp_.get()));
   while (true) {
-    Udp::endpoint from;
-    const auto size = co_await udp_.async_receive_from(asio::buffer(buffer), from, net::use_awaitable);
-    const auto reply = answer(std::string_view(buffer.data(), size), false);
+    net::Endpoint from;
+    auto from_size = static_cast<socklen_t>(from.capacity());
+    const ssize_t size = ::recvfrom(udp_.get(), buffer.data(), buffer.size(), MSG_DONTWAIT, from.data(), &from_size);
+    if (size < 0) {
+      co_await questions.async_wait(net::Descriptor::Ready::to_read, net::use_awaitable);
+      continue;
+    }
+    const auto reply = answer(std::string_view(buffer.data(), static_cast<std::size_t>(size)), false);
     if (knobs.drops_udp || reply.empty()) continue;
     if (knobs.delay > base::Duration(0)) co_await net::sleep_for(knobs.delay);
-    co_await udp_.async_send_to(asio::buffer(reply), from, net::use_awaitable);
+    ::sendto(udp_.get(), reply.data(), reply.size(), 0, from.data(), from_size);
   }
 }
 

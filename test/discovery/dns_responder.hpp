@@ -9,9 +9,7 @@
 #include <string>
 #include <vector>
 
-#include <boost/asio/ip/udp.hpp>
-
-#include "net/reactor.hpp"
+#include "net/socket.hpp"
 #include "net/task_group.hpp"
 
 namespace whitewater::discovery {
@@ -54,8 +52,6 @@ class DnsResponder {
   net::Awaitable<void> run();
 
  private:
-  using Udp = boost::asio::ip::udp;
-  using UdpSocket = boost::asio::basic_datagram_socket<Udp, net::Executor>;
   net::Awaitable<void> serve_udp();
   net::Awaitable<void> serve_tcp();
   net::Awaitable<void> serve_connection(net::TcpSocket socket);
@@ -70,7 +66,7 @@ class DnsResponder {
   };
 
   net::TaskGroup tasks_;
-  UdpSocket udp_;
+  base::UniqueFd udp_;
   net::TcpAcceptor tcp_;
   std::uint16_t port_ = 0;
   Records records_;

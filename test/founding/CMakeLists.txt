@@ -3,4 +3,4 @@ ww_test(test_founding
     bootstrap_messages_test.cpp bootstrap_names_test.cpp bootstrap_orphan_test.cpp bootstrap_pace_test.cpp bootstrap_phases_test.cpp
     bootstrap_restored_test.cpp bootstrap_rivals_test.cpp bootstrap_stated_test.cpp bootstrap_storm_test.cpp
   LINK ww_cluster TIMEOUT 400)
-ww_test(test_founding_io SOURCES bootstrap_loop_test.cpp REACTOR_LINK ww_cluster_io)
+ww_test(test_founding_io REACTOR SOURCES bootstrap_loop_test.cpp LINK ww_cluster_io)

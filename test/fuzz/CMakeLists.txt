@@ -37,13 +37,14 @@ target_precompile_headers(fuzz_code PRIVATE ${WHITEWATER_PCH_STANDARD})
 # What clients send over gRPC, and the server's side of their connections.
 set(grpc_sources
   gateway/grpc/call gateway/grpc/gzip
-  net/asio_sources net/asio_ssl_sources net/event net/reactor net/socket_util net/stream net/task_group net/tls_engine net/watchdog
+  net/backend/socket net/backend/timer net/backend/asio_sources net/timeout
+  net/asio_ssl_sources net/event net/reactor net/socket_util net/stream net/task_group net/tls_engine net/watchdog
   net/tls_review net/http/message net/client_share net/http2/connection net/http2/server net/http2/stream)
 list(TRANSFORM grpc_sources PREPEND "${CMAKE_SOURCE_DIR}/src/")
 list(TRANSFORM grpc_sources APPEND ".cpp")
 add_library(fuzz_grpc STATIC ${grpc_sources})
 target_link_libraries(fuzz_grpc PUBLIC fuzz_code ww_proto OpenSSL::SSL PkgConfig::NGHTTP2 ZLIB::ZLIB Threads::Threads)
-target_precompile_headers(fuzz_grpc PRIVATE ${WHITEWATER_PCH_STANDARD} ${WHITEWATER_PCH_REACTOR})
+target_precompile_headers(fuzz_grpc PRIVATE ${WHITEWATER_PCH_STANDARD} ${WHITEWATER_PCH_ASIO})
 
 file(GLOB backup_sources CONFIGURE_DEPENDS "${CMAKE_SOURCE_DIR}/src/backup/*.cpp")
 list(FILTER backup_sources EXCLUDE REGEX "/(backup_folder|catalog|chain|choice|etcd_directory|files|timeline)\\.cpp$")

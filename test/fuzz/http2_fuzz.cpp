@@ -123,8 +123,7 @@ std::deque<Heard> serve(std::string_view bytes, std::size_t piece_bytes) {
   WW_ASSERT(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, ends.data()) == 0);
   {
     net::Http2Server server(context.get_executor(), echo, watchdog, bodies, answers);
-    net::TcpSocket socket(context);
-    socket.assign(boost::asio::ip::tcp::v4(), ends[0]);
+    auto socket = net::TcpSocket::adopt(context.get_executor(), base::UniqueFd(ends[0])).value();
     bool has_ended = false;
     boost::asio::co_spawn(context, server.serve(net::Stream(std::move(socket)), {}),
                           [&](const std::exception_ptr& failure) {

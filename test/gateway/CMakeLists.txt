@@ -1,3 +1,3 @@
-ww_test(test_gateway
+ww_test(test_gateway REACTOR
   SOURCES crossing_test.cpp grpc_test.cpp http_test.cpp json_stream_test.cpp ../replica/replica_env.cpp
-  REACTOR_LINK ww_gateway ww_service)
+  LINK ww_gateway ww_service)

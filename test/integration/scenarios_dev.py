@@ -15,13 +15,8 @@ from scenarios_seccomp import require_seccomp
 COPYING_BUILD = """cmake_minimum_required(VERSION 3.25)
 project(copying LANGUAGES NONE)
 option(WHITEWATER_TESTS "" ON)
-add_custom_target(reactor_probe)
 add_custom_target(etcd)
-foreach(name whitewater whitewater-epoll)
-  set(copy "${{CMAKE_BINARY_DIR}}/bin/${{name}}")
-  add_custom_command(OUTPUT "${{copy}}" COMMAND cp --remove-destination "{bin}/${{name}}" "${{copy}}")
-  add_custom_target(${{name}} DEPENDS "${{copy}}")
-endforeach()
+add_custom_target(product COMMAND mkdir -p bin COMMAND cp "{bin}/whitewater" "{bin}/whitewater-epoll" bin)
 """
 
 
@@ -45,19 +40,15 @@ class Dev:
     def up(self, *arguments, code=0):
         return self.run("up", "--build-dir", str(self.build_dir), *arguments, code=code)
 
-    def build_without_io_uring(self, context, probe):
-        """Lets ./dev up build, on a machine that refuses io_uring. `probe` is the script that answers for reactor_probe."""
+    def build_without_io_uring(self, context):
+        """Lets ./dev up build, on a machine that refuses io_uring."""
         require_seccomp()
         self.launcher = [under_profile.__file__, str(ROOT / "docker/seccomp/no-io-uring.json")]
         shutil.copy(ROOT / "CMakePresets.json", self.folder)
         (self.folder / "CMakeLists.txt").write_text(COPYING_BUILD.format(bin=context.program.resolve().parent))
         with open(self.folder / "tools/dev/install.sh", "a") as script:
             script.write('install_packages() { say "would install: $*"; }\n')
-        build = self.folder / "build/release"
-        build.mkdir(parents=True)
-        (build / "reactor_probe").write_text(f"#!/bin/sh\n{probe}\n")
-        (build / "reactor_probe").chmod(0o755)
-        return build
+        return self.folder / "build/release"
 
     def __enter__(self):
         return self
@@ -154,25 +145,17 @@ def scenario_why_a_member_ended(context):
         check("whitewater-0.log" in output, output)
 
 
-def scenario_builds_for_epoll_alone(context):
-    """Where io_uring is refused, ./dev up builds only whitewater-epoll. bin/whitewater works, and the members name the cause."""
+def scenario_builds_without_io_uring(context):
+    """Where io_uring is refused, ./dev up builds the product alone. Its members run on epoll, and name the cause."""
     with Dev(context) as dev:
-        build = dev.build_without_io_uring(context, "echo the cause; echo the next step; exit 1")
-        output = dev.run("up", "--members", "1")
+        build = dev.build_without_io_uring(context)
+        output = dev.run("up")
         check("would install: --minimal" in output and "Written and read" in output, output)
-        check((build / "bin/whitewater").resolve().name == "whitewater-epoll", "bin/whitewater is not the executable for epoll")
-        check('"the cause"' in (dev.folder / ".run/whitewater-0.log").read_text(), "the member's log does not name the cause")
+        log = (dev.folder / ".run/whitewater-0.log").read_text()
+        check("epoll" in log and "seccomp" in log, f"the member's log does not name the reactor and the cause:\n{log}")
         check("WHITEWATER_TESTS:BOOL=OFF" in (build / "CMakeCache.txt").read_text(), "./dev up has configured the tests")
         dev.run("build", "release", "etcd")
         check("WHITEWATER_TESTS:BOOL=ON" in (build / "CMakeCache.txt").read_text(), "./dev build has not configured the tests")
-
-
-def scenario_builds_for_epoll_on_demand(context):
-    """A member that is refused io_uring although the probe was not gets its whitewater-epoll, and starts again."""
-    with Dev(context) as dev:
-        dev.build_without_io_uring(context, "exit 0")
-        output = dev.run("up")
-        check("needs the executable for epoll" in output and "Written and read" in output, output)
 
 
 def scenario_down_spares_strangers(context):

@@ -28,7 +28,7 @@ class Http2Client {
   };
 
   explicit Http2Client(TcpSocket socket, std::uint32_t window_bytes = 65535) : socket_(std::move(socket)) {
-    socket_.set_option(Tcp::no_delay(true));
+    set_stream_options(socket_);
     nghttp2_session_callbacks* callbacks = nullptr;
     nghttp2_session_callbacks_new(&callbacks);
     nghttp2_session_callbacks_set_on_header_callback(callbacks, on_header);

@@ -299,7 +299,7 @@ TEST_CASE("a header that drips slower than its time-out ends the connection") {
       co_await sleep_for(base::milliseconds(10));
     }
     CHECK(is_ended);
-    CHECK(http.server.counters().timeouts == 1);
+    CHECK(co_await eventually([&] { return http.server.counters().timeouts == 1; }));
     co_await http.stop();
   });
 }
@@ -308,7 +308,7 @@ TEST_CASE("a body that does not come ends the connection") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     HttpPort http(executor, impatient());
     CHECK(co_await http.talk(post_head(100) + "\r\nonly a part") == "");
-    CHECK(http.server.counters().timeouts == 1);
+    CHECK(co_await eventually([&] { return http.server.counters().timeouts == 1; }));
     CHECK(http.handler.call_count == 0);
     co_await http.stop();
   });
@@ -323,7 +323,7 @@ TEST_CASE("a client that does not read its answers is cut off") {
     co_await asio::async_write(socket, asio::buffer(requests), as_result);
     CHECK(co_await eventually([&] { return http.server.counters().open_connections == 1; }));
     CHECK(co_await eventually([&] { return http.server.counters().open_connections == 0; }));
-    CHECK(http.server.counters().timeouts == 1);
+    CHECK(co_await eventually([&] { return http.server.counters().timeouts == 1; }));
     co_await http.stop();
   });
 }
@@ -358,7 +358,7 @@ TEST_CASE("mutated requests never crash the server") {
       }
       auto socket = co_await fixture::connect(http.endpoint());
       co_await asio::async_write(socket, asio::buffer(bytes), as_result);
-      socket.shutdown(TcpSocket::shutdown_send);
+      end_sending(socket);
       (void)co_await fixture::read_all(&socket, base::seconds(2));
     }
     CHECK((co_await http.talk("GET / HTTP/1.1\r\nConnection: close\r\n\r\n")).starts_with("HTTP/1.1 200 "));

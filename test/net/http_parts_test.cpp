@@ -186,7 +186,8 @@ TEST_CASE("a client that goes away cancels the body at once, while it waits for 
       CHECK(co_await eventually([&] { return course.is_waiting; }));
       co_await sleep_for(base::milliseconds(20));
       CHECK(!course.has_ended);
-      if (is_reset) socket.set_option(asio::socket_base::linger(true, 0));
+      const ::linger no_time{1, 0};
+      if (is_reset) ::setsockopt(socket.native_handle(), SOL_SOCKET, SO_LINGER, &no_time, sizeof no_time);
       const base::Instant left_at = now();
       socket.close();
       CHECK(co_await eventually([&] { return course.has_ended; }));

@@ -1,5 +1,6 @@
 // HTTP/1.1 as clients use it: keep-alive, pipelining, chunks, HEAD, 100-continue, and a shutdown that loses no answer.
 #include <algorithm>
+#include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/read.hpp>
 
 #include "base/rng.hpp"
@@ -289,8 +290,7 @@ TEST_CASE("a request is local only when it comes by the Unix socket, whatever it
     CHECK(!http.handler.was_local);
 
     for (int i = 0; i < 3; ++i) {
-      asio::basic_stream_socket<asio::local::stream_protocol, Executor> socket(executor);
-      co_await socket.async_connect(LocalEndpoint(local_door_name(member)), use_awaitable);
+      auto socket = fixture::connect_now(executor, asio::local::stream_protocol::endpoint(local_door_name(member)));
       const std::string request = get("/a") + post("/b", std::string(100'000, 'b'), close_line);
       co_await asio::async_write(socket, asio::buffer(request), use_awaitable);
       std::string answer;

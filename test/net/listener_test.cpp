@@ -207,11 +207,7 @@ TEST_CASE("an address without a host takes connections of both families") {
     const Endpoint bound = listener.endpoints().at(0);
     CHECK((co_await talk(loopback(bound.port()), "GET / HTTP/1.1\r\n\r\n")).starts_with("http1:"));
     const Endpoint loopback_v6(asio::ip::address_v6::loopback(), bound.port());
-    TcpSocket probe(executor);
-    error_code lacks_ipv6;
-    probe.open(Tcp::v6(), lacks_ipv6);
-    if (!lacks_ipv6) probe.bind({loopback_v6.address(), 0}, lacks_ipv6);
-    if (!lacks_ipv6) {
+    if (listen_at(executor, {loopback_v6.address(), 0}, 1)) {
       CHECK((co_await talk(loopback_v6, "GET / HTTP/1.1\r\n\r\n")).starts_with("http1:"));
     }
     tasks.cancel();
@@ -249,7 +245,8 @@ TEST_CASE("running out of file descriptors pauses accepting and ends by itself")
     sink.warn("test", "about to run out of file descriptors");
     rlimit before{};
     REQUIRE(::getrlimit(RLIMIT_NOFILE, &before) == 0);
-    TcpSocket client(executor, Tcp::v4());  // the last number that is free
+    // It takes the last number that is free.
+    TcpSocket client = TcpSocket::adopt(executor, base::UniqueFd(::socket(AF_INET, SOCK_STREAM, 0))).value();
     rlimit none = before;
     none.rlim_cur = static_cast<rlim_t>(client.native_handle()) + 1;
     REQUIRE(::setrlimit(RLIMIT_NOFILE, &none) == 0);
@@ -292,8 +289,7 @@ TEST_CASE("after stop_accepting connections that the kernel had established are 
     Fixture fixture(executor);
     std::vector<TcpSocket> clients;
     for (int i = 0; i < 5; ++i) {
-      clients.emplace_back(executor);
-      clients.back().connect(fixture.port.endpoint());  // blocks: nothing is accepted meanwhile
+      clients.push_back(net::fixture::connect_now(executor, fixture.port.endpoint()));
     }
     fixture.port.listener.stop_accepting();
     for (auto& client : clients) {
@@ -309,8 +305,7 @@ TEST_CASE("after stop_accepting a connection whose accept is under way counts as
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     Fixture fixture(executor);
     co_await sleep_for(base::milliseconds(10));
-    TcpSocket client(executor);
-    client.connect(fixture.port.endpoint());
+    TcpSocket client = net::fixture::connect_now(executor, fixture.port.endpoint());
     fixture.port.listener.stop_accepting();
     CHECK(fixture.port.listener.has_silent());
     co_await asio::async_write(client, asio::buffer("GET / HTTP/1.1\r\n\r\n", 18), as_result);
@@ -322,16 +317,15 @@ TEST_CASE("after stop_accepting a connection whose accept is under way counts as
 
 TEST_CASE("a socket that ignores new connections establishes none, and keeps those that wait for an accept") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
-    TcpAcceptor acceptor(executor, Endpoint(asio::ip::address_v4::loopback(), 0));
-    TcpSocket early(executor);
-    early.connect(acceptor.local_endpoint());
+    TcpAcceptor acceptor = fixture::listen(executor);
+    TcpSocket early = net::fixture::connect_now(executor, acceptor.local_endpoint());
     ignore_new_connections(acceptor);
     TcpSocket late(executor);
     const auto [error] = co_await late.async_connect(acceptor.local_endpoint(), within(base::milliseconds(200)));
     CHECK(error == asio::error::operation_aborted);
     co_await asio::async_write(early, asio::buffer("sent", 4), as_result);
     early.close();
-    TcpSocket accepted = acceptor.accept();
+    TcpSocket accepted = acceptor.accept_now().value();
     CHECK(co_await fixture::read_all(&accepted, base::seconds(20)) == "sent");
   });
 }

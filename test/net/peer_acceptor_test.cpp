@@ -307,7 +307,7 @@ TEST_CASE("random bytes behind the magic never crash the acceptor") {
       auto bytes = rng.chance(1, 2) ? encode_frame(FrameType::hello, payload) : std::string(frame_magic) + payload;
       auto socket = co_await fixture::connect(receiver.endpoint());
       co_await asio::async_write(socket, asio::buffer(bytes), as_result);
-      socket.shutdown(TcpSocket::shutdown_send);
+      end_sending(socket);
       (void)co_await fixture::read_all(&socket, base::seconds(2));
     }
     auto stream = co_await connect(receiver.endpoint(), identity(11));

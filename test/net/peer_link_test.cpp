@@ -21,7 +21,7 @@ core::Heartbeat heartbeat(std::uint64_t round) {
 
 // A port that can be dialled, where nobody listens any more.
 Endpoint closed_port(Executor executor) {
-  TcpAcceptor acceptor(executor, fixture::loopback());
+  TcpAcceptor acceptor = fixture::listen(executor);
   return acceptor.local_endpoint();
 }
 
@@ -149,7 +149,7 @@ TEST_CASE("a message that waited too long for a connection is not sent") {
 TEST_CASE("a peer that reads nothing costs bounded memory, and heartbeats still overtake") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     // A port that shakes hands and then reads no more.
-    TcpAcceptor acceptor(executor, fixture::loopback());
+    TcpAcceptor acceptor = fixture::listen(executor);
     auto options = quick();
     options.idle_timeout = base::seconds(20);
     options.queue.bytes_max = 8UL << 20;
@@ -177,7 +177,7 @@ TEST_CASE("a peer that reads nothing costs bounded memory, and heartbeats still 
 
 TEST_CASE("a silent peer is given up after the idle time-out") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
-    TcpAcceptor acceptor(executor, fixture::loopback());
+    TcpAcceptor acceptor = fixture::listen(executor);
     Dialler dialler(executor, identity(11), 22, {acceptor.local_endpoint()});
     FrameStream stream(Stream(co_await acceptor.async_accept(use_awaitable)), "", handshake_payload_bytes_max);
     CHECK((co_await stream.read_frame()).has_value());
@@ -198,7 +198,7 @@ TEST_CASE("a silent peer is given up after the idle time-out") {
 
 TEST_CASE("a link gives up a peer that accepts and never answers the hello") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
-    TcpAcceptor silent(executor, fixture::loopback());
+    TcpAcceptor silent = fixture::listen(executor);
     Receiver receiver(executor, identity(22));
     auto options = quick();
     options.dial_timeout = base::milliseconds(50);
@@ -258,7 +258,7 @@ TEST_CASE("redial_soon cuts the backoff short") {
 
 TEST_CASE("a closed link ends in every state, and sends nothing more") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
-    TcpAcceptor silent(executor, fixture::loopback());
+    TcpAcceptor silent = fixture::listen(executor);
     Receiver receiver(executor, identity(22));
     Dialler connected(executor, identity(11), 22, {receiver.endpoint()});
     REQUIRE(co_await connected.connected());

@@ -2,6 +2,8 @@
 // need.
 #pragma once
 
+#include <sys/socket.h>
+
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/write.hpp>
 #include <cstdio>
@@ -11,8 +13,10 @@
 
 #include "base/log_line.hpp"
 #include "catch.hpp"
+#include "net/listen.hpp"
 #include "net/listener.hpp"
 #include "net/reactor.hpp"
+#include "net/socket_util.hpp"
 #include "net/task_group.hpp"
 #include "net/timeout.hpp"
 #include "net/watchdog.hpp"
@@ -40,6 +44,16 @@ void run_on_reactor(Body body) {
 }
 
 inline Endpoint loopback(std::uint16_t port = 0) { return {asio::ip::address_v4::loopback(), port}; }
+
+inline TcpAcceptor listen(const Executor& executor) { return listen_at(executor, loopback(), SOMAXCONN).value(); }
+
+// Without a turn of the reactor, so nothing is accepted meanwhile. `address` is a TCP or a Unix endpoint.
+template <class Address>
+TcpSocket connect_now(const Executor& executor, const Address& address) {
+  base::UniqueFd socket(::socket(address.protocol().family(), SOCK_STREAM, 0));
+  REQUIRE(::connect(socket.get(), address.data(), static_cast<socklen_t>(address.size())) == 0);
+  return TcpSocket::adopt(executor, std::move(socket)).value();
+}
 
 // Waits until `condition` holds, at most five seconds.
 template <class Condition>

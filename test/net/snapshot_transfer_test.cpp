@@ -402,7 +402,7 @@ TEST_CASE("a receiver that stalls at any point is given up after its time-out") 
     options.idle_timeout = base::milliseconds(100);
     options.install_timeout = base::milliseconds(100);
     const std::string accepted = encode(SnapshotOfferReply{});
-    TcpAcceptor acceptor(executor, fixture::loopback());
+    TcpAcceptor acceptor = fixture::listen(executor);
     for (const bool answers_offer : {false, true}) {
       for (const bool acknowledges : {false, true}) {
         Sending sending(executor, acceptor.local_endpoint(), chunk_bytes, options);
@@ -441,7 +441,7 @@ TEST_CASE("answers that make no sense end the attempt") {
         {encode_frame(FrameType::snapshot_offer_reply, encode(SnapshotOfferReply{})),
          encode_frame(FrameType::pong, "pong")},
     };
-    TcpAcceptor acceptor(executor, fixture::loopback());
+    TcpAcceptor acceptor = fixture::listen(executor);
     for (const auto& conversation : conversations) {
       Sending sending(executor, acceptor.local_endpoint(), 100'000);
       auto stream = co_await accept_by_hand(&acceptor);
@@ -463,7 +463,7 @@ TEST_CASE("the sender learns a closed receiver's reason, although its own write 
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     auto options = quick_sender();
     options.rate_bytes_per_s = 40'000;
-    TcpAcceptor acceptor(executor, fixture::loopback());
+    TcpAcceptor acceptor = fixture::listen(executor);
     Sending sending(executor, acceptor.local_endpoint(), 100'000, options);
     auto stream = co_await accept_by_hand(&acceptor);
     co_await answer(stream.get(), FrameType::snapshot_offer_reply, encode(SnapshotOfferReply{}));
@@ -670,7 +670,7 @@ TEST_CASE("a sender cancelled at any point leaves nothing running") {
     CHECK(co_await eventually([&] { return member.snapshots.abort_count == 3; }));
     CHECK(co_await eventually([&] { return member.receiver.acceptor.session_count() == 0; }));
 
-    TcpAcceptor silent(executor, fixture::loopback());
+    TcpAcceptor silent = fixture::listen(executor);
     Sending in_dial(executor, silent.local_endpoint(), 10);
     co_await sleep_for(base::milliseconds(10));
     in_dial.tasks.cancel();

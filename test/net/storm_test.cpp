@@ -109,7 +109,7 @@ Awaitable<void> reader(TcpSocket* socket, Totals* totals) {
 
 TEST_CASE("S60: in a storm of time-outs and closes every answer belongs to its request") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
-    TcpAcceptor acceptor(executor, fixture::loopback());
+    TcpAcceptor acceptor = fixture::listen(executor);
     TaskGroup sessions(executor);
     TaskGroup server(executor);
     TaskGroup clients(executor);
@@ -133,7 +133,7 @@ TEST_CASE("S60: in a storm of time-outs and closes every answer belongs to its r
 
 TEST_CASE("S60: cancelled reads end as cancelled, also while their sockets close and new ones take their numbers") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
-    TcpAcceptor acceptor(executor, fixture::loopback());
+    TcpAcceptor acceptor = fixture::listen(executor);
     Totals totals;
     constexpr int rounds = 150;
     for (int round = 0; round < rounds; ++round) {

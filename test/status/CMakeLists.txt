@@ -3,4 +3,4 @@ ww_test(test_status
           activity_test.cpp busy_clients_test.cpp overview_test.cpp
   LINK ww_status TIMEOUT 60)
 # Facts are written with the fields that a case is about; the rest keep their defaults.
-target_compile_options(test_status PRIVATE -Wno-missing-field-initializers -Wno-missing-designated-field-initializers)
+target_compile_options(test_status_objects PRIVATE -Wno-missing-field-initializers -Wno-missing-designated-field-initializers)

@@ -64,30 +64,6 @@ build_product() {
   [[ $(ninja -C build/release -n "$@" 2>/dev/null) == *'no work to do'* ]] || run_ninja release "$@"
 }
 
-# The executable of the reactor that members will use here, and the etcd program. An executable that an earlier build has made is kept
-# up to date too. Sets reactor_environment.
-build_for_this_machine() {
-  local bin=build/release/bin answer
-  local -a targets=(etcd) refusal
-  build_product reactor_probe
-  if answer=$(build/release/reactor_probe); then
-    [ ! -L "$bin/whitewater" ] || rm "$bin/whitewater"
-    [ ! -f "$bin/whitewater-epoll" ] || targets+=(whitewater-epoll)
-    build_product whitewater "${targets[@]}"
-  elif [ -f "$bin/whitewater" ] && [ ! -L "$bin/whitewater" ]; then
-    build_product whitewater whitewater-epoll etcd
-  else
-    mapfile -t refusal <<<"$answer"
-    say "${refusal[0]}"
-    build_product whitewater-epoll etcd
-    # Both executables have the same commands. The linker replaces this link when the one for io_uring is built.
-    ln -sfn whitewater-epoll "$bin/whitewater"
-    # What that one would pass on (src/net/launcher.cpp), so that the log and `whitewater doctor` name the cause.
-    # shellcheck disable=SC2034 # start_member reads it
-    reactor_environment=("_WHITEWATER_REACTOR_REASON=${refusal[0]}" "_WHITEWATER_REACTOR_NEXT_STEP=${refusal[1]:-}")
-  fi
-}
-
 build_preset() {
   local preset=${1:-release}
   [ $# -eq 0 ] || shift

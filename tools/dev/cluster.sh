@@ -58,7 +58,6 @@ start_dns() { # N
 }
 
 declare -A lines_before=() # of each member's log, when it was started by this command
-reactor_environment=()     # see build_for_this_machine
 
 start_member() { # NAME FOUNDERS
   local name=$1 address
@@ -67,7 +66,7 @@ start_member() { # NAME FOUNDERS
   local -a environment=(
     "SERVICE_NAME=$service" "SERVICE_PORT_NAME=raft" "NAMESPACE=default" "POD_NAME=$name" "POD_IP=$address"
     "WHITEWATER_DATA_DIR=$run_dir/$name" "WHITEWATER_BOOTSTRAP_EXPECT=$2"
-    "WHITEWATER_DNS_SERVERS=$dns_address:$dns_port" "WHITEWATER_CLUSTER_DOMAIN=$domain" "${reactor_environment[@]}"
+    "WHITEWATER_DNS_SERVERS=$dns_address:$dns_port" "WHITEWATER_CLUSTER_DOMAIN=$domain"
   )
   [ "$2" != 1 ] || environment+=("WHITEWATER_BOOTSTRAP_SINGLE=true")
   setsid env -i "${environment[@]}" "$binary" serve </dev/null >>"$run_dir/$name.log" 2>&1 &
@@ -115,13 +114,7 @@ wait_until_ready() { # N
       [ -n "$reason" ] || continue
       still+=("$name")
       reasons+=("  $name: $reason")
-      if [ "$may_build" = 1 ] && [[ $reason == ended:*'/whitewater-epoll cannot be run: No such file'* ]]; then
-        # The probe had room for one ring, but all members share one limit on locked memory.
-        say "  $name cannot use io_uring, and needs the executable for epoll"
-        build_product whitewater-epoll
-        start_member "$name" "$(<"$run_dir/founders")"
-        started=$(now_ms)
-      elif [[ $reason == ended:* ]]; then
+      if [[ $reason == ended:* ]]; then
         die "$name has $reason
 All of its lines are in $run_dir/$name.log. The other members still run: ./dev down ends them."
       fi
@@ -207,13 +200,12 @@ settle_member_count() {
 }
 
 cluster_up() {
-  local count="" build_dir="" binary="" may_build=0 started name running=0
+  local count="" build_dir="" binary="" started name running=0
   parse_up "$@"
   settle_member_count
   if [ -z "$build_dir" ]; then
     install_packages --minimal
-    build_for_this_machine
-    may_build=1
+    build_product product
     build_dir=build/release
   fi
   binary=$(cd "$build_dir/bin" 2>/dev/null && pwd)/whitewater || true

@@ -5,10 +5,10 @@
 
 #include <ares.h>
 
-#include <boost/asio/posix/basic_stream_descriptor.hpp>
 #include <utility>
 
 #include "base/assert.hpp"
+#include "net/descriptor.hpp"
 
 namespace whitewater::discovery {
 
@@ -42,9 +42,8 @@ Errc errc_of(int status) {
 }  // namespace
 
 struct DnsLookup::Socket {
-  using Descriptor = asio::posix::basic_stream_descriptor<net::Executor>;
-  explicit Socket(net::Executor executor) : descriptor(executor) {}
-  Descriptor descriptor;
+  Socket(net::Executor executor, int fd) : descriptor(executor, fd) {}
+  net::Descriptor descriptor;
   bool wants_read = false;
   bool wants_write = false;
   bool is_read_waiting = false;
@@ -118,14 +117,14 @@ void DnsLookup::pump() {
 
 void DnsLookup::arm(int fd, const std::shared_ptr<Socket>& socket) {
   if (socket->wants_read && !std::exchange(socket->is_read_waiting, true)) {
-    socket->descriptor.async_wait(Socket::Descriptor::wait_read,
+    socket->descriptor.async_wait(net::Descriptor::Ready::to_read,
                                   [self = shared_from_this(), fd, socket](const auto& error) {
                                     socket->is_read_waiting = false;
                                     if (!error && self->is_current(fd, socket)) self->process(fd, ARES_SOCKET_BAD);
                                   });
   }
   if (socket->wants_write && !std::exchange(socket->is_write_waiting, true)) {
-    socket->descriptor.async_wait(Socket::Descriptor::wait_write,
+    socket->descriptor.async_wait(net::Descriptor::Ready::to_write,
                                   [self = shared_from_this(), fd, socket](const auto& error) {
                                     socket->is_write_waiting = false;
                                     if (!error && self->is_current(fd, socket)) self->process(ARES_SOCKET_BAD, fd);
@@ -162,11 +161,11 @@ void DnsLookup::on_socket_state(void* data, int fd, int readable, int writable) 
     return;
   }
   if (it == self.sockets_.end()) {
-    auto socket = std::make_shared<Socket>(self.executor_);
-    boost::system::error_code error;
-    socket->descriptor.assign(fd, error);
-    if (error) return;  // the question will time out
-    it = self.sockets_.emplace(fd, std::move(socket)).first;
+    try {
+      it = self.sockets_.emplace(fd, std::make_shared<Socket>(self.executor_, fd)).first;
+    } catch (const boost::system::system_error&) {
+      return;  // the question will time out
+    }
   }
   it->second->wants_read = readable != 0;
   it->second->wants_write = writable != 0;

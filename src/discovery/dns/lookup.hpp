@@ -10,7 +10,7 @@
 #include <string>
 
 #include "base/error.hpp"
-#include "net/reactor.hpp"
+#include "net/timer.hpp"
 
 struct ares_channeldata;
 

@@ -19,6 +19,7 @@
 #include "base/assert.hpp"
 #include "base/small_file.hpp"
 #include "discovery/candidate.hpp"
+#include "net/timer.hpp"
 
 namespace whitewater::discovery {
 
@@ -164,7 +165,7 @@ net::Awaitable<void> Round::run(std::vector<std::string>& servers, base::Instant
     }
     if (!is_next && has_failed()) break;
     const auto wake_at = is_next ? std::min(next_at, end) : end;
-    news_->expires_after(std::chrono::duration_cast<std::chrono::steady_clock::duration>(wake_at - time));
+    news_->expires_after(wake_at - time);
     co_await news_->async_wait(net::as_result);
     const auto state = co_await asio::this_coro::cancellation_state;
     if (state.cancelled() != asio::cancellation_type::none) {

@@ -52,9 +52,6 @@ KubernetesSource::KubernetesSource(net::Executor executor, KubernetesSourceOptio
       own_uid_(options_.own_uid),
       refusals_(executor),
       confirmed_at_(net::now()) {
-  news_.expires_at(net::Timer::time_point::max());
-  role_news_.expires_at(net::Timer::time_point::max());
-  refusals_.expires_at(net::Timer::time_point::max());
   set_.source = "kubernetes";
   set_.absence = "no pod with that name and an address";
 }

@@ -19,6 +19,7 @@
 #include "discovery/kubernetes/service_account.hpp"
 #include "discovery/kubernetes/watch_fsm.hpp"
 #include "discovery/peer_source.hpp"
+#include "net/timer.hpp"
 
 namespace whitewater::discovery {
 

@@ -48,8 +48,7 @@ HttpClientConnection::HttpClientConnection(Executor executor, Options options)
 HttpClientConnection::~HttpClientConnection() = default;
 
 void HttpClientConnection::close() {
-  error_code ignored;
-  socket_.close(ignored);  // without TLS's closing message: no request depends on it
+  socket_.close();  // without TLS's closing message: no request depends on it
   tls_.reset();
   buffer_.clear();
 }

@@ -13,8 +13,8 @@
 
 #include "net/http/message.hpp"
 #include "net/http/parser.hpp"
-#include "net/reactor.hpp"
 #include "net/read_buffer.hpp"
+#include "net/socket.hpp"
 #include "net/tls_context.hpp"
 
 namespace whitewater::net {

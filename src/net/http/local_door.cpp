@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "net/listen.hpp"
 #include "net/refusals.hpp"
 
 namespace whitewater::net {
@@ -25,15 +26,12 @@ bool is_own_user_or_root(int connection) {
 
 LocalDoor::LocalDoor(Executor executor, base::NodeId member, HttpServer& server, base::LogSink& sink)
     : server_(server), acceptor_(executor), connections_(executor) {
-  error_code error;
-  acceptor_.open({}, error);
-  if (!error) acceptor_.bind(LocalEndpoint(local_door_name(member)), error);
-  if (!error) acceptor_.listen(static_cast<int>(connections_max), error);
-  if (!error) return;
-  sink.warn("net", "cannot open the Unix socket for this member's own machine: `whitewater drain` may be refused",
-            {{"cause", error.message()}});
-  error_code ignored;
-  acceptor_.close(ignored);
+  if (auto listening = listen_at_name(executor, local_door_name(member), static_cast<int>(connections_max))) {
+    acceptor_ = std::move(*listening);
+  } else {
+    sink.warn("net", "cannot open the Unix socket for this member's own machine: `whitewater drain` may be refused",
+              {{"cause", listening.error().message()}});
+  }
 }
 
 Awaitable<void> LocalDoor::run() {
@@ -55,16 +53,7 @@ Awaitable<void> LocalDoor::accept_loop() {
       ++count_of(is_full ? RefusalKind::connection_limit : RefusalKind::connection_not_admitted);
       continue;
     }
-    // The HTTP server reads and writes a TcpSocket, whatever kind of stream the descriptor is.
-    TcpSocket socket(acceptor_.get_executor());
-    const int descriptor = accepted.release(error);
-    if (error) continue;
-    socket.assign(Tcp::v4(), descriptor, error);
-    if (error) {
-      ::close(descriptor);
-      continue;
-    }
-    connections_.spawn(server_.serve_local(std::move(socket)));
+    connections_.spawn(server_.serve_local(std::move(accepted)));
   }
 }
 

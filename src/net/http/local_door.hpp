@@ -6,7 +6,6 @@
 // and serves this process's user and root. Owned by the server; reactor thread.
 #pragma once
 
-#include <boost/asio/local/stream_protocol.hpp>
 #include <string>
 
 #include "base/ids.hpp"
@@ -17,7 +16,6 @@
 
 namespace whitewater::net {
 
-using LocalEndpoint = asio::local::stream_protocol::endpoint;
 class LocalDoor {
  public:
   // If the socket cannot be opened a log line says so, and run() returns at once.
@@ -26,11 +24,10 @@ class LocalDoor {
   Awaitable<void> run();
 
  private:
-  using Acceptor = asio::basic_socket_acceptor<asio::local::stream_protocol, Executor>;
   Awaitable<void> accept_loop();
 
   HttpServer& server_;
-  Acceptor acceptor_;
+  TcpAcceptor acceptor_;
   TaskGroup connections_;
 };
 

@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "base/codec.hpp"
+#include "net/socket_util.hpp"
 #include "net/timeout.hpp"
 
 namespace whitewater::net {
@@ -182,8 +183,7 @@ Awaitable<void> PeerLink::write_loop(FrameStream* stream) {
     while (queue_.empty() && !is_ping_due_ && !is_renewing_) co_await wake_writer_.wait();
     is_renewing_ = is_renewing_ || stream->stream().is_withdrawn();
     if (is_renewing_) {
-      error_code ignored;
-      stream->socket().shutdown(TcpSocket::shutdown_send, ignored);
+      end_sending(stream->socket());
       co_return;
     }
     if (!is_encrypted() && !options_.gate->may_dial_plain()) fail(base::Errc::not_trusted);
@@ -243,7 +243,7 @@ Awaitable<void> PeerLink::ping_loop() {
 }
 
 Awaitable<void> PeerLink::wait_backoff() {
-  backoff_timer_.expires_after(std::chrono::duration_cast<std::chrono::steady_clock::duration>(backoff_.take_wait()));
+  backoff_timer_.expires_after(backoff_.take_wait());
   // redial_soon() cuts this short. After a cancellation of the coroutine the next await throws.
   co_await backoff_timer_.async_wait(as_result);
 }

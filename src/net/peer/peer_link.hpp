@@ -18,6 +18,7 @@
 #include "net/peer/peer_gate.hpp"
 #include "net/peer/send_queue.hpp"
 #include "net/task_group.hpp"
+#include "net/timer.hpp"
 
 namespace whitewater::net {
 

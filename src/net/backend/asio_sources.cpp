@@ -1,11 +1,11 @@
-// Asio's own sources for this reactor, compiled once.
+// Asio's own sources for this backend.
 #include <liburing.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <limits>
 
-#include "net/reactor.hpp"
+#include "net/timer.hpp"
 
 namespace {
 
@@ -23,6 +23,16 @@ inline int whitewater_ring_init(unsigned entries, io_uring* ring, unsigned flags
 #define io_uring_queue_init whitewater_ring_init
 
 #include <boost/asio/impl/src.hpp>
+
+std::string_view whitewater::net::reactor_name() {
+#if defined(BOOST_ASIO_HAS_IO_URING_AS_DEFAULT)
+  return "io_uring";
+#elif defined(BOOST_ASIO_HAS_EPOLL)
+  return "epoll";
+#else
+#error "neither io_uring nor epoll: this platform has no reactor that Whitewater is tested on"
+#endif
+}
 
 // Asio sets up its ring with the first object that needs it.
 std::unique_ptr<whitewater::net::IoContext> whitewater::net::make_small_reactor() {
