@@ -35,17 +35,26 @@ MAY_INCLUDE = {
     "auth": {"api/json", "base", "net"},
     "options": {"base", "core", "discovery", "discovery/dns", "discovery/kubernetes", "log", "net"},
     "watch": {"api", "base", "kv"},
-    "service": {"api", "api/json", "auth", "backup", "base", "core", "kv", "net", "replica", "status", "watch"},
-    "service/remote": {"base", "net", "service"},
-    "gateway": {"api", "net/http", "service"},
-    "gateway/grpc": {"api", "base", "gateway", "net", "net/http2", "service"},
-    "gateway/http": {"api/json", "gateway", "net", "net/http", "service", "status"},
+    "service": {"api", "api/json", "auth", "backup", "base", "core", "kv", "net", "replica", "service/call", "service/kv", "status", "watch"},
+    "service/call": {"api", "base", "net", "replica", "service", "service/kv", "status"},
+    "service/kv": {"api", "base", "kv", "net", "service", "service/call"},
+    "service/remote": {"base", "net", "service/call"},
+    "gateway": {"api", "net/http", "service/call"},
+    "gateway/grpc": {"api", "base", "gateway", "net", "net/http2", "service/call"},
+    "gateway/http": {"api/json", "gateway", "net", "net/http", "service/call", "status"},
     "runtime": {"backup", "base", "core", "discovery", "founding", "kv", "kv/rocksdb", "log", "net", "net/peer", "options", "replica", "service"},
     "cluster": {"api", "base", "core", "discovery", "discovery/dns", "founding", "net", "net/peer", "options", "replica", "runtime", "status"},
     "client": {"api", "api/json", "base", "net", "net/http", "options", "status"},
     "cli": {"api", "api/json", "backup", "base", "client", "core", "discovery", "discovery/kubernetes", "kv", "log", "net", "options", "runtime", "status"},
     "etcd": {"api", "backup", "base", "log", "net", "options"},
-    "server": {"api", "auth", "backup", "base", "cli", "cluster", "core", "discovery", "discovery/dns", "discovery/kubernetes", "founding", "gateway/grpc", "gateway/http", "kv", "kv/rocksdb", "log", "net", "net/http", "net/http2", "net/peer", "options", "replica", "runtime", "service", "service/remote", "status"},
+    "server": {"api", "auth", "backup", "base", "cli", "cluster", "discovery", "kv", "kv/rocksdb", "log", "net", "options", "replica", "runtime",
+               "server/frontend", "server/peering", "server/status", "service", "status"},
+    "server/frontend": {"base", "discovery/dns", "gateway/grpc", "gateway/http", "net", "net/http", "net/http2", "net/peer", "options", "server",
+                        "service", "service/remote", "status"},
+    "server/peering": {"api", "backup", "base", "cluster", "core", "discovery", "discovery/kubernetes", "kv", "net", "net/http", "net/peer",
+                       "options", "replica", "runtime", "server", "server/status", "status"},
+    "server/status": {"base", "discovery", "founding", "kv", "log", "net", "net/http", "net/peer", "replica", "runtime", "server", "server/peering",
+                      "service", "status"},
 }
 
 # Of another layer, only these headers: the pure values that the architecture page names.
@@ -70,8 +79,8 @@ ONLY_HEADERS = {
 # Only values cross between the gateways and the services. Of the folders whose objects live on the replica's thread, a
 # gateway reaches only these headers, however many others lie between.
 BEHIND_BOUNDARY = re.compile(r"(core|kv|log|replica|service|watch)/|status/(server_)?metrics\.hpp$")
-BOUNDARY = {"kv/command_codec.hpp", "kv/types.hpp", "replica/stage_times.hpp", "service/boundary.hpp", "service/call.hpp",
-            "service/stream.hpp"}
+BOUNDARY = {"kv/command_codec.hpp", "kv/types.hpp", "replica/stage_times.hpp", "service/call/boundary.hpp",
+            "service/call/call.hpp", "service/call/stream.hpp"}
 
 # What pure code must not see.
 IMPURE = [
@@ -94,7 +103,7 @@ BACKEND_TYPE = re.compile(r"\b([Tt]cp|stream_protocol)::(socket|acceptor|resolve
 
 # The folders that are pure as a whole, and those that do I/O as a whole.
 PURE_FOLDERS = {"core", "replica", "api", "status", "ui", "watch"}
-IO_FOLDERS = {"gateway", "gateway/grpc", "gateway/http", "kv/rocksdb", "runtime", "server", "service", "service/remote"}
+IO_FOLDERS = re.compile(r"(gateway|kv/rocksdb|runtime|server|service)/")
 
 # The I/O half of a folder that has both halves: one line "folder/file  reason" each, patterns allowed. Everything else in
 # such a folder is pure. Kept exact on purpose: a new I/O file is a decision, and that list is where it is taken.
@@ -137,7 +146,7 @@ def layer_of(path):
 
 
 def is_io_file(relative, exceptions):
-    return layer_of(relative) in IO_FOLDERS or relative in exceptions
+    return bool(IO_FOLDERS.match(relative)) or relative in exceptions
 
 
 def problems_of_file(root, path, exceptions, arrows):
@@ -181,7 +190,7 @@ def crossings(root, path):
                 continue
             seen.add(header)
             if BEHIND_BOUNDARY.match(header) and header not in BOUNDARY:
-                yield f"src/{' -> '.join([*way, header])}: a gateway sees only service/boundary.hpp and the values that cross it"
+                yield f"src/{' -> '.join([*way, header])}: a gateway sees only service/call/boundary.hpp and the values that cross it"
             else:
                 ways.append([*way, header])
 

@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "net/http/message.hpp"
-#include "service/call.hpp"
+#include "service/call/call.hpp"
 
 namespace whitewater::gateway {
 

@@ -3,13 +3,13 @@ ww_library(ww_log_sink SOURCES fail_stop.cpp log_sink.cpp LINK ww_base spdlog::s
 
 # One member: the wiring of all layers, and the executables whitewater (io_uring) and whitewater-epoll.
 ww_library(ww_server ASIO COLD
-  # Files that include the same headers stand together, because the release build compiles several as one.
-  SOURCES ending.cpp operator_pages.cpp own_facts.cpp parts.cpp process_host.cpp startup.cpp
-          users.cpp watches.cpp frontend.cpp facts.cpp listen_addresses.cpp watched_tls.cpp
-          introduce.cpp joining.cpp large_requests.cpp member_gate.cpp member_rows.cpp new_cluster.cpp
-          peer_calls.cpp peer_search.cpp peering.cpp placement.cpp running_member.cpp own_attributes.cpp
-          context.cpp disk.cpp etcd_guard.cpp etcd_import.cpp log_beginning.cpp restore_inbox.cpp
-          stop_order.cpp systemd.cpp usage.cpp client_servers.cpp network_thread.cpp
+  SOURCES ending.cpp housekeeping.cpp parts.cpp process_host.cpp startup.cpp users.cpp watched_tls.cpp context.cpp
+          frontend/client_servers.cpp frontend/frontend.cpp frontend/listen_addresses.cpp frontend/network_thread.cpp
+          status/facts.cpp status/member_rows.cpp status/operator_pages.cpp status/own_facts.cpp status/usage.cpp
+          peering/introduce.cpp peering/joining.cpp peering/large_requests.cpp peering/log_beginning.cpp
+          peering/member_gate.cpp peering/own_attributes.cpp peering/peer_calls.cpp peering/peer_search.cpp
+          peering/peering.cpp peering/placement.cpp peering/running_member.cpp
+          disk.cpp etcd_guard.cpp etcd_import.cpp new_cluster.cpp restore_inbox.cpp stop_order.cpp systemd.cpp
   LINK ww_cluster_io ww_discovery_setup ww_gateway ww_service)
 ww_library(ww_main ASIO COLD SOURCES main.cpp allocator.cpp LINK ww_cli ww_discover ww_log_sink ww_process ww_server)
 if(NOT WHITEWATER_SANITIZER)  # the sanitizers have an allocator of their own

@@ -9,8 +9,8 @@
 #include "options/discovery_setup.hpp"
 #include "runtime/new_cluster_files.hpp"
 #include "runtime/whole_file.hpp"
-#include "server/own_attributes.hpp"
-#include "server/peering.hpp"
+#include "server/peering/own_attributes.hpp"
+#include "server/peering/peering.hpp"
 
 namespace whitewater::server {
 namespace {

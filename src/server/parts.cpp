@@ -1,8 +1,8 @@
 #include "server/parts.hpp"
 
-#include "server/own_facts.hpp"
+#include "server/housekeeping.hpp"
+#include "server/status/own_facts.hpp"
 #include "server/users.hpp"
-#include "server/watches.hpp"
 
 namespace whitewater::server {
 namespace {

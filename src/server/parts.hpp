@@ -11,11 +11,11 @@
 #include "options/config_watch.hpp"
 #include "runtime/store_check.hpp"
 #include "server/ending.hpp"
-#include "server/frontend.hpp"
-#include "server/operator_pages.hpp"
-#include "server/peering.hpp"
+#include "server/frontend/frontend.hpp"
+#include "server/peering/peering.hpp"
 #include "server/process_host.hpp"
 #include "server/restore_inbox.hpp"
+#include "server/status/operator_pages.hpp"
 #include "service/services.hpp"
 
 namespace whitewater::server {

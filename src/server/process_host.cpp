@@ -1,10 +1,10 @@
 #include "server/process_host.hpp"
 
 #include "base/url.hpp"
-#include "server/large_requests.hpp"
-#include "server/own_attributes.hpp"
-#include "server/own_facts.hpp"
 #include "server/parts.hpp"
+#include "server/peering/large_requests.hpp"
+#include "server/peering/own_attributes.hpp"
+#include "server/status/own_facts.hpp"
 
 namespace whitewater::server {
 namespace {

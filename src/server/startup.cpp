@@ -1,9 +1,9 @@
 #include "server/startup.hpp"
 
-#include "server/joining.hpp"
+#include "server/housekeeping.hpp"
 #include "server/new_cluster.hpp"
 #include "server/parts.hpp"
-#include "server/watches.hpp"
+#include "server/peering/joining.hpp"
 
 namespace whitewater::server {
 

@@ -1,7 +1,7 @@
 # etcd's services, one function for each method, without HTTP or gRPC.
 ww_library(ww_service ASIO
-  SOURCES boundary.cpp direct_call.cpp dispatcher.cpp encoded_pairs.cpp guard.cpp host.cpp kv_service.cpp lease_renewals.cpp
-          lease_service.cpp pair_reader.cpp range_pieces.cpp read_pacer.cpp txn_reader.cpp unary_call.cpp watch_service.cpp
+  SOURCES call/boundary.cpp kv/direct_call.cpp call/dispatcher.cpp kv/encoded_pairs.cpp guard.cpp host.cpp kv/kv_service.cpp lease_renewals.cpp
+          lease_service.cpp kv/pair_reader.cpp kv/range_pieces.cpp kv/read_pacer.cpp kv/txn_reader.cpp call/unary_call.cpp watch_service.cpp
           remote/boundary.cpp remote/calls.cpp remote/crossing.cpp remote/streams.cpp
   LINK ww_auth ww_net_io ww_replica ww_status ww_watch)
 

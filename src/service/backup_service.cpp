@@ -6,7 +6,7 @@
 #include "net/timeout.hpp"
 #include "net/worker_thread.hpp"
 #include "service/guard.hpp"
-#include "service/read_pacer.hpp"
+#include "service/kv/read_pacer.hpp"
 
 namespace whitewater::service {
 namespace {

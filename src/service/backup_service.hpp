@@ -8,9 +8,9 @@
 
 #include "kv/held_revisions.hpp"
 #include "net/token_bucket.hpp"
+#include "service/call/stream.hpp"
 #include "service/host.hpp"
 #include "service/messages.hpp"
-#include "service/stream.hpp"
 
 namespace whitewater::service {
 

@@ -2,7 +2,7 @@
 // thread. The rules of a change are the cluster's own (core, cluster).
 #pragma once
 
-#include "service/call.hpp"
+#include "service/call/call.hpp"
 #include "service/host.hpp"
 #include "service/messages.hpp"
 

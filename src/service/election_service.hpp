@@ -3,7 +3,7 @@
 #pragma once
 
 #include "api/proto/election.pb.h"
-#include "service/stream.hpp"
+#include "service/call/stream.hpp"
 #include "service/turns.hpp"
 
 namespace whitewater::service {

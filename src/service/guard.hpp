@@ -14,7 +14,7 @@
 #include "base/line_limiter.hpp"
 #include "base/log_line.hpp"
 #include "kv/rights.hpp"
-#include "service/call.hpp"
+#include "service/call/call.hpp"
 #include "service/host.hpp"
 
 namespace whitewater::service {

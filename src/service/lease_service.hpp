@@ -4,11 +4,11 @@
 
 #include "api/encoded.hpp"
 #include "base/rng.hpp"
-#include "service/call.hpp"
+#include "service/call/call.hpp"
+#include "service/call/stream.hpp"
 #include "service/host.hpp"
 #include "service/lease_renewals.hpp"
 #include "service/messages.hpp"
-#include "service/stream.hpp"
 
 namespace whitewater::service {
 

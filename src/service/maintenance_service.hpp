@@ -1,7 +1,7 @@
 // MaintenanceService: etcd's service Maintenance, as far as it is served. Owned by Services; reactor thread.
 #pragma once
 
-#include "service/call.hpp"
+#include "service/call/call.hpp"
 #include "service/host.hpp"
 #include "service/messages.hpp"
 

@@ -6,7 +6,7 @@
 #include "net/keys.hpp"
 #include "service/auth_service.hpp"
 #include "service/backup_service.hpp"
-#include "service/boundary.hpp"
+#include "service/call/boundary.hpp"
 #include "service/commit_probe.hpp"
 #include "service/operator_view.hpp"
 #include "service/shared_overview.hpp"

@@ -1,9 +1,9 @@
 #include "service/services.hpp"
 
 #include "service/auth_service.hpp"
+#include "service/call/handlers.hpp"
 #include "service/cluster_service.hpp"
 #include "service/election_service.hpp"
-#include "service/handlers.hpp"
 #include "service/lock_service.hpp"
 #include "service/maintenance_service.hpp"
 #include "service/operator_service.hpp"

@@ -5,9 +5,9 @@
 #include <memory>
 
 #include "net/task_group.hpp"
-#include "service/boundary.hpp"
+#include "service/call/boundary.hpp"
 #include "service/guard.hpp"
-#include "service/kv_service.hpp"
+#include "service/kv/kv_service.hpp"
 #include "service/operator_view.hpp"
 #include "service/watch_service.hpp"
 #include "status/server_metrics.hpp"

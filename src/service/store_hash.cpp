@@ -3,7 +3,7 @@
 #include "base/crc32c.hpp"
 #include "kv/range_read.hpp"
 #include "kv/record.hpp"
-#include "service/read_pacer.hpp"
+#include "service/kv/read_pacer.hpp"
 
 namespace whitewater::service {
 namespace {

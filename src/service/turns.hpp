@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "service/kv_service.hpp"
+#include "service/kv/kv_service.hpp"
 #include "service/lease_service.hpp"
 #include "service/local_watch.hpp"
 

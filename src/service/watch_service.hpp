@@ -10,8 +10,8 @@
 #include "base/rng.hpp"
 #include "net/client_share.hpp"
 #include "net/pacer.hpp"
+#include "service/call/stream.hpp"
 #include "service/host.hpp"
-#include "service/stream.hpp"
 #include "watch/watch_counts.hpp"
 
 namespace whitewater::watch {

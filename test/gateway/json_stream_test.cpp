@@ -6,7 +6,7 @@
 #include "net/http2/http_bridge.hpp"
 #include "net/http2_client.hpp"
 #include "net/http_fixture.hpp"
-#include "service/handlers.hpp"
+#include "service/call/handlers.hpp"
 #include "service/solo_host.hpp"
 
 using namespace whitewater;

@@ -9,7 +9,7 @@
 #include "catch.hpp"
 #include "founding/bootstrap.hpp"
 #include "net/reactor_fixture.hpp"
-#include "server/log_beginning.hpp"
+#include "server/peering/log_beginning.hpp"
 
 namespace whitewater::server {
 namespace {

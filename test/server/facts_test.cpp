@@ -1,5 +1,5 @@
 // What a member says of itself, from facts alone: no process, no socket.
-#include "server/facts.hpp"
+#include "server/status/facts.hpp"
 
 #include <algorithm>
 

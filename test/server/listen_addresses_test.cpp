@@ -1,5 +1,5 @@
 // Which addresses a member takes beside the one that it is told: all of its own pod's, and no others.
-#include "server/listen_addresses.hpp"
+#include "server/frontend/listen_addresses.hpp"
 
 #include "catch.hpp"
 #include "net/reactor_fixture.hpp"

@@ -6,11 +6,11 @@
 #include "catch.hpp"
 #include "kv/command_codec.hpp"
 #include "net/reactor_fixture.hpp"
-#include "server/frontend.hpp"
-#include "server/joining.hpp"
-#include "server/member_rows.hpp"
-#include "server/peering.hpp"
+#include "server/frontend/frontend.hpp"
+#include "server/peering/joining.hpp"
+#include "server/peering/peering.hpp"
 #include "server/restore_inbox.hpp"
+#include "server/status/member_rows.hpp"
 #include "service/solo_services.hpp"
 
 namespace whitewater::server {

@@ -1,6 +1,6 @@
 // KvService on a replica without sockets: the order in which a call is refused, what goes through the log, and what an
 // answer may hold.
-#include "service/kv_service.hpp"
+#include "service/kv/kv_service.hpp"
 
 #include <functional>
 #include <utility>

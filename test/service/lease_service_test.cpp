@@ -8,7 +8,7 @@
 #include "catch.hpp"
 #include "net/reactor_fixture.hpp"
 #include "net/task_group.hpp"
-#include "service/kv_service.hpp"
+#include "service/kv/kv_service.hpp"
 #include "service/solo_host.hpp"
 
 namespace whitewater::service {

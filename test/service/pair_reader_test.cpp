@@ -1,5 +1,5 @@
 // PairReader on a replica without sockets: one revision whatever happens meanwhile, and a bound for what it holds.
-#include "service/pair_reader.hpp"
+#include "service/kv/pair_reader.hpp"
 
 #include "api/proto/rpc.pb.h"
 #include "catch.hpp"

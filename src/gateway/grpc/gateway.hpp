@@ -4,7 +4,7 @@
 
 #include "gateway/grpc/call.hpp"
 #include "net/http2/server.hpp"
-#include "service/boundary.hpp"
+#include "service/call/boundary.hpp"
 
 namespace whitewater::gateway {
 

@@ -7,7 +7,7 @@
 
 #include "api/json/event_cache.hpp"
 #include "net/http/server.hpp"
-#include "service/boundary.hpp"
+#include "service/call/boundary.hpp"
 
 namespace whitewater::gateway {
 

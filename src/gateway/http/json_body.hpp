@@ -5,7 +5,7 @@
 
 #include "api/json/codec.hpp"
 #include "net/http/body.hpp"
-#include "service/boundary.hpp"
+#include "service/call/boundary.hpp"
 
 namespace whitewater::gateway {
 

@@ -8,7 +8,7 @@
 
 #include "api/json/event_cache.hpp"
 #include "net/http/message.hpp"
-#include "service/boundary.hpp"
+#include "service/call/boundary.hpp"
 
 namespace whitewater::gateway {
 

@@ -8,7 +8,7 @@
 #include "net/memory_share.hpp"
 #include "net/task_group.hpp"
 #include "net/watchdog.hpp"
-#include "service/boundary.hpp"
+#include "service/call/boundary.hpp"
 
 namespace whitewater::service {
 

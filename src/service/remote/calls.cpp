@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "service/unary_call.hpp"
+#include "service/call/unary_call.hpp"
 
 namespace whitewater::service {
 namespace {

@@ -9,7 +9,7 @@
 #include "net/mailbox.hpp"
 #include "net/task_group.hpp"
 #include "net/watchdog.hpp"
-#include "service/dispatcher.hpp"
+#include "service/call/dispatcher.hpp"
 
 namespace whitewater::service {
 

@@ -1,0 +1,256 @@
+#include "server/frontend/frontend.hpp"
+
+#include <algorithm>
+
+#include "base/small_file.hpp"
+#include "discovery/dns/guesses.hpp"
+#include "net/refusals.hpp"
+#include "net/server_tls.hpp"
+#include "net/timeout.hpp"
+#include "server/frontend/listen_addresses.hpp"
+#include "service/guard.hpp"
+#include "status/member_table.hpp"
+
+namespace whitewater::server {
+namespace {
+
+constexpr std::size_t silent_connection_bytes = 16UL << 10;
+constexpr base::Duration silence_poll_interval = base::milliseconds(5);
+constexpr base::Duration catch_up_poll_interval = base::milliseconds(20);
+constexpr base::Duration last_answer_time = base::milliseconds(250);
+// A client that has just connected sends its first request at once, unless its machine is busy.
+constexpr base::Duration first_request_time = base::seconds(2);
+constexpr base::Duration overload_look_interval = base::milliseconds(250);
+// Longer than stalled clients may hold memory, so that only what the member cannot mend makes it unready.
+constexpr base::Duration overload_time_min = base::seconds(3);
+constexpr base::Duration eviction_report_time = base::seconds(600);
+
+net::Page page_of(bool accepts_plain_peers, std::string_view method, std::string_view target) {
+  if (target == status::own_row_target && accepts_plain_peers) return net::Page::open_row;
+  if (target == "/version") return net::Page::version;
+  const status::Route route = status::route(method, target, {});
+  if (status::leads_to<status::Probe, status::MetricsPage>(route)) {
+    return net::Page::monitoring;
+  }
+  const bool is_of_members = status::leads_to<status::MemberTablePage, status::ClosureRequest>(route);
+  return is_of_members ? net::Page::of_members : net::Page::other;
+}
+
+// An operator needs the metrics, `doctor` and the cluster page most when clients have taken every connection.
+bool is_probe(std::string_view method, std::string_view target) {
+  return status::parse_probe(method, target).has_value() || target == status::own_row_target || target == "/ui" ||
+         target.starts_with("/ui/") ||
+         status::leads_to<status::MetricsPage, status::DoctorPage, status::OverviewPage, status::ViewerLogin,
+                          status::DoorPage>(status::route(method, target, {}));
+}
+
+std::unique_ptr<WatchedTls> watch_client_tls(const options::Options& options, base::LogSink& sink) {
+  const options::TlsFiles files{options.cert_file, options.key_file, options.trusted_ca_file, options.client_crl_file};
+  if (files.empty()) return nullptr;
+  const net::ServerTlsRules rules{options.tls_min_version, options.tls_max_version, options.cipher_suites,
+                                  options.client_cert_allowed_hostname};
+  const auto make = [rules](const net::TlsTexts& texts) { return net::make_server_tls(texts, rules); };
+  return std::make_unique<WatchedTls>("clients", files, make, sink);
+}
+
+void add_refusal_metrics(status::Registry& registry) {
+  for (const net::RefusalRow& row : net::refusal_rows) {
+    registry.counter_callback("whitewater_refusals_total",
+                              "Refusals that are not the code of a call, by what was refused and why.",
+                              [&count = net::count_of(row.refusal)] { return static_cast<double>(count); },
+                              {{"of", std::string(row.of)}, {"cause", std::string(row.cause)}});
+  }
+}
+
+}  // namespace
+
+Frontend::Frontend(Context& context, base::NodeId node, service::Services& services, const net::PeerGate& gate,
+                   net::StreamHandler* members)
+    : context_(context),
+      guard_(services.guard()),
+      gate_(gate),
+      client_tls_(watch_client_tls(context.options, context.sink)),
+      servers_(context, context.executor, context.watchdog, services.boundary()) {
+  const auto hosts = base::read_small_file(context.options.hosts_file, discovery::hosts_file_bytes_max);
+  listener_ = std::make_unique<net::Listener>(context.executor, listen_addresses(context.options, hosts.text),
+                                              net::ListenerHandlers{members, &servers_.http, &servers_.http2},
+                                              context.sink, listener_options());
+  etcd_port_ = report_listener(*listener_, context.sink);
+  // The finding would send etcd's clients to the members' address.
+  if (context.options.separate_ports) etcd_port_.reason.clear();
+  local_door_ = std::make_unique<net::LocalDoor>(context.executor, node, servers_.http, context.sink);
+  make_threads(services);
+  add_refusal_metrics(context.registry);
+}
+
+void Frontend::make_threads(service::Services& services) {
+  net::ListenerOptions options = listener_options();
+  options.page_of = [this](std::string_view method, std::string_view target) {
+    return page_of(accepts_plain_peers_, method, target);
+  };
+  try {
+    while (threads_.size() < context_.options.network_threads) {
+      threads_.push_back(
+          std::make_unique<NetworkThread>(context_, services.dispatcher(), options, listener_->counters(),
+                                          client_tls_ ? net::for_another_thread(client_tls_->context()) : nullptr));
+    }
+  } catch (const boost::system::system_error& refusal) {
+    context_.sink.warn(
+        "server",
+        "fewer network threads than wanted: the kernel refuses another event loop. Raise the limits of locked memory (ulimit -l) and open files, or lower --network-threads",
+        {{"cause", refusal.code().message()},
+         {"threads", threads_.size()},
+         {"wanted", context_.options.network_threads}});
+  }
+  if (threads_.empty()) return;
+  context_.sink.info("server", "network threads serve the clients", {{"threads", threads_.size()}});
+  listener_->move_clients_by([this](net::MovedConnection connection) { move_client(std::move(connection)); });
+  if (!client_tls_) return;
+  client_tls_->on_look_call([this](bool has_new_context) {
+    for (const auto& thread : threads_)
+      thread->review_tls(has_new_context ? net::for_another_thread(client_tls_->context()) : nullptr);
+  });
+}
+
+void Frontend::move_client(net::MovedConnection connection) {
+  accepts_plain_peers_ = gate_.may_dial_plain();
+  (*std::ranges::min_element(threads_, {}, &NetworkThread::connections))->take_over(std::move(connection));
+}
+
+void Frontend::at_all_servers(const std::function<void(ClientServers&)>& work) {
+  work(servers_);
+  for (const auto& thread : threads_) thread->at_servers(work);
+}
+
+net::HttpServerCounters Frontend::http_counters() const {
+  net::HttpServerCounters sum = servers_.http.counters();
+  for (const auto& thread : threads_) sum.add(thread->http_counters());
+  return sum;
+}
+
+net::HttpServerCounters Frontend::traffic() const {
+  net::HttpServerCounters sum = servers_.traffic();
+  for (const auto& thread : threads_) sum.add(thread->traffic());
+  return sum;
+}
+
+// Also those that have left the listener and have not reached a server yet. No other count holds them.
+std::size_t Frontend::connections_of_threads() const {
+  std::size_t sum = 0;
+  for (const auto& thread : threads_) sum += thread->connections();
+  return sum;
+}
+
+net::ListenerOptions Frontend::listener_options() {
+  net::ListenerOptions listener;
+  listener.client_connections_max = context_.options.max_connections;
+  listener.clients = &context_.clients;
+  // When a member has ended, its clients come to another one at once, and their first bytes a little later.
+  listener.unsniffed_connections_max = std::max<std::size_t>(
+      listener.unsniffed_connections_max,
+      std::min(context_.options.max_connections / 4, context_.budget.reserve_bytes / silent_connection_bytes));
+  listener.is_probe = is_probe;
+  if (client_tls_) listener.tls = [this] { return client_tls_->context(); };
+  if (gate_.tls()) listener.member_tls = [this] { return gate_.tls(); };
+  listener.page_of = [this](std::string_view method, std::string_view target) {
+    return page_of(gate_.may_dial_plain(), method, target);
+  };
+  return listener;
+}
+
+void Frontend::start() {
+  for (std::size_t i = 0; i < threads_.size(); ++i) context_.tasks.spawn(threads_[i]->run(i));
+  at_all_servers([](ClientServers& servers) { servers.http2.set_holding(true); });
+  context_.tasks.spawn(hold_until_caught_up());
+  context_.tasks.spawn(listener_->run());
+  context_.tasks.spawn(local_door_->run());
+  if (client_tls_) context_.tasks.spawn(client_tls_->run());
+}
+
+// etcd's Go client gives every member that has answered its connection a share of the calls, whatever becomes of them. A
+// member that has caught up once goes on serving without a leader, as etcd's do: its store is of use for serializable reads.
+net::Awaitable<void> Frontend::hold_until_caught_up() {
+  for (bool holds = true;; co_await net::sleep_for(catch_up_poll_interval)) {
+    if (holds == guard_.serves_clients()) {
+      holds = !holds;
+      at_all_servers([holds](ClientServers& servers) { servers.http2.set_holding(holds); });
+    }
+    if (guard_.has_caught_up()) co_return;
+  }
+}
+
+std::string Frontend::exhausted_share() {
+  if (context_.clients.is_exhausted()) return "connections";
+  if (context_.answers.is_exhausted()) return "answers";
+  return context_.bodies.is_exhausted() ? "request bodies" : "";
+}
+
+net::Awaitable<void> Frontend::watch_overload() {
+  base::Instant had_room_at = net::now();
+  while (true) {
+    co_await net::sleep_for(overload_look_interval);
+    const std::string share = exhausted_share();
+    const base::Instant now = net::now();
+    if (share.empty()) had_room_at = now;
+    overload_ = now - had_room_at < overload_time_min ? "" : "clients hold all the memory for " + share;
+  }
+}
+
+void Frontend::set_draining(bool is_draining) {
+  at_all_servers([is_draining](ClientServers& servers) { servers.set_draining(is_draining); });
+}
+
+net::Awaitable<bool> Frontend::finish_requests(base::Duration limit, std::size_t staying,
+                                               std::function<void()> end_waits) {
+  const base::Instant give_up = net::now() + limit;
+  listener_->stop_accepting();
+  // Wait for up to 250 ms: a busy client sends one more request in this time, and the answer tells it to disconnect.
+  // Only idle connections are cut.
+  (void)co_await net::with_timeout(wait_answered(staying), std::min<base::Duration>(limit, last_answer_time));
+  at_all_servers([](ClientServers& servers) { servers.http.end_idle(); });
+  end_waits();
+  // No request may begin after this function: a removed member gets no results for the proposals that it forwards.
+  const base::Instant heard_by = net::now() + std::min<base::Duration>(limit / 2, first_request_time);
+  while (listener_->has_silent() && net::now() < heard_by) co_await net::sleep_for(silence_poll_interval);
+  listener_->end_silent();
+  for (const auto& thread : threads_) thread->end_silent();
+  at_all_servers([](ClientServers& servers) { servers.http2.end_streams(); });
+  const base::Duration remaining = std::max<base::Duration>(give_up - net::now(), base::milliseconds(1));
+  co_return (co_await net::with_timeout(wait_drained(staying), remaining)).has_value();
+}
+
+// Waits until no more clients of HTTP/1.1 than `staying` are connected, but for new ones that have not sent anything.
+net::Awaitable<base::Result<void>> Frontend::wait_answered(std::size_t staying) {
+  co_await servers_.http.drained(staying);
+  while (http_counters().open_connections > staying) co_await net::sleep_for(silence_poll_interval);
+  co_return base::Result<void>{};
+}
+
+net::Awaitable<base::Result<void>> Frontend::wait_drained(std::size_t staying) {
+  (void)co_await wait_answered(staying);
+  co_await servers_.http2.drained(staying);
+  while (connections_of_threads() > staying) co_await net::sleep_for(silence_poll_interval);
+  co_return base::Result<void>{};
+}
+
+void Frontend::add_facts(status::DoctorInput& facts) const {
+  const net::ClientShare::Evictions evictions = context_.clients.evictions();
+  const bool is_recent = net::now() - evictions.last_at < eviction_report_time;
+  facts.clients = {context_.clients.is_crowded(), context_.clients.describe_largest(),
+                   is_recent ? evictions.last_client : ""};
+  facts.etcd_port = etcd_port_;
+  if (client_tls_) facts.certificate = client_tls_->state();
+  const net::PortCredentials credentials{.has_client_tls = client_tls_ != nullptr,
+                                         .asks_client_certificate = !context_.options.trusted_ca_file.empty(),
+                                         .has_member_tls = gate_.tls() != nullptr,
+                                         .accepts_plain_peers = gate_.may_dial_plain()};
+  for (const net::ListenAddress& address : listener_->addresses()) {
+    // A socket file is guarded by its permissions.
+    const bool is_plain =
+        net::plain_clients_of(address.policy) != net::PlainText::of_nobody && address.socket_file.empty();
+    facts.listeners.push_back(
+        {describe(address), describe(address.policy, credentials), credentials.asks_client_certificate && is_plain});
+  }
+}
+
+}  // namespace whitewater::server

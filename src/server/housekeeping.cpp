@@ -1,0 +1,120 @@
+#include "server/housekeeping.hpp"
+
+#include "server/parts.hpp"
+#include "server/peering/introduce.hpp"
+#include "server/status/own_facts.hpp"
+#include "server/systemd.hpp"
+
+namespace whitewater::server {
+namespace {
+
+constexpr base::Duration watch_files_interval = base::seconds(1);
+constexpr base::Duration watch_interval = base::milliseconds(100);
+constexpr base::Duration note_interval = base::seconds(1);
+constexpr base::Duration look_at_store_interval = base::seconds(5);
+constexpr base::Duration late_write_min = base::milliseconds(100);
+
+void log_first_steps(const Parts& parts) {
+  const std::string& address = parts.peering->advertise;
+  parts.context.sink.info(
+      "server", "try `whitewater put greeting hello --endpoints " + address + "`, and open http://" + address +
+                    "/ui. Ctrl-C stops this member. Its data stays in " + parts.context.options.data_dir);
+}
+
+// A line whenever other checks fail than before. Compares the names of the checks, not their texts: these count up while
+// a member catches up.
+void log_readiness(const Parts& parts, const Facts& facts, std::string& last_failing) {
+  std::string failing;
+  for (const status::CheckResult& check : status::run_checks(status::ProbeKind::readyz, health_of(facts))) {
+    if (!check.error.empty()) failing += std::string(check.name) + " ";
+  }
+  if (failing == last_failing) return;
+  if (failing.empty()) {
+    const auto since_start = net::now() - parts.context.started;
+    // etcd's own test suites wait for these words.
+    parts.context.sink.info("server", "ready to serve client requests",
+                            {{"since_start_ms", static_cast<std::uint64_t>(since_start / base::milliseconds(1))}});
+    if (parts.context.options.dev) log_first_steps(parts);
+  } else {
+    parts.context.sink.warn("server", "not ready: " + unreadiness_of(facts));
+  }
+  last_failing = std::move(failing);
+}
+
+}  // namespace
+
+net::Awaitable<void> watch_config(Parts* parts) {
+  while (true) {
+    co_await net::sleep_for(watch_files_interval);
+    parts->config.look();
+  }
+}
+
+// Options that are read from the context at each use take effect by the copy; the others need a call here.
+void take_live_options(Parts& parts, const options::Options& changed) {
+  options::Options& options = parts.context.options;
+  const std::uint64_t founders = options.bootstrap_expect;
+  for (const options::OptionRow& row : options::option_table()) {
+    if (row.change == options::OptionChange::live) copy_value(row, changed, options);
+  }
+  if (changed.bootstrap_expect == 0) options.bootstrap_expect = founders;  // a peers file may have stated it
+  parts.peering->bootstrap->on_expect_given(static_cast<std::uint32_t>(changed.bootstrap_expect),
+                                            changed.bootstrap_single);
+  parts.services->kv().set_max_txn_ops(options.max_txn_ops);
+  parts.services->guard().set_serves_before_catch_up(options.serve_before_catch_up);
+  parts.services->set_backup_rate(options.backup_rate_bytes);
+  parts.frontend->listener().set_client_connections_max(options.max_connections);
+  if (!parts.peering->member) return;
+  parts.peering->member->replica.set_pending_max(options.proposal_queue_requests, options.proposal_queue_bytes);
+  parts.peering->member->snapshots.set_rate(options.snapshot_rate_bytes);
+}
+
+net::Awaitable<void> watch_member(Parts* parts) {
+  RunningMember& member = *parts->peering->member;
+  runtime::Identity& identity = *parts->disk.identity;
+  std::string last_failing;
+  base::Instant noted_at;
+  bool is_announced = false;
+  while (true) {
+    if (discovery::KubernetesSource* kubernetes = parts->peering->search->kubernetes()) {
+      kubernetes->set_role(member.replica.replica().is_leader() ? "leader" : "follower");
+    }
+    const core::Node& node = member.replica.node();
+    // Entry 2, the first leader's no-op, is committed: a majority has started, so no founder needs the founding set any
+    // more.
+    if (node.committed().value >= 2) identity.forget_founders();
+    const Facts own = facts_of(*parts);
+    parts->peering->bootstrap->on_cluster_view(cluster_view_of(own));
+    parts->peering->peers->close_left_links(net::now(), parts->peering->acceptor->senders());
+    note_missing(*parts->peering, node.missing());
+    if (net::now() - noted_at >= note_interval) {
+      noted_at = net::now();
+      parts->services->keep_house();
+      parts->disk.notes->store(member.replica.acknowledged_by_all());
+      if (member.takes_part()) identity.note_run(parts->context.options.pod_uid);
+    }
+    if (parts->context.condition.is_orphaned && !parts->context.condition.is_stopping) end_orphaned(*parts);
+    // As in etcd: from the moment at which it serves clients, and also as a learner.
+    if (!is_announced && member.replica.has_caught_up()) is_announced = notify_systemd("READY=1");
+    log_readiness(*parts, own, last_failing);
+    co_await net::sleep_for(watch_interval);
+  }
+}
+
+net::Awaitable<void> watch_activity(Parts* parts) {
+  while (true) {
+    parts->context.metrics->take_sample(net::now());
+    co_await net::sleep_for(status::sample_interval);
+  }
+}
+
+net::Awaitable<void> watch_store(Parts* parts) {
+  while (true) {
+    co_await net::sleep_for(look_at_store_interval);
+    // Do not read while the disk does not answer: that would block the reactor. The log's watchdog handles that case.
+    if (parts->disk.log->stats().oldest_write_age > late_write_min) continue;
+    parts->store_check.look(parts->peering->member->replica.store(), parts->context.sink);
+  }
+}
+
+}  // namespace whitewater::server

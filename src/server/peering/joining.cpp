@@ -1,0 +1,179 @@
+#include "server/peering/joining.hpp"
+
+#include "backup/restore.hpp"
+#include "base/advice.hpp"
+#include "base/backoff.hpp"
+#include "replica/log_start.hpp"
+#include "server/peering/introduce.hpp"
+#include "server/peering/log_beginning.hpp"
+#include "server/peering/peering.hpp"
+#include "server/peering/placement.hpp"
+
+namespace whitewater::server {
+namespace {
+
+using base::ExitCode;
+using base::FatalError;
+
+constexpr base::Duration ask_replicas_timeout = base::milliseconds(1500);
+constexpr base::Duration ask_replicas_min = base::milliseconds(100);
+constexpr base::Duration ask_replicas_max = base::seconds(10);
+constexpr base::Duration watch_replicas_interval = base::seconds(30);
+// The time of a founding is in whole seconds, and up to two behind. A cluster whose revision follows from it hands out
+// none for that long, so that its successor gets a later time.
+constexpr base::Duration founding_time_precision = base::seconds(2);
+
+// The own StatefulSet states how many members found the cluster, where the account may read it. Read repeatedly until
+// there is a cluster, because it may be scaled before.
+net::Awaitable<void> learn_founders(Peering* peering) {
+  base::Backoff backoff(ask_replicas_min, ask_replicas_max, base::Rng(peering->context.rng.next()));
+  while (!peering->member) {
+    if (const auto replicas = co_await peering->search->ask_replicas(ask_replicas_timeout)) {
+      peering->bootstrap->on_replicas(*replicas);
+    }
+    co_await net::sleep_for(backoff.take_wait());
+  }
+}
+
+// Once there is a cluster, the StatefulSet tells the leader which silent members are still wanted and must be kept.
+net::Awaitable<void> watch_replicas(Peering* peering) {
+  while (true) {
+    if (peering->member->replica.replica().is_leader()) {
+      const auto replicas = co_await peering->search->ask_replicas(ask_replicas_timeout);
+      if (replicas) peering->member->membership.on_replicas(*replicas);
+    }
+    co_await net::sleep_for(watch_replicas_interval);
+  }
+}
+
+void log_outcome(const Peering& peering, const cluster::BootstrapOutcome& outcome, bool was_member) {
+  const auto cluster = base::to_hex(peering.disk.identity->cluster());
+  const auto* found = std::get_if<founding::Found>(&outcome);
+  std::string names;
+  const auto add = [&](const core::Member& member) { names += (names.empty() ? "" : ", ") + member.name; };
+  if (was_member) {
+    peering.context.sink.info("server", "belongs to a cluster since an earlier start", {{"cluster_id", cluster}});
+  } else if (found != nullptr) {
+    for (const core::Member& member : found->configuration.members()) add(member);
+    peering.context.sink.info("server", "founded a cluster", {{"cluster_id", cluster}, {"members", names}});
+  } else {
+    for (const core::Member& member : std::get<founding::Join>(outcome).members) add(member);
+    peering.context.sink.info("server", "found a cluster and waits to be added to it",
+                              {{"cluster_id", cluster}, {"members", names}});
+  }
+}
+
+core::NodeStart node_start(Peering& peering) {
+  Disk& disk = peering.disk;
+  core::NodeStart start;
+  start.hard_state = disk.recovered.hard_state;
+  start.log = replica::take_log_start(disk.recovered);
+  start.applied = disk.store->applied_index();
+  if (const std::string_view bytes = disk.store->configuration(); !bytes.empty()) {
+    auto configuration = core::decode_configuration(bytes);
+    if (!configuration) throw FatalError(ExitCode::corrupt, "the store holds a configuration that does not decode");
+    start.configuration = std::move(*configuration);
+  }
+  start.now = net::now();
+  start.rng_seed = peering.context.rng.next();
+  // After a start the first campaign may begin before an election time-out: its pre-vote disturbs no live leader.
+  const auto half_timeout_us = peering.context.options.election_timeout_ms * 1000 / 2;
+  start.first_election_delay = base::microseconds(peering.context.rng.in_range(half_timeout_us / 3, half_timeout_us));
+  start.acknowledged = disk.notes->acknowledged();
+  start.missing = disk.notes->missing();
+  return start;
+}
+
+// The restored store stands for the founding entry, and gets its configuration. True when the time of the founding has
+// set its revision.
+bool found_with_restored_store(Disk& disk, const std::optional<core::Entry>& founding_entry) {
+  const auto founders = founding::decode_founder_set(disk.identity->bootstrap().founders);
+  if (!founding_entry || !founders->token.ends_with(disk.origin)) {
+    throw FatalError(ExitCode::corrupt, disk.identity->directory().path() +
+                                            " holds restored data that this member's cluster was not founded with. " +
+                                            base::replace_disk_advice);
+  }
+  const auto revision = backup::revision_at_founding(disk.store->configuration(), founding::founding_time(*founders));
+  disk.store->rename_configuration(founding_entry->payload.view(), revision);
+  disk.origin.clear();
+  return revision.has_value();
+}
+
+// The log's beginning, and then the cluster that this member belongs to from now on.
+net::Awaitable<void> find_cluster(Peering* peering) {
+  Disk& disk = peering->disk;
+  const bool was_member = disk.identity->bootstrap().state == founding::MemberState::member;
+  if (disk.recovered.is_fresh) co_await begin_log(peering->context.executor, &disk);
+  const cluster::BootstrapOutcome outcome = co_await peering->bootstrap->outcome();
+  disk.log->set_cluster(disk.identity->cluster());
+  auto entry = founding::founding_entry(disk.identity->bootstrap());
+  const bool is_restored = !disk.origin.empty();
+  if (is_restored) {
+    const bool is_set_by_time = found_with_restored_store(disk, entry);
+    peering->context.sink.info("restore", "the restored cluster goes on at this revision",
+                               {{"revision", static_cast<std::uint64_t>(disk.store->current_revision())}});
+    if (is_set_by_time) co_await net::sleep_for(founding_time_precision);
+  } else if (entry && !holds_entries(disk)) {
+    co_await write_founding_entry(peering->context.executor, &disk, std::move(*entry));
+  }
+  log_outcome(*peering, outcome, was_member);
+  if (!is_log_behind_snapshot(disk)) co_return;
+  if (!is_restored) {
+    const core::TermRun end = *disk.slots->installed();
+    peering->context.sink.warn("server",
+                               "the last stop interrupted the installation of a snapshot: the log now begins behind it",
+                               {{"index", end.first.value}, {"term", end.term.value}});
+  }
+  co_await begin_log_behind_snapshot(peering->context.executor, &disk);
+}
+
+net::Awaitable<void> serve_member(Peering* peering) {
+  const bool was_member = peering->disk.identity->bootstrap().state == founding::MemberState::member;
+  co_await find_cluster(peering);
+  core::NodeStart start = node_start(*peering);
+  core::Testimony told;
+  if (was_member) {
+    co_await introduce(peering, &start);
+    told = peering->introduction->testimony();
+    start.now = net::now();
+    start.known_term = told.term;
+  }
+  peering->member = std::make_unique<RunningMember>(*peering, std::move(start));
+  RunningMember& member = *peering->member;
+  member.replica.on_told(told);
+  peering->introduction.reset();
+  peering->peer_calls.repeat_early_hellos();
+  peering->search->refresher().set_formed(true);
+  peering->bootstrap->on_peer_seen([peering](const founding::PeerInfo& peer) {
+    peering->member->membership.on_peer_seen(peer, peering->disk.identity->cluster());
+  });
+  peering->bootstrap->on_orphaned([peering] { peering->context.condition.is_orphaned = true; });
+  peering->bootstrap->on_goodbye(
+      [peering](founding::Goodbye goodbye) { return peering->member->farewell.answer(std::move(goodbye)); });
+  net::TaskGroup& tasks = peering->context.tasks;
+  tasks.spawn(member.snapshots.run());
+  tasks.spawn(member.attributes.run());
+  tasks.spawn(member.places.run());
+  tasks.spawn(member.membership.run());
+  if (peering->search->kubernetes() != nullptr) tasks.spawn(watch_replicas(peering));
+  if (peering->gate->tls()) tasks.spawn(peering->gate->run());
+  tasks.spawn(watch_placement(peering));
+  peering->hooks.on_member();
+  co_await member.replica.run();
+}
+
+}  // namespace
+
+net::Awaitable<void> join_the_others(Peering* peering) {
+  co_await wait_until_at_home(peering);
+  net::TaskGroup& tasks = peering->context.tasks;
+  tasks.spawn(peering->search->source().run());
+  tasks.spawn(peering->search->refresher().run());
+  tasks.spawn(peering->bootstrap->run());
+  if (peering->search->kubernetes() != nullptr) tasks.spawn(learn_founders(peering));
+  tasks.spawn(peering->peers->run());
+  tasks.spawn(peering->snapshot_installer->run());
+  tasks.spawn(serve_member(peering));
+}
+
+}  // namespace whitewater::server

@@ -1,0 +1,102 @@
+#include "server/peering/peering.hpp"
+
+#include "options/discovery_setup.hpp"
+#include "server/peering/introduce.hpp"
+#include "server/peering/own_attributes.hpp"
+#include "server/status/facts.hpp"
+
+namespace whitewater::server {
+namespace {
+
+constexpr base::Duration wait_for_replicas = base::seconds(5);  // the account may not be allowed to read them
+
+founding::BootstrapOptions bootstrap_options(const Peering& peering) {
+  const options::Options& options = peering.context.options;
+  founding::BootstrapOptions bootstrap;
+  bootstrap.name = options.name;
+  bootstrap.node_id = peering.node();
+  bootstrap.incarnation = peering.disk.identity->incarnation();
+  bootstrap.advertise = peering.advertise;
+  bootstrap.expect = static_cast<std::uint32_t>(options.bootstrap_expect);
+  if (options.bootstrap_first != 0) bootstrap.first = static_cast<std::uint32_t>(options.bootstrap_first);
+  bootstrap.single = options.bootstrap_single;
+  bootstrap.join_only = options.join_only;
+  bootstrap.is_pod = !options.kubernetes_api.empty();
+  bootstrap.token = options.bootstrap_token;
+  bootstrap.origin = peering.disk.origin;
+  bootstrap.awaits_restore = options.await_restore;
+  bootstrap.settle = base::milliseconds(options.bootstrap_settle_ms);
+  bootstrap.infer_settle = base::milliseconds(options.bootstrap_infer_settle_ms);
+  bootstrap.orphan_after = base::milliseconds(3 * options.replace_after_ms);
+  if (peering.search->kubernetes() != nullptr && options.bootstrap_single) bootstrap.replicas_wait = wait_for_replicas;
+  return bootstrap;
+}
+
+void make_discovery(Peering& peering) {
+  options::Options& options = peering.context.options;
+  recall_advertised_address(peering.disk, options);
+  peering.advertise = advertised_address(options);
+  log_search(options, peering.context.sink);
+  adopt_peers_file(options, peering.context.sink);
+  const bool is_fresh = peering.disk.identity->bootstrap().state == founding::MemberState::fresh;
+  peering.search = std::make_unique<PeerSearch>(peering.context.executor, options, is_fresh, peering.context.rng,
+                                                peering.context.sink);
+  const founding::BootstrapOptions bootstrap = bootstrap_options(peering);
+  if (const std::string refusal = founding::refusal_of(bootstrap); !refusal.empty()) {
+    throw base::FatalError(base::ExitCode::usage, refusal);
+  }
+  peering.bootstrap =
+      std::make_unique<cluster::BootstrapLoop>(peering.context.executor, bootstrap, peering.disk.identity->bootstrap(),
+                                               peering.peer_calls, *peering.disk.identity, peering.context.sink);
+  // Before the first HELLO, or the leader would take a removed member for a joiner.
+  const Disk& disk = peering.disk;
+  peering.bootstrap->on_cluster_view(cluster_view_of_disk(holds_entries(disk), disk.store->current_revision()));
+  peering.search->refresher().add_listener([&peering](const discovery::PeerSet& peers) {
+    // A peers file that came late may state the number of founders and the token.
+    if (peering.context.options.bootstrap_expect == 0 && peers.expect > 1)
+      peering.context.options.bootstrap_expect = peers.expect;
+    if (peering.context.options.bootstrap_token.empty()) peering.context.options.bootstrap_token = peers.token;
+    peering.gate->on_peers(peers);
+    peering.bootstrap->on_peers(peers);
+    if (peering.member) peering.member->membership.on_peers(peers);
+  });
+}
+
+void make_peers(Peering& peering) {
+  peering.snapshot_installer = std::make_unique<runtime::SnapshotInstaller>(
+      *peering.disk.slots, store_options(peering.context),
+      [&peering] { return peering.member ? &peering.member->replica : nullptr; },
+      [&peering] { return peering.member && peering.member->snapshots.is_sending(); }, peering.context.sink,
+      peering.snapshot_counters);
+  net::PeerAcceptorOptions acceptor;
+  acceptor.gate = peering.gate.get();
+  peering.acceptor = std::make_unique<net::PeerAcceptor>(
+      peering.peer_calls, peering.context.watchdog, peering.context.sink, acceptor, peering.snapshot_installer.get());
+  peering.peers = std::make_unique<runtime::Peers>(
+      peering.context.executor, peering.search->source(), peering.search->refresher(),
+      [&peering] { return peering.peer_calls.identity(); }, base::Rng(peering.context.rng.next()), peering.context.sink,
+      peering.gate.get());
+  if (peering.context.options.manual_membership) recall_peer_addresses(peering.disk, *peering.peers);
+  peering.peers->on_testimony_call([&peering](base::NodeId peer) { return testimony_for(peering, peer); });
+  peering.peers->on_link_up_call([&peering](const net::PeerInfo& peer) {
+    if (peering.member && peer.channel == net::Channel::raft) peering.member->replica.on_peer_connected(peer.node);
+    on_met(peering, peer);
+  });
+  peering.peers->on_round_trip_call([&peering](base::NodeId peer, base::Duration duration) {
+    peering.context.metrics->peer_round_trip(base::to_hex(peer)).record_ns(duration.count());
+  });
+  peering.peers->on_superseded_call([&peering](const net::Refusal& refusal) { end_superseded(peering.disk, refusal); });
+}
+
+}  // namespace
+
+Peering::Peering(Context& of_run, Disk& opened, PeeringHooks others)
+    : context(of_run), disk(opened), hooks(std::move(others)), peer_calls(*this) {
+  gate = std::make_unique<MemberGate>(*this);
+  make_discovery(*this);
+  make_peers(*this);
+}
+
+Peering::~Peering() = default;
+
+}  // namespace whitewater::server

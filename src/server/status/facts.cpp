@@ -1,0 +1,215 @@
+#include "server/status/facts.hpp"
+
+#include <algorithm>
+
+#include "base/assert.hpp"
+
+namespace whitewater::server {
+namespace {
+
+std::int64_t milliseconds_of(base::Duration duration) { return duration / base::milliseconds(1); }
+
+status::Standing state_of(const Facts& facts) {
+  if (facts.replica->configuration.is_voter(facts.node)) return status::Standing::voter;
+  if (facts.replica->configuration.is_learner(facts.node)) return status::Standing::learner;
+  return status::Standing::none;
+}
+
+std::string space_error_of(const Facts& facts) {
+  if (facts.replica->is_volume_full) {
+    return "the volume is almost full: writes are refused. Enlarge it, or delete keys and compact: `whitewater del`, "
+           "/v3/kv/compaction";
+  }
+  if (facts.replica->is_quota_used_up) {
+    return "the store has used up its quota: writes are refused. Delete keys and compact (`whitewater del`, `whitewater "
+           "compaction`), or raise --quota-backend-bytes";
+  }
+  if (facts.replica->index_bytes >= facts.replica->index_bytes_max) {
+    return "the index of the keys has used up its memory: writes are refused. Delete keys and compact (`whitewater del`, "
+           "`whitewater compaction`), or give the members more memory";
+  }
+  if (!facts.log.is_full) return {};
+  return "the log's size budget is used up: a member is away or the store cannot flush; bring the member back or raise "
+         "--log-budget-bytes";
+}
+
+}  // namespace
+
+status::HealthInput health_of(const Facts& facts) {
+  status::HealthInput input;
+  input.phase = facts.phase;
+  input.is_draining = facts.is_draining;
+  input.overload = facts.overload;
+  input.disk_stalled_ms = milliseconds_of(facts.log.oldest_write_age);
+  if (!facts.replica) {
+    input.phase_text = facts.foreign_data.empty() ? facts.bootstrap.reason : facts.foreign_data;
+    // An error of discovery explains why other members are missing.
+    const bool is_told = input.phase_text.find(facts.discovery_error) != std::string::npos;
+    if (facts.foreign_data.empty() && !is_told) input.phase_text += "; " + facts.discovery_error;
+    return input;
+  }
+  const Facts::Replica& replica = *facts.replica;
+  input.member = state_of(facts);
+  if (input.member == status::Standing::none) input.phase_text = facts.bootstrap.reason;
+  input.is_learner_by_intent = input.member == status::Standing::learner && !replica.waits_for_vote;
+  input.fatal = replica.fatal;
+  input.store_error = replica.store_error;
+  input.has_corrupt_alarm = replica.has_damage;
+  if (facts.bootstrap.is_outranked) input.outranked = facts.bootstrap.reason;
+  input.is_leader = replica.role == core::Role::leader;
+  input.is_leader_known = !replica.leader.is_zero();
+  input.disk_stall_limit_ms = milliseconds_of(facts.disk_stall_limit);
+  input.has_caught_up = replica.has_caught_up;
+  input.applied_lag_ms = milliseconds_of(replica.applied_lag);
+  input.applied_index = replica.applied.value;
+  input.committed_index = replica.known_committed.value;
+  input.event_loop_gap_ms = milliseconds_of(replica.event_loop_gap);
+  input.space_error = space_error_of(facts);
+  return input;
+}
+
+std::string unreadiness_of(const Facts& facts) {
+  std::string reason;
+  for (const status::CheckResult& check : status::run_checks(status::ProbeKind::readyz, health_of(facts))) {
+    if (check.error.empty()) continue;
+    reason += (reason.empty() ? "" : "; ") + std::string(check.name) + ": " + check.error;
+  }
+  return reason;
+}
+
+status::MemberRow row_of(const Facts& facts) {
+  status::MemberRow row;
+  row.name = facts.name;
+  row.id = facts.node.value;
+  row.address = facts.address;
+  row.log_strategy = log::describe(facts.log.strategy);
+  row.reactor = facts.reactor;
+  row.version = facts.version;
+  row.peer_tls = facts.peer_tls;
+  row.zone = facts.zone;
+  row.node_name = facts.node_name;
+  row.preferred_leader_zone = facts.preferred_leader_zone;
+  row.role = "joining";
+  row.unix_ms = facts.unix_ms;
+  if (facts.replica) {
+    const Facts::Replica& replica = *facts.replica;
+    const status::Standing state = state_of(facts);
+    if (state == status::Standing::learner) row.role = "learner";
+    if (state == status::Standing::voter) row.role = core::describe(replica.role);
+    row.term = replica.term.value;
+    row.commit_index = replica.committed.value;
+    row.applied_index = replica.applied.value;
+    row.leader = replica.leader.value;
+    row.votes = state == status::Standing::voter;
+    row.removals = replica.removals;
+  }
+  row.reason = unreadiness_of(facts);
+  row.healthy = row.reason.empty();
+  return row;
+}
+
+founding::ClusterView cluster_view_of_disk(bool holds_entries, kv::Revision revision) {
+  founding::ClusterView view;
+  view.holds_entries = holds_entries;
+  // A member that has just started does not know yet what is committed, but entry 1 always is. An index above 0 tells
+  // others that this member does not wait to be added.
+  view.commit = base::Index(holds_entries ? 1 : 0);
+  view.has_data = revision > 1;  // an empty store is at revision 1
+  return view;
+}
+
+founding::ClusterView cluster_view_of(const Facts& facts) {
+  WW_ASSERT(facts.replica.has_value());
+  const Facts::Replica& replica = *facts.replica;
+  founding::ClusterView view = cluster_view_of_disk(replica.holds_entries, replica.revision);
+  view.term = replica.term;
+  view.members = replica.committed_configuration.members();
+  view.is_in_configuration = replica.committed_configuration.contains(facts.node);
+  view.commit = std::max(view.commit, replica.committed);
+  view.has_silent_members = std::any_of(view.members.begin(), view.members.end(), [&](const core::Member& member) {
+    return member.id != facts.node && !replica.connected.contains(member.id);
+  });
+  view.is_without_leader = replica.leader.is_zero();
+  return view;
+}
+
+status::History history_of(const Facts::Replica& replica, const kv::StoreSize& size) {
+  status::History history;
+  history.revisions = replica.revision - std::max<kv::Revision>(replica.compact_revision, 1);
+  history.keys = size.keys;
+  history.bytes = size.in_use_bytes;
+  history.was_ever_compacted = replica.compact_revision > 0;
+  history.uncompacted_ms = milliseconds_of(replica.uncompacted_time);
+  history.is_automatic = replica.compacts_automatically;
+  history.index_bytes = replica.index_bytes;
+  history.index_bytes_max = replica.index_bytes_max;
+  return history;
+}
+
+status::ServerSnapshot metrics_of(const Facts& facts, const Usage& usage) {
+  status::ServerSnapshot metrics;
+  metrics.log_bytes_written = facts.log.written_bytes;
+  metrics.log_batches = facts.log.batches;
+  metrics.log_segments_used = facts.log.segments - facts.log.segments_free;
+  metrics.log_segments_max = facts.log.segments_max;
+  metrics.snapshots_sent = facts.snapshots.sent;
+  metrics.snapshots_failed = facts.snapshots.failed;
+  metrics.snapshots_installed = facts.snapshots.installed;
+  metrics.snapshot_sent_bytes = facts.snapshots.sent_bytes;
+  metrics.snapshot_received_bytes = facts.snapshots.received_bytes;
+  metrics.discovery_stale_seconds = static_cast<double>(facts.discovery_age.count()) * 1e-9;
+  metrics.is_expect_inferred = facts.bootstrap.is_inferred;
+  metrics.is_config_invalid = facts.is_config_invalid;
+  metrics.is_data_volatile = facts.is_data_volatile;
+  metrics.start_time_seconds = usage.start_time_seconds;
+  metrics.cpu_seconds = usage.cpu_seconds;
+  metrics.resident_bytes = usage.resident_bytes;
+  metrics.virtual_bytes = usage.virtual_bytes;
+  metrics.open_fds = usage.open_fds;
+  metrics.max_fds = usage.max_fds;
+  metrics.quota_bytes = facts.quota_bytes != 0 ? static_cast<std::int64_t>(facts.quota_bytes) : usage.volume_bytes;
+  metrics.volume_bytes = usage.volume_bytes;
+  metrics.free_bytes = usage.volume_free_bytes;
+  metrics.connections_opened = facts.http.connections;
+  metrics.connections = facts.http.open_connections;
+  metrics.connections_refused = facts.listener.refused_full;
+  metrics.connections_timed_out = facts.http.timeouts;
+  metrics.connections_silent = facts.listener.sniff_timeouts;
+  metrics.accept_errors = facts.listener.accept_errors;
+  metrics.http_bad_requests = facts.http.bad_requests;
+  metrics.peer_bad_frames = facts.acceptor.bad_frames;
+  metrics.peer_misrouted_messages = facts.acceptor.misrouted_messages;
+  metrics.peer_evicted_strangers = facts.acceptor.evicted_strangers;
+  metrics.client_sent_bytes = facts.http.sent_bytes;
+  metrics.client_received_bytes = facts.http.received_bytes;
+  metrics.heartbeat_send_failures = facts.messages_dropped;
+  if (!facts.replica) return metrics;
+  const Facts::Replica& replica = *facts.replica;
+  metrics.has_leader = !replica.leader.is_zero();
+  metrics.is_leader = replica.role == core::Role::leader;
+  metrics.is_learner = replica.configuration.is_learner(facts.node);
+  metrics.leader_changes = replica.counters.leader_changes;
+  metrics.event_loop_stalls = replica.stalls;
+  metrics.disk_stalls = replica.counters.disk_stalls;
+  metrics.proposals_committed = replica.committed.value;
+  metrics.proposals_applied = replica.applied.value;
+  metrics.proposals_pending = replica.proposals_pending;
+  metrics.proposals_failed = replica.proposals_failed;
+  metrics.read_indexes_failed = replica.counters.reads_failed;
+  metrics.term = replica.term.value;
+  metrics.db_size_bytes = static_cast<std::int64_t>(usage.store.total_bytes);
+  metrics.db_size_in_use_bytes = static_cast<std::int64_t>(usage.store.in_use_bytes);
+  metrics.current_revision = replica.revision;
+  metrics.compact_revision = replica.compact_revision;
+  metrics.keys = usage.store.keys;
+  metrics.is_history_unattended = status::is_unattended(history_of(replica, usage.store));
+  metrics.log_entries = replica.counters.entries_logged;
+  metrics.puts = replica.store.puts;
+  metrics.deletes = replica.store.deletes;
+  metrics.ranges = replica.store.ranges;
+  metrics.txns = replica.store.txns;
+  metrics.put_bytes = replica.store.put_bytes;
+  return metrics;
+}
+
+}  // namespace whitewater::server

@@ -1,0 +1,182 @@
+#include "server/status/operator_pages.hpp"
+
+#include <unistd.h>
+
+#include "server/parts.hpp"
+#include "server/peering/placement.hpp"
+#include "server/status/own_facts.hpp"
+#include "status/overview.hpp"
+
+namespace whitewater::server {
+namespace {
+
+// In whole MiB, as the option memory_bytes has it.
+std::uint64_t machine_memory_bytes() {
+  return static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE)) >> 20U << 20U;
+}
+
+status::DoctorInput::Bootstrap bootstrap_facts(const Parts& parts) {
+  const founding::BootstrapStatus& status = parts.peering->bootstrap->status();
+  status::DoctorInput::Bootstrap facts;
+  facts.expect = parts.context.options.bootstrap_expect;
+  facts.next_step = status.next_step;
+  facts.is_refused = status.phase == founding::BootstrapPhase::refused;
+  facts.is_removed = parts.disk.identity->bootstrap().state == founding::MemberState::removed;
+  facts.is_inferred = status.is_inferred;
+  facts.is_foreign = !parts.context.condition.foreign_data.empty();
+  if (!status.other_cluster.is_zero()) {
+    facts.other_cluster = base::to_hex(status.other_cluster);
+    facts.rivalry = status.reason;
+  }
+  if (parts.peering->member) facts.members = parts.peering->member->replica.node().configuration().members().size();
+  return facts;
+}
+
+status::DoctorInput::Disk disk_facts(const Parts& parts) {
+  const log::DataDir& directory = parts.disk.identity->directory();
+  const log::LogStats& log = parts.disk.log->stats();
+  status::DoctorInput::Disk facts;
+  facts.path = directory.filesystem_path();
+  facts.filesystem = directory.filesystem().name;
+  facts.is_volatile = directory.filesystem().is_volatile;
+  facts.returned = parts.context.condition.returned_disk;
+  facts.sync_risk = directory.sync_risk();
+  facts.space_risk = directory.space_risk();
+  facts.space_advice = directory.space_advice();
+  facts.log_strategy = log::describe(log.strategy);
+  facts.log_reason = log.reason;
+  facts.is_buffered = log.strategy == log::Strategy::buffered;
+  const base::Duration write = log.strategy == log::Strategy::uring    ? log.probe_uring_p50
+                               : log.strategy == log::Strategy::thread ? log.probe_thread_p50
+                                                                       : base::Duration(0);
+  facts.write_us = write / base::microseconds(1);
+  return facts;
+}
+
+status::DoctorInput::Peer peer_facts(const Parts& parts, status::MemberRow row) {
+  const auto to_ms = [](std::optional<base::Duration> time) {
+    return time ? std::optional<std::int64_t>(*time / base::milliseconds(1)) : std::nullopt;
+  };
+  status::DoctorInput::Peer peer;
+  if (discovery::stem_of(row.name) == discovery::stem_of(parts.context.options.name)) {
+    peer.ordinal = discovery::ordinal_of(row.name);
+  }
+  peer.name = std::move(row.name);
+  peer.address = std::move(row.address);
+  peer.role = row.role;
+  peer.is_reachable = row.role != "unreachable";
+  peer.reason = std::move(row.reason);
+  peer.clock_offset_ms = row.clock_offset_ms;
+  peer.votes = row.votes;
+  peer.is_scaled_in = row.is_scaled_in;
+  if (parts.peering->member) {
+    peer.stopped_ms = to_ms(parts.peering->member->membership.stopped_for(base::NodeId(row.id)));
+    peer.absent_ms = to_ms(parts.peering->member->membership.absent_for(base::NodeId(row.id)));
+  }
+  return peer;
+}
+
+}  // namespace
+
+status::HealthInput OperatorPages::health() { return health_of(facts_of(parts_)); }
+
+status::MemberRow OperatorPages::own_row() { return row_of(facts_of(parts_)); }
+
+net::Awaitable<std::vector<status::MemberRow>> OperatorPages::all_rows() { return ask_all_rows(parts_.peering.get()); }
+
+net::Awaitable<status::DoctorInput> OperatorPages::doctor() { co_return doctor_facts(co_await all_rows()); }
+
+status::DoctorInput OperatorPages::doctor_facts(std::vector<status::MemberRow> rows) {
+  const options::Options& options = parts_.context.options;
+  status::DoctorInput facts;
+  facts.name = options.name;
+  facts.address = parts_.peering->advertise;
+  facts.ordinal = discovery::ordinal_of(options.name);
+  if (facts.ordinal) facts.stateful_set = discovery::stem_of(options.name);
+  facts.health = health();
+  facts.max_voters = options.max_voters;
+  facts.bootstrap = bootstrap_facts(parts_);
+  facts.discovery = parts_.peering->search->facts(parts_.peering->member != nullptr);
+  facts.disk = disk_facts(parts_);
+  facts.reactor = {std::string(net::reactor_name()), parts_.context.about.reactor_reason,
+                   net::reactor_name() == "epoll" && options.reactor != net::ReactorChoice::epoll,
+                   parts_.context.about.reactor_step};
+  facts.config = {parts_.config.path(), parts_.config.problem(), parts_.config.waiting_for_restart()};
+  if (parts_.peering->member) {
+    const Facts own = facts_of(parts_);
+    facts.history = history_of(*own.replica, parts_.peering->member->replica.store().size());
+  }
+  parts_.frontend->add_facts(facts);
+  facts.security = parts_.peering->gate->facts();
+  facts.security.shares_authority = parts_.peering->gate->shares_authority_with(parts_.frontend->client_tls());
+  facts.unix_s = unix_ms_now() / 1000;
+  facts.voters = voter_places(*parts_.peering, rows);
+  for (status::MemberRow& row : rows) {
+    if (row.id == parts_.node().value) {
+      facts.role = std::move(row.role);
+      continue;
+    }
+    facts.peers.push_back(peer_facts(parts_, std::move(row)));
+  }
+  return facts;
+}
+
+std::string OperatorPages::own_stats(bool names_clients) {
+  const status::ServerMetrics& metrics = *parts_.context.metrics;
+  status::MemberStats stats = stats_of(parts_);
+  stats.has_memory_limit = stats.memory_bytes != 0 && stats.memory_bytes < machine_memory_bytes();
+  if (parts_.peering->member) {
+    const kv::Store& store = parts_.peering->member->replica.store();
+    stats.revision = store.current_revision();
+    stats.keys = store.size().keys;
+  }
+  stats.backup_verified_unix_s = parts_.services->backup_verified_unix_s();
+  if (names_clients) stats.clients = metrics.clients().busiest(status::listed_clients_max);
+  return encode_stats(stats, metrics.activity().samples(), net::now());
+}
+
+net::Awaitable<std::string> OperatorPages::overview() {
+  status::Overview overview;
+  overview.id = parts_.node().value;
+  overview.members = co_await ask_all_rows(parts_.peering.get(), &kept_);
+  overview.doctor = doctor_facts(overview.members);
+  for (status::MemberRow& row : overview.members) {
+    if (row.id == overview.id) row.stats = own_stats(true);
+  }
+  if (parts_.peering->member) {
+    const auto& events = parts_.peering->member->membership.history().events();
+    for (std::size_t i = events.size() - std::min(events.size(), status::overview_events_max); i < events.size(); ++i) {
+      overview.events.push_back(encode(events[i]));
+    }
+  }
+  co_return encode_overview(overview);
+}
+
+std::string OperatorPages::membership_history() {
+  std::string text = "[";
+  if (parts_.peering->member) {
+    for (const cluster::MembershipEvent& event : parts_.peering->member->membership.history().events()) {
+      text += (text.size() > 1 ? ",\n" : "\n") + encode(event);
+    }
+  }
+  return text + "]\n";
+}
+
+net::Awaitable<std::optional<api::Status>> OperatorPages::set_peers_closed(bool is_closed) {
+  return is_closed ? parts_.peering->gate->close() : parts_.peering->gate->open();
+}
+
+bool OperatorPages::has_member_credentials() { return parts_.peering->gate->files() != nullptr; }
+
+api::RestoreState OperatorPages::restore_state() { return parts_.inbox.state(); }
+
+net::Awaitable<std::optional<api::Status>> OperatorPages::take_restored(std::uint64_t offset, std::string_view bytes) {
+  if (offset != 0 || bytes != api::start_empty_body) co_return co_await parts_.inbox.take(offset, bytes);
+  if (restore_state().phase == api::RestoreState::Phase::waiting) {
+    parts_.context.options.await_restore = false;
+    parts_.peering->bootstrap->on_restore_waived();
+  }
+  co_return std::nullopt;
+}
+
+}  // namespace whitewater::server

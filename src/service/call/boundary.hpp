@@ -1,0 +1,91 @@
+// Boundary: all that a gateway sees of the services. Only values cross it: each request and each response owns its bytes,
+// or shares bytes that never change, and nothing points into the store or the Raft node. tools/check_layers.py keeps the
+// headers of those out of the gateways.
+//
+// The Dispatcher implements it for the gateways on the replica's thread, and a RemoteBoundary for those of a network thread.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "api/request.hpp"
+#include "api/response.hpp"
+#include "service/call/stream.hpp"
+#include "status/router.hpp"
+
+namespace whitewater::service {
+
+// Makes whole fields of an encoded message, on the gateway's thread: that is where their values are read from the store.
+// It may be called while its Pieces live. Throws operation_aborted when the member stops meanwhile.
+using Piece = std::function<std::string()>;
+
+// A response that is never in memory as a whole. It is read from the store as its client takes it.
+class Pieces {
+ public:
+  virtual ~Pieces() = default;
+  // Of all pieces together; zero unless the call's context `needs_size`.
+  [[nodiscard]] virtual std::uint64_t size_bytes() const = 0;
+  // Null at the end.
+  virtual net::Awaitable<boost::system::result<Piece, api::Status>> next() = 0;
+};
+
+// Of a unary call.
+struct Outcome : Reply<api::Response> {
+  [[nodiscard]] bool is_large() const { return pieces || api::memory_bytes(response) > api::plain_response_bytes_max; }
+
+  std::unique_ptr<Pieces> pieces{};  // instead of the header and the response
+};
+using OutcomeOrRefusal = boost::system::result<Outcome, api::Status>;
+
+// A unary call that its caller need not await. Destroying it cancels the call.
+class PendingCall {
+ public:
+  class Listener {
+   public:
+    virtual ~Listener() = default;
+    // Once, perhaps within begin(). It may destroy the call. It must not begin or finish one in this turn, because the
+    // replica may be in the middle of its work.
+    virtual void on_ready() = 0;
+  };
+
+  virtual ~PendingCall() = default;
+  virtual void begin() = 0;
+  // After on_ready(). Otherwise the call needs a coroutine after all: finish().
+  [[nodiscard]] virtual bool is_done() const = 0;
+  virtual net::Awaitable<void> finish() = 0;
+  // Once done.
+  [[nodiscard]] virtual OutcomeOrRefusal&& take_outcome() = 0;
+};
+
+class ClientStream : public Stream<api::Request, api::Response> {
+ public:
+  // For a message that cannot be read: tells the client why, cancels the method, and throws operation_aborted.
+  [[noreturn]] virtual void refuse(const api::Status& refusal) = 0;
+};
+
+struct PageRequest {
+  status::Page page;
+  std::string path;
+  std::string body;
+  bool is_local = false;  // see net::HttpRequest
+};
+
+// What the arguments refer to lives as long as the call.
+class Boundary {
+ public:
+  virtual ~Boundary() = default;
+
+  // Takes the content of `request`, which was decoded for this method. Notes the stages of a write in `context`.
+  [[nodiscard]] virtual std::unique_ptr<PendingCall> open(const api::Method& method, api::Request& request,
+                                                          CallContext& context, PendingCall::Listener& listener) = 0;
+  // The same for a coroutine.
+  net::Awaitable<OutcomeOrRefusal> call(const api::Method* method, api::Request* request, CallContext* context);
+  // For a method that gives a stream.
+  virtual net::Awaitable<StreamEnd> stream(const api::Method* method, ClientStream* client, CallContext* context) = 0;
+  virtual net::Awaitable<api::HttpAnswer> page(PageRequest request, CallContext* context) = 0;
+  // Counts a call that the gateway has refused itself.
+  virtual void note_refusal(const api::Method& method, api::GrpcCode code) = 0;
+};
+
+}  // namespace whitewater::service

@@ -1,0 +1,66 @@
+#include "service/call/dispatcher.hpp"
+
+#include <utility>
+
+#include "base/assert.hpp"
+#include "service/call/deadline.hpp"
+#include "service/call/unary_call.hpp"
+#include "service/guard.hpp"
+
+namespace whitewater::service {
+
+Dispatcher::Dispatcher(std::vector<Row> rows, PageHandler pages, KvService& kv, Host& host,
+                       status::ServerMetrics& metrics)
+    : rows_(api::methods().size()), pages_(std::move(pages)), kv_(kv), host_(host), metrics_(metrics) {
+  for (Row& row : rows) {
+    const api::Method* method = api::find_method(row.method);
+    WW_ASSERT(method != nullptr);
+    WW_ASSERT(method->gives_stream == std::holds_alternative<StreamHandler>(row.handler));
+    rows_[method->index] = std::move(row);
+  }
+}
+
+std::unique_ptr<PendingCall> Dispatcher::open(const api::Method& method, api::Request& request, CallContext& context,
+                                              PendingCall::Listener& listener) {
+  return std::make_unique<UnaryCall>(*this, method, request, context, listener);
+}
+
+net::Awaitable<StreamEnd> Dispatcher::stream(const api::Method* method, ClientStream* client, CallContext* context) {
+  CountedCall counted(metrics_, *method, context->caller);
+  if (auto refused = refusal_of(*method, *context)) {
+    counted.code = refused->code;
+    co_return std::move(*refused);
+  }
+  const auto& handler = std::get<StreamHandler>(rows_[method->index].handler);
+  StreamEnd end = co_await within_deadline(*context, handler(method, client, context));
+  counted.code = end ? api::GrpcCode::ok : end.error().code;
+  co_return end;
+}
+
+net::Awaitable<api::HttpAnswer> Dispatcher::page(PageRequest request, CallContext* context) {
+  if (lacks_wanted_leader(*context)) co_return api::to_answer(api::to_status(api::Error::no_leader));
+  // Probes and metrics are open to everybody, and other pages link to them.
+  if (context->caller.borrows_certificate && !status::leads_to<status::Probe, status::MetricsPage>(request.page)) {
+    if (auto refused = host_.guard().judge_borrower(context->caller, request.path)) co_return api::to_answer(*refused);
+  }
+  co_return co_await within_deadline(*context, pages_(std::move(request), context));
+}
+
+void Dispatcher::note_refusal(const api::Method& method, api::GrpcCode code) {
+  CountedCall counted(metrics_, method);
+  counted.code = code;
+}
+
+// A client that asks for a leader does not want to wait for one.
+bool Dispatcher::lacks_wanted_leader(const CallContext& context) {
+  return context.requires_leader && (host_.replica() == nullptr || host_.replica()->node().leader().is_zero());
+}
+
+std::optional<api::Status> Dispatcher::refusal_of(const api::Method& method, const CallContext& context) {
+  if (rows_[method.index].method.empty()) return api::refuse_unserved(method.name);
+  if (lacks_wanted_leader(context)) return api::to_status(api::Error::no_leader);
+  if (context.caller.borrows_certificate) return host_.guard().judge_borrower(context.caller, method.name);
+  return std::nullopt;
+}
+
+}  // namespace whitewater::service

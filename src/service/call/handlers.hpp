@@ -1,0 +1,118 @@
+// Makes a row of the dispatcher from a member function of a service. The function's types tell the rest: a request or a
+// response is a struct of api::Request and api::Response, or else a generated message, which crosses as api::Encoded.
+// Reactor thread.
+#pragma once
+
+#include <google/protobuf/message_lite.h>
+
+#include <concepts>
+#include <optional>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "service/call/dispatcher.hpp"
+#include "service/kv/range_pieces.hpp"
+
+namespace whitewater::service {
+namespace detail {
+
+template <class T>
+concept Generated = std::derived_from<T, google::protobuf::MessageLite>;
+
+template <class T>
+void check_type(const api::MessageType* described) {
+  if constexpr (Generated<T>) WW_ASSERT_MSG(T().GetTypeName() == described->name, "a row has the types of its method");
+}
+
+template <class Request>
+[[nodiscard]] bool unpack(api::Request& from, Request& to) {
+  if constexpr (Generated<Request>) {
+    return api::parse_message(std::get<api::Encoded>(from).bytes, to);
+  } else {
+    to = std::get<Request>(std::move(from));
+    return true;
+  }
+}
+
+template <class Response>
+[[nodiscard]] Reply<api::Response> pack(Reply<Response>&& reply) {
+  if constexpr (Generated<Response>) {
+    return {reply.header, api::Encoded{reply.response.SerializeAsString()}, reply.is_followed};
+  } else {
+    return {reply.header, std::move(reply.response), reply.is_followed};
+  }
+}
+
+template <class Request, class Response>
+class TypedStream final : public Stream<Request, Response> {
+ public:
+  TypedStream(const api::Method& method, ClientStream& client) : method_(method), client_(client) {}
+
+  net::Awaitable<std::optional<Request>> read() override {
+    std::optional<api::Request> packed = co_await client_.read();
+    std::optional<Request> request;
+    if (packed && !unpack(*packed, request.emplace())) client_.refuse(api::refuse_unreadable(method_));
+    co_return request;
+  }
+  net::Awaitable<void> write(Reply<Response> reply) override { return client_.write(pack(std::move(reply))); }
+  [[nodiscard]] base::Duration stalled_for() const override { return client_.stalled_for(); }
+  void abort() override { client_.abort(); }
+
+ private:
+  const api::Method& method_;
+  ClientStream& client_;
+};
+
+template <class Service, class Request, class Response>
+using UnaryFunction = net::Awaitable<Answer<Response>> (Service::*)(Request, CallContext*);
+template <class Service, class Request, class Response>
+using StreamFunction = net::Awaitable<StreamEnd> (Service::*)(Stream<Request, Response>*, CallContext*);
+
+template <class Service, class Request, class Response>
+net::Awaitable<OutcomeOrRefusal> serve_unary(Service* service, UnaryFunction<Service, Request, Response> function,
+                                             const api::Method* method, api::Request* packed, CallContext* context) {
+  Request request;
+  if (!unpack(*packed, request)) co_return api::refuse_unreadable(*method);
+  Answer<Response> answer = co_await (service->*function)(std::move(request), context);
+  if (!answer) co_return answer.error();
+  if constexpr (std::is_same_v<Response, RangeAnswer>) {
+    if (answer->response.pairs) co_return co_await open_pieces(std::move(*answer), context->needs_size);
+  }
+  co_return Outcome{pack(std::move(*answer))};
+}
+
+template <class Service, class Request, class Response>
+net::Awaitable<StreamEnd> serve_stream(Service* service, StreamFunction<Service, Request, Response> function,
+                                       const api::Method* method, ClientStream* client, CallContext* context) {
+  TypedStream<Request, Response> stream(*method, *client);
+  co_return co_await (service->*function)(&stream, context);
+}
+
+template <class Request, class Response>
+void check_types(std::string_view name) {
+  const api::Method* method = api::find_method(name);
+  WW_ASSERT_MSG(method != nullptr, "each row names a method of src/api/proto");
+  check_type<Request>(method->request);
+  check_type<Response>(method->response);
+}
+
+}  // namespace detail
+
+// `service` outlives the row.
+template <class Service, class Request, class Response>
+[[nodiscard]] Row row(std::string_view name, Service& service,
+                      detail::UnaryFunction<Service, Request, Response> function) {
+  detail::check_types<Request, Response>(name);
+  return {name, UnaryHandler(
+                    [&service, function](auto... call) { return detail::serve_unary(&service, function, call...); })};
+}
+
+template <class Service, class Request, class Response>
+[[nodiscard]] Row row(std::string_view name, Service& service,
+                      detail::StreamFunction<Service, Request, Response> function) {
+  detail::check_types<Request, Response>(name);
+  return {name, StreamHandler(
+                    [&service, function](auto... call) { return detail::serve_stream(&service, function, call...); })};
+}
+
+}  // namespace whitewater::service

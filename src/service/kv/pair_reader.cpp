@@ -1,0 +1,142 @@
+#include "service/kv/pair_reader.hpp"
+
+#include <limits>
+#include <utility>
+
+#include "api/message_size.hpp"
+#include "service/kv/read_pacer.hpp"
+
+namespace whitewater::service {
+namespace {
+
+// A piece that is only measured takes microseconds, unless many of its keys have changed since.
+constexpr base::Duration measuring_time_per_turn = base::microseconds(500);
+// While memory is plentiful, several steps leave together: each write to a socket wakes its client.
+constexpr int roomy_steps = 4;
+
+kv::PieceLimits piece_limits_of(const kv::RangeRequest& request, const PairLimits& limits) {
+  const bool is_streamed = kv::is_read_in_order(request) && !limits.is_whole;
+  return {.keys = keys_per_turn,
+          .bytes = bytes_per_turn,
+          .total_bytes = is_streamed ? std::numeric_limits<std::size_t>::max() : limits.sorted_bytes,
+          .leaves_values = is_streamed};
+}
+
+template <class Pair, class Projection = std::identity>
+std::uint64_t encoded_bytes(std::span<const Pair> pairs, Projection head_of = {}) {
+  std::uint64_t bytes = 0;
+  for (const Pair& pair : pairs) bytes += api::range_pair_bytes(std::invoke(head_of, pair));
+  return bytes;
+}
+
+}  // namespace
+
+PairReader::PairReader(ReplicaAccess& replica, net::MemoryShare& answers, kv::RangeRequest request, PairLimits limits)
+    : replica_(replica),
+      answers_(answers),
+      memory_(answers),
+      request_(std::move(request)),
+      limits_(limits),
+      read_(request_, piece_limits_of(request_, limits)) {}
+
+net::Awaitable<PairReader::Refusal> PairReader::begin() {
+  store_ = &replica_.store();
+  const bool is_streamed = piece_limits_of(request_, limits_).leaves_values;
+  while (true) {
+    if (auto refused = step()) co_return refused;
+    const bool has_begun = read_.is_done() || (read_.is_counted() && is_streamed);
+    const std::size_t unread_bytes = has_begun ? end_begin() : 0;
+    while (!memory_.try_hold_in_turn(read_.held_bytes() + unread_bytes)) {
+      if (!memory_.has_younger()) co_return api::to_status(api::Error::too_many_requests);
+      co_await net::sleep_for(memory_pause);
+    }
+    if (has_begun) co_return std::nullopt;
+    // A leader that reads for a second without a break loses its leadership.
+    co_await wait_for_read_slice();
+  }
+}
+
+// What the first piece has located points into the index, so it is read now or located again later. Returns the room
+// that it will need then: an answer that has none is refused before it begins.
+std::size_t PairReader::end_begin() {
+  const std::size_t located_bytes = encoded_bytes(read_.located(), &kv::LocatedPair::head);
+  is_in_memory_ = read_.is_done() && located_bytes <= bytes_per_turn;
+  if (!is_in_memory_) {
+    read_.rewind();
+    return located_bytes;
+  }
+  store_->read_located(read_);
+  is_short_ = read_.held_bytes() <= bytes_per_turn;
+  return 0;
+}
+
+net::Awaitable<boost::system::result<std::uint64_t, api::Status>> PairReader::measure(std::uint64_t bytes_max) {
+  std::uint64_t total_bytes = encoded_bytes(std::span(read_.pairs()));
+  base::Instant turn_end = net::now() + measuring_time_per_turn;
+  while (!read_.is_done() && total_bytes <= bytes_max) {
+    if (net::now() >= turn_end) {
+      co_await wait_for_read_slice();
+      turn_end = net::now() + measuring_time_per_turn;
+    }
+    if (auto refused = step()) co_return std::move(*refused);
+    total_bytes += encoded_bytes(read_.located(), &kv::LocatedPair::head);
+  }
+  if (total_bytes > bytes_max) co_return api::to_status(kv::ErrorCode::response_too_large);
+  has_more_ = read_.summary().more;
+  if (!is_in_memory_) read_.rewind();
+  co_return total_bytes;
+}
+
+net::Awaitable<boost::system::result<EncodedPairs, api::Status>> PairReader::take() {
+  if (is_in_memory_) co_return take_from_memory();
+  const bool has_room = taken_bytes_ == 0;  // begin() has taken it
+  if (!has_room) memory_.hold(0);
+  while (!read_.is_done()) {
+    co_await wait_for_read_slice();
+    // Clients that do not take what is on its way to them fill the memory.
+    while (!has_room && answers_.is_full()) co_await net::sleep_for(memory_pause);
+    const bool fits_cache = taken_bytes_ < store_->persisted_records()->cache_bytes_max() / 4 * 3;
+    const int steps = answers_.held_bytes() < answers_.bytes_max() / 8 ? roomy_steps : 1;
+    EncodedPairs pairs;
+    for (int i = 0; i < steps && !read_.is_done() && pairs.size_bytes() < steps * bytes_per_turn; ++i) {
+      if (auto refused = step()) co_return std::move(*refused);
+      pairs.add(*store_, read_.located(), fits_cache ? kv::Caching::fill : kv::Caching::look);
+    }
+    if (pairs.size_bytes() == 0) continue;
+    taken_bytes_ += pairs.size_bytes();
+    memory_.hold(pairs.size_bytes());
+    co_return pairs;
+  }
+  co_return EncodedPairs();
+}
+
+EncodedPairs PairReader::take_from_memory() {
+  if (!read_.pairs().empty()) pairs_ = read_.take_pairs();
+  const std::size_t begin = next_;
+  for (std::size_t bytes = 0; next_ < pairs_.size() && bytes < bytes_per_turn; ++next_)
+    bytes += size_bytes(pairs_[next_]);
+  EncodedPairs taken(std::span<const kv::KeyValue>(pairs_).subspan(begin, next_ - begin));
+  for (std::size_t i = begin; i < next_; ++i) (void)std::exchange(pairs_[i], {});
+  return taken;
+}
+
+kv::RangeResponse PairReader::summary() const {
+  kv::RangeResponse summary = read_.summary();
+  summary.more = summary.more || has_more_;
+  return summary;
+}
+
+PairReader::Refusal PairReader::step() {
+  if (has_taken_too_long()) return api::to_status(kv::ErrorCode::compacted);
+  if (const auto refused = store_->read_on(read_)) return api::to_status(*refused);
+  return std::nullopt;
+}
+
+bool PairReader::has_taken_too_long() {
+  const bool is_obsolete = store_ != &replica_.store() || read_.revision() < store_->compact_revision();
+  if (read_.revision() == 0 || !is_obsolete) return false;
+  if (!obsolete_since_) obsolete_since_ = net::now();
+  return net::now() - *obsolete_since_ > limits_.obsolete_time;
+}
+
+}  // namespace whitewater::service

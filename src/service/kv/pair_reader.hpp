@@ -1,0 +1,74 @@
+// PairReader: the pairs of an answer to a range request, in pieces and all at one revision, whatever is written,
+// compacted or installed meanwhile. A long answer in key order is never in memory as a whole: the index tells its size,
+// and its values are read as its client takes them. Owned by whoever writes the answer; the replica's thread.
+#pragma once
+
+#include <boost/system/result.hpp>
+#include <cstdint>
+#include <optional>
+
+#include "api/errors.hpp"
+#include "kv/range_read.hpp"
+#include "net/memory_share.hpp"
+#include "service/host.hpp"
+#include "service/kv/encoded_pairs.hpp"
+
+namespace whitewater::service {
+
+// What is read or encoded without a break. The writes of other clients wait for it at each of their steps.
+inline constexpr std::size_t keys_per_turn = 200;
+inline constexpr std::size_t bytes_per_turn = 64UL << 10;
+inline constexpr base::Duration memory_pause = base::milliseconds(20);
+
+struct PairLimits {
+  std::size_t sorted_bytes = 64UL << 20;  // as they are in memory, of pairs that have to be sorted
+  // How long a read may keep what a compaction or a snapshot has made obsolete.
+  base::Duration obsolete_time = base::seconds(600);
+  bool is_whole = false;  // begin() reads all pairs, as if they had to be sorted
+};
+
+class PairReader {
+ public:
+  // `replica` and `answers`, which counts what the reader holds, outlive it. The request has passed check_request.
+  PairReader(ReplicaAccess& replica, net::MemoryShare& answers, kv::RangeRequest request, PairLimits limits);
+  PairReader(const PairReader&) = delete;
+  PairReader& operator=(const PairReader&) = delete;
+
+  using Refusal = std::optional<api::Status>;
+  // Reads the first piece, or everything where the pairs have to be sorted.
+  net::Awaitable<Refusal> begin();
+  // After begin(): all pairs are in memory, and few enough for one piece.
+  [[nodiscard]] bool is_short() const { return is_short_; }
+  // Of an answer that is short or whole.
+  [[nodiscard]] kv::RangeResponse take_response() { return read_.take_response(); }
+
+  // What all pairs take in protobuf, which gRPC states first. Before take(); refused beyond `bytes_max`.
+  net::Awaitable<boost::system::result<std::uint64_t, api::Status>> measure(std::uint64_t bytes_max);
+  // The next pairs; none when all were taken. They can be encoded as long as this reader lives.
+  net::Awaitable<boost::system::result<EncodedPairs, api::Status>> take();
+  // The response without its pairs. `more` is known after measure(), or when all were taken.
+  [[nodiscard]] kv::RangeResponse summary() const;
+
+ private:
+  [[nodiscard]] Refusal step();
+  [[nodiscard]] std::size_t end_begin();
+  [[nodiscard]] EncodedPairs take_from_memory();
+  [[nodiscard]] bool has_taken_too_long();
+
+  ReplicaAccess& replica_;
+  net::MemoryShare& answers_;
+  net::MemoryShare::QueuedPart memory_;
+  kv::RangeRequest request_;
+  PairLimits limits_;
+  const kv::Store* store_ = nullptr;  // of the first piece; another may have taken its place
+  kv::RangeRead read_;
+  std::optional<base::Instant> obsolete_since_;
+  bool is_short_ = false;
+  bool has_more_ = false;  // as measure() has found
+  bool is_in_memory_ = false;
+  std::vector<kv::KeyValue> pairs_;  // if so: taken from `read_`
+  std::size_t next_ = 0;             // of them
+  std::size_t taken_bytes_ = 0;
+};
+
+}  // namespace whitewater::service

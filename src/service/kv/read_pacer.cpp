@@ -1,0 +1,27 @@
+#include "service/kv/read_pacer.hpp"
+
+#include "net/pacer.hpp"
+
+namespace whitewater::service {
+namespace {
+
+// As a service of Asio it lives as long as its reactor.
+struct ReadPacer final : boost::asio::io_context::service {
+  static inline boost::asio::io_context::id id;
+
+  explicit ReadPacer(boost::asio::io_context& reactor)
+      : boost::asio::io_context::service(reactor), pacer(reactor.get_executor()) {}
+
+  net::Pacer pacer;
+};
+
+}  // namespace
+
+net::Awaitable<void> wait_for_read_slice() {
+  const net::Executor executor = co_await boost::asio::this_coro::executor;
+  net::Pacer::Signal slice(boost::asio::use_service<ReadPacer>(executor.context()).pacer);
+  slice.notify();
+  co_await slice.wait();
+}
+
+}  // namespace whitewater::service

@@ -1,0 +1,126 @@
+#include "service/kv/txn_reader.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "kv/command_codec.hpp"
+#include "kv/txn.hpp"
+#include "service/kv/pair_reader.hpp"
+#include "service/kv/read_pacer.hpp"
+
+namespace whitewater::service {
+namespace {
+
+constexpr std::size_t read_txn_bytes_max = 16UL << 20;
+constexpr std::size_t write_answer_bytes_max = 1UL << 30;
+constexpr std::size_t waiting_answers_max = 1024;
+// An empty pair takes less than three times as much in memory as its record.
+constexpr std::uint64_t pair_bytes_per_record_byte = 3;
+
+bool is_too_large(const kv::CommandResponse& response) {
+  const auto* refusal = std::get_if<kv::ErrorCode>(&response);
+  return refusal != nullptr && *refusal == kv::ErrorCode::response_too_large;
+}
+
+}  // namespace
+
+// In the queue of the large answers.
+class TxnReader::Place {
+ public:
+  Place(std::list<net::Event>& queue, const net::Executor& executor)
+      : queue_(queue), own_(queue.emplace(queue.end(), executor)) {}
+  ~Place() {
+    queue_.erase(own_);
+    if (!queue_.empty()) queue_.front().notify();
+  }
+  Place(const Place&) = delete;
+  Place& operator=(const Place&) = delete;
+
+  [[nodiscard]] bool is_first() const { return own_ == queue_.begin(); }
+  net::Awaitable<void> wait() { return own_->wait(); }
+
+ private:
+  std::list<net::Event>& queue_;
+  std::list<net::Event>::iterator own_;
+};
+
+net::Awaitable<std::optional<kv::CommandResponse>> TxnReader::run(std::shared_ptr<kv::Txn> txn, std::size_t bytes_max,
+                                                                  bool must_finish) {
+  bytes_max = std::min(bytes_max, answers_.bytes_max());
+  std::optional<net::MemoryShare::QueuedPart> memory(std::in_place, answers_);
+  std::optional<Place> place;
+  std::size_t reserved_bytes = 0;
+  while (true) {
+    txn->read_some({.keys = keys_per_turn, .bytes = bytes_per_turn, .total_bytes = bytes_max});
+    const bool is_small = txn->held_bytes() <= net::MemoryShare::small_bytes_max;
+    const bool fits = memory->try_hold_in_turn(std::max(txn->held_bytes(), reserved_bytes)) || is_small;
+    if (txn->is_refused() || (txn->is_done() && fits)) co_return txn->take_response();
+    if (!is_small && !place) {
+      if (!must_finish && queue_.size() >= waiting_answers_max) co_return std::nullopt;
+      place.emplace(queue_, co_await boost::asio::this_coro::executor);
+    }
+    if (is_small || (fits && place->is_first())) {
+      co_await wait_for_read_slice();
+      continue;
+    }
+    // Asking for twice as much bounds the work that is done again.
+    reserved_bytes = std::max(txn->held_bytes(), std::min({2 * txn->held_bytes(), bytes_max, write_bytes_max()}));
+    txn->rewind();
+    memory.reset();
+    while (!place->is_first()) co_await place->wait();
+    while (!memory.emplace(answers_).try_hold(reserved_bytes)) {
+      memory.reset();
+      co_await net::sleep_for(memory_pause);
+    }
+  }
+}
+
+net::Awaitable<TxnReader::Outcome> TxnReader::read(const kv::Store* store, kv::TxnRequest request) {
+  auto response = co_await run(store->begin_read(std::move(request)), read_txn_bytes_max, false);
+  if (!response) co_return api::to_status(api::Error::too_many_requests);
+  if (const auto* refused = std::get_if<kv::ErrorCode>(&*response)) co_return api::to_status(*refused);
+  co_return std::move(*response);
+}
+
+// The last quarter of the share is for what other clients write between the check and the apply.
+std::size_t TxnReader::write_bytes_max() const {
+  return std::min(answers_.bytes_max() / 4 * 3, write_answer_bytes_max);
+}
+
+bool TxnReader::may_be_too_large(const kv::ReadExtent& extent, kv::Level level) const {
+  return extent.is_open_ended ||
+         extent.pairs_max > write_bytes_max() / (kv::command_bytes_max_at(level) + sizeof(kv::KeyValue));
+}
+
+net::Awaitable<std::optional<api::Status>> TxnReader::check_write(ReplicaAccess* replica, const kv::Command* write) {
+  // A member that lags has not seen the keys that the write will meet.
+  if (const auto barrier = co_await replica->read_barrier(); !barrier) co_return api::to_status(barrier.error());
+  const std::uint64_t all_pairs_bytes = replica->store().record_bytes() * pair_bytes_per_record_byte;
+  if (kv::extent_of_reads(*write).reads * all_pairs_bytes <= write_bytes_max()) co_return std::nullopt;
+  co_await wait_for_read_slice();
+  const auto trial = co_await run(replica->store().begin_read(kv::reads_of(*write)), write_bytes_max(), false);
+  if (!trial) co_return api::to_status(api::Error::too_many_requests);
+  if (!is_too_large(*trial)) co_return std::nullopt;
+  co_return api::Status{
+      api::GrpcCode::resource_exhausted,
+      fmt::format("etcdserver: the answer is too large; a write may read {} MiB on this member. Nothing was "
+                  "changed: write without prev_kv and ranges, then read at the revision before it",
+                  write_bytes_max() >> 20U)};
+}
+
+net::Awaitable<TxnReader::Outcome> TxnReader::finish_write(std::shared_ptr<kv::Txn> unread, kv::Revision revision) {
+  co_await wait_for_read_slice();
+  auto response = co_await run(std::move(unread), write_bytes_max() / 3 * 4, true);
+  WW_ASSERT(response.has_value());
+  if (!is_too_large(*response)) co_return std::move(*response);
+  // No client library sends a write again after this code.
+  co_return api::Status{
+      api::GrpcCode::unknown,
+      fmt::format("etcdserver: the write was applied at revision {}, but its answer has grown too large "
+                  "meanwhile; read the pairs with a range request",
+                  revision)};
+}
+
+}  // namespace whitewater::service
