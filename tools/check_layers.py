@@ -36,7 +36,7 @@ MAY_INCLUDE = {
     "options": {"base", "core", "discovery", "discovery/dns", "discovery/kubernetes", "log", "net"},
     "watch": {"api", "base", "kv"},
     "service": {"api", "api/json", "auth", "backup", "base", "core", "kv", "net", "replica", "service/call", "service/kv", "status", "watch"},
-    "service/call": {"api", "base", "net", "replica", "service", "service/kv", "status"},
+    "service/call": {"api", "base", "net", "replica", "service", "status"},
     "service/kv": {"api", "base", "kv", "net", "service", "service/call"},
     "service/remote": {"base", "net", "service/call"},
     "gateway": {"api", "net/http", "service/call"},
@@ -79,8 +79,8 @@ ONLY_HEADERS = {
 # Only values cross between the gateways and the services. Of the folders whose objects live on the replica's thread, a
 # gateway reaches only these headers, however many others lie between.
 BEHIND_BOUNDARY = re.compile(r"(core|kv|log|replica|service|watch)/|status/(server_)?metrics\.hpp$")
-BOUNDARY = {"kv/command_codec.hpp", "kv/types.hpp", "replica/stage_times.hpp", "service/call/boundary.hpp",
-            "service/call/call.hpp", "service/call/stream.hpp"}
+BOUNDARY = {"kv/auth_record.hpp", "kv/command_codec.hpp", "kv/record.hpp", "kv/types.hpp", "replica/stage_times.hpp",
+            "service/call/boundary.hpp", "service/call/call.hpp", "service/call/stream.hpp"}
 
 # What pure code must not see.
 IMPURE = [
@@ -92,6 +92,9 @@ IMPURE = [
     # <arpa/inet.h> is not among them: turning addresses into text and back touches no socket.
     (re.compile(r"^(unistd|fcntl|poll|netdb|pthread|dirent|signal)\.h$|^(sys|netinet|linux)/"), "the kernel"),
 ]
+
+# Pure, but any thread may free what they give out. A lock starts no thread and changes no result.
+MAY_LOCK = {"watch/event_pool.hpp"}
 
 # Asio's sockets, timers and signals differ between its backends. All other code is compiled once, so it would break the
 # one-definition rule with them. It may include these headers of Asio alone, and name no such type from them.
@@ -171,7 +174,7 @@ def problems_of_file(root, path, exceptions, arrows):
                 yield f"{place}: of {target}, {folder} may include only {ONLY_HEADERS[(folder, target)].pattern}"
         if io_file and header.startswith("boost/asio") and not ASIO_FOR_ALL.match(header) and not BACKEND_FILES.match(relative):
             yield f"{place}: <{header}> may depend on Asio's backend; use net/socket.hpp, net/timer.hpp or net/descriptor.hpp"
-        if io_file:
+        if io_file or (header == "mutex" and relative in MAY_LOCK):
             continue
         if header in exceptions:
             yield f"{place}: pure code includes {header}, which is I/O"

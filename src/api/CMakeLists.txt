@@ -6,3 +6,6 @@ ww_library(ww_api
           response.cpp target.cpp version.cpp watch.cpp
           json/base64.cpp json/decoder.cpp json/encoder.cpp json/event_cache.cpp json/reader.cpp json/writer.cpp
   LINK ww_base ww_json ww_proto)
+
+# Apart, because it reads the store's records, which clients do not link.
+ww_library(ww_api_pairs SOURCES encoded_pairs.cpp LINK ww_api ww_kv)

@@ -144,9 +144,12 @@ void write(Writer& out, const ResponseHeader& header, const kv::TxnResponse& res
   }
 }
 
+void write(auto& /*out*/, const ResponseHeader& /*header*/, const EncodedPairs& /*pairs*/) {
+  WW_ASSERT_MSG(false, "a gateway reads the pairs before it encodes them");
+}
+
 template <class Writer>
 void write(Writer& out, const ResponseHeader& header, const RangeStreamResponse& response) {
-  WW_ASSERT(!response.deferred);
   out.message(1, [&](Writer& range) { write(range, header, response.part); });
 }
 
@@ -173,6 +176,7 @@ struct MemoryOf {
     return bytes;
   }
   std::size_t operator()(const Encoded& response) const { return response.bytes.size(); }
+  std::size_t operator()(const EncodedPairs& pairs) const { return pairs.size_bytes(); }
   std::size_t operator()(const kv::RangeResponse& response) const { return (*this)(response.kvs); }
   std::size_t operator()(const kv::PutResponse& response) const {
     return response.prev_kv ? kv::size_bytes(*response.prev_kv) : 0;
@@ -200,13 +204,6 @@ std::size_t memory_bytes(const Response& response) { return std::visit(MemoryOf(
 MessagePart part_of(const Response& response) {
   const auto* events = std::get_if<WatchResponse>(&response);
   return events == nullptr ? MessagePart() : MessagePart{!events->is_continuation, events->later_bytes};
-}
-
-void encode_deferred(ResponseHeader& header, Response& response) {
-  const auto* range = std::get_if<RangeStreamResponse>(&response);
-  if (range == nullptr || !range->deferred) return;
-  response = Encoded{range->deferred()};
-  header = {};
 }
 
 void append_response(const ResponseHeader& header, const Response& response, std::string& out) {

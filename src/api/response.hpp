@@ -5,11 +5,11 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <variant>
 
 #include "api/encoded.hpp"
+#include "api/encoded_pairs.hpp"
 #include "api/outline.hpp"
 #include "api/response_header.hpp"
 #include "api/watch.hpp"
@@ -17,16 +17,14 @@
 
 namespace whitewater::api {
 
-// One message of the answer to a range that etcd's clients from 3.7 on can ask for in parts.
+// The only message of a short answer to RangeStream, which etcd's clients from 3.7 on can ask for.
 struct RangeStreamResponse {
-  kv::RangeResponse part;  // the last message, which tells the header, `more` and `count`
-  // Instead of it an earlier message as a whole, which the gateway's thread reads from the store and encodes.
-  std::function<std::string()> deferred{};
+  kv::RangeResponse part;
 };
 
-// An Encoded lacks its header.
-using Response = std::variant<Encoded, kv::RangeResponse, kv::PutResponse, kv::DeleteRangeResponse, kv::TxnResponse,
-                              kv::CompactionResponse, RangeStreamResponse, WatchResponse>;
+// An Encoded lacks its header. So do EncodedPairs, which have to be read before they are encoded.
+using Response = std::variant<Encoded, EncodedPairs, kv::RangeResponse, kv::PutResponse, kv::DeleteRangeResponse,
+                              kv::TxnResponse, kv::CompactionResponse, RangeStreamResponse, WatchResponse>;
 
 // The answer to a unary call that takes more memory is sent by its outline.
 inline constexpr std::size_t plain_response_bytes_max = 64UL << 10;
@@ -39,9 +37,6 @@ struct MessagePart {
   std::size_t later_bytes = 0;  // in the responses to come
 };
 [[nodiscard]] MessagePart part_of(const Response& response);
-
-// Before the response of a stream is written: encodes what its service has deferred.
-void encode_deferred(ResponseHeader& header, Response& response);
 
 // A response of KV has its own revision in the header. An Encoded gets no header that is all zero: etcd sends some
 // responses without one.

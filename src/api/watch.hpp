@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "api/message_size.hpp"
+#include "base/shared_count.hpp"
 #include "kv/types.hpp"
 
 namespace whitewater::api {
@@ -36,8 +37,8 @@ using WatchRequest = std::variant<std::monostate, WatchCreateRequest, WatchCance
 
 using WatchEvent = kv::Change;
 
-// A change as all its watchers hold it. Nothing of it that a codec reads ever changes, so any thread may encode it. Its
-// last holder is on the replica's thread, where its memory is counted.
+// A change as all its watchers hold it. Nothing of it that a codec reads ever changes, so any thread may encode it. Any
+// thread may be its last holder.
 class HeldEvent : public WatchEvent {
  public:
   explicit HeldEvent(WatchEvent event) : WatchEvent(std::move(event)), pair_bytes_(message_size_bytes(kv)) {}
@@ -48,19 +49,19 @@ class HeldEvent : public WatchEvent {
   // The size of its pair in protobuf, which each delivery needs several times.
   [[nodiscard]] std::size_t pair_bytes() const { return pair_bytes_; }
   [[nodiscard]] std::size_t memory_bytes() const { return overhead_bytes + kv.key.size() + kv.value.size(); }
-  // From now on its memory is a part of this sum, which outlives it; null: of none.
-  void count_in(std::size_t* total_bytes) const {
+  // From now on its memory is a part of this sum, which outlives it; null: of none. On the replica's thread.
+  void count_in(base::SharedCount* total_bytes) const {
     if (total_bytes_ != nullptr) *total_bytes_ -= memory_bytes();
     total_bytes_ = total_bytes;
     if (total_bytes_ != nullptr) *total_bytes_ += memory_bytes();
   }
-  [[nodiscard]] bool is_counted_in(const std::size_t& total_bytes) const { return total_bytes_ == &total_bytes; }
+  [[nodiscard]] bool is_counted_in(const base::SharedCount& total_bytes) const { return total_bytes_ == &total_bytes; }
 
  private:
   static constexpr std::size_t overhead_bytes = 288;  // the object, and what its owners keep of it
 
   std::size_t pair_bytes_;
-  mutable std::size_t* total_bytes_ = nullptr;
+  mutable base::SharedCount* total_bytes_ = nullptr;
 };
 using SharedEvent = std::shared_ptr<const HeldEvent>;
 

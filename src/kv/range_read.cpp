@@ -161,16 +161,16 @@ std::optional<ErrorCode> RangeRead::read_one(const ReadView& view, WorkBudget& b
   if (!passes_filters(view, *entry, id, budget)) return std::nullopt;
   if (request_.keys_only) {
     locate(view, *entry, id, budget);
-    read_located(view);
+    if (!limits_.leaves_values) read_located(view);
     return std::nullopt;
   }
   // The estimate is never too high, so a value that is refused for its size is not read.
   const std::size_t pair_bytes = estimate_pair_bytes(*entry, *mark, true);
   if (pair_bytes > limits_.total_bytes) return ErrorCode::response_too_large;
-  budget.on_record_read(pair_bytes);
-  if (limits_.leaves_pair && !view.records().holds(id)) {
-    unread_ = {id, pair_bytes};
+  if (limits_.leaves_values) {
+    locate(view, *entry, id, budget);
   } else {
+    budget.on_record_read(pair_bytes);
     append(view, {&id, 1});
   }
   return std::nullopt;

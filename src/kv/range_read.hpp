@@ -3,6 +3,7 @@
 // store's thread.
 #pragma once
 
+#include <boost/container/small_vector.hpp>
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -10,7 +11,6 @@
 #include "kv/held_revisions.hpp"
 #include "kv/ranking.hpp"
 #include "kv/read_view.hpp"
-#include "kv/unread_pair.hpp"
 
 namespace whitewater::kv {
 
@@ -22,10 +22,8 @@ struct PieceLimits {
   std::size_t bytes = 512UL << 10;       // a piece ends soon after these
   std::size_t total_bytes = 64UL << 20;  // held for the answer, in pairs as they are in memory
   Caching caching = Caching::fill;
-  // A piece of a range in key order has no pairs, but RangeRead::located(): its caller reads the values, or needs none.
+  // A piece of a range in key order, or one key, has no pairs, but RangeRead::located(): its caller reads the values, or needs none.
   bool leaves_values = false;
-  // The answer for one key lacks its pair if the backend has that: see RangeRead::unread().
-  bool leaves_pair = false;
 };
 
 // A pair of an answer as the index knows it. Of a request for keys only, the value has no bytes.
@@ -63,11 +61,9 @@ class RangeRead {
   [[nodiscard]] const std::vector<KeyValue>& pairs() const { return response_.kvs; }
   [[nodiscard]] std::vector<KeyValue> take_pairs();
   // With PieceLimits::leaves_values: the pairs of the last piece. They point into the index, until the store changes.
-  [[nodiscard]] std::span<const LocatedPair> located() const { return located_; }
+  [[nodiscard]] std::span<const LocatedPair> located() const { return {located_.data(), located_.size()}; }
   // Turns them into pairs() after all.
   void read_located(const ReadView& view);
-  // With PieceLimits::leaves_pair. The Store adds the source of the records.
-  [[nodiscard]] const std::optional<UnreadPair>& unread() const { return unread_; }
   // The response without the pairs. `count` is known once is_counted(), `more` once done.
   [[nodiscard]] RangeResponse summary() const;
   // Reads the same pairs again, from the first on.
@@ -99,8 +95,7 @@ class RangeRead {
   std::optional<Ranking> ranking_;  // unless it is read in order
   std::size_t found_ = 0;           // keys that have passed the filters
   std::size_t held_bytes_ = 0;      // of the response's pairs
-  std::vector<LocatedPair> located_;
-  std::optional<UnreadPair> unread_;
+  boost::container::small_vector<LocatedPair, 1> located_;
   RangeResponse response_;
 };
 

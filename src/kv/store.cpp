@@ -146,9 +146,10 @@ void Store::prefetch_commands(std::span<const std::string_view> encoded_commands
   for (const IndexEntry* entry : entries) entry->prefetch_history_end();
 }
 
-void Store::prefetch_pairs(std::span<const std::string_view> keys, Reader reader) const {
+void Store::prefetch_keys(std::span<const std::string_view> keys) const { (void)index_->prefetch(keys); }
+
+void Store::prefetch_pairs(std::span<const std::string_view> keys) const {
   const RecentKeys::Entries entries = index_->prefetch(keys);
-  if (reader == Reader::other_thread) return;
   boost::container::static_vector<RecordId, prefetched_max> ids;
   for (const IndexEntry* entry : entries) ids.push_back(entry->newest());
   overlay_->persisted()->prefetch({ids.data(), ids.size()});
@@ -393,18 +394,6 @@ RangeResult Store::range(const RangeRequest& request) const {
   return read.take_response();
 }
 
-std::optional<ShortRead> Store::read_short(const RangeRequest& request, std::size_t bytes_max, Reader reader) const {
-  WW_ASSERT(request.range_end.empty());
-  RangeRead read(request, {.total_bytes = bytes_max, .leaves_pair = reader == Reader::other_thread});
-  if (read.step(view())) return std::nullopt;
-  ++counters_.ranges;
-  ShortRead found{read.take_response(), read.unread()};
-  if (!found.unread) return found;
-  if (!pin_) pin_ = with_own_count(persisted_records());
-  found.unread->records = pin_;
-  return found;
-}
-
 std::optional<KeyValue> Store::pair_before(std::string_view key, Revision revision) const {
   WW_ASSERT(revision > compacted_);
   ++counters_.ranges;
@@ -423,15 +412,32 @@ std::optional<ErrorCode> Store::read_on(RangeRead& read) const {
   return refusal;
 }
 
+bool Store::locate_key(RangeRead& read) const {
+  if (read.step(view())) return false;
+  WW_ASSERT(read.is_done());
+  ++counters_.ranges;
+  return true;
+}
+
 void Store::read_located(RangeRead& read) const { read.read_located(view()); }
 
 const std::shared_ptr<const RecordSource>& Store::persisted_records() const { return overlay_->persisted(); }
 
-std::optional<std::string> Store::unpersisted_record(RecordId id) const {
-  std::optional<std::string> record;
-  if (overlay_->holds(id))
-    overlay_->read({&id, 1}, Caching::bypass, [&](std::size_t, std::string_view bytes) { record = bytes; });
-  return record;
+std::shared_ptr<const RecordSource> Store::pin(Revision revision) const {
+  std::shared_ptr<const RecordSource> pin = with_own_count(persisted_records());
+  held_->hold_for(pin, revision);
+  return pin;
+}
+
+const std::shared_ptr<const RecordSource>& Store::pin_uncompacted() const {
+  if (!pin_) pin_ = with_own_count(persisted_records());
+  return pin_;
+}
+
+bool Store::read_unpersisted(RecordId id, const RecordSource::Visit& visit) const {
+  if (!overlay_->holds(id)) return false;
+  overlay_->read({&id, 1}, Caching::bypass, visit);
+  return true;
 }
 
 std::optional<ErrorCode> Store::read_on(HistoryRead& read) const {

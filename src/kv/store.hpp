@@ -25,7 +25,6 @@
 #include "kv/held_revisions.hpp"
 #include "kv/table_journal.hpp"
 #include "kv/types.hpp"
-#include "kv/unread_pair.hpp"
 #include "kv/work_budget.hpp"
 
 namespace whitewater::kv {
@@ -48,15 +47,6 @@ struct Applied {
   // If the answer has pairs, they are still to be read. Then this gives the response, and `response` is a Done.
   std::shared_ptr<Txn> unread{};
 };
-
-// The answer for one key.
-struct ShortRead {
-  RangeResponse response;
-  std::optional<UnreadPair> unread;  // the pair that the response lacks
-};
-
-// Who reads the value of one key.
-enum class Reader : std::uint8_t { this_thread, other_thread };
 
 // While the overlay is larger, persist_some() waits for a busy backend instead of leaving records in memory.
 inline constexpr std::size_t overlay_bytes_max = 64UL << 20;
@@ -104,7 +94,8 @@ class Store {
   [[nodiscard]] std::optional<Applied> apply_some(Index index, std::string_view encoded_command, WorkBudget& budget);
   // These change nothing. They let the waits for the memory overlap, before the commands are applied or the keys are read.
   void prefetch_commands(std::span<const std::string_view> encoded_commands) const;
-  void prefetch_pairs(std::span<const std::string_view> keys, Reader reader) const;
+  void prefetch_keys(std::span<const std::string_view> keys) const;
+  void prefetch_pairs(std::span<const std::string_view> keys) const;
   // An entry is applied in part. The keys of leases() show that part.
   [[nodiscard]] bool is_applying() const { return applying_ != nullptr; }
   // A whole entry and its answer without a break, for callers that have no reactor.
@@ -131,21 +122,24 @@ class Store {
 
   // Reads at applied_index(), without a break. The request has passed check_request; errors: compacted, future_revision.
   [[nodiscard]] RangeResult range(const RangeRequest& request) const;
-  // The same for one key. Nothing where it would be refused, or where the pair takes more than `bytes_max`.
-  [[nodiscard]] std::optional<ShortRead> read_short(const RangeRequest& request, std::size_t bytes_max,
-                                                    Reader reader) const;
   // The pair that the key had before this revision, which is not compacted; nothing: it had none. A watcher that asks will
   // ask again at the key's next change, so the cache takes the new records instead of this one.
   [[nodiscard]] std::optional<KeyValue> pair_before(std::string_view key, Revision revision) const;
   // range() in pieces: the next one of `read`, which stays with this store.
   [[nodiscard]] std::optional<ErrorCode> read_on(RangeRead& read) const;
+  // All of a read of one key, whose pair is used before the store changes. False: it would be refused.
+  [[nodiscard]] bool locate_key(RangeRead& read) const;
   // See RangeRead::read_located.
   void read_located(RangeRead& read) const;
-  // The bytes of a record that persisted_records() does not have yet.
-  [[nodiscard]] std::optional<std::string> unpersisted_record(RecordId id) const;
-  // For a read that goes on in another thread.
+  // Visits a record that persisted_records() does not have yet. False: they have it.
+  [[nodiscard]] bool read_unpersisted(RecordId id, const RecordSource::Visit& visit) const;
   [[nodiscard]] const std::shared_ptr<const RecordSource>& persisted_records() const;
-  // A read in pieces is under way, or a pair is unread.
+  // The same for a read that goes on in another thread, which may also destroy the pin. While it lives, compactions leave
+  // what this revision needs.
+  [[nodiscard]] std::shared_ptr<const RecordSource> pin(Revision revision) const;
+  // A pin for every revision that is not compacted now. All callers share one, so it allocates nothing.
+  [[nodiscard]] const std::shared_ptr<const RecordSource>& pin_uncompacted() const;
+  // A read in pieces is under way, or a pin lives.
   [[nodiscard]] bool is_held() const;
   // The next piece of what changed. Errors: compacted.
   [[nodiscard]] std::optional<ErrorCode> read_on(HistoryRead& read) const;
@@ -251,7 +245,7 @@ class Store {
   std::unique_ptr<AuthTable> auth_;
   std::unique_ptr<RecordOverlay> overlay_;
   std::shared_ptr<HeldRevisions> held_;
-  // persisted_records() under a count of its own, for the UnreadPairs since the last compaction.
+  // What pin_uncompacted() has given out since the last compaction.
   mutable std::shared_ptr<const RecordSource> pin_;
   Index applied_;
   TableJournal journal_{Index()};

@@ -7,7 +7,7 @@ namespace whitewater::net {
 namespace {
 
 // The receiver begins with so many while the sender makes more.
-constexpr std::size_t batch_letters_max = 64;
+constexpr std::size_t batch_messages_max = 64;
 constexpr base::Duration gathering_time_max = base::milliseconds(1);
 // With io_uring a turn may only submit operations, and the next one only collect them. Requests follow in the third.
 constexpr std::size_t quiet_turns_max = 3;
@@ -16,11 +16,12 @@ constexpr std::size_t subject_bytes = 1024;  // about what a call takes
 
 }  // namespace
 
-void Mailbox::add(Letter letter) {
+void Mailbox::add(Message message) {
   if (is_closed_) return;
+  assert_thread(from_);
   if (gathered_.empty()) gathering_since_ = now();
-  gathered_.push_back(std::move(letter));
-  if (gathered_.size() == batch_letters_max) flush();
+  gathered_.push_back(std::move(message));
+  if (gathered_.size() == batch_messages_max) flush();
   if (!std::exchange(is_look_posted_, true)) post_look();
 }
 
@@ -55,11 +56,11 @@ void Mailbox::deliver() {
     delivered_.swap(crossing_);
   }
   // The sender's core has written the subjects last. So the waits for them overlap.
-  for (const Letter& letter : delivered_) {
-    const auto* subject = static_cast<const char*>(letter.subject.get());
+  for (const Message& message : delivered_) {
+    const auto* subject = static_cast<const char*>(message.subject.get());
     for (std::size_t at = 0; at < subject_bytes; at += line_bytes) __builtin_prefetch(subject + at, 1);
   }
-  for (Letter& letter : delivered_) letter.work(std::exchange(letter.subject, nullptr).get());
+  for (Message& message : delivered_) message.work(std::exchange(message.subject, nullptr).get());
   delivered_.clear();
 }
 

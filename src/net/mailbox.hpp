@@ -1,5 +1,5 @@
 // Mailbox: takes work from one reactor's thread to another's, in order. What is sent while the sender is busy crosses as one batch,
-// for one lock and at most one wake-up. It has no bound: each letter belongs to a call or a connection, and those are
+// for one lock and at most one wake-up. It has no bound: each message belongs to a call or a connection, and those are
 // bounded. Shared with the handlers that it has posted.
 #pragma once
 
@@ -30,12 +30,12 @@ class Mailbox : public std::enable_shared_from_this<Mailbox> {
   void close();
 
  private:
-  struct Letter {
+  struct Message {
     void (*work)(void* subject);
     std::shared_ptr<void> subject;
   };
 
-  void add(Letter letter);
+  void add(Message message);
   void post_look();
   void look();
   void flush();
@@ -44,14 +44,14 @@ class Mailbox : public std::enable_shared_from_this<Mailbox> {
   Executor from_;
   Executor to_;
   bool is_closed_ = false;
-  std::vector<Letter> gathered_;  // the sender's, like the next four
+  std::vector<Message> gathered_;  // the sender's, like the next four
   bool is_look_posted_ = false;
   std::size_t seen_count_ = 0;  // of them, at the last look
   std::size_t quiet_turns_ = 0;
   base::Instant gathering_since_;
   std::mutex mutex_;
-  std::vector<Letter> crossing_;   // under the lock
-  std::vector<Letter> delivered_;  // the receiver's
+  std::vector<Message> crossing_;   // under the lock
+  std::vector<Message> delivered_;  // the receiver's
 };
 
 }  // namespace whitewater::net

@@ -13,6 +13,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/assert.hpp"
 #include "base/error.hpp"
 #include "base/time.hpp"
 
@@ -39,6 +40,11 @@ using Endpoint = Tcp::endpoint;
 // For a further thread. Rings count as locked memory, of which a user may have 8 MiB, so this one has a sixteenth of
 // Asio's size. Throws boost::system::system_error when the kernel refuses it.
 [[nodiscard]] std::unique_ptr<IoContext> make_small_reactor();
+
+// For an object that belongs to the thread of this reactor. ARCHITECTURE.md lists the threads.
+inline void assert_thread(const Executor& owner) {
+  WW_ASSERT_MSG(owner.running_in_this_thread(), "an object is used on the thread that owns it");
+}
 
 // CLOCK_BOOTTIME: it goes on while the machine is suspended, which leases depend on.
 [[nodiscard]] base::Instant now();

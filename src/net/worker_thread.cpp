@@ -1,5 +1,7 @@
 #include "net/worker_thread.hpp"
 
+#include <pthread.h>
+
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/this_coro.hpp>
@@ -7,6 +9,11 @@
 #include "net/event.hpp"
 
 namespace whitewater::net {
+
+asio::thread_pool& started(std::optional<asio::thread_pool>& thread, const char* name) {
+  if (!thread) asio::post(thread.emplace(1), [name] { ::pthread_setname_np(::pthread_self(), name); });
+  return *thread;
+}
 
 WorkerThread::~WorkerThread() {
   if (thread_) thread_->join();
@@ -21,16 +28,16 @@ Awaitable<void> WorkerThread::run(std::function<void()> work) {
   };
   const Executor executor = co_await asio::this_coro::executor;
   const auto finished = std::make_shared<Finished>(executor);
-  if (!thread_) thread_.emplace(1);
   // The work guard keeps the reactor running until the work is back.
-  asio::post(*thread_, [executor, finished, work = std::move(work), running = asio::make_work_guard(executor)] {
-    try {
-      work();
-    } catch (...) {
-      finished->failure = std::current_exception();
-    }
-    asio::post(executor, [finished] { finished->event.notify(); });
-  });
+  asio::post(started(thread_, name_),
+             [executor, finished, work = std::move(work), running = asio::make_work_guard(executor)] {
+               try {
+                 work();
+               } catch (...) {
+                 finished->failure = std::current_exception();
+               }
+               asio::post(executor, [finished] { finished->event.notify(); });
+             });
   co_await finished->event.wait();
   if (finished->failure) std::rethrow_exception(finished->failure);
 }

@@ -12,7 +12,8 @@ namespace whitewater::net {
 
 class WorkerThread {
  public:
-  WorkerThread() = default;
+  // `name` is what `top -H` shows: a literal of at most 15 characters.
+  explicit WorkerThread(const char* name) : name_(name) {}
   // Waits for the work that it was given. So declare it after everything that the work refers to.
   ~WorkerThread();
   WorkerThread(const WorkerThread&) = delete;
@@ -22,7 +23,11 @@ class WorkerThread {
   Awaitable<void> run(std::function<void()> work);
 
  private:
+  const char* name_;
   std::optional<asio::thread_pool> thread_;
 };
+
+// Starts a pool of one thread under this name, unless it runs already.
+asio::thread_pool& started(std::optional<asio::thread_pool>& thread, const char* name);
 
 }  // namespace whitewater::net

@@ -161,10 +161,12 @@ void ReplicaLoop::keep_house() {
 }
 
 void ReplicaLoop::on_message(core::Message message) {
+  net::assert_thread(executor_);
   base::or_terminate([&] { fsm_.replica().on_message(net::now(), std::move(message)); });
 }
 
 void ReplicaLoop::drive_soon() {
+  net::assert_thread(executor_);
   if (std::exchange(is_drive_posted_, true)) return;
   boost::asio::post(executor_, [this] {
     is_drive_posted_ = false;
@@ -178,6 +180,7 @@ void ReplicaLoop::on_request() {
 }
 
 void ReplicaLoop::drive() {
+  net::assert_thread(executor_);
   requests_ = 0;
   WW_ASSERT(!is_driving_);
   is_driving_ = true;
@@ -237,14 +240,16 @@ void ReplicaLoop::finish_reads(std::span<const replica::ReadDone> reads) {
   while (!reads.empty()) {
     const auto group = reads.first(std::min(reads.size(), kv::prefetched_max));
     boost::container::static_vector<std::string_view, kv::prefetched_max> keys;
-    kv::Reader reader = kv::Reader::this_thread;
+    bool has_values = true;
     for (const replica::ReadDone& done : group) {
       const auto* waiter = reads_.find(done.ticket);
       if (waiter == nullptr) continue;
-      keys.push_back(waiter->key_to_read());
-      if (waiter->reader() == kv::Reader::other_thread) reader = kv::Reader::other_thread;
+      const service::Prefetch wanted = waiter->prefetch();
+      keys.push_back(wanted.key);
+      has_values &= wanted.has_value;
     }
-    if (keys.size() > 1) store().prefetch_pairs({keys.data(), keys.size()}, reader);
+    const std::span<const std::string_view> all(keys.data(), keys.size());
+    if (all.size() > 1) has_values ? store().prefetch_pairs(all) : store().prefetch_keys(all);
     for (const replica::ReadDone& done : group) reads_.finish(done.ticket, base::Result<void>(done.outcome));
     reads = reads.subspan(group.size());
   }

@@ -106,8 +106,8 @@ class SnapshotInstaller final : public net::SnapshotHandler {
   std::unique_ptr<Incoming> incoming_;
   std::vector<Replaced> replaced_;  // a SnapshotSender or a client's long read may still need them
   std::vector<Unused> unused_;
-  net::WorkerThread opener_;  // opening and closing a store waits for its disk
-  net::WorkerThread closer_;
+  net::WorkerThread opener_{"store-open"};  // opening and closing a store waits for its disk
+  net::WorkerThread closer_{"store-close"};
 };
 
 }  // namespace whitewater::runtime

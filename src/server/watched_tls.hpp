@@ -52,7 +52,7 @@ class WatchedTls {
   std::function<void(bool)> on_look_;
   net::TlsReview review_;
   std::string problem_;
-  net::WorkerThread worker_;
+  net::WorkerThread worker_{"tls-files"};
 };
 
 }  // namespace whitewater::server

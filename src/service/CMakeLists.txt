@@ -1,9 +1,11 @@
 # etcd's services, one function for each method, without HTTP or gRPC.
 ww_library(ww_service ASIO
-  SOURCES call/boundary.cpp kv/direct_call.cpp call/dispatcher.cpp kv/encoded_pairs.cpp guard.cpp host.cpp kv/kv_service.cpp lease_renewals.cpp
-          lease_service.cpp kv/pair_reader.cpp kv/range_pieces.cpp kv/read_pacer.cpp kv/txn_reader.cpp call/unary_call.cpp watch_service.cpp
+  SOURCES guard.cpp host.cpp lease_renewals.cpp lease_service.cpp watch_service.cpp
+          call/boundary.cpp call/counted_call.cpp call/dispatcher.cpp
+          kv/kv_call.cpp kv/kv_service.cpp kv/pair_reader.cpp kv/range_chunks.cpp kv/read_fsm.cpp kv/read_pacer.cpp
+          kv/txn_reader.cpp kv/write_fsm.cpp
           remote/boundary.cpp remote/calls.cpp remote/crossing.cpp remote/streams.cpp
-  LINK ww_auth ww_net_io ww_replica ww_status ww_watch)
+  LINK ww_api_pairs ww_auth ww_net_io ww_replica ww_status ww_watch)
 
 # The services that are called rarely, and the table of all methods.
 ww_library(ww_services ASIO COLD

@@ -42,6 +42,11 @@ Need administrator(std::string_view call, Reach reach) {
           .is_judged_once = true};
 }
 
+Need may_write(std::string_view call, const kv::Command* command) {
+  const auto is_met = [command](const kv::Rights& rights) { return !rights.refusal_of(*command); };
+  return {.call = call, .is_met = is_met, .reach = Reach::cluster};
+}
+
 api::Status refuse_before_auth() {
   return {api::GrpcCode::unavailable, "etcdserver: authentication is being enabled; try again"};
 }
@@ -112,13 +117,9 @@ net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, Need need) {
   co_return refusal;
 }
 
-net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, std::string_view call, const kv::Command* command) {
-  const auto is_met = [command](const kv::Rights& rights) { return !rights.refusal_of(*command); };
-  return admit(caller, {.call = call, .is_met = is_met, .reach = Reach::cluster});
-}
-
 bool Guard::admits_at_once(Caller& caller, const Need& need) {
-  return !need.is_judged_once && trusts_store() && !may_be_behind(caller, check(caller, need));
+  if (need.is_judged_once) return false;
+  return is_idle_for(caller) || (trusts_store() && !may_be_behind(caller, check(caller, need)));
 }
 
 // This member may not have applied yet what the caller has seen at another: a new right, or that auth is enabled.

@@ -37,6 +37,8 @@ struct Need {
 };
 [[nodiscard]] Need any_user(std::string_view call, Reach reach = Reach::member);
 [[nodiscard]] Need administrator(std::string_view call, Reach reach = Reach::member);
+// The store checks a write again when it applies it. `command` outlives the need.
+[[nodiscard]] Need may_write(std::string_view call, const kv::Command* command);
 
 class Guard {
  public:
@@ -48,8 +50,6 @@ class Guard {
   [[nodiscard]] bool is_idle_for(const Caller& caller);
   // Sets the caller's actor. Nothing is awaited between the last check and the return. Also refuses without a replica.
   net::Awaitable<Refusal> admit(Caller* caller, Need need);
-  // The same for a write, which the store checks again when it applies it. `command` outlives the call.
-  net::Awaitable<Refusal> admit(Caller* caller, std::string_view call, const kv::Command* command);
   // Whether admit() would let the caller in without a wait. It then sets the actor too. There is a replica.
   [[nodiscard]] bool admits_at_once(Caller& caller, const Need& need);
   // For a stream whose requests are admitted one by one. Refuses without a replica, and before it has caught up.

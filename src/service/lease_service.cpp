@@ -87,7 +87,7 @@ net::Awaitable<Answer<pb::LeaseGrantResponse>> LeaseService::grant(pb::LeaseGran
 net::Awaitable<Answer<pb::LeaseRevokeResponse>> LeaseService::revoke(pb::LeaseRevokeRequest request,
                                                                      CallContext* context) {
   const kv::Command command = kv::RevokeLease{request.id(), 0};
-  if (auto refused = co_await host_.guard().admit(&context->caller, "LeaseRevoke", &command)) {
+  if (auto refused = co_await host_.guard().admit(&context->caller, may_write("LeaseRevoke", &command))) {
     co_return std::move(*refused);
   }
   if (!are_there_leases()) {

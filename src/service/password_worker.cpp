@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "net/event.hpp"
+#include "net/worker_thread.hpp"
 
 namespace whitewater::service {
 
@@ -66,10 +67,10 @@ void PasswordWorker::start_next(net::Executor executor) {
   const auto chosen = std::ranges::find_if(turn->second, is_in_time);
   std::shared_ptr<Job> next = chosen == turn->second.end() ? turn->second.back() : *chosen;
   forget(*next);
-  if (!thread_) thread_.emplace(1);
+  boost::asio::thread_pool& thread = net::started(thread_, "passwords");
   // The work guard keeps the reactor running, and with it this object alive, until the job is back.
-  boost::asio::post(*thread_, [this, executor, started, job = std::move(next),
-                               running = boost::asio::make_work_guard(executor)]() mutable {
+  boost::asio::post(thread, [this, executor, started, job = std::move(next),
+                             running = boost::asio::make_work_guard(executor)]() mutable {
     job->result = job->work();
     boost::asio::post(executor, [this, executor, started, done = std::move(job)] {
       last_work_time_ = net::now() - started;

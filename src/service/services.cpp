@@ -38,7 +38,8 @@ struct Services::All {
         lock(turns, kv),
         election(turns, kv, watch),
         operators(context.host, context.view, auth, backup, context.registry, context.metrics),
-        dispatcher(rows(), std::bind_front(&OperatorService::page, &operators), kv, context.host, context.metrics) {}
+        dispatcher(context.tasks.executor(), rows(), std::bind_front(&OperatorService::page, &operators), context.host,
+                   context.metrics) {}
 
   std::vector<Row> rows();
 
@@ -60,11 +61,11 @@ struct Services::All {
 // One row for each method of src/api/proto.
 std::vector<Row> Services::All::rows() {
   return {
-      row("/etcdserverpb.KV/Range", kv, &KvService::open_range),
+      row("/etcdserverpb.KV/Range", kv, &KvService::open),
       row("/etcdserverpb.KV/RangeStream", kv, &KvService::range_stream),
-      row("/etcdserverpb.KV/Put", kv, &KvService::put),
-      row("/etcdserverpb.KV/DeleteRange", kv, &KvService::delete_range),
-      row("/etcdserverpb.KV/Txn", kv, &KvService::txn),
+      row("/etcdserverpb.KV/Put", kv, &KvService::open),
+      row("/etcdserverpb.KV/DeleteRange", kv, &KvService::open),
+      row("/etcdserverpb.KV/Txn", kv, &KvService::open),
       row("/etcdserverpb.KV/Compact", kv, &KvService::compact),
       row("/etcdserverpb.Watch/Watch", watch, &WatchService::watch),
       row("/etcdserverpb.Lease/LeaseGrant", lease, &LeaseService::grant),
@@ -122,7 +123,6 @@ Services::Services(const ServicesOptions& options, const ServicesContext& contex
 Services::~Services() = default;
 
 Boundary& Services::boundary() { return all_->dispatcher; }
-Dispatcher& Services::dispatcher() { return all_->dispatcher; }
 Guard& Services::guard() { return all_->guard; }
 KvService& Services::kv() { return all_->kv; }
 WatchService& Services::watch() { return all_->watch; }

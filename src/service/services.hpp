@@ -23,8 +23,6 @@ struct ServicesOptions {
   std::uint64_t seed = 0;  // not to be known by clients
 };
 
-class Dispatcher;
-
 // What the services use. All outlive them.
 struct ServicesContext {
   Host& host;
@@ -44,8 +42,6 @@ class Services {
   Services& operator=(const Services&) = delete;
 
   [[nodiscard]] Boundary& boundary();
-  // The same object, for a RemoteBoundary.
-  [[nodiscard]] Dispatcher& dispatcher();
   [[nodiscard]] Guard& guard();
   [[nodiscard]] KvService& kv();
   [[nodiscard]] WatchService& watch();

@@ -5,9 +5,13 @@
 #include <string_view>
 #include <utility>
 
-#include "kv/store.hpp"
-
 namespace whitewater::service {
+
+// What a waiter will read, so that the store can prefetch it with what others will.
+struct Prefetch {
+  std::string_view key;   // empty: none, or many
+  bool has_value = true;  // false: another thread reads the value
+};
 
 template <class Outcome>
 class Waiter {
@@ -21,9 +25,7 @@ class Waiter {
   // another request, because the replica is in the middle of its work.
   virtual void on_outcome(Outcome&& outcome) = 0;
 
-  // The key that on_outcome() will read, so that the store can prefetch it with others. Empty: none, or many.
-  [[nodiscard]] virtual std::string_view key_to_read() const { return {}; }
-  [[nodiscard]] virtual kv::Reader reader() const { return kv::Reader::this_thread; }
+  [[nodiscard]] virtual Prefetch prefetch() const { return {}; }
 
   // For whoever keeps waiters: `place` points to this one until it leaves.
   void wait_in(Waiter*& place) {

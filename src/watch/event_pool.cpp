@@ -12,10 +12,14 @@ EventPool::~EventPool() {
 }
 
 api::SharedEvent EventPool::share(kv::Change change) {
+  const std::scoped_lock lock(mutex_);
   const auto place = entries_.lower_bound(change, Order());
   // Revision and key are not enough: nested transactions can change a key twice.
-  if (place != entries_.end() && *place == change) return place->shared_from_this();
-  auto entry = std::make_shared<Entry>(std::move(change));
+  if (place != entries_.end() && *place == change) {
+    // Null while another thread destroys it.
+    if (auto held = place->weak_from_this().lock()) return held;
+  }
+  auto entry = std::make_shared<Entry>(std::move(change), mutex_);
   entry->count_in(&lent_bytes_);
   entries_.insert_before(place, *entry);
   return entry;

@@ -1,10 +1,12 @@
 // EventPool: finds the events that are in memory, so that a change is held once however many watchers have read it, as an
 // event or as a previous value. An event lives as long as somebody holds it, and no longer than the pool. The pool itself
 // holds only the latest previous values of recent changes, which the next watcher will ask for too. Pure; owned by the Hub.
+// It runs on the replica's thread, but a network thread may be the last holder of an event.
 #pragma once
 
 #include <boost/intrusive/set.hpp>
 #include <deque>
+#include <mutex>
 #include <vector>
 
 #include "api/watch.hpp"
@@ -30,12 +32,20 @@ class EventPool {
   [[nodiscard]] std::size_t previous_bytes() const { return previous_bytes_; }
 
   // What is in memory only because a watcher has yet to take it. New events count here, and so do lists of events.
-  [[nodiscard]] std::size_t& lent_bytes() { return lent_bytes_; }
+  [[nodiscard]] base::SharedCount& lent_bytes() { return lent_bytes_; }
 
  private:
   using Hook = boost::intrusive::set_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
   struct Entry : api::HeldEvent, Hook, std::enable_shared_from_this<Entry> {
-    using api::HeldEvent::HeldEvent;
+    Entry(kv::Change change, std::mutex& index_mutex) : api::HeldEvent(std::move(change)), mutex(index_mutex) {}
+    ~Entry() {
+      const std::scoped_lock lock(mutex);
+      unlink();
+    }
+    Entry(const Entry&) = delete;
+    Entry& operator=(const Entry&) = delete;
+
+    std::mutex& mutex;
     mutable std::weak_ptr<const api::HeldEvent> previous;
   };
   struct Order {
@@ -47,11 +57,12 @@ class EventPool {
   [[nodiscard]] api::SharedEvent share(kv::Change change);
   void keep_previous(api::SharedEvent previous);
 
-  std::size_t lent_bytes_ = 0;
+  base::SharedCount lent_bytes_;
+  std::mutex mutex_;  // for `entries_`
   boost::intrusive::multiset<Entry, boost::intrusive::compare<Order>, boost::intrusive::constant_time_size<false>>
       entries_;
   const std::size_t previous_bytes_max_;
-  std::size_t previous_bytes_ = 0;
+  base::SharedCount previous_bytes_;
   std::deque<api::SharedEvent> previous_;
 };
 

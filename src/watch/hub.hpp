@@ -102,7 +102,7 @@ class Hub {
   // Every change from recent_start_ to revision_, in order.
   std::deque<api::SharedEvent> recent_;
   kv::Revision recent_start_ = 1;
-  std::size_t recent_bytes_ = 0;
+  base::SharedCount recent_bytes_;
 };
 
 }  // namespace whitewater::watch

@@ -137,36 +137,35 @@ net::Awaitable<void> check_guard_after_wait(net::Executor executor) {
   co_await member.stop();
 }
 
-TEST_CASE("the guard judges a direct read after its wait, and a direct write before it is proposed") {
+TEST_CASE("the guard judges a read after its wait, and a write before it is proposed") {
   net::fixture::run_on_reactor(check_guard_after_wait<NearServices>);
   net::fixture::run_on_reactor(check_guard_after_wait<service::test::FarServices>);
 }
 
-TEST_CASE("a damaged record fails the coroutine of its read, and not the replica in the middle of its work") {
-  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
-    struct Unheard final : service::PendingCall::Listener {
-      void on_ready() override {}
-    } listener;
-    SoloServices solo(executor);
-    (void)co_await solo.host.solo->write({}, kv::encode_command(kv::PutRequest{.key = "a", .value = "1"}));
+template <class Services>
+net::Awaitable<void> check_damaged_record(net::Executor executor) {
+  Member<Services> member(executor);
+  co_await member.connect();
+  co_await member.put("a", 1);
+  const std::int32_t id = co_await member.begin_read();
+  REQUIRE_NOTHROW(member.ask([](SoloServices& solo) {
+    solo.host.solo->persist_store();
     solo.host.solo->damage_store();
-    solo.host.solo->holds_barriers = true;
-    api::Request request;
-    request.emplace<kv::RangeRequest>().key = "a";
-    service::CallContext context;
-    const auto call =
-        solo.services.boundary().open(*api::find_method("/etcdserverpb.KV/Range"), request, context, listener);
-    call->begin();
-    REQUIRE_NOTHROW(solo.host.solo->pass_barrier());
-    REQUIRE_FALSE(call->is_done());
-    base::ExitCode code = base::ExitCode::ok;
-    try {
-      co_await call->finish();
-    } catch (const base::FatalError& damage) {
-      code = damage.code();
-    }
-    CHECK(code == base::ExitCode::corrupt);
-  });
+    solo.host.solo->pass_barrier();
+  }));
+  CHECK_FALSE(co_await member.client->until([&] { return !member.client->answer(id).body.empty(); }));
+  base::ExitCode code = base::ExitCode::ok;
+  try {
+    co_await member.stop();
+  } catch (const base::FatalError& damage) {
+    code = damage.code();
+  }
+  CHECK(code == base::ExitCode::corrupt);
+}
+
+TEST_CASE("0019: a damaged record fails a task, and neither the replica in the middle of its work nor a reactor") {
+  net::fixture::run_on_reactor(check_damaged_record<NearServices>);
+  net::fixture::run_on_reactor(check_damaged_record<service::test::FarServices>);
 }
 
 TEST_CASE("0019: a network thread reads the value of one key, whose memory is counted until then") {
@@ -189,29 +188,6 @@ TEST_CASE("0019: a network thread reads the value of one key, whose memory is co
     CHECK(answers[0].kvs(0).mod_revision() == 2);
     CHECK(answers[0].kvs(0).value() == std::string(50'000, 'v'));
     CHECK_FALSE(member.ask([](SoloServices& solo) { return solo.host.solo->store().is_held(); }));
-    co_await member.stop();
-  });
-}
-
-TEST_CASE("0019: a damaged record fails the coroutine of its read, and not the network thread's reactor") {
-  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
-    Member<service::test::FarServices> member(executor);
-    co_await member.connect();
-    co_await member.put("a", 1);
-    member.ask([](SoloServices& solo) {
-      solo.host.solo->persist_store();
-      solo.host.solo->damage_store();
-    });
-    api::Request request;
-    request.emplace<kv::RangeRequest>().key = "a";
-    service::CallContext context;
-    base::ExitCode code = base::ExitCode::ok;
-    try {
-      (void)co_await member.boundary().call(api::find_method("/etcdserverpb.KV/Range"), &request, &context);
-    } catch (const base::FatalError& damage) {
-      code = damage.code();
-    }
-    CHECK(code == base::ExitCode::corrupt);
     co_await member.stop();
   });
 }

@@ -72,7 +72,7 @@ struct StreamPort {
   using Function = net::Awaitable<service::StreamEnd> (EchoService::*)(EchoService::Stream*, service::CallContext*);
 
   StreamPort(net::Executor executor, Function function)
-      : dispatcher({service::row(method.name, echo, function)}, {}, kv, host, metrics), http(executor) {
+      : dispatcher(executor, {service::row(method.name, echo, function)}, {}, host, metrics), http(executor) {
     method.response = &api::message_type("etcdserverpb.PutResponse");
     http.handler.make_response = [this](net::HttpRequest request) {
       return gateway::open_json_stream(dispatcher, events, method, std::move(request.body), {});
@@ -87,8 +87,6 @@ struct StreamPort {
   service::test::SoloHost host;
   status::Registry registry;
   status::ServerMetrics metrics{registry, {}, [] { return status::ServerSnapshot(); }};
-  net::MemoryShare answers;
-  service::KvService kv{{}, host, answers};
   service::Dispatcher dispatcher;
   api::JsonEventCache events;
   HttpPort http;
@@ -101,8 +99,7 @@ struct Script final : service::Boundary {
     for (const api::Response& response : responses) co_await client->write({{.revision = 9}, response});
     co_return service::StreamEnd();
   }
-  std::unique_ptr<service::PendingCall> open(const api::Method&, api::Request&, service::CallContext&,
-                                             service::PendingCall::Listener&) override {
+  std::unique_ptr<service::PendingCall> open(const api::Method&, api::Request&, service::CallContext&) override {
     return nullptr;
   }
   net::Awaitable<api::HttpAnswer> page(service::PageRequest, service::CallContext*) override {

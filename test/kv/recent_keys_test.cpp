@@ -60,7 +60,7 @@ TEST_CASE("0019: the first key of a command is found without decoding it, and an
   for (std::size_t size = 0; size <= encoded.size(); ++size) {
     h.store().prefetch_commands(std::vector(prefetched_max, std::string_view(encoded).substr(0, size)));
   }
-  h.store().prefetch_pairs(std::vector<std::string_view>{"compared", "", "unknown"}, Reader::this_thread);
+  h.store().prefetch_pairs(std::vector<std::string_view>{"compared", "", "unknown"});
   CHECK(h.store().hash() == hash);
 }
 

@@ -198,26 +198,35 @@ TEST_CASE("stores that differ in one value, one revision or one compaction diffe
 TEST_CASE("0019: a compaction leaves the record of a pair that another thread has yet to read") {
   StoreHarness h;
   h.put("a", "old");
-  const auto read = [&] { return h.store().read_short(range_of("a"), 1000, Reader::other_thread).value(); };
-  CHECK(read().response.kvs.size() == 1);  // the overlay belongs to the store's thread
+  const auto value_at = [](const RecordSource& records, Revision revision) {
+    std::string value;
+    const RecordId id{revision, 0};
+    const auto take = [&](std::size_t, std::string_view bytes) { value = decode_own_record(bytes).value; };
+    CHECK(records.read({&id, 1}, Caching::bypass, take));
+    return value;
+  };
+  const bool is_shared = GENERATE(true, false);
+  const auto take_pin = [&] {
+    return is_shared ? h.store().pin_uncompacted() : h.store().pin(h.store().current_revision());
+  };
+  CHECK(h.store().read_unpersisted({2, 0}, [](std::size_t, std::string_view) {}));  // it belongs to the store's thread
   h.store().persist_upto(Index(1));
-  std::optional<ShortRead> found = read();
-  REQUIRE(found->unread);
-  CHECK(found->response.kvs.empty());
+  CHECK_FALSE(h.store().read_unpersisted({2, 0}, [](std::size_t, std::string_view) {}));
+  std::shared_ptr<const RecordSource> pin = take_pin();
   CHECK(h.store().is_held());
 
   h.put("a", "new");
   h.compact(3);
   h.compact_physically();
   CHECK(h.store().is_held());
-  REQUIRE(h.store().physically_compacted_revision() == -1);
-  CHECK(found->unread->read().value().value == "old");
+  REQUIRE(h.store().physically_compacted_revision() < 3);
+  CHECK(value_at(*pin, 2) == "old");
 
   // A later pair does not need what this compaction erases.
-  found = read();
+  pin = take_pin();
   h.compact_physically();
   CHECK(h.store().physically_compacted_revision() == 3);
-  CHECK(found->unread->read().value().value == "new");
-  found.reset();
+  CHECK(value_at(*pin, 3) == "new");
+  pin.reset();
   CHECK_FALSE(h.store().is_held());
 }

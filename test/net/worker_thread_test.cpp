@@ -27,7 +27,7 @@ TEST_CASE("the reactor goes on beside a worker thread, whose end waits for the w
     std::atomic<bool> may_end = false;
     std::atomic<bool> has_ended = false;
     {
-      WorkerThread worker;
+      WorkerThread worker("test");
       TaskGroup group(executor);
       group.spawn(work_until(&worker, &may_end, &has_ended));
       co_await sleep_for(base::milliseconds(10));
@@ -42,7 +42,7 @@ TEST_CASE("the reactor goes on beside a worker thread, whose end waits for the w
 
 TEST_CASE("what the work on a worker thread throws reaches its caller") {
   CHECK_THROWS_WITH(fixture::run_on_reactor([](Executor) -> Awaitable<void> {
-                      WorkerThread worker;
+                      WorkerThread worker("test");
                       co_await worker.run([] { throw std::runtime_error("no disk"); });
                     }),
                     "no disk");

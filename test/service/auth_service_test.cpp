@@ -175,7 +175,7 @@ TEST_CASE("S66 (CVE-2026-33413): every call needs a user, and what is not its ow
       CHECK(verdict_of(co_await g.lease.time_to_live(fields(1, false), who)) == of_users);
       CHECK(verdict_of(co_await g.lock.lock(fields("a", 0), who)) == of_users);
       OneRequest<pb::LeaseKeepAliveRequest, pb::LeaseKeepAliveResponse> renewal(fields(1));
-      OneRequest<kv::RangeRequest, api::RangeStreamResponse> parts(others);
+      OneRequest<kv::RangeRequest, api::Response> parts(others);
       OneRequest<v3electionpb::LeaderRequest, v3electionpb::LeaderResponse> observer(fields("b"));
       CHECK(verdict_of(co_await g.kv.range(others, who)) == refused);
       CHECK(verdict_of(co_await g.kv.range_stream(&parts, who)) == refused);

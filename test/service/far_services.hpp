@@ -13,10 +13,11 @@ namespace whitewater::service::test {
 
 class FarServices {
  public:
-  explicit FarServices(net::Executor network)
-      : to_replica_(std::make_shared<net::Mailbox>(network, reactor_.get_executor())),
+  explicit FarServices(net::Executor network, KvOptions kv = {})
+      : solo_(reactor_.get_executor(), kv),
+        to_replica_(std::make_shared<net::Mailbox>(network, reactor_.get_executor())),
         to_network_(std::make_shared<net::Mailbox>(reactor_.get_executor(), network)),
-        boundary_({network, watchdog, *to_replica_}, {solo_.services.dispatcher(), solo_.tasks, *to_network_},
+        boundary_({network, watchdog, *to_replica_}, {solo_.services.boundary(), solo_.tasks, *to_network_},
                   solo_.answers) {
     solo_.tasks.spawn(net::sleep_for(base::seconds(3600)));
     boost::asio::co_spawn(reactor_.get_executor(), solo_.tasks.join(), [](const std::exception_ptr& failure) {
@@ -46,7 +47,7 @@ class FarServices {
 
  private:
   net::IoContext reactor_{1};
-  SoloServices solo_{reactor_.get_executor()};
+  SoloServices solo_;
   std::shared_ptr<net::Mailbox> to_replica_;
   std::shared_ptr<net::Mailbox> to_network_;
   RemoteBoundary boundary_;

@@ -40,13 +40,12 @@ struct Reading {
   net::Awaitable<std::string> take_all(PairReader* reader, auto between) {
     std::string out;
     while (true) {
-      const auto taken = co_await reader->take();
+      auto taken = co_await reader->take();
       if (!taken) co_return out + taken.error().message;
       if (taken->size_bytes() == 0) co_return out;
       // As on a network thread, the values are read after the store has gone on.
       co_await between();
-      std::string bytes;
-      taken->append_to(bytes);
+      const std::string bytes = std::move(*taken).read().value();
       taken_bytes += bytes.size();
       etcdserverpb::RangeResponse message;
       REQUIRE(message.ParseFromString(bytes));

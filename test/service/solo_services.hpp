@@ -34,8 +34,9 @@ class View final : public OperatorView {
 };
 
 struct SoloServices {
-  explicit SoloServices(net::Executor executor)
-      : tasks(executor), services({.bcrypt_cost = 4}, {host, view, registry, metrics, answers, tasks, host.lines}) {
+  explicit SoloServices(net::Executor executor, KvOptions kv = {})
+      : tasks(executor),
+        services({.bcrypt_cost = 4, .kv = kv}, {host, view, registry, metrics, answers, tasks, host.lines}) {
     host.solo->on_revision = [this](kv::Revision revision) { services.watch().on_revision(revision); };
   }
 

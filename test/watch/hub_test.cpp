@@ -1,6 +1,8 @@
 // What the hub tells its followers, and what it keeps for them.
 #include "watch/hub.hpp"
 
+#include <thread>
+
 #include "kv/store_harness.hpp"
 #include "watch/client_watches.hpp"
 
@@ -129,6 +131,22 @@ TEST_CASE("0019: watchers that take their turns one after the other read a previ
   CHECK(hub.recent_bytes() == 2 * recent_before);
   hub.unfollow(key_a, &told);
   CHECK(hub.recent_bytes() == 0);
+}
+
+TEST_CASE("another thread may free an event while the pool looks for it") {
+  kv::test::StoreHarness harness;
+  for (int i = 0; i < 200; ++i) harness.put("a", std::to_string(i));
+  Hub hub({});
+  hub.catch_up(harness.store());
+  const auto read = [&] { return std::get<std::optional<Piece>>(hub.read(harness.store(), 2)).value().changes; };
+  for (int round = 0; round < 300; ++round) {
+    std::thread other([events = read()]() mutable { events.clear(); });
+    const Events again = read();
+    other.join();
+    REQUIRE(again.size() == 200);
+    REQUIRE(again.back()->kv.value == "199");
+  }
+  CHECK(hub.pool().lent_bytes() == 0);
 }
 
 TEST_CASE("S81: many watches of one stream do not each hold a list of a revision's events") {

@@ -68,23 +68,33 @@ net::Awaitable<void> write_outline(GrpcCall* call, const service::Reply<api::Res
 net::Awaitable<void> write_large(GrpcCall* call, service::Outcome* outcome) {
   call->accept();
   call->stream().set_urgency(net::Http2Urgency::bulk);
-  if (!outcome->pieces) {
+  if (!outcome->chunks) {
     // The response exists already, and may be of a write that has taken effect: it counts whether it fits or not.
     net::MemoryShare::Part memory(call->stream().answers());
     memory.hold(api::memory_bytes(outcome->response));
     co_return co_await write_outline(call, outcome);
   }
-  call->begin_long_message(outcome->pieces->size_bytes());
+  call->begin_long_message(outcome->chunks->size_bytes());
   while (true) {
-    auto piece = co_await outcome->pieces->next();
-    if (!piece) {
+    auto chunk = co_await outcome->chunks->next();
+    if (!chunk) {
       // The message has begun, so that its client can be told only by a reset.
       call->stream().cancel_handler();
       net::throw_cancelled();
     }
-    if (!*piece) co_return;
-    std::string bytes = std::exchange(*piece, {})();
-    if (!bytes.empty()) co_await call->write_part(std::move(bytes));
+    if (chunk->size_bytes() == 0) co_return;
+    co_await call->write_part(service::read_pairs(*std::exchange(chunk, {})));
+  }
+}
+
+// A failure must not reach the replica, which may be in the middle of its work. A coroutine meets it again, and ends the
+// member in order and with its exit code.
+bool try_to_read_pairs(service::OutcomeOrRefusal& outcome) {
+  try {
+    if (outcome) service::read_pairs(outcome->response);
+    return true;
+  } catch (const std::exception&) {
+    return false;
   }
 }
 
@@ -97,6 +107,7 @@ bool end_at_once(GrpcCall& call, const service::OutcomeOrRefusal& outcome) {
 }
 
 net::Awaitable<void> end_with(GrpcCall* call, service::OutcomeOrRefusal outcome) {
+  if (outcome) service::read_pairs(outcome->response);
   if (end_at_once(*call, outcome)) co_return;
   co_await write_large(call, &*outcome);
   call->end();
@@ -119,7 +130,7 @@ class GrpcStream final : public service::ClientStream {
   // A slow client holds one short message in memory, or what a longer one refers to.
   net::Awaitable<void> write(service::Reply<api::Response> reply) override {
     if (call_.stream().has_ended()) net::throw_cancelled();
-    api::encode_deferred(reply.header, reply.response);
+    service::read_pairs(reply.response);
     const api::MessagePart part = api::part_of(reply.response);
     if (!part.is_first || part.later_bytes > 0 || api::memory_bytes(reply.response) > copied_bytes_max) {
       co_return co_await write_outline(&call_, &reply);
@@ -161,15 +172,15 @@ class GrpcGateway::UnaryTask final : public net::Http2Task, private service::Pen
       return call_.stream().end_task();
     }
     context_.clock.received = call_.stream().received_at();
-    pending_ = gateway_.services_.open(method_, *request_, context_, *this);
-    pending_->begin();
+    pending_ = gateway_.services_.open(method_, *request_, context_);
+    pending_->begin(*this);
   }
 
  private:
   void on_ready() override {
     if (!pending_->is_done()) return call_.stream().continue_task(finish());
     service::OutcomeOrRefusal&& outcome = pending_->take_outcome();
-    if (end_at_once(call_, outcome)) return call_.stream().end_task();
+    if (try_to_read_pairs(outcome) && end_at_once(call_, outcome)) return call_.stream().end_task();
     call_.stream().continue_task(end_with(&call_, std::move(outcome)));
   }
   net::Awaitable<void> finish() {
@@ -232,7 +243,7 @@ net::Awaitable<void> GrpcGateway::serve_unary(net::Http2Stream* stream, const ap
   auto request = decode(*method, co_await call.read());
   if (!request) co_return call.end(refuse(*method, request.error()));
   context.clock.received = stream->received_at();
-  co_await end_with(&call, co_await services_.call(method, &*request, &context));
+  co_await end_with(&call, co_await service::await_outcome(services_.open(*method, *request, context)));
 }
 
 net::Awaitable<api::Status> GrpcGateway::serve_stream(GrpcCall* call, const api::Method* method,

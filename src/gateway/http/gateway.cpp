@@ -85,7 +85,7 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
     services_.note_refusal(*method, decoded.error().code);
     response = to_response(api::to_answer(decoded.error()));
   } else {
-    auto running = services_.call(method, &*decoded, &context);
+    auto running = service::await_outcome(services_.open(*method, *decoded, context));
     auto outcome =
         co_await (method->may_wait_long ? while_connected(request.connection, std::move(running)) : std::move(running));
     response = outcome ? json_response(*method, std::move(*outcome)) : to_response(api::to_answer(outcome.error()));

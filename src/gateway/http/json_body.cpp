@@ -26,22 +26,22 @@ class LargeBody final : public net::HttpBody {
  private:
   // `outcome` is freed when it is counted no more.
   net::Awaitable<void> write_content(net::HttpBodyWriter* writer, service::Outcome outcome) {
-    if (!outcome.pieces) {
+    if (!outcome.chunks) {
       // The response exists already, and may be of a write that has taken effect: it counts whether it fits or not.
       net::MemoryShare::Part memory(writer->answers());
       memory.hold(api::memory_bytes(outcome.response));
       co_return co_await write_in_parts(writer, &encoder_, &outcome, unary_part_bytes_max);
     }
-    while (co_await encode_piece(outcome.pieces.get())) co_await writer->write(std::exchange(encoder_.text(), {}));
+    while (co_await encode_chunk(outcome.chunks.get())) co_await writer->write(std::exchange(encoder_.text(), {}));
   }
 
   // False at the end.
-  net::Awaitable<bool> encode_piece(service::Pieces* pieces) {
-    const auto piece = co_await pieces->next();
+  net::Awaitable<bool> encode_chunk(service::Chunks* chunks) {
+    auto chunk = co_await chunks->next();
     // The body has begun. Without its end the client knows that it is not complete.
-    if (!piece) net::throw_cancelled();
-    if (!*piece) co_return false;
-    const std::string encoded = (*piece)();
+    if (!chunk) net::throw_cancelled();
+    if (chunk->size_bytes() == 0) co_return false;
+    const std::string encoded = service::read_pairs(std::move(*chunk));
     std::string_view bytes = encoded;
     encoder_.text().reserve(api::base64_size_bytes(bytes.size()) + bytes.size() / 16);
     encoder_.add(bytes);
@@ -63,6 +63,7 @@ net::HttpResponse json_response(std::shared_ptr<net::HttpBody> parts) {
 }
 
 net::HttpResponse json_response(const api::Method& method, service::Outcome&& outcome) {
+  service::read_pairs(outcome.response);
   if (outcome.is_large()) return json_response(std::make_shared<LargeBody>(method, std::move(outcome)));
   std::string wire;
   api::append_response(outcome.header, outcome.response, wire);

@@ -91,7 +91,7 @@ void Frontend::make_threads(service::Services& services) {
   try {
     while (threads_.size() < context_.options.network_threads) {
       threads_.push_back(
-          std::make_unique<NetworkThread>(context_, services.dispatcher(), options, listener_->counters(),
+          std::make_unique<NetworkThread>(context_, services.boundary(), options, listener_->counters(),
                                           client_tls_ ? net::for_another_thread(client_tls_->context()) : nullptr));
     }
   } catch (const boost::system::system_error& refusal) {

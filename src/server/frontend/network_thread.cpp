@@ -11,7 +11,7 @@
 
 namespace whitewater::server {
 
-NetworkThread::NetworkThread(Context& context, service::Dispatcher& services, net::ListenerOptions options,
+NetworkThread::NetworkThread(Context& context, service::Boundary& services, net::ListenerOptions options,
                              net::ListenerCounters& counters, net::SharedContext tls)
     : sink_(context.sink),
       reactor_(net::make_small_reactor()),

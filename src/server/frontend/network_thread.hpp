@@ -20,7 +20,7 @@ class NetworkThread {
  public:
   // All outlive it. `tls` is null without TLS, and else of net::for_another_thread(). Throws boost::system::system_error when the
   // kernel refuses the reactor.
-  NetworkThread(Context& context, service::Dispatcher& services, net::ListenerOptions options,
+  NetworkThread(Context& context, service::Boundary& services, net::ListenerOptions options,
                 net::ListenerCounters& counters, net::SharedContext tls);
   // After the replica's tasks have ended. Closes the connections, and waits for the thread.
   ~NetworkThread();

@@ -21,11 +21,20 @@ struct Readiness final : PendingCall::Listener {
 
 }  // namespace
 
-net::Awaitable<OutcomeOrRefusal> Boundary::call(const api::Method* method, api::Request* request,
-                                                CallContext* context) {
+std::string read_pairs(api::EncodedPairs&& pairs) {
+  std::optional<std::string> bytes = std::move(pairs).read();
+  if (!bytes) net::throw_cancelled();
+  return std::move(*bytes);
+}
+
+void read_pairs(api::Response& response) {
+  if (auto* pairs = std::get_if<api::EncodedPairs>(&response)) response = api::Encoded{read_pairs(std::move(*pairs))};
+}
+
+net::Awaitable<OutcomeOrRefusal> await_outcome(std::unique_ptr<PendingCall> call) {
   Readiness readiness(co_await boost::asio::this_coro::executor);
-  const std::unique_ptr<PendingCall> pending = open(*method, *request, *context, readiness);
-  pending->begin();
+  const std::unique_ptr<PendingCall> pending = std::move(call);  // a parameter would outlive its listener
+  pending->begin(readiness);
   if (!readiness.is_ready) co_await readiness.event.next();
   if (!pending->is_done()) co_await pending->finish();
   co_return pending->take_outcome();

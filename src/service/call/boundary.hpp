@@ -1,11 +1,10 @@
-// Boundary: all that a gateway sees of the services. Only values cross it: each request and each response owns its bytes,
-// or shares bytes that never change, and nothing points into the store or the Raft node. tools/check_layers.py keeps the
-// headers of those out of the gateways.
+// Boundary: all that a gateway sees of the services. Only values cross it, and any thread may destroy them. Each owns its
+// bytes, or shares bytes that never change. The one value that refers to the store is api::EncodedPairs.
+// tools/check_layers.py keeps the headers of the store and of the Raft node out of the gateways.
 //
 // The Dispatcher implements it for the gateways on the replica's thread, and a RemoteBoundary for those of a network thread.
 #pragma once
 
-#include <functional>
 #include <memory>
 #include <string>
 
@@ -16,25 +15,32 @@
 
 namespace whitewater::service {
 
-// Makes whole fields of an encoded message, on the gateway's thread: that is where their values are read from the store.
-// It may be called while its Pieces live. Throws operation_aborted when the member stops meanwhile.
-using Piece = std::function<std::string()>;
+// These read values from the store, on the gateway's thread. They throw operation_aborted when the member stops meanwhile,
+// and base::FatalError for a damaged record. The argument is unchanged then.
+[[nodiscard]] std::string read_pairs(api::EncodedPairs&& pairs);
+// Before any response is encoded: makes an api::Encoded of api::EncodedPairs.
+void read_pairs(api::Response& response);
 
 // A response that is never in memory as a whole. It is read from the store as its client takes it.
-class Pieces {
+class Chunks {
  public:
-  virtual ~Pieces() = default;
-  // Of all pieces together; zero unless the call's context `needs_size`.
+  using Next = boost::system::result<api::EncodedPairs, api::Status>;
+
+  virtual ~Chunks() = default;
+  // Of all chunks together; zero unless the call's context `needs_size`.
   [[nodiscard]] virtual std::uint64_t size_bytes() const = 0;
-  // Null at the end.
-  virtual net::Awaitable<boost::system::result<Piece, api::Status>> next() = 0;
+  // Whole fields of the message; empty at its end.
+  virtual net::Awaitable<Next> next() = 0;
 };
+
+// A shorter answer is a part of what each call counts for its connection.
+inline constexpr std::size_t uncounted_answer_bytes = 1UL << 10;
 
 // Of a unary call.
 struct Outcome : Reply<api::Response> {
-  [[nodiscard]] bool is_large() const { return pieces || api::memory_bytes(response) > api::plain_response_bytes_max; }
+  [[nodiscard]] bool is_large() const { return chunks || api::memory_bytes(response) > api::plain_response_bytes_max; }
 
-  std::unique_ptr<Pieces> pieces{};  // instead of the header and the response
+  std::unique_ptr<Chunks> chunks{};  // instead of the header and the response
 };
 using OutcomeOrRefusal = boost::system::result<Outcome, api::Status>;
 
@@ -50,13 +56,16 @@ class PendingCall {
   };
 
   virtual ~PendingCall() = default;
-  virtual void begin() = 0;
+  virtual void begin(Listener& listener) = 0;
   // After on_ready(). Otherwise the call needs a coroutine after all: finish().
   [[nodiscard]] virtual bool is_done() const = 0;
   virtual net::Awaitable<void> finish() = 0;
   // Once done.
   [[nodiscard]] virtual OutcomeOrRefusal&& take_outcome() = 0;
 };
+
+// Takes a call from its beginning to its outcome, for a coroutine.
+net::Awaitable<OutcomeOrRefusal> await_outcome(std::unique_ptr<PendingCall> call);
 
 class ClientStream : public Stream<api::Request, api::Response> {
  public:
@@ -78,9 +87,7 @@ class Boundary {
 
   // Takes the content of `request`, which was decoded for this method. Notes the stages of a write in `context`.
   [[nodiscard]] virtual std::unique_ptr<PendingCall> open(const api::Method& method, api::Request& request,
-                                                          CallContext& context, PendingCall::Listener& listener) = 0;
-  // The same for a coroutine.
-  net::Awaitable<OutcomeOrRefusal> call(const api::Method* method, api::Request* request, CallContext* context);
+                                                          CallContext& context) = 0;
   // For a method that gives a stream.
   virtual net::Awaitable<StreamEnd> stream(const api::Method* method, ClientStream* client, CallContext* context) = 0;
   virtual net::Awaitable<api::HttpAnswer> page(PageRequest request, CallContext* context) = 0;

@@ -48,6 +48,7 @@ struct CallContext {
   // The gateway does that itself, which is cheaper than a timer for each call. Otherwise the dispatcher does.
   bool is_cancelled_at_deadline = false;
   bool needs_size = false;  // of a long answer, before its first byte
+  bool is_remote = false;   // the gateway is on a network thread
 };
 
 // For a call that one service makes to another on behalf of its own caller.

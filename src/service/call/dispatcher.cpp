@@ -3,15 +3,20 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "service/call/coroutine_call.hpp"
 #include "service/call/deadline.hpp"
 #include "service/call/unary_call.hpp"
 #include "service/guard.hpp"
 
 namespace whitewater::service {
 
-Dispatcher::Dispatcher(std::vector<Row> rows, PageHandler pages, KvService& kv, Host& host,
+Dispatcher::Dispatcher(net::Executor replica_thread, std::vector<Row> rows, PageHandler pages, Host& host,
                        status::ServerMetrics& metrics)
-    : rows_(api::methods().size()), pages_(std::move(pages)), kv_(kv), host_(host), metrics_(metrics) {
+    : replica_thread_(std::move(replica_thread)),
+      rows_(api::methods().size()),
+      pages_(std::move(pages)),
+      host_(host),
+      metrics_(metrics) {
   for (Row& row : rows) {
     const api::Method* method = api::find_method(row.method);
     WW_ASSERT(method != nullptr);
@@ -20,12 +25,22 @@ Dispatcher::Dispatcher(std::vector<Row> rows, PageHandler pages, KvService& kv, 
   }
 }
 
-std::unique_ptr<PendingCall> Dispatcher::open(const api::Method& method, api::Request& request, CallContext& context,
-                                              PendingCall::Listener& listener) {
-  return std::make_unique<UnaryCall>(*this, method, request, context, listener);
+std::unique_ptr<PendingCall> Dispatcher::open(const api::Method& method, api::Request& request, CallContext& context) {
+  net::assert_thread(replica_thread_);
+  if (auto refused = refusal_of(method, context)) {
+    return std::make_unique<UnaryCall>(metrics_, method, context.caller, nullptr,
+                                       std::make_unique<CoroutineCall>(std::move(*refused)));
+  }
+  context.clock.parsed = net::now();
+  auto served = std::get<UnaryHandler>(rows_[method.index].handler)(method, request, context);
+  if (needs_timer(context)) {
+    served = std::make_unique<CoroutineCall>(run_until(*context.deadline, await_outcome(std::move(served))));
+  }
+  return std::make_unique<UnaryCall>(metrics_, method, context.caller, &context.clock, std::move(served));
 }
 
 net::Awaitable<StreamEnd> Dispatcher::stream(const api::Method* method, ClientStream* client, CallContext* context) {
+  net::assert_thread(replica_thread_);
   CountedCall counted(metrics_, *method, context->caller);
   if (auto refused = refusal_of(*method, *context)) {
     counted.code = refused->code;
@@ -38,6 +53,7 @@ net::Awaitable<StreamEnd> Dispatcher::stream(const api::Method* method, ClientSt
 }
 
 net::Awaitable<api::HttpAnswer> Dispatcher::page(PageRequest request, CallContext* context) {
+  net::assert_thread(replica_thread_);
   if (lacks_wanted_leader(*context)) co_return api::to_answer(api::to_status(api::Error::no_leader));
   // Probes and metrics are open to everybody, and other pages link to them.
   if (context->caller.borrows_certificate && !status::leads_to<status::Probe, status::MetricsPage>(request.page)) {
@@ -47,6 +63,7 @@ net::Awaitable<api::HttpAnswer> Dispatcher::page(PageRequest request, CallContex
 }
 
 void Dispatcher::note_refusal(const api::Method& method, api::GrpcCode code) {
+  net::assert_thread(replica_thread_);
   CountedCall counted(metrics_, method);
   counted.code = code;
 }

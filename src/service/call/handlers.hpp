@@ -1,6 +1,6 @@
 // Makes a row of the dispatcher from a member function of a service. The function's types tell the rest: a request or a
 // response is a struct of api::Request and api::Response, or else a generated message, which crosses as api::Encoded.
-// Reactor thread.
+// The replica's thread.
 #pragma once
 
 #include <google/protobuf/message_lite.h>
@@ -10,8 +10,8 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "service/call/coroutine_call.hpp"
 #include "service/call/dispatcher.hpp"
-#include "service/kv/range_pieces.hpp"
 
 namespace whitewater::service {
 namespace detail {
@@ -75,9 +75,6 @@ net::Awaitable<OutcomeOrRefusal> serve_unary(Service* service, UnaryFunction<Ser
   if (!unpack(*packed, request)) co_return api::refuse_unreadable(*method);
   Answer<Response> answer = co_await (service->*function)(std::move(request), context);
   if (!answer) co_return answer.error();
-  if constexpr (std::is_same_v<Response, RangeAnswer>) {
-    if (answer->response.pairs) co_return co_await open_pieces(std::move(*answer), context->needs_size);
-  }
   co_return Outcome{pack(std::move(*answer))};
 }
 
@@ -103,8 +100,19 @@ template <class Service, class Request, class Response>
 [[nodiscard]] Row row(std::string_view name, Service& service,
                       detail::UnaryFunction<Service, Request, Response> function) {
   detail::check_types<Request, Response>(name);
-  return {name, UnaryHandler(
-                    [&service, function](auto... call) { return detail::serve_unary(&service, function, call...); })};
+  return {
+      name, UnaryHandler([&service, function](const api::Method& method, api::Request& request, CallContext& context) {
+        return std::make_unique<CoroutineCall>(detail::serve_unary(&service, function, &method, &request, &context));
+      })};
+}
+
+// For a service that needs no coroutine for most calls.
+template <class Service>
+[[nodiscard]] Row row(std::string_view name, Service& service,
+                      std::unique_ptr<PendingCall> (Service::*function)(api::Request&, CallContext&)) {
+  return {name, UnaryHandler([&service, function](const api::Method&, api::Request& request, CallContext& context) {
+            return (service.*function)(request, context);
+          })};
 }
 
 template <class Service, class Request, class Response>

@@ -1,5 +1,5 @@
 // Stream: the client's side of a call in which either side sends many messages, such as a watch. Implemented by each
-// gateway, and by the tests. It lives until the method returns, on the reactor thread.
+// gateway, and by the tests. It lives until the method returns, on the thread of that method.
 //
 // When the client goes away, or the server stops, the codec cancels the method at the wait that it is in: that wait
 // throws operation_aborted, so the method cleans up in destructors, and awaits nothing on the way out.

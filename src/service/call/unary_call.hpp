@@ -1,35 +1,36 @@
-// UnaryCall: one call with one answer on its way through the dispatcher. It is served directly where it can be, and else by
-// the coroutine of its method. It is counted however it ends: destroying it early cancels it. Owned by whoever waits for
-// its outcome; the replica's thread.
+// UnaryCall: the metrics of one call with one answer, around the call that serves it. It is counted however it ends.
+// Owned by whoever waits for its outcome; the replica's thread.
 #pragma once
 
-#include "service/call/dispatcher.hpp"
-#include "service/kv/direct_call.hpp"
+#include <memory>
+#include <utility>
+
+#include "service/call/boundary.hpp"
+#include "service/call/counted_call.hpp"
 
 namespace whitewater::service {
 
-class UnaryCall final : public PendingCall, private DirectCall {
+class UnaryCall final : public PendingCall {
  public:
-  // All outlive it.
-  UnaryCall(Dispatcher& dispatcher, const api::Method& method, api::Request& request, CallContext& context,
-            Listener& listener, kv::Reader reader = kv::Reader::this_thread);
+  // The references outlive it. `clock` is null for a call that does not reach its method, which is not timed.
+  UnaryCall(status::ServerMetrics& metrics, const api::Method& method, const Caller& caller, const StageClock* clock,
+            std::unique_ptr<PendingCall> served)
+      : counted_(metrics, method, caller), clock_(clock), served_(std::move(served)) {}
 
-  void begin() override;
-  [[nodiscard]] bool is_done() const override { return outcome_.has_value(); }
-  net::Awaitable<void> finish() override;
-  [[nodiscard]] OutcomeOrRefusal&& take_outcome() override;
-  using DirectCall::take_unread;
+  void begin(Listener& listener) override { served_->begin(listener); }
+  [[nodiscard]] bool is_done() const override { return served_->is_done(); }
+  net::Awaitable<void> finish() override { return served_->finish(); }
+  [[nodiscard]] OutcomeOrRefusal&& take_outcome() override {
+    if (clock_ != nullptr) counted_.record_times(*clock_);
+    OutcomeOrRefusal&& outcome = served_->take_outcome();
+    counted_.code = outcome ? api::GrpcCode::ok : outcome.error().code;
+    return std::move(outcome);
+  }
 
  private:
-  void on_waited() override { listener_.on_ready(); }
-
-  Dispatcher& dispatcher_;
-  const api::Method& method_;
-  api::Request& request_;
-  CallContext& context_;
-  Listener& listener_;
   CountedCall counted_;
-  bool is_timed_ = false;
+  const StageClock* clock_;
+  std::unique_ptr<PendingCall> served_;
 };
 
 }  // namespace whitewater::service

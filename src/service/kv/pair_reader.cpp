@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "api/message_size.hpp"
+#include "api/response.hpp"
 #include "service/kv/read_pacer.hpp"
 
 namespace whitewater::service {
@@ -19,7 +20,7 @@ kv::PieceLimits piece_limits_of(const kv::RangeRequest& request, const PairLimit
   return {.keys = keys_per_turn,
           .bytes = bytes_per_turn,
           .total_bytes = is_streamed ? std::numeric_limits<std::size_t>::max() : limits.sorted_bytes,
-          .leaves_values = is_streamed};
+          .leaves_values = is_streamed && !request.range_end.empty()};
 }
 
 template <class Pair, class Projection = std::identity>
@@ -30,6 +31,19 @@ std::uint64_t encoded_bytes(std::span<const Pair> pairs, Projection head_of = {}
 }
 
 }  // namespace
+
+void add_located(api::EncodedPairs& pairs, const kv::Store& store, std::span<const kv::LocatedPair> located) {
+  for (const kv::LocatedPair& pair : located) {
+    const auto add = [&](std::size_t, std::string_view record) {
+      pairs.add(pair.head, kv::decode_own_record(record).value);
+    };
+    if (pair.head.value_bytes == 0) {
+      pairs.add(pair.head, {});
+    } else if (!store.read_unpersisted(pair.record, add)) {
+      pairs.add_unread(pair.head, pair.record);
+    }
+  }
+}
 
 PairReader::PairReader(ReplicaAccess& replica, net::MemoryShare& answers, kv::RangeRequest request, PairLimits limits)
     : replica_(replica),
@@ -87,7 +101,7 @@ net::Awaitable<boost::system::result<std::uint64_t, api::Status>> PairReader::me
   co_return total_bytes;
 }
 
-net::Awaitable<boost::system::result<EncodedPairs, api::Status>> PairReader::take() {
+net::Awaitable<boost::system::result<api::EncodedPairs, api::Status>> PairReader::take() {
   if (is_in_memory_) co_return take_from_memory();
   const bool has_room = taken_bytes_ == 0;  // begin() has taken it
   if (!has_room) memory_.hold(0);
@@ -97,26 +111,29 @@ net::Awaitable<boost::system::result<EncodedPairs, api::Status>> PairReader::tak
     while (!has_room && answers_.is_full()) co_await net::sleep_for(memory_pause);
     const bool fits_cache = taken_bytes_ < store_->persisted_records()->cache_bytes_max() / 4 * 3;
     const int steps = answers_.held_bytes() < answers_.bytes_max() / 8 ? roomy_steps : 1;
-    EncodedPairs pairs;
+    api::EncodedPairs pairs;
     for (int i = 0; i < steps && !read_.is_done() && pairs.size_bytes() < steps * bytes_per_turn; ++i) {
       if (auto refused = step()) co_return std::move(*refused);
-      pairs.add(*store_, read_.located(), fits_cache ? kv::Caching::fill : kv::Caching::look);
+      add_located(pairs, *store_, read_.located());
     }
     if (pairs.size_bytes() == 0) continue;
+    if (!pin_) pin_ = store_->pin(read_.revision());
+    pairs.read_from(pin_, fits_cache ? kv::Caching::fill : kv::Caching::look);
     taken_bytes_ += pairs.size_bytes();
     memory_.hold(pairs.size_bytes());
     co_return pairs;
   }
-  co_return EncodedPairs();
+  co_return api::EncodedPairs();
 }
 
-EncodedPairs PairReader::take_from_memory() {
+api::EncodedPairs PairReader::take_from_memory() {
   if (!read_.pairs().empty()) pairs_ = read_.take_pairs();
-  const std::size_t begin = next_;
-  for (std::size_t bytes = 0; next_ < pairs_.size() && bytes < bytes_per_turn; ++next_)
-    bytes += size_bytes(pairs_[next_]);
-  EncodedPairs taken(std::span<const kv::KeyValue>(pairs_).subspan(begin, next_ - begin));
-  for (std::size_t i = begin; i < next_; ++i) (void)std::exchange(pairs_[i], {});
+  api::EncodedPairs taken;
+  for (std::size_t bytes = 0; next_ < pairs_.size() && bytes < bytes_per_turn; ++next_) {
+    const kv::KeyValue pair = std::move(pairs_[next_]);
+    bytes += size_bytes(pair);
+    taken.add(kv::head_of(pair), pair.value);
+  }
   return taken;
 }
 
@@ -124,6 +141,12 @@ kv::RangeResponse PairReader::summary() const {
   kv::RangeResponse summary = read_.summary();
   summary.more = summary.more || has_more_;
   return summary;
+}
+
+std::string PairReader::encoded_end() const {
+  std::string end;
+  api::append_range_end(summary(), end);
+  return end;
 }
 
 PairReader::Refusal PairReader::step() {

@@ -7,11 +7,11 @@
 #include <cstdint>
 #include <optional>
 
+#include "api/encoded_pairs.hpp"
 #include "api/errors.hpp"
 #include "kv/range_read.hpp"
 #include "net/memory_share.hpp"
 #include "service/host.hpp"
-#include "service/kv/encoded_pairs.hpp"
 
 namespace whitewater::service {
 
@@ -26,6 +26,9 @@ struct PairLimits {
   base::Duration obsolete_time = base::seconds(600);
   bool is_whole = false;  // begin() reads all pairs, as if they had to be sorted
 };
+
+// Adds the pairs that a read has just located in `store`. The values that only its backend has stay unread.
+void add_located(api::EncodedPairs& pairs, const kv::Store& store, std::span<const kv::LocatedPair> located);
 
 class PairReader {
  public:
@@ -44,15 +47,17 @@ class PairReader {
 
   // What all pairs take in protobuf, which gRPC states first. Before take(); refused beyond `bytes_max`.
   net::Awaitable<boost::system::result<std::uint64_t, api::Status>> measure(std::uint64_t bytes_max);
-  // The next pairs; none when all were taken. They can be encoded as long as this reader lives.
-  net::Awaitable<boost::system::result<EncodedPairs, api::Status>> take();
+  // The next pairs; none when all were taken.
+  net::Awaitable<boost::system::result<api::EncodedPairs, api::Status>> take();
   // The response without its pairs. `more` is known after measure(), or when all were taken.
   [[nodiscard]] kv::RangeResponse summary() const;
+  // Its fields behind the pairs.
+  [[nodiscard]] std::string encoded_end() const;
 
  private:
   [[nodiscard]] Refusal step();
   [[nodiscard]] std::size_t end_begin();
-  [[nodiscard]] EncodedPairs take_from_memory();
+  [[nodiscard]] api::EncodedPairs take_from_memory();
   [[nodiscard]] bool has_taken_too_long();
 
   ReplicaAccess& replica_;
@@ -62,6 +67,7 @@ class PairReader {
   PairLimits limits_;
   const kv::Store* store_ = nullptr;  // of the first piece; another may have taken its place
   kv::RangeRead read_;
+  std::shared_ptr<const kv::RecordSource> pin_;  // of its revision, for the pairs that were taken
   std::optional<base::Instant> obsolete_since_;
   bool is_short_ = false;
   bool has_more_ = false;  // as measure() has found

@@ -8,7 +8,7 @@
 namespace whitewater::service {
 
 RemoteBoundary::RemoteBoundary(const Network& network, const Replica& replica, net::MemoryShare& answers)
-    : sides_(new Sides{network.executor, network.watchdog, network.to_replica, replica.dispatcher, replica.tasks,
+    : sides_(new Sides{network.executor, network.watchdog, network.to_replica, replica.services, replica.tasks,
                        replica.to_network}),
       answers_(answers) {}
 
@@ -21,8 +21,8 @@ RemoteBoundary::~RemoteBoundary() {
 }
 
 std::unique_ptr<PendingCall> RemoteBoundary::open(const api::Method& method, api::Request& request,
-                                                  CallContext& context, PendingCall::Listener& listener) {
-  return cross_call(*sides_, answers_, method, request, context, listener);
+                                                  CallContext& context) {
+  return cross_call(*sides_, answers_, method, request, context);
 }
 
 net::Awaitable<StreamEnd> RemoteBoundary::stream(const api::Method* method, ClientStream* client,
@@ -35,7 +35,7 @@ net::Awaitable<api::HttpAnswer> RemoteBoundary::page(PageRequest request, CallCo
 }
 
 void RemoteBoundary::note_refusal(const api::Method& method, api::GrpcCode code) {
-  sides_->to_replica.send([&dispatcher = sides_->dispatcher, &method, code] { dispatcher.note_refusal(method, code); });
+  sides_->to_replica.send([&services = sides_->services, &method, code] { services.note_refusal(method, code); });
 }
 
 }  // namespace whitewater::service

@@ -12,7 +12,6 @@
 
 namespace whitewater::service {
 
-class Dispatcher;
 struct Sides;
 
 class RemoteBoundary final : public Boundary {
@@ -24,19 +23,19 @@ class RemoteBoundary final : public Boundary {
     net::Mailbox& to_replica;
   };
   struct Replica {
-    Dispatcher& dispatcher;
+    Boundary& services;
     net::TaskGroup& tasks;  // runs the methods
     net::Mailbox& to_network;
   };
 
   RemoteBoundary(const Network& network, const Replica& replica, net::MemoryShare& answers);
-  // The network thread and the replica's tasks have ended. Releases the calls whose last letter has not arrived.
+  // The network thread and the replica's tasks have ended. Releases the calls whose last message has not arrived.
   ~RemoteBoundary() override;
   RemoteBoundary(const RemoteBoundary&) = delete;
   RemoteBoundary& operator=(const RemoteBoundary&) = delete;
 
   [[nodiscard]] std::unique_ptr<PendingCall> open(const api::Method& method, api::Request& request,
-                                                  CallContext& context, PendingCall::Listener& listener) override;
+                                                  CallContext& context) override;
   net::Awaitable<StreamEnd> stream(const api::Method* method, ClientStream* client, CallContext* context) override;
   net::Awaitable<api::HttpAnswer> page(PageRequest request, CallContext* context) override;
   void note_refusal(const api::Method& method, api::GrpcCode code) override;

@@ -9,7 +9,7 @@ namespace whitewater::service {
 // `answers` counts a long answer while it crosses.
 [[nodiscard]] std::unique_ptr<PendingCall> cross_call(Sides& sides, net::MemoryShare& answers,
                                                       const api::Method& method, api::Request& request,
-                                                      CallContext& context, PendingCall::Listener& listener);
+                                                      CallContext& context);
 net::Awaitable<api::HttpAnswer> cross_page(Sides* sides, PageRequest request, CallContext* context);
 
 }  // namespace whitewater::service

@@ -1,5 +1,5 @@
 // Crossing: one call that a network thread has passed to the replica's thread. Each member belongs to one of the two, and
-// a letter is the only way to the other. Whoever lets go of it last destroys it, so what belongs to the replica's thread
+// a message in a mailbox is the only way to the other. Whoever lets go of it last destroys it, so what belongs to the replica's thread
 // is released there before.
 #pragma once
 
@@ -9,7 +9,7 @@
 #include "net/mailbox.hpp"
 #include "net/task_group.hpp"
 #include "net/watchdog.hpp"
-#include "service/call/dispatcher.hpp"
+#include "service/call/boundary.hpp"
 
 namespace whitewater::service {
 
@@ -30,7 +30,7 @@ class Crossing : public std::enable_shared_from_this<Crossing>,
     ~Attendance();
     Attendance(Attendance&&) = default;
     Attendance& operator=(Attendance&&) = delete;
-    // The other side has left already, which saves the letter.
+    // The other side has left already, which saves the message.
     void end_quietly() { crossing_.reset(); }
 
    private:
@@ -44,7 +44,7 @@ class Crossing : public std::enable_shared_from_this<Crossing>,
   // On the replica's thread, as all that follows.
   virtual void begin() = 0;
   // Destroys what must not be destroyed on another thread.
-  virtual void release() = 0;
+  virtual void release() {}
   // Runs one task at a time, until it ends or leave() is called. Then on_task_end() follows.
   void run(net::Awaitable<void> task);
   virtual void on_task_end() = 0;
@@ -74,7 +74,7 @@ struct Sides {
   net::Watchdog& watchdog;
   net::Mailbox& to_replica;
   // Of the replica's thread.
-  Dispatcher& dispatcher;
+  Boundary& services;
   net::TaskGroup& tasks;
   net::Mailbox& to_network;
   boost::intrusive::list<Crossing, boost::intrusive::constant_time_size<false>> arrived{};

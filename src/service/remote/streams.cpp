@@ -42,9 +42,13 @@ class RemoteStream final : public Crossing, private ClientStream {
   net::Awaitable<StreamEnd> attend(ClientStream* client) {
     const Attendance attendance(shared_from_this());
     struct Attending {
-      ClientStream*& client;
-      ~Attending() { client = nullptr; }
-    } const attending{client_ = client};
+      RemoteStream& stream;
+      ~Attending() {
+        stream.client_ = nullptr;
+        stream.outgoing_.clear();
+      }
+    } const attending{*this};
+    client_ = client;
     net::TaskGroup tasks(sides_.network);
     tasks.spawn(read_requests());
     tasks.spawn(write_responses(&tasks));
@@ -55,7 +59,7 @@ class RemoteStream final : public Crossing, private ClientStream {
 
  private:
   using Response = Reply<api::Response>;
-  struct Unwritten {
+  struct Outgoing {
     Response reply;
     std::size_t cost_bytes;
   };
@@ -90,27 +94,20 @@ class RemoteStream final : public Crossing, private ClientStream {
         continue;
       }
       stall_look.arm(base::Duration(0));
-      std::size_t written = 0;
-      for (; !outgoing_.empty(); ++written) {
-        co_await client_->write(take_outgoing());
+      std::size_t written_bytes = 0;
+      for (; !outgoing_.empty(); outgoing_.pop_front()) {
+        co_await client_->write(std::move(outgoing_.front().reply));
+        written_bytes += outgoing_.front().cost_bytes;
         stalled_ns_ = 0;
       }
       stall_look.disarm();
-      sides_.to_replica.send([stream = self(), written] { stream->on_written(written); });
+      sides_.to_replica.send([stream = self(), written_bytes] { stream->on_written(written_bytes); });
     }
     tasks->cancel();
     if (refusal_) client_->refuse(*refusal_);
   }
 
-  // Events and deferred pairs are shared with the store, so their last holder has to be the original.
-  Response take_outgoing() {
-    Response& original = *outgoing_.front();
-    outgoing_.pop_front();
-    if (std::holds_alternative<api::Encoded>(original.response)) return std::move(original);
-    return original;
-  }
-
-  // Has the network thread do this, unless the client is gone. It may then refer to `unwritten_`.
+  // Has the network thread do this, unless the client is gone.
   template <class Work>
   void at_client(Work work) {
     sides_.to_network.send([stream = self(), work = std::move(work)]() mutable {
@@ -120,16 +117,12 @@ class RemoteStream final : public Crossing, private ClientStream {
 
   // On the replica's thread.
   void begin() override { run(serve()); }
-  net::Awaitable<void> serve() { end_.emplace(co_await sides_.dispatcher.stream(&method_, this, &context_)); }
+  net::Awaitable<void> serve() { end_.emplace(co_await sides_.services.stream(&method_, this, &context_)); }
   void on_task_end() override {
     at_client([](RemoteStream& stream) {
       stream.has_ended_ = true;
       stream.has_outgoing_.notify();
     });
-  }
-  void release() override {
-    unwritten_.clear();
-    requests_.clear();
   }
 
   void on_request(std::optional<api::Request> request, std::size_t bytes) {
@@ -155,19 +148,16 @@ class RemoteStream final : public Crossing, private ClientStream {
     co_return request;
   }
 
-  void on_written(std::size_t count) {
-    for (; count > 0; --count) {
-      unwritten_bytes_ -= unwritten_.front().cost_bytes;
-      unwritten_.pop_front();
-    }
+  void on_written(std::size_t bytes) {
+    unwritten_bytes_ -= bytes;
     has_room_.notify();
   }
   net::Awaitable<void> write(Response reply) override {
     const std::size_t bytes_max = reply.is_followed ? written_ahead_bytes : 0;
     const std::size_t bytes = response_overhead_bytes + api::memory_bytes(reply.response);
     unwritten_bytes_ += bytes;
-    at_client([original = &unwritten_.emplace_back(Unwritten{std::move(reply), bytes}).reply](RemoteStream& stream) {
-      stream.outgoing_.push_back(original);
+    at_client([outgoing = Outgoing{std::move(reply), bytes}](RemoteStream& stream) mutable {
+      stream.outgoing_.push_back(std::move(outgoing));
       stream.has_outgoing_.notify();
     });
     while (unwritten_bytes_ > bytes_max) co_await has_room_.next();
@@ -194,7 +184,7 @@ class RemoteStream final : public Crossing, private ClientStream {
   ClientStream* client_ = nullptr;
   std::size_t unread_bytes_ = 0;
   net::Event may_read_;
-  Queue<Response*> outgoing_;
+  Queue<Outgoing> outgoing_;
   net::Event has_outgoing_;
   std::optional<api::Status> refusal_;
   bool has_ended_ = false;
@@ -206,8 +196,7 @@ class RemoteStream final : public Crossing, private ClientStream {
   bool is_asking_ = false;
   bool has_all_requests_ = false;
   net::Event has_request_;
-  Queue<Unwritten> unwritten_;  // until the network thread has written them, or has left
-  std::size_t unwritten_bytes_ = 0;
+  std::size_t unwritten_bytes_ = 0;  // of the responses that the network thread has yet to write
   net::Event has_room_;
 };
 

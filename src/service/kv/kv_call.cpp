@@ -1,0 +1,126 @@
+#include "service/kv/kv_call.hpp"
+
+#include "service/kv/range_chunks.hpp"
+#include "service/kv/read_pacer.hpp"
+
+namespace whitewater::service {
+
+void KvCall::begin(Listener& listener) {
+  listener_ = &listener;
+  advance();
+  if (auto* propose = std::get_if<action::Propose>(&action_)) {
+    return kv_.host.replica()->begin_write(context_.clock.received, std::move(propose->command), *this);
+  }
+  if (std::holds_alternative<action::AwaitBarrier>(action_)) return kv_.host.replica()->begin_read_barrier(*this);
+  listener.on_ready();
+}
+
+void KvCall::on_outcome(WriteOutcome&& written) {
+  on_written(std::move(written));
+  listener_->on_ready();
+}
+
+void KvCall::on_outcome(base::Result<void>&& barrier) {
+  if (!barrier) outcome_.emplace(api::to_status(barrier.error()));
+  advance();
+  listener_->on_ready();
+}
+
+net::Awaitable<void> KvCall::finish() {
+  ReplicaAccess& replica = *kv_.host.replica();
+  while (!outcome_) {
+    if (auto* ask = std::get_if<action::AskGuard>(&action_)) {
+      go_on_unless(co_await kv_.host.guard().admit(&context_.caller, std::move(ask->need)));
+    } else if (const auto* measure = std::get_if<action::MeasureAnswer>(&action_)) {
+      go_on_unless(co_await kv_.txns.check_write(&replica, measure->write));
+    } else if (const auto* large = std::get_if<action::AllowLargeRequest>(&action_)) {
+      go_on_unless(co_await kv_.host.allow_large_request(large->request_bytes));
+    } else if (auto* propose = std::get_if<action::Propose>(&action_)) {
+      on_written(co_await replica.write(context_.clock.received, std::move(propose->command)));
+    } else if (auto* written = std::get_if<action::ReadAnswer>(&action_)) {
+      answer(co_await kv_.txns.finish_write(std::move(written->unread), written->revision));
+    } else if (const auto* range = std::get_if<action::ReadRange>(&action_)) {
+      outcome_.emplace(co_await read_range(&kv_, std::move(*range->request), range->form, context_.needs_size));
+    } else if (const auto* txn = std::get_if<action::ReadTxn>(&action_)) {
+      answer(co_await kv_.txns.read(&replica.store(), std::move(*txn->request)));
+    } else {
+      // A read asks for its barrier first, and begin() has waited for that.
+      WW_ASSERT(std::holds_alternative<action::AwaitSlice>(action_));
+      co_await wait_for_read_slice();
+      advance();
+    }
+  }
+}
+
+void KvCall::advance() {
+  while (!outcome_) {
+    action_ = std::visit([](auto& fsm) { return fsm.next(); }, fsm_);
+    if (auto* refuse = std::get_if<action::Refuse>(&action_)) {
+      outcome_.emplace(std::move(refuse->status));
+    } else if (const auto* key = std::get_if<action::TryKey>(&action_)) {
+      try_key(*key->request);
+    } else {
+      return;
+    }
+  }
+}
+
+void KvCall::go_on_unless(std::optional<api::Status> refusal) {
+  if (refusal) outcome_.emplace(std::move(*refusal));
+  advance();
+}
+
+void KvCall::on_written(WriteOutcome&& written) {
+  context_.clock.logged = {written.times, written.applied};
+  if (auto refused = refusal_in(written)) {
+    outcome_.emplace(std::move(*refused));
+  } else if (written.unread) {
+    action_ = action::ReadAnswer{std::move(written.unread), std::get<kv::Done>(*written.response).header_revision};
+  } else {
+    answer(*written.response);
+  }
+}
+
+void KvCall::answer(TxnReader::Outcome&& read) {
+  if (read) return answer(*read);
+  outcome_.emplace(read.error());
+}
+
+void KvCall::answer(kv::CommandResponse& response) {
+  const auto answer_with = [this](auto& one) {
+    outcome_.emplace(Outcome{{make_header(kv_.host, one.header_revision), std::move(one)}});
+  };
+  if (auto* put = std::get_if<kv::PutResponse>(&response)) return answer_with(*put);
+  if (auto* txn = std::get_if<kv::TxnResponse>(&response)) return answer_with(*txn);
+  if (auto* erased = std::get_if<kv::DeleteRangeResponse>(&response)) return answer_with(*erased);
+  answer_with(std::get<kv::CompactionResponse>(response));
+}
+
+// Whatever is in the way, a PairReader meets it again. It waits, or refuses, or fails in a task that ends the member in
+// order and with its exit code.
+void KvCall::try_key(const kv::RangeRequest& request) {
+  if (kv_.answers.is_exhausted()) return;
+  const kv::Store& store = kv_.host.replica()->store();
+  kv::RangeRead read(request, {.total_bytes = bytes_per_turn, .leaves_values = true});
+  api::EncodedPairs pairs;
+  try {
+    if (!store.locate_key(read)) return;
+    add_located(pairs, store, read.located());
+  } catch (const base::FatalError&) {
+    return;
+  }
+  if (pairs.size_bytes() > uncounted_answer_bytes && !memory_.try_hold(pairs.size_bytes())) return;
+  if (pairs.has_unread()) pairs.read_from(store.pin_uncompacted(), kv::Caching::fill);
+  const kv::RangeResponse summary = read.summary();
+  std::string end;
+  api::append_range_end(summary, end);
+  pairs.append(end);
+  outcome_.emplace(Outcome{{make_header(kv_.host, summary.header_revision), std::move(pairs)}});
+}
+
+Prefetch KvCall::prefetch() const {
+  const auto* read = std::get_if<ReadFsm>(&fsm_);
+  return {read != nullptr ? read->single_key() : std::string_view(), !context_.is_remote};
+}
+
+}  // namespace whitewater::service

@@ -1,0 +1,57 @@
+#include "service/kv/range_chunks.hpp"
+
+#include <limits>
+#include <utility>
+
+namespace whitewater::service {
+namespace {
+
+// gRPC's size has 32 bits, and the fields around the pairs take some bytes.
+constexpr std::uint64_t pairs_bytes_max = std::numeric_limits<std::uint32_t>::max() - 1024;
+
+class RangeChunks final : public Chunks {
+ public:
+  RangeChunks(std::string header, RangeForm form, std::unique_ptr<PairReader> pairs, std::uint64_t size_bytes)
+      : header_(std::move(header)), form_(form), pairs_(std::move(pairs)), size_bytes_(size_bytes) {}
+
+  [[nodiscard]] std::uint64_t size_bytes() const override { return size_bytes_; }
+
+  net::Awaitable<Next> next() override {
+    if (has_ended_) co_return api::EncodedPairs();
+    Next chunk = co_await pairs_->take();
+    if (!chunk) co_return chunk;
+    has_ended_ = chunk->size_bytes() == 0;
+    if (has_ended_ || form_ == RangeForm::message) chunk->prepend(std::exchange(header_, {}));
+    if (has_ended_) chunk->append(pairs_->encoded_end());
+    co_return chunk;
+  }
+
+ private:
+  std::string header_;  // until a chunk has taken it
+  RangeForm form_;
+  std::unique_ptr<PairReader> pairs_;
+  bool has_ended_ = false;
+  std::uint64_t size_bytes_;
+};
+
+}  // namespace
+
+net::Awaitable<OutcomeOrRefusal> read_range(KvState* kv, kv::RangeRequest request, RangeForm form, bool needs_size) {
+  PairLimits limits = kv->options.pairs;
+  limits.is_whole = form == RangeForm::whole;
+  auto pairs = std::make_unique<PairReader>(*kv->host.replica(), kv->answers, std::move(request), limits);
+  if (auto refused = co_await pairs->begin()) co_return std::move(*refused);
+  const api::ResponseHeader header = make_header(kv->host, pairs->summary().header_revision);
+  if (limits.is_whole || pairs->is_short()) co_return Outcome{{header, pairs->take_response()}};
+  std::string encoded_header;
+  api::append_header(header, encoded_header);
+  std::uint64_t size_bytes = 0;
+  if (needs_size && form == RangeForm::message) {
+    const auto pairs_bytes = co_await pairs->measure(pairs_bytes_max);
+    if (!pairs_bytes) co_return pairs_bytes.error();
+    size_bytes = encoded_header.size() + *pairs_bytes + pairs->encoded_end().size();
+  }
+  co_return Outcome{{}, std::make_unique<RangeChunks>(std::move(encoded_header), form, std::move(pairs), size_bytes)};
+}
+
+}  // namespace whitewater::service
