@@ -1,5 +1,5 @@
 // Passwords as etcd keeps them: bcrypt. Hashing and checking take tens of milliseconds on purpose, so they never run on
-// the reactor's thread. No state; any thread.
+// the replica's thread. No state; any thread.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
 // Tokens: which login a token stands for. Every member takes the tokens of every other, without a write to the log: a
 // simple token is signed with a key that the store holds, a JWT with the operator's. A simple token lasts as long as it is
-// used, which each member counts for itself, as in etcd. Pure: the time comes in. Owned by the services; reactor thread.
+// used, which each member counts for itself, as in etcd. Pure: the time comes in. Owned by the services; the replica's thread.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // AttributeExchange: the loop around AttributeTable. Swaps the table with a member whenever the link to it comes up or
 // the table changes, and keeps it in the data directory. Owned by the server once this process belongs to a cluster;
-// reactor thread.
+// the replica's thread.
 #pragma once
 
 #include <map>

@@ -2,7 +2,7 @@
 // (docs/decisions/0009). Every member runs one and tells it what it hears; only the leader's decides, one change at a
 // time. Pure: contacts, time and the Raft core's view come in, a proposal with its reason comes out. A proposal may be
 // refused or lost; the next decision starts from the configuration that is in force then. Owned by MembershipFsm,
-// reactor thread. It decides nothing about safety: the core refuses a change that could hurt (quorum_at_risk and
+// the replica's thread. It decides nothing about safety: the core refuses a change that could hurt (quorum_at_risk and
 // others).
 #pragma once
 

@@ -1,5 +1,5 @@
 // KeptPlaces: the leader gives the process that starts at an added member's address the id that `member add` has
-// returned (docs/decisions/0016). Owned by the server once this process belongs to a cluster; reactor thread.
+// returned (docs/decisions/0016). Owned by the server once this process belongs to a cluster; the replica's thread.
 #pragma once
 
 #include <map>

@@ -1,7 +1,7 @@
 // LeaveFsm: the order in which a member leaves that is removed by command (docs/decisions/0009). Its clients come
 // first: it refuses no connection before the leader agrees to the removal, and leaves the configuration only when every
 // request is answered, because a removed member gets no results for proposals that it forwarded. Pure: time and answers
-// come in, the next step comes out, and the loop around it (server/ending.cpp) carries it out. Reactor thread.
+// come in, the next step comes out, and the loop around it (server/ending.cpp) carries it out. The replica's thread.
 #pragma once
 
 #include <cstdint>

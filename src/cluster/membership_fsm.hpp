@@ -1,6 +1,6 @@
 // MembershipFsm: what a member makes of the processes that it hears. Decides which of them may ask to join, feeds
 // AutopilotFsm and RemovalFsm, and notes who is leaving. Pure: handshakes, HELLOs, good-byes and time come in; a change
-// to propose, the leaving members and warnings come out. Owned by Membership or the simulator; reactor thread. Proposes
+// to propose, the leaving members and warnings come out. Owned by Membership or the simulator; the replica's thread. Proposes
 // nothing itself.
 #pragma once
 

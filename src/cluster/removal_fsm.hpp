@@ -1,6 +1,6 @@
 // RemovalFsm: how a member learns that it does not belong to its cluster any more. Its own log tells it, or another
 // member that has committed a newer configuration. Pure: configurations, answers to HELLO and time come in; the reason
-// comes out, and the owner ends the member. Owned by MembershipFsm; reactor thread.
+// comes out, and the owner ends the member. Owned by MembershipFsm; the replica's thread.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // Node: one member's Raft state machine. Pure: every input is a value (time, message, proposal, durable completion),
-// every effect is in the Output that `take_output` returns. Owned by replica::Replica on the reactor's thread; the
+// every effect is in the Output that `take_output` returns. Owned by replica::Replica on the replica's thread; the
 // simulator runs the same code. It does not store, send, apply or wait.
 //
 // The contract of Output, in order:

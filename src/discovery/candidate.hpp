@@ -1,7 +1,7 @@
 // Candidates: what discovery yields. A candidate is a place where a member may be, never a decision and never an
 // identity: only the node id that answers there identifies a member. `CandidateBook` keeps the last known set: a
 // failed, empty or negative answer removes nothing from it, and a name that a good answer no longer holds stays for
-// `candidate_keep`. Pure values; owned by the peer source, used on the reactor thread. Does not look anything up.
+// `candidate_keep`. Pure values; owned by the peer source, used on the replica's thread. Does not look anything up.
 #pragma once
 
 #include <compare>

@@ -1,5 +1,5 @@
 // BufferAccount: counts the buffers of a client's connection, those of TLS included, in the share of the clients, and says
-// whether they may grow. Owned by the handler of the connection; reactor thread.
+// whether they may grow. Owned by the handler of the connection; the connection's thread.
 #pragma once
 
 #include "net/client_share.hpp"

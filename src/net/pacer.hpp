@@ -1,6 +1,6 @@
 // Pacer: runs the steps of many coroutines in the order in which they became ready, for a bounded time in each turn of
 // the reactor. Posting alone does not bound a turn: the reactor runs everything that was posted before it looks at its
-// sockets again. Owned by whoever owns the coroutines; reactor thread. It cannot shorten a step.
+// sockets again. Owned by whoever owns the coroutines; its reactor's thread. It cannot shorten a step.
 #pragma once
 
 #include <boost/intrusive/list.hpp>

@@ -1,4 +1,4 @@
-// Runs a task until something else happens first: a deadline, or the end of a connection. Reactor thread.
+// Runs a task until something else happens first: a deadline, or the end of a connection. Its reactor's thread.
 #pragma once
 
 #include <optional>

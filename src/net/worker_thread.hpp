@@ -1,5 +1,5 @@
 // WorkerThread: runs work that waits for a disk beside the reactor, one piece after the other. The thread begins with
-// the first piece. Called on the reactor's thread.
+// the first piece. Called on its reactor's thread.
 #pragma once
 
 #include <boost/asio/thread_pool.hpp>

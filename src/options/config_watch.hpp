@@ -1,6 +1,6 @@
 // ConfigWatch: the options of a running member. Looks at the options file every second, as a mounted ConfigMap may
 // change at any time, and takes over what can change while the member runs (OptionChange::live). Everything else waits
-// for the next start, and a file that cannot be used changes nothing. Owned by main(); reactor thread.
+// for the next start, and a file that cannot be used changes nothing. Owned by main(); the replica's thread.
 #pragma once
 
 #include <functional>

@@ -1,6 +1,6 @@
 // Replica: one member's core, store and clients' requests, put in the one safe order: persist, send, apply, reply.
 // Sans-I/O: inputs are values, effects are returned by take_effects, and the same code runs in the server's loop and in
-// the simulator. Owned by the server on the reactor's thread. It neither waits nor reads a clock; it evaluates no read
+// the simulator. Owned by the server on the replica's thread. It neither waits nor reads a clock; it evaluates no read
 // itself: a finished read means "the store may now be read".
 //
 //   clients ─ on_propose / on_read ─┐                      ┌─► persist ─► the log ─► on_persisted

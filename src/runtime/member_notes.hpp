@@ -1,6 +1,6 @@
 // MemberNotes: what a member remembers about its cluster beside log and store: how far each member has acknowledged,
 // which committed entry its own log lacks, where its data last ran, and whether it is a copy. Small text files in the
-// data directory, which earlier versions leave alone. Owned by the server; reactor thread. Decides nothing.
+// data directory, which earlier versions leave alone. Owned by the server; the replica's thread. Decides nothing.
 #pragma once
 
 #include <optional>

@@ -1,6 +1,6 @@
 // StoreCheck: can this member read its own store, and is what it reads undamaged? Reads one pair at each look, all keys
 // in turn, so that it also finds what no client asks for. Owned by the server, which calls it now and then on the
-// reactor's thread: a look may read a block from the disk. Does not decide what follows; the probes do
+// the replica's thread: a look may read a block from the disk. Does not decide what follows; the probes do
 // (status/health.hpp).
 #pragma once
 

@@ -1,5 +1,5 @@
 // Context: what every part of one run of a member is given: its options, its reactor, its log and metrics, and the shares
-// of the memory. It knows no other part. Made first and destroyed last; reactor thread.
+// of the memory. It knows no other part. Made first and destroyed last; the replica's thread.
 #pragma once
 
 #include <chrono>

@@ -1,6 +1,6 @@
 // RestoreInbox: takes a restored store over the network while this member waits for one (await_restore). That is how a
 // backup gets into pods that cannot mount its volume. When the store is whole, the run ends and the process begins the
-// next one on it. Owned by Parts; reactor thread.
+// next one on it. Owned by Parts; the replica's thread.
 #pragma once
 
 #include <memory>

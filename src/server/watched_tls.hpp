@@ -1,6 +1,6 @@
 // WatchedTls: the TLS of clients or of members, from the files that the options name. Takes over a file that has changed
 // for new and open connections, and goes on with what it has while the new ones are not usable: a mounted secret
-// changes file by file. Owned by the Frontend or the MemberGate; reactor thread. A thread of its own reads and parses
+// changes file by file. Owned by the Frontend or the MemberGate; the replica's thread. A thread of its own reads and parses
 // the files: a large bundle of authorities takes a good part of an election time-out.
 #pragma once
 

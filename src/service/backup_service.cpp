@@ -76,7 +76,7 @@ net::Awaitable<StreamEnd> BackupService::snapshot(SnapshotStream* stream, CallCo
   std::size_t measured_bytes = 0;
   std::string blob;
   // Most of a large store is in no cache, and the reactor must not wait for the disk.
-  net::WorkerThread reader;
+  net::WorkerThread reader("backup-read");
   while (!file.is_measured()) {
     co_await reader.run([&] { measured_bytes = file.measure_some(); });
     co_await pace(measured_bytes / measuring_discount);

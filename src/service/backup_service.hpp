@@ -1,6 +1,6 @@
 // BackupService: hands the store out to administrators: as a whole in etcd's snapshot file (Maintenance.Snapshot), and
 // change by change to `whitewater backup`. Each save reads on a thread of its own, at a rate that all share. Owned by
-// the server; called on the reactor's thread.
+// the server; called on the replica's thread.
 #pragma once
 
 #include <optional>

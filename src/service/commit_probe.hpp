@@ -1,5 +1,5 @@
 // CommitProbe: proves that the cluster commits, by a command that changes nothing. Probes need no user, so all of them
-// share one commit in each interval: nobody can fill the log with them. Owned by the OperatorService; reactor thread.
+// share one commit in each interval: nobody can fill the log with them. Owned by the OperatorService; the replica's thread.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // OperatorService: the operator's pages and who may see them: probes, metrics, members, doctor, overview, drain,
-// restore. Also gRPC's own health check, which says what /readyz says. Owned by Services; reactor thread.
+// restore. Also gRPC's own health check, which says what /readyz says. Owned by Services; the replica's thread.
 #pragma once
 
 #include "api/proto/health.pb.h"

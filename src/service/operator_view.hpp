@@ -1,4 +1,4 @@
-// OperatorView: what the operator's pages show of the process. Implemented by the server and by the tests; reactor thread.
+// OperatorView: what the operator's pages show of the process. Implemented by the server and by the tests; the replica's thread.
 #pragma once
 
 #include <optional>

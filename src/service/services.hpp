@@ -1,5 +1,5 @@
 // Services: all services of one member behind their Boundary, and the table of which function serves which method.
-// Owned by the server; reactor thread. It has no socket, and its header has no generated message.
+// Owned by the server; the replica's thread. It has no socket, and its header has no generated message.
 #pragma once
 
 #include <memory>

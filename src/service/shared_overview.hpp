@@ -1,5 +1,5 @@
 // SharedOverview: one overview for all viewers of the cluster page. Making it takes questions to every other member,
-// so its cost must not grow with the viewers. Owned by the OperatorService; reactor thread.
+// so its cost must not grow with the viewers. Owned by the OperatorService; the replica's thread.
 #pragma once
 
 #include <optional>

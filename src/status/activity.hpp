@@ -1,5 +1,5 @@
 // Activity: what a member has served in the last five minutes, as a series of samples. It is kept while nobody looks, so
-// the cluster page shows at once what led to an incident. Pure: the time comes in. Owned by ServerMetrics; reactor thread.
+// the cluster page shows at once what led to an incident. Pure: the time comes in. Owned by ServerMetrics; the replica's thread.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // BusyClients: which addresses call a member most often. Its memory is bounded however many clients there are. Pure.
-// Owned by ServerMetrics; reactor thread.
+// Owned by ServerMetrics; the replica's thread.
 #pragma once
 
 #include <string>

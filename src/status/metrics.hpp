@@ -1,5 +1,5 @@
 // Metrics: a registry of counters, gauges and histograms with Prometheus text exposition (format 0.0.4). Owned by the
-// server, used on the reactor's thread only: an increment is a plain add, without atomics
+// server, used on the replica's thread only: an increment is a plain add, without atomics
 // (docs/decisions/0006-metrics.md). Handles that the registry returns stay valid as long as it lives. Does not know any
 // metric by name: server_metrics.hpp does.
 #pragma once

@@ -1,6 +1,6 @@
 // The metrics of a member by name: etcd's families where their meaning is kept (etcd's v3 API: the dashboard and alert
 // set), the others under "whitewater_". Owned by the server and made once; the handles are plain references for the hot
-// path. Used on the reactor's thread.
+// path. Used on the replica's thread.
 #pragma once
 
 #include <array>

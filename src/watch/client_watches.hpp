@@ -5,7 +5,7 @@
 // Watches that are in step follow the hub. One that begins in the past reads the history first, together with the
 // others that do, so that it does not hold up those in step.
 //
-// Pure; owned by the stream's call, on the reactor's thread.
+// Pure; owned by the stream's call, on the replica's thread.
 #pragma once
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 // It keeps the recent changes once, for all of them. A follower that is slow has a revision to read from and no queue:
 // it costs the hub nothing, and later reads from the store's records what the hub has forgotten.
 //
-// Pure; one for each member, on the reactor's thread. The store comes with each call: an installed snapshot replaces it.
+// Pure; one for each member, on the replica's thread. The store comes with each call: an installed snapshot replaces it.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // HttpBridge: serves ordinary HTTP requests that come over HTTP/2 with the handler of HTTP/1.1, under the same limits.
-// Owned by the server; reactor thread.
+// Owned by the server; the connection's thread.
 #pragma once
 
 #include "net/http/server.hpp"

@@ -1,5 +1,5 @@
 // How a member with an open disk comes to take part: it finds or founds its cluster, asks the others what they know of
-// it, and runs its replica. Reactor thread.
+// it, and runs its replica. The replica's thread.
 #pragma once
 
 #include "net/reactor.hpp"

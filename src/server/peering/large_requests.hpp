@@ -1,4 +1,4 @@
-// When a cluster may take a write of more than 2 MiB (docs/decisions/0012). Reactor thread.
+// When a cluster may take a write of more than 2 MiB (docs/decisions/0012). The replica's thread.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 // Peering: this member among the others: how it finds them, who may speak as one, its links, and its replica once it
 // belongs to a cluster. It opens no listener and knows no client. joining.hpp starts it, and the files that take a Peering
-// are functions of it, one subject each. Reactor thread.
+// are functions of it, one subject each. The replica's thread.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,5 @@
 // The pacer that all long reads of a reactor share. A slice of a read is short, but a thousand clients' slices in one
-// turn would hold up heartbeats. Reactor thread.
+// turn would hold up heartbeats. The replica's thread.
 #pragma once
 
 #include "net/reactor.hpp"

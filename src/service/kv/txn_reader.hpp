@@ -1,6 +1,6 @@
 // TxnReader: reads the pairs that answer transactions and writes with `prev_kv`, in slices and within the share of the
 // answers. Such an answer is in memory as a whole. Large ones are made one after the other, and hold nothing while they
-// wait. Small ones never wait for memory. Owned by the KvService; reactor thread.
+// wait. Small ones never wait for memory. Owned by the KvService; the replica's thread.
 #pragma once
 
 #include <list>
