@@ -8,6 +8,7 @@ ww_library(ww_kv
     command_codec.cpp
     compaction_walk.cpp
     counted_tree.cpp
+    flush_planner.cpp
     history_read.cpp
     index.cpp
     index_entry.cpp

@@ -29,6 +29,9 @@ struct WriteGroup {
   std::span<const RecordWrite> puts;  // ascending, newer than every record so far
   std::span<const RecordId> erases;
   StoreMeta meta;
+  // A step of a compaction: it has no puts, and applies no entry. While such steps leave the meta record as it is, the
+  // backend may put their erases off until a later step.
+  bool is_compaction = false;
 };
 
 // A group ends soon after these, so that writing it is short.

@@ -10,6 +10,10 @@ namespace {
 constexpr std::size_t index_bytes_per_gathered_byte = 4;
 constexpr std::size_t map_node_bytes = 48;
 
+bool write_step(Backend& backend, std::span<const RecordId> erases, const StoreMeta& meta) {
+  return backend.write({.puts = {}, .erases = erases, .meta = meta, .is_compaction = true}, WriteMode::may_refuse);
+}
+
 }  // namespace
 
 void CompactionWalk::Period::list_firsts(Revision number) {
@@ -37,7 +41,7 @@ void CompactionWalk::add(RecordId id) {
 CompactionWalk::Step CompactionWalk::step(KeyIndex& index, Backend& backend, std::size_t records_max) {
   if (is_erasing_) return erase(backend, records_max);
   if (const auto kept = index.kept_tombstones().obsolete(compacted_, records_max); !kept.empty()) {
-    if (!backend.write({{}, kept, backend.meta()}, WriteMode::may_refuse)) return Step::busy;
+    if (!write_step(backend, kept, backend.meta())) return Step::busy;
     index.kept_tombstones().forget(kept);
     return Step::more;
   }
@@ -72,7 +76,7 @@ CompactionWalk::Step CompactionWalk::erase(Backend& backend, std::size_t records
   const bool is_last = !has_more_keys_ && ids.size() == gathered_count_;
   StoreMeta meta = backend.meta();
   if (is_last) meta.compaction_finished = compacted_;
-  if ((is_last || !ids.empty()) && !backend.write({{}, ids, meta}, WriteMode::may_refuse)) return Step::busy;
+  if ((is_last || !ids.empty()) && !write_step(backend, ids, meta)) return Step::busy;
   gathered_count_ -= ids.size();
   for (std::size_t count = ids.size(); count > 0;) {
     Period& first = gathered_.begin()->second;

@@ -4,6 +4,7 @@ ww_test(test_kv
     check_test.cpp
     command_codec_test.cpp
     counted_tree_test.cpp
+    flush_planner_test.cpp
     history_read_test.cpp
     index_test.cpp
     leases_test.cpp

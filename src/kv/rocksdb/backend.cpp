@@ -16,12 +16,12 @@
 
 #include "base/assert.hpp"
 #include "base/error.hpp"
+#include "kv/flush_planner.hpp"
 #include "kv/rocksdb/background_rate.hpp"
 #include "kv/rocksdb/bulk.hpp"
 #include "kv/rocksdb/cached_records.hpp"
 #include "kv/rocksdb/errors.hpp"
 #include "kv/rocksdb/folder.hpp"
-#include "kv/rocksdb/held_erases.hpp"
 #include "kv/rocksdb/listener.hpp"
 #include "kv/rocksdb/old_meta_filter.hpp"
 #include "kv/rocksdb/records.hpp"
@@ -103,27 +103,23 @@ class RocksdbView final : public BackendView {
 }  // namespace
 
 struct RocksdbBackend::State {
+  explicit State(const RocksdbOptions& options)
+      : planner({.write_buffer_bytes = options.write_buffer_bytes,
+                 .separate_table_bytes_min = options.separate_table_bytes_min}) {}
+
+  FlushPlanner planner;
   std::shared_ptr<FlushTracker> tracker = std::make_shared<FlushTracker>();
   std::shared_ptr<BackgroundListener> listener = std::make_shared<BackgroundListener>(tracker);
   OldMetaFilter old_metas{*tracker};
   std::unique_ptr<rocksdb::DB> db;
-  StoreMeta meta;
-  bool has_meta = false;
-  bool is_meta_left = false;  // it ends a table, and the next group does not erase it
-  std::uint64_t separate_table_bytes_min = 0;
-  std::uint64_t table_bytes = 0;  // a write buffer of this size is flushed
-  HeldErases held;
   rocksdb::WriteBatch batch;  // kept for its memory
-  // A flush was asked for while writes were stopped (all write buffers waiting to be flushed); it is due after the next
-  // write.
-  bool is_flush_due = false;
   std::function<void(base::Duration)> on_write;
   std::function<void(Revision, Revision)> on_reading;
   std::shared_ptr<CachedRecords> records;
   bool has_records_without_meta = false;
   std::size_t open_views = 0;
   std::string damaged_folder;  // what a repair has set aside; empty: nothing
-  // During a bulk write: the state that `meta` speaks of. RocksDB shows the new table before this thread hears of it.
+  // During a bulk write: the state that meta() speaks of. RocksDB shows the new table before this thread hears of it.
   SharedSnapshot before_bulk;
   std::chrono::steady_clock::time_point next_bulk;
   std::atomic<bool> is_closing = false;
@@ -133,7 +129,7 @@ struct RocksdbBackend::State {
   std::optional<RecordId> rewrite_from;  // the first record of the tables that wait for it
   base::Duration write_time{};           // of the last group
   std::optional<WriteThread> write_thread;
-  bool is_writing = false;  // `batch` and `write_time` belong to that thread, and `meta` must not change
+  bool is_writing = false;  // `batch` and `write_time` belong to that thread, and the planner gets no input
 
   [[nodiscard]] rocksdb::Status open(const RocksdbOptions& options) {
     rocksdb::Options all = make_options(options);
@@ -141,9 +137,6 @@ struct RocksdbBackend::State {
     listener->on_no_room_call(options.on_no_room);
     all.listeners.push_back(listener);
     all.compaction_filter = &old_metas;
-    // A little before RocksDB would. It begins a flush within a write, too late for that write to leave the meta record.
-    table_bytes = options.write_buffer_bytes / 8 * 7;
-    separate_table_bytes_min = options.separate_table_bytes_min;
     rocksdb::DB* opened = nullptr;
     const auto status = rocksdb::DB::Open(all, options.directory, &opened);
     db.reset(opened);
@@ -179,25 +172,22 @@ struct RocksdbBackend::State {
     return true;
   }
 
-  // The founding of a restored store may set a revision below the provisional one. The old meta record must go, because
-  // the newest name counts. And the filter must not take the new one for an old one.
-  void prepare_lower_revision(const WriteGroup& group) {
-    WW_ASSERT_MSG(group.meta.applied == Index(1) && group.puts.empty(), "only a founding lowers the revision");
-    WW_ASSERT(tracker->flushed().applied == meta.applied);
-    is_meta_left = false;
-    tracker->reset(db->GetLatestSequenceNumber(), group.meta);
+  [[nodiscard]] GroupPlan prepare_write(const WriteGroup& group) {
+    const GroupPlan plan = planner.plan(group);
+    if (plan.lowers_revision) {
+      // OldMetaFilter must not take the new meta record for an old one.
+      WW_ASSERT(tracker->flushed().applied == planner.meta().applied);
+      tracker->reset(db->GetLatestSequenceNumber(), group.meta);
+    }
+    return plan;
   }
 
   // On either thread.
-  [[nodiscard]] bool write_group(const WriteGroup& group, WriteMode mode, std::span<const RecordId> more_erases = {}) {
-    WW_ASSERT(group.meta.applied >= meta.applied);
-    if (group.meta.current < meta.current) prepare_lower_revision(group);
+  [[nodiscard]] bool write_group(const WriteGroup& group, const GroupPlan& plan, WriteMode mode) {
     batch.Clear();
-    if (has_meta && !is_meta_left && meta_id(meta) != meta_id(group.meta)) {
-      batch.Delete(slice(encode_name(meta_id(meta))));
-    }
+    if (plan.old_meta) batch.Delete(slice(encode_name({*plan.old_meta, record_sub_meta})));
     add_puts(group.puts);
-    add_erases(more_erases);
+    add_erases(plan.held_erases);
     add_erases(group.erases);
     batch.Put(slice(encode_name(meta_id(group.meta))), encode_meta(group.meta));
     const auto begin = std::chrono::steady_clock::now();
@@ -206,16 +196,12 @@ struct RocksdbBackend::State {
     return is_written;
   }
 
-  void on_group_written(const StoreMeta& written) {
+  void on_group_written(const WriteGroup& group) {
     background_rate->on_written(std::chrono::steady_clock::now(), batch.GetDataSize());
     if (on_write) on_write(write_time);
-    // The last erases of a compaction are written.
-    const bool has_garbage = written.compaction_finished > meta.compaction_finished;
-    meta = written;
-    has_meta = true;
-    is_meta_left = false;
-    tracker->on_written(db->GetLatestSequenceNumber(), written, false);
-    if (is_flush_due || buffered_bytes() >= table_bytes || (has_garbage && is_room_short(db->GetName()))) start_flush();
+    tracker->on_written(db->GetLatestSequenceNumber(), group.meta, false);
+    const FlushNeed need = planner.on_written(group, buffered_bytes());
+    if (need == FlushNeed::now || (need == FlushNeed::if_room_is_short && is_room_short(db->GetName()))) start_flush();
     maybe_rewrite();
     if (!damaged_folder.empty()) {
       std::error_code ignored;  // the next start tries again
@@ -241,30 +227,24 @@ struct RocksdbBackend::State {
   // A repair cannot use the table of a bulk write until RocksDB has written it anew.
   void maybe_rewrite() {
     if (!rewrite_from || state_of(rewrite, "cannot compact") == BackgroundWork::running) return;
-    rewrite = start_compaction(*std::exchange(rewrite_from, std::nullopt), meta_id(meta));
+    rewrite = start_compaction(*std::exchange(rewrite_from, std::nullopt), meta_id(planner.meta()));
   }
 
   void start_flush() {
     WW_ASSERT(!is_writing);
-    is_flush_due = listener->lacks_room() || before_bulk;
-    if (is_flush_due) return;
-    tracker->on_written(db->GetLatestSequenceNumber(), meta, true);
-    const bool is_separate = buffered_bytes() >= separate_table_bytes_min;
-    is_flush_due = !switch_buffer();
-    if (is_flush_due || !is_separate) return;
-    is_meta_left = true;
-    held.on_separate_table();
-    flush_held_erases();
+    FlushStep step = planner.begin_flush({.buffered_bytes = buffered_bytes(),
+                                          .lacks_room = listener->lacks_room(),
+                                          .is_in_bulk_write = before_bulk != nullptr});
+    if (step != FlushStep::done) tracker->on_written(db->GetLatestSequenceNumber(), planner.meta(), true);
+    while (step != FlushStep::done) {
+      step = planner.on_step(step, step == FlushStep::write_held_erases ? write_held_erases() : switch_buffer());
+    }
   }
 
-  // Into the empty write buffer, and without a meta record, which would stretch their table to the newest revision.
-  void flush_held_erases() {
-    if (held.ids().empty()) return;
+  [[nodiscard]] bool write_held_erases() {
     batch.Clear();
-    add_erases(held.ids());
-    if (!write_batch(WriteMode::may_refuse)) return;
-    held.on_written();
-    is_flush_due = !switch_buffer();
+    add_erases(planner.held_erases());
+    return write_batch(WriteMode::may_refuse);
   }
 
   // Hands the write buffer to RocksDB's flush thread. False: try again later.
@@ -280,10 +260,11 @@ struct RocksdbBackend::State {
 
 class RocksdbBackend::Writing final : public BackgroundWrite {
  public:
-  Writing(State& state, WriteGroup group) : state_(state), group_(std::move(group)) {
+  Writing(State& state, WriteGroup group)
+      : state_(state), group_(std::move(group)), plan_(state.prepare_write(group_)) {
     state_.is_writing = true;
     end_ = state_.write_thread->begin(
-        std::packaged_task<void()>([this] { is_written_ = state_.write_group(group_, WriteMode::may_refuse); }));
+        std::packaged_task<void()>([this] { is_written_ = state_.write_group(group_, plan_, WriteMode::may_refuse); }));
   }
   ~Writing() override {
     if (end_.valid()) end_.wait();
@@ -297,13 +278,14 @@ class RocksdbBackend::Writing final : public BackgroundWrite {
   bool finish() override {
     state_.is_writing = false;
     end_.get();
-    if (is_written_) state_.on_group_written(group_.meta);
+    if (is_written_) state_.on_group_written(group_);
     return is_written_;
   }
 
  private:
   State& state_;
   WriteGroup group_;
+  GroupPlan plan_;
   bool is_written_ = false;
   std::future<void> end_;
 };
@@ -335,8 +317,7 @@ class RocksdbBackend::Bulk final : public BulkWrite {
     const BackgroundWork work = state_of(job_, "cannot write a table");
     if (work == BackgroundWork::no_room) state_.next_bulk = std::chrono::steady_clock::now() + bulk_retry_pause;
     if (work != BackgroundWork::done) return work;
-    state_.meta = meta_;
-    state_.has_meta = true;
+    state_.planner.on_meta(meta_);
     state_.before_bulk.reset();
     state_.tracker->reset(state_.db->GetLatestSequenceNumber(), meta_);
     if (!state_.rewrite_from) state_.rewrite_from = {meta_.current, 0};
@@ -351,7 +332,7 @@ class RocksdbBackend::Bulk final : public BulkWrite {
   Job job_;
 };
 
-RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make_unique<State>()) {
+RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make_unique<State>(options)) {
   State& state = *state_;
   const std::string& directory = options.directory;
   state.on_write = options.on_write;
@@ -379,10 +360,7 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
       const auto code = status.IsNotSupported() ? ExitCode::newer_format : ExitCode::data_directory;
       throw FatalError(code, "store: cannot open " + directory + ": " + status.ToString());
     }
-    if (const auto meta = read_meta(*state.db)) {
-      state.meta = *meta;
-      state.has_meta = true;
-    }
+    if (const auto meta = read_meta(*state.db)) state.planner.on_meta(*meta);
     if (fs::exists(damaged_folder(directory))) state.damaged_folder = damaged_folder(directory);
   } catch (const Damage& damage) {
     refuse_damaged(directory + " is damaged: " + damage.what());
@@ -392,7 +370,7 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
   BulkTable::remove_leftover(directory);
   state.listener->note_inventory(*state.db);
   // There is no write-ahead log: all that the store holds when it opens is in files, and so is durable.
-  state.tracker->reset(state.db->GetLatestSequenceNumber(), state.meta);
+  state.tracker->reset(state.db->GetLatestSequenceNumber(), state.planner.meta());
 }
 
 RocksdbBackend::~RocksdbBackend() {
@@ -409,16 +387,16 @@ RocksdbBackend::~RocksdbBackend() {
   state_->db->Close().PermitUncheckedError();
 }
 
-StoreMeta RocksdbBackend::meta() const { return state_->meta; }
+StoreMeta RocksdbBackend::meta() const { return state_->planner.meta(); }
 
 // A database with records and without a meta record does not open.
-bool RocksdbBackend::is_empty() const { return !state_->has_meta && !state_->has_records_without_meta; }
+bool RocksdbBackend::is_empty() const { return !state_->planner.has_meta() && !state_->has_records_without_meta; }
 
 std::unique_ptr<BackendView> RocksdbBackend::open_view() const {
   WW_ASSERT(!state_->is_writing);
   SharedSnapshot snapshot = state_->before_bulk;
   if (!snapshot) snapshot = std::make_shared<rocksdb::ManagedSnapshot>(state_->db.get());
-  return std::make_unique<RocksdbView>(*state_->db, std::move(snapshot), state_->meta, state_->open_views);
+  return std::make_unique<RocksdbView>(*state_->db, std::move(snapshot), state_->planner.meta(), state_->open_views);
 }
 
 void RocksdbBackend::for_each(const std::function<void(RecordId, std::string_view)>& visit) const {
@@ -430,7 +408,8 @@ void RocksdbBackend::for_each(const std::function<void(RecordId, std::string_vie
   for (records->SeekToFirst(); records->Valid(); records->Next()) {
     const RecordId id = checked_name(*state_->db, records->key());
     if (id.sub != record_sub_meta) visit(id, view(records->value()));
-    if (state_->on_reading && ++count % records_per_report == 0) state_->on_reading(id.main, state_->meta.current);
+    if (state_->on_reading && ++count % records_per_report == 0)
+      state_->on_reading(id.main, state_->planner.meta().current);
   }
   if (!records->status().ok()) fail("cannot read", records->status());
 }
@@ -478,13 +457,9 @@ std::shared_ptr<const RecordSource> RocksdbBackend::records() const { return sta
 bool RocksdbBackend::write(const WriteGroup& group, WriteMode mode) {
   WW_ASSERT(!state_->before_bulk && !state_->is_writing);
   State& state = *state_;
-  const bool is_compaction_step = state.has_meta && group.puts.empty() && group.meta.applied == state.meta.applied;
-  if (is_compaction_step && group.meta == state.meta && state.held.hold(group.erases)) return true;
-  // Erases keep their order, and all of them are written before the meta record says that the compaction has ended.
-  if (!state.write_group(group, mode, is_compaction_step ? state.held.ids() : std::span<const RecordId>()))
-    return false;
-  if (is_compaction_step) state.held.on_written();
-  state.on_group_written(group.meta);
+  if (state.planner.maybe_hold(group)) return true;
+  if (!state.write_group(group, state.prepare_write(group), mode)) return false;
+  state.on_group_written(group);
   return true;
 }
 
@@ -496,15 +471,15 @@ std::unique_ptr<BackgroundWrite> RocksdbBackend::begin_write(const WriteGroup& g
 std::unique_ptr<BulkWrite> RocksdbBackend::begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) {
   State& state = *state_;
   WW_ASSERT(!state.before_bulk && !state.is_writing);
-  WW_ASSERT(meta.current > state.meta.current);
+  WW_ASSERT(meta.current > state.planner.meta().current);
   if (state.listener->lacks_room() || std::chrono::steady_clock::now() < state.next_bulk) return nullptr;
-  if (state.has_meta) erases.push_back(meta_id(state.meta));
+  if (state.planner.has_meta()) erases.push_back(meta_id(state.planner.meta()));
   return std::make_unique<Bulk>(state, erases, meta);
 }
 
 bool RocksdbBackend::write_without_meta(std::span<const RecordWrite> puts, WriteMode mode) {
   State& state = *state_;
-  WW_ASSERT(!state.has_meta);
+  WW_ASSERT(!state.planner.has_meta());
   state.batch.Clear();
   state.add_puts(puts);
   if (!state.write_batch(mode)) return false;
@@ -514,14 +489,14 @@ bool RocksdbBackend::write_without_meta(std::span<const RecordWrite> puts, Write
 
 bool RocksdbBackend::flush_async() {
   state_->start_flush();
-  return !state_->is_flush_due;
+  return !state_->planner.is_flush_due();
 }
 
 void RocksdbBackend::flush() {
   WW_ASSERT(!state_->is_writing);
   if (state_->listener->lacks_room()) return;
   const auto sequence = state_->db->GetLatestSequenceNumber();
-  state_->tracker->on_written(sequence, state_->meta, true);
+  state_->tracker->on_written(sequence, state_->planner.meta(), true);
   rocksdb::FlushOptions options;
   options.allow_write_stall = true;
   const auto status = state_->db->Flush(options);
@@ -533,7 +508,7 @@ void RocksdbBackend::flush() {
 
 void RocksdbBackend::start_defragmentation() {
   if (defragmentation() == BackgroundWork::running) return;
-  state_->defragmentation = state_->start_compaction({1, 0}, meta_id(state_->meta));
+  state_->defragmentation = state_->start_compaction({1, 0}, meta_id(state_->planner.meta()));
 }
 
 BackgroundWork RocksdbBackend::defragmentation() { return state_of(state_->defragmentation, "cannot defragment"); }

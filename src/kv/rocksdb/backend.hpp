@@ -1,7 +1,7 @@
 // RocksdbBackend: records in RocksDB with its write-ahead log off, because the Raft log is the write-ahead log. Writes
 // go to a memtable and touch no disk; flushes and compactions run on two background threads of RocksDB, rate-limited.
 // Owned by the store's thread; RocksDB's threads only raise flushed_index() and keep the inventory (store_files.hpp).
-// Does not fsync on the commit path.
+// Does not fsync on the commit path. When to flush is decided in kv/flush_planner.hpp.
 //
 // On a full disk writes and flushes are refused, reads go on, and RocksDB goes on by itself within seconds of there
 // being room again. Every other error of the disk ends the process.
