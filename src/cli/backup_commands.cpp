@@ -67,7 +67,7 @@ Downloaded save_to_output(const BackupCommand& command, const backup::Progress& 
     has_written = true;
     backup::write_all(STDOUT_FILENO, bytes, "standard output");
   };
-  return download_snapshot(command.client, {[&] { return !has_written; }, take}, progress);
+  return download_snapshot(command.client, Leader::preferred, {[&] { return !has_written; }, take}, progress);
 }
 
 Downloaded save_to_file(const BackupCommand& command, const backup::Progress& progress) {
@@ -77,7 +77,7 @@ Downloaded save_to_file(const BackupCommand& command, const backup::Progress& pr
                            command.path + " is no regular file: name one, or - for standard output");
   }
   std::optional<backup::OutputFile> file;
-  Downloaded done = download_snapshot(command.client,
+  Downloaded done = download_snapshot(command.client, Leader::preferred,
                                       {[&] { return file.emplace(command.path + ".part"), true; },
                                        [&](std::string_view bytes) { file->append(bytes); }},
                                       progress);
@@ -94,6 +94,7 @@ void save_snapshot(const BackupCommand& command) {
   const std::string text = fmt::format("Saved {}{} to {} ({})\n", revision, done.endpoint,
                                        is_output ? "standard output" : command.path, describe_size(done.size_bytes));
   std::fputs(text.c_str(), is_output ? stderr : stdout);
+  if (!done.had_leader) std::fputs("That member has no leader, so the file may lack the latest writes.\n", stderr);
 }
 
 int exit_for(base::ExitCode code) {

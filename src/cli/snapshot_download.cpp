@@ -1,5 +1,7 @@
 #include "cli/snapshot_download.hpp"
 
+#include <deque>
+
 #include "api/proto/rpc.pb.h"
 #include "base/sha256.hpp"
 #include "cli/long_work.hpp"
@@ -69,23 +71,35 @@ std::optional<DownloadProblem> download_from(const client::Endpoint& endpoint, s
     return reply != nullptr ? refusal_in(reply->status, reply->body)
                             : DownloadProblem{std::get<client::HttpProblem>(*refused).text};
   }
-  auto opened = client::HttpStream::open(endpoint, request, Clock::now() + timeout);
+  auto opened = client::HttpStream::open(endpoint, request, Clock::now() + timeout, done.had_leader);
   if (const auto* problem = std::get_if<client::HttpProblem>(&opened)) return DownloadProblem{problem->text};
   return read_blobs(std::get<client::HttpStream>(opened), timeout, sink, progress, done);
 }
 
 }  // namespace
 
-Downloaded download_snapshot(const client::Target& client, const SnapshotSink& sink, const backup::Progress& progress) {
+Downloaded download_snapshot(const client::Target& client, Leader leader, const SnapshotSink& sink,
+                             const backup::Progress& progress) {
+  struct Attempt {
+    const client::Endpoint* endpoint;
+    bool needs_leader;
+  };
+  std::deque<Attempt> attempts;
+  for (const client::Endpoint& endpoint : client.endpoints) attempts.push_back({&endpoint, true});
   std::string problems;
-  for (const client::Endpoint& endpoint : client.endpoints) {
-    if (!sink.begin()) break;
+  for (; !attempts.empty() && sink.begin(); attempts.pop_front()) {
+    const auto [endpoint, needs_leader] = attempts.front();
     Downloaded done;
-    done.endpoint = describe(endpoint);
-    const auto problem = download_from(endpoint, client.timeout, sink, progress, done);
+    done.endpoint = describe(*endpoint);
+    done.had_leader = needs_leader;
+    const auto problem = download_from(*endpoint, client.timeout, sink, progress, done);
     if (!problem) return done;
     if (problem->is_refusal) throw base::FatalError(base::ExitCode::corrupt, done.endpoint + ": " + problem->text);
-    problems += (problems.empty() ? "" : "; ") + done.endpoint + ": " + problem->text;
+    if (needs_leader && leader == Leader::preferred && problem->text.find("no leader") != std::string::npos) {
+      attempts.push_back({endpoint, false});
+    } else {
+      problems += (problems.empty() ? "" : "; ") + done.endpoint + ": " + problem->text;
+    }
   }
   throw base::FatalError(base::ExitCode::network, "no snapshot was saved: " + problems);
 }

@@ -22,10 +22,14 @@ struct Downloaded {
   backup::Time time;  // the snapshot holds nothing later
   base::ClusterId cluster;
   kv::Revision revision = 0;  // zero from an etcd, which does not say
+  bool had_leader = true;
 };
 
+// A member without a leader may lack the latest writes. `preferred`: it is asked when no other has served.
+enum class Leader : std::uint8_t { required, preferred };
+
 // Tries one endpoint after the other.
-[[nodiscard]] Downloaded download_snapshot(const client::Target& client, const SnapshotSink& sink,
+[[nodiscard]] Downloaded download_snapshot(const client::Target& client, Leader leader, const SnapshotSink& sink,
                                            const backup::Progress& progress);
 
 [[nodiscard]] inline backup::Time time_of_day() {

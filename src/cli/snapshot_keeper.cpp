@@ -53,8 +53,9 @@ SnapshotKeeper::Taken SnapshotKeeper::take_snapshot() const {
     part = std::make_unique<backup::OutputFile>(folder_.part_path());
     return true;
   };
-  const Downloaded done = download_snapshot(
-      command_.client, {begin, [&](std::string_view bytes) { part->append(bytes); }}, only_check_not_stopped);
+  const Downloaded done =
+      download_snapshot(command_.client, Leader::required,
+                        {begin, [&](std::string_view bytes) { part->append(bytes); }}, only_check_not_stopped);
   part->sync();
   const backup::Cursor at = verify_snapshot(part->path(), done.cluster, only_check_not_stopped);
   return {{backup::BackupFile::Kind::full, done.time, at}, std::move(part)};

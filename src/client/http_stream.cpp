@@ -23,13 +23,13 @@ void notice_silence(int fd) {
 }  // namespace
 
 std::variant<HttpStream, HttpProblem> HttpStream::open(const Endpoint& endpoint, const Request& request,
-                                                       Clock::time_point deadline) {
+                                                       Clock::time_point deadline, bool needs_leader) {
   auto connection = open_connection(endpoint, deadline);
   if (auto* problem = std::get_if<HttpProblem>(&connection)) return std::move(*problem);
   auto& socket = std::get<Socket>(connection);
   notice_silence(socket.fd());
-  // The stream ends where its member has no leader, so that it can go on where there is one.
-  const std::string text = request_text(describe(endpoint), request, "Grpc-Metadata-Hasleader: true");
+  const std::string field = needs_leader ? "Grpc-Metadata-Hasleader: true" : "Accept: application/json";
+  const std::string text = request_text(describe(endpoint), request, field);
   if (auto problem = send_all(socket, text, deadline)) return std::move(*problem);
   return HttpStream(std::move(socket));
 }

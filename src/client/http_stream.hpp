@@ -14,9 +14,10 @@ namespace whitewater::client {
 
 class HttpStream {
  public:
-  // Connects and sends the request before the deadline.
+  // Connects and sends the request before the deadline. A stream that `needs_leader` is refused, or ends, where its member
+  // has none. So it can go on where there is one.
   [[nodiscard]] static std::variant<HttpStream, HttpProblem> open(const Endpoint& endpoint, const Request& request,
-                                                                  Clock::time_point deadline);
+                                                                  Clock::time_point deadline, bool needs_leader = true);
 
   struct Line {
     unsigned status = 0;  // of the answer

@@ -76,6 +76,24 @@ def scenario_save_and_restore(context):
         check(Store(founders[0].address).as_root().revision() == moved + 1, "a restart moves the revision")
 
 
+def scenario_save_without_a_leader(context):
+    """The last member can be saved, with a warning. A member that has a leader is asked first, wherever it stands in the list."""
+    file = context.folder / "saved.db"
+    with Cluster(context, 3, expect=3, environment=QUICK) as cluster:
+        last, *gone = cluster.members
+        cluster.start()
+        revision = Store(last.address).put("a", "1")
+        for member in gone:
+            member.kill()
+        wait_for("the last member to miss its leader", lambda: metric(last, "etcd_server_has_leader") == 0, 20)
+        said = run(context, "snapshot", "save", file, "--endpoints", f"{gone[0].address},{last.address}")
+        check(f"revision {revision} of {last.address}" in said and "has no leader" in said, said)
+        check(status_of(context, file)["revision"] == revision, "the file has another revision")
+        with Etcd(context.folder) as etcd:
+            said = run(context, "snapshot", "save", file, "--endpoints", f"{last.address},{etcd.address}")
+            check(etcd.address in said and "has no leader" not in said, said)
+
+
 def scenario_different_files_found_nothing(context):
     """Founders with different files, or one without any, say so and found no cluster. A restored member joins no cluster that exists."""
     with Cluster(context, environment=QUICK) as cluster:
