@@ -75,8 +75,8 @@ DoctorReport report_of_silence(const base::HostPort& endpoint, const Silence& si
   }
   report.findings.push_back(
       {"problem", "process", "no member answers: " + silence.problem,
-       "does it run, and listen there? `kubectl logs POD` and `kubectl logs POD --previous` end with why it stopped; "
-       "its exit code says the same (3 data directory, 4 damage, 7 address in use, 8 replaced or removed)"});
+       "does it run, and listen there? Its log ends with why it stopped: `kubectl logs POD --previous`, or "
+       "`journalctl -u whitewater`; its exit code says the same (3 data directory, 4 damage, 7 address in use, 8 replaced or removed)"});
   // On a workstation no option is set, and its environment says nothing about a member.
   const bool is_of_a_member = std::any_of(loaded.sources.begin(), loaded.sources.end(),
                                           [](const auto& one) { return one.second >= options::OptionSource::file; });
