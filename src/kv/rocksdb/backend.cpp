@@ -1,5 +1,6 @@
 #include "kv/rocksdb/backend.hpp"
 
+#include <pthread.h>
 #include <rocksdb/db.h>
 #include <rocksdb/options.h>
 #include <rocksdb/snapshot.h>
@@ -47,6 +48,14 @@ constexpr auto bulk_retry_pause = std::chrono::seconds(2);
 
 using Job = std::shared_future<rocksdb::Status>;
 using SharedSnapshot = std::shared_ptr<rocksdb::ManagedSnapshot>;
+
+template <class Work>
+Job start_job(Work work) {
+  return std::async(std::launch::async, [work = std::move(work)] {
+    ::pthread_setname_np(::pthread_self(), "store-job");
+    return work();
+  });
+}
 
 BackgroundWork state_of(const Job& job, const char* failure) {
   if (!job.valid()) return BackgroundWork::done;
@@ -211,7 +220,7 @@ struct RocksdbBackend::State {
 
   // Writes every table with such records anew.
   [[nodiscard]] Job start_compaction(RecordId first, RecordId last) {
-    return std::async(std::launch::async, [this, first_name = encode_name(first), last_name = encode_name(last)] {
+    return start_job([this, first_name = encode_name(first), last_name = encode_name(last)] {
       if (listener->lacks_room()) return rocksdb::Status::NoSpace();
       rocksdb::CompactRangeOptions options;
       options.exclusive_manual_compaction = false;
@@ -308,7 +317,7 @@ class RocksdbBackend::Bulk final : public BulkWrite {
   BackgroundWork finish() override {
     if (!job_.valid()) {
       table_.add({meta_id(meta_), encode_meta(meta_)});
-      job_ = std::async(std::launch::async, [this] {
+      job_ = start_job([this] {
         rocksdb::Status status = table_.ingest();
         if (status.ok()) state_.listener->note_inventory(*state_.db);
         return status;
