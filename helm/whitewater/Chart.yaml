@@ -12,7 +12,6 @@ annotations:
   artifacthub.io/category: database
   artifacthub.io/license: Apache-2.0
   artifacthub.io/operator: "false"
-  artifacthub.io/prerelease: "true"
   artifacthub.io/containsSecurityUpdates: "false"
   artifacthub.io/images: |
     - name: whitewater
