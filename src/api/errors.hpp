@@ -39,7 +39,7 @@ inline constexpr std::size_t grpc_code_count = 17;
 // "InvalidArgument": the value of the label grpc_code in the metrics.
 [[nodiscard]] std::string_view describe(GrpcCode code);
 
-// Every error that etcd's clients know, in the order of the reference's table.
+// Every error that etcd's clients know, by its gRPC code.
 enum class Error : std::uint8_t {
   // InvalidArgument
   key_not_provided,

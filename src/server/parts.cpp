@@ -76,7 +76,7 @@ PeeringHooks peering_hooks(Parts& parts, std::string root_password) {
 }  // namespace
 
 Parts::Parts(net::Executor executor, options::ConfigWatch& watched, About about, base::LogSink& sink)
-    : config(watched), context(executor, watched.options(), std::move(about), sink) {
+    : config(watched), context(std::move(executor), watched.options(), std::move(about), sink) {
   const options::Options& options = context.options;
   // Before the disk is touched, because it refuses a key that cannot be used.
   const service::ServicesOptions of_services = services_options(context);

@@ -2,7 +2,6 @@
 // answer may hold.
 #include "service/kv/kv_service.hpp"
 
-#include <functional>
 #include <utility>
 #include <vector>
 
@@ -180,12 +179,13 @@ class PartsOf final : public ClientStream {
   explicit PartsOf(kv::RangeRequest request) : request_(std::move(request)) {}
 
   net::Awaitable<StreamEnd> run(KvClient* kv) {
+    kv_ = kv;
     CallContext context;
     co_return co_await kv->boundary().stream(api::find_method("/etcdserverpb.KV/RangeStream"), this, &context);
   }
   net::Awaitable<std::optional<api::Request>> read() override { co_return std::exchange(request_, std::nullopt); }
   net::Awaitable<void> write(Reply<api::Response> reply) override {
-    if (const auto between = std::exchange(after_first, nullptr)) co_await between();
+    if (const auto between = std::exchange(after_first, nullptr)) co_await between(kv_);
     read_pairs(reply.response);
     std::string bytes;
     api::append_response(reply.header, reply.response, bytes);
@@ -198,10 +198,11 @@ class PartsOf final : public ClientStream {
 
   std::vector<etcdserverpb::RangeResponse> parts;
   std::string keys;
-  std::function<net::Awaitable<void>()> after_first;
+  net::Awaitable<void> (*after_first)(KvClient*) = nullptr;
 
  private:
   std::optional<api::Request> request_;
+  KvClient* kv_ = nullptr;
 };
 
 TEST_CASE("a range in parts is that of its first part, whatever is written and compacted meanwhile") {
@@ -215,9 +216,9 @@ TEST_CASE("a range in parts is that of its first part, whatever is written and c
     kv::RangeRequest range = range_of("a");
     range.range_end = "z";
     PartsOf stream(range);
-    stream.after_first = [&]() -> net::Awaitable<void> {
-      REQUIRE((co_await kv.delete_range({"e", "", false})).has_value());
-      REQUIRE((co_await kv.compact({7, false})).has_value());
+    stream.after_first = [](KvClient* other) -> net::Awaitable<void> {
+      REQUIRE((co_await other->delete_range({"e", "", false})).has_value());
+      REQUIRE((co_await other->compact({7, false})).has_value());
     };
     CHECK((co_await stream.run(&kv)).has_value());
     CHECK(stream.keys == "abcde");

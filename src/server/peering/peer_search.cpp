@@ -60,7 +60,7 @@ status::DoctorInput::Discovery PeerSearch::facts(bool is_member) const {
   if (method == options::DiscoveryMethod::automatic) return facts;
   facts.method = choice_name(method);
   facts.place = describe_place(options_);
-  // A peers file need not name all members: the init container of the guide writes only the pods before its own.
+  // A peers file need not name all members: an init container may write only the pods before its own.
   // Nor does the list of an operator who adds members by command.
   facts.names_everybody = method != options::DiscoveryMethod::file && !options_.manual_membership;
   const discovery::PeerSet& set = source_->last_known();

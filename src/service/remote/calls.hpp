@@ -2,6 +2,7 @@
 // Each is made on the network thread; cancelling it there cancels it on the other side.
 #pragma once
 
+#include "net/memory_share.hpp"
 #include "service/remote/crossing.hpp"
 
 namespace whitewater::service {
