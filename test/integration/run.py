@@ -10,9 +10,11 @@ import contextlib
 import dataclasses
 import importlib
 import io
+import os
 import pathlib
 import shutil
 import signal
+import subprocess
 import sys
 import tempfile
 import time
@@ -31,6 +33,10 @@ import under_profile  # noqa: E402
 import workers  # noqa: E402
 
 LIMIT_SECONDS = 300  # at least, against what hangs: a slow machine needs a multiple of the usual time
+# These begin first, so that none of them runs alone at the end.
+LONGEST = ("endurance.one_minute", "moving.during_an_import", "etcd.same_answers_over_grpc", "snapshot.installed_under_load",
+           "auth.storm_of_logins", "crash.kill_under_load", "kubernetes.away_and_back", "storms.bootstrap_storms",
+           "ui.login", "ui.leader_is_killed", "two_clusters.the_one_without_data_takes_no_clients")
 
 
 @dataclasses.dataclass
@@ -39,7 +45,7 @@ class Context:
     build_dir: pathlib.Path  # whose executables the scenarios run, perhaps under a seccomp profile
     folder: pathlib.Path
     figures: list = dataclasses.field(default_factory=list)
-    network_threads: int | None = None  # None: by the scenario's name
+    network_threads: int | None = None  # None: by the scenario's name and the commit
 
     @property
     def binary(self):
@@ -60,6 +66,7 @@ class Outcome:
     name: str
     network_threads: int = 0
     seconds: float = 0
+    cpu_seconds: float = 0
     problem: str | None = None
     skipped: str | None = None  # why
     figures: list = dataclasses.field(default_factory=list)
@@ -103,26 +110,37 @@ def run_one(name, function, context):
         signal.alarm(0)
 
 
-def threads_for(name, wanted):
-    """Unless a number is wanted, every third scenario runs with network threads: always the same ones."""
-    if wanted is not None:
-        return wanted
-    return 2 if zlib.crc32(name.encode()) % 3 == 0 else 0
+def commit_number():
+    """Grows by one with each commit. A shallow clone has no history to count, so there the commit's hash stands in."""
+    def git(*arguments):
+        return subprocess.run(["git", *arguments], cwd=HERE, capture_output=True, text=True).stdout.strip()
+    if git("rev-parse", "--is-shallow-repository") == "true":
+        return int(git("rev-parse", "HEAD"), 16)
+    return int(git("rev-list", "--count", "HEAD") or 0)
+
+
+def threads_for(name, commit):
+    """Half of the scenarios run with network threads, and at the next commit the other half."""
+    return 2 * ((zlib.crc32(name.encode()) + commit) % 2)
+
+
+def cpu_seconds():
+    return sum(os.times()[:4])
 
 
 def run_named(name, context):
     """The outcome of a scenario in this process."""
-    harness.NETWORK_THREADS = threads_for(name, context.network_threads)
+    harness.NETWORK_THREADS = threads_for(name, commit_number()) if context.network_threads is None else context.network_threads
     linearizability.PROGRAM = context.program.parent / "ww_linearizability"
     context = dataclasses.replace(context, folder=context.folder / name, figures=[])
     context.folder.mkdir()
-    outcome, started = Outcome(name, harness.NETWORK_THREADS), time.monotonic()
+    outcome, started, cpu_before = Outcome(name, harness.NETWORK_THREADS), time.monotonic(), cpu_seconds()
     try:
         outcome.problem = run_one(name, dict(scenarios())[name], context)
     except harness.Skip as reason:
         outcome.problem = skips.problem_with(name, str(reason))
         outcome.skipped = None if outcome.problem else str(reason)
-    outcome.seconds = time.monotonic() - started
+    outcome.seconds, outcome.cpu_seconds = time.monotonic() - started, cpu_seconds() - cpu_before
     outcome.figures = [(name, what, str(value)) for what, value in context.figures]
     return outcome
 
@@ -141,14 +159,16 @@ def show(outcome):
         print(f"{'skipped':7} {outcome.name:44} {outcome.skipped}", flush=True)
         return
     threads = f"  {outcome.network_threads} network threads" if outcome.network_threads else ""
-    print(f"{'ok' if outcome.problem is None else 'FAILED':7} {outcome.name:44} {outcome.seconds:6.1f} s{threads}", flush=True)
+    times = f"{outcome.seconds:6.1f} s, {outcome.cpu_seconds:5.1f} s of CPU"
+    print(f"{'ok' if outcome.problem is None else 'FAILED':7} {outcome.name:44} {times}{threads}", flush=True)
     if outcome.problem is not None:
-        print("    " + outcome.problem.strip().replace("\n", "\n    "), flush=True)
+        print("    " + outcome.problem.strip().replace("\n", "\n    "))
+        print(f"    again: test/integration/run.py --only {outcome.name} --network-threads {outcome.network_threads}", flush=True)
 
 
 def run_unit_tests():
     """The checker that judges the histories, the lists of mistakes and the launcher that installs seccomp profiles are themselves tested first."""
-    suite = unittest.defaultTestLoader.loadTestsFromNames(["test_linearizability", "test_mutation_lists", "test_under_profile"])
+    suite = unittest.defaultTestLoader.loadTestsFromNames(["test_linearizability", "test_mutation_lists", "test_run", "test_under_profile"])
     result = unittest.TextTestRunner(verbosity=0, stream=open("/dev/null", "w")).run(suite)
     refused = [problem for test, reason in result.skipped if (problem := skips.problem_with(test.id(), reason))]
     for text in [text for _, text in result.failures + result.errors] + refused:
@@ -161,7 +181,7 @@ def main():
     parser.add_argument("--build-dir", type=pathlib.Path, default=harness.ROOT / "build/release")
     parser.add_argument("--only", action="append", default=[], help="part of a scenario's name; repeatable")
     parser.add_argument("--jobs", type=int, default=1, help="scenarios that run at the same time")
-    parser.add_argument("--network-threads", type=int, metavar="N", help="of every member (2 in a third of the scenarios, else none)")
+    parser.add_argument("--network-threads", type=int, metavar="N", help="of every member (2 in half of the scenarios, by the commit)")
     parser.add_argument("--list", action="store_true")
     parser.add_argument("--seccomp-profile", type=pathlib.Path, metavar="FILE", help="run every member under this profile (docker/seccomp)")
     arguments = parser.parse_args()
@@ -187,7 +207,7 @@ def main():
             print(f"{'ok' if run_unit_tests() else failed.append('tests of the tests') or 'FAILED':7} tests of the tests", flush=True)
         context = Context(program, build_dir, folder, network_threads=arguments.network_threads)
         if arguments.jobs > 1:
-            outcomes = workers.run_all(list(chosen), arguments.jobs, run_silently, context)
+            outcomes = workers.run_all(sorted(chosen, key=lambda name: name not in LONGEST), arguments.jobs, run_silently, context)
         else:
             outcomes = (run_named(name, context) for name in chosen)
         for outcome in outcomes:
