@@ -12,6 +12,8 @@ import time
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 INCLUDE = re.compile(rb'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 FOLDERS = ("src", "test", "bench")
+EXEMPT = "tools/lint_exempt.txt"
+RULES = {".clang-tidy", "tools/check_tidy", "tools/check_headers"}
 JOBS = 2
 GROUP_FILES = 12
 
@@ -21,6 +23,19 @@ def tracked_files(*patterns):
     command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", *patterns]
     names = subprocess.run(command, cwd=ROOT, check=True, capture_output=True).stdout.decode().split("\0")
     return sorted({ROOT / name for name in names if name and (ROOT / name).exists()})
+
+
+def changed_since(commit):
+    """The files that differ from those of a commit, or that were exempt from the linters there. All, if the clone lacks the commit
+    or the rules have changed."""
+    def git(*arguments):
+        return subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, text=True)
+    changed = git("diff", "--name-only", "--no-renames", commit, "--")
+    if changed.returncode != 0 or RULES & set(changed.stdout.splitlines()):
+        return set(tracked_files())
+    new = git("ls-files", "--others", "--exclude-standard").stdout.splitlines()
+    were_exempt = set(git("show", f"{commit}:{EXEMPT}").stdout.splitlines()) - set((ROOT / EXEMPT).read_text().splitlines())
+    return {ROOT / name for name in (*changed.stdout.splitlines(), *new, *were_exempt)}
 
 
 def includes_of(path, memo):
@@ -79,7 +94,7 @@ def check_all(name, files, cache, command_of, timeout_seconds, groups_of):
     groups_of(files) makes are checked together as command_of(files), and in halves where that fails. Returns the exit code."""
     keys = {path: cache.key(path) for path in files}
     todo = [path for path in files if keys[path] not in cache.passed]
-    passed = {keys[path] for path in files if keys[path] in cache.passed}
+    passed = set(cache.passed)
     failed = []
     started = time.monotonic()
 

@@ -1,6 +1,7 @@
 """The linters find planted faults. Each test runs the real script, with the real configuration, in a small repository of its own."""
 import json
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
@@ -64,6 +65,15 @@ class Linters(unittest.TestCase):
         self.lint("check_tidy", 0)
         self.write({"tools/lint_exempt.txt": ""})
         self.assertRegex(self.lint("check_tidy", 1), f"old.hpp:1:.*{FINDING}")
+
+    def test_since_a_commit_only_changed_new_and_formerly_exempt_files_are_analysed(self):
+        self.write({"src/kv/same.cpp": FAULT, "src/kv/edited.cpp": "", "src/old/old.cpp": FAULT})
+        subprocess.run("git add . && git -c user.name=test -c user.email=test commit -qm base", shell=True, cwd=self.root, check=True)
+        self.lint("check_tidy", 0, "--since", "HEAD")
+        self.assertIn("same.cpp:1:", self.lint("check_tidy", 1, "--since", "unknown"))
+        self.write({"src/kv/edited.cpp": FAULT, "src/new/new.cpp": FAULT, "tools/lint_exempt.txt": ""})
+        printed = self.lint("check_tidy", 1, "--since", "HEAD")
+        self.assertEqual(set(re.findall(r"(\w+)\.cpp:1:", printed)), {"edited", "new", "old"})
 
     def test_an_exempt_source_is_analysed_when_it_is_named(self):
         self.write({"src/old/old.cpp": FAULT})

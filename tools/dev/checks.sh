@@ -72,8 +72,11 @@ check_formatting() {
 
 # With the commands of the preset dev, which compiles each file for itself.
 check_with_commands() {
-  (configure_preset dev) && cmake --build build/dev --target generated_sources >/dev/null && python3 "$1" --build-dir build/dev
+  (configure_preset dev) && cmake --build build/dev --target generated_sources >/dev/null && python3 "$1" --build-dir build/dev --since "$(linted_at)"
 }
+
+# The commit at which `./dev nightly` has last seen every file pass. Where the clone lacks it, every file is checked.
+linted_at() { awk '$1 == "lint" { commit = $2 } END { print commit ? commit : "-" }' test/nightly.txt; }
 
 # python_tests ARGUMENT...: runs Python's unittest. With CI=true a skipped test fails.
 python_tests() {
@@ -94,26 +97,31 @@ check_packages() { (pack deb build/package-test && pack archive build/package-te
 run_fuzz() { (build_targets fuzz fuzz && fuzz_tests); }
 
 unit_tests() {
-  ctest --test-dir build/release -j2 --output-on-failure --timeout 300 &&
+  ctest --test-dir build/release -j"$((2 * $(nproc)))" --output-on-failure --timeout 300 &&
     test/integration/skips.py build/release/Testing/Temporary/LastTest.log
 }
+
+# A scenario needs about a quarter of a core. Each takes one of 29 ranges of addresses, and some take a second.
+scenario_jobs() { echo $(($(nproc) < 4 ? 3 * $(nproc) : 12)); }
 
 # etcd's programs are built first, or two scenarios would both compile them.
 integration_tests() { tools/fetch_compat .deps/compat && python3 test/integration/run.py "$@"; }
 
-compiling_checks() {
+patient_checks() {
   run_step headers check_with_commands tools/check_headers
   [ "$quick" = 1 ] || run_step tidy check_with_commands tools/check_tidy
   run_step go tools/check_go
   run_step package check_packages
+  run_step kind check_kind
+  run_step tools python_tests -m unittest discover -s test/tools
+  run_step chart check_chart
 }
 
-# The scenarios mostly wait, so all compiling that they do not need runs beside them at the lowest priority. A build that fails here
+# The scenarios mostly wait, so all that does not depend on time runs beside them at the lowest priority. A build that fails here
 # fails again in its own step.
-compile_beside_tests() {
+beside_scenarios() {
   [ "$quick" = 1 ] || (CMAKE_BUILD_PARALLEL_LEVEL=$(nproc) build_targets fuzz fuzz) || true
-  tools/fetch_helm .deps || true
-  compiling_checks
+  patient_checks
 }
 
 # shellcheck disable=SC2030,SC2031 # what the steps in the background were is read from the file
@@ -140,7 +148,7 @@ await_beside() {
   wait "$beside" || true
   trap - EXIT
   cat "$log_dir/beside.log"
-  [ -s "$log_dir/beside.times" ] || failed_steps+=("compiling_checks")
+  [ -s "$log_dir/beside.times" ] || failed_steps+=("patient_checks")
   while IFS= read -r line; do
     step_times+=("$line")
     [[ $line != *FAILED ]] || failed_steps+=("${line%% *}")
@@ -174,18 +182,15 @@ run_tests() {
     shellcheck | python | layers | format | kind | headers | tidy | fuzz) ;;
     *) die "test: no step \"$only_step\"; ./dev help lists them" ;;
   esac
-  if [ -z "$only_step" ]; then start_beside compile_beside_tests; else compiling_checks; fi
   run_step shellcheck check_scripts
   run_step python check_python
   run_step layers check_layering
   run_step format check_formatting
-  run_step kind check_kind
-  run_step tools python_tests -m unittest discover -s test/tools
   run_step seccomp tools/seccomp/generate --check
   run_step unit unit_tests
-  run_step integration integration_tests --build-dir build/release --jobs 2
+  if [ -z "$only_step" ]; then start_beside beside_scenarios; else patient_checks; fi
+  run_step integration integration_tests --build-dir build/release --jobs "$(scenario_jobs)"
   [ -n "$only_step" ] || await_beside
-  run_step chart check_chart
   [ "$quick" = 1 ] || run_step fuzz run_fuzz
   say ""
   printf '  %s\n' "${step_times[@]}"
