@@ -71,9 +71,11 @@ endfunction()
 
 # A Catch2 test executable, one ctest entry.   ww_test(NAME [REACTOR | EACH_REACTOR] SOURCES ... LINK ...)
 # With REACTOR it is NAME_epoll or NAME_uring, see WHITEWATER_TEST_REACTOR. With EACH_REACTOR it is linked and run for each.
-# Its sources belong to the target NAME_objects.
+# Its sources belong to the target NAME_objects. Of an inline function the linker keeps the first copy, which would be the test's
+# unoptimised one. So libraries in which a test spends much time are named again after HOT, and come first.
 function(ww_test name)
-  cmake_parse_arguments(ARG "REACTOR;EACH_REACTOR" "TIMEOUT" "SOURCES;LINK" ${ARGN})
+  cmake_parse_arguments(ARG "REACTOR;EACH_REACTOR" "TIMEOUT" "SOURCES;LINK;HOT" ${ARGN})
+  list(TRANSFORM ARG_HOT REPLACE ".+" "$<TARGET_OBJECTS:\\0>")
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 120)
   endif()
@@ -93,7 +95,7 @@ function(ww_test name)
   target_include_directories(${name}_objects PRIVATE "${CMAKE_SOURCE_DIR}/test")
   target_link_libraries(${name}_objects PUBLIC ww_test_main ww_test_support ${ARG_LINK})
   foreach(program ${programs})
-    add_executable(${program})
+    add_executable(${program} ${ARG_HOT})
     target_link_libraries(${program} PRIVATE ${name}_objects)
     if(program MATCHES "^${name}_(.+)")
       target_link_libraries(${program} PRIVATE ww_reactor_${CMAKE_MATCH_1})
