@@ -1,12 +1,6 @@
 // Hazards of the catalogue that concern replication, truncation, configurations and reads. test/mutations
 // names the mutation that each of these catches.
-#include <sys/resource.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
-#include <csignal>
-#include <cstdio>
-
+#include "asserts.hpp"
 #include "catch.hpp"
 #include "core/solo_env.hpp"
 
@@ -23,24 +17,6 @@ SoloStart start_with(std::vector<std::uint64_t> terms, std::uint64_t applied = 0
   start.log = make_log(terms);
   start.applied = applied;
   return start;
-}
-
-// Whether `action` ends its process with an assertion.
-template <class Action>
-bool asserts(const Action& action) {
-  const pid_t child = ::fork();
-  REQUIRE(child >= 0);
-  if (child == 0) {
-    const rlimit no_core{0, 0};
-    ::setrlimit(RLIMIT_CORE, &no_core);
-    std::signal(SIGABRT, SIG_DFL);
-    if (std::freopen("/dev/null", "w", stderr) == nullptr) ::_exit(1);
-    action();
-    ::_exit(0);
-  }
-  int status = 0;
-  REQUIRE(::waitpid(child, &status, 0) == child);
-  return WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT;
 }
 
 std::vector<LogRead> log_reads_for(const Output& output, std::uint64_t peer) {

@@ -2,6 +2,7 @@
 #include <boost/endian/conversion.hpp>
 
 #include "api/proto/rpc.pb.h"
+#include "asserts.hpp"
 #include "gateway/grpc/gateway.hpp"
 #include "net/http2_client.hpp"
 #include "service/far_services.hpp"
@@ -190,6 +191,28 @@ TEST_CASE("0019: a network thread reads the value of one key, whose memory is co
     CHECK_FALSE(member.ask([](SoloServices& solo) { return solo.host.solo->store().is_held(); }));
     co_await member.stop();
   });
+}
+
+TEST_CASE("the dispatcher and a mailbox refuse a thread that is not theirs") {
+  net::IoContext own(1);
+  net::IoContext other(1);
+  SoloServices solo(own.get_executor());
+  const auto mailbox = std::make_shared<net::Mailbox>(own.get_executor(), other.get_executor());
+  const auto asserts_on = [](net::IoContext& reactor, const std::function<void()>& use) {
+    return asserts([&] {
+      boost::asio::post(reactor, [&] {
+        use();
+        ::_exit(0);
+      });
+      reactor.run();
+    });
+  };
+  const auto call = [&] { solo.services.boundary().note_refusal(api::methods().front(), api::GrpcCode::internal); };
+  const auto send = [&] { mailbox->send([] {}); };
+  CHECK(asserts_on(other, call));
+  CHECK(asserts_on(other, send));
+  CHECK_FALSE(asserts_on(own, call));
+  CHECK_FALSE(asserts_on(own, send));
 }
 
 TEST_CASE("many messages of a stream cross in order, and an unreadable one ends it") {

@@ -1,4 +1,5 @@
 """The reference pages against the executable. test/tools/test_docs.py holds their names to the sources."""
+import pathlib
 import re
 import subprocess
 
@@ -50,6 +51,22 @@ def scenario_limits_of_sizing(context):
             # By memory.md such a connection holds 84 KiB, and one address gets 7/8 of the share.
             connections = min(mib["connections"] * 1024 * 7 / 8 / 84, 8192)
             check(0.98 * connections <= number(row["Connections with TLS and a watch"]) <= connections, f"{row}: there is room for {connections}")
+
+
+def scenario_threads_of_the_architecture(context):
+    """Each thread of a member has a name, and ARCHITECTURE.md has its row."""
+    table = "".join(row["Thread, as `top -H` shows it"] for _, row in rows("../ARCHITECTURE.md", "Thread, as `top -H` shows it"))
+    with Cluster(context, count=1, environment={"WHITEWATER_BOOTSTRAP_SINGLE": "true", "WHITEWATER_BCRYPT_COST": "4"}) as cluster:
+        cluster.start()
+        member = cluster.members[0]
+        check(member.ask("/v3/auth/user/add", {"name": "app", "password": "open sesame"}).status == 200, "no user is added")
+        tasks = pathlib.Path(f"/proc/{member.process.pid}/task")
+        names = [(task / "comm").read_text().strip() for task in tasks.iterdir()]
+        program = (tasks.parent / "comm").read_text().strip()
+        check(names.count(program) <= 2, f"a thread beside the replica's and RocksDB's timer has no name: {names}")
+        # The kernel's workers for io_uring are listed too.
+        own = {re.sub(r"-\d+$", "-N", name) for name in names if name != program and not name.startswith("iou-")}
+        check("passwords" in own and all(f"`{name}`" in table for name in own), f"the threads are {sorted(own)}")
 
 
 def exported(member):
