@@ -8,8 +8,6 @@ namespace {
 using namespace std::chrono_literals;
 using FileKind = BackupFile::Kind;
 
-using Catch::Matchers::Contains;
-
 // What `whitewater backup` does, without a network and a disk. Each call takes a second.
 struct Recorder {
   explicit Recorder(std::uint64_t seed) : source(seed) { poll(); }
@@ -261,12 +259,12 @@ TEST_CASE("S86: a restore stops where several clusters could be meant") {
   SECTION("both were backed up at once") {
     backup.add({other(FileKind::full, -1h, 1), other(FileKind::full, 1h, 500)});
     why = "they ran at the same time";
-    CHECK_THAT(backup.outcome({.time = backup.now}), Contains("more than one of them ran at that time"));
-    CHECK_THAT(backup.outcome({2}), Contains("more than one of them had that revision"));
+    CHECK_THAT(backup.outcome({.time = backup.now}), contains_text("more than one of them ran at that time"));
+    CHECK_THAT(backup.outcome({2}), contains_text("more than one of them had that revision"));
   }
-  CHECK_THAT(backup.outcome({}), Contains(why) && Contains("Choose with --cluster"));
+  CHECK_THAT(backup.outcome({}), contains_text(why) && contains_text("Choose with --cluster"));
   CHECK(backup.outcome({.cluster = own_cluster}) == "revision 2.");
-  CHECK_THAT(backup.outcome({.cluster = base::ClusterId(7)}), Contains("holds no backup of cluster"));
+  CHECK_THAT(backup.outcome({.cluster = base::ClusterId(7)}), contains_text("holds no backup of cluster"));
 }
 
 TEST_CASE("a damaged snapshot gives way to the one before it, if the changes lead as far") {
@@ -277,13 +275,13 @@ TEST_CASE("a damaged snapshot gives way to the one before it, if the changes lea
   backup.folder.files[newest][9000] ^= 1;
   for (const Target& target : {Target{}, Target{2}, Target{.time = backup.now}}) {
     CHECK_THAT(backup.outcome(target),
-               Contains("revision 2." + newest + " is damaged") && Contains("begins with " + first));
+               contains_text("revision 2." + newest + " is damaged") && contains_text("begins with " + first));
   }
   backup.folder.files.erase(between);
-  CHECK_THAT(backup.outcome({}), Contains("is damaged") && Contains("--revision 1 restores that"));
+  CHECK_THAT(backup.outcome({}), contains_text("is damaged") && contains_text("--revision 1 restores that"));
   CHECK(backup.outcome({1}) == "revision 1.");
   backup.folder.files[first] = backup.folder.files[newest];
-  CHECK_THAT(backup.outcome({}), Contains("No other snapshot can stand in"));
+  CHECK_THAT(backup.outcome({}), contains_text("No other snapshot can stand in"));
 }
 
 TEST_CASE("S86: a restore to a time of which the backup knows nothing says so") {
@@ -293,11 +291,11 @@ TEST_CASE("S86: a restore to a time of which the backup knows nothing says so") 
   const Target wanted{.time = backup.now + 30s};
   backup.now += 60s;
   SECTION("after its end") {
-    CHECK_THAT(backup.outcome(wanted), Contains("revision 2.the backup of this cluster ends"));
+    CHECK_THAT(backup.outcome(wanted), contains_text("revision 2.the backup of this cluster ends"));
   }
   SECTION("it was away, and has caught up") {
     backup.put();
-    CHECK_THAT(backup.outcome(wanted), Contains("revision 2.the backup received nothing between"));
+    CHECK_THAT(backup.outcome(wanted), contains_text("revision 2.the backup received nothing between"));
   }
   SECTION("the cluster was quiet") {
     backup.folder.files[backup.file] += frame_increment(backup.now, empty_increment(backup.cursor));
@@ -309,7 +307,7 @@ TEST_CASE("S86: a restore to a time of which the backup knows nothing says so") 
     backup.cursor = {};
     if (GENERATE(false, true)) backup.put();
     backup.save();
-    CHECK_THAT(backup.outcome(wanted), Contains("has a gap") && Contains("--revision 2 restores"));
+    CHECK_THAT(backup.outcome(wanted), contains_text("has a gap") && contains_text("--revision 2 restores"));
   }
 }
 
@@ -328,7 +326,7 @@ TEST_CASE("S86: a time that the backup's clock has gone back across is refused, 
   backup.put();
   const bool was_ahead = jump > 0h;
   CHECK_THAT(backup.outcome({.time = was_ahead ? after : before - 1s}),
-             Contains("clock has gone back") && Contains(was_ahead ? "revision 4 came" : "revision 1 came"));
+             contains_text("clock has gone back") && contains_text(was_ahead ? "revision 4 came" : "revision 1 came"));
   CHECK(backup.outcome({.time = was_ahead ? before : after}) == (was_ahead ? "revision 2." : "revision 4."));
   CHECK(backup.outcome({}) == "revision 5.");
 }

@@ -7,19 +7,19 @@ namespace whitewater::discovery {
 
 namespace {
 
-std::string quoted(std::string_view text) { return "\"" + std::string(text) + "\""; }
+std::string json_string(std::string_view text) { return "\"" + std::string(text) + "\""; }
 
 }  // namespace
 
 std::string status_json(int code, std::string_view reason, std::string_view message) {
-  return R"({"kind":"Status","apiVersion":"v1","metadata":{},"status":"Failure","message":)" + quoted(message) +
-         R"(,"reason":)" + quoted(reason) + R"(,"code":)" + std::to_string(code) + "}";
+  return R"({"kind":"Status","apiVersion":"v1","metadata":{},"status":"Failure","message":)" + json_string(message) +
+         R"(,"reason":)" + json_string(reason) + R"(,"code":)" + std::to_string(code) + "}";
 }
 
 void ApiStore::record(const std::string& type, const StoredPod& pod, Pods pods) {
   ++version_;
   events_.push_back(
-      {version_, type, R"({"type":)" + quoted(type) + R"(,"object":)" + pod_json(pod, version_) + "}", pod.label});
+      {version_, type, R"({"type":)" + json_string(type) + R"(,"object":)" + pod_json(pod, version_) + "}", pod.label});
   snapshots_.emplace(version_, std::move(pods));
 }
 
@@ -68,30 +68,31 @@ void ApiStore::replace_pod(const std::string& name, const std::string& uid, cons
 }
 
 std::string ApiStore::pod_json(const StoredPod& pod, std::uint64_t version) {
-  std::string out = R"({"kind":"Pod","apiVersion":"v1","metadata":{"name":)" + quoted(pod.name) +
-                    R"(,"generateName":"whitewater-","namespace":"default","uid":)" + quoted(pod.uid) +
-                    R"(,"resourceVersion":)" + quoted(std::to_string(version)) +
+  std::string out = R"({"kind":"Pod","apiVersion":"v1","metadata":{"name":)" + json_string(pod.name) +
+                    R"(,"generateName":"whitewater-","namespace":"default","uid":)" + json_string(pod.uid) +
+                    R"(,"resourceVersion":)" + json_string(std::to_string(version)) +
                     R"(,"creationTimestamp":"2025-01-01T00:00:00Z",)";
   if (pod.is_terminating) {
     out += R"("deletionTimestamp":"2025-01-01T00:10:00Z","deletionGracePeriodSeconds":2,)";
   }
-  out += R"("labels":{"app":)" + quoted(pod.label) +
-         (pod.role.empty() ? std::string() : R"(,"whitewater.io/role":)" + quoted(pod.role)) +
+  out += R"("labels":{"app":)" + json_string(pod.label) +
+         (pod.role.empty() ? std::string() : R"(,"whitewater.io/role":)" + json_string(pod.role)) +
          R"(},"ownerReferences":[{"apiVersion":"apps/v1","kind":"StatefulSet","name":"whitewater","uid":"set-1",)"
          R"("controller":true,"blockOwnerDeletion":true}],"managedFields":[{"manager":"kubelet","fieldsV1":)"
          R"({"f:status":{"k:{\"type\":\"Ready\"}":{".":{}}}}}]},"spec":{"containers":[{"name":"whitewater",)"
          R"("image":"whitewater:1")";
   if (pod.has_port) out += R"(,"ports":[{"name":"raft","containerPort":8090,"protocol":"TCP"}])";
-  out += R"(}],"restartPolicy":"Always"},"status":{"phase":)" + quoted(pod.phase) +
+  out += R"(}],"restartPolicy":"Always"},"status":{"phase":)" + json_string(pod.phase) +
          R"(,"conditions":[{"type":"Initialized","status":"True","lastProbeTime":null},{"type":"Ready","status":)" +
-         quoted(pod.is_ready ? "True" : "False") + R"(,"lastProbeTime":null}])";
-  if (!pod.ip.empty()) out += R"(,"podIP":)" + quoted(pod.ip) + R"(,"podIPs":[{"ip":)" + quoted(pod.ip) + "}]";
+         json_string(pod.is_ready ? "True" : "False") + R"(,"lastProbeTime":null}])";
+  if (!pod.ip.empty())
+    out += R"(,"podIP":)" + json_string(pod.ip) + R"(,"podIPs":[{"ip":)" + json_string(pod.ip) + "}]";
   return out + R"(,"qosClass":"BestEffort"}})";
 }
 
 std::string ApiStore::bookmark_line(std::uint64_t version) {
   return R"({"type":"BOOKMARK","object":{"kind":"Pod","apiVersion":"v1","metadata":{"resourceVersion":)" +
-         quoted(std::to_string(version)) +
+         json_string(std::to_string(version)) +
          R"(,"creationTimestamp":null,"name":null},"spec":{"containers":null},"status":{}}})";
 }
 
@@ -127,8 +128,8 @@ std::string ApiStore::list_page(std::uint64_t version, std::string_view after, s
     items += (count++ == 0 ? "" : ",") + pod_json(pod, version);
     last = name;
   }
-  std::string metadata = R"({"resourceVersion":)" + quoted(std::to_string(version));
-  if (!token.empty()) metadata += R"(,"continue":)" + quoted(token) + R"(,"remainingItemCount":1)";
+  std::string metadata = R"({"resourceVersion":)" + json_string(std::to_string(version));
+  if (!token.empty()) metadata += R"(,"continue":)" + json_string(token) + R"(,"remainingItemCount":1)";
   return R"({"kind":"PodList","apiVersion":"v1","metadata":)" + metadata + R"(},"items":[)" + items + "]}\n";
 }
 
