@@ -40,7 +40,7 @@ emulate() {
   "$@"
 }
 
-# qemu-user has no io_uring, and is about ten times slower. So the simulator runs fewer seeds.
+# qemu-user has no io_uring. It is slow, so the simulator runs fewer seeds.
 run_unit_tests() {
   ip link set lo up
   ctest --test-dir build/release --parallel "$(nproc)" --output-on-failure --exclude-regex 'uring$|^test_sim(_bootstrap.*)?$'

@@ -29,7 +29,9 @@ whitewater version
 (umask 077 && openssl rand -hex 32 >"$folder/secret")
 start_members
 for i in 1 2 3; do whitewater put "key-$i" "välue $i" --endpoints "127.0.0.$i:8090"; done
-{ kill -KILL "${pids[@]}" && wait; } 2>/dev/null
+disown -a # or bash reports each of them
+kill -KILL "${pids[@]}"
+for pid in "${pids[@]}"; do timeout 30 tail --pid "$pid" -f /dev/null; done
 start_members
 for i in 1 2 3; do
   value=$(whitewater get "key-$i" --value-only --endpoints "127.0.0.$((i % 3 + 1)):8090")

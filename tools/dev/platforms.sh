@@ -11,6 +11,7 @@ roots=$PWD/.deps/roots
 in_root() {
   local folder=$roots/$1 variable
   local -a options=() environment=(PATH=/usr/sbin:/usr/bin HOME=/root LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive)
+  environment+=("WHITEWATER_COMMIT=$(git describe --exclude='*' --always --dirty --abbrev=12)")
   while shift && [ "$1" != -- ]; do options+=("$1"); done
   for variable in http_proxy https_proxy no_proxy CMAKE_BUILD_PARALLEL_LEVEL; do
     [ -z "${!variable:-}" ] || environment+=("$variable=${!variable}")
@@ -58,7 +59,7 @@ prepare_root() {
 }
 
 # run_package NAME ARCHITECTURE: installs the package that the root NAME has built into a new root, which lacks the packages of the
-# build. So a dependency that the package does not declare is missed there.
+# build. So the members fail there if the package does not declare a dependency.
 run_package() {
   rm -rf "$roots/bare"
   prepare_root bare
@@ -115,4 +116,5 @@ copy_sources() {
   mkdir -p "$1"
   find "$1" -mindepth 1 -maxdepth 1 ! -name build -exec rm -rf {} +
   git ls-files -z --cached --others --exclude-standard | tar --create --null --files-from - --ignore-failed-read | tar --extract -C "$1"
+  touch "$1/cmake/write_version.cmake" # the copy has no .git, by which the build would notice another commit
 }
