@@ -186,7 +186,7 @@ TEST_CASE("S7 starts whose probe finds only a released segment leave what a late
   for (std::uint64_t start = 2; start < 6; ++start) {
     options.incarnation = Incarnation(start);
     auto opened = RaftLog::open(options, no_sink);
-    CHECK(opened.log->stats().reason.find("probe: uring") == 0);
+    if (has_uring()) CHECK(opened.log->stats().reason.find("probe: uring") == 0);
     CHECK(opened.recovered.last_index == Index(count + 1));
   }
 }

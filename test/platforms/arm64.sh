@@ -33,11 +33,14 @@ build_package() {
 
 build_tests() { run_ninja release; }
 
-# emulate COMMAND...: programs for arm64 can start each other meanwhile. The registration ends with the caller's user namespace.
+# emulate COMMAND...: programs for arm64 can start each other meanwhile. The emulator is registered in a user namespace, and so not
+# for the machine. That namespace has all users, because some tests become another one.
 emulate() {
-  mount -t binfmt_misc binfmt_misc /proc/sys/fs/binfmt_misc
-  cat /usr/share/qemu/binfmt.d/qemu-aarch64.conf >/proc/sys/fs/binfmt_misc/register
-  "$@"
+  # shellcheck disable=SC2016 # the inner shell expands it
+  unshare --map-users=all --map-groups=all --mount --net sh -ec '
+    mount -t binfmt_misc binfmt_misc /proc/sys/fs/binfmt_misc
+    cat /usr/share/qemu/binfmt.d/qemu-aarch64.conf >/proc/sys/fs/binfmt_misc/register
+    exec "$@"' sh "$@"
 }
 
 # qemu-user has no io_uring. It is slow, so the simulator runs fewer seeds.

@@ -21,7 +21,11 @@ in_root() {
     mount --bind "$1" "$1"
     mount -t proc proc "$1/proc"
     mount -t tmpfs tmpfs "$1/dev/shm"
-    exec chroot "$1" env --chdir=/whitewater bash -euo pipefail -c "$2"' sh "$folder" "$2"
+    cd "$1"
+    pivot_root . mnt # after chroot, no user namespace could be made
+    umount --lazy /mnt
+    cd /whitewater
+    exec bash -euo pipefail -c "$2"' sh "$folder" "$2"
 }
 
 bootstrap_root() {
@@ -70,7 +74,7 @@ run_package() {
     die "the package does not install; apt's output is in $log_dir/apt-$1.log"
   step "Running three members"
   if [ "$1" = arm64 ]; then
-    in_root bare --net --map-root-user -- 'test/platforms/arm64.sh emulate test/platforms/three_members.sh'
+    in_root bare -- 'test/platforms/arm64.sh emulate test/platforms/three_members.sh'
   else
     in_root bare --net -- test/platforms/three_members.sh
   fi
@@ -108,7 +112,7 @@ run_arm64_test() {
   in_root arm64 -- 'test/platforms/arm64.sh build_package'
   run_package arm64 arm64
   in_root arm64 -- 'test/platforms/arm64.sh build_tests'
-  in_root arm64 --net --map-root-user -- 'test/platforms/arm64.sh emulate test/platforms/arm64.sh run_unit_tests'
+  in_root arm64 -- 'test/platforms/arm64.sh emulate test/platforms/arm64.sh run_unit_tests'
 }
 
 # copy_sources DIR: the files of the work tree, with their times, so that a build in DIR/build goes on.
