@@ -53,7 +53,7 @@ std::atomic<int> http_1_1_offers = 0;
 // Prefers HTTP/2, as a server of gRPC does, and counts the clients that offer HTTP/1.1 alone.
 int choose_protocol(SSL*, const unsigned char** chosen, unsigned char* size, const unsigned char* offered,
                     unsigned offered_size, void*) {
-  constexpr unsigned char known[] = "\x02h2\x08http/1.1";
+  static constexpr unsigned char known[] = "\x02h2\x08http/1.1";  // OpenSSL reads the choice after the return
   unsigned char* choice = nullptr;
   if (SSL_select_next_proto(&choice, size, known, sizeof known - 1, offered, offered_size) != OPENSSL_NPN_NEGOTIATED) {
     return SSL_TLSEXT_ERR_ALERT_FATAL;
