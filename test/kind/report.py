@@ -3,9 +3,7 @@ the rows of what it ran, and keeps the others."""
 import os
 import platform
 import re
-import shlex
 import statistics
-import sys
 import time
 
 import docker_images
@@ -56,7 +54,7 @@ class Report:
         nodes = kube.nodes()
         versions, memory_gib = nodes[0]["status"]["nodeInfo"], os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 2**30
         self.run = {"Commit": docker_images.label(docker_images.PRODUCT, "org.opencontainers.image.revision"),
-                    "Date": time.strftime("%Y-%m-%d", time.gmtime()), "Command": f"`{command} {shlex.join(sys.argv[1:])}`",
+                    "Date": time.strftime("%Y-%m-%d", time.gmtime()), "Command": f"`{command} --record`",
                     "Machine": f"{len(nodes)} nodes{' of kind' if kube.kind_name else ''}; {os.cpu_count()} cores, {memory_gib:.0f} GiB, "
                                f"Linux {platform.release().partition('-')[0]}; Kubernetes {versions['kubeletVersion']}, "
                                f"{versions['containerRuntimeVersion'].replace('://', ' ')}"}

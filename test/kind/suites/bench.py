@@ -155,7 +155,8 @@ def main(parser):
     loads.prepare_puts(bench.kube, arguments.build_dir)
     bench.folder.mkdir(parents=True)
     bench.kube.make_namespace()
-    report = Report(bench.kube, parser.prog, "Scenario", arguments.record)
+    pace = (" --quick" if arguments.quick else "") + (f" --rounds {arguments.rounds}" if arguments.rounds else "")
+    report = Report(bench.kube, parser.prog + pace, "Scenario", arguments.record)
     try:
         missed = [name for name, scenario in scenarios.items() if run_scenario(bench, report, name, scenario)]
     finally:
