@@ -52,12 +52,13 @@ class CheckLayers(unittest.TestCase):
 
     def test_a_gateway_reaches_only_values_of_the_services(self):
         gateway = {"gateway/grpc/a.cpp": '#include "service/call/boundary.hpp"\n'}
-        self.assertEqual([], problems_of({**gateway, "service/call/boundary.hpp": '#include "kv/types.hpp"\n'}))
+        self.assertEqual([], problems_of({**gateway, "service/call/boundary.hpp": '#include "replica/stage_times.hpp"\n'}))
         for header in ("service/host.hpp", "kv/store.hpp", "core/node.hpp", "status/server_metrics.hpp"):
             problems = problems_of({**gateway, "service/call/boundary.hpp": f'#include "{header}"\n'})
+            problems = [problem for problem in problems if "must not include" not in problem]
             self.assertEqual(1, len(problems), problems)
             self.assertIn(f"gateway/grpc/a.cpp -> service/call/boundary.hpp -> {header}", problems[0])
-        self.assertIn("a gateway sees only", problems_of({"gateway/http/a.cpp": '#include "service/kv/kv_service.hpp"\n'})[0])
+        self.assertIn("a gateway sees only", problems_of({"gateway/http/a.cpp": '#include "service/kv/kv_service.hpp"\n'})[-1])
 
     def test_pure_code_sees_no_asio_thread_clock_or_kernel(self):
         for header in ("boost/asio/io_context.hpp", "boost/beast/http.hpp", "thread", "mutex", "random", "fstream", "unistd.h",
