@@ -43,6 +43,8 @@ class Signals {
 
   // The number of the next one.
   Awaitable<int> next();
+  // From now on these signals do nothing. The last call on this object.
+  void ignore_until_exit();
 
  private:
   struct Backend;

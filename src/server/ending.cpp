@@ -33,6 +33,7 @@ base::Duration hand_over_max(const options::Options& options) {
 net::Awaitable<void> Ending::wait_for_signal() {
   net::Signals signals(parts_.context.executor, {SIGTERM, SIGINT});
   const int signal = co_await signals.next();
+  signals.ignore_until_exit();  // another one would end the process in its last flush
   parts_.context.sink.info("server", std::string("stopping on ") + (signal == SIGTERM ? "SIGTERM" : "SIGINT"));
   co_await stop();
 }

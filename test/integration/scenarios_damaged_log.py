@@ -1,5 +1,6 @@
 """Logs that have lost synced bytes: no acknowledged write is lost in silence, and no advice destroys a last copy."""
 import shutil
+import time
 
 from backups import run
 from harness import Cluster, check, wait_for
@@ -97,6 +98,21 @@ def scenario_lost_end_of_a_single_member(context):
         member.kill()
         cluster.start()
         check([cluster.get(key) for key in KEYS[4:6]] == [value_of(KEYS[4]), None], "it does not hold what was left of its log")
+
+
+def scenario_signals_during_a_stop(context):
+    """Further signals do not cut a stop short: the member flushes its store, and ends with exit code 0."""
+    with Cluster(context, count=1, environment=ALONE) as cluster:
+        cluster.start()
+        member = cluster.members[0]
+        write_keys(cluster, member)
+        for _ in range(20_000):
+            if not member.is_running():
+                break
+            member.process.child.terminate()
+            time.sleep(0.001)
+        check(member.wait_exit(1) == 0, f"exit code {member.process.child.returncode}")
+        check(any((member.data_dir / "store").glob("*.sst")), "the store was not flushed")
 
 
 def scenario_in_every_member(context):

@@ -32,6 +32,12 @@ Signals::Signals(const Executor& executor, std::initializer_list<int> numbers)
 }
 Signals::~Signals() = default;
 
+// Asio restores the default action when a set is destroyed, so this one never is. The pointer keeps it from counting as a leak.
+void Signals::ignore_until_exit() {
+  [[maybe_unused]] static const Backend* volatile kept = nullptr;
+  kept = backend_.release();
+}
+
 Awaitable<int> Signals::next() { return backend_->signals.async_wait(use_awaitable); }
 
 }  // namespace whitewater::net
