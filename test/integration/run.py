@@ -46,6 +46,7 @@ class Context:
     folder: pathlib.Path
     figures: list = dataclasses.field(default_factory=list)
     network_threads: int | None = None  # None: by the scenario's name and the commit
+    commit: int = 0  # see commit_number
 
     @property
     def binary(self):
@@ -130,7 +131,7 @@ def cpu_seconds():
 
 def run_named(name, context):
     """The outcome of a scenario in this process."""
-    harness.NETWORK_THREADS = threads_for(name, commit_number()) if context.network_threads is None else context.network_threads
+    harness.NETWORK_THREADS = threads_for(name, context.commit) if context.network_threads is None else context.network_threads
     linearizability.PROGRAM = context.program.parent / "ww_linearizability"
     context = dataclasses.replace(context, folder=context.folder / name, figures=[])
     context.folder.mkdir()
@@ -205,7 +206,7 @@ def main():
         if not arguments.only:
             linearizability.PROGRAM = program.parent / "ww_linearizability"
             print(f"{'ok' if run_unit_tests() else failed.append('tests of the tests') or 'FAILED':7} tests of the tests", flush=True)
-        context = Context(program, build_dir, folder, network_threads=arguments.network_threads)
+        context = Context(program, build_dir, folder, network_threads=arguments.network_threads, commit=commit_number())
         if arguments.jobs > 1:
             outcomes = workers.run_all(sorted(chosen, key=lambda name: name not in LONGEST), arguments.jobs, run_silently, context)
         else:
