@@ -4,6 +4,7 @@
 
 #include "base/protobuf.hpp"
 #include "kv/check.hpp"
+#include "kv/range_read.hpp"
 #include "service/kv/kv_call.hpp"
 
 namespace whitewater::service {
@@ -13,9 +14,7 @@ constexpr base::Duration physical_compaction_limit = base::seconds(6);
 
 // etcd's words. Kubernetes goes back to Range on this code.
 std::optional<api::Status> refusal_of_stream(const kv::RangeRequest& request) {
-  const bool is_in_key_order =
-      request.sort_target == kv::SortTarget::key && request.sort_order != kv::SortOrder::descend;
-  if (!is_in_key_order) {
+  if (!kv::is_read_in_order(request)) {
     return api::Status{api::GrpcCode::unimplemented, "RangeStream does not support custom sort orders"};
   }
   const bool is_filtered = request.min_mod_revision != 0 || request.max_mod_revision != 0 ||
