@@ -163,6 +163,7 @@ void LogPlanner::on_segment_add_failed(Slot slot) {
   WW_ASSERT(slot == slots_);
   growing_ = false;
   growth_refused_ = true;
+  room_to_grow_ = 0;
 }
 
 void LogPlanner::on_growth_retry() {
@@ -203,7 +204,7 @@ std::uint64_t LogPlanner::available_bytes() const {
   const std::uint64_t usable = limits_.segment_bytes - 2 * block_bytes;
   const std::uint64_t packing = usable - std::min<std::uint64_t>(ordinary_batch_bytes_max, usable / 2);
   const std::uint64_t reserve = limits_.reserve_segments;
-  const std::uint64_t whole = free_.size() + (roll_ ? 1U : 0U);
+  const std::uint64_t whole = free_.size() + (roll_ ? 1U : 0U) + segments_to_come();
   std::uint64_t bytes = whole > reserve ? (whole - reserve) * packing : 0;
   // The end of the segment in use counts only while the reserve is whole.
   if (whole >= reserve && !live_.empty() && !roll_) bytes += tail_room_bytes();
@@ -212,7 +213,13 @@ std::uint64_t LogPlanner::available_bytes() const {
 }
 
 bool LogPlanner::is_full(std::size_t bytes) const {
-  return stalled_ || available_bytes() < round_up_to_block(bytes + sizeof(BatchHeader) + entry_record_bytes);
+  if (stalled_ && segments_to_come() == 0) return true;
+  return available_bytes() < round_up_to_block(bytes + sizeof(BatchHeader) + entry_record_bytes);
+}
+
+// A burst can be faster than new segments are made. That is no lack of space, so its appends wait.
+std::uint32_t LogPlanner::segments_to_come() const {
+  return slots_ < limits_.segments_max ? std::min(room_to_grow_, limits_.segments_max - slots_) : 0;
 }
 
 std::uint32_t LogPlanner::tail_room_bytes() const {

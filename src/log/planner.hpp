@@ -56,6 +56,8 @@ class LogPlanner {
   // The disk refused (no space); asked again only after `on_growth_retry`.
   void on_segment_add_failed(Slot slot);
   void on_growth_retry();
+  // The volume has room for so many more segments. Until the next refusal, appends may count on them and wait for them.
+  void on_room_to_grow(std::uint32_t segments) { room_to_grow_ = segments; }
   // Written into the headers of segments from now on.
   void on_cluster(ClusterId cluster) { identity_.cluster = cluster; }
 
@@ -144,6 +146,7 @@ class LogPlanner {
   void advance_first_live();
   void maybe_grow();
   [[nodiscard]] std::uint32_t tail_room_bytes() const;
+  [[nodiscard]] std::uint32_t segments_to_come() const;
   void check_basic() const;
 
   LogIdentity identity_;
@@ -180,6 +183,7 @@ class LogPlanner {
   std::uint32_t slots_ = 0;
   bool growing_ = false;
   bool growth_refused_ = false;
+  std::uint32_t room_to_grow_ = 0;  // in segments
   bool stalled_ = false;
 
   // Writes under way, and what is durable.

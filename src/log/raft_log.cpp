@@ -195,6 +195,7 @@ void RaftLog::collect_new_segments() {
     executor_->add_file(segment.slot, segment.file.get());
     if (draining_executor_) draining_executor_->add_file(segment.slot, segment.file.get());
     files_.add(std::move(segment.file));
+    planner_.on_room_to_grow(segment.room_to_grow);
     planner_.on_segment_added(segment.slot);
   }
 }

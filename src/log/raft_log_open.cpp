@@ -147,6 +147,7 @@ RaftLog::RaftLog(const LogOptions& options, base::LogSink& sink, UniqueFd comple
       grower_(files_.dir(), files_.segment_bytes(), files_.direct_io(), completion_fd_.get()),
       growth_retry_interval_(options.growth_retry_interval) {
   stats_.torn_bytes = log.torn_bytes;
+  planner_.on_room_to_grow(room_to_grow(files_.dir(), files_.segment_bytes()));
   needs_space_ = needs_space_to_overwrite(files_.dir());
   if (needs_space_) watch_volume();
 }

@@ -3,6 +3,7 @@
 #include <pthread.h>
 #include <sys/eventfd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <functional>
 
@@ -12,6 +13,12 @@
 #include "log/volume.hpp"
 
 namespace whitewater::log {
+
+std::uint32_t room_to_grow(const std::string& dir, std::uint32_t segment_bytes) {
+  const VolumeSpace space = volume_space(dir);
+  const std::uint64_t spare_bytes = space.free_bytes - std::min(space.free_bytes, 2 * space.reserve_bytes);
+  return static_cast<std::uint32_t>(std::min<std::uint64_t>(spare_bytes / 2 / segment_bytes, segment_files_max));
+}
 
 SegmentGrower::SegmentGrower(std::string dir, std::uint32_t segment_bytes, bool direct_io, int completion_fd)
     : dir_(std::move(dir)), segment_bytes_(segment_bytes), direct_io_(direct_io), completion_fd_(completion_fd) {}
@@ -78,6 +85,7 @@ GrownSegment SegmentGrower::make(Slot slot) {
   }
   grown.error = base::sync_directory(dir_);
   if (grown.error == 0) grown.file = std::move(*made);
+  grown.room_to_grow = room_to_grow(dir_, segment_bytes_);
   return grown;
 }
 

@@ -21,7 +21,11 @@ struct GrownSegment {
   Slot slot = 0;
   UniqueFd file;  // not open when it failed
   int error = 0;  // then the errno
+  std::uint32_t room_to_grow = 0;
 };
+
+// How many more segments the log may count on. It leaves half of the free space to the store, which grows meanwhile.
+[[nodiscard]] std::uint32_t room_to_grow(const std::string& dir, std::uint32_t segment_bytes);
 
 class SegmentGrower {
  public:

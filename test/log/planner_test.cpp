@@ -182,6 +182,23 @@ TEST_CASE("a full log refuses before it stalls, keeps a reserve for votes, and g
   CHECK(rig.recover_and_check().empty());
 }
 
+TEST_CASE("S11 a log counts on segments to come until the disk refuses one") {
+  auto limits = LogRig::small_limits();
+  limits.segments_max = 10;
+  LogRig rig(limits, 3);
+  rig.complete_all();
+  rig.allow_growth(false);
+  const std::uint64_t present_bytes = rig.planner().available_bytes();
+  rig.planner().on_room_to_grow(5);
+  CHECK(rig.planner().available_bytes() > present_bytes);
+  for (std::uint64_t index = 1; index < 1000 && !rig.planner().is_full(3000); ++index) {
+    rig.append_entry(index, 1, std::string(3000, 'v'));
+    rig.complete_all();
+  }
+  CHECK(rig.planner().is_full(3000));
+  CHECK_FALSE(rig.planner().stalled_for_space());
+}
+
 TEST_CASE("appends past the last free block wait and go out when segments are released") {
   // Intent: a log without any space holds back instead of failing, and the marker block frees it.
   auto limits = LogRig::small_limits();

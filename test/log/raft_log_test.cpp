@@ -319,6 +319,34 @@ TEST_CASE("the log grows in the background, rolls, releases and reuses, and refu
   CHECK(log.stats().segments == 3);
 }
 
+TEST_CASE("S11 a burst that is faster than the log grows waits for its segments, and only the budget refuses it") {
+  // Intent: a client is not told that space is exceeded while there is space. Nothing is polled during the burst, so no
+  // segment arrives.
+  const TempDir dir;
+  auto options = options_in(dir.path(), Strategy::thread);
+  options.budget_bytes = 12ULL * log_segment_bytes_min;
+  auto opened = RaftLog::open(options, no_sink);
+  auto& log = *opened.log;
+  constexpr std::size_t value_bytes = 200'000;
+  std::uint64_t index = 0;
+  const auto append_one = [&] {
+    LogAppend append;
+    append.token = ++index;
+    append.entries.push_back(entry(index, 1, std::string(value_bytes, 'b')));
+    log.append(std::move(append));
+  };
+  while (index < 1000 && !log.is_full(value_bytes)) append_one();
+  CHECK(index * value_bytes > 4ULL * log_segment_bytes_min);
+  wait_durable(log, index);
+  for (int n = 0; n < 1000 && !log.is_full(value_bytes); ++n) {
+    append_one();
+    wait_durable(log, index);
+  }
+  CHECK(index * value_bytes > 10ULL * log_segment_bytes_min);
+  CHECK_FALSE(log.planner().stalled_for_space());
+  CHECK(log.stats().segments <= 12);
+}
+
 TEST_CASE("S11 a log that could not grow finds the space that came free, though nothing is appended") {
   // Intent: a leader with a full log refuses writes, so no append makes it ask the disk again. Here a folder in the
   // place of the next segment keeps the log from growing.
