@@ -46,6 +46,7 @@ CERTAINLY_REFUSED = ("etcdserver: no leader", "etcdserver: not leader", "etcdser
 PASSING = (429, 503, 504)
 IS_SANITIZED = False  # set by sanitizers.watching
 NETWORK_THREADS = 0  # of the members of the scenario that runs, whatever the machine has; set by run.py
+SEGMENT_BYTES = None  # of their logs, or the product's default; set by run.py
 PR_SET_PDEATHSIG = 1
 LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -262,7 +263,7 @@ class Member:
                   "POD_IP": self.address, "WHITEWATER_DATA_DIR": str(self.data_dir), "WHITEWATER_CLUSTER_DOMAIN": "cluster.local",
                   "WHITEWATER_BOOTSTRAP_EXPECT": str(self.cluster.expect),
                   "WHITEWATER_DNS_SERVERS": f"{self.cluster.dns.address}:{self.cluster.dns.port}",
-                  **self.cluster.environment, **self.environment}
+                  "WHITEWATER_LOG_SEGMENT_BYTES": SEGMENT_BYTES, **self.cluster.environment, **self.environment}
         return {name: value for name, value in values.items() if value is not None}
 
     def start(self, *flags):

@@ -37,6 +37,8 @@ LIMIT_SECONDS = 300  # at least, against what hangs: a slow machine needs a mult
 LONGEST = ("endurance.one_minute", "moving.during_an_import", "etcd.same_answers_over_grpc", "snapshot.installed_under_load",
            "auth.storm_of_logins", "crash.kill_under_load", "kubernetes.away_and_back", "storms.bootstrap_storms",
            "ui.login", "ui.leader_is_killed", "two_clusters.the_one_without_data_takes_no_clients")
+# A new member fills three log segments with zeros, which is most of what a short scenario costs. So only these use the default size.
+DEFAULT_SEGMENTS = ("crash.", "docs.", "large_values.", "restart.", "upgrade.")
 
 
 @dataclasses.dataclass
@@ -132,6 +134,7 @@ def cpu_seconds():
 def run_named(name, context):
     """The outcome of a scenario in this process."""
     harness.NETWORK_THREADS = threads_for(name, context.commit) if context.network_threads is None else context.network_threads
+    harness.SEGMENT_BYTES = None if name.startswith(DEFAULT_SEGMENTS) else "4MiB"
     linearizability.PROGRAM = context.program.parent / "ww_linearizability"
     context = dataclasses.replace(context, folder=context.folder / name, figures=[])
     context.folder.mkdir()
