@@ -271,10 +271,11 @@ void add_disk(const DoctorInput& in, Findings& findings) {
   const std::string log = "log written by " + disk.log_strategy + " (" + disk.log_reason + ")";
   Findings found;
   if (disk.is_volatile) {
-    found.push_back({Severity::warning, disk_subject,
-                     "no volume: " + disk.path + " is on " + disk.filesystem + ", which is gone with the pod",
-                     "a new pod is a lost disk: the member comes back as a new one. A volumeClaimTemplate keeps what "
-                     "it holds; without one a restart of all members at once loses everything"});
+    found.push_back(
+        {Severity::warning, disk_subject,
+         "no volume: " + disk.path + " is on " + disk.filesystem + ", which is gone with the pod or at a reboot",
+         "the member then comes back as a new one, and a restart of all members at once loses everything. "
+         "Keep the data directory on a disk; in Kubernetes, use a volumeClaimTemplate"});
   }
   if (!disk.sync_risk.empty()) {
     found.push_back({Severity::warning, disk_subject, disk.sync_risk,
