@@ -21,7 +21,7 @@ PASSES = ("--wait", "--timeout", "200s")
 def find_helm():
     built = ROOT / ".deps/helm"
     if not built.exists() and not shutil.which("helm"):
-        say("helm is missing: tools/fetch_helm builds it (some minutes, once)")
+        say("helm is missing: tools/fetch_helm gets it")
         run([str(ROOT / "tools/fetch_helm"), str(built.parent)], 1200)
     return str(built) if built.exists() else shutil.which("helm")
 
