@@ -87,7 +87,6 @@ python_tests() {
 # What these decide without a cluster.
 check_kind() { python_tests test/kind/test_kind.py; }
 
-# Debian has no helm: it is built with Go, once.
 check_chart() { tools/fetch_helm .deps && python_tests test/chart/run.py; }
 
 # What can be told without Docker. `./dev package --check` installs them.
@@ -117,11 +116,11 @@ patient_checks() {
   run_step chart check_chart
 }
 
-# The scenarios mostly wait, so all that does not depend on time runs beside them at the lowest priority. A build that fails here
-# fails again in its own step.
+# The scenarios mostly wait, so all that does not depend on time runs beside them at the lowest priority. The build comes last,
+# because it can use every core when they have ended. If it fails here, it fails again in its own step.
 beside_scenarios() {
-  [ "$quick" = 1 ] || (CMAKE_BUILD_PARALLEL_LEVEL=$(nproc) build_targets fuzz fuzz) || true
   patient_checks
+  [ "$quick" = 1 ] || (CMAKE_BUILD_PARALLEL_LEVEL=$(nproc) build_targets fuzz fuzz) || true
 }
 
 # shellcheck disable=SC2030,SC2031 # what the steps in the background were is read from the file
@@ -182,13 +181,14 @@ run_tests() {
     shellcheck | python | layers | format | kind | headers | tidy | fuzz) ;;
     *) die "test: no step \"$only_step\"; ./dev help lists them" ;;
   esac
+  [ -n "$only_step" ] || start_beside beside_scenarios
   run_step shellcheck check_scripts
   run_step python check_python
   run_step layers check_layering
   run_step format check_formatting
   run_step seccomp tools/seccomp/generate --check
   run_step unit unit_tests
-  if [ -z "$only_step" ]; then start_beside beside_scenarios; else patient_checks; fi
+  [ -z "$only_step" ] || patient_checks
   run_step integration integration_tests --build-dir build/release --jobs "$(scenario_jobs)"
   [ -n "$only_step" ] || await_beside
   [ "$quick" = 1 ] || run_step fuzz run_fuzz
