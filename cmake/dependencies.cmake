@@ -17,9 +17,9 @@ if(boost_version LESS 108600)
 endif()
 add_library(ww_boost INTERFACE)
 target_include_directories(ww_boost SYSTEM INTERFACE "${boost_include_dir}")
+# BOOST_ASIO_HAS_IO_URING chooses no backend. It sets the unit in which Asio recycles memory, so every file needs it.
 target_compile_definitions(ww_boost INTERFACE
-  BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED
-  )
+  BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_HAS_IO_URING=1)
 
 pkg_check_modules(LIBURING REQUIRED IMPORTED_TARGET liburing>=2.3)
 pkg_check_modules(CARES REQUIRED IMPORTED_TARGET libcares>=1.18)

@@ -1,7 +1,7 @@
 # One CMake target per layer, compiled once. Only net/backend is compiled for each of Asio's backends, as ww_reactor_uring and
 # ww_reactor_epoll. An executable chooses its reactor by linking one of them.
 set(WHITEWATER_REACTORS "uring;epoll" CACHE STRING "Reactors to build: uring, epoll or both")
-set(WHITEWATER_uring_DEFINITIONS BOOST_ASIO_HAS_IO_URING=1 BOOST_ASIO_DISABLE_EPOLL=1)
+set(WHITEWATER_uring_DEFINITIONS BOOST_ASIO_DISABLE_EPOLL=1)
 set(WHITEWATER_epoll_DEFINITIONS "")
 # For tests whose result does not depend on the backend: epoll where it is built, since every machine allows it.
 set(WHITEWATER_TEST_REACTOR uring)

@@ -43,7 +43,7 @@ set(grpc_sources
 list(TRANSFORM grpc_sources PREPEND "${CMAKE_SOURCE_DIR}/src/")
 list(TRANSFORM grpc_sources APPEND ".cpp")
 add_library(fuzz_grpc STATIC ${grpc_sources})
-target_link_libraries(fuzz_grpc PUBLIC fuzz_code ww_proto OpenSSL::SSL PkgConfig::NGHTTP2 ZLIB::ZLIB Threads::Threads)
+target_link_libraries(fuzz_grpc PUBLIC fuzz_code ww_proto OpenSSL::SSL PkgConfig::LIBURING PkgConfig::NGHTTP2 ZLIB::ZLIB Threads::Threads)
 target_precompile_headers(fuzz_grpc PRIVATE ${WHITEWATER_PCH_STANDARD} ${WHITEWATER_PCH_ASIO})
 
 file(GLOB backup_sources CONFIGURE_DEPENDS "${CMAKE_SOURCE_DIR}/src/backup/*.cpp")
