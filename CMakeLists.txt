@@ -4,6 +4,7 @@ project(whitewater VERSION 1.0.0 LANGUAGES C CXX)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(compiler)      # the compilers that work, and why the others are refused
+include(profile)       # profile-guided optimisation of the release
 include(dependencies)  # every third-party library, as an imported target
 include(targets)       # ww_library, ww_test, ww_bench
 

@@ -58,7 +58,7 @@ test_packages() {
   cat <<'LIST'
 libclang-rt-19-dev: sanitizers and libFuzzer, for the presets asan, tsan and fuzz
 strace: kills an import at each of its steps
-llvm-19: names the functions in a sanitizer's report
+llvm-19: names the functions in a sanitizer's report, and merges the counts of tools/record_profile
 clang-format-19: check of the formatting
 clang-tidy-19: static analysis
 git: the files that the checks read, and the commit that the simulator reports

@@ -39,6 +39,7 @@ def all_rows(root: pathlib.Path) -> list[Row]:
     return [
         # ./dev test checks only the files that have changed since this row passed.
         Row("lint", "./dev build dev generated_sources && tools/check_headers && tools/check_tidy", 15),
+        Row("profile", "./dev install && tools/record_profile --check", 8),
         Row("asan-unit", unit_tests("asan"), 45),
         Row("asan-scenarios", "./dev asan-test --jobs 2", 45, (NAMESPACES,)),
         Row("tsan-unit", unit_tests("tsan", "--exclude-regex '^test_sim'"), 35),  # the simulator has one thread
