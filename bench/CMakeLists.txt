@@ -1,5 +1,10 @@
 find_package(benchmark REQUIRED)
-foreach(folder ${WHITEWATER_FOLDERS} load)
+add_subdirectory(load)
+# Under a sanitizer their times mean nothing, and bench_core's operator new clashes with the sanitizer's.
+if(WHITEWATER_SANITIZER)
+  return()
+endif()
+foreach(folder ${WHITEWATER_FOLDERS})
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})
   endif()
