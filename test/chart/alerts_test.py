@@ -142,7 +142,7 @@ class Alerts(unittest.TestCase):
             path = pathlib.Path(folder)
             (path / "rules.yaml").write_text(yaml.safe_dump(self.spec))
             (path / "test.yaml").write_text(yaml.safe_dump(promtool_tests(self.spec["groups"][0])))
-            done = subprocess.run(["promtool", "test", "rules", "test.yaml"], cwd=path, capture_output=True, text=True, timeout=60)
+            done = subprocess.run(["promtool", "test", "rules", "test.yaml"], cwd=path, capture_output=True, text=True, timeout=helm.SECONDS_MAX)
         self.assertEqual(0, done.returncode, done.stdout + done.stderr)
 
     def test_learners_that_rightly_have_no_vote(self):

@@ -42,7 +42,7 @@ class GeneratedSecrets(unittest.TestCase):
                 pathlib.Path(folder, name).write_bytes(base64.b64decode(text))
             for purpose, host in (("sslclient", headless), ("sslserver", f"ww-whitewater-0.{headless}")):
                 subprocess.run(["openssl", "verify", "-CAfile", "ca.crt", "-purpose", purpose, "-verify_hostname", host, "tls.crt"],
-                               cwd=folder, check=True, capture_output=True, timeout=30)
+                               cwd=folder, check=True, capture_output=True, timeout=helm.SECONDS_MAX)
 
     def test_without_a_cluster_another_job_has_another_name(self):
         """The recorded renders show that the same values give the same Job."""

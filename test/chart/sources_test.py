@@ -246,5 +246,5 @@ class Sources(unittest.TestCase):
     def test_readme_is_made_from_the_values(self):
         before = (helm.CHART / "README.md").read_text()
         made = subprocess.run([str(helm.HELM.parent / "helm-docs"), "--chart-search-root", str(helm.CHART), "--dry-run"],
-                              capture_output=True, text=True, timeout=60, check=True).stdout
+                              capture_output=True, text=True, timeout=helm.SECONDS_MAX, check=True).stdout
         self.assertTrue(made.strip() == before.strip(), "it is not what the values say; write it anew: tools/helm/readme")

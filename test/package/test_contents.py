@@ -7,10 +7,11 @@ import tempfile
 import unittest
 
 PACKAGES = pathlib.Path(__file__).resolve().parents[2] / "build/package-test"
+SECONDS_MAX = 1800  # ./dev test runs this at the lowest priority, so it may wait for all of its scenarios
 
 
 def output(*command, **more):
-    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=600, **more)
+    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=SECONDS_MAX, **more)
     if done.returncode != 0:
         raise AssertionError(f"{command}: exit code {done.returncode}\n{done.stdout}")
     return done.stdout

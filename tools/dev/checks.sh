@@ -106,13 +106,12 @@ scenario_jobs() { echo $(($(nproc) < 4 ? 3 * $(nproc) : 12)); }
 # etcd's programs are built first, or two scenarios would both compile them.
 integration_tests() { tools/fetch_compat .deps/compat && python3 test/integration/run.py "$@"; }
 
+# These may get no CPU for many minutes. A test that measures time, or has a short time limit, does not belong here.
 patient_checks() {
   run_step headers check_with_commands tools/check_headers
   [ "$quick" = 1 ] || run_step tidy check_with_commands tools/check_tidy
   run_step go tools/check_go
   run_step package check_packages
-  run_step kind check_kind
-  run_step tools python_tests -m unittest discover -s test/tools
   run_step chart check_chart
 }
 
@@ -187,6 +186,8 @@ run_tests() {
   run_step layers check_layering
   run_step format check_formatting
   run_step seccomp tools/seccomp/generate --check
+  run_step kind check_kind
+  run_step tools python_tests -m unittest discover -s test/tools
   run_step unit unit_tests
   [ -z "$only_step" ] || patient_checks
   run_step integration integration_tests --build-dir build/release --jobs "$(scenario_jobs)"
