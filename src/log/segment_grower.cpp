@@ -15,9 +15,8 @@
 namespace whitewater::log {
 
 std::uint32_t room_to_grow(const std::string& dir, std::uint32_t segment_bytes) {
-  const VolumeSpace space = volume_space(dir);
-  const std::uint64_t spare_bytes = space.free_bytes - std::min(space.free_bytes, 2 * space.reserve_bytes);
-  return static_cast<std::uint32_t>(std::min<std::uint64_t>(spare_bytes / 2 / segment_bytes, segment_files_max));
+  const std::uint64_t segments = volume_space(dir).spare_bytes() / segment_bytes;
+  return static_cast<std::uint32_t>(std::min<std::uint64_t>(segments / 2, segment_files_max));
 }
 
 SegmentGrower::SegmentGrower(std::string dir, std::uint32_t segment_bytes, bool direct_io, int completion_fd)
@@ -73,8 +72,7 @@ GrownSegment SegmentGrower::make(Slot slot) {
   };
   GrownSegment grown;
   grown.slot = slot;
-  const VolumeSpace space = volume_space(dir_);
-  if (space.free_bytes < segment_bytes_ + 2 * space.reserve_bytes) {
+  if (volume_space(dir_).spare_bytes() < segment_bytes_) {
     grown.error = ENOSPC;
     return grown;
   }

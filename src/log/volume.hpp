@@ -2,6 +2,7 @@
 // starts. Asks the kernel; no state, any thread.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 #include <string>
@@ -19,6 +20,8 @@ struct VolumeSpace {
   // For file systems where even overwriting the log takes space: below this, deletes and compactions are refused too.
   // What is left is for terms, votes and no-ops.
   [[nodiscard]] bool is_for_upkeep_only() const { return free_bytes < reserve_bytes / 4; }
+  // What the log may take for new segments.
+  [[nodiscard]] std::uint64_t spare_bytes() const { return free_bytes - std::min(free_bytes, 2 * reserve_bytes); }
 };
 [[nodiscard]] VolumeSpace volume_space(const std::string& path);
 // What an operator does about a failed write to `path`: the end of a message, without a full stop. `error` is an errno.
