@@ -99,9 +99,10 @@ MAY_LOCK = {"watch/event_pool.hpp"}
 # Asio's sockets, timers and signals differ between its backends. All other code is compiled once, so it would break the
 # one-definition rule with them. It may include these headers of Asio alone, and name no such type from them.
 BACKEND_FILES = re.compile(r"net/(backend/.*|http/client_connection\.cpp)$")
-ASIO_FOR_ALL = re.compile(r"boost/asio/(any_completion_handler|as_tuple|associated_cancellation_slot|async_result|awaitable|buffer"
-                          r"|bind_cancellation_slot|cancellation_signal|co_spawn|compose|deferred|executor_work_guard|io_context|ip/address"
-                          r"|ip/tcp|local/stream_protocol|post|ssl/error|ssl/impl/src|this_coro|thread_pool|use_awaitable|write)\.hpp$")
+ASIO_FOR_ALL = {f"boost/asio/{name}.hpp" for name in """
+    any_completion_handler as_tuple associated_cancellation_slot async_result awaitable buffer bind_cancellation_slot cancellation_signal
+    co_spawn compose deferred executor_work_guard io_context ip/address ip/tcp local/stream_protocol post ssl/error ssl/impl/src this_coro
+    thread_pool use_awaitable write""".split()}
 BACKEND_TYPE = re.compile(r"\b([Tt]cp|stream_protocol)::(socket|acceptor|resolver|iostream)\b|\basio::(basic_|steady_timer)")
 
 # The folders that are pure as a whole, and those that do I/O as a whole.
@@ -172,7 +173,7 @@ def problems_of_file(root, path, exceptions, arrows):
                 yield f"{place}: {folder} must not include {header}"
             elif (folder, target) in ONLY_HEADERS and not ONLY_HEADERS[(folder, target)].search(header) and not io_file:
                 yield f"{place}: of {target}, {folder} may include only {ONLY_HEADERS[(folder, target)].pattern}"
-        if io_file and header.startswith("boost/asio") and not ASIO_FOR_ALL.match(header) and not BACKEND_FILES.match(relative):
+        if io_file and header.startswith("boost/asio") and header not in ASIO_FOR_ALL and not BACKEND_FILES.match(relative):
             yield f"{place}: <{header}> may depend on Asio's backend; use net/socket.hpp, net/timer.hpp or net/descriptor.hpp"
         if io_file or (header == "mutex" and relative in MAY_LOCK):
             continue

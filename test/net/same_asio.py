@@ -13,10 +13,10 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "tools"))
 from check_layers import ASIO_FOR_ALL  # noqa: E402
 
 # These also declare sockets, which do differ. tools/check_layers.py refuses their names.
-WITH_SOCKETS = {"ip/tcp", "local/stream_protocol"}
+WITH_SOCKETS = {"boost/asio/ip/tcp.hpp", "boost/asio/local/stream_protocol.hpp"}
 
-names = set(ASIO_FOR_ALL.pattern.partition("(")[2].partition(")")[0].split("|")) - WITH_SOCKETS
-source = "".join(f"#include <boost/asio/{name}.hpp>\n" for name in sorted(names))
+names = ASIO_FOR_ALL - WITH_SOCKETS
+source = "".join(f"#include <{name}>\n" for name in sorted(names))
 one, other = (subprocess.run([*sys.argv[3:], *backend.split(), "-E", "-P", "-x", "c++", "-"], input=source, stdout=subprocess.PIPE, text=True,
                              check=True).stdout.splitlines() for backend in sys.argv[1:3])
 assert any("class io_context" in line for line in one), "Asio was not read"
