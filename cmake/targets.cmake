@@ -29,7 +29,9 @@ endfunction()
 ww_pch(plain HEADERS ${WHITEWATER_PCH_STANDARD})
 ww_pch(asio HEADERS ${WHITEWATER_PCH_STANDARD} ${WHITEWATER_PCH_ASIO})
 # Tests are built without optimisation, against optimised libraries: most of their time was the compiler's.
-set(WHITEWATER_TEST_OPTIONS $<$<CONFIG:Release>:-O0>)
+set(WHITEWATER_TEST_OPTIONS $<$<CONFIG:Release>:-O0> $<$<CONFIG:Release>:-g0>)
+set(WHITEWATER_COLD_OPTIONS $<$<CONFIG:Release>:-O1>
+  "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:Clang>>:SHELL:-mllvm -inline-threshold=25 -mllvm -inlinehint-threshold=25>")
 function(ww_test_pch)
   ww_pch(test_plain LINK ww_test_main HEADERS ${WHITEWATER_PCH_STANDARD} "\"catch.hpp\"" OPTIONS ${WHITEWATER_TEST_OPTIONS})
   ww_pch(test_asio LINK ww_test_main HEADERS ${WHITEWATER_PCH_STANDARD} ${WHITEWATER_PCH_ASIO} "\"catch.hpp\""
@@ -51,8 +53,7 @@ function(ww_library name)
   add_library(${name} STATIC ${ARG_SOURCES})
   ww_common(${name})
   if(ARG_COLD)
-    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>
-      "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:Clang>>:SHELL:-mllvm -inline-threshold=25 -mllvm -inlinehint-threshold=25>")
+    target_compile_options(${name} PRIVATE ${WHITEWATER_COLD_OPTIONS})
   endif()
   if(ARG_ASIO)
     target_precompile_headers(${name} REUSE_FROM ww_pch_asio)

@@ -4,6 +4,7 @@
 ww_test_library(ww_history SOURCES json_history.cpp linearizability.cpp real_time_check.cpp LINK ww_base ww_json)
 add_executable(ww_linearizability linearizability_main.cpp)
 target_link_libraries(ww_linearizability PRIVATE ww_history CLI11::CLI11)
+target_compile_options(ww_linearizability PRIVATE ${WHITEWATER_COLD_OPTIONS})
 set_target_properties(ww_linearizability PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 # Static, so that it runs in the load pod of the Kubernetes tests, whose Debian may be another. Sanitizers need the shared libraries.
 if(NOT WHITEWATER_SANITIZER)
@@ -26,6 +27,7 @@ ww_common(ww_sim)
 add_dependencies(ww_sim ww_git_hash)
 target_include_directories(ww_sim PRIVATE "${generated}")
 target_link_libraries(ww_sim PRIVATE ww_sim_lib CLI11::CLI11)
+target_compile_options(ww_sim PRIVATE ${WHITEWATER_COLD_OPTIONS})
 set_target_properties(ww_sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 
 ww_test(test_sim_unit SOURCES bit_rot_test.cpp json_history_test.cpp linearizability_test.cpp quorum_overlap_test.cpp revision_check_test.cpp shrink_test.cpp sim_test.cpp LINK ww_sim_lib)

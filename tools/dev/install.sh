@@ -248,6 +248,9 @@ install_go() {
     step "Installing Debian's Go"
     add_packages golang-go
   fi
+  # Without debug information Go builds faster.
+  GOFLAGS="$(go env GOFLAGS) -gcflags=all=-dwarf=false -ldflags=-w"
+  export GOFLAGS
   present=$(go env GOVERSION)
   printf '%s\n' "$needed" "${present#go}" | sort -V -C && return 0
   step "Fetching Go into .deps/go (the tests need $needed, this machine has ${present#go})"
