@@ -9,6 +9,7 @@
 // that it is no longer needed. docs/internals/log-format.md has the reasons.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <optional>
@@ -58,6 +59,8 @@ class LogPlanner {
   void on_growth_retry();
   // The volume has room for so many more segments. Until the next refusal, appends may count on them and wait for them.
   void on_room_to_grow(std::uint32_t segments) { room_to_grow_ = segments; }
+  // Others have used space. More room than before is ignored, because it does not undo a refusal.
+  void on_room_left(std::uint32_t segments) { room_to_grow_ = std::min(room_to_grow_, segments); }
   // Written into the headers of segments from now on.
   void on_cluster(ClusterId cluster) { identity_.cluster = cluster; }
 

@@ -71,6 +71,7 @@ void RaftLog::look_for_space() {
   executor_->submit_again();
   if (draining_executor_) draining_executor_->submit_again();
   if (needs_space_) watch_volume();
+  planner_.on_room_left(room_to_grow(files_.dir(), files_.segment_bytes()));
   if (is_growth_due()) run_planner();
 }
 

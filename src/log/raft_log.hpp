@@ -96,7 +96,7 @@ class RaftLog {
   void poll(LogEvents& events);
   // Tries again what lacked disk space or memory: a segment that the volume refused some time ago, a write that the
   // kernel could not take. Call it now and then: a member without room appends nothing, so no other call would notice
-  // that space was freed.
+  // that space was freed. It also notices that others have used the space on which the log counts.
   void look_for_space();
   // The member joined or founded a cluster; later segment headers carry its id.
   void set_cluster(ClusterId cluster) { planner_.on_cluster(cluster); }

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/eventfd.h>
+#include <sys/mount.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -17,6 +18,7 @@
 #include "log/temp_dir.hpp"
 #include "log/thread_executor.hpp"
 #include "log/uring_executor.hpp"
+#include "log/with_mounts.hpp"
 
 using namespace whitewater;
 using namespace whitewater::log;
@@ -345,6 +347,23 @@ TEST_CASE("S11 a burst that is faster than the log grows waits for its segments,
   CHECK(index * value_bytes > 10ULL * log_segment_bytes_min);
   CHECK_FALSE(log.planner().stalled_for_space());
   CHECK(log.stats().segments <= 12);
+}
+
+TEST_CASE("S11 a log does not count on segments for which others have left no space") {
+  // Intent: a burst would otherwise be accepted, and fill the segment that is kept for votes.
+  const TempDir dir;
+  const auto mount = [&] { return ::mount("none", dir.path().c_str(), "tmpfs", 0, "size=128m") == 0; };
+  check_with_mounts(mount, [&] {
+    auto options = options_in(dir.path(), Strategy::buffered);
+    options.budget_bytes = 12ULL * log_segment_bytes_min;
+    const auto opened = RaftLog::open(options, no_sink);
+    constexpr std::size_t burst_bytes = 3ULL * log_segment_bytes_min;
+    opened.log->look_for_space();
+    if (!expect(!opened.log->is_full(burst_bytes), "an empty volume takes a burst")) return false;
+    if (!expect(fill_volume(dir.path() + "/other"), "the volume fills")) return false;
+    opened.log->look_for_space();
+    return expect(opened.log->is_full(burst_bytes), "a full volume refuses it");
+  });
 }
 
 TEST_CASE("S11 a log that could not grow finds the space that came free, though nothing is appended") {
