@@ -22,3 +22,17 @@ class Tables(unittest.TestCase):
             self.assertEqual({"| gateway | v1 | 3 | 0 | 0 | 1111aaaa, 2222bbbb |"}, added)
             report.write({}, page)
             self.assertRegex(page.read_text(), r"\n\| etcd \| v.* \| [0-9a-f]{8}[^|]* \|\n")
+
+    def test_a_part_of_a_suite_does_not_replace_its_row(self):
+        before = (ROOT / "docs/compatibility.md").read_text()
+        functions = {"TestA": {"tests": {"TestA": {"outcome": "passed"}}}}
+        with tempfile.TemporaryDirectory() as folder:
+            page = pathlib.Path(folder, "page.md")
+            page.write_text(before)
+            report.write({"gateway": {"version": "v1", "listed": ["TestA", "TestB"], "functions": functions}}, page)
+            self.assertEqual(before, page.read_text())
+
+    def test_only_a_known_fault_of_a_test_is_no_failure_of_the_run(self):
+        tests = {name: {"outcome": outcome, "reason": "why"}
+                 for name, outcome in (("TestA", "failed"), ("TestB", "skipped"), ("TestListContinuation", "failed"))}
+        self.assertEqual(["kubernetes/TestA: why"], report.unexplained_failures({"kubernetes": {"functions": {"Test": {"tests": tests}}}}))

@@ -47,7 +47,7 @@ def all_rows(root: pathlib.Path) -> list[Row]:
         Row("upgrade", "./dev upgrade-test", 10),
         Row("upgrade-688f752d", "./dev upgrade-test --from 688f752d", 10),
         Row("backup", "./dev backup-test", 20, (S3,)),
-        Row("compat", "./dev compat", 60),
+        Row("compat", "./dev compat --jobs 3", 45, (NAMESPACES,)),
         Row("endure", "./dev endure", 20),
         Row("debian-13", "./dev debian13-test", 15, (NAMESPACES, DEBIAN)),
         Row("arm64", "./dev arm64-test", 45, (NAMESPACES, DEBIAN, EMULATION)),

@@ -89,6 +89,14 @@ def explain(suite, name, reason):
     return next((text for pattern, text in EXPLAINED if re.match(pattern, f"{suite}/{name}")), reason)
 
 
+def unexplained_failures(results):
+    return [f"{suite}/{name}: {reason}" for suite, name, reason in tests_with(results, "failed") if reason not in dict(EXPLAINED).values()]
+
+
+def is_complete(part):
+    return bool(part["functions"]) and set(part.get("listed", ())) <= set(part["functions"])
+
+
 def rows(suite, part):
     """The lines of one suite in each of SECTIONS."""
     results = {suite: part}
@@ -112,8 +120,8 @@ def recorded_rows(text):
 
 
 def write(results, page):
-    """Puts the tables behind the page's marker. What stands before it is written by hand. A suite without results keeps its rows."""
+    """Puts the tables behind the page's marker. What stands before it is written by hand. A suite that lacks results keeps its rows."""
     head, recorded = page.read_text().split(MARKER)
-    suites = {**recorded_rows(recorded), **{suite: rows(suite, part) for suite, part in results.items() if part["functions"]}}
+    suites = {**recorded_rows(recorded), **{suite: rows(suite, part) for suite, part in results.items() if is_complete(part)}}
     sections = ["\n".join([heading, *(line for lines in suites.values() for line in lines[number])]) for number, (heading, _) in enumerate(SECTIONS)]
     page.write_text("\n\n".join([head + MARKER, *sections]) + "\n")

@@ -7,7 +7,8 @@ crashes spoils no other. Results go to build/compat/results.json after each test
 
 usage: test/compat/suites/run.py [--only REGEX] [--resume] [--jobs N] [--build-dir build/release]
 
---only runs the tests whose SUITE/NAME matches, and keeps the results of the others. --resume leaves out what has a result."""
+--only runs the tests whose SUITE/NAME matches, and keeps the results of the others. --resume leaves out what has a result.
+The page gets only suites whose tests all have a result. The exit code is 1 if a test has failed, except for a known fault of the test."""
 import argparse
 import collections
 import concurrent.futures
@@ -170,6 +171,7 @@ def main():
                                 cwd=folder, stdout=subprocess.PIPE, text=True, check=True)
         names = [name for name in listed.stdout.split() if name.startswith("Test")]
         of_suite = results.setdefault(suite.name, {"version": suite.version, "functions": {}})["functions"]
+        results[suite.name]["listed"] = names
         names = [name for name in names if re.search(options.only, f"{suite.name}/{name}") and not (options.resume and name in of_suite)]
         launcher = OWN_NETWORK if options.jobs > 1 else []
         running = {pool.submit(run_with_control, suite, program, folder, name, etcd, launcher): name for name in names}
@@ -181,6 +183,8 @@ def main():
                   f" in {of_suite[name]['seconds']} s", flush=True)
             save(results)
     report.write(results, ROOT / "docs/compatibility.md")
+    if failed := report.unexplained_failures(results):
+        sys.exit("\n".join([*failed, f"compat: {len(failed)} failed; their output is in {(FOLDER / 'logs').relative_to(ROOT)}"]))
 
 
 if __name__ == "__main__":
