@@ -81,8 +81,9 @@ net::Awaitable<void> crowd_the_share(net::Executor executor) {
   co_await net::sleep_for(base::milliseconds(30));
   CHECK(rig.pairs_read == 0);
   CHECK(rig.answers.held_bytes() == rig.answers.bytes_max());
+  // Outside their range, since a slow reader may come after it.
   const auto small =
-      co_await rig.service.txn({{}, {{kv::PutRequest{"k99", "v"}}, {kv::RangeRequest{"k99", ""}}}, {}}, &rig.context);
+      co_await rig.service.txn({{}, {{kv::PutRequest{"z", "v"}}, {kv::RangeRequest{"z", ""}}}, {}}, &rig.context);
   CHECK(small.has_value());
   stalled.hold(0);
   co_await readers.join();
