@@ -9,6 +9,7 @@
 
 #include "base/assert.hpp"
 #include "base/small_file.hpp"
+#include "log/planner.hpp"
 #include "log/segment_files.hpp"
 #include "log/volume.hpp"
 

@@ -10,7 +10,7 @@ from unittest import mock
 
 import harness
 
-NEEDS_EPOLL = "its members fall back to whitewater-epoll, and the sanitizers' presets build one reactor"
+NEEDS_EPOLL = "its members fall back to whitewater-epoll, which asan-test and tsan-test do not build"
 UNFIT_SCENARIOS = {
     "clock.wall_clock_steps": "libfaketime and tcmalloc cannot be loaded before the sanitizer's runtime",
     "doctor.doctor_sees_another_clock": "libfaketime cannot be loaded before the sanitizer's runtime",
