@@ -28,6 +28,12 @@ def are_in(build_dir):
     return cache.exists() and re.search(r"^WHITEWATER_SANITIZER:\w+=\w", cache.read_text(), re.MULTILINE) is not None
 
 
+def symbolized(report):
+    def named(frame):
+        return subprocess.run(["llvm-symbolizer-19", "--pretty-print", f"--obj={frame[1]}", frame[2]], capture_output=True, text=True).stdout.strip()
+    return re.sub(r"(?m)(/\S+) (0x[0-9a-f]+)$", named, report) if shutil.which("llvm-symbolizer-19") else report
+
+
 @contextlib.contextmanager
 def watching(scenario):
     """Scenarios give each process an environment of its own, so the sanitizers' options are added where all of them start."""
@@ -38,6 +44,8 @@ def watching(scenario):
         options = {f"{kind}_OPTIONS": f"{os.environ.get(f'{kind}_OPTIONS', '')}:log_path={folder}/report" for kind in ("ASAN", "UBSAN", "TSAN")}
         options["UBSAN_OPTIONS"] += ":print_stacktrace=1"
         options["TSAN_OPTIONS"] += f":suppressions={shutil.copy(harness.ROOT / 'test/tsan.supp', folder)}"
+        # The symbolizer would stop a member for seconds, also for a report that is then suppressed.
+        options["TSAN_OPTIONS"] += ":symbolize=0:stack_trace_format='    #%n %m %o'"
 
         class Watched(subprocess.Popen):
             def __init__(self, *arguments, env=None, **more):
@@ -49,4 +57,4 @@ def watching(scenario):
         finally:
             reports = list(filter(REPORT.search, (path.read_text(errors="replace") for path in sorted(pathlib.Path(folder).glob("report*")))))
             if reports:
-                raise harness.Failure(f"a sanitizer has reported in {len(reports)} processes; the first:\n{reports[0][:20_000]}")
+                raise harness.Failure(f"a sanitizer has reported in {len(reports)} processes; the first:\n{symbolized(reports[0][:20_000])[:30_000]}")

@@ -3,6 +3,7 @@ import pathlib
 import re
 import subprocess
 
+import harness
 from harness import Cluster, check, wait_for
 from manual import code, differences, rows
 
@@ -63,7 +64,8 @@ def scenario_threads_of_the_architecture(context):
         tasks = pathlib.Path(f"/proc/{member.process.pid}/task")
         names = [(task / "comm").read_text().strip() for task in tasks.iterdir()]
         program = (tasks.parent / "comm").read_text().strip()
-        check(names.count(program) <= 2, f"a thread beside the replica's and RocksDB's timer has no name: {names}")
+        unnamed_max = 3 if harness.IS_SANITIZED else 2  # ThreadSanitizer has a thread of its own
+        check(names.count(program) <= unnamed_max, f"a thread beside the replica's and RocksDB's timer has no name: {names}")
         # The kernel's workers for io_uring are listed too.
         own = {re.sub(r"-\d+$", "-N", name) for name in names if name != program and not name.startswith("iou-")}
         check("passwords" in own and all(f"`{name}`" in table for name in own), f"the threads are {sorted(own)}")

@@ -106,6 +106,7 @@ def start_behind_the_log(cluster):
     def says(text):
         check(away.is_running(), f"{away.name} ended: {away.last_lines()}")
         return sum(text in line for line in away.process.lines()[start:])
+    leader = cluster.leader()  # the load may have caused an election
     away.start()
     return leader, away, says
 
