@@ -10,15 +10,9 @@ from unittest import mock
 
 import harness
 
-NEEDS_EPOLL = "its members fall back to whitewater-epoll, which asan-test and tsan-test do not build"
 UNFIT_SCENARIOS = {
     "clock.wall_clock_steps": "libfaketime and tcmalloc cannot be loaded before the sanitizer's runtime",
     "doctor.doctor_sees_another_clock": "libfaketime cannot be loaded before the sanitizer's runtime",
-    "bad_input.little_locked_memory": NEEDS_EPOLL,
-    "dev.builds_for_epoll_alone": NEEDS_EPOLL,
-    "dev.builds_for_epoll_on_demand": NEEDS_EPOLL,
-    "seccomp.io_uring_denied": NEEDS_EPOLL,
-    "seccomp.io_uring_denied_in_part": NEEDS_EPOLL,
 }
 REPORT = re.compile(r"(ERROR|FATAL|WARNING): \w+Sanitizer|runtime error:|Sanitizer: CHECK failed")
 

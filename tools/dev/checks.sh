@@ -208,7 +208,7 @@ run_sanitized_test() {
   python3 test/integration/run.py --list "$@" >/dev/null # refuses a wrong argument before the long build
   install_packages
   install_go
-  build_targets "$preset" whitewater etcd whitewater-load ww_linearizability ww_test_api_server
+  build_targets "$preset" whitewater whitewater-epoll etcd whitewater-load ww_linearizability ww_test_api_server
   integration_tests --build-dir "build/$preset" "$@"
 }
 
