@@ -46,8 +46,10 @@ def run_step(suite, name, function, limit_seconds, subject, diagnose):
     try:
         problem = problem_of(function, subject, limit_seconds)
     except Skip as reason:
-        say(f"skipped {suite}/{name}: {reason}")
-        return "skipped"
+        if os.environ.get("CI") != "true":
+            say(f"skipped {suite}/{name}: {reason}")
+            return "skipped"
+        problem = f"it was skipped, and with CI=true that fails: {reason}"
     if problem is None:
         say(f"ok      {suite}/{name} {time.monotonic() - started:.1f} s")
         return "ok"

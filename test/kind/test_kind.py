@@ -196,6 +196,7 @@ class Benchmark(unittest.TestCase):
     def test_what_was_not_measured_is_missed(self):
         self.assertFalse(any(map(Bar("x", "at most", 1).is_met, (None, math.nan, "0", True))))
 
+    @mock.patch.dict("os.environ", CI="")
     def test_a_scenario_ends_alone_and_what_it_measured_stays(self):
         """Each case: the value that the scenario sets, how it ends, what the report calls missed, and what is printed."""
         ended = "the scenario runs to its end"
@@ -212,10 +213,11 @@ class Benchmark(unittest.TestCase):
                 self.assertEqual(subject.recover.called, ended in missed)
                 self.assertIn(printed, output.getvalue())
 
-    def test_other_suites_end_at_a_failure_and_not_at_a_skip(self):
+    def test_other_suites_end_at_a_failure_and_in_ci_at_a_skip(self):
         functions = {"a": mock.Mock(side_effect=Skip()), "b": mock.Mock(side_effect=Failure()), "c": mock.Mock()}
-        with contextlib.redirect_stdout(io.StringIO()):
-            self.assertEqual(steps.run_in_order("x", {name: (one, 5) for name, one in functions.items()}, None, str), "b")
+        for ci, last in (("", "b"), ("true", "a")):
+            with mock.patch.dict("os.environ", CI=ci), contextlib.redirect_stdout(io.StringIO()):
+                self.assertEqual(steps.run_in_order("x", {name: (one, 5) for name, one in functions.items()}, None, str), last)
         functions["c"].assert_not_called()
 
     def test_scenarios_are_chosen_by_name(self):

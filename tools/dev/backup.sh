@@ -22,9 +22,9 @@ fetch_etcd_3_7() {
 fetch_s3_programs() {
   [ -x "$1/bin/weed" ] && return 0
   command -v micromamba >/dev/null ||
-    die "backup-test: rclone and SeaweedFS are missing. Put rclone and weed into $1/bin, or install micromamba, which fetches them from conda-forge"
+    die "rclone and SeaweedFS are missing. Put rclone and weed into $1/bin, or install micromamba, which fetches them from conda-forge"
   step "Fetching rclone and SeaweedFS into $1"
-  micromamba create --yes --quiet --prefix "$1" --channel conda-forge rclone seaweedfs || die "backup-test: they could not be fetched"
+  micromamba create --yes --quiet --prefix "$1" --override-channels --channel conda-forge rclone seaweedfs || die "rclone and SeaweedFS could not be fetched"
 }
 
 run_backup_test() {

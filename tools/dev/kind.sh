@@ -57,6 +57,7 @@ kind_run() {
   require_docker
   [ "$1" = control-plane ] || [ "$1" = move ] || use_cluster
   [ "$1" != discovery ] || build_judge
+  if [ "$1" = backup ] && command -v micromamba >/dev/null; then fetch_s3_programs "$PWD/.deps/s3"; fi
   python3 test/kind/run.py "$@"
 }
 
