@@ -12,7 +12,8 @@ def read(chart, name):
 
 
 def write(chart, name, files):
-    chart.kube.apply({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}, "stringData": files})
+    """On the server's side, because kubectl warns about a Secret that the chart has made."""
+    chart.kube.apply({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}, "stringData": files}, "--server-side", "--force-conflicts")
 
 
 def new_key():
