@@ -108,12 +108,14 @@ TEST_CASE("a client that goes during its first look at the queue leaves no new k
 TEST_CASE("who waits for a lock at a member that stops is told so, and leaves no key") {
   run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     Queue queue(executor);
-    co_await queue.grant({1, 2});
+    co_await queue.grant({1, 2, 3});
     co_await queue.lock(1);
     queue.clients.spawn(queue.lock(2));
+    co_await net::sleep_for(base::milliseconds(30));  // this client waits already, and the next one does not yet
+    queue.clients.spawn(queue.lock(3));
     queue.turns.end_waits();
     CHECK(co_await eventually([&] { return queue.clients.running_count() == 0; }));
-    CHECK(queue.events == "1 holds etcdserver: server stopped ");
+    CHECK(queue.events == "1 holds etcdserver: server stopped etcdserver: server stopped ");
     CHECK(co_await queue.waiting("job") == 1);
     co_await queue.end();
   });
