@@ -292,8 +292,6 @@ void FoundingFsm::evaluate_coordinator(base::Instant now, const Round& round, Pr
     if (has_settled(now, std::move(proposal.set), proposal.basis) && is_changed) {
       return drop_preparation("the founders are not those of the prepared set any more, or not at its addresses");
     }
-  } else {
-    settling_ = {};
   }
   if (heard_.empty() && waiting_.empty()) return report_drives();
   set_status(BootstrapPhase::preparing, heard_.empty() ? waiting_ : describe_heard());

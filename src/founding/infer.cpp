@@ -20,7 +20,6 @@ void FoundingFsm::evaluate_inferred(base::Instant now, const Round& round, Propo
                       proposal.next_step);
   }
   if (!proposal.obstacle.empty()) {
-    settling_ = {};
     return set_status(BootstrapPhase::looking, proposal.obstacle + how_to_state, proposal.next_step);
   }
   auto& set = proposal.set;
