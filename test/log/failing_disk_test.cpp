@@ -95,10 +95,11 @@ TEST_CASE("S10 on btrfs a write that is reported as done is on the disk") {
                       DataDirOptions options;
                       options.path = disk.path();
                       const bool direct_io = DataDir::open(options).has_direct_io();
+                      // With O_DIRECT a lost write shows only now and then, so the choice itself is checked.
+                      if (!expect(!direct_io, "O_DIRECT is not used")) return false;
                       const auto made = make_segment({disk.path(), 0, log_segment_bytes_min, direct_io, 0, nullptr});
                       if (!expect(made.has_value() && disk.start_failing(), "the disk fails")) return false;
-                      const auto strategy = direct_io ? Strategy::thread : Strategy::buffered;
-                      const auto done = write_batches(made->get(), strategy);
+                      const auto done = write_batches(made->get(), Strategy::buffered);
                       if (!expect(done.size() == batches_max, "the writes complete")) return false;
                       ::posix_fadvise(made->get(), 0, 0, POSIX_FADV_DONTNEED);
                       const AlignedBytes block = allocate_aligned(block_bytes);
