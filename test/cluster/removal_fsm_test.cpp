@@ -73,6 +73,19 @@ TEST_CASE("0009: a member that was away learns of its removal from a member that
   CHECK(fsm.how() == "member-2 says so");
 }
 
+TEST_CASE("0009: a new member is not removed by a member that has not committed its addition yet") {
+  SoloStart start;
+  start.id = 4;
+  start.log = make_log({1, 1});
+  start.log.push_back(core::test::make_configuration_entry(1, 3, make_configuration({1, 2, 3}, {}, {4})));
+  const SoloEnv env(start);
+  RemovalFsm fsm;
+  fsm.on_told(env.now, env.node, told(2, 2, {1, 2, 3}));
+  CHECK(fsm.how().empty());
+  fsm.on_told(env.now, env.node, told(2, 4, {1, 2, 3}));
+  CHECK(fsm.how() == "member-2 says so");
+}
+
 TEST_CASE("0009: a member with entries that no configuration names begins anew when no leader calls it") {
   // Intent: the entry that added it was lost with its leader, and nobody takes in a member that holds entries.
   Unnamed member;
