@@ -96,3 +96,13 @@ def stop_apiserver(members, seconds):
         sleep_aloud("the API server is away", seconds)
     docker_nodes.wait_for_controllers(members.kube)
     members.wait_whole(count)
+
+
+def wait_for_kubelets(members):
+    """After the API server was away, each kubelet watches its pods again at a time of its own, up to a minute later. Until then, pods
+    that are deleted together end one after the other."""
+    mark = f"mark-{time.time_ns()}"
+    members.kubectl("annotate", "pods", "-l", members.kube.selector, "--overwrite", f"test={mark}")
+    nodes = {pod["spec"]["nodeName"] for pod in members.kube.pods().values()}
+    wait_for("the kubelets watch their pods",
+             lambda: all(mark in members.kubectl("get", "--raw", f"/api/v1/nodes/{node}/proxy/pods").stdout for node in nodes), 180, 2)

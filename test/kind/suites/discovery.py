@@ -141,6 +141,7 @@ def apiserver(trial):
     with trial.disturbance("API server away") as seen:
         faults.stop_apiserver(trial, 120)
     check(not seen["not_served"], f"{seen['not_served']} operations failed while the API server was away")
+    faults.wait_for_kubelets(trial)
 
 
 def verify(trial):
