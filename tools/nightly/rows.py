@@ -18,6 +18,7 @@ class Row:
 
 
 DOCKER = Need("Docker", "docker info")
+COMPOSE = Need("Docker Compose", "docker compose version || command -v docker-compose")
 CLUSTER = Need("kubectl, and kind or KUBECONFIG", 'command -v kubectl && { command -v kind || [ -n "${KUBECONFIG:-}" ]; }')
 NAMESPACES = Need("root", '[ "$(id -u)" = 0 ] && unshare --mount --pid --net --fork true')
 DEBIAN = Need("Debian", "grep -qx ID=debian /etc/os-release")
@@ -51,7 +52,7 @@ def all_rows(root: pathlib.Path) -> list[Row]:
         Row("endure", "./dev endure", 20),
         Row("debian-13", "./dev debian13-test", 15, (NAMESPACES, DEBIAN)),
         Row("arm64", "./dev arm64-test", 45, (NAMESPACES, DEBIAN, EMULATION)),
-        Row("package", f"{ON_CLUSTER} && ./dev package --check", 45, (DOCKER, CLUSTER)),
+        Row("package", f"{ON_CLUSTER} && ./dev package --check", 45, (DOCKER, COMPOSE, CLUSTER)),
         *(Row(f"kind-{suite}", f"{ON_CLUSTER} && ./dev kind test {suite}", 40, (DOCKER, CLUSTER)) for suite in ("discovery", "chart", "tls")),
         Row("kind-backup", f"{ON_CLUSTER} && ./dev kind test backup", 20, (DOCKER, CLUSTER, S3)),
         *(Row(f"kind-{suite}", f"{IMAGES} && ./dev kind test {suite}", 30, (DOCKER,)) for suite in ("move", "control-plane")),
