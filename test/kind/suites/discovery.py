@@ -15,10 +15,11 @@ import guide
 from examples import HEADLESS, OPTIONS
 from kube import check, say, wait_for
 from loads import History
+from members import started_at
 from report import PAGE, Report
 from steps import run_in_order
 
-FORM_SECONDS_MAX = 30
+FORM_SECONDS_MAX = 25  # from the start of the last pod; how long Kubernetes takes to start five is not judged
 SRV = f"_raft._tcp.{HEADLESS}"
 
 
@@ -59,11 +60,11 @@ def form(trial):
     trial.kubectl("apply", "-f", "-", stdin=text, seconds=60)
     with trial.watched():
         trial.wait_whole(5, 150)
-    seconds = trial.wait_write() - applied
-    trial.row["Start"] = f"{seconds:.0f} s"
+    written = trial.wait_write()
+    trial.row["Start"] = f"{written - applied:.0f} s"
     trial.check_one_cluster()
-    # With volumes it is the storage class that takes the time.
-    check(trial.option.has_volumes or seconds < FORM_SECONDS_MAX, f"the first write came after {seconds:.1f} s, not within {FORM_SECONDS_MAX} s")
+    seconds = written - max(started_at(pod) for pod in trial.kube.pods().values())
+    check(seconds < FORM_SECONDS_MAX, f"the first write came {seconds:.1f} s after the last pod's start, not within {FORM_SECONDS_MAX} s")
 
 
 def follow_the_guide(trial):
