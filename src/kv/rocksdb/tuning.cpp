@@ -95,6 +95,7 @@ rocksdb::Options make_options(const RocksdbOptions& options) {
   // in the next level, stay below that.
   out.target_file_size_base = 8UL << 20;
   out.max_bytes_for_level_base = 16UL << 20;
+  out.level_compaction_dynamic_level_bytes = false;  // RocksDB 8.4 and later would size the levels by themselves
   out.max_compaction_bytes = 32UL << 20;
   out.table_properties_collector_factories.push_back(std::make_shared<EraseCollectorFactory>(options.directory));
   out.periodic_compaction_seconds = 0;  // with a compaction filter RocksDB would rewrite every table once a month
