@@ -39,6 +39,20 @@ struct Tables {
     }
   }
 
+  // Tables are moved by a thread of low priority, which a busy machine runs late.
+  void wait_for_tables_in_level_1(std::ptrdiff_t count) const {
+    for (int i = 0; i < 6000; ++i) {
+      rocksdb::DB* opened = nullptr;
+      std::vector<rocksdb::LiveFileMetaData> tables;
+      if (rocksdb::DB::OpenForReadOnly(rocksdb::Options(), options.directory, &opened).ok()) {
+        std::unique_ptr<rocksdb::DB>(opened)->GetLiveFilesMetaData(&tables);
+      }
+      if (std::ranges::count(tables, 1, &rocksdb::LiveFileMetaData::level) >= count) return;
+      std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    }
+    FAIL("the tables stay in level 0");
+  }
+
   // What RocksDB itself sees in the closed store.
   struct Contents {
     std::vector<rocksdb::LiveFileMetaData> tables;  // by their numbers
@@ -71,6 +85,7 @@ bool is_as_flushed(const rocksdb::LiveFileMetaData& table) { return table.smalle
 TEST_CASE("0019: full tables move down the levels without being rewritten") {
   Tables store;
   store.fill(10);
+  store.wait_for_tables_in_level_1(3);
   const std::uint64_t hash = store.h->store().hash();
   const auto tables = store.close().tables;
   CHECK(tables.size() >= 10);
@@ -129,6 +144,7 @@ TEST_CASE("S55: a repair refuses an inventory that lacks a table in the middle o
 TEST_CASE("S55: a scan that meets a damaged first block of a table fails, and does not leave the table out") {
   Tables store;
   store.fill(10);
+  store.wait_for_tables_in_level_1(3);
   auto tables = store.close().tables;
   std::erase_if(tables, [](const auto& table) { return table.level != 1; });
   REQUIRE(tables.size() >= 3);
