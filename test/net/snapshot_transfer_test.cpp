@@ -1,6 +1,7 @@
 // Whole snapshot transfers on loopback: content, refusals, resumption, back-pressure, time-outs, damage, cancellation.
 #include <algorithm>
 #include <charconv>
+#include <cstring>
 
 #include "net/peer/snapshot_sender.hpp"
 #include "net/peer_fixture.hpp"
@@ -20,7 +21,10 @@ constexpr std::size_t chunk_bytes = 10'000;
 std::string content_of(std::size_t size_bytes) {
   base::Rng rng(size_bytes);
   std::string content(size_bytes, '\0');
-  for (auto& byte : content) byte = static_cast<char>(rng.next());
+  for (std::size_t at = 0; at < size_bytes; at += sizeof(std::uint64_t)) {
+    const std::uint64_t word = rng.next();
+    std::memcpy(&content[at], &word, std::min(sizeof word, size_bytes - at));
+  }
   return content;
 }
 
@@ -418,9 +422,9 @@ TEST_CASE("a receiver that stalls at any point is given up after its time-out") 
       }
     }
     // One that reads nothing: the socket's buffers fill, and the write ends.
-    options.chunk_bytes = snapshot_chunk_bytes_max;
+    options.chunk_bytes = 1UL << 20;
     options.window_chunks = 64;
-    Sending sending(executor, acceptor.local_endpoint(), 20 * snapshot_chunk_bytes_max, options);
+    Sending sending(executor, acceptor.local_endpoint(), options.window_chunks * options.chunk_bytes, options);
     auto stream = co_await accept_by_hand(&acceptor);
     co_await answer(stream.get(), FrameType::snapshot_offer_reply, accepted);
     co_await sending.join();
