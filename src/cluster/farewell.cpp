@@ -41,6 +41,8 @@ net::Awaitable<void> Farewell::depart(bool is_for_good, base::Instant give_up) {
     if (is_for_good && is_removed) identity_.store_removed(pod_uid_);
     if (may_go || is_removed || membership_.is_left_alone()) co_return;
     if (net::now() >= give_up) break;
+    // A leader may be waiting for a new member that cannot find it: DNS has no name for a pod that is being deleted.
+    (void)co_await replica_.hand_over(std::min(departure_limit, remaining()));
     co_await net::sleep_for(goodbye_pause);
   }
   sink_.warn("server", "stopping without the leader's consent: shutdown_timeout_ms is over");

@@ -26,8 +26,8 @@ class Farewell {
            Membership& membership, runtime::Peers& peers, MemberTransport& transport, base::LogSink& sink);
 
   // Repeats the good-bye until the leader says that nothing is left to be done for it and that the other members are a
-  // majority without this one, or until `give_up`. If this member leads, it goes on leading meanwhile. `is_for_good`:
-  // the leader removes this member.
+  // majority without this one, or until `give_up`. A leader that has to wait hands over to a member that stays.
+  // `is_for_good`: the leader removes this member.
   net::Awaitable<void> depart(bool is_for_good, base::Instant give_up);
   // Says good-bye once to all members, because any of them may lead next. True when another member leads and lets this
   // one go.

@@ -333,6 +333,24 @@ def scenario_rolling_restart_without_disks_in_a_hurry(context):
     restart_all(context, is_disk_lost=True, pause_seconds=0.1)
 
 
+def scenario_stopping_leader_without_a_name(context):
+    """A follower comes back without its disk while the leader stops. Kubernetes has taken the leader's name from DNS, so the new member
+    cannot ask it to be added. It must have its vote before the leader ends."""
+    with Cluster(context, environment=DEFAULTS) as cluster:
+        cluster.start()
+        cluster.put("before", "x")
+        leader = cluster.leader()
+        emptied, staying = (member for member in cluster.members if member is not leader)
+        check(emptied.stop() == 0, emptied.last_lines())
+        shutil.rmtree(emptied.data_dir)
+        cluster.dns.serve([emptied.ordinal, staying.ordinal])
+        leader.process.child.terminate()
+        emptied.start()
+        check(leader.wait_exit(30) == 0, leader.last_lines())
+        check(not any("without the leader's consent" in line for line in leader.process.lines()), f"history: {history(staying)}")
+        cluster.put("after", "x", via=emptied)
+
+
 def scenario_rolling_restart_without_pause(context):
     """The same with disks that stay."""
     restart_all(context, is_disk_lost=False, pause_seconds=0.1)
