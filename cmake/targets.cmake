@@ -12,8 +12,10 @@ endif()
 # Precompiled headers: one per set of flags, shared by all targets with these flags; a third of a clean build's time. They hold
 # nothing of our own, so that a changed header rebuilds only who includes it. All targets define the same macros for them.
 # The preset `dev` builds without them, which shows a source that does not include what it uses.
-set(WHITEWATER_PCH_STANDARD <algorithm> <array> <chrono> <cstdint> <deque> <functional> <map> <memory> <optional> <set> <span>
-    <string> <string_view> <utility> <variant> <vector> <boost/system/result.hpp> <fmt/format.h>)
+set(WHITEWATER_PCH_STANDARD <algorithm> <array> <charconv> <chrono> <cstdint> <deque> <filesystem> <fstream> <functional> <list> <map>
+    <memory> <optional> <ranges> <set> <span> <string> <string_view> <thread> <utility> <variant> <vector>
+    <boost/circular_buffer.hpp> <boost/container/small_vector.hpp> <boost/container/static_vector.hpp> <boost/intrusive/list.hpp>
+    <boost/json/value.hpp> <boost/system/result.hpp> <boost/unordered/unordered_flat_map.hpp> <fmt/format.h>)
 set(WHITEWATER_PCH_ASIO any_completion_handler as_tuple awaitable bind_cancellation_slot cancellation_signal co_spawn compose deferred
     io_context ip/tcp post this_coro use_awaitable write)
 list(TRANSFORM WHITEWATER_PCH_ASIO REPLACE ".+" "<boost/asio/\\0.hpp>")
