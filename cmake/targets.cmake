@@ -49,13 +49,14 @@ endfunction()
 
 # ww_library(NAME [ASIO] [COLD] SOURCES a.cpp ... LINK ww_base ...)
 # ASIO: it has coroutines on the reactor. Without it the library is pure, or blocks.
-# COLD: no request of a client waits for this code, so it is optimised less. It is then smaller and compiles faster.
+# COLD: no request of a client waits for this code, so it is optimised less. A unity build compiles all its sources as one.
 function(ww_library name)
   cmake_parse_arguments(ARG "ASIO;COLD" "" "SOURCES;LINK" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
   ww_common(${name})
   if(ARG_COLD)
     target_compile_options(${name} PRIVATE ${WHITEWATER_COLD_OPTIONS})
+    set_target_properties(${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
   endif()
   if(ARG_ASIO)
     target_precompile_headers(${name} REUSE_FROM ww_pch_asio)

@@ -1,5 +1,4 @@
-# The commands. None links a reactor, so they are compiled once. Sources with the same heavy headers stand together, so
-# that a unity build reads those once: CLI11, then protobuf's messages, then the backups.
+# The commands. None links a reactor, so they are compiled once.
 ww_library(ww_cli COLD
   SOURCES parser.cpp ask.cpp child_process.cpp client_flags.cpp command.cpp commands.cpp discover_report.cpp doctor_report.cpp
           input.cpp local_commands.cpp output.cpp print.cpp quoted_text.cpp scale_plan.cpp stop.cpp entry_line.cpp log_commands.cpp
