@@ -1,5 +1,7 @@
 """Who is a member: joining, leaving, being replaced, and what that costs the clients."""
 import collections
+import concurrent.futures
+import contextlib
 import json
 import pathlib
 import random
@@ -133,20 +135,21 @@ def scenario_removed_member_answers_late_requests(context):
         cluster.start()
         one, leaving = cluster.members[0], cluster.members[2]
         command = subprocess.Popen([str(context.binary), "member", "remove", leaving.name, "--endpoints", f"{one.address}:{RAFT_PORT}"])
-        connected, answers, is_open = collections.deque(), [], True
-        give_up = time.monotonic() + 30
-        while (is_open or connected) and time.monotonic() < give_up:
-            if is_open:
+
+        def put_late(client):
+            time.sleep(0.7)
+            with contextlib.closing(client):
+                return client.call("/v3/kv/put", {"key": b64("late"), "value": b64("1")}).status
+
+        # A thread for each client: on one thread, slow writes would make the next clients later than the member waits.
+        with concurrent.futures.ThreadPoolExecutor(500) as clients, contextlib.suppress(NotConnected):
+            puts, give_up = [], time.monotonic() + 30
+            while time.monotonic() < give_up:
                 client = Client(leaving.address, timeout=10)
-                try:
-                    client.connect()
-                    connected.append((time.monotonic() + 0.7, client))
-                except NotConnected:
-                    is_open = False
-            # All that are due: with one in each round, slow writes would make the clients later and later.
-            while connected and connected[0][0] <= time.monotonic():
-                answers.append(connected.popleft()[1].call("/v3/kv/put", {"key": b64("late"), "value": b64(str(len(answers)))}).status)
-            time.sleep(0.01)
+                client.connect()
+                puts.append(clients.submit(put_late, client))
+                time.sleep(0.01)
+        answers = [put.result() for put in puts]
         check(command.wait(20) == 0, "member remove")
         check(len(answers) > 30 and set(answers) == {200}, f"{len(answers)} answers: {collections.Counter(answers)}")
 
