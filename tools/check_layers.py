@@ -19,6 +19,7 @@ MAY_INCLUDE = {
     "kv/rocksdb": {"base", "kv"},
     "backup": {"base", "kv"},
     "replica": {"base", "core", "kv", "log"},
+    "repair": {"base"},
     "net": {"base"},
     "net/backend": {"net"},
     "net/http": {"base", "net"},
@@ -35,7 +36,8 @@ MAY_INCLUDE = {
     "auth": {"api/json", "base", "net"},
     "options": {"base", "core", "discovery", "discovery/dns", "discovery/kubernetes", "log", "net"},
     "watch": {"api", "base", "kv"},
-    "service": {"api", "api/json", "auth", "backup", "base", "core", "kv", "net", "replica", "service/call", "service/kv", "status", "watch"},
+    "service": {"api", "api/json", "auth", "backup", "base", "core", "kv", "net", "repair", "replica", "service/call", "service/kv",
+                "status", "watch"},
     "service/call": {"api", "base", "net", "replica", "service", "status"},
     "service/kv": {"api", "base", "kv", "net", "service", "service/call"},
     "service/remote": {"base", "net", "service/call"},
@@ -47,8 +49,8 @@ MAY_INCLUDE = {
     "client": {"api", "api/json", "base", "net", "net/http", "options", "status"},
     "cli": {"api", "api/json", "backup", "base", "client", "core", "discovery", "discovery/kubernetes", "kv", "log", "net", "options", "runtime", "status"},
     "etcd": {"api", "backup", "base", "log", "net", "options"},
-    "server": {"api", "auth", "backup", "base", "cli", "cluster", "discovery", "kv", "kv/rocksdb", "log", "net", "options", "replica", "runtime",
-               "server/frontend", "server/peering", "server/status", "service", "status"},
+    "server": {"api", "auth", "backup", "base", "cli", "cluster", "discovery", "kv", "kv/rocksdb", "log", "net", "options", "repair", "replica",
+               "runtime", "server/frontend", "server/peering", "server/status", "service", "status"},
     "server/frontend": {"base", "discovery/dns", "gateway/grpc", "gateway/http", "net", "net/http", "net/http2", "net/peer", "options", "server",
                         "service", "service/remote", "status"},
     "server/peering": {"api", "backup", "base", "cluster", "core", "discovery", "discovery/kubernetes", "kv", "net", "net/http", "net/peer",
@@ -106,7 +108,7 @@ ASIO_FOR_ALL = {f"boost/asio/{name}.hpp" for name in """
 BACKEND_TYPE = re.compile(r"\b([Tt]cp|stream_protocol)::(socket|acceptor|resolver|iostream)\b|\basio::(basic_|steady_timer)")
 
 # The folders that are pure as a whole, and those that do I/O as a whole.
-PURE_FOLDERS = {"core", "replica", "api", "status", "ui", "watch"}
+PURE_FOLDERS = {"core", "replica", "repair", "api", "status", "ui", "watch"}
 IO_FOLDERS = re.compile(r"(gateway|kv/rocksdb|runtime|server|service)/")
 
 # The I/O half of a folder that has both halves: one line "folder/file  reason" each, patterns allowed. Everything else in

@@ -136,6 +136,13 @@ struct Options {
   bool lease_reads = false;
   bool serve_before_catch_up = false;
 
+  // Damage: how it is looked for, and whether it is mended.
+  bool auto_repair = false;
+  std::uint64_t repairs_per_day_max = 0;
+  std::uint64_t scrub_rate_bytes = 0;  // 0: neither a scrub nor a comparison runs by itself
+  std::uint64_t scrub_interval_ms = 0;
+  bool initial_check = false;
+
   // The log on disk.
   log::Strategy log_strategy = log::Strategy::automatic;
   std::uint64_t log_segment_bytes = 0;

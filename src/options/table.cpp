@@ -217,6 +217,22 @@ std::vector<OptionRow> make_table() {
        "answer linearizable reads on the leader's lease instead of asking a majority each time; trusts that clocks run "
        "at the same speed within a tenth; the same on every member, changed only while all are stopped"},
 
+      {"auto_repair", "WHITEWATER_AUTO_REPAIR", "Damage", &O::auto_repair, "true",
+       "a member with damaged data mends it from the other members; false: it stays up, not ready, until a person acts",
+       0, 0, none, live},
+      {"repairs_per_day_max", "WHITEWATER_REPAIRS_PER_DAY_MAX", "Damage", &O::repairs_per_day_max, "5",
+       "after so many repairs within 24 hours the disk counts as worn, and the next damage is not mended", 1, 1000,
+       none, live},
+      {"scrub_rate_bytes", "WHITEWATER_SCRUB_RATE_BYTES", "Damage", &O::scrub_rate_bytes, "1MiB",
+       "bytes a second that the scrub reads from the disk, and as many for the comparison with other members; 0: both "
+       "run only on `whitewater check`",
+       0, 1024 * gib, bytes, live},
+      {"scrub_interval_ms", "WHITEWATER_SCRUB_INTERVAL_MS", "Damage", &O::scrub_interval_ms, "86400000",
+       "a whole scrub and a whole comparison end at least this often: they read faster than scrub_rate_bytes if need be",
+       1000, 365ULL * 86400000, ms, live},
+      {"initial_check", "WHITEWATER_INITIAL_CHECK", "Damage", &O::initial_check, "false",
+       "after a start, serve no client until the store has been compared with the members that answer"},
+
       {"log_strategy", "WHITEWATER_LOG_STRATEGY", "Log", &O::log_strategy, "auto",
        "how the log is written; auto takes the fastest way that is allowed here"},
       {"log_segment_bytes", "WHITEWATER_LOG_SEGMENT_BYTES", "Log", &O::log_segment_bytes, "16MiB",

@@ -76,6 +76,10 @@ class ReplicaLoop final : public service::ReplicaAccess {
   [[nodiscard]] const core::Node& node() const override { return fsm_.replica().node(); }
   [[nodiscard]] const kv::Store& store() const override { return fsm_.replica().store(); }
   [[nodiscard]] bool has_caught_up() const override { return fsm_.catch_up().has_caught_up(); }
+  [[nodiscard]] bool is_store_damaged() const override {
+    const auto failure = store().failure();
+    return failure && failure->is_damage;
+  }
   [[nodiscard]] bool is_space_used_up() const override {
     return fsm_.is_volume_full() || fsm_.is_quota_used_up() || fsm_.is_index_full();
   }

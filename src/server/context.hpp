@@ -16,6 +16,7 @@
 #include "net/watchdog.hpp"
 #include "options/memory_budget.hpp"
 #include "options/options.hpp"
+#include "repair/report.hpp"
 #include "status/server_metrics.hpp"
 
 namespace whitewater::server {
@@ -41,6 +42,8 @@ struct Condition {
   bool is_orphaned = false;                 // the cluster that it waited to be added to is gone
   std::string foreign_data;                 // why this member does not begin: its data belongs elsewhere
   std::string returned_disk;                // what happened to it, for the rest of this run
+  repair::Report damage;
+  bool awaits_initial_check = false;  // initial_check is set, and the first comparison of this run has not ended
 };
 
 struct Context {

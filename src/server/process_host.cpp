@@ -207,4 +207,18 @@ net::Awaitable<std::optional<api::Status>> ProcessHost::allow_large_request(std:
 
 net::Awaitable<bool> ProcessHost::drain(base::Duration limit) { return parts_.ending.drain(limit); }
 
+std::vector<repair::MemberReport> ProcessHost::damage_reports() {
+  return {{.id = node(), .name = parts_.peering->advertise, .report = parts_.context.condition.damage}};
+}
+
+net::Awaitable<std::vector<repair::MemberReport>> ProcessHost::check(bool /*begins*/) { co_return damage_reports(); }
+
+bool ProcessHost::is_disputed() const {
+  return parts_.context.condition.damage.condition == repair::Condition::disputed;
+}
+
+void ProcessHost::begin_proof() {}
+
+net::Awaitable<bool> ProcessHost::await_proof() { co_return !is_disputed() && !replica()->is_store_damaged(); }
+
 }  // namespace whitewater::server

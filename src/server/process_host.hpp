@@ -31,6 +31,11 @@ class ProcessHost final : public service::Host {
   net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId lease) override;
   net::Awaitable<std::optional<api::Status>> allow_large_request(std::size_t request_bytes) override;
   net::Awaitable<bool> drain(base::Duration limit) override;
+  std::vector<repair::MemberReport> damage_reports() override;
+  net::Awaitable<std::vector<repair::MemberReport>> check(bool begins) override;
+  bool is_disputed() const override;
+  void begin_proof() override;
+  net::Awaitable<bool> await_proof() override;
 
  private:
   net::Awaitable<base::Result<base::NodeId>> keep_place(cluster::MemberAttributes row, std::string address);

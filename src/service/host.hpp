@@ -14,6 +14,7 @@
 #include "core/node.hpp"
 #include "kv/store.hpp"
 #include "net/reactor.hpp"
+#include "repair/report.hpp"
 #include "replica/pending.hpp"
 #include "service/space_alarm.hpp"
 #include "service/waiter.hpp"
@@ -56,8 +57,11 @@ class ReplicaAccess {
   [[nodiscard]] virtual const core::Node& node() const = 0;
   // Another object after a snapshot was installed: ask for it anew after each wait.
   [[nodiscard]] virtual const kv::Store& store() const = 0;
-  // Since this process began, the store has once been as far as a leader.
+  // Since this process began, or since the last repair, the store has once been as far as a leader.
   [[nodiscard]] virtual bool has_caught_up() const = 0;
+  // The store is damaged, or a repaired one is not yet as far as the damaged one was. No client may be told anything of it,
+  // and its users and roles prove nothing: after a start it is an empty stand-in.
+  [[nodiscard]] virtual bool is_store_damaged() const = 0;
   // The volume is almost full, the store has grown to its quota, or its index to its share of the memory: what needs more
   // space is refused, what gives some back is not.
   [[nodiscard]] virtual bool is_space_used_up() const = 0;
@@ -119,6 +123,16 @@ class Host {
   virtual net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId lease) = 0;
   // Not ready any more, and not the leader: true when that was done within `limit`.
   virtual net::Awaitable<bool> drain(base::Duration limit) = 0;
+  // Of every member of the configuration, this one included, as of a second ago.
+  [[nodiscard]] virtual std::vector<repair::MemberReport> damage_reports() = 0;
+  // The same, asked now. With `begins`, each member first begins a scrub and a comparison at full speed.
+  virtual net::Awaitable<std::vector<repair::MemberReport>> check(bool begins) = 0;
+  // This member differs from another one, and no majority says which is right.
+  [[nodiscard]] virtual bool is_disputed() const = 0;
+  // Before the store is given to a backup: begins to compare it with other members, unless that has just been done.
+  virtual void begin_proof() = 0;
+  // When that has ended. False: this store is damaged, differs or is disputed. True also if no other member could answer.
+  virtual net::Awaitable<bool> await_proof() = 0;
 };
 
 // The header of an answer that is given now.

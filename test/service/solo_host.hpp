@@ -51,6 +51,8 @@ class SoloReplica final : public ReplicaAccess {
     if (holds_barriers) return waiter.wait_in(held_barrier);
     waiter.on_outcome(base::Result<void>(barrier_outcome));
   }
+  bool is_store_damaged() const override { return is_damaged; }
+  bool is_damaged = false;
   void pass_barrier() {
     holds_barriers = false;
     Waiter<base::Result<void>>* waiter = held_barrier;
@@ -147,6 +149,20 @@ class SoloHost final : public Host {
     ++drains;
     co_return true;
   }
+  std::vector<repair::MemberReport> damage_reports() override { return reports; }
+  net::Awaitable<std::vector<repair::MemberReport>> check(bool begins) override {
+    checks_begun += begins ? 1 : 0;
+    co_return reports;
+  }
+  bool is_disputed() const override { return has_dispute; }
+  void begin_proof() override { ++proofs_begun; }
+  net::Awaitable<bool> await_proof() override { co_return is_proven; }
+
+  std::vector<repair::MemberReport> reports;
+  int checks_begun = 0;
+  bool has_dispute = false;
+  int proofs_begun = 0;
+  bool is_proven = true;
 
   std::unique_ptr<SoloReplica> solo = std::make_unique<SoloReplica>();
   struct Lines final : base::LogSink {
