@@ -240,37 +240,6 @@ def scenario_newer_format(context):
         check(cluster.get("k") == "v", "the data is gone")
 
 
-def scenario_damaged_log(context):
-    """A byte changed in the middle of the log that was written long ago is refused or mended from the others, never served."""
-    with Cluster(context) as cluster:
-        cluster.start()
-        for i in range(200):
-            cluster.put(f"k/{i}", "v" * 2000)
-        member = cluster.members[2]
-        member.stop()
-        segments = sorted((path for path in member.data_dir.rglob("*") if path.is_file() and path.stat().st_size >= 1 << 20), key=str)
-        check(segments, f"no segment in {[str(p) for p in member.data_dir.rglob('*')]}")
-        damaged = False
-        for path in segments:
-            data = path.read_bytes()
-            at = data.find(b"k/50")
-            if at > 0:
-                damaged = True
-                path.write_bytes(data[:at] + b"k/5X" + data[at + 4:])
-                break
-        check(damaged, "the write is in no segment")
-        member.start()
-        deadline = time.monotonic() + 30
-        while time.monotonic() < deadline and member.is_running() and not member.is_ready():
-            time.sleep(0.05)
-        if member.is_running():
-            check(cluster.get("k/50", via=member, serializable=True) in ("v" * 2000, None), "damage was served")
-        else:
-            check(member.process.child.returncode == 4, f"exit {member.process.child.returncode}: {member.last_lines()}")
-            check("segment" in member.last_lines(1) and "offset" in member.last_lines(1), f"the place is not named: {member.last_lines()}")
-        check(cluster.get("k/50") == "v" * 2000, "the others were harmed")
-
-
 def scenario_read_only_directory(context):
     """A read-only file system is refused in words. Needs mount rights; without them a missing parent folder stands in."""
     with Cluster(context, count=1, environment={"WHITEWATER_BOOTSTRAP_SINGLE": "true"}) as cluster:

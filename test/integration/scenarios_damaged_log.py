@@ -2,8 +2,10 @@
 import shutil
 import time
 
+import damage
 from backups import run
 from harness import Cluster, check, wait_for
+from mending import Ledger, check_runs, mended, start_all, state_of, stop_all
 from scenarios_members_tls import wait_for_line
 
 BLOCK = 4096
@@ -116,31 +118,33 @@ def scenario_signals_during_a_stop(context):
 
 
 def scenario_in_every_member(context):
-    """A changed byte in each log costs nothing where the stores hold the entries. Where no member starts, each names the check of
-    the majority before it speaks of an empty disk."""
+    """A changed byte in each log costs nothing where the stores hold the entries. Where two members have lost their votes, all stay
+    up and none takes clients."""
     with Cluster(context) as cluster:
         cluster.start()
         write_keys(cluster, cluster.leader())
         for member in cluster.members:
             check_keys(cluster, member)
+        stop_all(cluster.members)
+        with mended(*cluster.members):
+            for member, key in zip(cluster.members, KEYS[5::5]):
+                overwrite(*place_of(member, key), b"V")
+            start_all(cluster.members)
         for member in cluster.members:
-            member.process.child.terminate()
-        for member, key in zip(cluster.members, KEYS[5::5]):
-            member.stop()
-            overwrite(*place_of(member, key), b"V")
-        cluster.start()
-        for member in cluster.members:
-            wait_for_line(member, "only in entries that the store holds")
             check_keys(cluster, member)
 
+        last, = Ledger().write(cluster.members[0], "last", 1)
+        for member in cluster.members:
+            check_keys(cluster, member)
         for member in cluster.members:
             member.kill()
         first, second, third = cluster.members
-        path, at = place_of(first, KEYS[20])
-        overwrite(path, at - at % BLOCK, bytes(BLOCK))
+        damage.zero(damage.in_log(first.data_dir, last))
         shutil.rmtree(second.data_dir / "log")
         (third.data_dir / "identity").unlink()
-        for member in cluster.members:
-            member.start()
-            check(member.wait_exit(30) == 4, member.last_lines())
-            check("Keep this disk until `whitewater members`" in member.last_lines(1), member.last_lines())
+        start_all(cluster.members)
+        for member in (second, third):
+            wait_for(f"{member.name} tells of its damage", lambda: check_runs(member) or state_of(member) in ("mending", "stuck"), 30, 0.1)
+        time.sleep(1)  # three election time-outs
+        check_runs(*cluster.members)
+        check(not any(member.is_ready() for member in cluster.members), "a member is ready without a majority that knows its votes")

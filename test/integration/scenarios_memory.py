@@ -1,4 +1,4 @@
-"""A member in a container: it stays within the memory that it may use, whatever clients hold, and says what it finds damaged."""
+"""A member in a container: it stays within the memory that it may use, whatever clients hold."""
 import collections
 import http.client
 import json
@@ -7,7 +7,7 @@ import pathlib
 import socket
 import time
 
-from harness import DEFAULTS, RAFT_PORT, Cluster, Skip, b64, check, skip_under_sanitizer, metric, wait_for
+from harness import DEFAULTS, RAFT_PORT, Cluster, Skip, b64, check, skip_under_sanitizer, wait_for
 
 LIMIT_MIB = 256  # what the Helm chart asks for
 CLIENTS = 200
@@ -138,27 +138,3 @@ def scenario_unfinished_requests_in_a_small_container(context):
         check(member.is_running(), "the member runs")
         check(any("memory: " in line and str(LIMIT_MIB) in line for line in member.process.lines()), "the log names the memory and its shares")
         context.figure("highest of the control group, files included", f"{group.peak_mib()} MiB")
-
-
-def scenario_damaged_store(context):
-    """A member whose store is damaged on the disk finds it by itself: not ready, alarm CORRUPT, and still a member."""
-    with Cluster(context, count=1, environment={**DEFAULTS, "WHITEWATER_BOOTSTRAP_SINGLE": "true"}) as cluster:
-        cluster.start()
-        member = cluster.members[0]
-        for i in range(200):
-            member.ask("/v3/kv/put", {"key": b64(f"key/{i:03}"), "value": b64(os.urandom(1000))})
-        check(member.stop() == 0, "a clean stop")  # the store is in files now, and in no cache after the start
-        member.start()
-        cluster.wait_ready()
-        files = list(member.data_dir.rglob("*.sst"))
-        check(files, "the store has files")
-        for path in files:
-            with path.open("r+b") as file:
-                file.seek(100)
-                file.write(b"damage" * 100)
-        wait_for("the member finds it", lambda: b"[-]data_corruption failed: alarm activated: CORRUPT" in member.get("/readyz").body, 30)
-        reply = member.get("/health")
-        check(reply.status == 503 and reply.json == {"health": "false", "reason": "ALARM CORRUPT"}, f"/health: {reply}")
-        check(member.get("/livez").status == 200, "alive")
-        check(metric(member, "etcd_server_has_leader") == 1, "still a member")
-        check(any("damage in this member's own data" in line for line in member.process.lines()), "the log says so")

@@ -9,6 +9,7 @@ import struct
 
 from disk import Disk
 from harness import FAST, Cluster, b64, check, wait_for
+from mending import repair_lines
 from scenarios_snapshot import SMALL_LOG, check_same, digest, fill
 
 ALONE = {**FAST, "WHITEWATER_BOOTSTRAP_SINGLE": "true"}
@@ -77,13 +78,13 @@ def under_writes(member):
 
 
 def scenario_damage_under_a_request(context):
-    """A value is damaged under a running member. Whichever request meets it, the member ends with the cause and exit code 4."""
+    """A value is damaged under a single member. A read or a watch that meets it fails, and a write ends the member with exit code 4."""
     key, value = b64("key/20"), random.Random(20).randbytes(20_000)
     # The write comes last, because every later start would apply it again.
     requests = (("/v3/kv/range", {"key": key}),
                 ("/v3/watch", {"create_request": {"key": key, "start_revision": 1}}),
                 ("/v3/kv/txn", {"compare": [{"key": key, "target": "VALUE", "value": b64("other")}], "failure": [{"request_put": {"key": key}}]}))
-    with Cluster(context, count=1, environment=ALONE) as cluster:
+    with Cluster(context, count=1, environment={**ALONE, "WHITEWATER_SCRUB_RATE_BYTES": "0"}) as cluster:
         member = cluster.members[0]
         cluster.start()
         for number in range(40):
@@ -96,10 +97,19 @@ def scenario_damage_under_a_request(context):
             with open(table, "r+b") as file:
                 file.seek(whole.index(value[9000:9020]))
                 file.write(b"damage")
-            with under_writes(member) if path.endswith("txn") else contextlib.nullcontext():
-                with contextlib.suppress(OSError, http.client.HTTPException):
-                    member.call(path, message)
-                check_ends(member, 4, "checksum mismatch")
+            if path.endswith("txn"):
+                with under_writes(member):
+                    with contextlib.suppress(OSError, http.client.HTTPException):
+                        member.call(path, message)
+                    check_ends(member, 4, "checksum mismatch")
+            else:
+                told = len(repair_lines(member, table.name))
+                reply = member.call(path, message)
+                check(b64(value[:300]).encode() not in reply.body, f"{path} serves the damaged value")
+                check(reply.status != 200 or b'"error"' in reply.body or b'"canceled"' in reply.body, f"{path} does not fail: {reply}")
+                wait_for("the log names the table", lambda: len(repair_lines(member, table.name)) > told, 10)
+                check(member.is_running(), f"{path} ends the member: {member.last_lines()}")
+                member.kill()
             table.write_bytes(whole)
 
 

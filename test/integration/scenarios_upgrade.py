@@ -4,12 +4,15 @@ import json
 import os
 import pathlib
 import random
+import time
 
+import damage
 import scenarios_snapshot as snapshots
 from earlier_data import FEATURES, Session, environment_for, unpack
 from harness import DEFAULTS, FAST, Cluster, Skip, b64, check, metric, wait_for
+from mending import Ledger, check_runs, mended, repair_lines, samples, stop_all
 from scenarios_large_values import LARGE, put_large
-from scenarios_members_tls import SECRET, command, make_secret, restart, wait_closed
+from scenarios_members_tls import SECRET, command, count_lines, make_secret, restart, wait_closed
 from load import StrictWriters
 
 EARLIER = os.environ.get("WHITEWATER_EARLIER_BINARY", "")
@@ -270,6 +273,56 @@ def scenario_mixed_snapshots(context):
                 cluster.start([away])
                 wait_for(f"{away.name} has installed a snapshot", lambda: snapshots.installed(away) > installed, 20)
                 check(Session(away, features).contents() == Session(leader, features).contents(), "the snapshot has made another store")
+
+
+def refusals_of_peers(member):
+    return count_lines(member, '"level":"warn"', "refused a peer connection"), samples(member).get("whitewater_peer_bad_frames_total", 0)
+
+
+def scenario_mixed_repair(context):
+    """A member that scrubs or is damaged sends earlier members nothing that they refuse. It heals once all are upgraded, and the earlier
+    version opens a store and a log that were repaired."""
+    with Cluster(context, environment={**SMALL, **DEFAULTS}) as cluster:
+        earlier(cluster)
+        old, (first, *others) = cluster.binary, cluster.members
+        cluster.start()
+        ledger = Ledger()
+        values = ledger.write(first, "key", 100)
+        ledger.check(*cluster.members)
+
+        def switch(member, binary):
+            stop_all([member])
+            cluster.binary, member.environment = binary, {} if binary == old else {"WHITEWATER_SCRUB_INTERVAL_MS": "1000"}
+            cluster.start([member])
+
+        switch(first, context.binary)
+        before = [refusals_of_peers(member) for member in others]
+        time.sleep(3)  # for passes of the scrub and the comparison
+        with mended(first):
+            damage.flip(damage.in_table(first.data_dir, values[50]))
+            wait_for("the scrub finds the damage", lambda: repair_lines(first, "damage"), 30, interval=0.1)
+            time.sleep(3)  # for requests of the repair
+            check_runs(*cluster.members)
+            check([refusals_of_peers(member) for member in others] == before, "an earlier member got a message that it does not know")
+            ledger.write(others[0], "mixed", 10)
+            for member in others:
+                switch(member, context.binary)
+        ledger.check(first)
+
+        values = ledger.write(first, "in the log", 30, size_bytes=200, per_entry=1)
+        ledger.check(*cluster.members)
+        others[0].kill()
+        with mended(others[0]):
+            damage.flip(damage.in_log(others[0].data_dir, values[10]))
+            others[0].start()
+        for member in cluster.members:
+            member.kill()  # so that the earlier version needs the repaired entries
+        cluster.binary = old
+        for member in cluster.members:
+            member.environment = {}
+        cluster.start()
+        ledger.write(first, "back", 10)
+        ledger.check(*cluster.members)
 
 
 def scenario_mixed_closing_and_rollback(context):
