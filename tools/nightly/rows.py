@@ -21,6 +21,7 @@ DOCKER = Need("Docker", "docker info")
 COMPOSE = Need("Docker Compose", "docker compose version || command -v docker-compose")
 CLUSTER = Need("kubectl, and kind or KUBECONFIG", 'command -v kubectl && { command -v kind || [ -n "${KUBECONFIG:-}" ]; }')
 NAMESPACES = Need("root", '[ "$(id -u)" = 0 ] && unshare --mount --pid --net --fork true')
+DEVICES = Need("FUSE and loop devices", "[ -w /dev/fuse ] && [ -w /dev/loop-control ]")
 DEBIAN = Need("Debian", "grep -qx ID=debian /etc/os-release")
 EMULATION = Need("x86-64 with Linux 6.7 or later",
                  '[ "$(uname -m)" = x86_64 ] && unshare --map-root-user --mount mount -t binfmt_misc binfmt_misc /proc/sys/fs/binfmt_misc')
@@ -49,7 +50,10 @@ def all_rows(root: pathlib.Path) -> list[Row]:
         Row("upgrade-688f752d", "./dev upgrade-test --from 688f752d", 10),
         Row("backup", "./dev backup-test", 20, (S3,)),
         Row("compat", "./dev compat --jobs 3", 45, (NAMESPACES,)),
-        Row("endure", "./dev endure", 20),
+        Row("endure", "./dev endure", 25),
+        Row("faults-matrix", "./dev faults matrix --jobs 3", 20),
+        Row("faults-power", "./dev faults power --cuts 20 && ./dev faults power --cuts 20 -- --network-threads 2", 10, (NAMESPACES, DEVICES)),
+        Row("faults-errors", "./dev faults power --errors", 10, (NAMESPACES, DEVICES)),
         Row("debian-13", "./dev debian13-test", 15, (NAMESPACES, DEBIAN)),
         Row("arm64", "./dev arm64-test", 45, (NAMESPACES, DEBIAN, EMULATION)),
         Row("package", f"{ON_CLUSTER} && ./dev package --check", 45, (DOCKER, COMPOSE, CLUSTER)),
