@@ -9,13 +9,16 @@ import signal
 import subprocess
 import time
 
+import bit_flips
 import harness
 import netns
 from certificates import Authority
 from etcd_programs import fetch, start_program
 from harness import RAFT_PORT, Cluster, Skip, check, wait_for
+from mending import FOUND, LiveOptions, repair_lines
 
 READY_FOR_FAULTS = "faults: the clients are at work"
+READY_FOR_DAMAGE = "damage: the clients are at work"
 # The clients need less for their verdicts, also when each of them waits until it gives up.
 VERDICT_SECONDS_MAX = 600
 SHORT_RUN_SECONDS = 300
@@ -149,8 +152,9 @@ class Run:
         self.sleep(end - time.monotonic())
 
     def endure(self, seconds):
-        cluster = self.cluster
-        plan = {**secure(cluster), **bounds(cluster, self.flags), "CalmSeconds": seconds * 2 / 3, "FaultSeconds": seconds / 3,
+        cluster, options = self.cluster, LiveOptions(self.cluster)
+        plan = {**secure(cluster), **bounds(cluster, self.flags), "CalmSeconds": seconds * 10 / 18, "FaultSeconds": seconds * 5 / 18,
+                "DamageSeconds": seconds * 3 / 18,
                 "Members": [{"Name": member.name, "Endpoint": f"{member.address}:{RAFT_PORT}", "DataDir": str(member.data_dir),
                              "PidFile": str(self.pid_file(member))} for member in cluster.members]}
         if harness.IS_SANITIZED:
@@ -161,11 +165,18 @@ class Run:
         self.start(cluster.members)
         cluster.wait_ready(seconds=90)
         wait_for("auth is enabled", lambda: all(says_metric(member, "whitewater_auth_enabled 1") for member in cluster.members), 60, 0.25)
-        self.show(f"three members are ready: {plan['CalmSeconds']:.0f} s of calm, then {plan['FaultSeconds']:.0f} s of faults")
+        self.show(f"three members are ready: {plan['CalmSeconds']:.0f} s of calm, {plan['FaultSeconds']:.0f} s of faults, "
+                  f"{plan['DamageSeconds']:.0f} s of damage")
         self.clients = start_program(cluster.folder / "clients.log", "endure", str(cluster.folder / "plan.json"))
         try:
             wait_for("the end of the calm phase", lambda: self.poll() or READY_FOR_FAULTS in self.lines, seconds + VERDICT_SECONDS_MAX, 0.25)
             self.disturb(plan["FaultSeconds"])
+            self.clients.child.send_signal(signal.SIGUSR1)
+            wait_for("the end of the faults", lambda: self.poll() or READY_FOR_DAMAGE in self.lines, VERDICT_SECONDS_MAX, 0.25)
+            for member in cluster.members:  # its metrics have forgotten what it found before a kill
+                check(not (lines := repair_lines(member, FOUND)), f"false alarm of {member.name}: {lines[:1]}")
+            options.replace(**bit_flips.OPTIONS)
+            bit_flips.flip_in_turn(cluster.members, plan["DamageSeconds"], self.sleep, self.show)
             self.clients.child.send_signal(signal.SIGUSR1)
             wait_for("the clients' verdict", self.poll, VERDICT_SECONDS_MAX, 0.25)
         finally:

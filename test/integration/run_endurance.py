@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Runs real clients against three members for a long time: two thirds calm, one third with kills and partitions. Fails on a lost
-write, event or session, on a failed call in the calm phase, and on memory, descriptors or disk that keep growing (docs/internals/endurance.md)."""
+"""Runs real clients against three members for a long time: calm, then with kills and partitions, then with flipped bits. Fails on a lost
+write, event or session, on a failed call or an alarm in the calm phase, on damage that is not mended, and on memory, descriptors or disk
+that keep growing (docs/internals/endurance.md)."""
 import argparse
 import contextlib
 import pathlib
@@ -29,7 +30,7 @@ def number_up_to(limit):
 def read_arguments():
     parser = argparse.ArgumentParser(prog="./dev endure", description=__doc__, epilog="example: ./dev endure --minutes 45 -- --reactor epoll")
     kind = parser.add_mutually_exclusive_group()
-    kind.add_argument("--minutes", metavar="N", type=number_up_to(7 * 24 * 60), help="of both phases together (15)")
+    kind.add_argument("--minutes", metavar="N", type=number_up_to(7 * 24 * 60), help="of all phases together (18)")
     kind.add_argument("--mirror", metavar="MB", type=number_up_to(1000), nargs="?", const=500,
                       help="instead: etcdctl make-mirror copies so many megabytes (500) from a real etcd, compared key by key")
     parser.add_argument("--build-dir", metavar="DIR", type=pathlib.Path, help="use DIR/bin/whitewater as it is, without installing or building")
@@ -66,7 +67,7 @@ def main():
             if arguments.mirror:
                 mirror.mirror(context, arguments.mirror, show, arguments.flags)
             else:
-                endurance.endure(context, (arguments.minutes or 15) * 60, show, arguments.flags)
+                endurance.endure(context, (arguments.minutes or 18) * 60, show, arguments.flags)
     except (harness.Failure, harness.Skip) as failure:
         sys.exit(f"endure: FAILED: {failure}\ndata and logs stay in {folder}")
     except KeyboardInterrupt:

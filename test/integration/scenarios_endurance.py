@@ -14,8 +14,8 @@ def scenario_verdicts(_):
 
 
 def scenario_one_minute(context):
-    """Clients that keep their connections lose nothing in a minute, with 200 MiB over one connection, a kill and a partition."""
+    """Clients that keep their connections lose nothing in about a minute: 200 MiB over one connection, a kill, a partition, flipped bits."""
     def show(line):
         if any(part in line for part in ("over one connection", ": done: ", "no real partitions", "not judged")):
             context.figure(*line.split(": ", 1))
-    endurance.endure(context, 60, show)
+    endurance.endure(context, 72, show)

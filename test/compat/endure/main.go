@@ -1,5 +1,5 @@
 // The clients and the verdicts of ./dev endure (docs/internals/endurance.md). test/integration/endurance.py starts the members and this
-// program. It begins its faults when this program has printed readyForFaults, and sends SIGUSR1 when the last one is healed.
+// program. It begins the faults of a phase when this program has printed atWork, and sends SIGUSR1 when the last one is healed.
 package main
 
 import (
@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	readyForFaults = "faults: the clients are at work"
-	problemsMax    = 20
+	atWork      = "the clients are at work"
+	problemsMax = 20
 )
 
 // The file that the program is given.
@@ -27,11 +27,12 @@ type plan struct {
 	Authority, Certificate, Key string // files
 	Password                    string // of every user
 	CalmSeconds, FaultSeconds   float64
+	DamageSeconds               float64
 	MemoryMiB                   float64 // 0: memory is not judged
 	LogBudgetMiB                float64
 }
 
-// What lasts over both phases.
+// What lasts over all phases.
 type run struct {
 	plan
 	history   *history
@@ -95,6 +96,7 @@ func (p *phase) endure(wait func()) {
 	uploadMembers := p.Members
 	if p.isCalm {
 		p.addUsers(root)
+		p.every(2*time.Second, func() { p.checkNoAlarm(root) })
 		uploadMembers = []member{p.Members[rand.N(len(p.Members))]}
 	}
 	witnessing, stopWitnesses := context.WithCancel(context.Background())
@@ -185,10 +187,14 @@ func main() {
 
 	calm := r.newPhase("calm", true, r.CalmSeconds)
 	calm.endure(func() { time.Sleep(calm.duration) })
-	r.newPhase("faults", false, r.FaultSeconds).endure(func() {
-		say(readyForFaults)
-		<-healed
-	})
+	damage := r.newPhase("damage", false, r.DamageSeconds)
+	damage.hasDamage = true
+	for _, p := range []*phase{r.newPhase("faults", false, r.FaultSeconds), damage} {
+		p.endure(func() {
+			say("%s: %s", p.name, atWork)
+			<-healed
+		})
+	}
 	if r.problems.Load() > 0 {
 		os.Exit(1)
 	}

@@ -74,6 +74,9 @@ func (m *monitor) judge() {
 		}
 		now, err := member.metrics()
 		must(err)
+		if err := checkNoDamage(now); err != nil && !m.hasDamage {
+			m.report(fmt.Errorf("%s: %w", member.Name, err))
+		}
 		turn := "not reported"
 		if seconds, has := now[longestTurnMetric]; has {
 			turn = fmt.Sprintf("%.1f ms of CPU", seconds*1000)

@@ -21,13 +21,14 @@ const (
 // One phase of a run: its clients, its workers, and what a failed call means in it.
 type phase struct {
 	*run
-	name     string
-	isCalm   bool
-	duration time.Duration // as planned
-	ctx      context.Context
-	stop     context.CancelFunc // workers finish their round and end
-	workers  sync.WaitGroup
-	clients  []*client
+	name      string
+	isCalm    bool
+	hasDamage bool          // bits are flipped in the members' files
+	duration  time.Duration // as planned
+	ctx       context.Context
+	stop      context.CancelFunc // workers finish their round and end
+	workers   sync.WaitGroup
+	clients   []*client
 
 	calls, failedCalls, cancelledCalls, writes, events, watches, locks, compactions atomic.Int64
 }

@@ -115,6 +115,13 @@ func TestGaugesMustReturnToRest(t *testing.T) {
 	expect(t, checkAtRest(start, metrics{"etcd_debugging_mvcc_watcher_total": 1}, true), "watcher_total")
 }
 
+func TestAFindingOnAWholeDiskIsAFalseAlarm(t *testing.T) {
+	found, state := `whitewater_damage_found_total{part="difference"}`, `whitewater_damage_state{state="disputed"}`
+	expect(t, checkNoDamage(metrics{found: 0, state: 0, "whitewater_scrub_read_bytes_total": 1}), "")
+	expect(t, checkNoDamage(metrics{found: 1, state: 0}), found)
+	expect(t, checkNoDamage(metrics{found: 0, state: 1}), state)
+}
+
 func TestASessionIsLostOnEitherSide(t *testing.T) {
 	done := make(chan struct{})
 	expect(t, checkSession("key", done, true), "")
