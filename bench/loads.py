@@ -22,7 +22,7 @@ sys.dont_write_bytecode = True
 from tables import markdown, programs, rounds  # noqa: E402
 from tables.clusters import ETCD, REPO, Options, output_of, say  # noqa: E402
 from tables.results import ROUNDS_MIN, Result, Row  # noqa: E402
-from tables.rows import TOPICS, disturbances, internals  # noqa: E402
+from tables.rows import TOPICS, damage, disturbances, internals  # noqa: E402
 
 PAGE, README = REPO / "docs" / "performance.md", REPO / "README.md"
 SOURCES = ("src", "bench", "cmake", "CMakeLists.txt", "CMakePresets.json")
@@ -40,7 +40,7 @@ def parse(words: list[str]) -> tuple[Options, list[Row]]:
     add = parser.add_argument
     add("--only", default="", metavar="REGEX", help="the rows in whose names it is found, with or without their topics")
     add("--before", metavar="PATH|COMMIT", help="an earlier Whitewater in the peers' place: its executable, its folder, or a commit, which is built")
-    add("--record", action="store_true", help="measure the rows of docs/performance.md and write it: about 15 minutes, as root, on a quiet machine")
+    add("--record", action="store_true", help="measure the rows of docs/performance.md and write it: about 25 minutes, as root, on a quiet machine")
     add("--alone", action="store_true", help="leave etcd out")
     add("--rounds", type=int, metavar="N", help=f"(5; with --before 10, of which a verdict needs {ROUNDS_MIN})")
     add("--seconds", type=float, default=1.5, metavar="S", help="of one run; some rows take a multiple (1.5)")
@@ -76,7 +76,11 @@ def parse(words: list[str]) -> tuple[Options, list[Row]]:
         parser.error(f"--only: {error}")
     for row, is_left_out, reason in ((internals.HEARTBEATS, not options.heartbeat_seconds, "--heartbeat-seconds is 0"),
                                      (internals.LOG_APPEND, options.before, "it runs no server, so --before has nothing to compare"),
-                                     (disturbances.SLOW_DISK, os.geteuid() != 0, "only root can freeze a disk")):
+                                     (disturbances.SLOW_DISK, os.geteuid() != 0, "only root can freeze a disk"),
+                                     *((row, not (options.only or options.record), "it takes minutes and 10 GB; --only Damage measures it")
+                                       for row in damage.REPAIR_ROWS),
+                                     *((row, options.before and not options.only, "an earlier build may have no scrub; --only Damage measures it")
+                                       for row in damage.SCRUB_ROWS)):
         if is_left_out and row in rows:
             say(f'Leaving out "{row.name}": {reason}')
             rows.remove(row)

@@ -34,18 +34,20 @@ def fill(cluster: Cluster, command: str) -> None:
 
 
 @contextlib.contextmanager
-def background(cluster: Cluster, command: str) -> Iterator[None]:
-    """Runs a load for as long as the block lasts. Raises Failed if that load had troubles."""
+def background(cluster: Cluster, command: str) -> Iterator[dict[str, Any]]:
+    """Runs a load for as long as the block lasts, and then puts its result into the dictionary. Raises Failed if that load had troubles."""
     line = command_line(cluster, f"{command} --seconds {LONG_SECONDS} --warmup 0")
+    result: dict[str, Any] = {}
     with subprocess.Popen(line, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
         try:
-            yield
+            yield result
             process.terminate()
             output, error = process.communicate(timeout=60)
         finally:
             process.kill()
     if troubles := troubles_of(json.loads(output)) if process.returncode == 0 else [error.strip() or "nothing was done"]:
         raise Failed(f"the load in the background: {'; '.join(troubles)}")
+    result.update(json.loads(output))
 
 
 @dataclasses.dataclass(frozen=True)

@@ -39,8 +39,9 @@ def comparison(results: Sequence[Result]) -> tuple[list[str], list[list[str]]]:
     peers = {result.peer for result in results} - {""}
     lines = []
     for result in results:
-        own = number(result.median(OURS)) if result.peer else spread(result.values(OURS))
-        other = number(result.median(result.peer)) + (f" ({result.peer})" if result.peer and len(peers) > 1 else "")
+        has_peer = bool(result.values(result.peer))
+        own = number(result.median(OURS)) if has_peer else spread(result.values(OURS))
+        other = number(result.median(result.peer)) + (f" ({result.peer})" if has_peer and len(peers) > 1 else "")
         lines.append([result.row.name, own, other, spread(result.ratios())])
     return ["", "Whitewater", peers.pop() if len(peers) == 1 else "beside it", "ratio (range)"], lines
 
