@@ -2,6 +2,7 @@
 
 Each step builds on the ones before it. A step that fails leaves logs, descriptions and events in a folder and ends the run."""
 import chart_clients
+import chart_damage
 import chart_helm4
 import chart_repairs
 import chart_sizes
@@ -15,7 +16,8 @@ STEPS = {"dry-run": (chart_sizes.dry_run, 400), "install": (chart_sizes.install,
          "refuse-to-shrink": (chart_sizes.refuse_to_shrink, 400), "enlarge": (chart_sizes.enlarge, 300), "uninstall": (chart_sizes.uninstall, 200),
          "follow-the-leader": (chart_sizes.follow_the_leader, 600),
          "lose-the-first-volume": (chart_volumes.lose_the_first_volume, 700), "two-clusters": (chart_volumes.two_clusters, 1200),
-         "copy-the-volumes": (chart_volumes.copy_the_volumes, 900), **chart_repairs.STEPS,
+         "copy-the-volumes": (chart_volumes.copy_the_volumes, 900), "heal-a-damaged-table": (chart_damage.heal_a_damaged_table, 600),
+         **chart_repairs.STEPS,
          "shrink-with-helm-4": (chart_helm4.shrink_after_kubectl_scale, 900)}
 
 
