@@ -118,7 +118,9 @@ class ConfigReader {
       return;
     }
     // The file gives durations as numbers of nanoseconds.
-    if (flag->name == "watch-progress-notify-interval" && options::parse_count(*text)) *text += "ns";
+    const bool is_duration = flag->name == "watch-progress-notify-interval" || flag->name == "corrupt-check-time" ||
+                             flag->name == "compact-hash-check-time";
+    if (is_duration && options::parse_count(*text)) *text += "ns";
     const std::string name(flag->name);
     const std::string earlier = settings_.value_of(name, "");
     if (const std::string problem = settings_.set(*flag, *text); !problem.empty()) return out_.refuse(place + problem);

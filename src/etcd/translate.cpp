@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "etcd/config_file.hpp"
+#include "etcd/corruption_checks.hpp"
 #include "etcd/listeners.hpp"
 #include "etcd/logging.hpp"
 #include "etcd/members.hpp"
@@ -87,6 +88,7 @@ Translation translate(const std::vector<std::string>& arguments, const std::map<
   add_listeners(settings, out);
   add_members(settings, out);
   add_values(settings, out);
+  add_corruption_checks(settings, environment, out);
   if (!environment.contains("WHITEWATER_SHUTDOWN_TIMEOUT_MS")) {
     out.add("shutdown-timeout-ms", std::to_string(shutdown_timeout_ms));
   }

@@ -68,14 +68,6 @@ void add_bcrypt_cost(const Settings& settings, Translation& out) {
   warn_of_value(out, "bcrypt-cost", text, "is outside 4 to 31, so the default counts, as in etcd");
 }
 
-// With a sign, which Go allows.
-std::optional<std::chrono::nanoseconds> parse_go_duration(std::string_view text) {
-  const bool is_negative = text.starts_with('-');
-  if (is_negative || text.starts_with('+')) text.remove_prefix(1);
-  const auto duration = options::parse_duration(text);
-  return duration && is_negative ? -*duration : duration;
-}
-
 void add_progress_interval(const Settings& settings, Translation& out) {
   const std::string flag = "watch-progress-notify-interval";
   const std::string text = settings.value_of(flag, "0");
@@ -161,6 +153,13 @@ void add_cipher_suites(const Settings& settings, Translation& out) {
 }
 
 }  // namespace
+
+std::optional<std::chrono::nanoseconds> parse_go_duration(std::string_view text) {
+  const bool is_negative = text.starts_with('-');
+  if (is_negative || text.starts_with('+')) text.remove_prefix(1);
+  const auto duration = options::parse_duration(text);
+  return duration && is_negative ? -*duration : duration;
+}
 
 void add_values(const Settings& settings, Translation& out) {
   for (const NumberFlag& row : number_flags) add_number(settings, row, out);

@@ -116,12 +116,39 @@ TEST_CASE("what etcd passes over is named, and stops no start") {
       {{"--enable-v2"}, "name", "default", "clients get 404"},
       {{"--enable-v2=false", "--"}, "name", "default", ""},
       {{"-v", "--peer-election-timeout=500", "--name=a"}, "name", "a", "etcd ignores it too"},
-      {{"--feature-gates=InitialCorruptCheck=true"}, "name", "default", "compare no members"},
       {{"--log-level=warning"}, "log_level", "warn", ""},
       {{"--log-level=trace"}, "log_level", "info", "--log-level: trace"},
       {{"--log-outputs=file:///var/log/etcd.log"}, "log_outputs", "/var/log/etcd.log", ""},
   });
   CHECK(start_with({"--config=etcd.yml"}).refusal.ends_with("did you mean config-file?"));
+}
+
+TEST_CASE("the checks for corruption ask for a comparison at the start, or shorten the scrub's interval") {
+  const std::string interval = "scrub_interval_ms";
+  const std::string usual = value_in(start_with({}), interval);
+  const std::string often = "--compact-hash-check-time=2m";
+  check_readings({
+      {{}, "initial_check", "false", ""},
+      {{"--experimental-initial-corrupt-check"}, "initial_check", "true", ""},
+      {{"--feature-gates=InitialCorruptCheck=true"}, "initial_check", "true", ""},
+      {{"--feature-gates=InitialCorruptCheck=false"}, "initial_check", "false", ""},
+      {{"--feature-gates=LeaseCheckpoint=true, InitialCorruptCheck = true"},
+       "initial_check",
+       "true",
+       "LeaseCheckpoint"},
+      {{"--feature-gates=InitialCorruptCheck"}, "initial_check", "false", "no effect here: InitialCorruptCheck"},
+      {{"--experimental-corrupt-check-time=240m"}, interval, "14400000", ""},
+      {{"--corrupt-check-time=23h59m59s"}, interval, "86399000", ""},
+      {{"--corrupt-check-time=24h1s"}, interval, usual, ""},
+      {{"--corrupt-check-time=0s"}, interval, usual, ""},
+      {{"--corrupt-check-time=5ms"}, interval, "1000", "is raised"},
+      {{"--corrupt-check-time=soon"}, interval, usual, "is no duration"},
+      {{often}, interval, usual, ""},
+      {{"--compact-hash-check-enabled"}, interval, usual, ""},
+      {{often, "--experimental-compact-hash-check-enabled", "--corrupt-check-time=1h"}, interval, "120000", ""},
+      {{often, "--feature-gates=CompactHashCheck=true"}, interval, "120000", ""},
+      {{often, "--compact-hash-check-enabled", "--corrupt-check-time=1m"}, interval, "60000", ""},
+  });
 }
 
 TEST_CASE("TLS flags are dropped only where no URL has TLS") {

@@ -81,6 +81,16 @@ TEST_CASE("a flag that was an experiment is known by both names") {
   }
 }
 
+TEST_CASE("the interval of a corruption check is read from a file, and never lengthens that of the environment") {
+  const auto file = [](const std::string&) {
+    return ConfigFile{"experimental-corrupt-check-time: 7200000000000\n", ""};
+  };
+  CHECK(has(translate({"--config-file=f"}, {}, file), "--scrub-interval-ms=7200000"));
+  const std::string variable = "WHITEWATER_SCRUB_INTERVAL_MS";
+  CHECK_FALSE(has(translate({"--corrupt-check-time=2h"}, {{variable, "1h"}}), "--scrub-interval-ms=7200000"));
+  CHECK(has(translate({"--corrupt-check-time=48h"}, {{variable, "72h"}}), "--scrub-interval-ms=172800000"));
+}
+
 TEST_CASE("the release that an image names in its environment is no question for the version") {
   CHECK_FALSE(translate({}, {{"ETCD_VERSION", "3.6.1"}}).is_version);
 }
