@@ -39,7 +39,7 @@ def cluster(changes):
                "whitewater_log_segments_used": "3", "whitewater_log_segments_limit": "256", "process_open_fds": "80",
                "whitewater_data_volume_bytes": "10000000000", "whitewater_data_volume_free_bytes": "6000000000",
                "etcd_server_quota_backend_bytes": "2000000000", "etcd_mvcc_db_total_size_in_use_in_bytes": "1000000000",
-               "whitewater_history_unattended": "0",
+               "whitewater_history_unattended": "0", "whitewater_repairs_in_a_day": "0", "whitewater_scrub_age_seconds": "80000+60",
                "process_max_fds": "1024", "whitewater_discovery_stale_seconds": "5", "whitewater_data_volatile": "0", "whitewater_config_invalid": "0",
                "whitewater_certificate_expires_timestamp_seconds": "0", "whitewater_peer_certificate_expires_timestamp_seconds": "0",
                "whitewater_peer_tls_enabled": "1", "whitewater_peers_closed": "1",
@@ -59,6 +59,8 @@ def cluster(changes):
             all_series += buckets(name, pod, labels, changes.get((name, pod), normal))
         for name, value in (("used", changes.get(("index", pod), 70)), ("limit", 100)):
             all_series.append(series(f"whitewater_memory_share_{name}_bytes", pod, {"share": "index"}, f"{value}+0x{MINUTES}"))
+        for state in ("mending", "stuck", "disputed", "worn", "left_alone"):
+            all_series.append(series("whitewater_damage_state", pod, {"state": state}, changes.get((state, pod), f"0x{MINUTES}")))
         version = changes.get(("version", pod), "0.1.0")
         all_series.append(series("whitewater_build_info", pod, {"version": version}, f"1+0x{MINUTES}"))
     return all_series
@@ -83,6 +85,10 @@ FIRING = {  # alert: the changes, and when it fires; not a minute earlier where 
     "WhitewaterVerySlowLogWrites": ({("etcd_disk_wal_fsync_duration_seconds", C): 2.0}, 15),
     "WhitewaterSlowStoreCommits": ({("etcd_disk_backend_commit_duration_seconds", C): 0.5}, 15),
     "WhitewaterDiskStalls": ({("whitewater_disk_stalls_total", C): "0 0 1 1 1 1"}, 4),
+    "WhitewaterDamageMended": ({("whitewater_repairs_in_a_day", C): "1"}, 1),
+    "WhitewaterMemberDamaged": ({("stuck", C): "1x60"}, 5),
+    "WhitewaterMembersDiffer": ({("disputed", B): "1x60", ("disputed", C): "1x60"}, 1),
+    "WhitewaterScrubOverdue": ({("whitewater_scrub_age_seconds", C): "173000"}, 60),
     "WhitewaterEventLoopStalls": ({("whitewater_event_loop_stalls_total", C): "0+1"}, 15),
     "WhitewaterSlowPeers": ({("etcd_network_peer_round_trip_time_seconds", C): 0.25}, 15),
     "WhitewaterSnapshotsFail": ({("whitewater_snapshots_failed_total", A): "0+1"}, 30),
@@ -122,6 +128,11 @@ def promtool_tests(group):
         if alert == "WhitewaterNoLeader" or (waits[alert] and minute == int(waits[alert].rstrip("mh")) * (60 if waits[alert].endswith("h") else 1)):
             checks.append(firing_at(minute - 1, own, 0))
         tests.append({"interval": "1m", "name": alert, "input_series": cluster(changes), "promql_expr_test": checks})
+    damaged = 'alertname="WhitewaterMemberDamaged",'
+    for state, values, counts in (("worn", "1x60", {5: 1}), ("left_alone", "1x60", {5: 1}), ("mending", "1x60", {28: 0, 30: 1}),
+                                  ("mending", "1x20 0x40", {20: 0, 30: 0})):
+        tests.append({"interval": "1m", "name": f"{state} {values}", "input_series": cluster({(state, C): values}),
+                      "promql_expr_test": [firing_at(minute, damaged, count) for minute, count in counts.items()]})
     # One alert as a person gets it.
     tests[1]["alert_rule_test"] = [{"eval_time": "3m", "alertname": "WhitewaterMemberDown", "exp_alerts": [{
         "exp_labels": {"namespace": helm.NAMESPACE, "pod": C, "release": helm.RELEASE, "severity": "warning"},

@@ -126,7 +126,7 @@ class Sources(unittest.TestCase):
             bounds = re.search(r'", ([^",]+), ([^",]+)(, (ms|bytes|none)(, live)?)?\}$', row)
             if not bounds or name not in schema or "minimum" not in schema[name]:
                 continue
-            least, most = (eval(text.replace("'", ""), {}, units) for text in bounds.groups()[:2])
+            least, most = (eval(text.replace("'", "").replace("ULL", ""), {}, units) for text in bounds.groups()[:2])
             self.assertEqual((least, most), (schema[name]["minimum"], schema[name]["maximum"]), name)
             checked.add(name)
         self.assertGreater(len(checked), 15)

@@ -85,6 +85,27 @@
   expr: increase(whitewater_disk_stalls_total{SELECTOR}[10m]) > 0
   labels: {severity: warning}
   summary: The disk of {{ $labels.pod }} stood still
+- alert: WhitewaterDamageMended
+  expr: max by (namespace, pod) (whitewater_repairs_in_a_day{SELECTOR}) > 0
+  labels: {severity: warning}
+  summary: Member {{ $labels.pod }} has mended damaged data within the last day; look at its disk
+- alert: WhitewaterMemberDamaged
+  # The second part counts minutes, so that a repair which is stuck only now and then is found too.
+  expr: max by (namespace, pod) (whitewater_damage_state{SELECTOR,state=~"stuck|worn|left_alone"}) == 1 or
+    sum_over_time(max by (namespace, pod) (whitewater_damage_state{SELECTOR,state=~"mending|stuck"})[30m:1m]) >= 25
+  for: 5m
+  labels: {severity: critical}
+  summary: Member {{ $labels.pod }} has damaged data and does not mend itself
+- alert: WhitewaterMembersDiffer
+  expr: sum by (namespace) (whitewater_damage_state{SELECTOR,state="disputed"}) > 0
+  for: 1m
+  labels: {severity: critical}
+  summary: Members hold different data, and no majority says which is right; they refuse writes
+- alert: WhitewaterScrubOverdue
+  expr: whitewater_scrub_age_seconds{SELECTOR} > 2 * 86400
+  for: 1h
+  labels: {severity: warning}
+  summary: Member {{ $labels.pod }} has not read all its data for {{ $value | humanizeDuration }}, so damage may go unnoticed
 - alert: WhitewaterEventLoopStalls
   expr: increase(whitewater_event_loop_stalls_total{SELECTOR}[15m]) > 3
   labels: {severity: warning}
