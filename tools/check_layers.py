@@ -32,7 +32,7 @@ MAY_INCLUDE = {
     "api": {"api/json", "base", "kv"},
     "api/json": {"api", "base"},
     "ui": {"api"},
-    "status": {"api", "api/json", "base", "ui"},
+    "status": {"api", "api/json", "base", "repair", "ui"},
     "auth": {"api/json", "base", "net"},
     "options": {"base", "core", "discovery", "discovery/dns", "discovery/kubernetes", "log", "net"},
     "watch": {"api", "base", "kv"},
@@ -47,7 +47,8 @@ MAY_INCLUDE = {
     "runtime": {"backup", "base", "core", "discovery", "founding", "kv", "kv/rocksdb", "log", "net", "net/peer", "options", "replica", "service"},
     "cluster": {"api", "base", "core", "discovery", "discovery/dns", "founding", "net", "net/peer", "options", "replica", "runtime", "status"},
     "client": {"api", "api/json", "base", "net", "net/http", "options", "status"},
-    "cli": {"api", "api/json", "backup", "base", "client", "core", "discovery", "discovery/kubernetes", "kv", "log", "net", "options", "runtime", "status"},
+    "cli": {"api", "api/json", "backup", "base", "client", "core", "discovery", "discovery/kubernetes", "kv", "log", "net", "options", "repair",
+            "runtime", "status"},
     "etcd": {"api", "backup", "base", "log", "net", "options"},
     "server": {"api", "auth", "backup", "base", "cli", "cluster", "discovery", "kv", "kv/rocksdb", "log", "net", "options", "repair", "replica",
                "runtime", "server/frontend", "server/peering", "server/status", "service", "status"},
@@ -55,8 +56,8 @@ MAY_INCLUDE = {
                         "service", "service/remote", "status"},
     "server/peering": {"api", "backup", "base", "cluster", "core", "discovery", "discovery/kubernetes", "kv", "net", "net/http", "net/peer",
                        "options", "replica", "runtime", "server", "server/status", "status"},
-    "server/status": {"base", "discovery", "founding", "kv", "log", "net", "net/http", "net/peer", "replica", "runtime", "server", "server/peering",
-                      "service", "status"},
+    "server/status": {"base", "discovery", "founding", "kv", "log", "net", "net/http", "net/peer", "repair", "replica", "runtime", "server",
+                      "server/peering", "service", "status"},
 }
 
 # Of another layer, only these headers: the pure values that the architecture page names.

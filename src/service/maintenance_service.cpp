@@ -14,16 +14,34 @@ constexpr base::Duration move_leader_limit = base::seconds(5);
 constexpr base::Duration disarm_limit = base::seconds(3);
 constexpr base::Duration disarm_poll_interval = base::milliseconds(20);
 
-// Those of this member; NONE asks for all.
-std::vector<pb::AlarmType> alarms_of(Host& host, pb::AlarmType wanted) {
-  std::vector<pb::AlarmType> alarms;
-  if (host.space_alarm().list(host.replica()->is_space_used_up(), host.replica()->store().current_revision()))
-    alarms.push_back(pb::NOSPACE);
-  const auto failure = host.replica()->store().failure();
-  if (failure && failure->is_damage) alarms.push_back(pb::CORRUPT);
-  std::erase_if(alarms, [&](pb::AlarmType alarm) { return wanted != pb::NONE && alarm != wanted; });
+struct Alarm {
+  base::NodeId member;
+  pb::AlarmType type = pb::NONE;
+};
+
+std::vector<base::NodeId> damaged_members(Host& host) {
+  std::vector<base::NodeId> members;
+  for (const repair::MemberReport& member : host.damage_reports()) {
+    if (member.report && member.report->condition != repair::Condition::whole) members.push_back(member.id);
+  }
+  // The store knows of its damage a moment before the report does.
+  const bool is_store_damaged = host.replica() != nullptr && host.replica()->is_store_damaged();
+  if (is_store_damaged && std::ranges::count(members, host.node()) == 0) members.push_back(host.node());
+  return members;
+}
+
+// NONE asks for all.
+std::vector<Alarm> alarms_of(Host& host, pb::AlarmType wanted) {
+  std::vector<Alarm> alarms;
+  if (!is_out_for_damage(host) &&
+      host.space_alarm().list(host.replica()->is_space_used_up(), host.replica()->store().current_revision()))
+    alarms.push_back({host.node(), pb::NOSPACE});
+  for (const base::NodeId member : damaged_members(host)) alarms.push_back({member, pb::CORRUPT});
+  std::erase_if(alarms, [&](const Alarm& alarm) { return wanted != pb::NONE && alarm.type != wanted; });
   return alarms;
 }
+
+api::ResponseHeader header_of(Host& host) { return is_out_for_damage(host) ? make_header(host, 0) : make_header(host); }
 
 bool is_freeing_space(const kv::Store& store) {
   return store.physically_compacted_revision() < store.compact_revision();
@@ -39,33 +57,44 @@ bool is_version(std::string_view text) {
 
 }  // namespace
 
+bool is_out_for_damage(Host& host) {
+  if (const ReplicaAccess* replica = host.replica()) return replica->is_store_damaged();
+  return std::ranges::count(damaged_members(host), host.node()) != 0;
+}
+
 Reply<pb::StatusResponse> status_of(Host& host) {
   const ReplicaAccess* replica = host.replica();
-  const core::Node& node = replica->node();
-  const kv::StoreSize size = replica->store().size();
+  const bool tells_of_store = !is_out_for_damage(host);
+  const kv::StoreSize size = tells_of_store ? replica->store().size() : kv::StoreSize();
   pb::StatusResponse status;
   status.set_version(std::string(api::emulated_etcd_version));
   status.set_storageversion(std::string(api::emulated_storage_version));
   status.set_dbsize(static_cast<std::int64_t>(size.total_bytes));
   // Never zero, which the answer would leave out: tools divide by it.
   status.set_dbsizeinuse(std::max<std::int64_t>(static_cast<std::int64_t>(size.in_use_bytes), 1));
-  status.set_leader(node.leader().value);
-  status.set_raftindex(node.committed().value);
-  status.set_raftterm(node.term().value);
-  status.set_raftappliedindex(replica->store().applied_index().value);
-  status.set_islearner(node.configuration().is_learner(node.id()));
-  status.set_dbsizequota(static_cast<std::int64_t>(replica->quota_bytes()));
-  status.mutable_downgradeinfo();  // etcd sends it even when it is empty
-  for (const pb::AlarmType alarm : alarms_of(host, pb::NONE)) {
-    // As etcd's servers print it.
-    status.add_errors("memberID:" + std::to_string(host.node().value) + " alarm:" + pb::AlarmType_Name(alarm) + " ");
+  if (tells_of_store) status.set_raftappliedindex(replica->store().applied_index().value);
+  if (replica != nullptr) {
+    const core::Node& node = replica->node();
+    status.set_leader(node.leader().value);
+    status.set_raftindex(node.committed().value);
+    status.set_raftterm(node.term().value);
+    status.set_islearner(node.configuration().is_learner(node.id()));
+    status.set_dbsizequota(static_cast<std::int64_t>(replica->quota_bytes()));
   }
-  if (node.leader().is_zero()) status.add_errors(api::to_status(api::Error::no_leader).message);
-  return {make_header(host), std::move(status)};
+  status.mutable_downgradeinfo();  // etcd sends it even when it is empty
+  for (const Alarm& alarm : alarms_of(host, pb::NONE)) {
+    if (alarm.member != host.node()) continue;
+    // As etcd's servers print it.
+    status.add_errors("memberID:" + std::to_string(host.node().value) + " alarm:" + pb::AlarmType_Name(alarm.type) +
+                      " ");
+  }
+  if (status.leader() == 0) status.add_errors(api::to_status(api::Error::no_leader).message);
+  return {header_of(host), std::move(status)};
 }
 
 net::Awaitable<Answer<pb::StatusResponse>> MaintenanceService::status(pb::StatusRequest /*request*/,
                                                                       CallContext* context) {
+  if (is_out_for_damage(host_)) co_return status_of(host_);
   if (auto refused = co_await host_.guard().admit(&context->caller, any_user("Status"))) {
     co_return std::move(*refused);
   }
@@ -73,9 +102,10 @@ net::Awaitable<Answer<pb::StatusResponse>> MaintenanceService::status(pb::Status
 }
 
 net::Awaitable<Answer<pb::AlarmResponse>> MaintenanceService::alarm(pb::AlarmRequest request, CallContext* context) {
-  const Need need = request.action() == pb::AlarmRequest::GET ? any_user("Alarm") : administrator("Alarm");
-  if (auto refused = co_await host_.guard().admit(&context->caller, need)) {
-    co_return std::move(*refused);
+  const bool is_list = request.action() == pb::AlarmRequest::GET;
+  if (!is_list || !is_out_for_damage(host_)) {
+    const Need need = is_list ? any_user("Alarm") : administrator("Alarm");
+    if (auto refused = co_await host_.guard().admit(&context->caller, need)) co_return std::move(*refused);
   }
   const ReplicaAccess* replica = host_.replica();
   if (request.action() == pb::AlarmRequest::ACTIVATE) {
@@ -83,9 +113,9 @@ net::Awaitable<Answer<pb::AlarmResponse>> MaintenanceService::alarm(pb::AlarmReq
         api::GrpcCode::unimplemented,
         "an alarm follows the state of a member's volume and store: it cannot be raised by a request"};
   }
-  std::vector<pb::AlarmType> alarms = alarms_of(host_, request.alarm());
+  std::vector<Alarm> alarms = alarms_of(host_, request.alarm());
   if (request.action() == pb::AlarmRequest::DEACTIVATE) {
-    std::erase(alarms, pb::CORRUPT);
+    std::erase_if(alarms, [](const Alarm& alarm) { return alarm.type == pb::CORRUPT; });
     const base::Instant give_up = net::now() + disarm_limit;
     while (replica->is_space_used_up() && is_freeing_space(replica->store()) && net::now() < give_up) {
       co_await net::sleep_for(disarm_poll_interval);
@@ -93,12 +123,12 @@ net::Awaitable<Answer<pb::AlarmResponse>> MaintenanceService::alarm(pb::AlarmReq
     if (!alarms.empty()) host_.space_alarm().disarm(replica->store().current_revision());
   }
   pb::AlarmResponse response;
-  for (const pb::AlarmType alarm : alarms) {
+  for (const Alarm& alarm : alarms) {
     pb::AlarmMember& row = *response.add_alarms();
-    row.set_memberid(host_.node().value);
-    row.set_alarm(alarm);
+    row.set_memberid(alarm.member.value);
+    row.set_alarm(alarm.type);
   }
-  co_return Reply<pb::AlarmResponse>{make_header(host_), std::move(response)};
+  co_return Reply<pb::AlarmResponse>{header_of(host_), std::move(response)};
 }
 
 net::Awaitable<Answer<pb::HashResponse>> MaintenanceService::hash(pb::HashRequest /*request*/, CallContext* context) {

@@ -7,7 +7,10 @@
 
 namespace whitewater::service {
 
-// For a caller that was admitted. The member has a replica.
+// Damage keeps this member from judging a caller. It then tells everybody its status and who is damaged, as the members'
+// metrics do, and nothing of its store.
+[[nodiscard]] bool is_out_for_damage(Host& host);
+// For a caller that was admitted, or while is_out_for_damage().
 [[nodiscard]] Reply<pb::StatusResponse> status_of(Host& host);
 
 class MaintenanceService {
@@ -15,7 +18,8 @@ class MaintenanceService {
   explicit MaintenanceService(Host& host) : host_(host) {}
 
   net::Awaitable<Answer<pb::StatusResponse>> status(pb::StatusRequest request, CallContext* context);
-  // The state of the answering member's volume and store. An alarm ends with that state: nobody can raise one by hand.
+  // NOSPACE of the answering member, and CORRUPT of every member that is not whole. An alarm ends with its cause: nobody
+  // can raise one by hand.
   // To disarm one is to wait for the space that a compaction is freeing; damage cannot be disarmed.
   net::Awaitable<Answer<pb::AlarmResponse>> alarm(pb::AlarmRequest request, CallContext* context);
   // Of what a read sees now.

@@ -9,6 +9,7 @@
 #include "base/json_fields.hpp"
 #include "service/guard.hpp"
 #include "service/maintenance_service.hpp"
+#include "status/damage_reports.hpp"
 #include "status/door.hpp"
 
 namespace whitewater::service {
@@ -47,6 +48,7 @@ net::Awaitable<api::HttpAnswer> OperatorService::page(PageRequest request, CallC
     co_return co_await member_table(*wanted, caller);
   if (std::holds_alternative<status::MembershipPage>(page)) co_return status::answer_json(view_.membership_history());
   if (const auto* wanted = std::get_if<status::DoctorPage>(&page)) co_return co_await doctor(*wanted);
+  if (const auto* wanted = std::get_if<status::CheckRequest>(&page)) co_return co_await check(wanted->begins, caller);
   if (const auto* wanted = std::get_if<status::DrainRequest>(&page)) {
     const bool is_beside = request.is_local || is_member(*caller) || net::are_equal_secrets(wanted->pass, pass_);
     co_return co_await drain(*wanted, is_beside);
@@ -60,6 +62,11 @@ net::Awaitable<std::optional<api::Status>> OperatorService::admit(const PageRequ
   // The other pages are about this process, and tell why it has not caught up. A member's credential needs no store.
   const ReplicaAccess* replica = host_.replica();
   const bool acts_as_member = is_member(*caller) && caller->token.empty();
+  // A check loads every member, so a store that may not know of auth admits nobody to it. Its reports tell no more than
+  // `doctor` does, and must be there while this member is being mended.
+  const auto* check = std::get_if<status::CheckRequest>(&request->page);
+  if (check != nullptr && check->begins && !acts_as_member)
+    co_return co_await host_.guard().admit(caller, administrator("Check"));
   if (acts_as_member || replica == nullptr || !replica->store().auth().is_enabled()) co_return std::nullopt;
   if (std::holds_alternative<status::DrainRequest>(request->page))
     co_return co_await host_.guard().admit(caller, administrator("Drain"));
@@ -68,12 +75,14 @@ net::Awaitable<std::optional<api::Status>> OperatorService::admit(const PageRequ
   const bool is_own_row = table != nullptr && table->is_own_row;
   if (is_own_row && view_.own_row().peer_tls != "closed") co_return std::nullopt;
   if (stands_in_for_login(*request)) co_return std::nullopt;
+  if (check != nullptr) co_return co_await host_.guard().admit(caller, administrator("Check"));
   co_return co_await host_.guard().admit(caller, any_user(request->path));
 }
 
 bool OperatorService::takes_logins() {
   const ReplicaAccess* replica = host_.replica();
-  return replica != nullptr && replica->has_caught_up() && !replica->node().leader().is_zero();
+  return replica != nullptr && replica->has_caught_up() && !replica->is_store_damaged() &&
+         !replica->node().leader().is_zero();
 }
 
 // `doctor` is needed most when no login is possible. The Unix socket serves only root and this process's user.
@@ -83,7 +92,7 @@ bool OperatorService::stands_in_for_login(const PageRequest& request) {
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::own_status(const PageRequest* request, Caller* caller) {
-  if (!stands_in_for_login(*request)) {
+  if (!stands_in_for_login(*request) && !is_out_for_damage(host_)) {
     if (const auto refused = co_await host_.guard().admit(caller, any_user("Status")))
       co_return api::to_answer(*refused);
   }
@@ -125,6 +134,14 @@ net::Awaitable<api::HttpAnswer> OperatorService::doctor(status::DoctorPage page)
   status::DoctorInput facts = co_await view_.doctor();
   facts.members_wanted = page.members_wanted;
   co_return status::answer_json(status::encode_doctor(facts, status::diagnose(facts)));
+}
+
+net::Awaitable<api::HttpAnswer> OperatorService::check(bool begins, const Caller* caller) {
+  std::optional<Audit> audit;
+  if (begins) audit.emplace(host_.guard(), *caller, "Check");
+  const std::vector<repair::MemberReport> reports = co_await host_.check(begins);
+  if (audit) audit->set_outcome(Guard::Refusal());
+  co_return private_json(status::encode_reports(reports) + '\n');
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::overview(const PageRequest* request, Caller* caller) {

@@ -7,6 +7,7 @@
 #include "api/json/writer.hpp"
 #include "base/advice.hpp"
 #include "status/absent_members.hpp"
+#include "status/damage_findings.hpp"
 #include "status/security.hpp"
 
 namespace whitewater::status {
@@ -44,6 +45,7 @@ std::size_t wanted_peers(const DoctorInput& in) {
 // Whether bootstrap itself names the next step; if not, the cause may be that discovery finds no peers.
 bool has_cause_of_its_own(const DoctorInput& in) {
   const auto& bootstrap = in.bootstrap;
+  if (!in.health.damage.empty()) return true;
   return !bootstrap.next_step.empty() || bootstrap.is_foreign || bootstrap.is_removed || bootstrap.is_refused;
 }
 
@@ -82,7 +84,8 @@ constexpr CheckRow check_rows[] = {
      "is the process starved of CPU (limits, a busy node) or stopped? The liveness probe restarts it"},
     {"disk_watchdog", disk_subject, "look at the volume and its node: the liveness probe restarts this member"},
     {"fatal", "process", "the log of this member says what failed; it ends by itself"},
-    {"data_corruption", disk_subject, base::replace_disk_advice},
+    {"initial_check", damage_subject,
+     "wait: it reads its whole store once, as --initial-check asks. `whitewater members` shows who answers"},
     {"serializable_read", disk_subject, base::replace_disk_advice},
     {"non_learner", members_subject,
      "it gets its vote once it keeps up with the leader; `whitewater member promote` gives it now"},
@@ -101,7 +104,9 @@ constexpr CheckRow check_rows[] = {
 
 // Without a majority nobody can be elected, and no member can be added or removed. Does nothing while there is one.
 void explain_lost_majority(const DoctorInput& in, Finding& finding) {
-  const auto votes = [](const DoctorInput::Peer& peer) { return peer.is_reachable && peer.role != "learner"; };
+  const auto votes = [](const DoctorInput::Peer& peer) {
+    return peer.is_reachable && peer.role != "learner" && peer.role != "damaged";
+  };
   const auto others = static_cast<std::size_t>(std::count_if(in.peers.begin(), in.peers.end(), votes));
   const std::size_t answering = others + (in.health.member == Standing::voter ? 1 : 0);
   const std::size_t voters = in.voters.empty() ? in.bootstrap.members : in.voters.size();
@@ -132,7 +137,12 @@ const CheckRow* row_of(std::string_view check) {
 bool is_consequence(std::string_view check, const DoctorInput& in, const AbsentMembers& absent) {
   if (check == "leader" && absent.explains_no_leader) return true;
   if (check == "applied" && !in.health.is_leader_known) return true;  // only a leader tells how far the cluster is
-  const bool is_of_membership = check == "member" || check == "non_learner" || check == "leader" || check == "applied";
+  if (!in.health.damage.empty()) {
+    if (check == "serializable_read" || check == "applied" || check == "initial_check") return true;
+    if (check == "serving" && is_waiting_for_cluster(in)) return true;
+  }
+  const bool is_of_membership = check == "member" || check == "non_learner" || check == "leader" ||
+                                check == "applied" || check == "initial_check";
   if (in.health.phase != StartupPhase::serving) return is_of_membership;
   return in.health.member == Standing::none && is_of_membership && check != "member";
 }
@@ -144,7 +154,10 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
     if (std::find(told.begin(), told.end(), result.error) != told.end()) continue;
     told.push_back(result.error);
     Finding finding{Severity::problem, "process", result.error, {}};
-    if (const CheckRow* row = row_of(result.name)) {
+    if (result.name == "data_corruption") {
+      finding.about = damage_subject;
+      finding.next_step = damage_step(in.damage.own.condition);
+    } else if (const CheckRow* row = row_of(result.name)) {
       finding.about = row->about;
       finding.next_step = row->next_step;
     } else if (in.health.phase == StartupPhase::serving && !in.health.outranked.empty()) {
@@ -268,7 +281,9 @@ void add_discovery(const DoctorInput& in, Findings& findings) {
 
 void add_disk(const DoctorInput& in, Findings& findings) {
   const auto& disk = in.disk;
-  const std::string log = "log written by " + disk.log_strategy + " (" + disk.log_reason + ")";
+  const std::string log = disk.log_strategy.empty()
+                              ? "the log is not open"
+                              : "log written by " + disk.log_strategy + " (" + disk.log_reason + ")";
   Findings found;
   if (disk.is_volatile) {
     found.push_back(
@@ -496,6 +511,7 @@ std::vector<Finding> diagnose(const DoctorInput& input) {
   add_discovery(input, discovery);
   const bool is_first = is_waiting_for_cluster(input) && !has_cause_of_its_own(input);
   if (is_first) findings.insert(findings.begin(), discovery.begin(), discovery.end());
+  add_damage(input, findings);
   add_bootstrap(input, findings);
   add_peers(input, absent, findings);
   add_wanted(input, findings);

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "repair/report.hpp"
 #include "status/health.hpp"
 #include "status/history.hpp"
 #include "status/placement.hpp"
@@ -58,7 +59,7 @@ struct DoctorInput {
     std::string returned;      // what happened when this run found its disk to be an older copy; empty: it did not
     std::string space_risk;    // of a copy-on-write file system; empty: none
     std::string space_advice;
-    std::string log_strategy;
+    std::string log_strategy;  // empty: the log is not open
     std::string log_reason;
     bool is_buffered = false;
     std::int64_t write_us = 0;  // median of the start-up probe; 0: not measured
@@ -116,6 +117,12 @@ struct DoctorInput {
     // options to which the file gives another value than the one in force
     std::vector<std::string> waiting_for_restart;
   };
+  struct Damage {
+    repair::Report own;
+    std::vector<repair::MemberReport> others;
+    std::uint64_t scrub_interval_ms = 0;  // 0: not known
+    bool is_scrub_off = false;
+  };
   std::string name;
   std::string address;
   std::string role;          // as a peer's
@@ -125,6 +132,7 @@ struct DoctorInput {
   Bootstrap bootstrap;
   Discovery discovery;
   Disk disk;
+  Damage damage;
   Reactor reactor;
   Config config;
   Clients clients;

@@ -33,7 +33,10 @@ Text late_write(const HealthInput& in, std::int64_t limit_ms) {
 Text check_disk_watchdog(const HealthInput& in) { return in.is_leader ? Text() : late_write(in, disk_stall_ms_max); }
 
 Text check_fatal(const HealthInput& in) { return in.fatal; }
-Text check_serializable_read(const HealthInput& in) { return in.store_error; }
+Text check_store_error(const HealthInput& in) { return in.store_error; }
+Text check_serializable_read(const HealthInput& in) {
+  return in.is_store_damaged ? "the store is damaged" : in.store_error;
+}
 
 Text starting(const HealthInput& in) {
   Text text(describe(in.phase));
@@ -45,7 +48,13 @@ Text check_started(const HealthInput& in) {
   return in.phase >= StartupPhase::waiting_for_peers ? Text() : starting(in);
 }
 
-Text check_data_corruption(const HealthInput& in) { return in.has_corrupt_alarm ? "alarm activated: CORRUPT" : Text(); }
+Text check_data_corruption(const HealthInput& in) {
+  return in.damage.empty() ? Text() : "alarm activated: CORRUPT: " + in.damage;
+}
+
+Text check_initial_check(const HealthInput& in) {
+  return in.awaits_initial_check ? "the store has not been compared with the other members since the start" : Text();
+}
 
 // When two clusters are behind one service only one of them may serve clients.
 Text check_serving(const HealthInput& in) {
@@ -84,9 +93,8 @@ Text check_space(const HealthInput& in) { return in.space_error; }
 
 Text check_proof(const HealthInput& in) { return in.proof_error ? *in.proof_error : Text("not done"); }
 
-constexpr std::array livez_checks{Check{"serializable_read", check_serializable_read},
-                                  Check{"event_loop", check_event_loop}, Check{"disk_watchdog", check_disk_watchdog},
-                                  Check{"fatal", check_fatal}};
+constexpr std::array livez_checks{Check{"serializable_read", check_store_error}, Check{"event_loop", check_event_loop},
+                                  Check{"disk_watchdog", check_disk_watchdog}, Check{"fatal", check_fatal}};
 constexpr std::array startupz_checks{Check{"started", check_started}, Check{"fatal", check_fatal}};
 // etcd's names for what etcd checks too, in its order.
 constexpr std::array readyz_checks{Check{"data_corruption", check_data_corruption},
@@ -96,6 +104,7 @@ constexpr std::array readyz_checks{Check{"data_corruption", check_data_corruptio
                                    Check{"member", check_member},
                                    Check{"leader", check_leader},
                                    Check{"applied", check_applied},
+                                   Check{"initial_check", check_initial_check},
                                    Check{"disk", check_disk},
                                    Check{"not_draining", check_not_draining}};
 constexpr std::array healthz_checks{Check{"started", check_started},
@@ -109,6 +118,7 @@ constexpr std::array healthz_checks{Check{"started", check_started},
                                     Check{"member", check_member},
                                     Check{"leader", check_leader},
                                     Check{"applied", check_applied},
+                                    Check{"initial_check", check_initial_check},
                                     Check{"disk", check_disk},
                                     Check{"space", check_space},
                                     Check{"not_draining", check_not_draining}};
@@ -257,7 +267,7 @@ api::HttpAnswer healthz_answer(const std::vector<CheckResult>& results, const He
 // etcd's order: alarms, then the leader, then the read.
 Text health_reason(const Probe& probe, const HealthInput& input) {
   if (!input.space_error.empty() && !contains(probe.excluded, "NOSPACE")) return "ALARM NOSPACE";
-  if (input.has_corrupt_alarm && !contains(probe.excluded, "CORRUPT")) return "ALARM CORRUPT";
+  if (!input.damage.empty() && !contains(probe.excluded, "CORRUPT")) return "ALARM CORRUPT";
   if (!probe.is_serializable && !input.is_leader_known) return "RAFT NO LEADER";
   const Text error = probe.is_serializable ? check_serializable_read(input) : check_proof(input);
   return error.empty() ? Text() : "RANGE ERROR:" + error;

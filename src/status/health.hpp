@@ -53,9 +53,13 @@ struct HealthInput {
   std::string overload;   // why not even a small request of a new client is served; empty: it is
   // Why there is no room for writes. They are refused while reads go on (etcd's alarm NOSPACE). Empty: there is room.
   std::string space_error;
-  std::string fatal;               // the error that will end this process at its next write; empty: none
-  std::string store_error;         // a local read fails; empty: it works
-  bool has_corrupt_alarm = false;  // this member has found damage in its own data
+  std::string fatal;        // the error that will end this process at its next write; empty: none
+  std::string store_error;  // a local read fails for another cause than damage; empty: it works
+  // What is damaged and where (etcd's alarm CORRUPT); empty: nothing. Everybody may read it, so it names no key. Damage
+  // never fails liveness: a restart would only interrupt the repair.
+  std::string damage;
+  bool is_store_damaged = false;      // it serves no read
+  bool awaits_initial_check = false;  // the option of that name is set, and the first comparison has not ended
   // The outcome of what ProbeNeed asked for; not set: it was not done. Empty text: it worked.
   std::optional<std::string> proof_error;
 };

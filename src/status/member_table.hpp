@@ -27,7 +27,7 @@ struct FutureRemoval {
 struct MemberRow {
   std::string name;
   std::uint64_t id = 0;
-  std::string role;  // leader, follower, candidate, learner, unreachable, ...
+  std::string role;  // leader, follower, candidate, learner, joining, damaged (it waits without a replica), unreachable
   std::uint64_t term = 0;
   std::uint64_t commit_index = 0;
   std::uint64_t applied_index = 0;

@@ -2,6 +2,7 @@
 
 #include "api/json/writer.hpp"
 #include "base/ids.hpp"
+#include "status/damage_reports.hpp"
 
 namespace whitewater::status {
 
@@ -30,6 +31,7 @@ std::string encode_overview(const Overview& overview) {
   json.key("failure_tolerance").number(quorum.failure_tolerance);
   json.key("has_auth").boolean(overview.doctor.security.has_auth);
   json.key("members").raw(encode_member_table(overview.members));
+  json.key("damage").raw(encode_reports(overview.reports));
   json.key("doctor").raw(encode_doctor(overview.doctor, diagnose(overview.doctor)));
   json.key("membership").begin_array();
   for (const std::string& event : overview.events) json.raw(event);

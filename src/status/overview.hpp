@@ -16,6 +16,7 @@ inline constexpr std::size_t overview_events_max = 30;
 struct Overview {
   std::uint64_t id = 0;            // of the member that answers
   std::vector<MemberRow> members;  // with their stats
+  std::vector<repair::MemberReport> reports;
   DoctorInput doctor;
   std::vector<std::string> events;  // the newest of the membership's history, oldest first, each as JSON
 };

@@ -9,6 +9,7 @@
 #include "api/restore_state.hpp"
 #include "api/target.hpp"
 #include "api/version.hpp"
+#include "status/damage_reports.hpp"
 #include "status/door.hpp"
 #include "ui/files.hpp"
 
@@ -46,6 +47,11 @@ Route restore_request(std::string_view method, std::string_view query) {
   RestoreRequest request{method == "POST"};
   if (auto refusal = read_number(query, "offset", UINT64_MAX, request.offset)) return *refusal;
   return request;
+}
+
+Route check_request(std::string_view method) {
+  if (method != "GET" && method != "POST") return api::method_not_allowed("GET, POST");
+  return CheckRequest{method == "POST"};
 }
 
 Route doctor_page(std::string_view query) {
@@ -107,6 +113,7 @@ Route route(std::string_view method, std::string_view target, std::string_view w
         if (method != "POST") return api::method_not_allowed("POST");
         return ChangesRequest{};
       }
+      if (parsed->path == check_path) return check_request(method);
       if (parsed->path == api::restore_path) return restore_request(method, parsed->query);
       if (parsed->path == "/whitewater/drain") {
         if (method != "POST") return api::method_not_allowed("POST");

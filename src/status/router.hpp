@@ -44,8 +44,13 @@ struct RestoreRequest {
   bool is_piece = false;
   std::uint64_t offset = 0;
 };
-using Page = std::variant<Probe, MetricsPage, MemberTablePage, DoctorPage, MembershipPage, DrainRequest, ClosureRequest,
-                          ChangesRequest, RestoreRequest, OverviewPage, ViewerLogin, DoorPage, StatusPage>;
+// POST: every member begins a scrub and a comparison. Both methods are answered with the members' reports.
+struct CheckRequest {
+  bool begins = false;
+};
+using Page =
+    std::variant<Probe, MetricsPage, MemberTablePage, DoctorPage, MembershipPage, DrainRequest, ClosureRequest,
+                 ChangesRequest, RestoreRequest, OverviewPage, ViewerLogin, DoorPage, StatusPage, CheckRequest>;
 using Route = std::variant<const api::Method*, Page, api::HttpAnswer>;
 
 // Whether the route leads to one of these pages.

@@ -6,6 +6,7 @@
 
 #include "api/version.hpp"
 #include "base/assert.hpp"
+#include "status/damage_reports.hpp"
 
 namespace whitewater::status {
 namespace {
@@ -21,6 +22,16 @@ struct SnapshotRow {
 template <auto Member>
 double read_member(const ServerSnapshot& snapshot) {
   return static_cast<double>(snapshot.*Member);
+}
+
+template <auto Member>
+double read_damage(const ServerSnapshot& snapshot) {
+  return static_cast<double>(snapshot.damage.*Member);
+}
+
+template <auto Pass, auto Member>
+double read_pass(const ServerSnapshot& snapshot) {
+  return static_cast<double>(snapshot.damage.*Pass.*Member);
 }
 
 // Like etcd, this exports some growing numbers as gauges. Dashboards' queries work with both, but a check of metric
@@ -161,7 +172,37 @@ constexpr SnapshotRow snapshot_rows[] = {
      read_member<&ServerSnapshot::is_data_volatile>},
     {"whitewater_config_invalid", "1 if the options file has changed so that the next start of this member fails.",
      false, read_member<&ServerSnapshot::is_config_invalid>},
+    {"whitewater_repairs_total", "Repairs that made this member whole again.", true,
+     read_damage<&repair::Report::repairs_total>},
+    {"whitewater_repairs_in_a_day", "Repairs within the last 24 hours; repairs_per_day_max limits them.", false,
+     read_damage<&repair::Report::repairs_in_a_day>},
+    {"whitewater_repair_copied_bytes", "Bytes that the repair under way has copied from other members.", false,
+     read_damage<&repair::Report::copied_bytes>},
+    {"whitewater_scrub_age_seconds", "Time since the last whole scrub ended, or else since the first one began.", false,
+     read_pass<&repair::Report::scrub, &repair::PassReport::age_seconds>},
+    {"whitewater_scrub_read_bytes_total", "Bytes that the scrub has read from the disk.", true,
+     read_pass<&repair::Report::scrub, &repair::PassReport::read_bytes_total>},
+    {"whitewater_comparison_age_seconds",
+     "Time since the last whole comparison with other members ended, or else since the first one began.", false,
+     read_pass<&repair::Report::comparison, &repair::PassReport::age_seconds>},
+    {"whitewater_comparison_read_bytes_total", "Bytes of records that the comparison has read.", true,
+     read_pass<&repair::Report::comparison, &repair::PassReport::read_bytes_total>},
 };
+
+void add_damage_families(Registry& registry, const std::shared_ptr<ServerSnapshot>& snapshot) {
+  using enum repair::Condition;
+  for (const repair::Condition state : {mending, stuck, disputed, worn, left_alone}) {
+    registry.gauge_callback("whitewater_damage_state",
+                            "1 for the state of a damaged member; all are 0 while it is whole.",
+                            [snapshot, state] { return snapshot->damage.condition == state ? 1.0 : 0.0; },
+                            {{"state", std::string(describe(state))}});
+  }
+  for (std::size_t part = 0; part < repair::part_count; ++part) {
+    registry.counter_callback("whitewater_damage_found_total", "Times that this member has found damage in its data.",
+                              [snapshot, part] { return static_cast<double>(snapshot->damage.found_total[part]); },
+                              {{"part", std::string(describe(static_cast<repair::Part>(part)))}});
+  }
+}
 
 constexpr std::string_view started_help = "Total number of RPCs started on the server.";
 constexpr std::string_view handled_help =
@@ -282,6 +323,7 @@ ServerMetrics::ServerMetrics(Registry& registry, const ServerFacts& facts, std::
       registry.gauge_callback(row.name, row.help, std::move(value));
     }
   }
+  add_damage_families(registry, snapshot);
 }
 
 MethodMetrics& ServerMetrics::of(const api::Method& method) {

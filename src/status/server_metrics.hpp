@@ -13,6 +13,7 @@
 #include "api/descriptors.hpp"
 #include "api/errors.hpp"
 #include "base/time.hpp"
+#include "repair/report.hpp"
 #include "status/busy_clients.hpp"
 #include "status/metrics.hpp"
 
@@ -106,6 +107,7 @@ struct ServerSnapshot {
   bool is_expect_inferred = false;
   bool is_data_volatile = false;
   bool is_config_invalid = false;
+  repair::Report damage;
   double cpu_seconds = 0;
   std::uint64_t resident_bytes = 0;
   std::uint64_t virtual_bytes = 0;

@@ -109,13 +109,29 @@ function showFacts() {
       fact('Between members', tls.every(state => state === 'off') ? 'plain text' : 'TLS, plain text still accepted', 'warning'));
 }
 
+const CONDITIONS = {whole: 'whole', mending: 'being mended', stuck: 'repair is stuck', disputed: 'differs from the others',
+  worn: 'worn disk', left_alone: 'damaged'};
+
+// A damaged member may refuse its row and still report, so the reports are a list of their own.
+function dataOf(member) {
+  const {report, earlier_version: isEarlier} = overview.damage.find(one => one.id === member.id) ?? {};
+  if (!report) return isEarlier ? 'earlier version' : '–';
+  const {condition, damage, remedy, scrub, repairs_in_a_day: repairs} = report, isWhole = condition === 'whole';
+  return [h(`span.${isWhole ? 'ok' : condition === 'mending' ? 'warning' : 'problem'}`, CONDITIONS[condition] ?? condition),
+    !isWhole && h('span.note', damage), !isWhole && h('span.note', remedy),
+    report.store_bytes > 0 && h('span.note', `${bytes(report.copied_bytes)} of ${bytes(report.store_bytes)} copied`),
+    isWhole && repairs > 0 && h('span.note', `${count(repairs, 'repair')} within a day`),
+    h('span.note', scrub.ever_ended ? `scrubbed ${period(scrub.age_seconds)} ago` : 'no whole scrub yet')];
+}
+
 function showMembers() {
   const committed = findLeader()?.commit_index ?? Math.max(...overview.members.map(member => member.commit_index));
-  fill('members', table(['Member', 'Role', 'State', 'Zone', 'Node', 'Version', 'I/O', 'Lag'], overview.members.map(member => [
+  fill('members', table(['Member', 'Role', 'State', 'Data', 'Zone', 'Node', 'Version', 'I/O', 'Lag'], overview.members.map(member => [
     [h('strong', nameOf(member)), h('span.note', member.address)],
     [h(member.role === 'leader' ? 'strong' : 'span', member.role), !answers(member) && !member.votes && h('span.note', 'has no vote')],
     [member.healthy ? h('span.ok', 'ready') : h('span.problem', member.reason),
       member.removed_at > 0 && h('span.note', `removed at ${utc(member.removed_at)} if it stays silent`)],
+    dataOf(member),
     lastRow(member).zone || '–',
     lastRow(member).node_name || '–',
     lastRow(member).version || (known.has(member.id) ? 'earlier' : '–'),

@@ -61,6 +61,7 @@ def scenario_leader_is_killed(context):
         browser.wait_text("#summary", f"{leader.name} leads")
         browser.wait_text("#summary", "1 member may fail")
         browser.wait_text("#history", "founded")
+        browser.wait_text(f"#members tr:nth-child({viewed.ordinal + 1}) [data-title=Data] .ok", "whole")
         for text in ("need no login", "plain text", "none has reported"):
             browser.wait_text("#facts", text)
         check(browser.text("#loading") == "", "the page says that it is loading")

@@ -66,7 +66,8 @@ TEST_CASE("each thing that keeps clients away makes a member not ready") {
       {"no leader", [](Facts& facts) { facts.replica->leader = {}; }},
       {"behind", [](Facts& facts) { facts.replica->has_caught_up = false; }},
       {"a silent disk", [](Facts& facts) { facts.log.oldest_write_age = base::seconds(6); }},
-      {"a store that cannot be read", [](Facts& facts) { facts.replica->store_error = "checksum"; }},
+      {"a damaged store", [](Facts& facts) { facts.replica->is_store_damaged = true; }},
+      {"the first comparison", [](Facts& facts) { facts.awaits_initial_check = true; }},
       {"another cluster that stays", [](Facts& facts) {
          facts.bootstrap.is_outranked = true;
          facts.bootstrap.reason = "cluster 7 stays";
@@ -81,9 +82,43 @@ TEST_CASE("each thing that keeps clients away makes a member not ready") {
 
 TEST_CASE("a store that cannot be written ends the process, and the probes know why") {
   Facts facts = healthy();
-  facts.replica->fatal = "the disk is gone";
+  facts.replica->failure.emplace().text = "the disk is gone";
   const auto checks = status::run_checks(status::ProbeKind::livez, health_of(facts));
   CHECK(std::any_of(checks.begin(), checks.end(), [](const auto& check) { return check.error == "the disk is gone"; }));
+}
+
+void check_waits_for_repair(const Facts& facts, const std::string& reason) {
+  for (const auto kind : {status::ProbeKind::livez, status::ProbeKind::startupz}) {
+    for (const auto& check : status::run_checks(kind, health_of(facts))) CHECK(check.error.empty());
+  }
+  CHECK(unreadiness_of(facts).starts_with("data_corruption: alarm activated: CORRUPT: " + reason));
+  CHECK(status::run_checks(status::ProbeKind::health, health_of(facts)).at(0).error == "ALARM CORRUPT");
+}
+
+TEST_CASE("damage makes a member not ready, and never fails the probes that would restart it") {
+  Facts facts = healthy();
+  kv::BackendFailure& failure = facts.replica->failure.emplace();
+  failure.is_damage = facts.replica->is_store_damaged = true;
+  failure.text = "checksum";
+  check_waits_for_repair(facts, "the store is damaged");
+  using enum repair::Condition;
+  for (const auto condition : {mending, stuck, disputed, worn, left_alone}) {
+    facts = healthy();
+    facts.damage.condition = condition;
+    facts.damage.damage = "segment 3";
+    check_waits_for_repair(facts, "segment 3");
+    CHECK(row_of(facts).role == "follower");
+    facts.replica.reset();
+    facts.is_log_open = false;
+    facts.phase = status::StartupPhase::waiting_for_peers;
+    check_waits_for_repair(facts, "segment 3");
+    CHECK(row_of(facts).role == "damaged");
+    CHECK(row_of(facts).log_strategy.empty());
+    CHECK(metrics_of(facts, {}).damage == facts.damage);
+  }
+  facts = healthy();
+  facts.damage.damage = "what was mended last";
+  CHECK(unreadiness_of(facts).empty());
 }
 
 TEST_CASE("a full volume or log is reported with the next step, and reads go on") {

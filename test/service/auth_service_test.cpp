@@ -11,7 +11,8 @@
 #include "service/election_service.hpp"
 #include "service/lock_service.hpp"
 #include "service/maintenance_service.hpp"
-#include "service/solo_host.hpp"
+#include "service/operator_service.hpp"
+#include "service/solo_services.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -83,6 +84,28 @@ kv::Store make_restored_store() {
   disk.records[{1, kv::record_sub_lease}] = kv::encode_auth_record(kv::User{"root", "*", 1, {"root"}});
   disk.records[{1, kv::record_sub_lease + 1}] = kv::encode_auth_record(kv::AuthSettings{true, 1, ""});
   return kv::Store(std::make_unique<kv::MemoryBackend>(std::make_shared<kv::MemoryDisk>(disk)));
+}
+
+TEST_CASE("only an administrator begins a check, or reads its reports") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Guarded g(executor);
+    co_await g.begin();
+    g.host.reports = {{base::NodeId(1), "m1", repair::Report(), false}};
+    test::View view;
+    BackupService backup(g.host);
+    status::Registry registry;
+    status::ServerMetrics metrics(registry, {}, [] { return status::ServerSnapshot(); });
+    OperatorService operators(g.host, view, g.auth, backup, registry, metrics);
+    for (const bool begins : {false, true}) {
+      const PageRequest request{status::CheckRequest{begins}, "/whitewater/check", "", false};
+      CallContext stranger;
+      CHECK((co_await operators.page(request, &stranger)).status == 400);
+      CHECK((co_await operators.page(request, &g.app)).status == 403);
+      CHECK(g.host.checks_begun == 0);
+      CHECK((co_await operators.page(request, &g.root)).body.find(R"("condition":"whole")") != std::string::npos);
+    }
+    CHECK(g.host.checks_begun == 1);
+  });
 }
 
 TEST_CASE("S90: a restored store takes no token until it has a key of its own for them") {

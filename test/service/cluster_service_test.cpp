@@ -230,6 +230,32 @@ TEST_CASE("an alarm tells of a full volume again after it was disarmed, and cann
   });
 }
 
+TEST_CASE("every damaged member has the alarm CORRUPT, which cannot be disarmed; a status has only its own") {
+  run_on_reactor([](net::Executor) -> net::Awaitable<void> {
+    Cluster cluster;
+    MaintenanceService maintenance(cluster.host);
+    repair::Report damaged;
+    damaged.condition = repair::Condition::mending;
+    cluster.host.reports = {{base::NodeId(1), "m1", repair::Report(), false},
+                            {base::NodeId(2), "m2", damaged, false},
+                            {base::NodeId(3), "m3", std::nullopt, true}};
+    const std::string of_second = api::test::response_fields(fields(2, pb::CORRUPT)).bytes;
+    CHECK((co_await maintenance.alarm(fields(pb::AlarmRequest::DEACTIVATE), &cluster.context))
+              ->response.alarms()
+              .empty());
+    CHECK((co_await maintenance.alarm({}, &cluster.context))->response.SerializeAsString() == of_second);
+    CHECK((co_await maintenance.status({}, &cluster.context))->response.errors().empty());
+
+    co_await cluster.host.solo->write(net::now(), kv::encode_command(kv::PutRequest{"k", "v"}));
+    cluster.host.solo->is_damaged = true;
+    CHECK((co_await maintenance.alarm({}, &cluster.context))->response.alarms().size() == 2);
+    const auto status = co_await maintenance.status({}, &cluster.context);
+    CHECK(texts_of(status->response.errors()) == std::vector<std::string>{"memberID:1 alarm:CORRUPT "});
+    CHECK(status->header.revision == 0);
+    CHECK(status->response.raftappliedindex() == 0);
+  });
+}
+
 TEST_CASE("the hash follows what a read can see, at any revision that is kept") {
   run_on_reactor([](net::Executor) -> net::Awaitable<void> {
     Cluster cluster;

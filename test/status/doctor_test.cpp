@@ -98,7 +98,7 @@ TEST_CASE("a certificate is told of before and after it expires, and when its su
 
 TEST_CASE("a member that is not ready always has a problem with a next step") {
   // Every check of readiness and liveness, one at a time.
-  const auto broken = GENERATE(range(0, 14));
+  const auto broken = GENERATE(range(0, 15));
   DoctorInput in = ready_member();
   status::HealthInput& health = in.health;
   switch (broken) {
@@ -133,13 +133,18 @@ TEST_CASE("a member that is not ready always has a problem with a next step") {
       health.is_draining = true;
       break;
     case 10:
-      health.has_corrupt_alarm = true;
+      health.damage = "a table";
+      health.is_store_damaged = true;
+      health.has_caught_up = false;
       break;
     case 11:
       health.store_error = "unreadable";
       break;
     case 12:
       health.fatal = "a write failed";
+      break;
+    case 14:
+      health.awaits_initial_check = true;
       break;
     case 13:
       health.event_loop_gap_ms = status::event_loop_gap_ms_max + 1;

@@ -51,7 +51,10 @@ const std::vector<Fault>& faults() {
        },
        "rsz", "replaying the log: 12 of 90 MiB"},
       {"serving", [](auto& in) { in.phase = StartupPhase::waiting_for_peers; }, "rz", "waiting for peers"},
-      {"data_corruption", [](auto& in) { in.has_corrupt_alarm = true; }, "rz", "alarm activated: CORRUPT"},
+      {"data_corruption", [](auto& in) { in.damage = "000012.sst at 4096"; }, "rz",
+       "alarm activated: CORRUPT: 000012.sst at 4096"},
+      {"serializable_read", [](auto& in) { in.is_store_damaged = true; }, "rz", "the store is damaged"},
+      {"initial_check", [](auto& in) { in.awaits_initial_check = true; }, "rz", "has not been compared"},
       {"non_learner", [](auto& in) { in.member = Standing::learner; }, "rz",
        "this member is a learner and not yet promoted"},
       {"member", [](auto& in) { in.member = Standing::none; }, "rz", "not a member of the cluster"},
@@ -145,7 +148,7 @@ TEST_CASE("verbose lists every check in order, whatever its value") {
   CHECK(ask("/livez?verbose=false", healthy()).body.starts_with("[+]serializable_read ok\n"));
   CHECK(ask("/readyz?verbose", healthy()).body ==
         "[+]data_corruption ok\n[+]serializable_read ok\n[+]non_learner ok\n[+]serving ok\n[+]member ok\n[+]leader ok\n"
-        "[+]applied ok\n[+]disk ok\n[+]not_draining ok\nok\n");
+        "[+]applied ok\n[+]initial_check ok\n[+]disk ok\n[+]not_draining ok\nok\n");
 }
 
 TEST_CASE("a failure lists every check without being asked") {
@@ -212,7 +215,7 @@ TEST_CASE("/health tells etcd's reasons in etcd's order") {
   CHECK(body("/health") == R"({"health":"false","reason":"RANGE ERROR:etcdserver: request timed out"})");
   input.is_leader_known = false;
   CHECK(body("/health") == R"({"health":"false","reason":"RAFT NO LEADER"})");
-  input.has_corrupt_alarm = true;
+  input.damage = "a table";
   CHECK(body("/health") == R"({"health":"false","reason":"ALARM CORRUPT"})");
   input.space_error = "the volume is almost full";
   CHECK(body("/health") == R"({"health":"false","reason":"ALARM NOSPACE"})");
@@ -236,8 +239,10 @@ TEST_CASE("a member without space for writes raises etcd's alarm, and stays aliv
 
 TEST_CASE("damaged data takes a member out of service and does not end it: it still votes") {
   HealthInput input = healthy();
-  input.has_corrupt_alarm = true;
-  CHECK(ask("/readyz", input).body.starts_with("[-]data_corruption failed: alarm activated: CORRUPT\n"));
+  input.damage = "a table";
+  input.is_store_damaged = true;
+  CHECK(ask("/health?exclude=CORRUPT&serializable=true", input).status == 503);
+  CHECK(ask("/readyz", input).body.starts_with("[-]data_corruption failed: alarm activated: CORRUPT: a table\n"));
   CHECK(ask("/health", input).body == R"({"health":"false","reason":"ALARM CORRUPT"})");
   CHECK(ask("/livez", input).status == 200);
 }
@@ -251,7 +256,7 @@ TEST_CASE("/healthz is JSON of every check with its reason") {
   const auto json = boost::json::parse(answer.body);
   CHECK(json.at("status") == "failed");
   CHECK(json.at("phase") == "serving");
-  CHECK(json.at("checks").as_array().size() == 14);
+  CHECK(json.at("checks").as_array().size() == 15);
   for (const auto& check : json.at("checks").as_array()) {
     const bool is_space = check.at("name") == "space";
     CHECK(check.at("ok").as_bool() == !is_space);

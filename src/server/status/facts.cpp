@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "status/damage_findings.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -33,6 +34,15 @@ std::string space_error_of(const Facts& facts) {
          "--log-budget-bytes";
 }
 
+bool is_damaged(const Facts& facts) { return facts.damage.condition != repair::Condition::whole; }
+
+// The store knows of its damage a moment before the report does.
+std::string damage_of(const Facts& facts) {
+  if (is_damaged(facts)) return status::damage_text(facts.damage);
+  const bool has_met_damage = facts.replica && facts.replica->failure && facts.replica->failure->is_damage;
+  return has_met_damage ? "the store is damaged" : "";
+}
+
 }  // namespace
 
 status::HealthInput health_of(const Facts& facts) {
@@ -41,6 +51,12 @@ status::HealthInput health_of(const Facts& facts) {
   input.is_draining = facts.is_draining;
   input.overload = facts.overload;
   input.disk_stalled_ms = milliseconds_of(facts.log.oldest_write_age);
+  input.damage = damage_of(facts);
+  input.awaits_initial_check = facts.awaits_initial_check;
+  if (!facts.replica && is_damaged(facts)) {
+    input.phase_text = "its damaged data keeps this member out of the cluster";
+    return input;
+  }
   if (!facts.replica) {
     input.phase_text = facts.foreign_data.empty() ? facts.bootstrap.reason : facts.foreign_data;
     // An error of discovery explains why other members are missing.
@@ -52,9 +68,8 @@ status::HealthInput health_of(const Facts& facts) {
   input.member = state_of(facts);
   if (input.member == status::Standing::none) input.phase_text = facts.bootstrap.reason;
   input.is_learner_by_intent = input.member == status::Standing::learner && !replica.waits_for_vote;
-  input.fatal = replica.fatal;
-  input.store_error = replica.store_error;
-  input.has_corrupt_alarm = replica.has_damage;
+  if (replica.failure && !replica.failure->is_damage) input.fatal = input.store_error = replica.failure->text;
+  input.is_store_damaged = replica.is_store_damaged;
   if (facts.bootstrap.is_outranked) input.outranked = facts.bootstrap.reason;
   input.is_leader = replica.role == core::Role::leader;
   input.is_leader_known = !replica.leader.is_zero();
@@ -73,6 +88,7 @@ std::string unreadiness_of(const Facts& facts) {
   for (const status::CheckResult& check : status::run_checks(status::ProbeKind::readyz, health_of(facts))) {
     if (check.error.empty()) continue;
     reason += (reason.empty() ? "" : "; ") + std::string(check.name) + ": " + check.error;
+    if (check.name == "data_corruption") break;  // it explains the other checks that fail
   }
   return reason;
 }
@@ -82,14 +98,14 @@ status::MemberRow row_of(const Facts& facts) {
   row.name = facts.name;
   row.id = facts.node.value;
   row.address = facts.address;
-  row.log_strategy = log::describe(facts.log.strategy);
+  if (facts.is_log_open) row.log_strategy = log::describe(facts.log.strategy);
   row.reactor = facts.reactor;
   row.version = facts.version;
   row.peer_tls = facts.peer_tls;
   row.zone = facts.zone;
   row.node_name = facts.node_name;
   row.preferred_leader_zone = facts.preferred_leader_zone;
-  row.role = "joining";
+  row.role = is_damaged(facts) && !facts.replica ? "damaged" : "joining";
   row.unix_ms = facts.unix_ms;
   if (facts.replica) {
     const Facts::Replica& replica = *facts.replica;
@@ -161,6 +177,7 @@ status::ServerSnapshot metrics_of(const Facts& facts, const Usage& usage) {
   metrics.is_expect_inferred = facts.bootstrap.is_inferred;
   metrics.is_config_invalid = facts.is_config_invalid;
   metrics.is_data_volatile = facts.is_data_volatile;
+  metrics.damage = facts.damage;
   metrics.start_time_seconds = usage.start_time_seconds;
   metrics.cpu_seconds = usage.cpu_seconds;
   metrics.resident_bytes = usage.resident_bytes;

@@ -15,6 +15,7 @@
 #include "net/http/server.hpp"
 #include "net/listener.hpp"
 #include "net/peer/peer_acceptor.hpp"
+#include "repair/report.hpp"
 #include "replica/member_fsm.hpp"
 #include "runtime/snapshots.hpp"
 #include "status/health.hpp"
@@ -48,6 +49,9 @@ struct Facts {
   founding::BootstrapStatus bootstrap;
   std::string discovery_error;  // of the newest question
   base::Duration discovery_age{0};
+  repair::Report damage;
+  bool awaits_initial_check = false;
+  bool is_log_open = true;  // false: it is damaged, or the vote is lost; `log` is zero
   log::LogStats log;
   runtime::SnapshotCounters snapshots;
   net::HttpServerCounters http;
@@ -79,9 +83,8 @@ struct Facts {
     std::uint64_t index_bytes_max = UINT64_MAX;
     base::Duration uncompacted_time{0};  // since the last compaction, or since this member began
     bool compacts_automatically = false;
-    std::string fatal;        // what will end this process with its next write
-    std::string store_error;  // a read fails
-    bool has_damage = false;
+    std::optional<kv::BackendFailure> failure;  // unless it is damage, it ends this process with its next write
+    bool is_store_damaged = false;              // service::ReplicaAccess
     kv::Revision revision = 0;
     kv::Revision compact_revision = 0;
     kv::StoreCounters store;

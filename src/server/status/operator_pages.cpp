@@ -2,6 +2,8 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "server/parts.hpp"
 #include "server/peering/placement.hpp"
 #include "server/status/own_facts.hpp"
@@ -34,7 +36,6 @@ status::DoctorInput::Bootstrap bootstrap_facts(const Parts& parts) {
 
 status::DoctorInput::Disk disk_facts(const Parts& parts) {
   const log::DataDir& directory = parts.disk.identity->directory();
-  const log::LogStats& log = parts.disk.log->stats();
   status::DoctorInput::Disk facts;
   facts.path = directory.filesystem_path();
   facts.filesystem = directory.filesystem().name;
@@ -43,6 +44,8 @@ status::DoctorInput::Disk disk_facts(const Parts& parts) {
   facts.sync_risk = directory.sync_risk();
   facts.space_risk = directory.space_risk();
   facts.space_advice = directory.space_advice();
+  if (!parts.disk.log) return facts;
+  const log::LogStats& log = parts.disk.log->stats();
   facts.log_strategy = log::describe(log.strategy);
   facts.log_reason = log.reason;
   facts.is_buffered = log.strategy == log::Strategy::buffered;
@@ -50,6 +53,21 @@ status::DoctorInput::Disk disk_facts(const Parts& parts) {
                                : log.strategy == log::Strategy::thread ? log.probe_thread_p50
                                                                        : base::Duration(0);
   facts.write_us = write / base::microseconds(1);
+  return facts;
+}
+
+status::DoctorInput::Damage damage_facts(Parts& parts, const std::vector<status::MemberRow>& rows) {
+  status::DoctorInput::Damage facts;
+  facts.own = parts.context.condition.damage;
+  facts.scrub_interval_ms = parts.context.options.scrub_interval_ms;
+  facts.is_scrub_off = parts.context.options.scrub_rate_bytes == 0;
+  for (repair::MemberReport& member : parts.host.damage_reports()) {
+    if (member.id == parts.node()) continue;
+    // The configuration knows a member by its address, and the other findings by its name.
+    const auto row = std::ranges::find(rows, member.id.value, &status::MemberRow::id);
+    if (row != rows.end() && !row->name.empty()) member.name = row->name;
+    facts.others.push_back(std::move(member));
+  }
   return facts;
 }
 
@@ -98,6 +116,7 @@ status::DoctorInput OperatorPages::doctor_facts(std::vector<status::MemberRow> r
   facts.bootstrap = bootstrap_facts(parts_);
   facts.discovery = parts_.peering->search->facts(parts_.peering->member != nullptr);
   facts.disk = disk_facts(parts_);
+  facts.damage = damage_facts(parts_, rows);
   facts.reactor = {std::string(net::reactor_name()), parts_.context.about.reactor_reason,
                    net::reactor_name() == "epoll" && options.reactor != net::ReactorChoice::epoll,
                    parts_.context.about.reactor_step};
@@ -139,6 +158,7 @@ net::Awaitable<std::string> OperatorPages::overview() {
   status::Overview overview;
   overview.id = parts_.node().value;
   overview.members = co_await ask_all_rows(parts_.peering.get(), &kept_);
+  overview.reports = parts_.host.damage_reports();
   overview.doctor = doctor_facts(overview.members);
   for (status::MemberRow& row : overview.members) {
     if (row.id == overview.id) row.stats = own_stats(true);

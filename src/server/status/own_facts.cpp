@@ -41,12 +41,8 @@ Facts::Replica replica_facts(const Parts& parts) {
   facts.index_bytes_max = parts.context.budget.index_bytes;
   facts.uncompacted_time = member.replica.fsm().uncompacted_time();
   facts.compacts_automatically = member.replica.fsm().compacts_automatically();
-  if (const auto failure = store.failure()) {
-    facts.fatal = failure->text;
-    facts.has_damage = failure->is_damage;
-  }
-  facts.store_error = parts.store_check.error();
-  facts.has_damage |= parts.store_check.has_found_damage();
+  facts.failure = store.failure();
+  facts.is_store_damaged = member.replica.is_store_damaged();
   facts.revision = store.current_revision();
   facts.compact_revision = store.compact_revision();
   facts.store = store.counters();
@@ -83,7 +79,10 @@ Facts facts_of(const Parts& parts) {
   facts.bootstrap = parts.peering->bootstrap->status();
   facts.discovery_error = parts.peering->search->source().last_known().last_error;
   facts.discovery_age = parts.peering->search->age();
-  facts.log = parts.disk.log->stats();
+  facts.damage = parts.context.condition.damage;
+  facts.awaits_initial_check = parts.context.condition.awaits_initial_check;
+  facts.is_log_open = parts.disk.log != nullptr;
+  if (facts.is_log_open) facts.log = parts.disk.log->stats();
   facts.snapshots = parts.peering->snapshot_counters;
   facts.http = parts.frontend->traffic();
   facts.listener = parts.frontend->listener().counters();
@@ -144,7 +143,7 @@ std::vector<status::MemoryShare> memory_shares(const Parts& parts) {
 
 status::MemberStats stats_of(const Parts& parts) {
   const Usage usage = usage_now(parts.disk.identity->directory().path());
-  const log::LogStats& log = parts.disk.log->stats();
+  const log::LogStats log = parts.disk.log ? parts.disk.log->stats() : log::LogStats();
   status::MemberStats stats;
   stats.resident_bytes = usage.resident_bytes;
   stats.memory_bytes = parts.context.options.memory_bytes;
