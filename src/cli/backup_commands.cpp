@@ -14,6 +14,7 @@
 #include "cli/families.hpp"
 #include "cli/long_work.hpp"
 #include "cli/output.hpp"
+#include "cli/print.hpp"
 #include "cli/snapshot_download.hpp"
 #include "options/value.hpp"
 

@@ -26,8 +26,8 @@ using Environment = std::map<std::string, std::string>;
 struct CliExit {
   enum : int {
     ok = 0,
-    not_found = 1,        // get or del of a key that does not exist, get --expect of another value; doctor: a problem
-    usage = 2,            // bad flags or arguments; nothing was sent
+    not_found = 1,  // get or del of a key that does not exist, get --expect of another value; doctor, check: a problem
+    usage = 2,      // bad flags or arguments; nothing was sent
     unreachable = 3,      // no endpoint could be connected to, or a read found none that answers
     refused = 4,          // the server answered with an error; nothing was changed
     outcome_unknown = 5,  // a write was sent and no clear answer came: it may or may not have been applied

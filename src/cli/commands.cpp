@@ -32,7 +32,8 @@ Cluster
   drain               prepare a member for its stop: not ready any more, leadership handed over
   status              each endpoint's own state
   doctor              why a member is not ready, and the next step; exit code 1: there is a problem; --members N
-  alarm list|disarm   what stops writes on every member
+  check               have all members read and compare their data now; exit code 1: not all are known to be whole
+  alarm list|disarm   what stops writes, and which members are damaged
 
 Backup
   snapshot save FILE  save everything as etcd's snapshot file; snapshot status FILE checks one
@@ -78,7 +79,7 @@ Examples
   curl -s 127.8.90.1:8090/v3/kv/range -d '{"key":"Z3JlZXRpbmc="}'        (the same over HTTP; keys are base64)
 
 Exit codes
-  0 done    1 no such key, not the value; doctor: a problem    2 wrong usage    3 no endpoint reachable
+  0 done    1 no such key, not the value; doctor, check: a problem    2 wrong usage    3 no endpoint reachable
   4 refused by the server, nothing changed
   5 a write was sent and its outcome is unknown    6 other failure
   watch, txn, compact, alarm, lease, lock, elect, user, role, auth and peers have the exit codes of etcdctl.
@@ -89,9 +90,9 @@ Exit codes
 const CommandTable& command_table() {
   static const CommandTable table = [] {
     CommandTable made{{}, overview};
-    for (const auto family :
-         {kv_commands, watch_commands, lease_commands, lock_commands, status_commands, membership_commands,
-          access_commands, backup_commands, release_commands, local_commands, log_commands, help_commands}) {
+    for (const auto family : {kv_commands, watch_commands, lease_commands, lock_commands, status_commands,
+                              check_commands, membership_commands, access_commands, backup_commands, release_commands,
+                              local_commands, log_commands, help_commands}) {
       for (Command& command : family()) made.commands.push_back(std::move(command));
     }
     return made;

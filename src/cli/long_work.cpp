@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <utility>
+#include <algorithm>
+
+#include "base/assert.hpp"
+#include "cli/print.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -27,24 +30,32 @@ ProgressLine::ProgressLine() : is_terminal_(::isatty(STDERR_FILENO) == 1) {}
 backup::Progress ProgressLine::callback() {
   return [this](const char* step, std::uint64_t done_bytes, std::uint64_t total_bytes) {
     check_not_stopped();
-    const auto now = Clock::now();
-    if (now - shown_at_ < (is_terminal_ ? terminal_interval : line_interval)) return;
-    shown_at_ = now;
-    is_shown_ = is_terminal_;
+    if (!is_due()) return;
     const std::string of = total_bytes == 0 ? "" : " of " + describe_size(total_bytes);
-    const std::string text = fmt::format("{}: {}{}", step, describe_size(done_bytes), of);
-    std::fputs((is_terminal_ ? "\r\x1b[K" + text : text + "\n").c_str(), stderr);
+    show(fmt::format("{}: {}{}\n", step, describe_size(done_bytes), of));
   };
 }
 
-void ProgressLine::clear() {
-  if (std::exchange(is_shown_, false)) std::fputs("\r\x1b[K", stderr);
+bool ProgressLine::is_due() const {
+  return Clock::now() - shown_at_ >= (is_terminal_ ? terminal_interval : line_interval);
 }
 
-std::string describe_size(std::uint64_t bytes) {
-  const auto in = [&](unsigned shift) { return static_cast<double>(bytes) / static_cast<double>(1ULL << shift); };
-  if (in(30) >= 1) return fmt::format("{:.2f} GiB", in(30));
-  return in(20) >= 1 ? fmt::format("{:.1f} MiB", in(20)) : fmt::format("{:.0f} KiB", in(10));
+void ProgressLine::show(std::string lines) {
+  WW_ASSERT(lines.ends_with('\n'));
+  if (!is_due()) return;
+  shown_at_ = Clock::now();
+  if (is_terminal_) {
+    clear();
+    shown_lines_ = static_cast<std::size_t>(std::ranges::count(lines, '\n'));
+    lines.pop_back();
+    // The terminal must not wrap a long line meanwhile: clear() would not know how far to go up.
+    lines = "\x1b[?7l" + lines + "\x1b[?7h";
+  }
+  std::fputs(lines.c_str(), stderr);
+}
+
+void ProgressLine::clear() {
+  for (; shown_lines_ > 0; --shown_lines_) std::fputs(shown_lines_ > 1 ? "\r\x1b[K\x1b[A" : "\r\x1b[K", stderr);
 }
 
 }  // namespace whitewater::cli

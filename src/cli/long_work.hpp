@@ -28,16 +28,17 @@ class ProgressLine {
 
   // Also calls check_not_stopped(). Valid while this object lives.
   [[nodiscard]] backup::Progress callback();
+  // Several lines in the place of the one, each with its line feed.
+  void show(std::string lines);
   // Before anything else is printed.
   void clear();
 
  private:
+  [[nodiscard]] bool is_due() const;
+
   bool is_terminal_;
-  bool is_shown_ = false;
+  std::size_t shown_lines_ = 0;  // on a terminal
   Clock::time_point shown_at_ = Clock::now();
 };
-
-// "1.5 GiB"
-[[nodiscard]] std::string describe_size(std::uint64_t bytes);
 
 }  // namespace whitewater::cli

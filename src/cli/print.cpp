@@ -1,5 +1,7 @@
 #include "cli/print.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <ctime>
 
@@ -68,6 +70,12 @@ std::string format_rows(Output output, const Words& header, const std::vector<Wo
   std::string lines;
   for (const auto& row : rows) lines.append(joined(row));
   return lines;
+}
+
+std::string describe_size(std::uint64_t bytes) {
+  const auto in = [&](unsigned shift) { return static_cast<double>(bytes) / static_cast<double>(1ULL << shift); };
+  if (in(30) >= 1) return fmt::format("{:.2f} GiB", in(30));
+  return in(20) >= 1 ? fmt::format("{:.1f} MiB", in(20)) : fmt::format("{:.0f} KiB", in(10));
 }
 
 std::string time_text(std::int64_t unix_seconds) {

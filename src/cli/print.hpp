@@ -17,6 +17,9 @@ namespace whitewater::cli {
 // A table, or in the simple form a line with commas for each row.
 [[nodiscard]] std::string format_rows(Output output, const Words& header, const std::vector<Words>& rows);
 
+// "1.5 GiB"
+[[nodiscard]] std::string describe_size(std::uint64_t bytes);
+
 // In UTC: 2026-01-31T12:00:00Z
 [[nodiscard]] std::string time_text(std::int64_t unix_seconds);
 

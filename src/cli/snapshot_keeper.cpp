@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "cli/long_work.hpp"
+#include "cli/print.hpp"
 #include "cli/snapshot_download.hpp"
 
 namespace whitewater::cli {

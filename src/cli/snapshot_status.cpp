@@ -9,6 +9,7 @@
 #include "cli/backup_commands.hpp"
 #include "cli/long_work.hpp"
 #include "cli/output.hpp"
+#include "cli/print.hpp"
 
 namespace whitewater::cli {
 namespace {

@@ -129,6 +129,10 @@ int run_alarm_disarm(const Line& line) {
     request.set_alarm(alarm.alarm());
     (void)body_of(line, call(target, request_of(writing("/etcdserverpb.Maintenance/Alarm"), request), deadline),
                   safe_to_repeat);
+    if (alarm.alarm() == etcdserverpb::CORRUPT) {
+      complain(CliExit::ok, "CORRUPT stays until member " + base::to_hex(alarm.memberid()) +
+                                " is whole again: `whitewater doctor` has the next step");
+    }
   }
   if (line.output == Output::etcd_json) list.clear_header();  // as etcdctl does
   return show_alarms(line, list);
@@ -157,9 +161,9 @@ Commands status_commands() {
                           run_doctor,
                           {},
                           {{"--members", "N", "a problem unless there are exactly N, all voting, with one leader"}}}),
-          etcdctl_command(
-              {"alarm list", "Shows the alarms that hold.", "Example:\n  whitewater alarm list", run_alarm_list}),
-          etcdctl_command({"alarm disarm", "Ends every alarm and shows which ones there were.",
+          etcdctl_command({"alarm list", "Shows the alarms that hold: NOSPACE, and CORRUPT for each damaged member.",
+                           "Example:\n  whitewater alarm list", run_alarm_list}),
+          etcdctl_command({"alarm disarm", "Ends every alarm but CORRUPT, and shows which ones there were.",
                            "Example:\n  whitewater alarm disarm       (after the cause is gone)", run_alarm_disarm})};
 }
 
