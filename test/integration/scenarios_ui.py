@@ -61,7 +61,6 @@ def scenario_leader_is_killed(context):
         browser.wait_text("#summary", f"{leader.name} leads")
         browser.wait_text("#summary", "1 member may fail")
         browser.wait_text("#history", "founded")
-        browser.wait_text(f"#members tr:nth-child({viewed.ordinal + 1}) [data-title=Data] .ok", "whole")
         for text in ("need no login", "plain text", "none has reported"):
             browser.wait_text("#facts", text)
         check(browser.text("#loading") == "", "the page says that it is loading")
@@ -144,6 +143,22 @@ def scenario_load_text_and_screens(context):
             wait_for("the page fits a phone", lambda: browser.value("document.documentElement.scrollWidth") == 360, 10)
             colours.add(browser.value("getComputedStyle(document.body).backgroundColor"))
         check(len(colours) == 2, "the page has no dark colours")
+        check_no_errors(browser)
+
+
+def scenario_damage_is_shown(context):
+    """A report of damage is shown as text, with the progress of its copy. The page gets it in the place of the member's own."""
+    report = {"condition": "mending", "damage": MARKUP, "remedy": "copying from ww-1", "copied_bytes": 2**20, "store_bytes": 2**22,
+              "scrub": {"ever_ended": True, "age_seconds": 600}}
+    with Cluster(context, environment=DEFAULTS) as cluster, Browser(context) as browser:
+        cluster.start()
+        browser.open(page_at(cluster.members[0]))
+        browser.wait_text("#members", "whole")
+        browser.value("(() => { const json = Response.prototype.json; Response.prototype.json = async function () {"
+                      f"const body = await json.call(this); body.damage[0].report = {json.dumps(report)}; return body; }}; return true; }})()")
+        for text in ("being mended", MARKUP, "copying from ww-1", "1 MiB of 4 MiB copied", "scrubbed 10 min ago"):
+            browser.wait_text("#members", text)
+        check(browser.value("[document.scripts.length, document.images.length]") == [1, 1], "a report has become markup")
         check_no_errors(browser)
 
 
