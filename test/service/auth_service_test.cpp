@@ -108,6 +108,26 @@ TEST_CASE("only an administrator begins a check, or reads its reports") {
   });
 }
 
+TEST_CASE("S71: a damaged member begins no check for a stranger, and tells what it has found") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    test::SoloServices solo(executor);
+    solo.host.solo->is_damaged = true;
+    solo.host.solo->is_caught_up = false;
+    solo.host.solo->barrier_outcome = base::Errc::timed_out;
+    CallContext stranger;
+    for (const bool begins : {false, true}) {
+      const PageRequest request{status::CheckRequest{begins}, "/whitewater/check", "", false};
+      CHECK((co_await solo.services.boundary().page(request, &stranger)).status == (begins ? 503 : 200));
+    }
+    CHECK(solo.host.checks_begun == 0);
+    MaintenanceService maintenance(solo.host);
+    const auto alarms = co_await maintenance.alarm({}, &stranger);
+    REQUIRE(alarms.has_value());
+    CHECK(alarms->response.alarms().size() == 1);
+    CHECK_FALSE((co_await maintenance.alarm(fields(pb::AlarmRequest::DEACTIVATE), &stranger)).has_value());
+  });
+}
+
 TEST_CASE("S90: a restored store takes no token until it has a key of its own for them") {
   net::fixture::run_on_reactor([](net::Executor) -> net::Awaitable<void> {
     kv::Store restored = make_restored_store();
