@@ -48,12 +48,13 @@ class LogExecutor {
   // Hands over again what the kernel had no memory to take. `reap` does it too, but after a shortage there may be no
   // completion to reap: call it now and then.
   virtual void submit_again() {}
-  virtual void add_file(Slot slot, int fd) = 0;
+  // For the next slot, or in the place of a file to which no write is in flight.
+  virtual void set_file(Slot slot, int fd) = 0;
   [[nodiscard]] virtual std::size_t in_flight() const = 0;
   [[nodiscard]] virtual Strategy strategy() const = 0;
 };
 
-// `files[slot]` stay open for the executor's life. `completion_fd` is an eventfd that it signals.
+// `files[slot]` stay open until they are replaced and no read uses them; -1: lost. `completion_fd` is an eventfd that it signals.
 struct ExecutorSetup {
   std::vector<int> files;
   std::uint32_t files_max = 0;  // how many there can ever be

@@ -161,6 +161,33 @@ bool is_payload_intact(const BatchHeader& header, std::string_view batch) {
   return base::crc32c(batch.substr(sizeof header, header.payload_bytes)) == header.payload_crc;
 }
 
+// Runs CRC-32C backwards, from the checksum over the bytes to the seed.
+std::uint64_t log_id_that_fits(std::string_view block) {
+  constexpr std::uint32_t polynomial = 0x82f63b78;
+  BatchHeader header;
+  WW_ASSERT(block.size() >= sizeof header);
+  std::memcpy(&header, block.data(), sizeof header);
+  std::uint32_t state = ~header.crc;
+  for (std::size_t at = offsetof(BatchHeader, crc); at-- > 0;) {
+    for (int bit = 0; bit < 8; ++bit) state = (state >> 31) != 0 ? ((state ^ polynomial) << 1) | 1U : state << 1;
+    state ^= static_cast<std::uint8_t>(block[at]);
+  }
+  return ~state;
+}
+
+bool may_end_segment(const BatchHeader& header, std::string_view batch, std::uint32_t segment_bytes) {
+  const std::uint64_t used = std::uint64_t{header.offset_bytes} + header.length_bytes + block_bytes;
+  if (used >= segment_bytes) return true;
+  const auto records = batch.substr(sizeof header, header.payload_bytes);
+  const auto small = [&](std::size_t number) {
+    return records.substr(number * small_record_bytes, small_record_bytes);
+  };
+  const bool restates = records.size() >= restating_records * small_record_bytes &&
+                        small(0).front() == static_cast<char>(RecordKind::hard_state) &&
+                        small(1).front() == static_cast<char>(RecordKind::truncate);
+  return restates ? small(2) == small(1) : segment_bytes - used < batch_bytes_max;
+}
+
 base::Result<std::vector<core::Entry>> read_entries(const BatchRef& ref, std::uint64_t log_id, Index first,
                                                     const std::shared_ptr<const void>& owner, std::string_view batch) {
   BatchHeader header;

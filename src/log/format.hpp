@@ -3,7 +3,7 @@
 // anything is read by them. Writing order and places are the planner's business, judging what is missing is recovery's.
 //
 //   segment := header block | batch | batch | ...        every part starts on a block
-//   batch   := BatchHeader | records | zeros to the block
+//   batch   := BatchHeader | hard state | truncate | further records | zeros to the block
 //   record  := RecordHead | fixed fields of its kind | payload (entries only)
 #pragma once
 
@@ -24,6 +24,7 @@ inline constexpr std::uint32_t block_bytes = 4096;
 inline constexpr std::uint16_t format_version = 1;
 inline constexpr std::uint32_t segment_bytes_min = 16U << 10;  // tests use small ones; RaftLog asks for more
 inline constexpr std::uint32_t segment_bytes_max = 1U << 30;
+inline constexpr std::uint32_t segment_files_max = 4096;  // entries of io_uring's file table
 // Upper bound of sequences, incarnations, indexes and terms. No log reaches it, and larger values could wrap around.
 inline constexpr std::uint64_t counter_max = 1ULL << 62;
 inline constexpr std::uint64_t segment_magic = 0x31474553474c5757;  // "WWLGSEG1"
@@ -49,8 +50,8 @@ struct SegmentHeader {
   std::uint64_t term = 0;          // hard state as of here, so that older segments can go
   std::uint64_t vote = 0;
   std::uint32_t segment_bytes = 0;
-  std::uint32_t prev_crc = 0;  // header checksum of the batch before the first one
-  std::uint32_t reserved = 0;
+  std::uint32_t prev_crc = 0;    // header checksum of the batch before the first one
+  std::uint32_t slot_count = 0;  // segment files that existed then; zero in headers of earlier versions
   std::uint32_t crc = 0;
 };
 static_assert(sizeof(SegmentHeader) == 136 && std::is_trivially_copyable_v<SegmentHeader>);
@@ -97,6 +98,10 @@ struct TruncateRecord {
 
 inline constexpr std::size_t entry_record_bytes = sizeof(RecordHead) + 32;  // and the payload
 inline constexpr std::size_t small_record_bytes = sizeof(RecordHead) + 16;
+// A batch begins with the hard state and a truncation that changes nothing. They restate where the log stands before
+// it, so that it can be understood behind a hole. Batches of earlier versions lack them.
+inline constexpr std::uint32_t restating_records = 2;
+inline constexpr std::size_t empty_batch_bytes = sizeof(BatchHeader) + restating_records * small_record_bytes;
 inline constexpr std::size_t batch_bytes_max = (sizeof(BatchHeader) + 4 * small_record_bytes + entry_record_bytes +
                                                 core::entry_payload_bytes_max + block_bytes - 1) /
                                                block_bytes * block_bytes;
@@ -148,6 +153,11 @@ enum class HeaderCheck : std::uint8_t {
 [[nodiscard]] HeaderCheck check_segment_header(std::string_view block, SegmentHeader& header);
 [[nodiscard]] HeaderCheck check_batch_header(std::string_view block, std::uint64_t log_id, BatchHeader& header);
 [[nodiscard]] bool is_payload_intact(const BatchHeader& header, std::string_view batch);
+// A log id under which this batch header's checksum is right. Any block gives one: only a second header confirms it.
+[[nodiscard]] std::uint64_t log_id_that_fits(std::string_view block);
+// False if the batch after this whole one can only lie directly behind it. A writer leaves a segment when it is full,
+// or behind a closing marker, which repeats its truncate record. Earlier versions left it for any entry that did not fit.
+[[nodiscard]] bool may_end_segment(const BatchHeader& header, std::string_view batch, std::uint32_t segment_bytes);
 
 // The entries [first, last] of a whole batch that was read from disk; checksum_mismatch or malformed when it is not
 // that batch.

@@ -54,7 +54,7 @@ MetaRecord read_identity(const std::string& data_dir) {
   return *record;
 }
 
-// SegmentFiles would make, sync and remove files. This image keeps one file open, however long the log is.
+// SegmentFiles would sync every file and keep it open. This image keeps one file open, however long the log is.
 class ReadOnlySegments final : public LogImage {
  public:
   explicit ReadOnlySegments(std::string dir) : dir_(std::move(dir)) {
@@ -64,7 +64,10 @@ class ReadOnlySegments final : public LogImage {
       if (item->path().extension() == extension) ++slot_count_;
     }
     if (error) refuse_to_read(dir_, error);
-    for (Slot slot = 0; slot < std::max<Slot>(slot_count_, 1); ++slot) check_file(slot);
+    // The first round finds the largest size, so that the second one names the file that was cut.
+    for (int round = 0; round < 2; ++round) {
+      for (Slot slot = 0; slot < std::max<Slot>(slot_count_, 1); ++slot) check_file(slot);
+    }
   }
 
   [[nodiscard]] Slot slot_count() const override { return slot_count_; }
@@ -94,7 +97,7 @@ class ReadOnlySegments final : public LogImage {
     }
     if (error) refuse_to_read(path_of(slot), error);
     const bool is_possible = size >= segment_bytes_min && size <= segment_bytes_max && size % block_bytes == 0;
-    if (!is_possible || (slot > 0 && size != segment_bytes_)) {
+    if (!is_possible || size < segment_bytes_) {
       throw base::FatalError(base::ExitCode::corrupt, path_of(slot) + " has " + std::to_string(size) +
                                                           " bytes, which is not the size of a segment" +
                                                           try_another_log);

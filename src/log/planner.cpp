@@ -1,4 +1,4 @@
-// Inputs, completions and space. Building batches and rolling segments is in planner_write.cpp.
+// Inputs, completions and space. Building batches and rolling segments is in planner_write.cpp, damage in planner_damage.cpp.
 #include "log/planner.hpp"
 
 #include <algorithm>
@@ -31,7 +31,7 @@ LogPlanner::LogPlanner(const LogIdentity& identity, Incarnation incarnation, con
   tail_offset_ = log.tail_offset_bytes;
   for (const auto& segment : log.live) {
     WW_ASSERT(segment.slot < slots_);
-    live_.push_back({segment.slot, segment.sequence, segment.max_index, segment.last_sequence});
+    live_.push_back({segment.slot, segment.sequence, segment.max_index, segment.last_sequence, segment.end_bytes});
   }
   for (Slot slot = 0; slot < slots_; ++slot) {
     const bool is_live =
@@ -123,6 +123,10 @@ void LogPlanner::advance_durable() {
     durable_sequence_ = batch.sequence;
     durable_first_live = batch.first_live;
     durable_hard_state_ = batch.hard_state;
+    const auto segment = std::find_if(live_.rbegin(), live_.rend(),
+                                      [&](const LiveSegment& s) { return s.sequence == batch.segment_sequence; });
+    WW_ASSERT(segment != live_.rend());
+    segment->durable_bytes = batch.end_bytes;
     in_flight_.pop_front();
   }
   while (!waiting_tokens_.empty() && waiting_tokens_.front().sequence <= durable_sequence_) {
@@ -132,14 +136,16 @@ void LogPlanner::advance_durable() {
   // These slots may be reused: a durable batch says that they are not needed, so recovery will not take a torn header
   // over one of them for damage.
   while (!released_slots_.empty() && released_slots_.front().sequence < durable_first_live) {
-    free_.push_back(released_slots_.front().slot);
+    const Slot slot = released_slots_.front().slot;
+    (is_damaged(slot) ? to_remake_ : free_).push_back(slot);
     released_slots_.pop_front();
   }
   advance_first_live();
 }
 
 void LogPlanner::advance_first_live() {
-  while (live_.size() > 1 && live_.front().max_index <= released_ && live_.front().last_sequence <= durable_sequence_) {
+  while (live_.size() > 1 && needed_upto(live_.front()) <= released_ &&
+         live_.front().last_sequence <= durable_sequence_) {
     released_slots_.push_back({live_.front().slot, live_.front().sequence});
     live_.pop_front();
     first_live_ = live_.front().sequence;
@@ -151,16 +157,21 @@ void LogPlanner::advance_first_live() {
 
 void LogPlanner::on_segment_added(Slot slot) {
   WW_ASSERT(growing_);
-  WW_ASSERT(slot == slots_);
   growing_ = false;
-  ++slots_;
+  if (slot == slots_) {
+    ++slots_;
+  } else {
+    WW_ASSERT(!to_remake_.empty() && to_remake_.front() == slot);
+    to_remake_.pop_front();
+    damaged_.erase(slot);
+  }
   free_.push_back(slot);
   pump();
 }
 
 void LogPlanner::on_segment_add_failed(Slot slot) {
   WW_ASSERT(growing_);
-  WW_ASSERT(slot == slots_);
+  WW_ASSERT(slot == slots_ || is_damaged(slot));
   growing_ = false;
   growth_refused_ = true;
   room_to_grow_ = 0;
@@ -172,8 +183,19 @@ void LogPlanner::on_growth_retry() {
 }
 
 void LogPlanner::maybe_grow() {
-  if (growing_ || growth_refused_ || slots_ >= limits_.segments_max) return;
-  if (free_.size() + released_slots_.size() >= limits_.free_segments_min) return;
+  if (growing_ || growth_refused_) return;
+  if (!to_remake_.empty()) {
+    growing_ = true;
+    output_.grow = to_remake_.front();
+    return;
+  }
+  // A damaged segment is released only after the log has left it, so the budget must not stand in the way.
+  if (must_leave_segment() && free_.empty() && slots_ < segment_files_max) {
+    limits_.segments_max = std::max(limits_.segments_max, slots_ + 1);
+  } else if (free_.size() + released_slots_.size() >= limits_.free_segments_min) {
+    return;
+  }
+  if (slots_ >= limits_.segments_max) return;
   growing_ = true;
   output_.grow = slots_;
 }
@@ -188,14 +210,14 @@ Index LogPlanner::first_index() const { return index_.empty() ? placed_index_.ne
 
 std::optional<BatchRef> LogPlanner::locate(Index index) const {
   const BatchRef* ref = index_.locate(index);
-  if (ref == nullptr || ref->sequence > durable_sequence_) return std::nullopt;
+  if (ref == nullptr || ref->sequence > durable_sequence_ || is_batch_damaged(*ref)) return std::nullopt;
   return *ref;
 }
 
 std::size_t LogPlanner::entry_payload_bytes_max() const {
-  // Header block, marker block, and in the batch room for a hard state and a truncation before the entry.
-  const std::size_t room = limits_.segment_bytes - 2 * block_bytes - sizeof(BatchHeader);
-  return std::min(core::entry_payload_bytes_max, room - entry_record_bytes - 2 * small_record_bytes);
+  // Header block, marker block, and a batch that holds this entry alone.
+  const std::size_t room = limits_.segment_bytes - 2 * block_bytes - empty_batch_bytes;
+  return std::min(core::entry_payload_bytes_max, room - entry_record_bytes);
 }
 
 // A careful estimate. A batch that does not fit leaves the end of its segment unused, so each free segment counts
@@ -214,12 +236,12 @@ std::uint64_t LogPlanner::available_bytes() const {
 
 bool LogPlanner::is_full(std::size_t bytes) const {
   if (stalled_ && segments_to_come() == 0) return true;
-  return available_bytes() < round_up_to_block(bytes + sizeof(BatchHeader) + entry_record_bytes);
+  return available_bytes() < round_up_to_block(bytes + empty_batch_bytes + entry_record_bytes);
 }
 
 // A burst can be faster than new segments are made. That is no lack of space, so its appends wait.
 std::uint32_t LogPlanner::segments_to_come() const {
-  return slots_ < limits_.segments_max ? std::min(room_to_grow_, limits_.segments_max - slots_) : 0;
+  return std::min(room_to_grow_, limits_.segments_max - slots_ + static_cast<std::uint32_t>(to_remake_.size()));
 }
 
 std::uint32_t LogPlanner::tail_room_bytes() const {
@@ -232,7 +254,8 @@ void LogPlanner::check_basic() const {
   WW_ASSERT(in_flight_.size() <= limits_.writes_in_flight_max);
   WW_ASSERT(durable_sequence_ + in_flight_.size() + 1 == next_sequence_);
   WW_ASSERT(durable_token_ <= last_token_);
-  WW_ASSERT(live_.size() + free_.size() + released_slots_.size() + (roll_ ? 1U : 0U) == slots_);
+  WW_ASSERT(live_.size() + free_.size() + released_slots_.size() + to_remake_.size() + (roll_ ? 1U : 0U) == slots_);
+  WW_ASSERT(to_remake_.size() <= damaged_.size());
 }
 
 std::string LogPlanner::describe() const {
@@ -243,6 +266,7 @@ std::string LogPlanner::describe() const {
   text += ", segments " + std::to_string(live_.size()) + " live " + std::to_string(free_.size()) + " free of " +
           std::to_string(slots_);
   if (!live_.empty()) text += ", first live " + std::to_string(first_live_);
+  if (!damaged_.empty()) text += ", " + std::to_string(damaged_.size()) + " damaged";
   if (stalled_) text += ", stalled for space";
   return text + "}";
 }

@@ -6,12 +6,13 @@
 //
 // Rules: a batch is written once; at most `writes_in_flight_max` are in flight; durable is the contiguous prefix of
 // completed batches; batches of a new segment wait for its header; a slot is reused only after a durable batch said
-// that it is no longer needed. docs/internals/log-format.md has the reasons.
+// that it is no longer needed; a damaged one only after its file was made anew. docs/internals/log-format.md has the reasons.
 #pragma once
 
 #include <algorithm>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <string>
 #include <variant>
@@ -25,8 +26,6 @@
 
 namespace whitewater::log {
 
-inline constexpr std::uint32_t segment_files_max = 4096;  // entries of io_uring's file table
-
 struct PlannerLimits {
   std::uint32_t segment_bytes = 16U << 20;
   std::uint32_t segments_max = 256;           // the size budget: 4 GiB of 16 MiB segments
@@ -39,7 +38,7 @@ struct PlannerLimits {
 
 struct PlannerOutput {
   std::vector<WriteOp> writes;
-  std::optional<Slot> grow;  // please add a zero-filled segment with this slot number
+  std::optional<Slot> grow;  // please make a zero-filled segment for this slot; below slots() it replaces a file
 };
 
 class LogPlanner {
@@ -53,6 +52,13 @@ class LogPlanner {
   // Entries up to `upto` are applied, durable in the store and needed by nobody. Cut to last_index().
   void on_release(Index upto);
   void on_write_done(std::uint64_t op_id);
+  // Writes a marker that vouches for the last batch with news, so that damage to that one is no torn tail. Does nothing
+  // if it is vouched for, while anything is queued or in flight, or if the log would be full afterwards.
+  void seal();
+  // The file is to be made anew: at once if it is free, else once it is released. The log leaves it if it is the one
+  // being written. The batches in `range` cannot be read; without a range all can, as from a deleted file that is
+  // still open. False if the file was known to be damaged.
+  bool on_segment_damaged(Slot slot, std::optional<ByteRange> range = std::nullopt);
   void on_segment_added(Slot slot);
   // The disk refused (no space); asked again only after `on_growth_retry`.
   void on_segment_add_failed(Slot slot);
@@ -76,8 +82,17 @@ class LogPlanner {
   [[nodiscard]] Index first_index() const;
   // The term of an entry from first_index() - 1 to last_index(); zero when it is not known.
   [[nodiscard]] Term term_at(Index index) const { return terms_.term_at(index); }
-  // Where to read an entry; nothing while it is not durable, or when it was released or superseded.
+  // Where to read an entry; nothing while it is not durable, or when it was released, superseded or damaged.
   [[nodiscard]] std::optional<BatchRef> locate(Index index) const;
+  // The durable entries that are not known to be damaged, in order. Takes time for every batch of the log.
+  [[nodiscard]] std::vector<EntrySpan> spans() const;
+  // Every slot, except those that wait for their header or for a new file.
+  [[nodiscard]] std::vector<SegmentUse> uses() const;
+  // A release up to here frees every damaged segment. Zero: none waits for a release. It may grow until the log has
+  // left a damaged segment.
+  [[nodiscard]] Index damaged_upto() const;
+  [[nodiscard]] bool is_damaged(Slot slot) const { return damaged_.contains(slot); }
+  [[nodiscard]] std::size_t damaged_segments() const { return damaged_.size(); }  // not made anew yet
 
   // True when `bytes` more of payload must not be proposed (or accepted from a leader) now. The reserve stays free.
   [[nodiscard]] bool is_full(std::size_t bytes = 0) const;
@@ -104,11 +119,14 @@ class LogPlanner {
     std::uint64_t sequence;
     Index max_index;              // highest entry ever put there
     std::uint64_t last_sequence;  // of its last batch; zero while it has none
+    std::uint32_t durable_bytes = block_bytes;
   };
   struct BatchInFlight {
     std::uint64_t op_id;
     std::uint64_t sequence;
     std::uint64_t first_live;
+    std::uint64_t segment_sequence;
+    std::uint32_t end_bytes;
     core::HardState hard_state;
     Buffer buffer;
     bool is_done = false;
@@ -128,10 +146,11 @@ class LogPlanner {
   };
   struct Plan {  // which items make up the next batch
     std::size_t items = 0;
-    std::size_t payload_bytes = 0;
+    std::size_t payload_bytes = 0;  // like `records`, without the restating records
     std::uint32_t records = 0;
     std::uint32_t entries = 0;
     bool is_blocked_by_space = false;
+    bool closes_segment = false;
   };
 
   void push(Item item, std::size_t bytes);
@@ -143,6 +162,7 @@ class LogPlanner {
   void write_batch(const Plan& plan);
   void place_entries(const BatchHeader& header);
   void put_items(const Plan& plan, BatchHeader& header, RecordWriter& writer);
+  [[nodiscard]] bool leave_segment();
   [[nodiscard]] bool start_roll();
   void finish_roll();
   void advance_durable();
@@ -150,6 +170,12 @@ class LogPlanner {
   void maybe_grow();
   [[nodiscard]] std::uint32_t tail_room_bytes() const;
   [[nodiscard]] std::uint32_t segments_to_come() const;
+  [[nodiscard]] bool is_tail_damaged() const;
+  [[nodiscard]] bool is_batch_damaged(const BatchRef& ref) const;
+  [[nodiscard]] bool is_damage_unannounced() const;
+  [[nodiscard]] bool must_leave_segment() const;
+  [[nodiscard]] Index needed_upto(const LiveSegment& segment) const;
+  [[nodiscard]] Index settled_upto() const;
   void check_basic() const;
 
   LogIdentity identity_;
@@ -173,6 +199,9 @@ class LogPlanner {
   std::uint64_t next_sequence_ = 1;
   std::uint32_t chain_ = 0;
   std::uint64_t batches_written_ = 0;
+  std::uint64_t news_sequence_ = 0;         // of this run's last batch that is no marker
+  std::uint64_t vouched_sequence_ = 0;      // the highest durable_upto that was written
+  std::uint64_t superseding_sequence_ = 0;  // of the last batch with a truncation or reset
 
   // Where batches go.
   std::deque<LiveSegment> live_;  // oldest first; the last one is written to
@@ -188,6 +217,8 @@ class LogPlanner {
   bool growth_refused_ = false;
   std::uint32_t room_to_grow_ = 0;  // in segments
   bool stalled_ = false;
+  std::map<Slot, std::vector<ByteRange>> damaged_;  // until the file is new; with what cannot be read
+  std::deque<Slot> to_remake_;                      // damaged and needed no more
 
   // Writes under way, and what is durable.
   std::deque<BatchInFlight> in_flight_;

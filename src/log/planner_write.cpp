@@ -21,10 +21,11 @@ void LogPlanner::pump() {
   stalled_ = false;
   for (;;) {
     take_leading_marks();
+    if (must_leave_segment() && start_roll()) break;
     if (roll_ || !may_write_now()) break;
     const Plan plan = plan_batch();
     if (plan.is_blocked_by_space) {
-      if (start_roll()) break;
+      if (leave_segment()) break;
       // Every slot is taken. Released segments become free once a marker in the reserved block says so.
       const bool has_marker_block = tail_offset_ + block_bytes <= limits_.segment_bytes;
       if (wants_marker() && has_marker_block && in_flight_.empty()) {
@@ -37,6 +38,21 @@ void LogPlanner::pump() {
     write_batch(plan);
   }
   maybe_grow();
+}
+
+void LogPlanner::seal() {
+  if (news_sequence_ <= vouched_sequence_ || !queue_.empty() || in_flight() > 0) return;
+  if (available_bytes() < 2 * std::uint64_t{block_bytes}) return;
+  WW_ASSERT(news_sequence_ <= durable_sequence_);
+  if (tail_room_bytes() > 0) {
+    write_batch(Plan{});
+  } else if (free_.size() > limits_.reserve_segments) {
+    // The next append would begin a segment too, and its header vouches like a marker.
+    const bool has_started = start_roll();
+    WW_ASSERT(has_started);
+    maybe_grow();
+  }
+  check_basic();
 }
 
 // Tokens at the head of the queue have all their records in batches: they are durable with the newest batch.
@@ -61,19 +77,19 @@ bool LogPlanner::may_write_now() const {
     return wants_marker() && in_flight_.empty() && tail_offset_ + block_bytes <= limits_.segment_bytes;
   }
   if (in_flight_.size() < limits_.eager_in_flight_max) return true;
-  return queued_bytes_ + sizeof(BatchHeader) >= limits_.group_bytes_max;
+  return queued_bytes_ + empty_batch_bytes >= limits_.group_bytes_max;
 }
 
-// Whether to write a marker: a batch without records, which only says that segments are no longer needed. While there
-// are enough free slots the next ordinary batch says it.
+// Whether to write a marker: a batch without news, which only says that segments are no longer needed. While there
+// are enough free slots and no damaged one waits, the next ordinary batch says it.
 bool LogPlanner::wants_marker() const {
-  return announced_first_live_ < first_live_ && free_.size() < limits_.free_segments_min;
+  return announced_first_live_ < first_live_ && (free_.size() < limits_.free_segments_min || is_damage_unannounced());
 }
 
 LogPlanner::Plan LogPlanner::plan_batch() const {
   Plan plan;
   const std::size_t room = tail_room_bytes();
-  std::size_t bytes = sizeof(BatchHeader);
+  std::size_t bytes = empty_batch_bytes;
   for (const auto& item : queue_) {
     const auto* entry = std::get_if<core::Entry>(&item);
     std::size_t item_bytes = small_record_bytes;
@@ -94,38 +110,47 @@ LogPlanner::Plan LogPlanner::plan_batch() const {
     if (item_bytes > 0) ++plan.records;
     if (entry != nullptr) ++plan.entries;
   }
-  plan.payload_bytes = bytes - sizeof(BatchHeader);
+  plan.payload_bytes = bytes - empty_batch_bytes;
   return plan;
 }
 
 void LogPlanner::write_batch(const Plan& plan) {
   WW_ASSERT(!live_.empty());
-  const auto length = static_cast<std::uint32_t>(round_up_to_block(sizeof(BatchHeader) + plan.payload_bytes));
+  const std::uint32_t added_records = restating_records + (plan.closes_segment ? 1U : 0U);
+  const std::size_t payload_bytes = added_records * small_record_bytes + plan.payload_bytes;
+  const auto length = static_cast<std::uint32_t>(round_up_to_block(sizeof(BatchHeader) + payload_bytes));
+  WW_ASSERT(length <= batch_bytes_max);
   WW_ASSERT(tail_offset_ + length <= limits_.segment_bytes);
   Buffer buffer = pool_.acquire(length);
 
   BatchHeader header;
   header.length_bytes = length;
-  header.payload_bytes = static_cast<std::uint32_t>(plan.payload_bytes);
+  header.payload_bytes = static_cast<std::uint32_t>(payload_bytes);
   header.segment_sequence = live_.back().sequence;
   header.offset_bytes = tail_offset_;
-  header.record_count = plan.records;
+  header.record_count = added_records + plan.records;
   header.sequence = next_sequence_++;
-  header.durable_upto = durable_sequence_;
+  header.durable_upto = vouched_sequence_ = durable_sequence_;
   header.first_live = announced_first_live_ = first_live_;
   header.incarnation = incarnation_.value;
   header.prev_crc = chain_;
   RecordWriter writer(buffer.data + sizeof header);
+  const TruncateRecord position{placed_index_.next(), placed_term_};
+  writer.put(placed_hard_state_);
+  writer.put(position);
+  if (plan.closes_segment) writer.put(position);
   put_items(plan, header, writer);
-  WW_ASSERT(writer.position() == buffer.data + sizeof header + plan.payload_bytes);
+  WW_ASSERT(writer.position() == buffer.data + sizeof header + payload_bytes);
   WW_ASSERT(header.entry_count == plan.entries);
   chain_ = seal_batch(header, identity_.log_id, buffer.data);
 
   place_entries(header);
   const std::uint64_t op_id = next_op_id_++;
   output_.writes.push_back({op_id, live_.back().slot, tail_offset_, {buffer.data, length}});
-  in_flight_.push_back({op_id, header.sequence, header.first_live, placed_hard_state_, std::move(buffer)});
   tail_offset_ += length;
+  in_flight_.push_back({op_id, header.sequence, header.first_live, header.segment_sequence, tail_offset_,
+                        placed_hard_state_, std::move(buffer)});
+  if (plan.records > 0) news_sequence_ = header.sequence;
   ++batches_written_;
 }
 
@@ -148,6 +173,7 @@ void LogPlanner::put_items(const Plan& plan, BatchHeader& header, RecordWriter& 
                             placed_index_ = record.from.prev();
                             placed_term_ = record.prev_term;
                             index_.truncate_from(record.from);
+                            superseding_sequence_ = header.sequence;
                             queued_bytes_ -= small_record_bytes;
                           },
                           [&](const LogReset& record) {
@@ -155,6 +181,7 @@ void LogPlanner::put_items(const Plan& plan, BatchHeader& header, RecordWriter& 
                             placed_index_ = record.next_index.prev();
                             placed_term_ = record.prev_term;
                             index_.clear();
+                            superseding_sequence_ = header.sequence;
                             queued_bytes_ -= small_record_bytes;
                           },
                           [&](const core::Entry& entry) {
@@ -175,6 +202,14 @@ void LogPlanner::place_entries(const BatchHeader& header) {
   const Index last(header.first_index + header.entry_count - 1);
   segment.max_index = std::max(segment.max_index, last);
   index_.add({first, last, header.sequence, segment.sequence, segment.slot, header.offset_bytes, header.length_bytes});
+}
+
+// A segment with room left gets a closing marker. So a log that ends without one, in a segment with room, is known to
+// end there, even if another file is lost.
+bool LogPlanner::leave_segment() {
+  if (free_.empty()) return false;
+  if (tail_room_bytes() > 0) write_batch(Plan{.closes_segment = true});
+  return start_roll();
 }
 
 // The next segment's header is a write of its own, and batches in that segment wait for it: so a batch in a segment
@@ -198,11 +233,12 @@ bool LogPlanner::start_roll() {
   header.base_index = placed_index_.next().value;
   header.base_prev_term = placed_term_.value;
   header.first_batch_sequence = next_sequence_;
-  header.durable_upto = durable_sequence_;
+  header.durable_upto = vouched_sequence_ = durable_sequence_;
   header.term = placed_hard_state_.term.value;
   header.vote = placed_hard_state_.vote.value;
   header.segment_bytes = limits_.segment_bytes;
   header.prev_crc = chain_;
+  header.slot_count = slots_;
 
   Buffer buffer = pool_.acquire(block_bytes);
   seal_segment_header(header, buffer.data);

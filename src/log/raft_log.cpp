@@ -1,12 +1,15 @@
-// The steady state: appends, reads, completions. Opening and the choice of strategy are in raft_log_open.cpp.
+// The steady state: appends, reads, completions. Opening and the choice of strategy are in raft_log_open.cpp,
+// damage in raft_log_damage.cpp.
 #include "log/raft_log.hpp"
 
+#include <poll.h>
 #include <sys/eventfd.h>
 #include <time.h>
 
 #include <algorithm>
 #include <cstdlib>
 #include <cstring>
+#include <exception>
 #include <utility>
 
 #include "base/advice.hpp"
@@ -16,6 +19,9 @@
 
 namespace whitewater::log {
 namespace {
+
+constexpr base::Duration seal_wait_max = base::seconds(2);
+constexpr int seal_poll_ms = 10;
 
 base::Duration now() {
   timespec t{};
@@ -27,8 +33,35 @@ base::Duration now() {
 
 // The executors finish their writes before the buffers and the files go.
 RaftLog::~RaftLog() {
+  if (executor_ && failure_.empty() && std::uncaught_exceptions() == 0) seal_and_wait();
   draining_executor_.reset();
   executor_.reset();
+}
+
+// It tells neither the sink nor the observer, whose owners may be gone. After any failure the log stays unsealed, which
+// is how a crash leaves it.
+void RaftLog::seal_and_wait() noexcept {
+  const base::Duration deadline = now() + seal_wait_max;
+  while (now() < deadline) {
+    if (!is_volume_short_) planner_.seal();
+    planner_.take_output(output_);
+    for (const WriteOp& op : output_.writes) {
+      timings_.push_back({op.id, now(), static_cast<std::uint32_t>(op.bytes.size()), false});
+      executor_->submit(op);
+    }
+    if (timings_.empty()) return;
+    pollfd wait{completion_fd_.get(), POLLIN, 0};
+    (void)::poll(&wait, 1, seal_poll_ms);
+    reap();
+    for (const Completion& completion : completions_) {
+      if (completion.is_read) continue;
+      const auto is_whole = [&](const WriteTiming& t) {
+        return t.op_id == completion.id && t.bytes == completion.result;
+      };
+      if (std::erase_if(timings_, is_whole) == 0) return;
+      planner_.on_write_done(completion.id);
+    }
+  }
 }
 
 void RaftLog::check_not_failed() const {
@@ -54,6 +87,7 @@ void RaftLog::check_room_for(std::size_t payload_bytes) const {
 void RaftLog::append(LogAppend append) {
   check_not_failed();
   for (const core::Entry& entry : append.entries) check_room_for(entry.payload.size_bytes());
+  appended_at_ = now();
   planner_.on_append(std::move(append));
   run_planner();
 }
@@ -72,7 +106,8 @@ void RaftLog::look_for_space() {
   if (draining_executor_) draining_executor_->submit_again();
   if (needs_space_) watch_volume();
   planner_.on_room_left(room_to_grow(files_.dir(), files_.segment_bytes()));
-  if (is_growth_due()) run_planner();
+  if (!is_volume_short_ && now() - appended_at_ >= seal_after_) planner_.seal();
+  run_planner();
 }
 
 // On a copy-on-write file system an overwrite needs new space, so on a full volume a write fails and ends the process.
@@ -106,12 +141,10 @@ void RaftLog::run_planner() {
   }
   if (!output_.grow) return;
   for (auto& timing : timings_) timing.was_alone = false;
-  grower_.request(*output_.grow);
+  grower_.request(*output_.grow, *output_.grow < planner_.slots());
 }
 
-void RaftLog::poll(LogEvents& events) {
-  events.reads.clear();
-  check_not_failed();
+void RaftLog::reap() {
   eventfd_t count = 0;
   (void)::eventfd_read(completion_fd_.get(), &count);
   completions_.clear();
@@ -120,6 +153,12 @@ void RaftLog::poll(LogEvents& events) {
     draining_executor_->reap(completions_);
     if (draining_executor_->in_flight() == 0) draining_executor_.reset();
   }
+}
+
+void RaftLog::poll(LogEvents& events) {
+  events.reads.clear();
+  check_not_failed();
+  reap();
   for (const auto& completion : completions_) {
     if (completion.is_read) {
       on_read_completion(completion, events);
@@ -185,17 +224,17 @@ void RaftLog::collect_new_segments() {
   grower_.take_results(grown);
   for (auto& segment : grown) {
     if (segment.error != 0) {
+      const std::string what =
+          planner_.is_damaged(segment.slot) ? "the log cannot replace a damaged file: " : "the log cannot grow: ";
       sink_.warn("log",
-                 std::string("the log cannot grow: ") + std::strerror(segment.error) +
+                 what + std::strerror(segment.error) +
                      "; it goes on with what it has. Free space on the volume, or lower the log's budget",
                  {{"segments", planner_.slots()}});
       growth_retry_at_ = now() + growth_retry_interval_;
       planner_.on_segment_add_failed(segment.slot);
       continue;
     }
-    executor_->add_file(segment.slot, segment.file.get());
-    if (draining_executor_) draining_executor_->add_file(segment.slot, segment.file.get());
-    files_.add(std::move(segment.file));
+    adopt(segment.slot, std::move(segment.file));
     planner_.on_room_to_grow(segment.room_to_grow);
     planner_.on_segment_added(segment.slot);
   }
@@ -240,9 +279,9 @@ void RaftLog::on_read_completion(const Completion& completion, LogEvents& events
   WW_ASSERT(read_in_flight_);
   WW_ASSERT(!reads_.empty());
   read_in_flight_ = false;
-  if (completion.result < 0) {
-    fail("a read from the log failed", static_cast<int>(-completion.result));
-  }
+  replaced_files_.clear();
+  const int error = completion.result < 0 ? static_cast<int>(-completion.result) : 0;
+  if (error != 0 && !is_damage_error(error)) fail("a read from the log failed", error);
   ReadRequest& request = reads_.front();
   const Index next = request.first + request.entries.size();
   // The entries may have been released or superseded during the read, and the segment reused: if so, the bytes are of
@@ -254,13 +293,17 @@ void RaftLog::on_read_completion(const Completion& completion, LogEvents& events
   }
   const std::shared_ptr<const void> owner(read_buffer_.release(),
                                           [](const void* p) { std::free(const_cast<void*>(p)); });
-  const std::string_view batch(static_cast<const char*>(owner.get()), static_cast<std::size_t>(completion.result));
+  const std::string_view batch(static_cast<const char*>(owner.get()),
+                               error != 0 ? 0 : static_cast<std::size_t>(completion.result));
   auto entries = read_entries(*ref, log_id_, next, owner, batch);
   if (entries.has_error() || entries->empty()) {
-    failure_ = "the log is corrupt: segment file " + std::to_string(ref->slot) + ", offset " +
-               std::to_string(ref->offset_bytes) + ": a batch that was acknowledged does not read back. " +
-               base::replace_disk_advice;
-    throw base::FatalError(base::ExitCode::corrupt, failure_);
+    const std::string why = error != 0 ? std::string(": ") + std::strerror(error) : "";
+    note_damage(ref->slot, {ByteRange{ref->offset_bytes, ref->offset_bytes + ref->length_bytes},
+                            files_.path(ref->slot) + ", offset " + std::to_string(ref->offset_bytes) +
+                                ": a batch that was acknowledged does not read back" + why});
+    finish_read(events.reads);
+    start_next_read(events.reads);
+    return;
   }
   for (auto& entry : *entries) {
     const std::size_t bytes = record_bytes(entry);
@@ -283,6 +326,8 @@ LogStats RaftLog::stats() const {
   stats.segments_free = static_cast<std::uint32_t>(planner_.free_slots());
   stats.available_bytes = planner_.available_bytes();
   stats.is_full = planner_.is_full();
+  stats.damaged_upto = planner_.damaged_upto();
+  stats.damaged_segments = static_cast<std::uint32_t>(planner_.damaged_segments());
   if (!timings_.empty()) stats.oldest_write_age = now() - timings_.front().started;
   return stats;
 }

@@ -1,6 +1,5 @@
 // Opening a RaftLog: files, recovery, and which strategy writes.
 #include <sys/eventfd.h>
-#include <sys/random.h>
 
 #include <algorithm>
 #include <cstring>
@@ -8,8 +7,10 @@
 #include "base/advice.hpp"
 #include "base/assert.hpp"
 #include "log/data_dir.hpp"
+#include "log/new_log.hpp"
 #include "log/probe.hpp"
 #include "log/raft_log.hpp"
+#include "log/spare_damage.hpp"
 #include "log/thread_executor.hpp"
 #include "log/uring_executor.hpp"
 #include "log/volume.hpp"
@@ -22,28 +23,32 @@ constexpr std::uint32_t probe_blocks = 64;
 using base::ExitCode;
 using base::FatalError;
 
-std::uint64_t random_id() {
-  std::uint64_t id = 0;
-  while (id == 0) {
-    if (::getrandom(&id, sizeof id, 0) != sizeof id) throw FatalError(ExitCode::failure, "getrandom gives no bytes");
-  }
-  return id;
+std::string sentence_of(const RecoveryRefusal& refusal, const std::string& dir) {
+  return describe(refusal) + " (in " + dir + ")";
 }
 
-[[noreturn]] void refuse(const RecoveryRefusal& refusal, const std::string& dir) {
-  const std::string what = describe(refusal) + " (in " + dir + "). ";
+[[noreturn]] void refuse(const RecoveryRefusal& refusal, const SegmentFiles& files) {
+  const std::string what = sentence_of(refusal, files.dir());
   switch (refusal.kind) {
     case RefusalKind::newer_format:
-      throw FatalError(ExitCode::newer_format, what + "Start the newer version again");
+      throw FatalError(ExitCode::newer_format, what + ". Start the newer version again");
     case RefusalKind::other_member:
     case RefusalKind::other_cluster:
-      throw FatalError(ExitCode::data_directory, what + "Mount this member's own volume");
+      throw FatalError(ExitCode::data_directory, what + ". Mount this member's own volume");
     case RefusalKind::unreadable:
-      throw FatalError(ExitCode::disk, what + "Check the disk");
     case RefusalKind::corrupt:
       break;
   }
-  throw FatalError(ExitCode::corrupt, what + "Nothing was changed. " + base::replace_disk_advice);
+  // A lost file is the cause of what recovery has missed.
+  if (!files.flaws().empty()) {
+    const auto named = std::find_if(files.flaws().begin(), files.flaws().end(),
+                                    [&](const FileFlaw& flaw) { return flaw.slot == refusal.slot; });
+    const FileFlaw& flaw = named != files.flaws().end() ? *named : files.flaws().front();
+    if (flaw.is_unreadable) throw LogDamage(ExitCode::disk, flaw.sentence, "Check the disk");
+    throw LogDamage(ExitCode::corrupt, flaw.sentence, base::replace_disk_advice);
+  }
+  if (refusal.kind == RefusalKind::unreadable) throw LogDamage(ExitCode::disk, what, "Check the disk");
+  throw LogDamage(ExitCode::corrupt, what, std::string("Nothing was changed. ") + base::replace_disk_advice);
 }
 
 PlannerLimits limits_of(const LogOptions& options, const SegmentFiles& files) {
@@ -82,6 +87,23 @@ class TellingImage final : public LogImage {
   std::uint64_t read_bytes_ = 0;
 };
 
+// Changes nothing, and throws unless the result is a log.
+SpareRecovery recover_files(SegmentFiles& files, const LogOptions& options, base::LogSink& sink) {
+  std::vector<Slot> lost;
+  for (const FileFlaw& flaw : files.flaws()) lost.push_back(flaw.slot);
+  TellingImage image(files, sink);
+  SpareRecovery found = recover_without_spares(
+      image, {options.node, options.cluster, options.keep_from, options.keep_bytes_max}, std::move(lost));
+  files.drop_read_buffer();
+  if (const auto* refusal = std::get_if<RecoveryRefusal>(&found.result)) refuse(*refusal, files);
+  if (std::get<RecoveredLog>(found.result).is_fresh && options.must_exist) {
+    throw LogDamage(ExitCode::corrupt,
+                    "the identity record says that this member has a log, and " + options.dir + " is empty",
+                    std::string("Mount the right volume, if there is one. ") + base::replace_disk_advice);
+  }
+  return found;
+}
+
 }  // namespace
 
 OpenedLog RaftLog::open(const LogOptions& options, base::LogSink& sink) {
@@ -91,33 +113,34 @@ OpenedLog RaftLog::open(const LogOptions& options, base::LogSink& sink) {
     throw FatalError(ExitCode::usage, "the log's segment size must be a multiple of 4096 from 4 MiB to 1 GiB");
   }
   const auto started = std::chrono::steady_clock::now();
-  auto files =
-      SegmentFiles::open(options.dir, options.segment_bytes, std::max(options.initial_segments, 2U), options.direct_io);
-  TellingImage image(files, sink);
-  auto result =
-      recover(image, {options.node, options.cluster, options.keep_from, options.keep_bytes_max, options.applied});
-  files.drop_read_buffer();
-  if (const auto* refusal = std::get_if<RecoveryRefusal>(&result)) refuse(*refusal, options.dir);
-  OpenedLog opened{nullptr, std::move(std::get<RecoveredLog>(result))};
+  auto files = SegmentFiles::open(options.dir, options.segment_bytes, options.direct_io);
+  SpareRecovery found = recover_files(files, options, sink);
+  OpenedLog opened{nullptr, std::move(std::get<RecoveredLog>(found.result)), {}};
   RecoveredLog& recovered = opened.recovered;
-  if (recovered.is_fresh && options.must_exist) {
-    throw FatalError(ExitCode::corrupt, "the identity record says that this member has a log, and " + options.dir +
-                                            " is empty. Mount the right volume, if there is one. " +
-                                            base::replace_disk_advice);
+  files.complete(std::max(options.initial_segments, 2U));
+  std::vector<Slot> to_remake;
+  if (!found.damaged.empty()) {
+    opened.mended =
+        files.flaws().empty() ? sentence_of(found.first_refusal.value(), options.dir) : files.flaws().front().sentence;
+    sink.warn("log", opened.mended + ". The log needs nothing of that file and makes it anew. Check the disk",
+              {{"files", found.damaged.size()}});
+    std::copy_if(found.damaged.begin(), found.damaged.end(), std::back_inserter(to_remake),
+                 [&](Slot slot) { return !files.remake(slot); });
+    // A new log begins in its first slot at once.
+    if (recovered.is_fresh && !to_remake.empty()) {
+      throw FatalError(ExitCode::data_directory,
+                       "cannot make " + files.path(to_remake.front()) + " anew. Free space on the volume");
+    }
   }
-  if (recovered.damaged_batches > 0) {
-    sink.warn("log",
-              "the log is damaged, but only in entries that the store holds. Nothing is lost, and the log begins "
-              "behind them. Check the disk",
-              {{"folder", options.dir}, {"damaged_batches", recovered.damaged_batches}});
-  }
-  const std::uint64_t log_id = recovered.is_fresh ? random_id() : recovered.log_id;
+  const std::uint64_t log_id = recovered.is_fresh ? new_log_id() : recovered.log_id;
   const Incarnation incarnation = std::max(options.incarnation, recovered.next_incarnation);
   UniqueFd completion_fd(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
   if (!completion_fd.is_open()) throw FatalError(ExitCode::failure, std::string("no eventfd: ") + std::strerror(errno));
 
   opened.log.reset(
       new RaftLog(options, sink, std::move(completion_fd), std::move(files), recovered, incarnation, log_id));
+  // The grower tries again what a full volume has refused.
+  for (const Slot slot : to_remake) opened.log->planner_.on_segment_damaged(slot);
   opened.log->choose_strategy(options, recovered);
   opened.log->run_planner();
   const auto took = std::chrono::steady_clock::now() - started;
@@ -145,6 +168,7 @@ RaftLog::RaftLog(const LogOptions& options, base::LogSink& sink, UniqueFd comple
                files_.slot_count(), pool_),
       uring_options_(options.uring),
       grower_(files_.dir(), files_.segment_bytes(), files_.direct_io(), completion_fd_.get()),
+      seal_after_(options.seal_after),
       growth_retry_interval_(options.growth_retry_interval) {
   stats_.torn_bytes = log.torn_bytes;
   planner_.on_room_to_grow(room_to_grow(files_.dir(), files_.segment_bytes()));
@@ -198,7 +222,10 @@ void RaftLog::choose_strategy(const LogOptions& options, const RecoveredLog& log
     return strategy_fsm_.on_start({});
   }
   auto thread_executor = make_executor(Strategy::thread, refusal);
-  probe_strategies(*thread_executor, *spare);
+  if (!probe_strategies(*thread_executor, *spare)) {
+    stats_.reason = "not probed: a free segment is damaged";
+    return strategy_fsm_.on_start({});
+  }
   const auto uring = stats_.probe_uring_p50;
   const auto thread = stats_.probe_thread_p50;
   stats_.reason = "probe: uring " + describe_median(uring) + ", thread " + describe_median(thread);
@@ -207,11 +234,14 @@ void RaftLog::choose_strategy(const LogOptions& options, const RecoveredLog& log
   strategy_fsm_.on_start(is_doubtful ? base::Duration(0) : uring);
 }
 
-void RaftLog::probe_strategies(LogExecutor& thread_executor, Slot spare) {
-  Buffer block = pool_.acquire(block_bytes);
+bool RaftLog::probe_strategies(LogExecutor& thread_executor, Slot spare) {
   const std::uint32_t offset = files_.segment_bytes() - probe_blocks * block_bytes;
   const auto content = files_.read(spare, offset, probe_blocks * block_bytes);
-  if (!content) throw FatalError(ExitCode::disk, "the log could not be read: " + content.error().message());
+  if (!content) {
+    note_damage(spare, {std::nullopt, files_.path(spare) + " cannot be read: " + content.error().message()});
+    return false;
+  }
+  Buffer block = pool_.acquire(block_bytes);
   const auto check = [this](const ProbeResult& result) {
     if (result.error == 0) return result.p50;
     throw FatalError(ExitCode::disk, std::string("a trial write to the log failed: ") + std::strerror(result.error) +
@@ -221,6 +251,7 @@ void RaftLog::probe_strategies(LogExecutor& thread_executor, Slot spare) {
   stats_.probe_thread_p50 = check(probe_writes(thread_executor, completion_fd_.get(), block, spare, offset, *content));
   pool_.release(std::move(block));
   files_.drop_read_buffer();
+  return true;
 }
 
 // A segment file without live entries.
@@ -228,7 +259,7 @@ std::optional<Slot> RaftLog::spare_slot(const RecoveredLog& log) const {
   for (Slot slot = files_.slot_count(); slot-- > 0;) {
     const bool is_live =
         std::any_of(log.live.begin(), log.live.end(), [slot](const auto& s) { return s.slot == slot; });
-    if (!is_live) return slot;
+    if (!is_live && !planner_.is_damaged(slot)) return slot;
   }
   return std::nullopt;
 }

@@ -1,6 +1,6 @@
 // The order of steps: read every segment header; follow the links from the newest segment back to the oldest; read
 // batches forward while each continues the one before; then look behind the end for proof that more had been
-// acknowledged. With such proof the scan goes on behind the damaged batch, if the store makes up for it.
+// acknowledged.
 #include "log/recovery.hpp"
 
 #include <algorithm>
@@ -104,7 +104,6 @@ class Recovery {
   Step step();
   [[nodiscard]] bool continues_log(const BatchHeader& header) const;
   void move_behind(const BatchHeader& header);
-  bool pass_over_damage();
   bool apply(const BatchHeader& header, std::string_view batch);
   bool apply_record(Record record, const BatchHeader& header, std::uint32_t& entries);
   void keep(core::Entry entry);
@@ -129,8 +128,6 @@ class Recovery {
   std::uint64_t incarnation_max_ = 0;  // ever seen
   std::uint64_t segment_sequence_max_ = 0;
   std::size_t kept_bytes_ = 0;
-  std::optional<RecoveryRefusal> unproven_;  // of the batch passed over last, until one behind it vouches for it
-  std::uint64_t unproven_sequence_ = 0;
 };
 
 bool Recovery::read_heads() {
@@ -216,10 +213,10 @@ std::vector<Slot> Recovery::path_to_newest() const {
 
 void Recovery::enter_segment(Slot slot) {
   const SegmentHeader& header = heads_[slot].header;
-  log_.live.push_back({slot, header.sequence, Index(0), 0});
+  log_.live.push_back({slot, header.sequence, Index(0), 0, block_bytes});
   log_.tail_offset_bytes = block_bytes;
+  log_.may_end_segment = false;
   incarnation_ = header.incarnation;
-  if (header.durable_upto >= unproven_sequence_) unproven_.reset();
   visited_.insert(slot);
 }
 
@@ -236,14 +233,9 @@ bool Recovery::scan() {
     const Step result = step();
     if (result == Step::refused) return false;
     if (result == Step::batch) continue;
-    if (const auto next = successor()) {
-      enter_segment(*next);
-    } else if (look_for_proof()) {
-      refusal_ = unproven_;
-      return !refusal_;
-    } else if (!pass_over_damage()) {
-      return false;
-    }
+    const auto next = successor();
+    if (!next) return look_for_proof();
+    enter_segment(*next);
   }
 }
 
@@ -281,6 +273,7 @@ Recovery::Step Recovery::step() {
   if (batch.empty()) return unreadable(), Step::refused;
   if (!is_payload_intact(header, batch)) return Step::end;
   if (!apply(header, batch)) return Step::refused;
+  log_.may_end_segment = may_end_segment(header, batch, image_.segment_bytes());
   move_behind(header);
   return Step::batch;
 }
@@ -292,46 +285,14 @@ bool Recovery::continues_log(const BatchHeader& header) const {
 }
 
 void Recovery::move_behind(const BatchHeader& header) {
-  if (header.durable_upto >= unproven_sequence_) unproven_.reset();
   incarnation_ = header.incarnation;
   first_live_ = std::max(first_live_, header.first_live);
   log_.chain = header.crc;
   log_.next_sequence = header.sequence + 1;
   log_.tail_offset_bytes += header.length_bytes;
   log_.live.back().last_sequence = header.sequence;
+  log_.live.back().end_bytes = log_.tail_offset_bytes;
   ++log_.batches;
-}
-
-// The batch at the tail was acknowledged and is damaged. Its header must show that nothing but entries of the store is
-// lost: no vote and no truncation. Their term is known if the entry before them is of the newest term already.
-// The header might also be that of a torn batch, whose replacement is lost. Then no batch behind it vouches for it.
-bool Recovery::pass_over_damage() {
-  RecoveredSegment& segment = log_.live.back();
-  const std::uint32_t offset = log_.tail_offset_bytes;
-  if (refusal_->kind != RefusalKind::corrupt || offset + block_bytes > image_.segment_bytes()) return false;
-  const auto block = window_.view(segment.slot, offset, block_bytes);
-  BatchHeader header;
-  if (block.empty() || check_batch_header(block, log_.log_id, header) != HeaderCheck::valid) return false;
-  if (header.segment_sequence != segment.sequence || header.offset_bytes != offset || !continues_log(header)) {
-    return false;
-  }
-  const Index last = log_.last_index + header.entry_count;
-  const Term term = log_.hard_state.term;
-  const bool holds_only_entries = header.entry_count > 0 && header.record_count == header.entry_count &&
-                                  Index(header.first_index) == log_.last_index.next();
-  if (!holds_only_entries || last > options_.applied) return false;
-  if (term.is_zero() || log_.terms.term_at(log_.last_index) != term) return false;
-  move_behind(header);
-  unproven_ = std::exchange(refusal_, std::nullopt);
-  unproven_sequence_ = header.sequence;
-  segment.max_index = std::max(segment.max_index, last);
-  log_.last_index = last;
-  log_.terms.reset(last, term);
-  log_.index.clear();
-  drop_kept_from(Index(0));
-  log_.torn_bytes = 0;
-  ++log_.damaged_batches;
-  return true;
 }
 
 // The checksums are right, so content that does not fit was written wrongly. Refuse it instead of dropping it like a

@@ -3,8 +3,7 @@
 // bytes come through LogImage. Runs once, on the thread that opens the log, before the planner exists.
 //
 // A batch that cannot be read is a torn tail when nothing later proves that it was acknowledged, and damage when a
-// later batch or segment header carries a `durable_upto` at or above its sequence. Damage is passed over where it has hit
-// only entries that the store holds: the log then begins behind them.
+// later batch or segment header carries a `durable_upto` at or above its sequence. salvage.hpp reads what is left then.
 #pragma once
 
 #include <cstdint>
@@ -37,7 +36,6 @@ struct RecoveryOptions {
   ClusterId cluster;                       // zero: not known, not compared
   Index keep_from;                         // entries from here on are kept in memory ...
   std::size_t keep_bytes_max = 64U << 20;  // ... the newest of them up to this much payload
-  Index applied{};                         // the store holds the entries up to here durably
 };
 
 // One segment that holds live batches.
@@ -46,6 +44,7 @@ struct RecoveredSegment {
   std::uint64_t sequence = 0;
   Index max_index;
   std::uint64_t last_sequence = 0;  // of its last batch; zero when it has none
+  std::uint32_t end_bytes = 0;      // behind its last batch
 };
 
 struct RecoveredLog {
@@ -65,12 +64,12 @@ struct RecoveredLog {
   std::uint32_t chain = 0;
   std::uint64_t next_segment_sequence = 1;
   Incarnation next_incarnation{1};  // greater than any that ever wrote here
+  bool may_end_segment = true;      // the next batch may have gone to another segment: a lost file could have held it
 
   // For the operator.
   std::uint64_t batches = 0;
   std::uint64_t torn_bytes = 0;  // of batches that were under way at the stop and are dropped
   std::uint64_t scanned_bytes = 0;
-  std::uint64_t damaged_batches = 0;  // that were passed over
 };
 
 enum class RefusalKind : std::uint8_t {

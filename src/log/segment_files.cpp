@@ -12,7 +12,6 @@
 #include <optional>
 #include <thread>
 
-#include "base/advice.hpp"
 #include "base/assert.hpp"
 #include "base/error.hpp"
 #include "base/number.hpp"
@@ -65,17 +64,8 @@ std::string in_dir(const std::string& dir, std::string_view name) { return dir +
                                                  ". Check that the volume is mounted writable and has free space");
 }
 
-std::map<Slot, std::string> list_segments(const std::string& dir) {
-  DIR* handle = ::opendir(dir.c_str());
-  if (handle == nullptr) refuse_dir("cannot list the log directory", dir, errno);
-  std::map<Slot, std::string> found;
-  while (const dirent* item = ::readdir(handle)) {
-    const std::string_view name = item->d_name;
-    if (name.ends_with(unfinished_suffix)) ::unlink(in_dir(dir, name).c_str());  // half-made at an earlier stop
-    if (const auto slot = slot_of(name)) found.emplace(*slot, in_dir(dir, name));
-  }
-  ::closedir(handle);
-  return found;
+bool is_segment_size(std::uint64_t bytes) {
+  return bytes >= segment_bytes_min && bytes <= segment_bytes_max && bytes % block_bytes == 0;
 }
 
 }  // namespace
@@ -107,82 +97,176 @@ bool holds_segments(const std::string& dir) {
   return found;
 }
 
-SegmentFiles SegmentFiles::open(const std::string& dir, std::uint32_t segment_bytes, std::uint32_t initial_segments,
-                                bool direct_io) {
-  SegmentFiles files;
-  files.dir_ = dir;
-  files.segment_bytes_ = segment_bytes;
-  files.direct_io_ = direct_io;
-  const bool made_dir = ::mkdir(dir.c_str(), 0700) == 0;
-  if (!made_dir && errno != EEXIST) refuse_dir("cannot make the log directory", dir, errno);
-
-  for (const auto& [slot, path] : list_segments(dir)) {
-    if (slot != files.files_.size()) {
-      throw FatalError(ExitCode::corrupt, "the log lacks segment file " +
-                                              in_dir(dir, segment_name(files.slot_count())) + ". " +
-                                              base::replace_disk_advice);
-    }
-    UniqueFd file(::open(path.c_str(), open_flags(direct_io)));
-    if (!file.is_open()) refuse_dir("cannot open the log's", path, errno);
-    struct stat status{};
-    if (::fstat(file.get(), &status) != 0) refuse_dir("cannot examine the log's", path, errno);
-    if (slot == 0)
-      files.segment_bytes_ = static_cast<std::uint32_t>(std::min<off_t>(status.st_size, segment_bytes_max));
-    const bool is_plausible = files.segment_bytes_ >= segment_bytes_min && files.segment_bytes_ % block_bytes == 0;
-    if (!is_plausible || status.st_size != static_cast<off_t>(files.segment_bytes_)) {
-      const std::string why = is_plausible ? "and " + segment_name(0) + " has " + std::to_string(files.segment_bytes_) +
-                                                 ": one of them was cut"
-                                           : "which is not the size of a segment";
-      throw FatalError(ExitCode::corrupt, path + " has " + std::to_string(status.st_size) + " bytes, " + why + ". " +
-                                              base::replace_disk_advice);
-    }
-    // Syncs what an earlier run wrote: recovery must not rely on bytes that a power cut could still take away.
-    if (::fsync(file.get()) != 0) {
-      const int error = errno;
-      throw FatalError(ExitCode::disk,
-                       "cannot sync " + path + ": " + std::strerror(error) + ". " + next_step(error, dir));
-    }
-    // Drops the cached pages, so that recovery reads the disk. They may hold data that an earlier run failed to write:
-    // the kernel marks such pages as clean, and no later sync reports them.
-    (void)::posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED);
-    files.files_.push_back(std::move(file));
+std::map<Slot, std::string> list_segments(const std::string& dir) {
+  DIR* handle = ::opendir(dir.c_str());
+  if (handle == nullptr && errno == ENOENT) return {};
+  if (handle == nullptr) refuse_dir("cannot list the log directory", dir, errno);
+  std::map<Slot, std::string> found;
+  while (const dirent* item = ::readdir(handle)) {
+    if (const auto slot = slot_of(item->d_name)) found.emplace(*slot, in_dir(dir, item->d_name));
   }
+  ::closedir(handle);
+  return found;
+}
 
-  bool made_file = false;
-  while (files.files_.size() < initial_segments) {
-    auto made = make_segment({dir, files.slot_count(), files.segment_bytes_, direct_io, 0, nullptr});
-    if (made.has_error()) refuse_dir("cannot make a segment in", dir, made.error().value());
-    files.files_.push_back(std::move(*made));
-    made_file = true;
+int make_log_directory(const std::string& dir) {
+  if (::mkdir(dir.c_str(), 0700) == 0) return base::sync_directory(dir + "/..");
+  return errno == EEXIST ? 0 : errno;
+}
+
+// Beside EIO: a medium error and a failed integrity check of the block layer, and what ext4 and XFS say of their own
+// damaged structures.
+bool is_damage_error(int error) {
+  return error == EIO || error == ENODATA || error == EILSEQ || error == EBADMSG || error == EUCLEAN;
+}
+
+base::Result<std::string_view> read_blocks(int fd, char* to, std::uint32_t offset_bytes, std::uint32_t size_bytes) {
+  WW_ASSERT(offset_bytes % block_bytes == 0 && size_bytes % block_bytes == 0);
+  std::uint32_t done = 0;
+  while (done < size_bytes) {
+    const auto got = ::pread(fd, to + done, size_bytes - done, static_cast<off_t>(offset_bytes + done));
+    if (got < 0 && errno == EINTR) continue;
+    if (got < 0) return os_error(errno);
+    if (got == 0 || got % block_bytes != 0) return os_error(EIO);
+    done += static_cast<std::uint32_t>(got);
   }
-  int error = made_file ? base::sync_directory(dir) : 0;
-  if (error == 0 && made_dir) error = base::sync_directory(dir + "/..");
-  if (error != 0) refuse_dir("cannot sync", dir, error);
-  return files;
+  return std::string_view(to, size_bytes);
+}
+
+SegmentFiles SegmentFiles::open(const std::string& dir, std::uint32_t segment_bytes, bool direct_io) {
+  return {dir, segment_bytes, direct_io, true};
+}
+
+SegmentFiles SegmentFiles::open_damaged(const std::string& dir, bool direct_io) {
+  return {dir, segment_bytes_min, direct_io, false};
+}
+
+SegmentFiles::SegmentFiles(std::string dir, std::uint32_t segment_bytes, bool direct_io, bool is_writable)
+    : dir_(std::move(dir)), segment_bytes_(segment_bytes), direct_io_(direct_io) {
+  for (const auto& [slot, name] : list_segments(dir_)) {
+    if (slot >= segment_files_max) {
+      throw FatalError(
+          ExitCode::data_directory,
+          name + " is no segment: an exchange of the log has not ended, or the file does not belong there");
+    }
+    files_.resize(slot + 1);
+    open_file(slot, is_writable);
+  }
+  learn_shape();
+  find_flaws();
+}
+
+void SegmentFiles::open_file(Slot slot, bool is_writable) {
+  const std::string name = path(slot);
+  const int flags = is_writable ? open_flags(direct_io_) : (open_flags(direct_io_) & ~O_ACCMODE) | O_RDONLY;
+  UniqueFd file(::open(name.c_str(), flags));
+  struct stat status{};
+  if (!file.is_open() || ::fstat(file.get(), &status) != 0) {
+    const int error = errno;
+    if (error != ENOENT && !is_damage_error(error)) refuse_dir("cannot open the log's", name, error);
+    files_[slot].error = error;
+    return;
+  }
+  // Syncs what an earlier run wrote: recovery must not rely on bytes that a power cut could still take away.
+  if (::fsync(file.get()) != 0 && is_writable) {
+    const int error = errno;
+    throw FatalError(ExitCode::disk,
+                     "cannot sync " + name + ": " + std::strerror(error) + ". " + next_step(error, dir_));
+  }
+  // Drops the cached pages, so that recovery reads the disk. They may hold data that an earlier run failed to write:
+  // the kernel marks such pages as clean, and no later sync reports them.
+  (void)::posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED);
+  files_[slot] = {std::move(file), id_of(status), static_cast<std::uint64_t>(status.st_size), 0};
+}
+
+// Any file may be cut and the last ones may be missing. So the headers say how large and how many the files are.
+// Without a header the largest file does.
+void SegmentFiles::learn_shape() {
+  const AlignedBytes block = allocate_aligned(block_bytes);
+  std::map<std::uint32_t, std::uint32_t> headers_by_size;
+  std::uint64_t largest = 0;
+  Slot count = slot_count();
+  for (const File& file : files_) {
+    if (!file.fd.is_open()) continue;
+    if (is_segment_size(file.size_bytes)) largest = std::max(largest, file.size_bytes);
+    const auto bytes = read_blocks(file.fd.get(), block.get(), 0, block_bytes);
+    SegmentHeader header;
+    if (!bytes || check_segment_header(*bytes, header) != HeaderCheck::valid) continue;
+    if (is_segment_size(header.segment_bytes)) ++headers_by_size[header.segment_bytes];
+    count = std::max(count, std::min(header.slot_count, segment_files_max));
+  }
+  files_.resize(count);
+  if (!headers_by_size.empty()) {
+    segment_bytes_ = std::max_element(headers_by_size.begin(), headers_by_size.end(), [](const auto& a, const auto& b) {
+                       return a.second < b.second;
+                     })->first;
+  } else if (largest != 0) {
+    segment_bytes_ = static_cast<std::uint32_t>(largest);
+  }
+}
+
+void SegmentFiles::find_flaws() {
+  for (Slot slot = 0; slot < slot_count(); ++slot) {
+    const File& file = files_[slot];
+    if (file.error == ENOENT) {
+      flaws_.push_back({slot, "the log lacks segment file " + path(slot)});
+    } else if (file.error != 0) {
+      flaws_.push_back({slot, "cannot open the log's " + path(slot) + ": " + std::strerror(file.error), true});
+    } else if (file.size_bytes != segment_bytes_) {
+      flaws_.push_back({slot, path(slot) + " has " + std::to_string(file.size_bytes) +
+                                  " bytes, and a segment of this log has " + std::to_string(segment_bytes_)});
+    }
+  }
+}
+
+void SegmentFiles::complete(std::uint32_t segments) {
+  if (const int error = make_log_directory(dir_)) refuse_dir("cannot make the log directory", dir_, error);
+  DIR* handle = ::opendir(dir_.c_str());
+  if (handle == nullptr) refuse_dir("cannot list the log directory", dir_, errno);
+  while (const dirent* item = ::readdir(handle)) {
+    const std::string_view name = item->d_name;
+    if (name.ends_with(unfinished_suffix)) ::unlink(in_dir(dir_, name).c_str());  // half-made at an earlier stop
+  }
+  ::closedir(handle);
+  if (slot_count() >= segments) return;
+  while (slot_count() < segments) {
+    auto made = make_segment({dir_, slot_count(), segment_bytes_, direct_io_, 0, nullptr});
+    if (made.has_error()) refuse_dir("cannot make a segment in", dir_, made.error().value());
+    set(slot_count(), std::move(*made));
+  }
+  if (const int error = base::sync_directory(dir_)) refuse_dir("cannot sync", dir_, error);
+}
+
+bool SegmentFiles::remake(Slot slot) {
+  WW_ASSERT(slot < slot_count());
+  auto made = make_segment({dir_, slot, segment_bytes_, direct_io_, 0, nullptr});
+  if (made.has_error() || base::sync_directory(dir_) != 0) return false;
+  set(slot, std::move(*made));
+  return true;
+}
+
+UniqueFd SegmentFiles::set(Slot slot, UniqueFd file) {
+  WW_ASSERT(slot <= slot_count());
+  WW_ASSERT(file.is_open());
+  if (slot == slot_count()) files_.emplace_back();
+  struct stat status{};
+  (void)::fstat(file.get(), &status);  // if it fails, the next check takes the file for another one
+  return std::exchange(files_[slot], {std::move(file), id_of(status), segment_bytes_, 0}).fd;
 }
 
 base::Result<std::string_view> SegmentFiles::read(Slot slot, std::uint32_t offset_bytes, std::uint32_t size_bytes) {
-  WW_ASSERT(offset_bytes % block_bytes == 0 && size_bytes % block_bytes == 0);
   WW_ASSERT(offset_bytes + size_bytes <= segment_bytes_);
+  if (files_.at(slot).error != 0) return os_error(files_[slot].error);
   if (buffer_bytes_ < size_bytes) {
     buffer_ = allocate_aligned(size_bytes);
     buffer_bytes_ = size_bytes;
   }
-  std::uint32_t done = 0;
-  while (done < size_bytes) {
-    const auto got =
-        ::pread(fd(slot), buffer_.get() + done, size_bytes - done, static_cast<off_t>(offset_bytes + done));
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return os_error(errno);
-    if (got == 0) return os_error(EIO);
-    done += static_cast<std::uint32_t>(got);
-  }
-  return std::string_view(buffer_.get(), size_bytes);
+  return read_blocks(fd(slot), buffer_.get(), offset_bytes, size_bytes);
 }
 
 std::vector<int> SegmentFiles::fds() const {
   std::vector<int> fds;
-  for (const auto& file : files_) fds.push_back(file.get());
+  for (const File& file : files_) fds.push_back(file.fd.get());
   return fds;
 }
 

@@ -9,7 +9,7 @@
 
 #include "base/assert.hpp"
 #include "base/small_file.hpp"
-#include "log/planner.hpp"
+#include "log/format.hpp"
 #include "log/segment_files.hpp"
 #include "log/volume.hpp"
 
@@ -32,10 +32,10 @@ SegmentGrower::~SegmentGrower() {
   if (thread_.joinable()) thread_.join();
 }
 
-void SegmentGrower::request(Slot slot) {
+void SegmentGrower::request(Slot slot, bool replaces) {
   {
     const std::lock_guard lock(mutex_);
-    requests_.push_back(slot);
+    requests_.push_back({slot, replaces});
   }
   wake_.notify_one();
   if (thread_.joinable()) return;
@@ -54,10 +54,10 @@ void SegmentGrower::run() {
   for (;;) {
     wake_.wait(lock, [this] { return stopping_ || !requests_.empty(); });
     if (stopping_) return;
-    const Slot slot = requests_.front();
+    const Request request = requests_.front();
     requests_.pop_front();
     lock.unlock();
-    GrownSegment grown = make(slot);
+    GrownSegment grown = make(request);
     lock.lock();
     results_.push_back(std::move(grown));
     (void)::eventfd_write(completion_fd_, 1);
@@ -66,18 +66,25 @@ void SegmentGrower::run() {
 
 // The directory is synced before the log may write to the segment: a crash must not take the file's name away
 // afterwards.
-GrownSegment SegmentGrower::make(Slot slot) {
+GrownSegment SegmentGrower::make(Request request) {
   const std::function<bool()> should_stop = [this] {
     const std::lock_guard lock(mutex_);
     return stopping_;
   };
   GrownSegment grown;
-  grown.slot = slot;
-  if (volume_space(dir_).spare_bytes() < segment_bytes_) {
+  grown.slot = request.slot;
+  grown.error = make_log_directory(dir_);
+  if (grown.error != 0) return grown;
+  // A replacement gives its space back, so it may borrow from the store's reserve.
+  const VolumeSpace volume = volume_space(dir_);
+  const bool has_room = request.replaces ? volume.free_bytes >= segment_bytes_ + volume.reserve_bytes / 2
+                                         : volume.spare_bytes() >= segment_bytes_;
+  if (!has_room) {
     grown.error = ENOSPC;
     return grown;
   }
-  auto made = make_segment({dir_, slot, segment_bytes_, direct_io_, background_fill_bytes_per_second, &should_stop});
+  auto made =
+      make_segment({dir_, request.slot, segment_bytes_, direct_io_, background_fill_bytes_per_second, &should_stop});
   if (made.has_error()) {
     grown.error = made.error().value();
     return grown;

@@ -1,4 +1,4 @@
-// SegmentGrower: a helper thread that makes segment files one at a time, throttled so that its writes do not stall the
+// SegmentGrower: a helper thread that makes segment files one at a time, also in the place of damaged ones, throttled so that its writes do not stall the
 // log's. Owned by RaftLog; `request` and `take_results` are called from its thread, and results are announced on the
 // same eventfd as completions. A disk that refuses is a result, not an error: the log then lives with the segments that
 // it has.
@@ -34,12 +34,16 @@ class SegmentGrower {
   SegmentGrower(const SegmentGrower&) = delete;
   SegmentGrower& operator=(const SegmentGrower&) = delete;
 
-  void request(Slot slot);
+  void request(Slot slot, bool replaces);
   void take_results(std::vector<GrownSegment>& out);
 
  private:
+  struct Request {
+    Slot slot;
+    bool replaces;
+  };
   void run();
-  [[nodiscard]] GrownSegment make(Slot slot);
+  [[nodiscard]] GrownSegment make(Request request);
 
   const std::string dir_;
   const std::uint32_t segment_bytes_;
@@ -47,7 +51,7 @@ class SegmentGrower {
   const int completion_fd_;
   std::mutex mutex_;
   std::condition_variable wake_;
-  std::deque<Slot> requests_;
+  std::deque<Request> requests_;
   std::vector<GrownSegment> results_;
   bool stopping_ = false;
   std::thread thread_;  // started by the first request

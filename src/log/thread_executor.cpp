@@ -38,7 +38,7 @@ ThreadExecutor::~ThreadExecutor() {
 void ThreadExecutor::submit(const WriteOp& op) {
   {
     const std::lock_guard lock(mutex_);
-    writes_.push_back({op, files_.at(op.slot)});
+    writes_.push_back({op, files_.at(op.slot), replacements_});
   }
   ++in_flight_;
   write_wake_.notify_one();
@@ -61,10 +61,12 @@ void ThreadExecutor::reap(std::vector<Completion>& out) {
   done_.clear();
 }
 
-void ThreadExecutor::add_file(Slot slot, int fd) {
+void ThreadExecutor::set_file(Slot slot, int fd) {
   const std::lock_guard lock(mutex_);
-  WW_ASSERT(slot == files_.size());
-  files_.push_back(fd);
+  WW_ASSERT(slot <= files_.size());
+  if (slot == files_.size()) return files_.push_back(fd);
+  files_[slot] = fd;
+  ++replacements_;
 }
 
 void ThreadExecutor::write_loop() {
@@ -107,7 +109,8 @@ std::int64_t ThreadExecutor::do_write(const Write& write, OwnFiles& own_files) c
 // clean. If the threads shared a description, the sync of another batch could take the error away, and this batch would
 // pass for durable. So each thread opens the file for itself.
 std::int64_t ThreadExecutor::write_and_sync(const Write& write, OwnFiles& own_files) {
-  UniqueFd& file = own_files[write.fd];
+  if (std::exchange(own_files.replacements, write.replacements) != write.replacements) own_files.by_fd.clear();
+  UniqueFd& file = own_files.by_fd[write.fd];
   if (!file.is_open()) {
     const int flags = ::fcntl(write.fd, F_GETFL) & (O_ACCMODE | O_DIRECT);
     file = UniqueFd(::open(("/proc/self/fd/" + std::to_string(write.fd)).c_str(), flags | O_CLOEXEC));

@@ -26,7 +26,7 @@ class ThreadExecutor final : public LogExecutor {
   void submit(const WriteOp& op) override;
   void submit(const ReadOp& op) override;
   void reap(std::vector<Completion>& out) override;
-  void add_file(Slot slot, int fd) override;
+  void set_file(Slot slot, int fd) override;
   [[nodiscard]] std::size_t in_flight() const override { return in_flight_; }
   [[nodiscard]] Strategy strategy() const override { return strategy_; }
 
@@ -34,12 +34,16 @@ class ThreadExecutor final : public LogExecutor {
   struct Write {
     WriteOp op;
     int fd;
+    std::uint64_t replacements;
   };
   struct Read {
     ReadOp op;
     int fd;
   };
-  using OwnFiles = std::map<int, UniqueFd>;  // by the descriptor that the log has of the same file
+  struct OwnFiles {
+    std::map<int, UniqueFd> by_fd;   // by the descriptor that the log has of the same file
+    std::uint64_t replacements = 0;  // after a later one, a descriptor's number may mean another file
+  };
   void write_loop();
   void read_loop();
   [[nodiscard]] std::int64_t do_write(const Write& write, OwnFiles& own_files) const;
@@ -50,7 +54,8 @@ class ThreadExecutor final : public LogExecutor {
   const Strategy strategy_;
   const int completion_fd_;
   std::vector<int> files_;
-  std::size_t in_flight_ = 0;  // the owner's count: submitted and not reaped
+  std::uint64_t replacements_ = 0;  // of files
+  std::size_t in_flight_ = 0;       // the owner's count: submitted and not reaped
 
   std::mutex mutex_;
   std::condition_variable write_wake_;

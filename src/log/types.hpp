@@ -60,6 +60,30 @@ struct BatchRef {
   bool operator==(const BatchRef&) const = default;
 };
 
+// Whole entries of one term. An index and a term name the same entry on every member and for ever.
+struct EntrySpan {
+  Index first;
+  Index last;
+  Term term;
+  Term prev_term;  // of first - 1; zero: not known
+  bool operator==(const EntrySpan&) const = default;
+};
+
+// The bytes [begin, end) of a segment file.
+struct ByteRange {
+  std::uint32_t begin = 0;
+  std::uint32_t end = 0;
+  bool operator==(const ByteRange&) const = default;
+};
+
+// What a slot holds at one moment.
+struct SegmentUse {
+  Slot slot = 0;
+  std::uint64_t sequence = 0;       // zero: the slot is free or released
+  std::uint32_t durable_bytes = 0;  // header and batches are durable up to this offset; zero without a sequence
+  bool operator==(const SegmentUse&) const = default;
+};
+
 // A write of whole blocks at a block boundary. The bytes stay valid and unchanged until the planner hears of its
 // completion.
 struct WriteOp {

@@ -92,10 +92,11 @@ class UringExecutor final : public LogExecutor {
     refused_.clear();
   }
 
-  void add_file(Slot slot, int fd) override {
-    WW_ASSERT(slot == files_.size());
-    files_.push_back(fd);
-    if (has_files_ && io_uring_register_files_update(&ring_, slot, &files_.back(), 1) != 1) has_files_ = false;
+  void set_file(Slot slot, int fd) override {
+    WW_ASSERT(slot <= files_.size());
+    if (slot == files_.size()) files_.emplace_back();
+    files_[slot] = fd;
+    if (has_files_ && io_uring_register_files_update(&ring_, slot, &files_[slot], 1) != 1) has_files_ = false;
   }
   void submit_again() override {
     if (!waiting_.empty()) submit_waiting();

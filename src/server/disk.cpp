@@ -78,8 +78,7 @@ log::LogOptions log_options(const Disk& disk, const options::Options& options) {
   log.cluster = disk.identity->cluster();
   log.incarnation = disk.identity->incarnation();
   log.must_exist = disk.identity->bootstrap().state == founding::MemberState::member;
-  log.applied = disk.store->applied_index();
-  log.keep_from = log.applied.next();
+  log.keep_from = disk.store->applied_index().next();
   log.keep_bytes_max = recovered_entries_bytes_max;
   return log;
 }

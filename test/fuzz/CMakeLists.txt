@@ -18,7 +18,8 @@ set(sources
   discovery/candidate discovery/dns/answer discovery/kubernetes/objects discovery/kubernetes/request
   discovery/kubernetes/watch_fsm discovery/peers_file discovery/kubernetes/pod_set
   founding/bootstrap_messages founding/founders
-  log/batch_index log/format log/recovery
+  log/batch_index log/block_reader log/format log/recovery log/salvage log/salvage_end log/salvage_survey log/segment_check
+  log/spare_damage
   net/keys net/member_tls net/revocations net/server_tls net/sniff net/tls_context
   net/peer/frame net/peer/handshake net/peer/handshake_codec net/peer/message_codec net/peer/run_table
   net/peer/snapshot_message)

@@ -1,6 +1,7 @@
 // Recovery of the log from segments that the input describes: batches of chosen records with right checksums and
 // chains, since no fuzzer guesses them, single fields of headers changed before they are sealed, and bytes overwritten.
 // A log without such damage comes back as it was written; any other is refused or comes back as a log that makes sense.
+// Salvage and the scrub's check read the same segments.
 #include <optional>
 
 #include "base/codec.hpp"
@@ -8,6 +9,9 @@
 #include "log/describe.hpp"
 #include "log/format.hpp"
 #include "log/recovery.hpp"
+#include "log/salvage.hpp"
+#include "log/segment_check.hpp"
+#include "log/spare_damage.hpp"
 
 namespace whitewater::fuzz {
 namespace {
@@ -140,6 +144,11 @@ class Writer {
   }
 
   void put_records(std::string& batch, BatchHeader& header) {
+    if (choices_.chance(2)) {
+      put(batch, small_record_bytes, hard_state_);
+      put(batch, small_record_bytes, TruncateRecord{last_.next(), term_});
+      header.record_count = restating_records;
+    }
     const int count = 1 + choices_.u8() % records_max;
     for (int i = 0; i < count; ++i) {
       const std::uint8_t kind = choices_.u8() % 8;
@@ -225,6 +234,29 @@ void check_log(Image& image, const RecoveredLog& found) {
   }
 }
 
+void check_salvage(Image& image, const Writer& writer) {
+  const SalvagedLog found = salvage(image);
+  for (const EntrySpan& span : found.spans) {
+    const auto entries = read_salvaged(image, found, span.first, span.last, span.term, file_bytes * slots);
+    WW_ASSERT(entries.size() == span.last - span.first + 1);
+    WW_ASSERT(entries.back().term == span.term);
+  }
+  for (const Slot slot : spare_slots(found, Index(0))) WW_ASSERT(slot < slots);
+  if (!writer.is_clean()) return;
+  WW_ASSERT(found.hard_state == writer.hard_state());
+  WW_ASSERT(found.last_index == writer.last());
+}
+
+// What a recovery has read is no damage to the scrub, and the scrub of anything comes to an end.
+void check_scrub(Image& image, const SegmentUse& use, std::uint64_t id, bool is_whole) {
+  for (SegmentCheck check; !check.is_done;) {
+    const std::uint32_t offset = check.next_offset_bytes;
+    check = check_segment(image, id, use, offset, 2UL * block_bytes);
+    WW_ASSERT(check.next_offset_bytes > offset);
+    WW_ASSERT(!is_whole || !check.damage);
+  }
+}
+
 void check_records(std::string_view bytes) {
   base::ByteReader reader(bytes);
   const auto record = read_record(reader, nullptr);
@@ -249,6 +281,10 @@ void fuzz_one(std::string_view input) {
   const RecoveryOptions options{member, ClusterId(0), Index(choices.u8() % 32), choices.chance(4) ? 100U : 1U << 20};
   Writer writer(image, choices);
   writer.run();
+  check_salvage(image, writer);
+  check_scrub(image, {0, 1, file_bytes}, log_id, false);
+  const SpareRecovery lenient = recover_without_spares(image, options, {});
+  if (const auto* log = std::get_if<RecoveredLog>(&lenient.result)) check_log(image, *log);
   const RecoveryResult result = recover(image, options);
   if (const auto* refusal = std::get_if<RecoveryRefusal>(&result)) {
     WW_ASSERT_MSG(!writer.is_clean(), "a log without damage is refused");
@@ -257,6 +293,8 @@ void fuzz_one(std::string_view input) {
   }
   const auto& found = std::get<RecoveredLog>(result);
   check_log(image, found);
+  for (const auto& live : found.live)
+    check_scrub(image, {live.slot, live.sequence, live.end_bytes}, found.log_id, true);
   WW_ASSERT(describe(std::get<RecoveredLog>(recover(image, options))) == describe(found));
   if (!writer.is_clean()) return;
   WW_ASSERT(found.last_index == writer.last());

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,6 +38,13 @@ class CrashDisk final : public LogImage {
     for (Slot slot = 0; slot < slots; ++slot) add_slot();
   }
   void add_slot() { slots_.emplace_back(segment_bytes_, '\0'); }
+
+  // What the planner asks for in PlannerOutput::grow: the next slot, or a new file for a damaged one.
+  void make_slot(Slot slot) {
+    if (slot == slots_.size()) return add_slot();
+    slots_.at(slot).assign(segment_bytes_, '\0');
+    unreadable_.erase(unreadable_.lower_bound({slot, 0}), unreadable_.lower_bound({slot + 1, 0}));
+  }
 
   void submit(const WriteOp& op) {
     WW_ASSERT(op.slot < slots_.size());
@@ -96,13 +104,20 @@ class CrashDisk final : public LogImage {
     slots_.at(to).replace(to_offset, count, slots_.at(from), from_offset, count);
   }
   void fail_reads(bool fail) { reads_fail_ = fail; }
+  // Reads of these blocks fail until the slot is made anew: bad sectors, or a cut or missing file.
+  void make_unreadable(Slot slot, std::uint32_t offset_bytes, std::uint32_t count) {
+    WW_ASSERT(offset_bytes % block_bytes == 0 && offset_bytes + count <= segment_bytes_);
+    for (std::uint32_t at = 0; at < count; at += block_bytes) unreadable_.emplace(slot, offset_bytes + at);
+  }
 
   [[nodiscard]] Slot slot_count() const override { return static_cast<Slot>(slots_.size()); }
   [[nodiscard]] std::uint32_t segment_bytes() const override { return segment_bytes_; }
   [[nodiscard]] base::Result<std::string_view> read(Slot slot, std::uint32_t offset, std::uint32_t size) override {
     WW_ASSERT(offset % block_bytes == 0 && size % block_bytes == 0);
     WW_ASSERT(offset + size <= segment_bytes_);
-    if (reads_fail_) return base::Errc::connection_lost;
+    const bool is_unreadable =
+        unreadable_.lower_bound({slot, offset}) != unreadable_.lower_bound({slot, offset + size});
+    if (reads_fail_ || is_unreadable) return base::Errc::connection_lost;
     return std::string_view(slots_.at(slot)).substr(offset, size);
   }
   [[nodiscard]] std::uint64_t writes() const { return writes_; }
@@ -122,6 +137,7 @@ class CrashDisk final : public LogImage {
   std::vector<PendingWrite> pending_;
   std::uint64_t writes_ = 0;
   bool reads_fail_ = false;
+  std::set<std::pair<Slot, std::uint32_t>> unreadable_;
 };
 
 }  // namespace whitewater::log

@@ -17,7 +17,7 @@ bool has_landed(unsigned fate, std::size_t sector) {
   return sector % 2 == fate - 16;
 }
 
-// Random traffic: appends, votes, truncations, completions in any order, releases, crashes. Returns the first problem.
+// Random traffic: appends, votes, truncations, completions in any order, releases, seals, files to be made anew, crashes. Returns the first problem.
 class RandomRun {
  public:
   RandomRun(std::uint64_t seed, const PlannerLimits& limits) : rng_(seed), rig_(limits, 2) {}
@@ -37,8 +37,12 @@ class RandomRun {
     const auto dice = rng_.in_range(0, 99);
     if (dice < 45) {
       append();
-    } else if (dice < 90) {
+    } else if (dice < 86) {
       complete_one();
+    } else if (dice < 89) {
+      rig_.seal();
+    } else if (dice < 90) {
+      rig_.report_damage(static_cast<Slot>(rng_.in_range(0, rig_.planner().slots() - 1)));
     } else if (dice < 95) {
       const auto durable_last = std::min(rig_.durable().last, rig_.appended().last).value;
       if (durable_last > commit_) commit_ = rng_.in_range(commit_, durable_last);

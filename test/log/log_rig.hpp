@@ -3,6 +3,7 @@
 // that was reported durable. Used by the planner's, recovery's and the crash tests.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -73,8 +74,12 @@ inline std::string difference(const RecoveredLog& log, const ModelState& state) 
 
 class LogRig {
  public:
-  explicit LogRig(PlannerLimits limits = small_limits(), Slot slots = 3)
-      : limits_(limits),
+  // Sees the bytes of each write before the disk does, and may change them.
+  using Tap = std::function<void(CrashDisk& disk, const WriteOp& op, std::string& bytes)>;
+
+  explicit LogRig(PlannerLimits limits = small_limits(), Slot slots = 3, Tap tap = {})
+      : tap_(std::move(tap)),
+        limits_(limits),
         disk_(slots, limits.segment_bytes),
         pool_(limits.writes_in_flight_max + 2, limits.group_bytes_max) {
     start(RecoveredLog{});
@@ -128,6 +133,18 @@ class LogRig {
     planner_->on_release(Index(upto));
     move_output();
   }
+  void seal() {
+    planner_->seal();
+    move_output();
+  }
+  void report_damage(Slot slot, std::optional<ByteRange> range = std::nullopt) {
+    planner_->on_segment_damaged(slot, range);
+    move_output();
+  }
+  void retry_growth() {
+    planner_->on_growth_retry();
+    move_output();
+  }
   void complete(std::uint64_t op_id) {
     disk_.complete(op_id);
     planner_->on_write_done(op_id);
@@ -145,7 +162,6 @@ class LogRig {
     auto result = recover(disk_, {rig_node, ClusterId(0), Index(0), 64U << 20});
     if (auto* refusal = std::get_if<RecoveryRefusal>(&result)) return describe(*refusal);
     auto& log = std::get<RecoveredLog>(result);
-    if (log.first_index > released_.next()) return "an entry that is still needed is missing";
     ModelState state = durable_;
     std::optional<std::size_t> match;
     std::string why = difference(log, state);
@@ -159,6 +175,8 @@ class LogRig {
       return "no prefix from the durable part on equals " + describe(log) + ": " + why + " (durable last " +
              std::to_string(durable_.last.value) + ")";
     }
+    const Index oldest = matched.entries.empty() ? matched.last.next() : Index(matched.entries.begin()->first);
+    if (log.first_index > std::max(released_.next(), oldest)) return "an entry that is still needed is missing";
     records_.resize(*match);
     durable_records_ = *match;
     durable_ = matched;
@@ -179,13 +197,17 @@ class LogRig {
   void move_output() {
     PlannerOutput output;
     planner_->take_output(output);
-    for (const auto& op : output.writes) disk_.submit(op);
+    for (const auto& op : output.writes) {
+      std::string bytes(op.bytes);
+      if (tap_) tap_(disk_, op, bytes);
+      disk_.submit({op.id, op.slot, op.offset_bytes, bytes});
+    }
     if (!output.grow) return;
     if (!growth_allowed_) {
       planner_->on_segment_add_failed(*output.grow);
       return;
     }
-    disk_.add_slot();
+    disk_.make_slot(*output.grow);
     planner_->on_segment_added(*output.grow);
     move_output();
   }
@@ -198,6 +220,7 @@ class LogRig {
     }
   }
 
+  Tap tap_;
   PlannerLimits limits_;
   CrashDisk disk_;
   BufferPool pool_;
@@ -211,5 +234,14 @@ class LogRig {
   bool growth_allowed_ = true;
   RecoveredLog last_recovered_;
 };
+
+// Entries first..last of one block each, one batch each, all durable. 14 fill a segment of the small limits.
+inline void fill_blocks(LogRig& rig, std::uint64_t first, std::uint64_t last, std::uint64_t term = 1) {
+  rig.complete_all();
+  for (std::uint64_t i = first; i <= last; ++i) {
+    rig.append_entry(i, term, std::string(3000, static_cast<char>('a' + i % 26)));
+    rig.complete_all();
+  }
+}
 
 }  // namespace whitewater::log

@@ -62,13 +62,13 @@ TEST_CASE("appends that arrive during a write go out together after it") {
   const Transcript transcript(rig);
   rig.complete_all();
   rig.append_entry(1, 1);
-  CHECK(transcript.pending() == "slot 0 at 4096: batch 1 records 1 entries 1 durable 0\n");
+  CHECK(transcript.pending() == "slot 0 at 4096: batch 1 records 3 entries 1 durable 0\n");
   rig.append_entry(2, 1);
   rig.append_vote(2, 7);
   rig.append_entry(3, 2);
   CHECK(rig.disk().pending().size() == 1);
   rig.complete(rig.disk().pending().front().id);
-  CHECK(transcript.pending() == "slot 0 at 8192: batch 2 records 3 entries 2 durable 1\n");
+  CHECK(transcript.pending() == "slot 0 at 8192: batch 2 records 5 entries 2 durable 1\n");
   CHECK(rig.planner().durable_token() == 1);
   rig.complete_all();
   CHECK(rig.planner().durable_token() == 4);

@@ -209,6 +209,8 @@ TEST_CASE("a log that was torn at the end opens and says how many bytes it dropp
   }
   const UniqueFd file(::open((options.dir + "/segment-000000.wwlog").c_str(), O_RDWR));
   REQUIRE(::pwrite(file.get(), "torn", 4, 3 * block_bytes + 100) == 4);
+  REQUIRE(::pwrite(file.get(), std::string(block_bytes, '\0').data(), block_bytes, 4L * block_bytes) ==
+          block_bytes);  // the seal
   auto opened = RaftLog::open(options, no_sink);
   CHECK(opened.recovered.last_index == Index(2));
   CHECK(opened.log->stats().torn_bytes == block_bytes);

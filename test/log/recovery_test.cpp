@@ -143,68 +143,6 @@ TEST_CASE("S6 damage in the middle of the log is refused and names the place") {
   }
 }
 
-TEST_CASE("S6 damage to entries that the store holds is passed over, and the log begins behind it") {
-  LogRig rig;
-  rig.append_vote(1, 7);
-  write_entries(rig, 1, 10);
-  const auto flip_entry = [&](std::uint32_t index) { rig.disk().flip_bit(0, (index + 1) * block_bytes + 150, 3); };
-  flip_entry(3);
-  flip_entry(6);
-  const auto with_store_at = [](std::uint64_t applied) {
-    return RecoveryOptions{rig_node, ClusterId(0), Index(applied + 1), 1U << 20, Index(applied)};
-  };
-  const auto found = std::get<RecoveredLog>(recover(rig.disk(), with_store_at(6)));
-  CHECK(found.damaged_batches == 2);
-  CHECK(found.first_index == Index(7));
-  CHECK(found.terms.term_at(Index(6)) == Term(1));
-  CHECK(found.torn_bytes == 0);
-  CHECK(difference(found, rig.durable()).empty());
-  CHECK(refusal_of(rig.disk(), with_store_at(5)).offset_bytes == 7 * block_bytes);
-}
-
-TEST_CASE("S6 damage is refused where the store does not make up for all that the batch may hold") {
-  LogRig rig;
-  rig.append_vote(1, 7);
-  write_entries(rig, 1, 2);
-  std::uint32_t victim = 4;
-  SECTION("a vote beside the entries") {
-    LogAppend append;
-    append.hard_state = core::HardState{Term(1), NodeId(8)};
-    append.entries.push_back(make_entry(3, 1, std::string(100, 'x')));
-    rig.append(std::move(append));
-    write_entries(rig, 4, 6);
-  }
-  SECTION("entries whose term is not known") {
-    rig.append_vote(3, 7);
-    write_entries(rig, 3, 6, 2);
-    victim = 5;
-  }
-  rig.disk().flip_bit(0, victim * block_bytes + 150, 3);
-  const auto refusal = refusal_of(rig.disk(), {rig_node, ClusterId(0), Index(7), 1U << 20, Index(6)});
-  CHECK(refusal.offset_bytes == victim * block_bytes);
-}
-
-TEST_CASE("S6 a batch is passed over only if a batch that follows it vouches for it") {
-  // Intent: the proof comes from another run, which had written something else under that sequence.
-  LogRig rig;
-  rig.append_vote(1, 7);
-  write_entries(rig, 1, 2);
-  std::string& bytes = rig.disk().bytes(0);
-  BatchHeader header;
-  REQUIRE(check_batch_header(std::string_view(bytes).substr(3UL * block_bytes, block_bytes), rig_log_id, header) ==
-          HeaderCheck::valid);
-  rig.disk().flip_bit(0, 3 * block_bytes + 150, 3);
-  SegmentHeader newer;
-  REQUIRE(check_segment_header(std::string_view(bytes).substr(0, block_bytes), newer) == HeaderCheck::valid);
-  newer.slot = 1;
-  newer.prev_sequence = newer.sequence++;
-  newer.first_batch_sequence = header.sequence + 1;
-  newer.prev_crc = header.crc + 1;
-  newer.durable_upto = header.sequence;
-  seal_segment_header(newer, rig.disk().bytes(1).data());
-  CHECK(refusal_of(rig.disk(), {rig_node, ClusterId(0), Index(3), 1U << 20, Index(2)}).kind == RefusalKind::corrupt);
-}
-
 TEST_CASE("S6 damage at the end of a segment is proven by the next one") {
   // Intent: proof across files: by the header's durable_upto and by batches.
   LogRig rig;
@@ -423,7 +361,9 @@ TEST_CASE("intact batches whose content contradicts itself are refused") {
   char* batch = bytes.data() + 5 * block_bytes;  // the last one
   BatchHeader header;
   std::memcpy(&header, batch, sizeof header);
-  const auto set_u64 = [&](std::size_t at, std::uint64_t value) { std::memcpy(batch + sizeof header + at, &value, 8); };
+  const auto set_u64 = [&](std::size_t at, std::uint64_t value) {
+    std::memcpy(batch + empty_batch_bytes + at, &value, 8);
+  };
   SECTION("an index that does not follow") { set_u64(16, 9); }
   SECTION("a term of zero") { set_u64(8, 0); }
   SECTION("fewer entries than the header says") { header.entry_count = 2; }

@@ -32,7 +32,7 @@ TEST_CASE("data that no later batch vouches for is never damaged") {
   // The header and all batches but the last: written one after the other, each vouches for the one before.
   CHECK(regions.size() == 10);
   CHECK(regions.back().sequence == 9);
-  CHECK(regions.back().size_bytes == sizeof(log::BatchHeader) + log::entry_record_bytes + 100);
+  CHECK(regions.back().size_bytes == log::empty_batch_bytes + log::entry_record_bytes + 100);
 }
 
 TEST_CASE("rot in whatever is vouched for is refused or does no harm") {
