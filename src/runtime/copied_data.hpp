@@ -1,5 +1,5 @@
 // Makes the data directory of a copied member that of a member of another cluster (copied_cluster.hpp). The log is
-// written anew beside the old one, and the two are exchanged. Before the server uses the directory; blocks for as long
+// written anew beside the old one, and the two are exchanged (log_rewrite.hpp). Before the server uses the directory; blocks for as long
 // as it takes to write the newest part of the log once more. A stop at any moment is made good by the next start.
 #pragma once
 
