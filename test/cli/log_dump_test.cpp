@@ -104,6 +104,7 @@ TEST_CASE_METHOD(StoppedMember, "a dump leaves out superseded entries, and begin
 TEST_CASE_METHOD(StoppedMember, "a dump ends before a torn batch and changes no file") {
   // A start would remove the half-made segment, make the lock and rewrite the identity.
   damage_batch(3);
+  std::fstream(segment).seekp(4L * log::block_bytes) << "no seal";
   std::ofstream(path + "/log/segment-000002.wwlog.new") << "half";
   std::filesystem::remove(path + "/lock");
   const auto before = file_hashes();
