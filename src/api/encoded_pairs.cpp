@@ -5,6 +5,7 @@
 #include "api/message_size.hpp"
 #include "api/response.hpp"
 #include "kv/backend.hpp"
+#include "kv/damage.hpp"
 
 namespace whitewater::api {
 
@@ -52,11 +53,16 @@ std::optional<std::string> EncodedPairs::read() && {
     const kv::RecordView record = kv::decode_own_record(bytes);
     const kv::PairHead head = kv::to_head(unread_[i], record);
     if (range_pair_bytes(head) != gaps_[i].size_bytes) {
-      throw base::FatalError(base::ExitCode::corrupt, "a record of the store is not the one that its index names");
+      throw kv::StoreDamage("a record of the store is not the one that its index names");
     }
     put_range_pair(out.data() + gaps_[i].offset_bytes, head, record.value);
   };
-  if (!pin_->read({unread_.data(), unread_.size()}, caching_, fill_gap)) return std::nullopt;
+  try {
+    if (!pin_->read({unread_.data(), unread_.size()}, caching_, fill_gap)) return std::nullopt;
+  } catch (const kv::StoreDamage& damage) {
+    pin_->note_damage(damage.sentence());
+    throw;
+  }
   pin_.reset();
   return out;
 }

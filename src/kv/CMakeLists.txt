@@ -1,6 +1,7 @@
 # ww_kv is pure (no Asio, no file): index, store, codec. ww_kv_rocksdb adds the backend on disk.
 ww_library(ww_kv
   SOURCES
+    applied_digests.cpp
     auth_record.cpp
     auth_table.cpp
     backend.cpp
@@ -15,13 +16,16 @@ ww_library(ww_kv
     kept_tombstones.cpp
     leases.cpp
     overlay.cpp
+    piece_builder.cpp
     range_read.cpp
     ranking.cpp
     read_view.cpp
     recent_keys.cpp
     record.cpp
+    remains.cpp
     rights.cpp
     snapshot.cpp
+    stand_in.cpp
     store.cpp
     table_journal.cpp
     txn.cpp
@@ -36,12 +40,17 @@ ww_library(ww_kv_rocksdb
     rocksdb/cached_records.cpp
     rocksdb/errors.cpp
     rocksdb/folder.cpp
+    rocksdb/inventory.cpp
     rocksdb/listener.cpp
+    rocksdb/name_list.cpp
     rocksdb/quota_env.cpp
     rocksdb/record_cache.cpp
     rocksdb/records.cpp
+    rocksdb/remains.cpp
     rocksdb/repair.cpp
+    rocksdb/table_check.cpp
     rocksdb/table_origin.cpp
+    rocksdb/table_reader.cpp
     rocksdb/tuning.cpp
     rocksdb/write_thread.cpp
   LINK ww_kv ${WHITEWATER_ROCKSDB})

@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "base/crc32c.hpp"
+#include "kv/digest.hpp"
 #include "kv/index.hpp"
 
 namespace whitewater::kv {
@@ -178,12 +179,16 @@ void AuthTable::write(const AuthRecord& record, const Replace& replace) {
   Place& place = enter(record);
   size_bytes_ = size_bytes_ - place.size_bytes + bytes.size();
   place.size_bytes = bytes.size();
+  const std::uint64_t content = content_of(bytes);
   place.record = replace(place.record, std::move(bytes));
+  digest_ -= std::exchange(place.digest, digest_of(place.record, content));
+  digest_ += place.digest;
 }
 
 void AuthTable::erase(Place place, const Replace& replace) {
   WW_ASSERT(size_bytes_ >= place.size_bytes);
   size_bytes_ -= place.size_bytes;
+  digest_ -= place.digest;
   replace(place.record, {});
 }
 
@@ -210,7 +215,9 @@ AuthTable::Place& AuthTable::enter(const AuthRecord& record) {
 const char* AuthTable::restore(const AuthRecord& record, RecordId id) {
   Place& place = enter(record);
   if (place.record != RecordId()) return "a user, a role or the settings of auth twice";
-  place = {id, encode_auth_record(record).size()};
+  const std::string bytes = encode_auth_record(record);
+  place = {id, bytes.size(), digest_of(id, content_of(bytes))};
+  digest_ += place.digest;
   size_bytes_ += place.size_bytes;
   return nullptr;
 }

@@ -31,6 +31,7 @@ class AuthTable {
   struct Place {
     RecordId record;  // zero: not written yet
     std::size_t size_bytes = 0;
+    std::uint64_t digest = 0;
   };
   struct UserEntry {
     User user;
@@ -63,6 +64,8 @@ class AuthTable {
   // A record of a store that is being opened. Returns what is wrong with it; null: nothing.
   [[nodiscard]] const char* restore(const AuthRecord& record, RecordId id);
   [[nodiscard]] std::uint32_t checksum() const;
+  // Of all records and their names. A look at a number, unlike checksum().
+  [[nodiscard]] std::uint64_t digest() const { return digest_; }
 
  private:
   using Refusal = std::optional<ErrorCode>;
@@ -83,6 +86,7 @@ class AuthTable {
   std::map<std::string, UserEntry, std::less<>> users_;
   std::map<std::string, RoleEntry, std::less<>> roles_;
   std::size_t size_bytes_ = 0;  // of all records
+  std::uint64_t digest_ = 0;
 };
 
 }  // namespace whitewater::kv

@@ -11,6 +11,7 @@ class UncachedRecords final : public RecordSource {
     backend_.read(ids, visit);
     return true;
   }
+  void note_damage(const std::string& sentence) const override { backend_.note_damage(sentence); }
 
  private:
   const Backend& backend_;
@@ -19,5 +20,9 @@ class UncachedRecords final : public RecordSource {
 }  // namespace
 
 std::shared_ptr<const RecordSource> Backend::records() const { return std::make_shared<UncachedRecords>(*this); }
+
+std::function<FilesCheck()> Backend::files_check() const {
+  return [] { return FilesCheck(); };
+}
 
 }  // namespace whitewater::kv

@@ -2,7 +2,10 @@
 // be asked from any thread. A group is written atomically with its meta record, so that data and applied index never
 // part. A backend keeps a prefix of the written groups over a crash, at least those that a flush has covered. It does
 // not interpret records and does not order them against the log: the store calls write() only for what the log holds
-// durably. Failures of the environment (I/O error, damage, newer format) leave as base::FatalError.
+// durably. Failures of the environment (I/O error, newer format) leave as base::FatalError, damage as kv::StoreDamage.
+//
+// A backend in which damage was found goes on as far as it can, because a single member has no other store. A write that
+// it cannot do any more throws StoreDamage, and so does every write after open_remains(). Closing it never fails.
 #pragma once
 
 #include <cstddef>
@@ -18,6 +21,8 @@
 #include "kv/record.hpp"
 
 namespace whitewater::kv {
+
+class Remains;
 
 struct RecordWrite {
   RecordId id;
@@ -52,10 +57,26 @@ enum class WriteMode : std::uint8_t {
   must_accept,  // waits; returns false only while the disk has no room, where waiting would not help
 };
 
-// Background work has failed for good: the next write ends the process.
+// Damage was found, which stays so. Or background work has failed otherwise, and the next write ends the process.
 struct BackendFailure {
-  std::string text;
-  bool is_damage = false;  // what was written before does not match its checksum
+  std::string text;  // of damage: the StoreDamage::sentence() of the first finding
+  bool is_damage = false;
+};
+
+// One file of a backend's records, for the scrub (rocksdb/table_check.hpp). It never changes.
+struct TableFile {
+  std::string path;
+  std::uint64_t number = 0;  // a later table of this store has a higher one
+  std::uint64_t size_bytes = 0;
+  std::string id;  // no other table of any store has it; empty: not known yet
+  bool operator==(const TableFile&) const = default;
+};
+
+// What a check of the files beside the tables has found.
+struct FilesCheck {
+  std::optional<std::string> damage;  // a sentence; only a new store mends it
+  std::vector<std::string> mended;    // a sentence for each file that was written anew
+  std::uint64_t read_bytes = 0;
 };
 
 // A backend as it was when the view was opened, for a reader that takes its time while writes, erases and flushes go
@@ -69,6 +90,8 @@ class BackendView {
   // The records after `after` in ascending order (after RecordId{}: all), until `visit` returns false. Between calls
   // nothing is held but the view itself.
   virtual void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const = 0;
+  // See Backend.
+  virtual void note_damage(const std::string& /*sentence*/) const {}
 };
 
 // Backend::read for the store and for the reads that go on in other threads. Those have their revision held
@@ -80,6 +103,8 @@ class RecordSource {
   virtual ~RecordSource() = default;
   // False: the backend is closed, and not every record was visited.
   [[nodiscard]] virtual bool read(std::span<const RecordId> ids, Caching caching, const Visit& visit) const = 0;
+  // See Backend. Not from within `visit`.
+  virtual void note_damage(const std::string& /*sentence*/) const {}
   // For the cache: a record that will be read.
   virtual void keep(RecordId /*id*/, std::string_view /*bytes*/) const {}
   virtual void prefetch(std::span<const RecordId> /*ids*/) const {}
@@ -122,6 +147,9 @@ class Backend {
   // True when nothing was ever written: no record and no meta record.
   [[nodiscard]] virtual bool is_empty() const = 0;
   [[nodiscard]] virtual std::unique_ptr<BackendView> open_view() const = 0;
+  // What can still be read of all that was written, flushed or not. It ends the backend's writes and its background work
+  // for good, and is destroyed like a view. Null: the meta record is not known.
+  [[nodiscard]] virtual std::unique_ptr<Remains> open_remains() = 0;
   // Every record in ascending order.
   virtual void for_each(const std::function<void(RecordId, std::string_view)>& visit) const = 0;
   // The records after `after` in ascending order, until `visit` returns false.
@@ -157,7 +185,14 @@ class Backend {
   // Of the last start.
   [[nodiscard]] virtual BackgroundWork defragmentation() { return BackgroundWork::done; }
   // Any thread.
-  [[nodiscard]] virtual std::optional<BackendFailure> failure() const { return std::nullopt; }
+  [[nodiscard]] virtual std::optional<BackendFailure> failure() const = 0;
+  // For those who find damage in what the backend has given them: failure() says so from now on. Any thread.
+  virtual void note_damage(const std::string& sentence) const = 0;
+  // By their numbers. Does not wait for the disk.
+  [[nodiscard]] virtual std::vector<TableFile> tables() const { return {}; }
+  // A check of the other files, to be called on any thread and as often as needed. It waits for the disk. Once the backend
+  // is closed it finds nothing. It does not note what it finds.
+  [[nodiscard]] virtual std::function<FilesCheck()> files_check() const;
 };
 
 }  // namespace whitewater::kv

@@ -2,9 +2,23 @@
 
 #include "base/assert.hpp"
 #include "kv/auth_table.hpp"
+#include "kv/digest.hpp"
 #include "kv/index.hpp"
 
 namespace whitewater::kv {
+namespace {
+
+std::uint64_t digest_of_lease(const LeaseTable::Entry& entry) {
+  const Lease& lease = entry.lease;
+  if (lease.id == 0) return 0;
+  std::uint64_t content = lease.mark;
+  for (const std::int64_t number : {lease.id, lease.ttl_seconds, lease.remaining_seconds}) {
+    content = mix(content) + static_cast<std::uint64_t>(number);
+  }
+  return digest_of(entry.record, content);
+}
+
+}  // namespace
 
 const LeaseTable::Entry* LeaseTable::find(LeaseId id) const {
   const auto found = by_id_.find(id);
@@ -35,14 +49,17 @@ std::uint64_t LeaseTable::memory_bytes() const {
 void LeaseTable::set(const Lease& lease, RecordId record) {
   WW_ASSERT(lease.id != 0);
   Entry& entry = entry_of(lease.id);
+  digest_ -= digest_of_lease(entry);
   entry.lease = lease;
   entry.record = record;
+  digest_ += digest_of_lease(entry);
 }
 
 void LeaseTable::remove(LeaseId id) {
   const auto found = leases_.find(id);
   WW_ASSERT(found != leases_.end());
   WW_ASSERT_MSG(found->second.keys.empty(), "the keys of a lease are deleted before it");
+  digest_ -= digest_of_lease(found->second);
   by_id_.erase(id);
   leases_.erase(found);
 }
@@ -89,10 +106,13 @@ const char* LeaseTable::check_restored() const {
 
 void LeaseTable::check_basic() const {
   std::size_t keys = 0;
+  std::uint64_t digest = 0;
   for (const auto& [id, entry] : leases_) {
     WW_ASSERT(entry.lease.id == id);
     keys += entry.keys.size();
+    digest += digest_of_lease(entry);
   }
+  WW_ASSERT(digest == digest_);
   WW_ASSERT(keys == attached_.size());
   WW_ASSERT(by_id_.size() == leases_.size());
 }

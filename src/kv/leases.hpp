@@ -37,6 +37,8 @@ class LeaseTable {
   [[nodiscard]] const std::map<LeaseId, Entry>& all() const { return leases_; }
   // With what the lessor keeps for each lease.
   [[nodiscard]] std::uint64_t memory_bytes() const;
+  // Of all leases and the names of their records, without their keys.
+  [[nodiscard]] std::uint64_t digest() const { return digest_; }
   // Adds or changes a lease.
   void set(const Lease& lease, RecordId record);
   // Its keys have been deleted.
@@ -61,6 +63,7 @@ class LeaseTable {
   std::map<LeaseId, Entry> leases_;
   boost::unordered_flat_map<LeaseId, Entry*> by_id_;  // for renewals, which would search the map several times each
   Attached attached_;
+  std::uint64_t digest_ = 0;
 };
 
 // Enters a record into the indexes. Returns what is wrong with it; null: nothing.

@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "base/assert.hpp"
+#include "kv/damage.hpp"
+#include "kv/digest.hpp"
 
 namespace whitewater::kv {
 namespace {
@@ -21,6 +23,16 @@ void drop_short_lived(std::vector<RecordWrite>& writes, std::vector<RecordId>& e
     return write.id.sub >= record_sub_lease && std::binary_search(own, erases.end(), write.id);
   });
   erases.erase(own, erases.end());
+}
+
+template <class Read>
+void read_noting_damage(const Backend& backend, Read read) {
+  try {
+    read();
+  } catch (const StoreDamage& damage) {
+    backend.note_damage(damage.sentence());
+    throw;
+  }
 }
 
 }  // namespace
@@ -48,11 +60,18 @@ void RecordOverlay::note_record(RecordId id, std::size_t record_bytes, std::size
 
 void RecordOverlay::add(RecordId id, std::string bytes) {
   note_record(id, record_name_bytes + bytes.size(), bytes.size());
+  applying_.digest += digest_of(id, content_of(bytes));
   begin_run(id, std::move(bytes));
+}
+
+void RecordOverlay::erase(RecordId id) {
+  applying_.digest -= digest_of(id, 0);
+  applying_.erased.push_back(id);
 }
 
 void RecordOverlay::add_tombstone(RecordId id, const IndexEntry& key) {
   note_record(id, record_size_bytes(true, key.key().size(), 0), sizeof(void*));
+  applying_.digest += digest_of(id, ~content_of(key.key()));
   const std::size_t tombstones = applying_.run_count == 0 ? 0 : runs_.back().deleted.size();
   if (tombstones == 0 || tombstones == run_tombstones_max) begin_run(id, {});
   WW_ASSERT(runs_.back().id.sub + runs_.back().deleted.size() == id.sub);
@@ -94,8 +113,10 @@ void RecordOverlay::read(std::span<const RecordId> ids, Caching caching,
 
 void RecordOverlay::read_persisted(std::span<const RecordId> ids, Caching caching,
                                    const RecordSource::Visit& visit) const {
-  const bool is_open = persisted_->read(ids, caching, visit);
-  WW_ASSERT(is_open);
+  read_noting_damage(backend_, [&] {
+    const bool is_open = persisted_->read(ids, caching, visit);
+    WW_ASSERT(is_open);
+  });
 }
 
 KeyValue RecordOverlay::read_key_value(RecordId id, Caching caching) const {
@@ -109,10 +130,11 @@ void RecordOverlay::for_each_after(RecordId after, const std::function<bool(Reco
   bool is_wanted = true;
   // Whoever follows the store closely finds what is new here alone.
   if (after < RecordId{backend_.meta().current, record_sub_meta}) {
-    backend_.for_each_after(after, [&](RecordId id, std::string_view bytes) {
+    const auto visit_persisted = [&](RecordId id, std::string_view bytes) {
       after = id;  // a group that is being written may be in both
       return is_wanted = visit(id, bytes);
-    });
+    };
+    read_noting_damage(backend_, [&] { backend_.for_each_after(after, visit_persisted); });
   }
   if (is_wanted) visit_after(after, visit);
 }

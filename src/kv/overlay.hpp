@@ -27,11 +27,14 @@ class RecordOverlay {
   // in the backend.
   void add_tombstone(RecordId id, const IndexEntry& key);
   // A lease's record, here or in the backend, is not needed any more once the present entry is in the backend.
-  void erase(RecordId id) { applying_.erased.push_back(id); }
+  void erase(RecordId id);
+  // The sum of the digests of what was added and erased since the last end_entry().
+  [[nodiscard]] std::uint64_t entry_digest() const { return applying_.digest; }
   // The entry `meta.applied` is applied; everything added and erased since the last call is its work.
   void end_entry(StoreMeta meta);
 
   // The bytes of every id, each of which exists here or in the backend; in any order, with its position in `ids`.
+  // A StoreDamage that `visit` throws for a record of the backend is noted there, also in for_each_after().
   void read(std::span<const RecordId> ids, Caching caching,
             const std::function<void(std::size_t, std::string_view)>& visit) const;
   [[nodiscard]] const std::shared_ptr<const RecordSource>& persisted() const { return persisted_; }
@@ -79,6 +82,7 @@ class RecordOverlay {
     std::size_t record_count = 0;
     std::size_t record_bytes = 0;  // as the backend gets them
     std::size_t memory_bytes = 0;
+    std::uint64_t digest = 0;
     bool changes_keys = false;
     std::vector<RecordId> erased;
 

@@ -3,6 +3,7 @@
 #include "base/assert.hpp"
 #include "base/big_endian.hpp"
 #include "base/codec.hpp"
+#include "kv/damage.hpp"
 
 namespace whitewater::kv {
 namespace {
@@ -89,7 +90,7 @@ base::Result<Lease> decode_lease(std::string_view bytes) {
 
 RecordView decode_own_record(std::string_view bytes) {
   const auto record = decode_record(bytes);
-  if (!record) throw base::FatalError(base::ExitCode::corrupt, "a record of the store does not decode");
+  if (!record) throw StoreDamage("a record of the store does not decode");
   return *record;
 }
 

@@ -75,7 +75,7 @@ struct RecordView {
 }
 // Errors: malformed for anything but the bytes of encode_record.
 [[nodiscard]] base::Result<RecordView> decode_record(std::string_view bytes);
-// For a record that this store has written. Throws base::FatalError (corrupt).
+// For a record that this store has written. Throws StoreDamage; the caller tells the store.
 [[nodiscard]] RecordView decode_own_record(std::string_view bytes);
 [[nodiscard]] PairHead to_head(RecordId id, const RecordView& record);
 [[nodiscard]] KeyValue to_key_value(RecordId id, const RecordView& record);

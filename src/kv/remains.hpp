@@ -18,6 +18,9 @@ namespace whitewater::kv {
 // Behind every record.
 inline constexpr RecordId end_of_records{std::numeric_limits<Revision>::max(), record_sub_meta};
 
+// A record's id and the length of its bytes.
+inline constexpr std::size_t record_header_bytes = record_name_bytes + sizeof(std::uint32_t);
+
 // Every record of (after, upto], where `after` is what was asked for.
 struct RecordPiece {
   std::string records;  // ascending; each u64 main, u32 sub, blob, as in a snapshot's chunk
@@ -38,6 +41,8 @@ class Remains {
 
   [[nodiscard]] virtual StoreMeta meta() const = 0;
   // From `after` on: until `upto`, a hole, or about `bytes_max`. It gets further, or names a hole. `after` < `upto`.
+  // The records exceed `bytes_max` only if there is just one. A hole ends at `upto` at the latest, and the next one may
+  // follow right behind it. A record that does not decode is a hole.
   [[nodiscard]] virtual RecordPiece read(RecordId after, RecordId upto, std::size_t bytes_max) const = 0;
 };
 

@@ -11,6 +11,7 @@
 #include "kv/auth_table.hpp"
 #include "kv/index.hpp"
 #include "kv/leases.hpp"
+#include "kv/remains.hpp"
 #include "kv/store.hpp"
 
 namespace whitewater::kv {
@@ -21,8 +22,6 @@ using base::Errc;
 // A store that uses nothing new is sent in format 1, so that earlier versions take it.
 std::uint8_t format_for(const StoreMeta& meta) { return meta.level == 0 ? 1 : 2; }
 constexpr std::size_t checksum_bytes = sizeof(std::uint32_t);
-// A record's id and the length of its bytes.
-constexpr std::size_t record_header_bytes = record_name_bytes + sizeof(std::uint32_t);
 constexpr std::size_t chunk_header_bytes = checksum_bytes + 2 * record_name_bytes;
 static_assert(chunk_header_bytes + record_header_bytes + record_bytes_max <= snapshot_chunk_bytes_max);
 
@@ -71,26 +70,21 @@ base::Result<DecodedChunk> decode_chunk(std::string_view bytes, std::uint32_t he
 }
 
 // Points into the bytes of its chunk.
-struct DecodedRecord {
-  RecordWrite write;
-  CheckedRecord checked;
+struct DecodedRecords {
+  std::vector<RecordWrite> writes;
+  std::vector<CheckedRecord> checked;  // one for each
 };
 
-// Decodes and checks every record of the chunk first, so that none has to be refused after others were taken.
-base::Result<std::vector<DecodedRecord>> decode_records(const DecodedChunk& chunk, const StoreMeta& meta) {
-  base::ByteReader reader(chunk.records);
-  std::vector<DecodedRecord> out;
-  RecordId previous = chunk.after;
-  while (!reader.at_end()) {
-    const RecordId id = get_id(reader);
-    const std::string_view bytes = reader.blob(record_bytes_max);
-    if (!reader.ok()) return Errc::malformed;
-    const CheckedRecord checked = check_record(meta, previous, id, bytes);
-    if (checked.problem != nullptr) return Errc::malformed;
-    out.push_back({{id, bytes}, checked});
-    previous = id;
+// Decodes and checks every record first, so that none has to be refused after others were taken.
+base::Result<DecodedRecords> decode_records(std::string_view records, RecordId after, const StoreMeta& meta) {
+  DecodedRecords out;
+  const auto add = [&](RecordId id, std::string_view bytes) { out.writes.push_back({id, bytes}); };
+  if (!for_each_record(records, add)) return Errc::malformed;
+  out.checked.reserve(out.writes.size());
+  for (const RecordWrite& write : out.writes) {
+    out.checked.push_back(check_record(meta, std::exchange(after, write.id), write.id, write.bytes));
+    if (out.checked.back().problem != nullptr) return Errc::malformed;
   }
-  if (previous != chunk.last) return Errc::malformed;
   return out;
 }
 
@@ -137,9 +131,7 @@ bool SnapshotEncoder::has_room(std::size_t record_bytes, std::size_t chunk_bytes
 
 void SnapshotEncoder::add(RecordId id, std::string_view bytes) {
   const std::size_t begin = records_.size();
-  base::ByteWriter writer(records_);
-  put_id(writer, id);
-  writer.blob(bytes);
+  append_record(records_, id, bytes);
   last_ = id;
   if (id <= counted_upto_) return;
   total_.checksum = base::crc32c(std::string_view(records_).substr(begin), total_.checksum);
@@ -206,25 +198,43 @@ base::Result<void> SnapshotWriter::add_chunk(std::string_view bytes) {
   const auto chunk = decode_chunk(bytes, header_checksum_);
   if (!chunk) return chunk.error();
   if (chunk->after != position_) return Errc::out_of_order;
-  const auto records = decode_records(*chunk, header_.meta);
-  if (!records) return records.error();
-  std::vector<RecordWrite> writes;
-  writes.reserve(records->size());
-  for (const auto& record : *records) writes.push_back(record.write);
+  return take(chunk->records, chunk->last);
+}
+
+base::Result<void> SnapshotWriter::add_records(std::string_view records) {
+  if (is_finishing_) return Errc::out_of_order;
+  if (records.size() > snapshot_chunk_bytes_max) return Errc::limit_exceeded;
+  if (records.empty()) return {};
+  base::ByteReader reader(records);
+  const RecordId first = get_id(reader);
+  if (reader.ok() && first.main > 0 && first <= position_) return Errc::out_of_order;
+  return take(records, std::nullopt);
+}
+
+base::Result<void> SnapshotWriter::take(std::string_view records, std::optional<RecordId> last) {
+  WW_ASSERT(!records.empty());
+  const auto decoded = decode_records(records, position_, header_.meta);
+  if (!decoded) return decoded.error();
+  const auto& [writes, checked] = *decoded;
+  if (last && writes.back().id != *last) return Errc::malformed;
   if (!backend_->write_without_meta(writes, WriteMode::may_refuse)) return Errc::too_many_requests;
 
-  for (const auto& [write, checked] : *records) {
-    const char* problem = restore(checked, write.id, header_.meta.compacted, *index_, *leases_, *auth_);
+  for (std::size_t i = 0; i < writes.size(); ++i) {
+    const char* problem = restore(checked[i], writes[i].id, header_.meta.compacted, *index_, *leases_, *auth_);
     if (problem != nullptr) is_whole_ = false;
   }
-  so_far_.record_count += records->size();
-  so_far_.checksum = base::crc32c(chunk->records, so_far_.checksum);
-  position_ = chunk->last;
+  so_far_.record_count += writes.size();
+  so_far_.checksum = base::crc32c(records, so_far_.checksum);
+  position_ = writes.back().id;
   return {};
 }
 
 base::Result<void> SnapshotWriter::begin_finish(const SnapshotTotal& total) {
   if (total != so_far_) return Errc::checksum_mismatch;
+  return begin_finish();
+}
+
+base::Result<void> SnapshotWriter::begin_finish() {
   if (is_finishing_) return {};
   if (!is_whole_ || leases_->check_restored() != nullptr) return Errc::malformed;
   // The meta record comes last and so reaches the disk last: a crash leaves a whole store or none.

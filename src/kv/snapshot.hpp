@@ -89,7 +89,7 @@ class SnapshotReader {
 
   [[nodiscard]] const SnapshotHeader& header() const { return header_; }
   // The records after position() that fit into `bytes_max` with the chunk's own header, at least one and at most
-  // snapshot_chunk_bytes_max. None when no record is left. Throws base::FatalError when the disk fails.
+  // snapshot_chunk_bytes_max. None when no record is left. Throws StoreDamage, or base::FatalError when the disk fails.
   [[nodiscard]] std::optional<SnapshotChunk> next_chunk(std::size_t bytes_max);
   // The last record sent; RecordId{} before the first.
   [[nodiscard]] RecordId position() const { return encoder_.position(); }
@@ -118,6 +118,9 @@ class SnapshotWriter {
   // malformed (damaged: ask for it again from position()), out_of_order (repeated or too early: the same),
   // too_many_requests (the backend is busy: offer the same chunk again later).
   base::Result<void> add_chunk(std::string_view bytes);
+  // The same for the records of a RecordPiece (remains.hpp), which may be none. They have no checksum of their own.
+  // out_of_order: the first is not behind position().
+  base::Result<void> add_records(std::string_view records);
   // The last record taken, after which the next chunk is to begin; RecordId{} before the first.
   [[nodiscard]] RecordId position() const { return position_; }
   [[nodiscard]] const SnapshotTotal& so_far() const { return so_far_; }
@@ -126,6 +129,8 @@ class SnapshotWriter {
   // checksum_mismatch (this is not all, or not what was sent), malformed (leases and keys do not fit together),
   // too_many_requests (busy: call again later). No chunk is taken afterwards.
   base::Result<void> begin_finish(const SnapshotTotal& total);
+  // The same for a caller that knows by itself that every record is there.
+  base::Result<void> begin_finish();
   // Call it again and again after begin_finish(): it also starts a flush that the backend has put off. Stays false
   // while the disk takes nothing, so the owner gives up after a time.
   [[nodiscard]] bool is_durable();
@@ -133,6 +138,9 @@ class SnapshotWriter {
   [[nodiscard]] std::unique_ptr<Store> take_store();
 
  private:
+  // They have to end with `last`, if that is given.
+  base::Result<void> take(std::string_view records, std::optional<RecordId> last);
+
   std::unique_ptr<Backend> backend_;
   std::unique_ptr<KeyIndex> index_;
   std::unique_ptr<LeaseTable> leases_;

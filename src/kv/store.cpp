@@ -7,16 +7,19 @@
 #include <string>
 #include <utility>
 
-#include "base/advice.hpp"
 #include "base/assert.hpp"
 #include "base/crc32c.hpp"
+#include "kv/applied_digests.hpp"
 #include "kv/command_codec.hpp"
 #include "kv/compaction_walk.hpp"
+#include "kv/damage.hpp"
+#include "kv/digest.hpp"
 #include "kv/history_read.hpp"
 #include "kv/index.hpp"
 #include "kv/leases.hpp"
 #include "kv/overlay.hpp"
 #include "kv/range_read.hpp"
+#include "kv/remains.hpp"
 #include "kv/rights.hpp"
 #include "kv/snapshot.hpp"
 #include "kv/txn.hpp"
@@ -29,17 +32,7 @@ namespace {
 constexpr std::uint32_t lease_records_max = record_sub_meta - record_sub_lease - lease_list_max - 1;
 static_assert(auth_names_max < lease_list_max, "deleting a role may change every user");
 
-[[noreturn]] void refuse_store(const std::string& why) {
-  throw base::FatalError(base::ExitCode::corrupt,
-                         "the store is damaged: it holds " + why + ". " + base::replace_disk_advice);
-}
-
-// Sebastiano Vigna's SplitMix64 finaliser: spreads every bit over all 64.
-std::uint64_t mix(std::uint64_t z) {
-  z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9ULL;
-  z = (z ^ (z >> 27)) * 0x94d049bb133111ebULL;
-  return z ^ (z >> 31);
-}
+[[noreturn]] void refuse_store(const std::string& why) { throw StoreDamage("the store is damaged: it holds " + why); }
 
 constexpr PieceLimits any_size{.total_bytes = std::numeric_limits<std::size_t>::max()};
 
@@ -57,10 +50,27 @@ class HeldView final : public BackendView {
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override {
     view_->for_each_after(after, visit);
   }
+  void note_damage(const std::string& sentence) const override { view_->note_damage(sentence); }
 
  private:
   HeldRevisions::Hold hold_;
   std::unique_ptr<BackendView> view_;
+};
+
+// The same for remains.
+class HeldRemains final : public Remains {
+ public:
+  HeldRemains(std::unique_ptr<Remains> remains, std::shared_ptr<HeldRevisions> held)
+      : hold_(std::move(held), std::numeric_limits<Revision>::max()), remains_(std::move(remains)) {}
+
+  [[nodiscard]] StoreMeta meta() const override { return remains_->meta(); }
+  [[nodiscard]] RecordPiece read(RecordId after, RecordId upto, std::size_t bytes_max) const override {
+    return remains_->read(after, upto, bytes_max);
+  }
+
+ private:
+  HeldRevisions::Hold hold_;
+  std::unique_ptr<Remains> remains_;
 };
 
 }  // namespace
@@ -76,6 +86,7 @@ Store::Store(std::unique_ptr<Backend> backend)
     : Store(std::move(backend), std::make_unique<KeyIndex>(), std::make_unique<LeaseTable>(),
             std::make_unique<AuthTable>()) {
   rebuild_index();
+  begin_digests();
 }
 
 Store::Store(std::unique_ptr<Backend> backend, std::unique_ptr<KeyIndex> index, std::unique_ptr<LeaseTable> leases,
@@ -96,6 +107,7 @@ Store::Store(std::unique_ptr<Backend> backend, std::unique_ptr<KeyIndex> index, 
   level_ = meta.level;
   are_peers_closed_ = meta.are_peers_closed;
   lease_records_ = meta.lease_changes;
+  begin_digests();
 }
 
 Store::~Store() = default;
@@ -112,6 +124,19 @@ void Store::rebuild_index() {
     if (const char* problem = restore(checked, id, compacted_, *index_, *leases_, *auth_)) refuse_store(problem);
   });
   if (const char* problem = leases_->check_restored()) refuse_store(problem);
+}
+
+// The factors are odd, so that a change of any one number shows.
+std::uint64_t Store::state_digest() const {
+  const std::uint64_t revisions = static_cast<std::uint64_t>(current_) * 0x9e3779b97f4a7c15ULL +
+                                  static_cast<std::uint64_t>(compacted_) * 0xc2b2ae3d27d4eb4fULL;
+  const std::uint64_t settings = (level_ * 2ULL + (are_peers_closed_ ? 1 : 0)) * 0x165667b19e3779f9ULL;
+  return mix(revisions + settings + configuration_digest_ + leases_->digest() + auth_->digest());
+}
+
+void Store::begin_digests() {
+  configuration_digest_ = mix(content_of(configuration_.view()));
+  digests_ = std::make_unique<AppliedDigests>(applied_, state_digest());
 }
 
 Index Store::applied_index() const { return applied_; }
@@ -195,12 +220,14 @@ void Store::advance(Index index) {
   meta.level = level_;
   meta.are_peers_closed = are_peers_closed_;
   meta.lease_changes = lease_records_;
+  digests_->on_applied(index, overlay_->entry_digest(), state_digest());
   overlay_->end_entry(std::move(meta));
 }
 
 void Store::set_configuration(Index index, std::string_view encoded) {
   WW_ASSERT(encoded.size() <= configuration_bytes_max);
   configuration_ = base::SharedBytes(std::string(encoded));
+  configuration_digest_ = mix(content_of(encoded));
   advance(index);
 }
 
@@ -214,6 +241,7 @@ void Store::rename_configuration(std::string_view encoded, std::optional<Revisio
     current_ = compacted_ = history_start_ = *revision;
     meta.current = meta.compacted = meta.compaction_finished = *revision;
   }
+  begin_digests();
   const bool is_written = backend_->write({{}, {}, meta}, WriteMode::must_accept);
   WW_ASSERT(is_written);
   backend_->flush();
@@ -491,6 +519,29 @@ std::unique_ptr<SnapshotReader> Store::open_snapshot() const {
 
 std::unique_ptr<BackendView> Store::open_view() const {
   return std::make_unique<HeldView>(settled_backend().open_view(), held_);
+}
+
+std::unique_ptr<Remains> Store::open_remains() const {
+  try {
+    overlay_->finish_write();
+  } catch (const StoreDamage&) {
+    // The backend's meta record tells whether it has that group.
+  }
+  std::unique_ptr<Remains> remains = backend_->open_remains();
+  return remains ? std::make_unique<HeldRemains>(std::move(remains), held_) : nullptr;
+}
+
+bool Store::is_obsolete_put(RecordId id, std::string_view key, Revision compacted) const {
+  WW_ASSERT(history_start_ <= compacted);
+  const Revision upto = std::min(compacted, current_);  // not into an entry that is half applied
+  if (id.main > upto) return false;
+  const IndexEntry* entry = index_->find(key);
+  const std::size_t marks = entry == nullptr ? 0 : entry->marks_upto(upto);
+  return marks == 0 || entry->mark(marks - 1).id() > id;
+}
+
+bool Store::has_table(const TableFile& table) const {
+  return std::ranges::any_of(tables(), [&](const TableFile& own) { return own.path == table.path; });
 }
 
 void Store::for_each_change_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const {

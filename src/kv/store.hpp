@@ -9,6 +9,10 @@
 //   persisted_index()        in the backend; never past what persist_some() was told is durable in this member's log
 //   durable_applied_index()  flushed by the backend: survives a power cut, the log may be released up to here
 // Between the first two a record lives in an overlay in memory that reads see.
+//
+// Whatever reads or writes records may throw StoreDamage (kv/damage.hpp), and failure() says so from then on. After a read
+// the store goes on as before. After apply_some(), persist_some() or compact_step() an entry may be half applied: the store
+// may then be asked for its sizes, indexes, revisions, digests(), open_remains() and is_obsolete_put(), and be destroyed.
 #pragma once
 
 #include <cstdint>
@@ -29,6 +33,7 @@
 
 namespace whitewater::kv {
 
+class AppliedDigests;
 class AuthTable;
 class CompactionWalk;
 class HistoryRead;
@@ -76,7 +81,7 @@ struct LeaseChange {
 
 class Store {
  public:
-  // Rebuilds the index from the backend's records. Throws base::FatalError (corrupt) when they do not make sense.
+  // Rebuilds the index from the backend's records. Throws StoreDamage when they cannot be read or make no sense.
   explicit Store(std::unique_ptr<Backend> backend);
   ~Store();
   Store(const Store&) = delete;
@@ -172,6 +177,12 @@ class Store {
   [[nodiscard]] std::unique_ptr<SnapshotReader> open_snapshot() const;
   // The same state for a backup. The store is_held() while the view lives.
   [[nodiscard]] std::unique_ptr<BackendView> open_view() const;
+  // What can still be read of that state, in a store that is damaged. The store is_held() while they live. From now on its
+  // files stand still: a write throws StoreDamage, and a flush does nothing. Null: its meta record is not known.
+  [[nodiscard]] std::unique_ptr<Remains> open_remains() const;
+  // Whether a record at or below `compacted` supersedes this put, or a compaction has removed it. Reads no record. False
+  // for a put that this store has not reached. history_start() <= `compacted`.
+  [[nodiscard]] bool is_obsolete_put(RecordId id, std::string_view key, Revision compacted) const;
   // The records of the keys after `after`, up to current_revision(), until `visit` returns false.
   void for_each_change_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const;
   [[nodiscard]] const TableJournal& journal() const { return journal_; }
@@ -199,6 +210,13 @@ class Store {
   // What the index of the keys, their history and the leases takes in memory. Members agree on it in the same way.
   [[nodiscard]] std::uint64_t index_bytes() const;
   [[nodiscard]] std::optional<BackendFailure> failure() const { return backend_->failure(); }
+  // See Backend.
+  void note_damage(const std::string& sentence) const { backend_->note_damage(sentence); }
+  [[nodiscard]] std::vector<TableFile> tables() const { return backend_->tables(); }
+  [[nodiscard]] std::function<FilesCheck()> files_check() const { return backend_->files_check(); }
+  // False: a compaction has replaced it, so its file may be gone.
+  [[nodiscard]] bool has_table(const TableFile& table) const;
+  [[nodiscard]] const AppliedDigests& digests() const { return *digests_; }
   [[nodiscard]] const StoreCounters& counters() const { return counters_; }
   // Test hook: the index's own invariants; aborts when one is broken.
   void check_invariants() const;
@@ -237,6 +255,9 @@ class Store {
   void write_lease(const Lease& lease);
   void note_in_journal(std::string_view record, bool is_removal = false);
   void rebuild_index();
+  // Of the state beside the keys.
+  [[nodiscard]] std::uint64_t state_digest() const;
+  void begin_digests();
   [[nodiscard]] Revision removable_upto() const;
 
   std::unique_ptr<Backend> backend_;
@@ -253,12 +274,14 @@ class Store {
   Revision compacted_ = -1;
   Revision history_start_ = -1;
   base::SharedBytes configuration_;
+  std::uint64_t configuration_digest_ = 0;
   Level level_ = 0;
   bool are_peers_closed_ = false;
   Index closure_index_;
   std::uint32_t lease_records_ = 0;  // StoreMeta::lease_changes
   std::vector<LeaseChange> lease_changes_;
   mutable StoreCounters counters_;  // reads count, too
+  std::unique_ptr<AppliedDigests> digests_;
   std::unique_ptr<Applying> applying_;
   std::unique_ptr<CompactionWalk> walk_;  // while records of a compaction are being removed
 };

@@ -9,13 +9,25 @@
 #include <vector>
 
 #include "kv/backend.hpp"
+#include "kv/remains.hpp"
 
 namespace whitewater::kv {
+
+// The ids (after, upto] cannot be read, as in a bad block. A scan fails there even if no record has such an id.
+struct MemoryHole {
+  RecordId after;
+  RecordId upto;
+};
 
 struct MemoryDisk {
   std::map<RecordId, std::string> records;
   StoreMeta meta;
+  std::vector<MemoryHole> holes{};  // in any order; a running backend and its views see new ones at once
 };
+
+// As for a folder that does not open: the disk as it is now. Null if a hole hides the meta record, whose id is
+// (meta.current, record_sub_meta).
+[[nodiscard]] std::unique_ptr<Remains> open_damaged(std::shared_ptr<MemoryDisk> disk);
 
 class MemoryBackend : public Backend {
  public:
@@ -25,6 +37,7 @@ class MemoryBackend : public Backend {
   [[nodiscard]] bool is_empty() const override { return records_.empty() && meta_ == StoreMeta{}; }
   // A copy of every record.
   [[nodiscard]] std::unique_ptr<BackendView> open_view() const override;
+  [[nodiscard]] std::unique_ptr<Remains> open_remains() override;
   void for_each(const std::function<void(RecordId, std::string_view)>& visit) const override;
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override;
   void read(std::span<const RecordId> ids,
@@ -37,12 +50,20 @@ class MemoryBackend : public Backend {
   void flush() override;
   [[nodiscard]] Index flushed_index() const override { return disk_->meta.applied; }
   [[nodiscard]] std::uint64_t size_bytes() const override;
+  [[nodiscard]] std::optional<BackendFailure> failure() const override { return *failure_; }
+  void note_damage(const std::string& sentence) const override;
 
   // Test hook: writes that may be refused are refused while set, and flushes put off until after the next write, as
   // RocksDB does when its background work lags.
   void set_busy(bool busy) { busy_ = busy; }
   // Test hook: a disk without room. Every write is refused while set, and no flush does anything.
   void set_full(bool full) { full_ = full; }
+  // Test hook: see MemoryDisk::holes.
+  void add_hole(MemoryHole hole) { disk_->holes.push_back(hole); }
+  // Test hook: other bytes under a right checksum, here and on the disk. False: there is no such record.
+  bool edit_record(RecordId id, const std::string& bytes);
+  // Test hook: flushed or not.
+  [[nodiscard]] const std::map<RecordId, std::string>& all_records() const { return records_; }
   // Test hook: no record decodes any more.
   void damage_records() {
     for (auto& [id, bytes] : records_) bytes = "?";
@@ -58,12 +79,15 @@ class MemoryBackend : public Backend {
 
   [[nodiscard]] bool refuses(WriteMode mode) const { return full_ || (busy_ && mode == WriteMode::may_refuse); }
   void add(std::span<const RecordWrite> puts);
+  void check_writable() const;
 
   std::shared_ptr<MemoryDisk> disk_;
   std::map<RecordId, std::string> records_;
   StoreMeta meta_;
   std::vector<Unflushed> unflushed_;
   std::uint64_t bytes_ = 0;
+  std::shared_ptr<std::optional<BackendFailure>> failure_ = std::make_shared<std::optional<BackendFailure>>();
+  bool is_stopped_ = false;  // by open_remains()
   bool busy_ = false;
   bool full_ = false;
   bool is_flush_due_ = false;

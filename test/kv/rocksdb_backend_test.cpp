@@ -12,6 +12,7 @@
 
 #include "base/rng.hpp"
 #include "kv/history_read.hpp"
+#include "kv/store_files.hpp"
 #include "store_harness.hpp"
 #include "temporary_folder.hpp"
 
@@ -51,6 +52,12 @@ Command command_at(std::uint64_t index) {
   TxnRequest txn;
   txn.success = {{put_of(key, "txn")}, {put_of("other", "txn")}};
   return txn;
+}
+
+// A folder has the name of each table to come, so that its file cannot be made.
+void block_new_tables(const std::string& directory) {
+  for (std::uint64_t table = 1; table < 100; ++table)
+    std::filesystem::create_directory(directory + "/" + table_name(table));
 }
 
 // What a failed background job leaves behind, at the latest after ten seconds.
@@ -321,7 +328,7 @@ TEST_CASE("a store that cannot be opened fails with a reason") {
 TEST_CASE("0004: an error of the disk that is no lack of room ends the process") {
   TemporaryFolder folder;
   auto h = open(options_in(folder / "store"));
-  std::filesystem::remove_all(folder / "store");
+  block_new_tables(folder / "store");
   const auto write_on = [&] {
     for (int i = 0; i < 20'000; ++i) {
       h->put("k" + std::to_string(i), std::string(1000, 'x'));
@@ -329,7 +336,7 @@ TEST_CASE("0004: an error of the disk that is no lack of room ends the process")
       if (i % 100 == 0) std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
   };
-  CHECK_THROWS_AS(write_on(), base::FatalError);
+  CHECK_THROWS_WITH(write_on(), contains_text("cannot") && !contains_text("Keep this disk"));
 }
 
 TEST_CASE("bit rot in a record's file is found, not served") {
@@ -367,7 +374,7 @@ TEST_CASE("a flush that fails in the background is known before the next write e
   meta.current = 2;
   REQUIRE(backend.write({{&record, 1}, {}, meta}, WriteMode::must_accept));
   CHECK_FALSE(backend.failure());
-  std::filesystem::remove_all(folder / "store");
+  block_new_tables(folder / "store");
   (void)backend.flush_async();
   const auto failure = awaited_failure(backend);
   REQUIRE(failure);

@@ -1,6 +1,7 @@
 #include "kv/rocksdb/backend.hpp"
 
 #include <pthread.h>
+#include <rocksdb/convenience.h>
 #include <rocksdb/db.h>
 #include <rocksdb/options.h>
 #include <rocksdb/snapshot.h>
@@ -17,15 +18,18 @@
 
 #include "base/assert.hpp"
 #include "base/error.hpp"
+#include "kv/damage.hpp"
 #include "kv/flush_planner.hpp"
 #include "kv/rocksdb/background_rate.hpp"
 #include "kv/rocksdb/bulk.hpp"
 #include "kv/rocksdb/cached_records.hpp"
 #include "kv/rocksdb/errors.hpp"
 #include "kv/rocksdb/folder.hpp"
+#include "kv/rocksdb/inventory.hpp"
 #include "kv/rocksdb/listener.hpp"
 #include "kv/rocksdb/old_meta_filter.hpp"
 #include "kv/rocksdb/records.hpp"
+#include "kv/rocksdb/remains.hpp"
 #include "kv/rocksdb/repair.hpp"
 #include "kv/rocksdb/table_origin.hpp"
 #include "kv/rocksdb/tuning.hpp"
@@ -57,35 +61,45 @@ Job start_job(Work work) {
   });
 }
 
-BackgroundWork state_of(const Job& job, const char* failure) {
+BackgroundWork state_of(const Job& job, Failures& failures, const char* doing) {
   if (!job.valid()) return BackgroundWork::done;
   if (job.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return BackgroundWork::running;
   if (is_to_be_tried_again(job.get()) || job.get().IsTryAgain()) return BackgroundWork::no_room;
-  if (!job.get().ok()) fail(failure, job.get());
+  if (!job.get().ok()) failures.fail_write(doing, job.get());
   return BackgroundWork::done;
 }
 
-void visit_after(rocksdb::DB& db, const rocksdb::ReadOptions& options, RecordId after,
+RecordId checked_name(const rocksdb::DB& db, Failures& failures, const rocksdb::Slice& name) {
+  if (name.size() != record_name_bytes) failures.fail_damaged("a record's name in " + db.GetName() + " is malformed");
+  return decode_name(view(name));
+}
+
+[[noreturn]] void fail_record(const rocksdb::DB& db, Failures& failures, RecordId id, const rocksdb::Status& status) {
+  if (!status.IsNotFound()) failures.fail_read("cannot read a record", status);
+  failures.fail_damaged("a record of revision " + std::to_string(id.main) + " is missing in " + db.GetName());
+}
+
+void visit_after(rocksdb::DB& db, Failures& failures, const rocksdb::ReadOptions& options, RecordId after,
                  const std::function<bool(RecordId, std::string_view)>& visit) {
   const std::unique_ptr<rocksdb::Iterator> records(db.NewIterator(options));
-  if (after == RecordId{}) {
+  if (after.main <= 0) {
     records->SeekToFirst();
   } else {
     records->Seek(slice(encode_name(after)));
   }
   for (; records->Valid(); records->Next()) {
-    const RecordId id = checked_name(db, records->key());
+    const RecordId id = checked_name(db, failures, records->key());
     if (id <= after || id.sub == record_sub_meta) continue;
     if (!visit(id, view(records->value()))) return;
   }
-  if (!records->status().ok()) fail("cannot read", records->status());
+  if (!records->status().ok()) failures.fail_read("cannot read", records->status());
 }
 
 class RocksdbView final : public BackendView {
  public:
   // `open_views` counts this one while it lives.
-  RocksdbView(rocksdb::DB& db, SharedSnapshot snapshot, StoreMeta meta, std::size_t& open_views)
-      : db_(db), snapshot_(std::move(snapshot)), meta_(std::move(meta)), open_views_(open_views) {
+  RocksdbView(rocksdb::DB& db, Failures& failures, SharedSnapshot snapshot, StoreMeta meta, std::size_t& open_views)
+      : db_(db), failures_(failures), snapshot_(std::move(snapshot)), meta_(std::move(meta)), open_views_(open_views) {
     ++open_views_;
   }
   ~RocksdbView() override { --open_views_; }
@@ -99,11 +113,13 @@ class RocksdbView final : public BackendView {
     rocksdb::ReadOptions options = scan_options();
     options.snapshot = snapshot_->snapshot();
     options.fill_cache = false;
-    visit_after(db_, options, after, visit);
+    visit_after(db_, failures_, options, after, visit);
   }
+  void note_damage(const std::string& sentence) const override { failures_.note_damage(sentence); }
 
  private:
   rocksdb::DB& db_;
+  Failures& failures_;
   SharedSnapshot snapshot_;
   StoreMeta meta_;
   std::size_t& open_views_;
@@ -118,10 +134,12 @@ struct RocksdbBackend::State {
 
   FlushPlanner planner;
   std::shared_ptr<FlushTracker> tracker = std::make_shared<FlushTracker>();
-  std::shared_ptr<BackgroundListener> listener = std::make_shared<BackgroundListener>(tracker);
+  std::shared_ptr<InventoryKeeper> inventory = std::make_shared<InventoryKeeper>();
+  std::shared_ptr<Failures> failures = std::make_shared<Failures>();
+  std::shared_ptr<BackgroundListener> listener = std::make_shared<BackgroundListener>(tracker, inventory, failures);
   OldMetaFilter old_metas{*tracker};
-  std::unique_ptr<rocksdb::DB> db;
-  rocksdb::WriteBatch batch;  // kept for its memory
+  std::shared_ptr<rocksdb::DB> db;  // with the remains
+  rocksdb::WriteBatch batch;        // kept for its memory
   std::function<void(base::Duration)> on_write;
   std::function<void(Revision, Revision)> on_reading;
   std::shared_ptr<CachedRecords> records;
@@ -160,6 +178,14 @@ struct RocksdbBackend::State {
     return property(rocksdb::DB::Properties::kCurSizeActiveMemTable);
   }
 
+  // The state that meta() speaks of.
+  [[nodiscard]] SharedSnapshot snapshot() const {
+    WW_ASSERT(!is_writing);
+    SharedSnapshot snapshot = before_bulk;
+    if (!snapshot) snapshot = std::make_shared<rocksdb::ManagedSnapshot>(db.get());
+    return snapshot;
+  }
+
   void add_puts(std::span<const RecordWrite> puts) {
     for (const auto& put : puts) {
       batch.Put(slice(encode_name(put.id)), rocksdb::Slice(put.bytes.data(), put.bytes.size()));
@@ -172,12 +198,13 @@ struct RocksdbBackend::State {
   }
 
   [[nodiscard]] bool write_batch(WriteMode mode) {
+    failures->check_writable();
     rocksdb::WriteOptions options;
     options.disableWAL = true;
     options.no_slowdown = mode == WriteMode::may_refuse;
     const auto status = db->Write(options, &batch);
     if (is_to_be_tried_again(status)) return false;
-    if (!status.ok()) fail("cannot write", status);
+    if (!status.ok()) failures->fail_write("cannot write", status);
     return true;
   }
 
@@ -235,7 +262,7 @@ struct RocksdbBackend::State {
 
   // A repair cannot use the table of a bulk write until RocksDB has written it anew.
   void maybe_rewrite() {
-    if (!rewrite_from || state_of(rewrite, "cannot compact") == BackgroundWork::running) return;
+    if (!rewrite_from || state_of(rewrite, *failures, "cannot compact") == BackgroundWork::running) return;
     rewrite = start_compaction(*std::exchange(rewrite_from, std::nullopt), meta_id(planner.meta()));
   }
 
@@ -262,7 +289,8 @@ struct RocksdbBackend::State {
     options.wait = false;
     options.allow_write_stall = true;  // otherwise the call waits until a flush would not stall any write
     const auto status = db->Flush(options);
-    if (!status.ok() && !status.IsTryAgain() && !is_to_be_tried_again(status)) fail("cannot start a flush", status);
+    if (!status.ok() && !status.IsTryAgain() && !is_to_be_tried_again(status))
+      failures->fail_write("cannot start a flush", status);
     return status.ok();
   }
 };
@@ -315,15 +343,16 @@ class RocksdbBackend::Bulk final : public BulkWrite {
   void add(RecordWrite put) override { table_.add(put); }
 
   BackgroundWork finish() override {
+    state_.failures->check_writable();
     if (!job_.valid()) {
       table_.add({meta_id(meta_), encode_meta(meta_)});
       job_ = start_job([this] {
         rocksdb::Status status = table_.ingest();
-        if (status.ok()) state_.listener->note_inventory(*state_.db);
+        if (status.ok()) state_.inventory->note(*state_.db);
         return status;
       });
     }
-    const BackgroundWork work = state_of(job_, "cannot write a table");
+    const BackgroundWork work = state_of(job_, *state_.failures, "cannot write a table");
     if (work == BackgroundWork::no_room) state_.next_bulk = std::chrono::steady_clock::now() + bulk_retry_pause;
     if (work != BackgroundWork::done) return work;
     state_.planner.on_meta(meta_);
@@ -355,16 +384,17 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
     rocksdb::Status status;
     if (damage.empty()) {
       if (folder.current) status = compare_tables_with_manifest(options);
-      if (status.IsIOError() && !status.IsPathNotFound()) fail("cannot read " + directory, status);
+      if (status.IsIOError() && !is_damage(status)) fail("cannot read " + directory, status);
       if (status.ok()) status = state.open(options);
       const bool lacks_file = status.IsPathNotFound() && !folder.tables.empty();
-      if (status.IsCorruption() || lacks_file) damage = status.ToString();
+      if (status.IsCorruption() || is_unreadable(status) || lacks_file) damage = status.ToString();
     }
     if (!damage.empty()) {
       const std::string repaired = repair(directory, damage);
       if (options.on_repair) options.on_repair(repaired);
       status = state.open(options);
     }
+    if (status.IsCorruption() || is_unreadable(status)) throw Damage(status.ToString());
     if (!status.ok()) {
       const auto code = status.IsNotSupported() ? ExitCode::newer_format : ExitCode::data_directory;
       throw FatalError(code, "store: cannot open " + directory + ": " + status.ToString());
@@ -372,27 +402,31 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
     if (const auto meta = read_meta(*state.db)) state.planner.on_meta(*meta);
     if (fs::exists(damaged_folder(directory))) state.damaged_folder = damaged_folder(directory);
   } catch (const Damage& damage) {
-    refuse_damaged(directory + " is damaged: " + damage.what());
+    throw StoreDamage(directory + " is damaged: " + damage.what());
   } catch (const fs::filesystem_error& error) {
     throw FatalError(ExitCode::data_directory, std::string("store: ") + error.what());
   }
   BulkTable::remove_leftover(directory);
-  state.listener->note_inventory(*state.db);
+  state.inventory->note(*state.db);
+  state.inventory->open(*state.db);
   // There is no write-ahead log: all that the store holds when it opens is in files, and so is durable.
   state.tracker->reset(state.db->GetLatestSequenceNumber(), state.planner.meta());
 }
 
 RocksdbBackend::~RocksdbBackend() {
   WW_ASSERT_MSG(state_->open_views == 0, "a view outlives its backend");
+  WW_ASSERT_MSG(state_->db.use_count() == 1, "remains outlive their backend");
   state_->records->close();
+  state_->inventory->close();
   state_->is_closing = true;
   if (state_->defragmentation.valid()) state_->defragmentation.wait();
   if (state_->rewrite.valid()) state_->rewrite.wait();
   // The log still holds whatever this flush fails to write. RocksDB calls no listener for a flush while it closes.
   rocksdb::FlushOptions options;
   options.allow_write_stall = true;
-  if (!state_->listener->lacks_room()) state_->db->Flush(options).PermitUncheckedError();
-  state_->listener->note_inventory(*state_->db);
+  const bool may_flush = !state_->listener->lacks_room() && !state_->failures->are_writes_stopped();
+  if (may_flush) state_->db->Flush(options).PermitUncheckedError();
+  state_->inventory->note(*state_->db);
   state_->db->Close().PermitUncheckedError();
 }
 
@@ -402,10 +436,18 @@ StoreMeta RocksdbBackend::meta() const { return state_->planner.meta(); }
 bool RocksdbBackend::is_empty() const { return !state_->planner.has_meta() && !state_->has_records_without_meta; }
 
 std::unique_ptr<BackendView> RocksdbBackend::open_view() const {
-  WW_ASSERT(!state_->is_writing);
-  SharedSnapshot snapshot = state_->before_bulk;
-  if (!snapshot) snapshot = std::make_shared<rocksdb::ManagedSnapshot>(state_->db.get());
-  return std::make_unique<RocksdbView>(*state_->db, std::move(snapshot), state_->planner.meta(), state_->open_views);
+  return std::make_unique<RocksdbView>(*state_->db, *state_->failures, state_->snapshot(), state_->planner.meta(),
+                                       state_->open_views);
+}
+
+std::unique_ptr<Remains> RocksdbBackend::open_remains() {
+  State& state = *state_;
+  state.failures->stop_writes();
+  state.is_closing = true;
+  rocksdb::CancelAllBackgroundWork(state.db.get(), /*wait=*/false);
+  if (!state.planner.has_meta() && state.has_records_without_meta) return nullptr;
+  return remains_of_running(state.db, state.snapshot(), state.planner.meta(),
+                            [inventory = state.inventory] { return inventory->table_ids(); });
 }
 
 void RocksdbBackend::for_each(const std::function<void(RecordId, std::string_view)>& visit) const {
@@ -415,19 +457,19 @@ void RocksdbBackend::for_each(const std::function<void(RecordId, std::string_vie
   const std::unique_ptr<rocksdb::Iterator> records(state_->db->NewIterator(options));
   std::size_t count = 0;
   for (records->SeekToFirst(); records->Valid(); records->Next()) {
-    const RecordId id = checked_name(*state_->db, records->key());
+    const RecordId id = checked_name(*state_->db, *state_->failures, records->key());
     if (id.sub != record_sub_meta) visit(id, view(records->value()));
     if (state_->on_reading && ++count % records_per_report == 0)
       state_->on_reading(id.main, state_->planner.meta().current);
   }
-  if (!records->status().ok()) fail("cannot read", records->status());
+  if (!records->status().ok()) state_->failures->fail_read("cannot read", records->status());
 }
 
 void RocksdbBackend::for_each_after(RecordId after,
                                     const std::function<bool(RecordId, std::string_view)>& visit) const {
   rocksdb::ReadOptions options = scan_options();
   if (state_->before_bulk) options.snapshot = state_->before_bulk->snapshot();
-  visit_after(*state_->db, options, after, visit);
+  visit_after(*state_->db, *state_->failures, options, after, visit);
 }
 
 void RocksdbBackend::read(std::span<const RecordId> ids,
@@ -438,7 +480,7 @@ void RocksdbBackend::read(std::span<const RecordId> ids,
     rocksdb::PinnableSlice value;
     const auto name = encode_name(ids[0]);
     const auto status = state_->db->Get(options, family, slice(name), &value);
-    if (!status.ok()) fail("cannot read a record", status);
+    if (!status.ok()) fail_record(*state_->db, *state_->failures, ids[0], status);
     visit(0, view(value));
     return;
   }
@@ -454,7 +496,7 @@ void RocksdbBackend::read(std::span<const RecordId> ids,
     }
     state_->db->MultiGet(options, family, count, keys.data(), values.data(), statuses.data());
     for (std::size_t i = 0; i < count; ++i) {
-      if (!statuses[i].ok()) fail("cannot read a record", statuses[i]);
+      if (!statuses[i].ok()) fail_record(*state_->db, *state_->failures, ids[begin + i], statuses[i]);
       visit(begin + i, view(values[i]));
       values[i].Reset();
     }
@@ -466,6 +508,7 @@ std::shared_ptr<const RecordSource> RocksdbBackend::records() const { return sta
 bool RocksdbBackend::write(const WriteGroup& group, WriteMode mode) {
   WW_ASSERT(!state_->before_bulk && !state_->is_writing);
   State& state = *state_;
+  state.failures->check_writable();
   if (state.planner.maybe_hold(group)) return true;
   if (!state.write_group(group, state.prepare_write(group), mode)) return false;
   state.on_group_written(group);
@@ -474,12 +517,14 @@ bool RocksdbBackend::write(const WriteGroup& group, WriteMode mode) {
 
 std::unique_ptr<BackgroundWrite> RocksdbBackend::begin_write(const WriteGroup& group) {
   WW_ASSERT(!state_->before_bulk && !state_->is_writing);
+  state_->failures->check_writable();
   return state_->write_thread ? std::make_unique<Writing>(*state_, group) : nullptr;
 }
 
 std::unique_ptr<BulkWrite> RocksdbBackend::begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) {
   State& state = *state_;
   WW_ASSERT(!state.before_bulk && !state.is_writing);
+  state.failures->check_writable();
   WW_ASSERT(meta.current > state.planner.meta().current);
   if (state.listener->lacks_room() || std::chrono::steady_clock::now() < state.next_bulk) return nullptr;
   if (state.planner.has_meta()) erases.push_back(meta_id(state.planner.meta()));
@@ -493,38 +538,60 @@ bool RocksdbBackend::write_without_meta(std::span<const RecordWrite> puts, Write
   state.add_puts(puts);
   if (!state.write_batch(mode)) return false;
   state.has_records_without_meta = true;
+  state.background_rate->on_written(std::chrono::steady_clock::now(), state.batch.GetDataSize());
   return true;
 }
 
 bool RocksdbBackend::flush_async() {
+  if (state_->failures->are_writes_stopped()) return false;
   state_->start_flush();
   return !state_->planner.is_flush_due();
 }
 
 void RocksdbBackend::flush() {
   WW_ASSERT(!state_->is_writing);
-  if (state_->listener->lacks_room()) return;
+  if (state_->listener->lacks_room() || state_->failures->are_writes_stopped()) return;
   const auto sequence = state_->db->GetLatestSequenceNumber();
   state_->tracker->on_written(sequence, state_->planner.meta(), true);
   rocksdb::FlushOptions options;
   options.allow_write_stall = true;
   const auto status = state_->db->Flush(options);
   if (is_to_be_tried_again(status)) return;
-  if (!status.ok()) fail("cannot flush", status);
-  state_->listener->note_inventory(*state_->db);
+  if (!status.ok()) state_->failures->fail_write("cannot flush", status);
+  state_->inventory->note(*state_->db);
   state_->tracker->on_flushed(sequence);
 }
 
 void RocksdbBackend::start_defragmentation() {
+  state_->failures->check_writable();
   if (defragmentation() == BackgroundWork::running) return;
   state_->defragmentation = state_->start_compaction({1, 0}, meta_id(state_->planner.meta()));
 }
 
-BackgroundWork RocksdbBackend::defragmentation() { return state_of(state_->defragmentation, "cannot defragment"); }
+BackgroundWork RocksdbBackend::defragmentation() {
+  return state_of(state_->defragmentation, *state_->failures, "cannot defragment");
+}
 
 Index RocksdbBackend::flushed_index() const { return state_->tracker->flushed().applied; }
 
-std::optional<BackendFailure> RocksdbBackend::failure() const { return state_->tracker->failure(); }
+std::optional<BackendFailure> RocksdbBackend::failure() const { return state_->failures->failure(); }
+
+void RocksdbBackend::note_damage(const std::string& sentence) const { state_->failures->note_damage(sentence); }
+
+std::vector<TableFile> RocksdbBackend::tables() const {
+  std::vector<rocksdb::LiveFileMetaData> listed;
+  state_->db->GetLiveFilesMetaData(&listed);
+  const auto ids = state_->inventory->table_ids();
+  std::vector<TableFile> tables;
+  tables.reserve(listed.size());
+  for (const auto& table : listed) tables.push_back(table_file(state_->db->GetName(), table, ids));
+  std::ranges::sort(tables, {}, &TableFile::number);
+  return tables;
+}
+
+std::function<FilesCheck()> RocksdbBackend::files_check() const {
+  return [inventory = state_->inventory] { return inventory->check(); };
+}
 
 std::uint64_t RocksdbBackend::size_bytes() const {
   return state_->property(rocksdb::DB::Properties::kTotalSstFilesSize) +

@@ -4,7 +4,7 @@
 // Does not fsync on the commit path. When to flush is decided in kv/flush_planner.hpp.
 //
 // On a full disk writes and flushes are refused, reads go on, and RocksDB goes on by itself within seconds of there
-// being room again. Every other error of the disk ends the process.
+// being room again. Damage is noted and thrown (kv/damage.hpp). Every other error of the disk ends the process.
 #pragma once
 
 #include <cstddef>
@@ -42,9 +42,9 @@ struct RocksdbOptions {
 
 class RocksdbBackend final : public Backend {
  public:
-  // Throws base::FatalError: data_directory (cannot open, locked), corrupt, newer_format, disk.
+  // Throws StoreDamage, or another base::FatalError: data_directory (cannot open, locked), newer_format, disk.
   explicit RocksdbBackend(const RocksdbOptions& options);
-  // Flushes. What was written is within the durable log, so that this is safe at any time. Every view is gone by then.
+  // Flushes, unless damage has stopped the writes. What was written is within the durable log, so that this is safe at any time. Every view is gone by then.
   ~RocksdbBackend() override;
   RocksdbBackend(const RocksdbBackend&) = delete;
   RocksdbBackend& operator=(const RocksdbBackend&) = delete;
@@ -53,6 +53,7 @@ class RocksdbBackend final : public Backend {
   [[nodiscard]] bool is_empty() const override;
   // Pins a sequence number of RocksDB, no file and no memtable.
   [[nodiscard]] std::unique_ptr<BackendView> open_view() const override;
+  [[nodiscard]] std::unique_ptr<Remains> open_remains() override;
   void for_each(const std::function<void(RecordId, std::string_view)>& visit) const override;
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override;
   void read(std::span<const RecordId> ids,
@@ -69,6 +70,9 @@ class RocksdbBackend final : public Backend {
   void start_defragmentation() override;
   [[nodiscard]] BackgroundWork defragmentation() override;
   [[nodiscard]] std::optional<BackendFailure> failure() const override;
+  void note_damage(const std::string& sentence) const override;
+  [[nodiscard]] std::vector<TableFile> tables() const override;
+  [[nodiscard]] std::function<FilesCheck()> files_check() const override;
 
  private:
   class Bulk;

@@ -41,6 +41,11 @@ bool CachedRecords::read_backend(std::span<const RecordId> ids, const Visit& vis
   return backend_ != nullptr;
 }
 
+void CachedRecords::note_damage(const std::string& sentence) const {
+  const std::shared_lock lock(closing_);
+  if (backend_ != nullptr) backend_->note_damage(sentence);
+}
+
 void CachedRecords::close() {
   const std::unique_lock lock(closing_);
   backend_ = nullptr;

@@ -16,6 +16,7 @@ class CachedRecords final : public RecordSource {
       : backend_(&backend), cache_bytes_max_(cache_bytes_max), cache_(cache_bytes_max) {}
 
   [[nodiscard]] bool read(std::span<const RecordId> ids, Caching caching, const Visit& visit) const override;
+  void note_damage(const std::string& sentence) const override;
   void keep(RecordId id, std::string_view bytes) const override { cache_.add(id, bytes, true); }
   void prefetch(std::span<const RecordId> ids) const override { cache_.prefetch(ids); }
   [[nodiscard]] std::size_t cache_bytes_max() const override { return cache_bytes_max_; }

@@ -1,28 +1,110 @@
 #include "kv/rocksdb/errors.hpp"
 
-#include "base/advice.hpp"
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <string_view>
+#include <system_error>
+
 #include "base/error.hpp"
-#include "kv/backend.hpp"
+#include "kv/damage.hpp"
 
 namespace whitewater::kv {
+namespace {
 
-using base::ExitCode;
-using base::FatalError;
+// A bad sector, and the two ways in which file systems report a wrong checksum of their own.
+constexpr std::array lost_data_errors = {EIO, EBADMSG, EUCLEAN};
+// How RocksDB begins the text of an error of a read. A compaction reads and writes, and only the text tells which failed.
+constexpr std::array<std::string_view, 6> read_texts = {"While pread",
+                                                        "While reading file sequentially",
+                                                        "While open a file for random read",
+                                                        "While opening a file for sequentially reading",
+                                                        "while stat a file for size",
+                                                        "While prefetching"};
 
-void refuse_damaged(const std::string& what) {
-  throw FatalError(ExitCode::corrupt, "store: " + what + ". " + base::replace_disk_advice);
+}  // namespace
+
+bool is_lost_data(int error) { return std::ranges::find(lost_data_errors, error) != lost_data_errors.end(); }
+
+// A status keeps the error's text, and not its number.
+bool is_unreadable(const rocksdb::Status& status) {
+  if (!status.IsIOError() || status.getState() == nullptr) return false;
+  const auto has = [text = std::string_view(status.getState())](std::string_view part) {
+    return text.find(part) != std::string_view::npos;
+  };
+  return std::ranges::any_of(read_texts, has) &&
+         std::ranges::any_of(lost_data_errors, [&](int error) { return has(std::generic_category().message(error)); });
+}
+
+bool is_damage(const rocksdb::Status& status) {
+  return status.IsCorruption() || status.IsNotFound() || status.IsPathNotFound() || is_unreadable(status);
 }
 
 void fail(const std::string& doing, const rocksdb::Status& status) {
-  if (status.IsCorruption() || status.IsNotFound()) refuse_damaged(doing + ": " + status.ToString());
-  throw FatalError(ExitCode::disk, "store: " + doing + ": " + status.ToString());
+  if (is_damage(status)) throw StoreDamage(doing + ": " + status.ToString());
+  throw base::FatalError(base::ExitCode::disk, "store: " + doing + ": " + status.ToString());
 }
 
 bool is_to_be_tried_again(const rocksdb::Status& status) { return status.IsNoSpace() || status.IsIncomplete(); }
 
 void tell_damage(const rocksdb::Status& status) {
-  if (status.IsIOError() && !status.IsPathNotFound()) fail("cannot read", status);
+  if (status.IsIOError() && !is_damage(status)) fail("cannot read", status);
   throw Damage(status.ToString());
+}
+
+void Failures::note_damage(const std::string& sentence) {
+  const std::lock_guard lock(mutex_);
+  if (failure_ && failure_->is_damage) return;
+  failure_ = {sentence, true};
+  has_failure_ = true;
+}
+
+void Failures::on_background_error(const rocksdb::Status& status) {
+  const std::string sentence = "background work failed: " + status.ToString();
+  if (is_damage(status)) return note_damage(sentence);
+  const std::lock_guard lock(mutex_);
+  if (failure_ && failure_->is_damage) return;
+  failure_ = {"store: " + sentence, false};
+  has_failure_ = true;
+}
+
+void Failures::on_recovered() {
+  const std::lock_guard lock(mutex_);
+  if (failure_ && failure_->is_damage) return;
+  failure_.reset();
+  has_failure_ = false;
+}
+
+std::optional<BackendFailure> Failures::failure() const {
+  if (!has_failure_) return std::nullopt;
+  const std::lock_guard lock(mutex_);
+  return failure_;
+}
+
+void Failures::fail_damaged(const std::string& sentence) {
+  note_damage(sentence);
+  throw StoreDamage(sentence);
+}
+
+void Failures::fail_read(const std::string& doing, const rocksdb::Status& status) {
+  if (is_damage(status)) fail_damaged(doing + ": " + status.ToString());
+  fail(doing, status);
+}
+
+void Failures::fail_write(const std::string& doing, const rocksdb::Status& status) {
+  if (is_damage(status)) note_damage(doing + ": " + status.ToString());
+  if (const auto found = failure(); found && found->is_damage) stop_writes();
+  check_writable();
+  fail(doing, status);
+}
+
+void Failures::stop_writes() {
+  note_damage("the store was given up for a repair");
+  are_writes_stopped_ = true;
+}
+
+void Failures::check_writable() const {
+  if (are_writes_stopped_) throw StoreDamage(failure()->text);
 }
 
 }  // namespace whitewater::kv

@@ -1,5 +1,9 @@
 #include "kv/rocksdb/folder.hpp"
 
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -9,6 +13,7 @@
 #include "base/crc32c.hpp"
 #include "base/number.hpp"
 #include "base/text.hpp"
+#include "base/unique_fd.hpp"
 
 namespace whitewater::kv {
 
@@ -19,6 +24,22 @@ std::string read_file(const std::string& path) {
   std::ostringstream bytes;
   bytes << in.rdbuf();
   return std::move(bytes).str();
+}
+
+DiskFile read_from_disk(const std::string& path, std::size_t bytes_max) {
+  const base::UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file.is_open()) return {{}, errno};
+  (void)::posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED);
+  std::string bytes(bytes_max, '\0');
+  std::size_t size_bytes = 0;
+  while (size_bytes < bytes_max) {
+    const ssize_t count = ::read(file.get(), bytes.data() + size_bytes, bytes_max - size_bytes);
+    if (count == 0) break;
+    if (count < 0 && errno != EINTR) return {{}, errno};
+    if (count > 0) size_bytes += static_cast<std::size_t>(count);
+  }
+  bytes.resize(size_bytes);
+  return {std::move(bytes), 0};
 }
 
 StoreFolder look_at(const std::string& directory) {

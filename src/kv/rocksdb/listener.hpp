@@ -11,14 +11,14 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <map>
 #include <memory>
 #include <mutex>
-#include <optional>
 #include <string>
 #include <utility>
 
 #include "kv/backend.hpp"
+#include "kv/rocksdb/errors.hpp"
+#include "kv/rocksdb/inventory.hpp"
 
 namespace whitewater::kv {
 
@@ -56,14 +56,6 @@ class FlushTracker {
     const std::lock_guard lock(mutex_);
     return flushed_;
   }
-  void set_failure(std::optional<BackendFailure> failure) {
-    const std::lock_guard lock(mutex_);
-    failure_ = std::move(failure);
-  }
-  [[nodiscard]] std::optional<BackendFailure> failure() const {
-    const std::lock_guard lock(mutex_);
-    return failure_;
-  }
 
  private:
   void advance() {
@@ -76,13 +68,14 @@ class FlushTracker {
   std::deque<std::pair<std::uint64_t, Position>> marks_;
   std::uint64_t flushed_sequence_ = 0;
   Position flushed_;
-  std::optional<BackendFailure> failure_;
 };
 
 // Notes what RocksDB's threads have finished.
 class BackgroundListener final : public rocksdb::EventListener {
  public:
-  explicit BackgroundListener(std::shared_ptr<FlushTracker> tracker) : tracker_(std::move(tracker)) {}
+  BackgroundListener(std::shared_ptr<FlushTracker> tracker, std::shared_ptr<InventoryKeeper> inventory,
+                     std::shared_ptr<Failures> failures)
+      : tracker_(std::move(tracker)), inventory_(std::move(inventory)), failures_(std::move(failures)) {}
   // Before the store is opened.
   void on_no_room_call(std::function<void(const std::string&)> call) { on_no_room_ = std::move(call); }
   // There is one flush thread, so files are finished in the order of their writes, and everything up to this one is
@@ -101,15 +94,11 @@ class BackgroundListener final : public rocksdb::EventListener {
   // RocksDB has stopped and waits for room. It goes on only once no flush is under way, so ask for none.
   [[nodiscard]] bool lacks_room() const { return lacks_room_; }
 
-  // If it fails, the earlier inventory stays, which may still be of use.
-  void note_inventory(rocksdb::DB& db);
-
  private:
   std::shared_ptr<FlushTracker> tracker_;
+  std::shared_ptr<InventoryKeeper> inventory_;
+  std::shared_ptr<Failures> failures_;
   std::function<void(const std::string&)> on_no_room_;
-  std::mutex inventory_mutex_;
-  // Of the last inventory. Each is read once, so that a file that is put in a table's place later does not pass for it.
-  std::map<std::uint64_t, std::string> table_ids_;
   std::atomic<bool> lacks_room_ = false;
 };
 

@@ -14,13 +14,6 @@ namespace whitewater::kv {
 using base::ExitCode;
 using base::FatalError;
 
-RecordId checked_name(const rocksdb::DB& db, const rocksdb::Slice& name) {
-  if (name.size() != record_name_bytes) {
-    throw FatalError(ExitCode::corrupt, "store: a record's name in " + db.GetName() + " is malformed");
-  }
-  return decode_name(view(name));
-}
-
 std::optional<StoreMeta> read_meta(rocksdb::DB& db) {
   const std::unique_ptr<rocksdb::Iterator> last(db.NewIterator(scan_options()));
   last->SeekToLast();

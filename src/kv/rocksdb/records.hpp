@@ -36,8 +36,6 @@ inline constexpr std::size_t open_readahead_bytes = 2UL << 20;
   return options;
 }
 
-[[nodiscard]] RecordId checked_name(const rocksdb::DB& db, const rocksdb::Slice& name);
-
 // The newest name is the meta record's; an empty database is a new store. Throws Damage (rocksdb/errors.hpp).
 [[nodiscard]] std::optional<StoreMeta> read_meta(rocksdb::DB& db);
 

@@ -11,6 +11,7 @@
 
 #include "base/error.hpp"
 #include "base/small_file.hpp"
+#include "kv/damage.hpp"
 #include "kv/rocksdb/backend.hpp"
 #include "kv/rocksdb/errors.hpp"
 #include "kv/rocksdb/folder.hpp"
@@ -42,7 +43,7 @@ std::uint64_t find_table(std::uint64_t table, const StoreFolder& folder, const S
   const std::string name = table_name(table);
   if (!folder.tables.contains(table)) throw Damage("the table " + name + " is missing");
   const TableOrigin origin = origin_of(directory, table);
-  if (origin.status.IsIOError()) tell_damage(origin.status);
+  if (origin.status.IsIOError() && !is_unreadable(origin.status)) tell_damage(origin.status);
   if (!origin.status.ok()) throw Damage("a table cannot be read: " + name + ": " + origin.status.ToString());
   const auto id = inventory.ids.find(table);
   if (id == inventory.ids.end()) {
@@ -143,7 +144,7 @@ std::string repair(const std::string& directory, std::string cause) {
     }
   }
   fs::remove_all(trial);
-  refuse_damaged(cause + ". It cannot be repaired (" + obstacle + ") and was left as it is");
+  throw StoreDamage(cause + ". It cannot be repaired (" + obstacle + ") and was left as it is");
 }
 
 }  // namespace whitewater::kv

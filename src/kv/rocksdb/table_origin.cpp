@@ -26,6 +26,15 @@ TableOrigin origin_of(const std::string& directory, std::uint64_t table) {
   return origin;
 }
 
+TableFile table_file(const std::string& directory, const rocksdb::LiveFileMetaData& listed,
+                     const std::map<std::uint64_t, std::string>& ids) {
+  const auto id = ids.find(listed.file_number);
+  return {.path = directory + "/" + table_name(listed.file_number),
+          .number = listed.file_number,
+          .size_bytes = listed.size,
+          .id = id == ids.end() ? std::string() : id->second};
+}
+
 rocksdb::Status compare_tables_with_manifest(const RocksdbOptions& options) {
   rocksdb::DB* opened = nullptr;
   if (auto status = rocksdb::DB::OpenForReadOnly(make_options(options), options.directory, &opened); !status.ok()) {

@@ -3,9 +3,11 @@
 // threads call them too. Changes no table.
 #pragma once
 
+#include <rocksdb/metadata.h>
 #include <rocksdb/status.h>
 
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "kv/rocksdb/backend.hpp"
@@ -20,6 +22,10 @@ struct TableOrigin {
   std::uint64_t number = 0;  // in its name then
 };
 [[nodiscard]] TableOrigin origin_of(const std::string& directory, std::uint64_t table);
+
+// A table that the manifest lists, with its id if `ids` has one for its number.
+[[nodiscard]] TableFile table_file(const std::string& directory, const rocksdb::LiveFileMetaData& listed,
+                                   const std::map<std::uint64_t, std::string>& ids);
 
 // Has RocksDB compare every table with the id in its manifest. By itself it compares a table only when it first reads it,
 // and by then it has written to the folder.

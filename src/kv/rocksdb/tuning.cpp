@@ -57,23 +57,14 @@ class EraseCollectorFactory final : public rocksdb::TablePropertiesCollectorFact
   std::string directory_;
 };
 
-}  // namespace
-
-bool is_room_short(const std::string& directory) {
-  std::error_code error;
-  const auto space = std::filesystem::space(directory, error);
-  return !error && space.available < room_short_bytes;
-}
-
-rocksdb::Options make_options(const RocksdbOptions& options) {
+rocksdb::Options common_options(const RocksdbOptions& options) {
   rocksdb::Options out;
-  out.create_if_missing = true;
   out.env = quota_env();
-  out.info_log = std::make_shared<RocksdbLog>(options.directory);
   out.max_manifest_file_size = 4UL << 20;
   out.stats_dump_period_sec = 0;  // no timer thread of its own
   out.stats_persist_period_sec = 0;
   out.skip_stats_update_on_db_open = true;
+  out.avoid_flush_during_shutdown = true;  // the backend flushes before it closes, unless its files are to stand still
   out.max_open_files = options.open_files_max;
   out.table_cache_numshardbits = 2;
 
@@ -113,6 +104,27 @@ rocksdb::Options make_options(const RocksdbOptions& options) {
   out.optimize_filters_for_hits = true;
   table.format_version = 5;
   out.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+  return out;
+}
+
+}  // namespace
+
+bool is_room_short(const std::string& directory) {
+  std::error_code error;
+  const auto space = std::filesystem::space(directory, error);
+  return !error && space.available < room_short_bytes;
+}
+
+rocksdb::Options make_options(const RocksdbOptions& options) {
+  rocksdb::Options out = common_options(options);
+  out.create_if_missing = true;
+  out.info_log = std::make_shared<RocksdbLog>(options.directory);
+  return out;
+}
+
+rocksdb::Options make_salvage_options(const RocksdbOptions& options) {
+  rocksdb::Options out = common_options(options);
+  out.paranoid_checks = false;
   return out;
 }
 

@@ -12,6 +12,8 @@ namespace whitewater::kv {
 struct RocksdbOptions;
 
 [[nodiscard]] rocksdb::Options make_options(const RocksdbOptions& options);
+// For a read-only look at a damaged folder: it opens without some tables, and not even its file LOG is written.
+[[nodiscard]] rocksdb::Options make_salvage_options(const RocksdbOptions& options);
 
 // Whether the disk that holds `directory` has so little room that erases are to free their space at once.
 [[nodiscard]] bool is_room_short(const std::string& directory);

@@ -1,0 +1,216 @@
+#include "kv/rocksdb/remains.hpp"
+
+#include <rocksdb/convenience.h>
+#include <rocksdb/db.h>
+#include <rocksdb/snapshot.h>
+
+#include <algorithm>
+#include <mutex>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "kv/piece_builder.hpp"
+#include "kv/rocksdb/errors.hpp"
+#include "kv/rocksdb/folder.hpp"
+#include "kv/rocksdb/name_list.hpp"
+#include "kv/rocksdb/records.hpp"
+#include "kv/rocksdb/table_origin.hpp"
+#include "kv/rocksdb/table_reader.hpp"
+#include "kv/rocksdb/tuning.hpp"
+
+namespace whitewater::kv {
+namespace {
+
+using TableIds = std::map<std::uint64_t, std::string>;
+
+struct LiveTable {
+  TableFile file;
+  RecordId first;  // of its puts and erases
+  RecordId last;
+  // Another file may lie in its place. A database that opened the table earlier would read that one's blocks unawares.
+  bool is_doubtful = false;
+};
+
+std::vector<LiveTable> live_tables(rocksdb::DB& db, const TableIds& ids) {
+  std::vector<rocksdb::LiveFileMetaData> files;
+  db.GetLiveFilesMetaData(&files);
+  std::vector<LiveTable> tables;
+  for (const rocksdb::LiveFileMetaData& file : files) {
+    const bool has_names = file.smallestkey.size() == record_name_bytes && file.largestkey.size() == record_name_bytes;
+    LiveTable& table = tables.emplace_back();
+    table.file = table_file(db.GetName(), file, ids);
+    table.first = has_names ? decode_name(file.smallestkey) : RecordId{};
+    table.last = has_names ? decode_name(file.largestkey) : end_of_records;
+    const rocksdb::Status status = TableReader(table.file).status();
+    table.is_doubtful = !status.ok() && !status.IsPathNotFound();
+  }
+  return tables;
+}
+
+class RocksdbRemains final : public Remains {
+ public:
+  using FindTables = std::function<std::vector<LiveTable>(rocksdb::DB&)>;
+
+  RocksdbRemains(std::shared_ptr<rocksdb::DB> db, std::shared_ptr<rocksdb::ManagedSnapshot> snapshot, StoreMeta meta,
+                 FindTables find_tables)
+      : db_(std::move(db)),
+        snapshot_(std::move(snapshot)),
+        meta_(std::move(meta)),
+        find_tables_(std::move(find_tables)) {}
+
+  [[nodiscard]] StoreMeta meta() const override { return meta_; }
+
+  [[nodiscard]] RecordPiece read(RecordId after, RecordId upto, std::size_t bytes_max) const override {
+    const std::lock_guard lock(mutex_);
+    if (!tables_) tables_ = find_tables_(*db_);
+    PieceBuilder piece(meta_, after, upto, bytes_max);
+    if (after < RecordId{}) piece.skip_to({});
+    const auto is_in_the_way = [&](const LiveTable& table) { return table.is_doubtful && table.last > after; };
+    if (!piece.has_ended() && std::ranges::none_of(*tables_, is_in_the_way)) read_merged(piece);
+    while (!piece.has_ended()) read_by_tables(piece, upto, bytes_max);
+    return piece.take();
+  }
+
+ private:
+  [[nodiscard]] rocksdb::ReadOptions read_options() const {
+    rocksdb::ReadOptions options = scan_options();
+    if (snapshot_) options.snapshot = snapshot_->snapshot();
+    return options;
+  }
+
+  // What the iterator shows before it fails is right: it has had the next name of every table.
+  void read_merged(PieceBuilder& piece) const {
+    rocksdb::ReadOptions options = read_options();
+    options.fill_cache = false;
+    const std::unique_ptr<rocksdb::Iterator> records(db_->NewIterator(options));
+    for (records->Seek(seek_name(name_after(piece.position()))); records->Valid(); records->Next()) {
+      if (records->key().size() != record_name_bytes) continue;
+      const RecordId id = decode_name(view(records->key()));
+      if (id <= piece.position()) return;  // beyond the highest revision
+      if (id.sub != record_sub_meta && !piece.add(id, view(records->value()))) return;
+    }
+    if (records->status().ok()) piece.skip_to(end_of_records);
+  }
+
+  // Goes on as far as the same tables hold the names, and all of them can be read.
+  void read_by_tables(PieceBuilder& piece, RecordId upto, std::size_t bytes_max) const {
+    const RecordId after = piece.position();
+    const RecordId next = name_after(after);
+    RecordId end = upto;
+    for (const LiveTable& table : *tables_) {
+      if (table.last >= next) end = std::min(end, table.first > next ? name_before(table.first) : table.last);
+    }
+    std::vector<RecordId> names;
+    const auto add_names = [&](const OpenIterator& open, const rocksdb::ReadOptions& options) {
+      const NameList list = list_names(open, options, after, end, bytes_max);
+      names.insert(names.end(), list.names.begin(), list.names.end());
+      end = list.upto;
+      return end > after;
+    };
+    for (const LiveTable& table : *tables_) {
+      if (table.first > next || table.last < next) continue;
+      TableReader reader(table.file);
+      if (!reader.status().ok()) return piece.end_with_hole(table.last);
+      const OpenIterator open = [&](const rocksdb::ReadOptions& options) { return reader.iterate(options); };
+      if (!add_names(open, read_options())) {
+        return piece.end_with_hole(end_of_bad_block(open, read_options(), after, table.last));
+      }
+    }
+    rocksdb::ReadOptions in_memory = read_options();
+    in_memory.read_tier = rocksdb::kMemtableTier;
+    const OpenIterator open_buffers = [&](const rocksdb::ReadOptions& options) {
+      return std::unique_ptr<rocksdb::Iterator>(db_->NewIterator(options));
+    };
+    if (!add_names(open_buffers, in_memory)) return piece.end_with_hole(upto);
+    std::ranges::sort(names);
+    add_confirmed(piece, {names.begin(), std::ranges::upper_bound(names, end)});
+    if (!piece.has_ended()) piece.skip_to(end);
+  }
+
+  void add_confirmed(PieceBuilder& piece, std::span<const RecordId> names) const {
+    const rocksdb::ReadOptions options = read_options();
+    for (const RecordId id : names) {
+      if (id <= piece.position()) continue;  // two tables have it
+      rocksdb::PinnableSlice bytes;
+      const rocksdb::Status status = db_->Get(options, db_->DefaultColumnFamily(), seek_name(id), &bytes);
+      if (status.IsNotFound()) continue;  // it is erased
+      if (!status.ok()) return piece.end_with_hole(id);
+      if (!piece.add(id, view(bytes))) return;
+    }
+  }
+
+  std::shared_ptr<rocksdb::DB> db_;
+  std::shared_ptr<rocksdb::ManagedSnapshot> snapshot_;  // null: the database is read-only
+  StoreMeta meta_;
+  FindTables find_tables_;
+  mutable std::mutex mutex_;
+  mutable std::optional<std::vector<LiveTable>> tables_;  // from the first read on
+};
+
+// A table that INVENTORY does not know has to say that this store wrote it under its number.
+TableIds proven_ids(const StoreFolder& folder, const std::string& directory,
+                    const std::vector<rocksdb::LiveFileMetaData>& files) {
+  TableIds ids = folder.inventory ? folder.inventory->ids : TableIds();
+  for (const rocksdb::LiveFileMetaData& file : files) {
+    if (ids.contains(file.file_number)) continue;
+    const TableOrigin origin = origin_of(directory, file.file_number);
+    const bool is_own = origin.status.ok() && origin.store == folder.identity && origin.number == file.file_number;
+    ids.emplace(file.file_number, is_own ? origin.id : "of no table");
+  }
+  return ids;
+}
+
+// The manifest knows the highest name, which is the newest meta record's. A search from the end would also have to read the
+// last block of every level.
+std::optional<StoreMeta> newest_meta(rocksdb::DB& db, const std::vector<rocksdb::LiveFileMetaData>& files) {
+  const std::string name = std::ranges::max(files, {}, &rocksdb::LiveFileMetaData::largestkey).largestkey;
+  std::string bytes;
+  const rocksdb::Status status = db.Get(rocksdb::ReadOptions(), name, &bytes);
+  try {
+    // The founding of a restored store erases that record, and goes on at a lower revision.
+    if (status.IsNotFound()) return read_meta(db);
+  } catch (const std::runtime_error&) {
+    return std::nullopt;
+  }
+  const auto meta = decode_meta(bytes);
+  if (!status.ok() || !meta || seek_name(meta_id(*meta)) != name) return std::nullopt;
+  return *meta;
+}
+
+}  // namespace
+
+std::unique_ptr<Remains> open_damaged(const RocksdbOptions& options) {
+  const StoreFolder folder = look_at(options.directory);
+  if (!folder.current || !problem_of(folder).empty()) return nullptr;
+  rocksdb::DB* opened = nullptr;
+  if (!rocksdb::DB::OpenForReadOnly(make_salvage_options(options), options.directory, &opened).ok()) return nullptr;
+  std::shared_ptr<rocksdb::DB> db(opened);
+  std::vector<rocksdb::LiveFileMetaData> files;
+  db->GetLiveFilesMetaData(&files);
+  if (files.empty()) return nullptr;
+  // Only INVENTORY proves that the manifest has not lost its end. Without it, a table that is not listed may be a newer one.
+  const auto is_listed = [&](std::uint64_t table) {
+    return std::ranges::find(files, table, &rocksdb::LiveFileMetaData::file_number) != files.end();
+  };
+  if (!folder.inventory && !std::ranges::all_of(folder.tables, is_listed)) return nullptr;
+  auto meta = newest_meta(*db, files);
+  if (!meta) return nullptr;
+  auto find_tables = [ids = proven_ids(folder, options.directory, files)](rocksdb::DB& of) {
+    return live_tables(of, ids);
+  };
+  return std::make_unique<RocksdbRemains>(std::move(db), nullptr, std::move(*meta), std::move(find_tables));
+}
+
+std::unique_ptr<Remains> remains_of_running(std::shared_ptr<rocksdb::DB> db,
+                                            std::shared_ptr<rocksdb::ManagedSnapshot> snapshot, StoreMeta meta,
+                                            std::function<TableIds()> table_ids) {
+  // The reader's thread waits for the last flush or compaction. Afterwards no record moves to another table.
+  auto find_tables = [table_ids = std::move(table_ids)](rocksdb::DB& of) {
+    rocksdb::CancelAllBackgroundWork(&of, /*wait=*/true);
+    return live_tables(of, table_ids());
+  };
+  return std::make_unique<RocksdbRemains>(std::move(db), std::move(snapshot), std::move(meta), std::move(find_tables));
+}
+
+}  // namespace whitewater::kv
