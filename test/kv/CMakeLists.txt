@@ -1,9 +1,11 @@
 ww_test(test_kv
   SOURCES
+    applied_digests_test.cpp
     background_write_test.cpp
     check_test.cpp
     command_codec_test.cpp
     counted_tree_test.cpp
+    damage_test.cpp
     flush_planner_test.cpp
     history_read_test.cpp
     index_test.cpp
@@ -31,6 +33,8 @@ ww_test(test_kv_rocksdb
     rocksdb_tables_test.cpp
     store_repair_test.cpp
   LINK ww_kv_rocksdb)
+
+ww_test(test_kv_damage SOURCES damaged_tables_test.cpp LINK ww_kv_rocksdb HOT ww_kv)
 
 ww_test(test_kv_volume SOURCES full_volume_test.cpp LINK ww_kv_rocksdb)
 
