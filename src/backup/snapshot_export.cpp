@@ -5,6 +5,7 @@
 #include "backup/etcd_records.hpp"
 #include "base/assert.hpp"
 #include "base/big_endian.hpp"
+#include "kv/damage.hpp"
 
 namespace whitewater::backup {
 namespace {
@@ -117,7 +118,9 @@ bool SnapshotExport::write_keys() {
       pass_.last_change = id.main;
       return true;
     }
-    throw base::FatalError(base::ExitCode::corrupt, "a record of the store does not decode");
+    const std::string sentence = "a record of the store does not decode";
+    view_->note_damage(sentence);
+    throw kv::StoreDamage(sentence);
   });
   if (has_more) return false;
   // etcdutl takes the revision from the last record alone, also to move it ahead. It writes an empty one itself then.

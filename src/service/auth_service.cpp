@@ -6,6 +6,7 @@
 #include "auth/password.hpp"
 #include "kv/command_codec.hpp"
 #include "net/keys.hpp"
+#include "service/damage.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -36,6 +37,7 @@ AuthService::Call<pb::AuthenticateResponse> AuthService::log_in_viewer(std::stri
   if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
   Guard::Refusal unconfirmed = api::to_status(api::Error::no_leader);
   if (!host_.replica()->node().leader().is_zero()) unconfirmed = co_await wait_for_store();
+  if (host_.replica()->is_store_damaged()) co_return refuse_for_damage();
   // A store that no leader confirms may judge a password. It must not make the token key: that enables auth, which
   // the cluster may have disabled since.
   if (unconfirmed && table().lacks_token_key()) co_return std::move(*unconfirmed);
@@ -92,6 +94,7 @@ AuthService::Call<pb::AuthenticateResponse> AuthService::issue_token(std::string
 net::Awaitable<Guard::Refusal> AuthService::wait_for_store() {
   if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
   const auto barrier = co_await host_.replica()->read_barrier();
+  if (host_.replica()->is_store_damaged()) co_return refuse_for_damage();
   co_return barrier ? Guard::Refusal() : api::to_status(barrier.error());
 }
 

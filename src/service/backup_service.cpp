@@ -1,10 +1,14 @@
 #include "service/backup_service.hpp"
 
+#include <limits>
+
 #include "api/version.hpp"
 #include "backup/increment.hpp"
 #include "backup/snapshot_export.hpp"
+#include "net/race.hpp"
 #include "net/timeout.hpp"
 #include "net/worker_thread.hpp"
+#include "service/damage.hpp"
 #include "service/guard.hpp"
 #include "service/kv/read_pacer.hpp"
 
@@ -19,6 +23,7 @@ constexpr std::size_t measuring_discount = 4;
 constexpr base::Duration persist_limit = base::seconds(5);
 constexpr base::Duration persist_poll_interval = base::milliseconds(1);
 constexpr base::Duration stalled_save_limit = base::seconds(60);
+constexpr base::Duration damage_look_interval = base::milliseconds(100);
 constexpr std::size_t increment_bytes = 1UL << 20;
 constexpr auto verified_age_max = std::chrono::years(10);        // keeps the subtraction in range
 constexpr base::Duration history_hold_limit = base::seconds(2);  // `compact --physical` waits for it
@@ -51,24 +56,59 @@ net::Awaitable<void> BackupService::pace(std::size_t bytes) {
   co_await wait_for_read_slice();
 }
 
+// Counts a save however it ends.
+struct BackupService::Save {
+  explicit Save(BackupService& of) : service(of) { ++service.saves_; }
+  ~Save() {
+    --service.saves_;
+    ++(is_whole ? service.counters_.saved : service.counters_.failed);
+  }
+  Save(const Save&) = delete;
+  Save& operator=(const Save&) = delete;
+
+  BackupService& service;
+  const kv::Store* store = nullptr;               // once it is chosen
+  std::unique_ptr<kv::HeldRevisions::Hold> hold;  // keeps that store open
+  bool is_sending = false;
+  bool is_whole = false;
+};
+
 net::Awaitable<StreamEnd> BackupService::snapshot(SnapshotStream* stream, CallContext* context) {
   co_await stream->read();
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Snapshot"))) {
     co_return std::move(*refused);
   }
+  if (host_.is_disputed()) co_return refuse_in_dispute();
   if (saves_ == saves_max) co_return api::to_status(api::Error::too_many_requests);
   Audit audit(host_.guard(), context->caller, "Snapshot");
-  struct Save {
-    BackupService& service;
-    bool is_whole = false;
-    ~Save() {
-      --service.saves_;
-      ++(is_whole ? service.counters_.saved : service.counters_.failed);
-    }
-  } save{*this};
-  ++saves_;
+  Save save(*this);
+  host_.begin_proof();
+  std::optional<StreamEnd> end;
+  try {
+    end = co_await net::race(send_file(stream, &save), wait_for_damage(&save));
+  } catch (const kv::StoreDamage&) {
+    end.reset();
+  }
+  if (save.is_sending) stream->abort();
+  if (!end) end = refuse_for_damage();
+  audit.set_outcome(*end ? Guard::Refusal() : end->error());
+  co_return *end;
+}
+
+net::Awaitable<void> BackupService::wait_for_damage(const Save* save) {
+  const ReplicaAccess& replica = *host_.replica();
+  while (!is_given_up(save->store != nullptr ? *save->store : replica.store(), replica)) {
+    co_await net::sleep_for(damage_look_interval);
+  }
+}
+
+net::Awaitable<StreamEnd> BackupService::send_file(SnapshotStream* stream, Save* save) {
   co_await wait_until_persisted();
-  backup::SnapshotExport file(host_.replica()->store().open_view(),
+  const ReplicaAccess& replica = *host_.replica();
+  if (replica.is_store_damaged()) co_return refuse_for_damage();
+  save->store = &replica.store();
+  save->hold = save->store->hold(std::numeric_limits<kv::Revision>::max());
+  backup::SnapshotExport file(save->store->open_view(),
                               {host_.cluster(), std::chrono::sys_seconds(std::chrono::seconds(host_.unix_seconds()))});
   // Only the first message has a header.
   api::ResponseHeader header = make_header(host_, file.meta().current);
@@ -81,22 +121,25 @@ net::Awaitable<StreamEnd> BackupService::snapshot(SnapshotStream* stream, CallCo
     co_await reader.run([&] { measured_bytes = file.measure_some(); });
     co_await pace(measured_bytes / measuring_discount);
   }
-  while (!save.is_whole) {
+  while (!save->is_whole) {
     const bool is_last = file.remaining_bytes() == 0;
+    if (is_last && (!co_await host_.await_proof() || is_given_up(*save->store, replica))) {
+      co_return host_.is_disputed() ? refuse_in_dispute() : refuse_for_damage();
+    }
     co_await reader.run(
         [&file, &blob, is_last] { blob = is_last ? file.take_digest() : file.take(snapshot_blob_bytes); });
     Reply<pb::SnapshotResponse> reply{std::exchange(header, {}), {}};
     reply.response.set_blob(std::exchange(blob, {}));
     reply.response.set_remaining_bytes(file.remaining_bytes());
     reply.response.set_version(std::string(api::emulated_storage_version));
+    save->is_sending = true;
     if (!co_await net::with_timeout(send(stream, std::move(reply)), stalled_save_limit)) {
-      stream->abort();
       co_return api::to_status(api::Error::timed_out);
     }
-    save.is_whole = is_last;
+    save->is_sending = false;
+    save->is_whole = is_last;
     if (!is_last) co_await pace(snapshot_blob_bytes);
   }
-  audit.set_outcome(Guard::Refusal());
   co_return StreamEnd();
 }
 
@@ -110,8 +153,15 @@ net::Awaitable<BackupService::Increment> BackupService::increment(std::string qu
     co_return api::Status{api::GrpcCode::invalid_argument,
                           "this is no question of `whitewater backup` that this version knows"};
   co_await wait_for_read_slice();
+  if (host_.replica()->is_store_damaged()) co_return refuse_for_damage();
+  if (host_.is_disputed()) co_return refuse_in_dispute();
   const kv::Store& store = host_.replica()->store();
-  auto made = backup::make_increment(store, host_.cluster(), asked->cursor, increment_bytes);
+  std::variant<std::string, backup::Gap> made;
+  try {
+    made = backup::make_increment(store, host_.cluster(), asked->cursor, increment_bytes);
+  } catch (const kv::StoreDamage&) {
+    co_return refuse_for_damage();
+  }
   if (auto* gap = std::get_if<backup::Gap>(&made))
     co_return api::Status{api::GrpcCode::out_of_range, std::move(gap->reason)};
   held_ = store.hold(asked->cursor == backup::Cursor() ? store.current_revision() : asked->cursor.revision());

@@ -32,7 +32,8 @@ class BackupService {
 
   // Zero does not limit.
   void set_rate(std::uint64_t bytes_per_s);
-  // Holds every write that was acknowledged before the call, if this member has a leader.
+  // Holds every write that was acknowledged before the call, if this member has a leader. The digest at its end, without
+  // which no client takes the file, is sent only once other members have confirmed the store.
   net::Awaitable<StreamEnd> snapshot(SnapshotStream* stream, CallContext* context);
   // The encoded answer to an encoded backup::Question. A gap is refused with out_of_range.
   net::Awaitable<Increment> increment(std::string question, CallContext* context);
@@ -42,6 +43,10 @@ class BackupService {
   [[nodiscard]] const BackupCounters& counters() const { return counters_; }
 
  private:
+  struct Save;
+
+  net::Awaitable<StreamEnd> send_file(SnapshotStream* stream, Save* save);
+  net::Awaitable<void> wait_for_damage(const Save* save);
   net::Awaitable<void> wait_until_persisted();
   net::Awaitable<void> pace(std::size_t bytes);
   void publish_verified_time();

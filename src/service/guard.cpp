@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "service/damage.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -66,13 +67,18 @@ bool Guard::is_idle_for(const Caller& caller) {
   return !has_identity && !waits_for_auth_ && trusts_store() && !host_.replica()->store().auth().is_enabled();
 }
 
-bool Guard::trusts_store() { return serves_before_catch_up_ || host_.replica()->has_caught_up(); }
+bool Guard::trusts_store() {
+  const ReplicaAccess& replica = *host_.replica();
+  return (serves_before_catch_up_ || replica.has_caught_up()) && !replica.is_store_damaged();
+}
 
 // Without a leader, a call that this member can answer alone is judged by its own store, or refused at once.
 net::Awaitable<Guard::Refusal> Guard::catch_up(Reach reach) {
   ReplicaAccess& replica = *host_.replica();
+  if (replica.is_store_damaged()) co_return refuse_for_damage();
   base::Result<void> barrier;
   if (reach == Reach::cluster || !replica.node().leader().is_zero()) barrier = co_await replica.read_barrier();
+  if (replica.is_store_damaged()) co_return refuse_for_damage();
   if (!trusts_store()) co_return refuse_before_catch_up(replica.node());
   if (!barrier) co_return api::to_status(barrier.error());
   co_return std::nullopt;
@@ -111,6 +117,7 @@ net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, Need need) {
   Refusal refusal = check(*caller, need);
   if (may_be_behind(*caller, refusal) && !catches_up && !replica->node().leader().is_zero()) {
     (void)co_await replica->read_barrier();
+    if (replica->is_store_damaged()) co_return refuse_for_damage();
     refusal = check(*caller, need);
   }
   if (refusal) note_refusal(*caller, need.call, *refusal);
@@ -172,6 +179,7 @@ std::string Guard::viewer_secret() {
 
 bool Guard::is_viewer(const Caller& caller) {
   const kv::Store& store = host_.replica()->store();
+  if (host_.replica()->is_store_damaged()) return false;
   if (caller.token.empty() || store.auth().settings().token_key.empty()) return false;
   const auth::Claims* claims = viewer_tokens_.verify(caller.token, viewer_secret(), host_.unix_seconds());
   return claims != nullptr && !rights_of({.actor = {claims->user, claims->revision}}).identity_refusal();

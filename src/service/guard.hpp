@@ -2,7 +2,8 @@
 // refusals and the audit lines. Owned by Services; reactor thread. The rules themselves are kv::Rights.
 //
 // It admits nobody until the store has caught up once. The store of a new member is empty, and that of a restarted one
-// is as old as its last flush: either may say that auth is off, or that a key does not exist.
+// is as old as its last flush: either may say that auth is off, or that a key does not exist. It admits nobody while the
+// store is damaged either, whatever the options say: an empty stand-in may be in its place.
 #pragma once
 
 #include <functional>
@@ -60,7 +61,7 @@ class Guard {
   [[nodiscard]] kv::Rights rights_of(const Caller& caller);
 
   // A viewer of the cluster page has a token with a key of its own, which admit() does not take. This member's store judges
-  // it, however old that is: the page is needed most without a leader. There is a replica.
+  // it, however old that is, unless it is damaged: the page is needed most without a leader. There is a replica.
   [[nodiscard]] bool is_viewer(const Caller& caller);
   // The store has a token key.
   [[nodiscard]] auth::JwtKey viewer_key() { return viewer_tokens_.key(viewer_secret()); }
@@ -72,9 +73,8 @@ class Guard {
   // The operator's way to the keys of a member whose cluster has no majority any more.
   void set_serves_before_catch_up(bool serves) { serves_before_catch_up_ = serves; }
 
-  // Whether clients are served now, and whether that holds for the rest of this run. Both also without a replica.
-  [[nodiscard]] bool serves_clients() { return serves_before_catch_up_ || has_caught_up(); }
-  [[nodiscard]] bool has_caught_up() { return host_.replica() != nullptr && host_.replica()->has_caught_up(); }
+  // Whether clients are served now. Also without a replica.
+  [[nodiscard]] bool serves_clients() { return host_.replica() == nullptr ? serves_before_catch_up_ : trusts_store(); }
 
   void note_refusal(const Caller& caller, std::string_view call, const api::Status& refusal);
   [[nodiscard]] std::uint64_t refusals() const { return refusals_; }

@@ -10,6 +10,7 @@
 #include "kv/command_codec.hpp"
 #include "kv/leases.hpp"
 #include "net/task_group.hpp"
+#include "service/damage.hpp"
 #include "service/guard.hpp"
 
 namespace whitewater::service {
@@ -55,6 +56,7 @@ bool LeaseService::are_there_leases() { return host_.replica()->store().level() 
 
 net::Awaitable<std::optional<api::Status>> LeaseService::wait_for_store() {
   const auto barrier = co_await host_.replica()->read_barrier();
+  if (host_.replica()->is_store_damaged()) co_return refuse_for_damage();
   co_return barrier ? std::nullopt : std::optional(api::to_status(barrier.error()));
 }
 
@@ -64,6 +66,7 @@ net::Awaitable<Answer<pb::LeaseGrantResponse>> LeaseService::grant(pb::LeaseGran
     co_return std::move(*refused);
   }
   if (request.ttl() > kv::ttl_seconds_max) co_return api::to_status(api::Error::lease_ttl_too_large);
+  if (host_.is_disputed()) co_return refuse_in_dispute();
   if (host_.replica()->is_space_used_up()) co_return refuse_without_space(host_);
   if (!are_there_leases()) {
     if (const auto enabled = co_await host_.raise_level("leases"); !enabled) co_return enabled.error();
@@ -90,6 +93,7 @@ net::Awaitable<Answer<pb::LeaseRevokeResponse>> LeaseService::revoke(pb::LeaseRe
   if (auto refused = co_await host_.guard().admit(&context->caller, may_write("LeaseRevoke", &command))) {
     co_return std::move(*refused);
   }
+  if (host_.is_disputed()) co_return refuse_in_dispute();
   if (!are_there_leases()) {
     if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
     if (!are_there_leases()) co_return api::to_status(api::Error::lease_not_found);
@@ -154,9 +158,15 @@ net::Awaitable<Answer<pb::LeaseLeasesResponse>> LeaseService::leases(pb::LeaseLe
 // A client sends the renewals of all its leases over one stream, and does not wait for each answer. So they are read
 // while others are in the log.
 struct LeaseService::Renewing {
-  Renewing(KeepAliveStream& from, net::Executor executor)
-      : stream(from), tasks(executor), has_arrived(executor), has_room(executor) {}
+  Renewing(std::set<Renewing*>& all, KeepAliveStream& from, net::Executor executor)
+      : streams(all), stream(from), tasks(executor), has_arrived(executor), has_room(executor) {
+    streams.insert(this);
+  }
+  ~Renewing() { streams.erase(this); }
+  Renewing(const Renewing&) = delete;
+  Renewing& operator=(const Renewing&) = delete;
 
+  std::set<Renewing*>& streams;
   KeepAliveStream& stream;
   net::TaskGroup tasks;
   std::deque<kv::LeaseId> waiting;
@@ -170,7 +180,7 @@ net::Awaitable<StreamEnd> LeaseService::keep_alive(KeepAliveStream* stream, Call
   if (auto refused = co_await host_.guard().admit(&context->caller, any_user("LeaseKeepAlive", Reach::cluster))) {
     co_return std::move(*refused);
   }
-  Renewing renewing(*stream, co_await boost::asio::this_coro::executor);
+  Renewing renewing(streams_, *stream, co_await boost::asio::this_coro::executor);
   renewing.tasks.spawn(read_renewals(&renewing));
   renewing.tasks.spawn(answer_renewals(&renewing, &context->caller));
   co_await renewing.tasks.join();
@@ -178,6 +188,14 @@ net::Awaitable<StreamEnd> LeaseService::keep_alive(KeepAliveStream* stream, Call
   // The codec has ended the call, as it does for a message that it cannot read.
   if (!renewing.is_read) net::throw_cancelled();
   co_return StreamEnd();
+}
+
+void LeaseService::end_keep_alives() {
+  for (Renewing* renewing : streams_) {
+    if (renewing->tasks.is_cancelled()) continue;
+    renewing->refusal = to_be_repeated(refuse_for_damage());
+    renewing->tasks.cancel();
+  }
 }
 
 net::Awaitable<void> LeaseService::read_renewals(Renewing* renewing) {

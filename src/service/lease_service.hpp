@@ -2,6 +2,8 @@
 // left, the leader tells. Owned by Services; reactor thread.
 #pragma once
 
+#include <set>
+
 #include "api/encoded.hpp"
 #include "base/rng.hpp"
 #include "service/call/call.hpp"
@@ -31,6 +33,8 @@ class LeaseService {
   net::Awaitable<Answer<pb::LeaseLeasesResponse>> leases(pb::LeaseLeasesRequest request, CallContext* context);
   // One answer for each request, in their order. Ends once the client sends no more.
   net::Awaitable<StreamEnd> keep_alive(KeepAliveStream* stream, CallContext* context);
+  // The store is damaged: the clients of these streams go on at another member.
+  void end_keep_alives();
 
  private:
   struct Renewing;  // one stream
@@ -48,6 +52,7 @@ class LeaseService {
   Host& host_;
   base::Rng rng_;
   LeaseRenewals renewals_;
+  std::set<Renewing*> streams_;
 };
 
 }  // namespace whitewater::service

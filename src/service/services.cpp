@@ -26,7 +26,8 @@ void add_backup_metrics(status::Registry& registry, const BackupCounters& counte
 
 struct Services::All {
   All(const ServicesOptions& options, const ServicesContext& context)
-      : guard(options.guard, context.host, context.sink),
+      : host(context.host),
+        guard(options.guard, context.host, context.sink),
         auth(options.bcrypt_cost, context.host),
         kv(options.kv, context.host, context.answers),
         cluster(context.host),
@@ -43,6 +44,7 @@ struct Services::All {
 
   std::vector<Row> rows();
 
+  Host& host;
   Guard guard;
   AuthService auth;
   KvService kv;
@@ -134,5 +136,13 @@ void Services::set_backup_rate(std::uint64_t bytes_per_s) { all_->backup.set_rat
 std::int64_t Services::backup_verified_unix_s() const { return all_->backup.counters().verified_unix_s; }
 void Services::keep_house() { all_->backup.keep_house(); }
 void Services::end_waits() { all_->turns.end_waits(); }
+
+bool Services::maybe_end_streams_for_damage() {
+  const ReplicaAccess* replica = all_->host.replica();
+  if (replica == nullptr || !replica->is_store_damaged()) return false;
+  (void)all_->watch.maybe_give_up_store();
+  all_->lease.end_keep_alives();
+  return true;
+}
 
 }  // namespace whitewater::service

@@ -52,6 +52,9 @@ class Services {
   [[nodiscard]] std::int64_t backup_verified_unix_s() const;
   void keep_house();
   void end_waits();
+  // While the replica is_store_damaged(): ends the watches and keep-alives, and the waits of locks and elections. True if so.
+  // Call it several times a second, and before a repaired store takes the damaged one's place.
+  bool maybe_end_streams_for_damage();
 
  private:
   struct All;

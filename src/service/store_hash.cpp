@@ -3,6 +3,7 @@
 #include "base/crc32c.hpp"
 #include "kv/range_read.hpp"
 #include "kv/record.hpp"
+#include "service/damage.hpp"
 #include "service/kv/read_pacer.hpp"
 
 namespace whitewater::service {
@@ -32,6 +33,7 @@ net::Awaitable<boost::system::result<StoreHash, api::Status>> hash_store(Replica
   const kv::Store& store = replica->store();  // the read holds it
   kv::RangeRead read(request, {.total_bytes = SIZE_MAX, .caching = kv::Caching::bypass});
   while (true) {
+    if (is_given_up(store, *replica)) co_return refuse_for_damage();
     if (const auto refused = store.read_on(read)) co_return api::to_status(*refused);
     for (const kv::KeyValue& pair : read.take_pairs()) found.hash = add(found.hash, pair);
     if (read.is_done()) co_return found;

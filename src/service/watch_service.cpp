@@ -7,6 +7,7 @@
 #include "net/refusals.hpp"
 #include "net/task_group.hpp"
 #include "net/watchdog.hpp"
+#include "service/damage.hpp"
 #include "service/guard.hpp"
 #include "watch/client_watches.hpp"
 
@@ -63,7 +64,7 @@ void count_refused_watch(const api::WatchResponse& response) {
 
 }  // namespace
 
-struct WatchService::Call {
+struct WatchService::Call : Hook {
   Call(net::Executor executor, WatchService& service, Stream& client, Caller& of)
       : stream(client),
         caller(of),
@@ -85,6 +86,13 @@ struct WatchService::Call {
     tasks.cancel();
     stream.abort();
   }
+  void end_for_damage() {
+    unlink();
+    if (tasks.is_cancelled()) return;
+    end = to_be_repeated(refuse_for_damage());
+    is_within_message |= is_writing;
+    tasks.cancel();
+  }
 
   Stream& stream;
   Caller& caller;
@@ -92,6 +100,7 @@ struct WatchService::Call {
   net::Pacer::Signal news;
   net::Event taken;  // the client has taken a response
   net::ClientShare::Part memory;
+  bool is_writing = false;
   bool is_within_message = false;
   watch::ClientWatches watches;
   StreamEnd end;
@@ -124,11 +133,21 @@ std::size_t WatchService::recent_bytes() const { return hub_->recent_bytes(); }
 std::size_t WatchService::events_bytes() const { return hub_->pool().lent_bytes(); }
 
 void WatchService::on_revision(kv::Revision revision) {
+  if (maybe_give_up_store()) return;
   hub_->on_revision(revision);
   if (hub_->has_news() && !is_advance_posted_) advance();
 }
 
+bool WatchService::maybe_give_up_store() {
+  const ReplicaAccess& replica = *host_.replica();
+  if (!replica.is_store_damaged() && replica.store().current_revision() >= hub_->revision()) return false;
+  while (!calls_.empty()) calls_.front().end_for_damage();
+  hub_->forget_store();
+  return true;
+}
+
 void WatchService::advance() {
+  if (maybe_give_up_store()) return;
   hub_->advance(host_.replica()->store());
   const std::size_t overdraft_bytes = std::max(overdraft_bytes_min, 4 * options_.max_request_bytes);
   if (events_bytes() > options_.events_bytes_max + overdraft_bytes) evict(overdraft_stall_limit);
@@ -175,7 +194,9 @@ net::Awaitable<StreamEnd> WatchService::watch(Stream* stream, CallContext* conte
   }
   if (context->requires_leader && !has_leader()) co_return api::to_status(api::Error::no_leader);
   if (host_.guard().waits_for_auth()) co_return refuse_before_auth();
+  (void)maybe_give_up_store();  // of the calls before this one
   Call call(executor_, *this, *stream, context->caller);
+  calls_.push_back(call);
   if (!call.hold(0)) co_return api::to_status(api::Error::too_many_requests);
   call.tasks.spawn(read_requests(&call));
   call.tasks.spawn(write_responses(&call));
@@ -202,6 +223,7 @@ net::Awaitable<void> WatchService::read_requests(Call* call) {
     if (wanted != nullptr && !host_.guard().is_idle_for(call->caller)) {
       refusal = co_await host_.guard().admit(&call->caller, {"Watch", std::bind_front(may_watch, std::cref(*wanted))});
     }
+    if (maybe_give_up_store() || !call->is_linked()) co_return;
     if (refusal) {
       call->watches.refuse(host_.replica()->store().current_revision(), cancel_reason(*refusal));
       call->news.notify();
@@ -223,13 +245,20 @@ bool WatchService::has_lost_rights(Call& call) {
 net::Awaitable<void> WatchService::write_responses(Call* call) {
   while (true) {
     co_await call->news.wait();
+    if (maybe_give_up_store() || !call->is_linked()) co_return;
     if (has_lost_rights(*call)) {
       // On this code clients log in again and resume their watches, each of which is then judged for itself.
       call->end =
           api::Status{api::GrpcCode::unavailable, "etcdserver: the rights of this stream have changed; watch again"};
       co_return call->tasks.cancel();
     }
-    if (auto outgoing = call->watches.take(host_.replica()->store(), room())) {
+    std::optional<watch::Outgoing> outgoing;
+    try {
+      outgoing = call->watches.take(host_.replica()->store(), room());
+    } catch (const kv::StoreDamage&) {
+      co_return call->end_for_damage();
+    }
+    if (outgoing) {
       co_await write(call, std::move(*outgoing));
     } else if (call->watches.is_broken()) {
       co_return call->cut_off("etcdserver: a compaction has removed the rest of a response; watch again");
@@ -251,7 +280,9 @@ net::Awaitable<void> WatchService::write(Call* call, watch::Outgoing outgoing) {
     writes_.push_back(write);
     const Tally is_long(long_writes_, outgoing.has_taken_room ? 1 : 0);
     call->is_within_message |= is_continued;
+    call->is_writing = true;
     co_await call->stream.write(std::move(reply));
+    call->is_writing = false;
     call->is_within_message = is_continued;
   }
   call->watches.on_written();

@@ -44,7 +44,7 @@ class WatchService {
   WatchService& operator=(const WatchService&) = delete;
 
   // Goes on when the client sends no more. Ends by itself for want of a leader, where the caller requires one, and when
-  // the caller has lost the right to one of its watches. A client that stands still is cut off when others need the
+  // the caller has lost the right to one of its watches, and when its events are damaged. A client that stands still is cut off when others need the
   // memory of its events.
   net::Awaitable<StreamEnd> watch(Stream* stream, CallContext* context);
 
@@ -54,6 +54,9 @@ class WatchService {
 
   // The replica's store has reached this revision (replica::Effects::revision).
   void on_revision(kv::Revision revision);
+  // If the store is damaged, or has gone back: ends all calls, whose clients resume at another member, and forgets every
+  // event. Later calls begin at the store that there is then. True if so.
+  bool maybe_give_up_store();
 
  private:
   struct Call;
@@ -79,6 +82,8 @@ class WatchService {
   base::Rng rng_;
   std::unique_ptr<watch::Hub> hub_;
   net::Pacer pacer_;
+  boost::intrusive::list<Call, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>>
+      calls_;  // that have not been ended for damage
   boost::intrusive::list<Write, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>>
       writes_;                   // the oldest first
   std::size_t long_writes_ = 0;  // of them, those with more than a short message

@@ -52,6 +52,11 @@ void EventPool::keep_previous(api::SharedEvent previous) {
   forget_previous(previous_bytes_max_);
 }
 
+void EventPool::forget_events() {
+  const std::scoped_lock lock(mutex_);
+  entries_.clear();
+}
+
 void EventPool::forget_previous(std::size_t kept_bytes) {
   for (; previous_bytes_ > kept_bytes; previous_.pop_front()) previous_.front()->count_in(&lent_bytes_);
 }

@@ -29,6 +29,8 @@ class EventPool {
   [[nodiscard]] api::SharedEvent previous_of(const kv::Store& store, const api::HeldEvent& event);
   // Drops the previous values that the pool holds, down to so many bytes.
   void forget_previous(std::size_t kept_bytes = 0);
+  // The events in memory are of a store that is given up: none of them is given out again.
+  void forget_events();
   [[nodiscard]] std::size_t previous_bytes() const { return previous_bytes_; }
 
   // What is in memory only because a watcher has yet to take it. New events count here, and so do lists of events.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "kv/damage.hpp"
 
 namespace whitewater::watch {
 namespace {
@@ -40,16 +41,30 @@ void Hub::forget_all(kv::Revision upto) {
   recent_start_ = upto + 1;
 }
 
+void Hub::forget_store() {
+  told_ = revision_ = newest_long_ = 0;
+  forget_all(0);
+  long_revisions_.clear();
+  pool_.forget_events();
+  has_store_ = false;
+}
+
 void Hub::catch_up(const kv::Store& store) {
+  if (!std::exchange(has_store_, true)) forget_all(store.current_revision());
   if (followers_.count() == 0 && store.current_revision() != revision_) forget_all(store.current_revision());
 }
 
 void Hub::advance(const kv::Store& store) {
   if (!has_news()) return;
-  std::optional<Piece> piece = read_store(store, revision_ + 1, told_);
+  std::optional<Piece> piece;
+  try {
+    piece = read_store(store, revision_ + 1, told_);
+  } catch (const kv::StoreDamage&) {
+    piece.reset();  // the replica is in the middle of its work
+  }
   if (!piece || piece->is_long) {
-    // An installed snapshot has skipped more than the history of its store holds, or the revision is too long to keep.
-    // Whoever follows finds out when it reads on.
+    // An installed snapshot has skipped more than the history of its store holds, or the revision is damaged, or too
+    // long to keep. Whoever follows finds out when it reads on.
     const kv::Revision lost = revision_ + 1;
     if (piece) newest_long_ = piece->upto;
     forget_all(piece ? piece->upto : told_);

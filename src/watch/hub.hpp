@@ -53,9 +53,13 @@ class Hub {
 
   // The store has reached `revision`. Nothing is read, and nothing happens while nobody follows.
   void on_revision(kv::Revision revision) { told_ = revision; }
-  [[nodiscard]] bool has_news() const { return followers_.count() > 0 && told_ > revision_; }
-  // Reads a piece of what is new, and tells those who want it.
+  [[nodiscard]] bool has_news() const { return has_store_ && followers_.count() > 0 && told_ > revision_; }
+  // Reads a piece of what is new, and tells those who want it. It does not throw at damage: each follower meets that when it
+  // reads on.
   void advance(const kv::Store& store);
+  // The store is given up, and the next one may have other changes or a lower revision. The followers that are left must
+  // not read on. The hub stands still until the next catch_up().
+  void forget_store();
 
   // Followers have been told of everything up to here.
   [[nodiscard]] kv::Revision revision() const { return revision_; }
@@ -73,7 +77,7 @@ class Hub {
   }
 
   // The changes from revision `first` on, which is at most revision(). Without room only a few recent changes
-  // are given out, and otherwise nothing. Errors: compacted.
+  // are given out, and otherwise nothing. Errors: compacted. Throws kv::StoreDamage.
   [[nodiscard]] std::variant<kv::ErrorCode, std::optional<Piece>> read(const kv::Store& store, kv::Revision first,
                                                                        bool has_room = true);
   // The same object for all who ask while somebody holds it.
@@ -96,6 +100,7 @@ class Hub {
   std::map<kv::Revision, std::weak_ptr<LongRevision>> long_revisions_;
   WatchedRanges<Follower> followers_;
   WatchCounts counts_;
+  bool has_store_ = true;
   kv::Revision told_ = 0;
   kv::Revision revision_ = 0;
   kv::Revision newest_long_ = 0;  // spares each follower the read that tells it

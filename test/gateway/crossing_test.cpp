@@ -154,19 +154,56 @@ net::Awaitable<void> check_damaged_record(net::Executor executor) {
     solo.host.solo->damage_store();
     solo.host.solo->pass_barrier();
   }));
-  CHECK_FALSE(co_await member.client->until([&] { return !member.client->answer(id).body.empty(); }));
-  base::ExitCode code = base::ExitCode::ok;
-  try {
-    co_await member.stop();
-  } catch (const base::FatalError& damage) {
-    code = damage.code();
-  }
-  CHECK(code == base::ExitCode::corrupt);
+  CHECK((co_await member.client->finish(id)).head.at("grpc-status") == "14");
+  CHECK(member.ask([](SoloServices& solo) { return solo.host.solo->store().failure()->is_damage; }));
+  co_await member.stop();
 }
 
-TEST_CASE("0019: a damaged record fails a task, and neither the replica in the middle of its work nor a reactor") {
+TEST_CASE("0019: a damaged record fails its call, and neither the replica in the middle of its work nor a reactor") {
   net::fixture::run_on_reactor(check_damaged_record<NearServices>);
   net::fixture::run_on_reactor(check_damaged_record<service::test::FarServices>);
+}
+
+net::Awaitable<Http2Client::Answer> take_whole(Http2Client* client, std::int32_t id) {
+  for (int reads = 0; reads < 10'000 && !client->answer(id).is_closed; ++reads) {
+    const std::size_t had_bytes = client->answer(id).body.size();
+    co_await client->until([&] { return client->answer(id).is_closed || client->answer(id).body.size() > had_bytes; });
+    co_await client->open_window(id);
+  }
+  co_return client->answer(id);
+}
+
+// The keys "a" to "h" are of the revisions 2 to 9, and too long for one piece of an answer together.
+template <class Services>
+net::Awaitable<void> check_damaged_lists(net::Executor executor) {
+  Member<Services> member(executor);
+  co_await member.connect();
+  for (const char* key : {"a", "b", "c", "d", "e", "f", "g", "h"}) co_await member.put(key, 100'000);
+  const auto finish = [&member](std::int32_t id) -> net::Awaitable<Http2Client::Answer> {
+    return take_whole(member.client.get(), id);
+  };
+  member.ask([](SoloServices& solo) {
+    solo.host.solo->persist_store();
+    solo.host.solo->damage_revision(9);
+  });
+  const auto cut = co_await finish(co_await member.open_range("KV/Range", "z"));
+  CHECK((cut.error != 0 && !cut.body.empty() && messages_in<pb::RangeResponse>(cut.body).empty()));
+  const auto stream = co_await finish(co_await member.open_range("KV/RangeStream", "z"));
+  CHECK_FALSE(messages_in<pb::RangeStreamResponse>(stream.body).empty());
+  CHECK(stream.trailers.at("grpc-status") == "14");
+  CHECK((co_await finish(co_await member.open_range("KV/Range", "h"))).trailers.at("grpc-status") == "0");
+
+  member.ask([](SoloServices& solo) { solo.host.solo->damage_revision(2); });
+  const auto refused = co_await finish(co_await member.open_range("KV/Range", "z"));
+  CHECK((refused.body.empty() && refused.trailers.at("grpc-status") == "14"));
+  CHECK(co_await member.becomes(
+      [](SoloServices& solo) { return !solo.host.solo->store().is_held() && solo.answers.held_bytes() == 0; }));
+  co_await member.stop();
+}
+
+TEST_CASE("a long answer that meets damage is refused, or cut off once it has begun") {
+  net::fixture::run_on_reactor(check_damaged_lists<NearServices>);
+  net::fixture::run_on_reactor(check_damaged_lists<service::test::FarServices>);
 }
 
 TEST_CASE("0019: a network thread reads the value of one key, whose memory is counted until then") {

@@ -72,6 +72,46 @@ TEST_CASE("short and long answers, streams, refusals and pages come over HTTP") 
   });
 }
 
+net::Awaitable<void> check_damage(JsonPort* json, std::function<void(kv::Revision)> damage) {
+  std::string value;
+  api::append_base64(value, std::string(100'000, 'v'));
+  for (const char* key : {"YQ==", "Yg==", "Yw==", "ZA==", "ZQ==", "Zg=="}) {
+    (void)co_await json->post("/v3/kv/put", R"({"key":")" + std::string(key) + R"(","value":")" + value + "\"}");
+  }
+  const std::string all = R"({"key":"AA==","range_end":"AA=="})";
+  damage(7);
+  const std::string cut = co_await json->post("/v3/kv/range", all);
+  CHECK((cut.starts_with("HTTP/1.0 200 ") && cut.find("count") == std::string::npos));
+  damage(2);
+  for (const std::string& request : {all, std::string(R"({"key":"YQ=="})")}) {
+    const std::string refused = co_await json->post("/v3/kv/range", request);
+    CHECK(refused.starts_with("HTTP/1.0 503 "));
+    CHECK(body_of(refused).at("reason").as_string().starts_with("this member's store is damaged"));
+  }
+  CHECK((co_await json->post("/v3/kv/range", R"({"key":"Yg=="})")).starts_with("HTTP/1.0 200 "));
+  co_await json->port.stop();
+}
+
+void damage_revision(service::test::SoloServices& solo, kv::Revision revision) {
+  solo.host.solo->persist_store();
+  solo.host.solo->damage_revision(revision);
+}
+
+TEST_CASE("an answer in JSON that meets damage is refused, or cut off once it has begun") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    service::test::SoloServices solo(executor);
+    JsonPort json(executor, solo.services.boundary());
+    co_await check_damage(&json, [&](kv::Revision revision) { damage_revision(solo, revision); });
+  });
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    service::test::FarServices far(executor);
+    JsonPort json(executor, far.boundary());
+    co_await check_damage(&json, [&](kv::Revision revision) {
+      far.ask([revision](service::test::SoloServices& solo) { damage_revision(solo, revision); });
+    });
+  });
+}
+
 TEST_CASE("a call in JSON that requires a leader is refused at once without one") {
   run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     service::test::SoloServices solo(executor);

@@ -50,15 +50,15 @@ class KvClient {
   // As its client reads it, whichever form has crossed the boundary.
   net::Awaitable<boost::system::result<etcdserverpb::RangeResponse, api::Status>> range(kv::RangeRequest request) {
     OutcomeOrRefusal outcome = co_await call("Range", std::move(request));
+    read_pairs(outcome);
     if (!outcome) co_return outcome.error();
     std::string bytes;
-    read_pairs(outcome->response);
     if (!outcome->chunks) api::append_response(outcome->header, outcome->response, bytes);
     while (outcome->chunks) {
-      Chunks::Next chunk = co_await outcome->chunks->next();
+      const auto chunk = co_await read_chunk(outcome->chunks.get());
       if (!chunk) co_return chunk.error();
-      if (chunk->size_bytes() == 0) break;
-      bytes += read_pairs(std::move(*chunk));
+      if (chunk->empty()) break;
+      bytes += *chunk;
     }
     etcdserverpb::RangeResponse message;
     REQUIRE(message.ParseFromString(bytes));

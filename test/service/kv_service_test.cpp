@@ -186,7 +186,7 @@ class PartsOf final : public ClientStream {
   net::Awaitable<std::optional<api::Request>> read() override { co_return std::exchange(request_, std::nullopt); }
   net::Awaitable<void> write(Reply<api::Response> reply) override {
     if (const auto between = std::exchange(after_first, nullptr)) co_await between(kv_);
-    read_pairs(reply.response);
+    REQUIRE_FALSE(read_pairs(reply.response));
     std::string bytes;
     api::append_response(reply.header, reply.response, bytes);
     etcdserverpb::RangeStreamResponse message;

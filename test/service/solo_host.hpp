@@ -90,6 +90,10 @@ class SoloReplica final : public ReplicaAccess {
   std::uint64_t quota = 0;
   const kv::Store* installed = nullptr;  // by a snapshot, in place of the replica's own
   void damage_store() { env_.backend->damage_records(); }
+  // The first record of this revision cannot be read once it is persisted.
+  void damage_revision(kv::Revision revision) {
+    env_.backend->add_hole({{revision - 1, kv::record_sub_meta}, {revision, 0}});
+  }
   void persist_store() { env_.replica->store().persist_upto(store().applied_index()); }
   // Until nothing is left to do.
   void compact_physically() {

@@ -5,6 +5,7 @@
 #include <deque>
 
 #include "kv/command_codec.hpp"
+#include "kv/store_harness.hpp"
 #include "net/reactor_fixture.hpp"
 #include "service/solo_host.hpp"
 #include "watch/joined_parts.hpp"
@@ -526,6 +527,75 @@ TEST_CASE("a slow client holds no other up, and gets everything once it takes it
     while (!all.ends_with("a=999")) all += "\n" + co_await slow.line();
     for (int i = 0; i < 1000; ++i) REQUIRE(all.find(" a=" + std::to_string(i)) != std::string::npos);
     co_await watching.stop();
+  });
+}
+
+TEST_CASE("a watch that meets damage in the history or in a previous value ends alone, and may be repeated") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    for (const bool is_previous : {false, true}) {
+      Watching w(executor);
+      co_await w.put("a", "1");
+      co_await w.put("a", "2");
+      w.host.solo->persist_store();
+      w.host.solo->damage_revision(2);
+      FakeStream other(executor);
+      w.spawn(w.call(&other));
+      other.send(WatchCreateRequest{.key = "a"});
+      CHECK(co_await other.line() == "0 created @3");
+      w.begin();
+      w.client.send(WatchCreateRequest{.key = "a", .start_revision = is_previous ? 3 : 2, .prev_kv = is_previous});
+      CHECK(co_await eventually([&] { return w.has_ended; }));
+      CHECK(w.end.error().message == "etcdserver: no leader; try again");
+      co_await w.put("a", "3");
+      CHECK(co_await other.line() == "0 @4: a=3");
+      co_await w.stop();
+    }
+  });
+}
+
+TEST_CASE("damage in a new revision ends the watches, and does not reach the replica that tells of it") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Watching w(executor);
+    w.host.solo->on_revision = nullptr;
+    w.begin();
+    w.client.send(WatchCreateRequest{.key = "a"});
+    CHECK(co_await w.client.line() == "0 created @1");
+    co_await w.put("a", "1");
+    w.host.solo->persist_store();
+    w.host.solo->damage_revision(2);
+    CHECK_NOTHROW(w.service.on_revision(2));
+    CHECK(co_await eventually([&] { return w.has_ended; }));
+    CHECK(w.end.error().code == api::GrpcCode::unavailable);
+    co_await w.stop();
+  });
+}
+
+TEST_CASE("after a repair the watches follow the new store, though it has other changes and a lower revision") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    for (const bool is_noticed : {true, false}) {
+      kv::test::StoreHarness repaired;
+      repaired.put("a", "right");
+      Watching w(executor);
+      w.begin();
+      w.client.send(WatchCreateRequest{.key = "a"});
+      CHECK(co_await w.client.line() == "0 created @1");
+      for (const char* value : {"wrong", "2", "3"}) co_await w.put("a", value);
+      CHECK_THAT(co_await w.client.line(), contains_text("a=wrong"));
+      w.host.solo->is_damaged = is_noticed;
+      CHECK(w.service.maybe_give_up_store() == is_noticed);
+      w.host.solo->is_damaged = false;
+      w.host.solo->installed = &repaired.store();
+      // The old call has not let go of its watch yet.
+      FakeStream other(executor);
+      other.send(WatchCreateRequest{.key = "a", .start_revision = 2});
+      w.spawn(w.call(&other));
+      CHECK(co_await other.lines(2) == "0 created @2\n0 @2: a=right");
+      repaired.put("a", "next");
+      w.service.on_revision(3);
+      CHECK(co_await other.line() == "0 @3: a=next");
+      CHECK((w.has_ended && !w.end));
+      co_await w.stop();
+    }
   });
 }
 

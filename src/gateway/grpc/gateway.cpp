@@ -65,33 +65,36 @@ net::Awaitable<void> write_outline(GrpcCall* call, const service::Reply<api::Res
   co_await call->stream().write_from(&source);
 }
 
-net::Awaitable<void> write_large(GrpcCall* call, service::Outcome* outcome) {
+net::Awaitable<void> end_large(GrpcCall* call, service::Outcome* outcome) {
   call->accept();
   call->stream().set_urgency(net::Http2Urgency::bulk);
   if (!outcome->chunks) {
     // The response exists already, and may be of a write that has taken effect: it counts whether it fits or not.
     net::MemoryShare::Part memory(call->stream().answers());
     memory.hold(api::memory_bytes(outcome->response));
-    co_return co_await write_outline(call, outcome);
+    co_await write_outline(call, outcome);
+    co_return call->end();
   }
+  auto chunk = co_await service::read_chunk(outcome->chunks.get());
+  if (!chunk) co_return call->end(chunk.error());
   call->begin_long_message(outcome->chunks->size_bytes());
-  while (true) {
-    auto chunk = co_await outcome->chunks->next();
+  while (!chunk->empty()) {
+    co_await call->write_part(std::move(*chunk));
+    chunk = co_await service::read_chunk(outcome->chunks.get());
     if (!chunk) {
       // The message has begun, so that its client can be told only by a reset.
       call->stream().cancel_handler();
       net::throw_cancelled();
     }
-    if (chunk->size_bytes() == 0) co_return;
-    co_await call->write_part(service::read_pairs(*std::exchange(chunk, {})));
   }
+  call->end();
 }
 
-// A failure must not reach the replica, which may be in the middle of its work. A coroutine meets it again, and ends the
-// member in order and with its exit code.
+// A failure of the system must not reach the replica, which may be in the middle of its work. A coroutine meets it again, and
+// ends the member in order and with its exit code.
 bool try_to_read_pairs(service::OutcomeOrRefusal& outcome) {
   try {
-    if (outcome) service::read_pairs(outcome->response);
+    service::read_pairs(outcome);
     return true;
   } catch (const std::exception&) {
     return false;
@@ -107,10 +110,9 @@ bool end_at_once(GrpcCall& call, const service::OutcomeOrRefusal& outcome) {
 }
 
 net::Awaitable<void> end_with(GrpcCall* call, service::OutcomeOrRefusal outcome) {
-  if (outcome) service::read_pairs(outcome->response);
+  service::read_pairs(outcome);
   if (end_at_once(*call, outcome)) co_return;
-  co_await write_large(call, &*outcome);
-  call->end();
+  co_await end_large(call, &*outcome);
 }
 
 class GrpcStream final : public service::ClientStream {
@@ -130,7 +132,7 @@ class GrpcStream final : public service::ClientStream {
   // A slow client holds one short message in memory, or what a longer one refers to.
   net::Awaitable<void> write(service::Reply<api::Response> reply) override {
     if (call_.stream().has_ended()) net::throw_cancelled();
-    service::read_pairs(reply.response);
+    if (const auto refused = service::read_pairs(reply.response)) end_early(*refused);
     const api::MessagePart part = api::part_of(reply.response);
     if (!part.is_first || part.later_bytes > 0 || api::memory_bytes(reply.response) > copied_bytes_max) {
       co_return co_await write_outline(&call_, &reply);
@@ -140,17 +142,21 @@ class GrpcStream final : public service::ClientStream {
     if (!call_.stream().has_room(unsent_max)) co_await call_.stream().wait_for_room(unsent_max);
   }
 
-  // The method may read in one of its tasks: all of them end.
   [[noreturn]] void refuse(const api::Status& refusal) override {
     ++net::count_of(net::RefusalKind::request_message);
-    if (!call_.stream().has_ended()) call_.end(refusal);
-    call_.stream().cancel_handler_soon();
-    net::throw_cancelled();
+    end_early(refusal);
   }
   [[nodiscard]] base::Duration stalled_for() const override { return call_.stream().stalled_for(); }
   void abort() override { call_.stream().abort(); }
 
  private:
+  // The method may read in one of its tasks: all of them end.
+  [[noreturn]] void end_early(const api::Status& refusal) {
+    if (!call_.stream().has_ended()) call_.end(refusal);
+    call_.stream().cancel_handler_soon();
+    net::throw_cancelled();
+  }
+
   GrpcCall& call_;
   const api::Method& method_;
 };

@@ -88,6 +88,7 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
     auto running = service::await_outcome(services_.open(*method, *decoded, context));
     auto outcome =
         co_await (method->may_wait_long ? while_connected(request.connection, std::move(running)) : std::move(running));
+    service::read_pairs(outcome);
     response = outcome ? json_response(*method, std::move(*outcome)) : to_response(api::to_answer(outcome.error()));
     if (context.clock.logged && request.headers.contains(timing_field)) {
       response.headers.emplace_back("Server-Timing", server_timing(context.clock, net::now()));

@@ -32,17 +32,23 @@ class LargeBody final : public net::HttpBody {
       memory.hold(api::memory_bytes(outcome.response));
       co_return co_await write_in_parts(writer, &encoder_, &outcome, unary_part_bytes_max);
     }
-    while (co_await encode_chunk(outcome.chunks.get())) co_await writer->write(std::exchange(encoder_.text(), {}));
+    while (co_await encode_chunk(writer, outcome.chunks.get()))
+      co_await writer->write(std::exchange(encoder_.text(), {}));
   }
 
   // False at the end.
-  net::Awaitable<bool> encode_chunk(service::Chunks* chunks) {
-    auto chunk = co_await chunks->next();
-    // The body has begun. Without its end the client knows that it is not complete.
-    if (!chunk) net::throw_cancelled();
-    if (chunk->size_bytes() == 0) co_return false;
-    const std::string encoded = service::read_pairs(std::move(*chunk));
-    std::string_view bytes = encoded;
+  net::Awaitable<bool> encode_chunk(net::HttpBodyWriter* writer, service::Chunks* chunks) {
+    const auto chunk = co_await service::read_chunk(chunks);
+    if (!chunk) {
+      // Once the body has begun, its client knows that it is not complete because it has no end.
+      if (net::HttpResponse* head = writer->unsent_head()) {
+        head->status = static_cast<unsigned>(api::http_status(chunk.error().code));
+        writer->end(api::encode_error(chunk.error()));
+      }
+      net::throw_cancelled();
+    }
+    if (chunk->empty()) co_return false;
+    std::string_view bytes = *chunk;
     encoder_.text().reserve(api::base64_size_bytes(bytes.size()) + bytes.size() / 16);
     encoder_.add(bytes);
     co_return true;
@@ -63,7 +69,6 @@ net::HttpResponse json_response(std::shared_ptr<net::HttpBody> parts) {
 }
 
 net::HttpResponse json_response(const api::Method& method, service::Outcome&& outcome) {
-  service::read_pairs(outcome.response);
   if (outcome.is_large()) return json_response(std::make_shared<LargeBody>(method, std::move(outcome)));
   std::string wire;
   api::append_response(outcome.header, outcome.response, wire);

@@ -12,7 +12,7 @@ namespace whitewater::gateway {
 // The head of an answer of the API. Without `parts` the caller sets the body.
 [[nodiscard]] net::HttpResponse json_response(std::shared_ptr<net::HttpBody> parts = nullptr);
 
-// The answer to a unary call.
+// The answer to a unary call, after service::read_pairs().
 [[nodiscard]] net::HttpResponse json_response(const api::Method& method, service::Outcome&& outcome);
 
 // How long a part may be now: the smaller, the more other answers hold.

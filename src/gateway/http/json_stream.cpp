@@ -93,7 +93,10 @@ class JsonStream final : public net::HttpBody, private service::ClientStream {
 
   // Some clients take each chunk for a message, so a line is one chunk however many parts it is written in.
   net::Awaitable<void> write(service::Reply<api::Response> reply) override {
-    service::read_pairs(reply.response);
+    if (const auto refused = service::read_pairs(reply.response)) {
+      end_with(*refused);
+      net::throw_cancelled();
+    }
     const api::MessagePart part = api::part_of(reply.response);
     if (part.is_first) line_.emplace(*method_.response, std::string(line_begin));
     const std::size_t expected_bytes = usual_head_bytes + api::base64_size_bytes(api::memory_bytes(reply.response));

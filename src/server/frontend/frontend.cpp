@@ -17,6 +17,7 @@ namespace {
 constexpr std::size_t silent_connection_bytes = 16UL << 10;
 constexpr base::Duration silence_poll_interval = base::milliseconds(5);
 constexpr base::Duration catch_up_poll_interval = base::milliseconds(20);
+constexpr base::Duration damage_poll_interval = base::milliseconds(100);
 constexpr base::Duration last_answer_time = base::milliseconds(250);
 // A client that has just connected sends its first request at once, unless its machine is busy.
 constexpr base::Duration first_request_time = base::seconds(2);
@@ -67,7 +68,7 @@ void add_refusal_metrics(status::Registry& registry) {
 Frontend::Frontend(Context& context, base::NodeId node, service::Services& services, const net::PeerGate& gate,
                    net::StreamHandler* members)
     : context_(context),
-      guard_(services.guard()),
+      services_(services),
       gate_(gate),
       client_tls_(watch_client_tls(context.options, context.sink)),
       servers_(context, context.executor, context.watchdog, services.boundary()) {
@@ -161,7 +162,7 @@ net::ListenerOptions Frontend::listener_options() {
 void Frontend::start() {
   for (std::size_t i = 0; i < threads_.size(); ++i) context_.tasks.spawn(threads_[i]->run(i));
   at_all_servers([](ClientServers& servers) { servers.http2.set_holding(true); });
-  context_.tasks.spawn(hold_until_caught_up());
+  context_.tasks.spawn(keep_channels_away());
   context_.tasks.spawn(listener_->run());
   context_.tasks.spawn(local_door_->run());
   if (client_tls_) context_.tasks.spawn(client_tls_->run());
@@ -169,13 +170,18 @@ void Frontend::start() {
 
 // etcd's Go client gives every member that has answered its connection a share of the calls, whatever becomes of them. A
 // member that has caught up once goes on serving without a leader, as etcd's do: its store is of use for serializable reads.
-net::Awaitable<void> Frontend::hold_until_caught_up() {
-  for (bool holds = true;; co_await net::sleep_for(catch_up_poll_interval)) {
-    if (holds == guard_.serves_clients()) {
-      holds = !holds;
-      at_all_servers([holds](ClientServers& servers) { servers.http2.set_holding(holds); });
-    }
-    if (guard_.has_caught_up()) co_return;
+net::Awaitable<void> Frontend::keep_channels_away() {
+  for (bool holds = true;; co_await net::sleep_for(holds ? catch_up_poll_interval : damage_poll_interval)) {
+    const bool is_damaged = services_.maybe_end_streams_for_damage();
+    if (holds != services_.guard().serves_clients()) continue;
+    holds = !holds;
+    // Channels that are connected already are told to connect anew, and are then held like the others.
+    at_all_servers([holds, sends_away = is_damaged && !is_draining_](ClientServers& servers) {
+      servers.http2.set_holding(holds);
+      if (!sends_away) return;
+      servers.http2.begin_drain();
+      servers.http2.end_drain();
+    });
   }
 }
 
@@ -197,6 +203,7 @@ net::Awaitable<void> Frontend::watch_overload() {
 }
 
 void Frontend::set_draining(bool is_draining) {
+  is_draining_ = is_draining;
   at_all_servers([is_draining](ClientServers& servers) { servers.set_draining(is_draining); });
 }
 

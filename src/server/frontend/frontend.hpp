@@ -53,7 +53,7 @@ class Frontend {
  private:
   [[nodiscard]] net::ListenerOptions listener_options();
   void make_threads(service::Services& services);
-  net::Awaitable<void> hold_until_caught_up();
+  net::Awaitable<void> keep_channels_away();
   void move_client(net::MovedConnection connection);
   // Has each thread do this with its servers.
   void at_all_servers(const std::function<void(ClientServers&)>& work);
@@ -62,7 +62,7 @@ class Frontend {
   [[nodiscard]] std::string exhausted_share();
 
   Context& context_;
-  service::Guard& guard_;
+  service::Services& services_;
   const net::PeerGate& gate_;
   std::unique_ptr<WatchedTls> client_tls_;
   std::atomic<bool> accepts_plain_peers_ = false;  // the gate's word, for the network threads
@@ -72,6 +72,7 @@ class Frontend {
   std::unique_ptr<net::LocalDoor> local_door_;
   std::vector<std::unique_ptr<NetworkThread>> threads_;
   std::string overload_;
+  bool is_draining_ = false;
 };
 
 }  // namespace whitewater::server

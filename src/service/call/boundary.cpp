@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "net/event.hpp"
+#include "service/damage.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -21,14 +22,34 @@ struct Readiness final : PendingCall::Listener {
 
 }  // namespace
 
-std::string read_pairs(api::EncodedPairs&& pairs) {
-  std::optional<std::string> bytes = std::move(pairs).read();
-  if (!bytes) net::throw_cancelled();
-  return std::move(*bytes);
+boost::system::result<std::string, api::Status> read_pairs(api::EncodedPairs&& pairs) {
+  try {
+    std::optional<std::string> bytes = std::move(pairs).read();
+    if (!bytes) net::throw_cancelled();
+    return std::move(*bytes);
+  } catch (const kv::StoreDamage&) {
+    return refuse_for_damage();
+  }
 }
 
-void read_pairs(api::Response& response) {
-  if (auto* pairs = std::get_if<api::EncodedPairs>(&response)) response = api::Encoded{read_pairs(std::move(*pairs))};
+std::optional<api::Status> read_pairs(api::Response& response) {
+  auto* pairs = std::get_if<api::EncodedPairs>(&response);
+  if (pairs == nullptr) return std::nullopt;
+  auto bytes = read_pairs(std::move(*pairs));
+  if (!bytes) return bytes.error();
+  response = api::Encoded{std::move(*bytes)};
+  return std::nullopt;
+}
+
+void read_pairs(OutcomeOrRefusal& outcome) {
+  if (!outcome) return;
+  if (auto refused = read_pairs(outcome->response)) outcome = std::move(*refused);
+}
+
+net::Awaitable<boost::system::result<std::string, api::Status>> read_chunk(Chunks* chunks) {
+  Chunks::Next chunk = co_await chunks->next();
+  if (!chunk) co_return chunk.error();
+  co_return read_pairs(std::move(*chunk));
 }
 
 net::Awaitable<OutcomeOrRefusal> await_outcome(std::unique_ptr<PendingCall> call) {

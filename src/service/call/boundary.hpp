@@ -6,6 +6,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "api/request.hpp"
@@ -15,11 +16,11 @@
 
 namespace whitewater::service {
 
-// These read values from the store, on the gateway's thread. They throw operation_aborted when the member stops meanwhile,
-// and base::FatalError for a damaged record. The argument is unchanged then.
-[[nodiscard]] std::string read_pairs(api::EncodedPairs&& pairs);
+// These read values from the store, on the gateway's thread. They refuse the call when a record is damaged. They throw
+// operation_aborted when the member stops meanwhile, and base::FatalError when the system fails; the argument is unchanged then.
+[[nodiscard]] boost::system::result<std::string, api::Status> read_pairs(api::EncodedPairs&& pairs);
 // Before any response is encoded: makes an api::Encoded of api::EncodedPairs.
-void read_pairs(api::Response& response);
+[[nodiscard]] std::optional<api::Status> read_pairs(api::Response& response);
 
 // A response that is never in memory as a whole. It is read from the store as its client takes it.
 class Chunks {
@@ -33,6 +34,9 @@ class Chunks {
   virtual net::Awaitable<Next> next() = 0;
 };
 
+// The next chunk with its values; empty at the end.
+net::Awaitable<boost::system::result<std::string, api::Status>> read_chunk(Chunks* chunks);
+
 // A shorter answer is a part of what each call counts for its connection.
 inline constexpr std::size_t uncounted_answer_bytes = 1UL << 10;
 
@@ -43,6 +47,9 @@ struct Outcome : Reply<api::Response> {
   std::unique_ptr<Chunks> chunks{};  // instead of the header and the response
 };
 using OutcomeOrRefusal = boost::system::result<Outcome, api::Status>;
+
+// read_pairs() for the response, if there is one. A refusal takes its place.
+void read_pairs(OutcomeOrRefusal& outcome);
 
 // A unary call that its caller need not await. Destroying it cancels the call.
 class PendingCall {

@@ -1,10 +1,12 @@
-// CoroutineCall: a unary call that a coroutine serves, as all but those of KV are. The replica's thread.
+// CoroutineCall: a unary call that a coroutine serves, as all but those of KV are. One that meets damage is refused: none
+// of them reads a record after it has written. The replica's thread.
 #pragma once
 
 #include <optional>
 #include <utility>
 
 #include "service/call/boundary.hpp"
+#include "service/damage.hpp"
 
 namespace whitewater::service {
 
@@ -17,7 +19,11 @@ class CoroutineCall final : public PendingCall {
   void begin(Listener& listener) override { listener.on_ready(); }
   [[nodiscard]] bool is_done() const override { return outcome_.has_value(); }
   net::Awaitable<void> finish() override {
-    outcome_.emplace(co_await net::Awaitable<OutcomeOrRefusal>(std::move(coroutine_)));
+    try {
+      outcome_.emplace(co_await net::Awaitable<OutcomeOrRefusal>(std::move(coroutine_)));
+    } catch (const kv::StoreDamage&) {
+      outcome_.emplace(refuse_for_damage());
+    }
   }
   [[nodiscard]] OutcomeOrRefusal&& take_outcome() override { return std::move(*outcome_); }
 

@@ -38,11 +38,11 @@ net::Awaitable<void> KvCall::finish() {
     } else if (auto* propose = std::get_if<action::Propose>(&action_)) {
       on_written(co_await replica.write(context_.clock.received, std::move(propose->command)));
     } else if (auto* written = std::get_if<action::ReadAnswer>(&action_)) {
-      answer(co_await kv_.txns.finish_write(std::move(written->unread), written->revision));
+      answer(co_await kv_.txns.finish_write(&replica, std::move(written->unread), written->revision));
     } else if (const auto* range = std::get_if<action::ReadRange>(&action_)) {
       outcome_.emplace(co_await read_range(&kv_, std::move(*range->request), range->form, context_.needs_size));
     } else if (const auto* txn = std::get_if<action::ReadTxn>(&action_)) {
-      answer(co_await kv_.txns.read(&replica.store(), std::move(*txn->request)));
+      answer(co_await kv_.txns.read(&replica, std::move(*txn->request)));
     } else {
       // A read asks for its barrier first, and begin() has waited for that.
       WW_ASSERT(std::holds_alternative<action::AwaitSlice>(action_));
@@ -96,8 +96,8 @@ void KvCall::answer(kv::CommandResponse& response) {
   answer_with(std::get<kv::CompactionResponse>(response));
 }
 
-// Whatever is in the way, a PairReader meets it again. It waits, or refuses, or fails in a task that ends the member in
-// order and with its exit code.
+// Whatever is in the way, a PairReader meets it again. It waits, or refuses, or after a failure of the system ends the
+// member in order and with its exit code.
 void KvCall::try_key(const kv::RangeRequest& request) {
   if (kv_.answers.is_exhausted()) return;
   const kv::Store& store = kv_.host.replica()->store();

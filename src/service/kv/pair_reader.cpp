@@ -5,6 +5,7 @@
 
 #include "api/message_size.hpp"
 #include "api/response.hpp"
+#include "service/damage.hpp"
 #include "service/kv/read_pacer.hpp"
 
 namespace whitewater::service {
@@ -59,8 +60,9 @@ net::Awaitable<PairReader::Refusal> PairReader::begin() {
   while (true) {
     if (auto refused = step()) co_return refused;
     const bool has_begun = read_.is_done() || (read_.is_counted() && is_streamed);
-    const std::size_t unread_bytes = has_begun ? end_begin() : 0;
-    while (!memory_.try_hold_in_turn(read_.held_bytes() + unread_bytes)) {
+    const auto unread_bytes = has_begun ? end_begin() : std::size_t{0};
+    if (!unread_bytes) co_return unread_bytes.error();
+    while (!memory_.try_hold_in_turn(read_.held_bytes() + *unread_bytes)) {
       if (!memory_.has_younger()) co_return api::to_status(api::Error::too_many_requests);
       co_await net::sleep_for(memory_pause);
     }
@@ -72,16 +74,20 @@ net::Awaitable<PairReader::Refusal> PairReader::begin() {
 
 // What the first piece has located points into the index, so it is read now or located again later. Returns the room
 // that it will need then: an answer that has none is refused before it begins.
-std::size_t PairReader::end_begin() {
+boost::system::result<std::size_t, api::Status> PairReader::end_begin() {
   const std::size_t located_bytes = encoded_bytes(read_.located(), &kv::LocatedPair::head);
   is_in_memory_ = read_.is_done() && located_bytes <= bytes_per_turn;
   if (!is_in_memory_) {
     read_.rewind();
     return located_bytes;
   }
-  store_->read_located(read_);
+  try {
+    store_->read_located(read_);
+  } catch (const kv::StoreDamage&) {
+    return refuse_for_damage();
+  }
   is_short_ = read_.held_bytes() <= bytes_per_turn;
-  return 0;
+  return std::size_t{0};
 }
 
 net::Awaitable<boost::system::result<std::uint64_t, api::Status>> PairReader::measure(std::uint64_t bytes_max) {
@@ -150,8 +156,13 @@ std::string PairReader::encoded_end() const {
 }
 
 PairReader::Refusal PairReader::step() {
+  if (is_given_up(*store_, replica_)) return refuse_for_damage();
   if (has_taken_too_long()) return api::to_status(kv::ErrorCode::compacted);
-  if (const auto refused = store_->read_on(read_)) return api::to_status(*refused);
+  try {
+    if (const auto refused = store_->read_on(read_)) return api::to_status(*refused);
+  } catch (const kv::StoreDamage&) {
+    return refuse_for_damage();
+  }
   return std::nullopt;
 }
 

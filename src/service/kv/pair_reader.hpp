@@ -1,5 +1,5 @@
 // PairReader: the pairs of an answer to a range request, in pieces and all at one revision, whatever is written,
-// compacted or installed meanwhile. A long answer in key order is never in memory as a whole: the index tells its size,
+// compacted or installed meanwhile. Damage refuses the rest. A long answer in key order is never in memory as a whole: the index tells its size,
 // and its values are read as its client takes them. Owned by whoever writes the answer; the replica's thread.
 #pragma once
 
@@ -56,7 +56,7 @@ class PairReader {
 
  private:
   [[nodiscard]] Refusal step();
-  [[nodiscard]] std::size_t end_begin();
+  [[nodiscard]] boost::system::result<std::size_t, api::Status> end_begin();
   [[nodiscard]] api::EncodedPairs take_from_memory();
   [[nodiscard]] bool has_taken_too_long();
 

@@ -7,6 +7,7 @@
 
 #include "kv/command_codec.hpp"
 #include "kv/txn.hpp"
+#include "service/damage.hpp"
 #include "service/kv/pair_reader.hpp"
 #include "service/kv/read_pacer.hpp"
 
@@ -22,6 +23,17 @@ constexpr std::uint64_t pair_bytes_per_record_byte = 3;
 bool is_too_large(const kv::CommandResponse& response) {
   const auto* refusal = std::get_if<kv::ErrorCode>(&response);
   return refusal != nullptr && *refusal == kv::ErrorCode::response_too_large;
+}
+
+// False: damage is in the way.
+bool try_to_read(const ReplicaAccess& replica, kv::Txn& txn, std::size_t bytes_max) {
+  if (replica.is_store_damaged()) return false;
+  try {
+    txn.read_some({.keys = keys_per_turn, .bytes = bytes_per_turn, .total_bytes = bytes_max});
+    return true;
+  } catch (const kv::StoreDamage&) {
+    return false;
+  }
 }
 
 }  // namespace
@@ -46,19 +58,19 @@ class TxnReader::Place {
   std::list<net::Event>::iterator own_;
 };
 
-net::Awaitable<std::optional<kv::CommandResponse>> TxnReader::run(std::shared_ptr<kv::Txn> txn, std::size_t bytes_max,
-                                                                  bool must_finish) {
+net::Awaitable<TxnReader::Outcome> TxnReader::run(const ReplicaAccess* replica, std::shared_ptr<kv::Txn> txn,
+                                                  std::size_t bytes_max, bool must_finish) {
   bytes_max = std::min(bytes_max, answers_.bytes_max());
   std::optional<net::MemoryShare::QueuedPart> memory(std::in_place, answers_);
   std::optional<Place> place;
   std::size_t reserved_bytes = 0;
   while (true) {
-    txn->read_some({.keys = keys_per_turn, .bytes = bytes_per_turn, .total_bytes = bytes_max});
+    if (!try_to_read(*replica, *txn, bytes_max)) co_return refuse_for_damage();
     const bool is_small = txn->held_bytes() <= net::MemoryShare::small_bytes_max;
     const bool fits = memory->try_hold_in_turn(std::max(txn->held_bytes(), reserved_bytes)) || is_small;
     if (txn->is_refused() || (txn->is_done() && fits)) co_return txn->take_response();
     if (!is_small && !place) {
-      if (!must_finish && queue_.size() >= waiting_answers_max) co_return std::nullopt;
+      if (!must_finish && queue_.size() >= waiting_answers_max) co_return api::to_status(api::Error::too_many_requests);
       place.emplace(queue_, co_await boost::asio::this_coro::executor);
     }
     if (is_small || (fits && place->is_first())) {
@@ -77,9 +89,9 @@ net::Awaitable<std::optional<kv::CommandResponse>> TxnReader::run(std::shared_pt
   }
 }
 
-net::Awaitable<TxnReader::Outcome> TxnReader::read(const kv::Store* store, kv::TxnRequest request) {
-  auto response = co_await run(store->begin_read(std::move(request)), read_txn_bytes_max, false);
-  if (!response) co_return api::to_status(api::Error::too_many_requests);
+net::Awaitable<TxnReader::Outcome> TxnReader::read(const ReplicaAccess* replica, kv::TxnRequest request) {
+  auto response = co_await run(replica, replica->store().begin_read(std::move(request)), read_txn_bytes_max, false);
+  if (!response) co_return response;
   if (const auto* refused = std::get_if<kv::ErrorCode>(&*response)) co_return api::to_status(*refused);
   co_return std::move(*response);
 }
@@ -100,8 +112,8 @@ net::Awaitable<std::optional<api::Status>> TxnReader::check_write(ReplicaAccess*
   const std::uint64_t all_pairs_bytes = replica->store().record_bytes() * pair_bytes_per_record_byte;
   if (kv::extent_of_reads(*write).reads * all_pairs_bytes <= write_bytes_max()) co_return std::nullopt;
   co_await wait_for_read_slice();
-  const auto trial = co_await run(replica->store().begin_read(kv::reads_of(*write)), write_bytes_max(), false);
-  if (!trial) co_return api::to_status(api::Error::too_many_requests);
+  const auto trial = co_await run(replica, replica->store().begin_read(kv::reads_of(*write)), write_bytes_max(), false);
+  if (!trial) co_return trial.error();
   if (!is_too_large(*trial)) co_return std::nullopt;
   co_return api::Status{
       api::GrpcCode::resource_exhausted,
@@ -110,17 +122,16 @@ net::Awaitable<std::optional<api::Status>> TxnReader::check_write(ReplicaAccess*
                   write_bytes_max() >> 20U)};
 }
 
-net::Awaitable<TxnReader::Outcome> TxnReader::finish_write(std::shared_ptr<kv::Txn> unread, kv::Revision revision) {
+net::Awaitable<TxnReader::Outcome> TxnReader::finish_write(const ReplicaAccess* replica,
+                                                           std::shared_ptr<kv::Txn> unread, kv::Revision revision) {
   co_await wait_for_read_slice();
-  auto response = co_await run(std::move(unread), write_bytes_max() / 3 * 4, true);
-  WW_ASSERT(response.has_value());
-  if (!is_too_large(*response)) co_return std::move(*response);
+  auto response = co_await run(replica, std::move(unread), write_bytes_max() / 3 * 4, true);
+  if (response && !is_too_large(*response)) co_return response;
   // No client library sends a write again after this code.
   co_return api::Status{
       api::GrpcCode::unknown,
-      fmt::format("etcdserver: the write was applied at revision {}, but its answer has grown too large "
-                  "meanwhile; read the pairs with a range request",
-                  revision)};
+      fmt::format("etcdserver: the write was applied at revision {}, but {}; read the pairs with a range request",
+                  revision, response ? "its answer has grown too large meanwhile" : "this member's store is damaged")};
 }
 
 }  // namespace whitewater::service

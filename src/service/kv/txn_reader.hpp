@@ -22,21 +22,22 @@ class TxnReader {
   explicit TxnReader(net::MemoryShare& answers) : answers_(answers) {}
 
   // A transaction that only reads, on the store as it is now.
-  net::Awaitable<Outcome> read(const kv::Store* store, kv::TxnRequest request);
+  net::Awaitable<Outcome> read(const ReplicaAccess* replica, kv::TxnRequest request);
 
   // False for most writes: they cannot read too much, whatever the store holds.
   [[nodiscard]] bool may_be_too_large(const kv::ReadExtent& extent, kv::Level level) const;
   // Before it is proposed: why a write that would read too much is refused.
   net::Awaitable<std::optional<api::Status>> check_write(ReplicaAccess* replica, const kv::Command* write);
   // The answer to a write that was applied at `revision`.
-  net::Awaitable<Outcome> finish_write(std::shared_ptr<kv::Txn> unread, kv::Revision revision);
+  net::Awaitable<Outcome> finish_write(const ReplicaAccess* replica, std::shared_ptr<kv::Txn> unread,
+                                       kv::Revision revision);
 
  private:
   class Place;
 
-  // Nothing when too many wait already, unless it `must_finish`.
-  net::Awaitable<std::optional<kv::CommandResponse>> run(std::shared_ptr<kv::Txn> txn, std::size_t bytes_max,
-                                                         bool must_finish);
+  // Refused at damage, and when too many wait already unless it `must_finish`. The store's own refusals are responses.
+  net::Awaitable<Outcome> run(const ReplicaAccess* replica, std::shared_ptr<kv::Txn> txn, std::size_t bytes_max,
+                              bool must_finish);
   [[nodiscard]] std::size_t write_bytes_max() const;
 
   net::MemoryShare& answers_;

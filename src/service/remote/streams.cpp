@@ -84,6 +84,11 @@ class RemoteStream final : public Crossing, private ClientStream {
   }
 
   net::Awaitable<void> write_responses(net::TaskGroup* tasks) {
+    // Also when a write has ended the call.
+    struct End {
+      net::TaskGroup& tasks;
+      ~End() { tasks.cancel(); }
+    } const end{*tasks};
     net::Deadline stall_look(sides_.watchdog, [&] {
       stalled_ns_ = static_cast<std::uint64_t>(client_->stalled_for().count());
       stall_look.arm(base::Duration(0));
@@ -103,7 +108,6 @@ class RemoteStream final : public Crossing, private ClientStream {
       stall_look.disarm();
       sides_.to_replica.send([stream = self(), written_bytes] { stream->on_written(written_bytes); });
     }
-    tasks->cancel();
     if (refusal_) client_->refuse(*refusal_);
   }
 
