@@ -1,5 +1,6 @@
 // Real tables with real damage: who notices it, what can still be read, and what the scrub says.
 #include <rocksdb/db.h>
+#include <rocksdb/snapshot.h>
 
 #include <atomic>
 #include <fstream>
@@ -9,6 +10,7 @@
 #include "kv/damage.hpp"
 #include "kv/rocksdb/errors.hpp"
 #include "kv/rocksdb/folder.hpp"
+#include "kv/rocksdb/name_list.hpp"
 #include "kv/rocksdb/remains.hpp"
 #include "kv/rocksdb/table_check.hpp"
 #include "read_remains.hpp"
@@ -227,6 +229,25 @@ TEST_CASE("the remains of a running store lack only what the damage hides, and n
       CHECK((files_of(store.options.directory) == before));
     }
   }
+}
+
+// As in a store with more tables than RocksDB keeps open.
+TEST_CASE("remains have the write buffer also where a missing table fails every scan") {
+  TablesOnDisk store;
+  StoreMeta meta = open_damaged(store.options)->meta();
+  harm(store.of_overwrites(), Harm::deleted);
+  rocksdb::Options lenient;
+  lenient.paranoid_checks = false;
+  lenient.disable_auto_compactions = lenient.avoid_flush_during_shutdown = true;
+  rocksdb::DB* opened = nullptr;
+  REQUIRE(rocksdb::DB::Open(lenient, store.options.directory, &opened).ok());
+  const std::shared_ptr<rocksdb::DB> db(opened);
+  const RecordId id{++meta.current, 0};
+  store.whole[id] = store.whole.begin()->second;
+  REQUIRE(db->Put({}, seek_name(id), store.whole[id]).ok());
+  const auto remains = remains_of_running(db, std::make_shared<rocksdb::ManagedSnapshot>(opened), meta,
+                                          [] { return std::map<std::uint64_t, std::string>(); });
+  check_narrow(store, store.check_read(*remains), store.of_overwrites(), Harm::deleted);
 }
 
 TEST_CASE("a folder that does not open gives the same, and stays as it is") {
