@@ -21,7 +21,7 @@ void LogPlanner::pump() {
   stalled_ = false;
   for (;;) {
     take_leading_marks();
-    if (must_leave_segment() && start_roll()) break;
+    if (must_leave_segment() && in_flight_.size() < limits_.writes_in_flight_max && leave_segment()) break;
     if (roll_ || !may_write_now()) break;
     const Plan plan = plan_batch();
     if (plan.is_blocked_by_space) {

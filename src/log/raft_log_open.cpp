@@ -23,12 +23,13 @@ constexpr std::uint32_t probe_blocks = 64;
 using base::ExitCode;
 using base::FatalError;
 
-std::string sentence_of(const RecoveryRefusal& refusal, const std::string& dir) {
-  return describe(refusal) + " (in " + dir + ")";
+std::string sentence_of(const RecoveryRefusal& refusal, const SegmentFiles& files) {
+  const bool is_of_one_file = refusal.kind == RefusalKind::corrupt || refusal.kind == RefusalKind::unreadable;
+  return describe(refusal) + " (in " + (is_of_one_file ? files.path(refusal.slot) : files.dir()) + ")";
 }
 
 [[noreturn]] void refuse(const RecoveryRefusal& refusal, const SegmentFiles& files) {
-  const std::string what = sentence_of(refusal, files.dir());
+  const std::string what = sentence_of(refusal, files);
   switch (refusal.kind) {
     case RefusalKind::newer_format:
       throw FatalError(ExitCode::newer_format, what + ". Start the newer version again");
@@ -121,7 +122,7 @@ OpenedLog RaftLog::open(const LogOptions& options, base::LogSink& sink) {
   std::vector<Slot> to_remake;
   if (!found.damaged.empty()) {
     opened.mended =
-        files.flaws().empty() ? sentence_of(found.first_refusal.value(), options.dir) : files.flaws().front().sentence;
+        files.flaws().empty() ? sentence_of(found.first_refusal.value(), files) : files.flaws().front().sentence;
     sink.warn("log", opened.mended + ". The log needs nothing of that file and makes it anew. Check the disk",
               {{"files", found.damaged.size()}});
     std::copy_if(found.damaged.begin(), found.damaged.end(), std::back_inserter(to_remake),

@@ -404,7 +404,9 @@ bool Recovery::look_for_proof() {
     BatchHeader first;
     const bool has_batch = check_batch_header(block, log_.log_id, first) == HeaderCheck::valid;
     const bool lost_its_header = has_batch && first.segment_sequence > head.header.sequence;
-    const bool is_suspect = is_newer || lost_its_header || (head.check != HeaderCheck::valid && !is_blank(block));
+    // Where the log may have gone on in another segment, a file that begins with zeros may be that one.
+    const bool may_hold_more = head.check != HeaderCheck::valid && (log_.may_end_segment || !is_blank(block));
+    const bool is_suspect = is_newer || lost_its_header || may_hold_more;
     if (is_suspect && !look_in(slot, block_bytes)) return false;
   }
   return true;

@@ -255,3 +255,21 @@ TEST_CASE("S6 a missing newest file is noticed though the segment before it has 
     CHECK_FALSE(opens(recover_without(rig, {1})));
   }
 }
+
+TEST_CASE("S91: a log that has left a damaged segment does not take the lost next one for a spare") {
+  LogRig rig;
+  fill_blocks(rig, 1, 3, 2);
+  rig.report_damage(0);
+  rig.complete_all();
+  rig.append_vote(3, 7);
+  rig.complete_all();
+  CHECK_FALSE(opens(recover_without(rig, {1})));
+}
+
+TEST_CASE("S91: zeros at the beginning of the newest segment do not pass for a free file") {
+  LogRig rig;
+  fill_blocks(rig, 1, 20, 2);
+  rig.complete_all();
+  rig.disk().zero(1, 0, 2 * std::size_t{block_bytes});
+  CHECK_FALSE(opens(recover_without(rig, {})));
+}
