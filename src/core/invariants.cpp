@@ -10,7 +10,8 @@ void Invariants::check_basic(const Node& node) {
   WW_ASSERT(node.committed_ <= log.last_index());
   WW_ASSERT(log.durable_index() <= log.last_index());
   WW_ASSERT(log.last_term() <= node.hard_state_.term);
-  WW_ASSERT(log.cached_from() <= node.applied_.next());
+  WW_ASSERT(log.cached_from() <= node.committed_.next());
+  WW_ASSERT(node.is_store_damaged_ || log.first_index() <= node.applied_.next());
   WW_ASSERT(!node.configurations_.empty());
   WW_ASSERT(node.persist_from_ <= log.last_index().next());
   WW_ASSERT((node.role_ == Role::leader) == (node.leader_ == node.options_.id));
@@ -30,13 +31,15 @@ void Invariants::check_basic(const Node& node) {
 }
 
 Invariants::Snapshot Invariants::snapshot(const Node& node) {
-  return {node.hard_state_, node.role_, node.committed_, node.applied_, node.log_.last_index(), node.log_.last_term()};
+  return {
+      node.hard_state_,      node.role_, node.committed_, node.applied_, node.log_.last_index(), node.log_.last_term(),
+      node.is_store_damaged_};
 }
 
 void Invariants::check_delta(const Snapshot& earlier, const Snapshot& later) {
   WW_ASSERT(later.hard_state.term >= earlier.hard_state.term);
   WW_ASSERT(later.committed >= earlier.committed);
-  WW_ASSERT(later.applied >= earlier.applied);
+  WW_ASSERT(later.applied >= earlier.applied || earlier.is_store_damaged);
   // The last entry's term may go back: a new leader's log may be replaced piece by piece (thesis §3.5).
   WW_ASSERT(later.last_term <= later.hard_state.term);
   if (later.hard_state.term == earlier.hard_state.term) {

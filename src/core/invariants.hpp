@@ -15,6 +15,7 @@ struct Invariants {
     Index applied;
     Index last;
     Term last_term;
+    bool is_store_damaged = false;
   };
 
   static void check_basic(const Node& node);

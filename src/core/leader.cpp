@@ -30,7 +30,8 @@ void Node::become_leader() {
   heartbeat_deadline_ = now_;
   quorum_deadline_ = now_ + options_.election_timeout;
   lease_is_void_ = false;
-  has_left_stalled_disk_ = false;
+  has_tried_to_hand_over_ = false;
+  failed_successor_ = {};
   change_request_ = {};
   confirmed_by_.clear();
   // Commits what earlier terms left behind (thesis §6.4); an entry of an older term is never committed by counting
@@ -57,8 +58,12 @@ void Node::tick_leader() {
     }
     quorum_deadline_ = now_ + options_.election_timeout;
   }
-  if (transfer_target_ && now_ >= transfer_deadline_) transfer_target_.reset();
-  if (is_disk_stalled_ && !transfer_target_) leave_stalled_disk();
+  if (transfer_target_ && now_ >= transfer_deadline_) failed_successor_ = *std::exchange(transfer_target_, {});
+  if (is_store_damaged_) {
+    leave_damaged_store();
+  } else if (is_disk_stalled_ && !transfer_target_) {
+    leave_stalled_disk();
+  }
   if (role_ == Role::leader && now_ >= heartbeat_deadline_) send_heartbeats(true);
   if (role_ == Role::leader && is_round_narrow_ && reads_.is_running() && now_ >= patience_end_) send_heartbeats(false);
 }
@@ -66,7 +71,7 @@ void Node::tick_leader() {
 // If nobody could take over, go on leading: the other members' disks still commit entries.
 void Node::leave_stalled_disk() {
   if (best_successor() == nullptr) return;
-  if (std::exchange(has_left_stalled_disk_, true)) {
+  if (std::exchange(has_tried_to_hand_over_, true)) {
     become_follower(hard_state_.term, NodeId{});
   } else {
     (void)transfer_leadership(now_);
@@ -287,6 +292,7 @@ void Node::send_append(NodeId peer, Progress& progress, std::vector<Entry> entri
 void Node::on_log_read(base::Instant now, NodeId peer, std::vector<Entry> entries) {
   WW_ASSERT(now >= now_);
   now_ = now;
+  if (peer == options_.id) return on_read_back(std::move(entries));
   const auto found = progress_.find(peer);
   if (role_ != Role::leader || found == progress_.end()) return;
   Progress& progress = found->second;
@@ -455,16 +461,19 @@ bool Node::begin_transfer(const std::pair<const NodeId, Progress>* successor) {
 }
 
 // The most complete voter that answers and is not about to end. Voters of the outgoing configuration alone do not
-// count.
+// count. A member that has just let a transfer time out comes last: its store may be damaged.
 const std::pair<const NodeId, Progress>* Node::best_successor(const std::set<NodeId>* among) const {
   const std::pair<const NodeId, Progress>* best = nullptr;
   const auto& voters = configuration().voters;
+  const auto rank = [this](const auto& item) {
+    return std::pair(item.first != failed_successor_, item.second.match());
+  };
   for (const auto& item : progress_) {
     const bool is_voter =
         std::any_of(voters.begin(), voters.end(), [&](const Member& member) { return member.id == item.first; });
     if (!is_voter || !is_heard(item.first) || leaving_.contains(item.first)) continue;
     if (among != nullptr && !among->contains(item.first)) continue;
-    if (best == nullptr || item.second.match() > best->second.match()) best = &item;
+    if (best == nullptr || rank(item) > rank(*best)) best = &item;
   }
   return best;
 }

@@ -30,6 +30,7 @@ class LogView {
   [[nodiscard]] Term last_term() const;
   [[nodiscard]] Index durable_index() const { return durable_; }
   [[nodiscard]] Index cached_from() const { return Index(last_.value + 1 - entries_.size()); }
+  [[nodiscard]] const std::vector<TermRun>& terms() const { return terms_; }
   [[nodiscard]] std::size_t cached_bytes() const { return cached_bytes_; }
 
   // Zero at index 0. Empty for an index that is released or beyond the end, never a wrong term (hazard S21). The term

@@ -10,8 +10,8 @@
 namespace whitewater::core {
 
 // A member holds every entry that is committed here, also those that a snapshot has replaced.
-bool Node::holds(const EntryId& entry) const {
-  return entry.index <= committed_ || log_.matches(entry.index, entry.term);
+bool Node::holds(const EntryId& committed) const {
+  return committed.index <= committed_ || log_.matches(committed.index, committed.term);
 }
 
 void Node::on_told(base::Instant now, const Testimony& testimony) {

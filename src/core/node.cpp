@@ -49,6 +49,7 @@ Node::Node(NodeOptions options, NodeStart start)
       committed_(start.applied),
       known_committed_(start.applied),
       applied_(start.applied),
+      is_store_damaged_(start.damaged_at.has_value()),
       known_term_(start.known_term),
       missing_(start.missing),
       acknowledged_(start.acknowledged),
@@ -57,7 +58,7 @@ Node::Node(NodeOptions options, NodeStart start)
   WW_ASSERT(options_.heartbeat_interval < options_.election_timeout);
   WW_ASSERT_MSG(log_.last_index() >= start.applied, "the state machine is ahead of the durable log");
   WW_ASSERT_MSG(hard_state_.term >= log_.last_term(), "the log holds a term that was never begun");
-  configurations_.push_back({start.applied, normalized(std::move(start.configuration))});
+  configurations_.push_back({start.damaged_at.value_or(start.applied), normalized(std::move(start.configuration))});
   for (Index i = start.applied.next(); i <= log_.last_index(); i = i.next()) {
     const Entry& entry = log_.at(i);
     uncommitted_bytes_ += payload_cost_bytes(entry);
@@ -169,7 +170,7 @@ void Node::on_persisted(base::Instant now, std::uint64_t token) {
     // The entries that were written may since have been replaced, by others or by a snapshot.
     if (log_.matches(done.last, done.term) && !done.last.is_zero()) log_.set_durable(done.last);
   }
-  log_.evict(std::min(applied_, log_.durable_index()), options_.cache_bytes_max);
+  evict();
   if (own_vote_pending_ && own_vote_token_ != 0 && own_vote_token_ <= token) count_own_vote();
   is_gathering_ = false;
   if (role_ == Role::leader) {
@@ -299,7 +300,8 @@ void Node::install_snapshot(base::Instant now, SnapshotPoint point) {
   log_.reset(point.index, point.term);
   configurations_.clear();
   configurations_.push_back({point.index, normalized(std::move(point.configuration))});
-  committed_ = applied_ = point.index;
+  committed_ = point.index;
+  resume_apply(point.index);
   known_committed_ = std::max(known_committed_, point.index);
   uncommitted_bytes_ = 0;
   persist_from_ = point.index.next();
@@ -333,8 +335,9 @@ void Node::restart_election_timer() {
 // True also for a member that an uncommitted entry takes the vote from: it may be the only one that has the entry, and
 // then nobody else can win (thesis §4.2.2). Its own vote does not count in that case.
 bool Node::can_campaign() const {
-  return !missing_ && std::any_of(configurations_.begin(), configurations_.end(),
-                                  [&](const ConfigurationAt& at) { return at.configuration.is_voter(options_.id); });
+  if (missing_ || is_store_damaged_ || applied_ < whole_at_) return false;
+  return std::any_of(configurations_.begin(), configurations_.end(),
+                     [&](const ConfigurationAt& at) { return at.configuration.is_voter(options_.id); });
 }
 
 void Node::send(NodeId to, MessageBody body) {
@@ -361,12 +364,19 @@ void Node::fill_persist(Output& output) {
 }
 
 void Node::fill_committed(Output& output) {
-  if (applied_ >= committed_) return;
+  if (is_store_damaged_ || applied_ >= committed_) return;
+  if (applied_.next() < log_.cached_from()) return fill_read_back(output);
   const std::uint64_t count = std::min<std::uint64_t>(committed_ - applied_, options_.apply_entries_max);
   output.committed.reserve(count);
   for (std::uint64_t i = 1; i <= count; ++i) output.committed.push_back(log_.at(applied_ + i));
   applied_ = applied_ + count;
-  log_.evict(std::min(applied_, log_.durable_index()), options_.cache_bytes_max);
+  evict();
+}
+
+// A store that is damaged, or takes its entries from the disk, holds none in memory: the member goes on acknowledging.
+void Node::evict() {
+  const bool needs_cache = !is_store_damaged_ && applied_.next() >= log_.cached_from();
+  log_.evict(std::min(needs_cache ? applied_ : committed_, log_.durable_index()), options_.cache_bytes_max);
 }
 
 // Sends a follower's queued proposals to its leader, in messages that the peer protocol accepts. A member that has

@@ -77,6 +77,9 @@ struct NodeStart {
   Term known_term{};
   std::vector<Acknowledged> acknowledged{};  // by each member, as far as this one knew before the restart
   std::optional<MissingEntry> missing{};     // as missing() was before the restart
+  // Set if the store is damaged. `applied` is then any entry that is known to be committed, and `configuration` is the one
+  // at this earlier index; it may be empty.
+  std::optional<Index> damaged_at{};
 };
 
 // The last entry that a snapshot covers, and the configuration in force there.
@@ -94,7 +97,7 @@ struct Persist {
   std::vector<Entry> entries;  // contiguous; replaces anything from its first index on
 };
 
-// Entries that a follower needs and memory no longer holds. Answer with on_log_read.
+// Entries that memory no longer holds, for a follower or for this member's own mended store. Answer with on_log_read.
 struct LogRead {
   NodeId peer;
   Index first;
@@ -160,6 +163,14 @@ class Node {
   // The state machine and its storage are those of the snapshot, durably. The log follows with the next Persist. Call
   // it only when needs_snapshot() says so.
   void install_snapshot(base::Instant now, SnapshotPoint point);
+  // The store cannot be used any more. Nothing is applied until another one comes, from a leader or from a repair.
+  void on_store_damaged(base::Instant now);
+  // The log holds everything behind this committed entry.
+  [[nodiscard]] bool can_apply_behind(Index index, Term term) const;
+  // As install_snapshot(), for a store from any member. Call it only when can_apply_behind() or needs_snapshot() says so.
+  void on_store_mended(base::Instant now, SnapshotPoint point);
+  // From any member: `prev` is committed, and so are the `entries` that follow it. Ignored unless the log holds `prev`.
+  void on_committed(base::Instant now, EntryId prev, std::vector<Entry> entries);
   // This process was suspended, or its clock jumped, so nothing that it believed about time still holds. The lease
   // ends, and an election timer that has run out starts again. With lease_reads a follower's promise to vote for nobody
   // starts again too.
@@ -201,6 +212,13 @@ class Node {
   // The newest index that a leader has called committed. On a member that is behind, its log does not reach there.
   [[nodiscard]] Index known_committed() const { return known_committed_; }
   [[nodiscard]] Index handed_to_apply() const { return applied_; }
+  [[nodiscard]] bool is_store_damaged() const { return is_store_damaged_; }
+  // A mended store has made up for the damaged one once it has applied this entry.
+  [[nodiscard]] Index whole_at() const { return whole_at_; }
+  // The next entries to be applied are being read from the disk.
+  [[nodiscard]] bool waits_for_own_log() const { return is_reading_back_ || has_unreadable_entry_; }
+  // An entry that a mended store needs is damaged on the disk. on_committed() can make up for it.
+  [[nodiscard]] bool has_unreadable_entry() const { return has_unreadable_entry_; }
   [[nodiscard]] const LogView& log() const { return log_; }
   [[nodiscard]] const Configuration& configuration() const { return configurations_.back().configuration; }
   [[nodiscard]] bool is_transferring() const { return transfer_target_.has_value(); }
@@ -223,6 +241,7 @@ class Node {
   // The newest committed entry that others have told of and that this log lacks; empty once the log holds it. Must
   // survive a restart.
   [[nodiscard]] const std::optional<MissingEntry>& missing() const { return missing_; }
+  [[nodiscard]] bool holds(const EntryId& committed) const;
   // What this member tells another one when they connect.
   [[nodiscard]] Testimony testimony_for(NodeId member);
   [[nodiscard]] std::vector<Acknowledged> acknowledged_by_all();
@@ -262,10 +281,16 @@ class Node {
   void flush_forwards();
   void fill_persist(Output& output);
   void fill_committed(Output& output);
+  void evict();
   [[nodiscard]] bool can_campaign() const;
 
+  // damaged_store.cpp
+  void leave_damaged_store();
+  void resume_apply(Index applied);
+  void on_read_back(std::vector<Entry> entries);
+  void fill_read_back(Output& output);
+
   // missing_entries.cpp
-  [[nodiscard]] bool holds(const EntryId& entry) const;
   void note_missing(const EntryId& entry, bool was_acknowledged);
   void note_lost_entries();
   void note_recovered_entries();
@@ -341,6 +366,13 @@ class Node {
   std::vector<ConfigurationAt>
       configurations_;  // the base, then one per configuration entry that may still be truncated
 
+  bool is_store_damaged_ = false;
+  Index whole_at_;
+  bool is_reading_back_ = false;
+  Index reading_back_from_;
+  std::vector<Entry> read_back_;  // from the own disk, to be applied next
+  bool has_unreadable_entry_ = false;
+
   base::Instant election_deadline_;
   base::Instant leader_contact_;  // when a leader of this term was last heard
   bool heard_leader_ = false;
@@ -367,8 +399,9 @@ class Node {
   bool transfer_sent_ = false;
   std::set<NodeId> leaving_;
   bool is_disk_stalled_ = false;
-  bool has_left_stalled_disk_ = false;  // leader: has tried to hand over for its disk's sake in this term
-  RequestId change_request_;            // leader: of the joint configuration that is under way
+  bool has_tried_to_hand_over_ = false;  // leader: for its disk's sake, in this term
+  NodeId failed_successor_;              // leader: the last transfer went there, and has timed out
+  RequestId change_request_;             // leader: of the joint configuration that is under way
   // Leader: when each heartbeat round that may still be answered was sent, and whether this term's lease is void for
   // good: after a TimeoutNow its receiver may become leader at any time.
   std::deque<std::pair<std::uint64_t, base::Instant>> round_times_;

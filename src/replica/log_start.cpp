@@ -17,6 +17,8 @@ core::LogStart take_log_start(log::RecoveredLog& recovered) {
 bool is_log_behind_snapshot(const log::RecoveredLog& recovered, core::Index applied,
                             const std::optional<core::TermRun>& installed) {
   if (!installed || applied != installed->first) return false;
+  // A repair has begun this log behind the store, which is then of no use.
+  if (recovered.first_index > applied.next()) return false;
   return recovered.last_index < installed->first || recovered.terms.term_at(installed->first) != installed->term;
 }
 

@@ -47,6 +47,10 @@ MemberFsm::MemberFsm(MemberOptions options, core::NodeStart start, std::unique_p
 
 // Takes note of what was applied since the last call.
 void MemberFsm::count_leases() {
+  if (replica_.node().is_store_damaged()) {
+    counted_store_ = nullptr;
+    return;
+  }
   kv::Store& store = replica_.store();
   lessor_.on_time(replica_.now(), raft_state_of(replica_.node(), store.applied_index()));
   const std::vector<kv::LeaseChange> changes = store.take_lease_changes();
@@ -96,6 +100,7 @@ void MemberFsm::on_tick(base::Instant now, const LogStatus& log) {
   watch_disk(log.oldest_write_age);
   replica_.on_tick(now);
   count_leases();
+  if (replica_.is_store_damaged()) return;
   propose_for_leases(now);
   propose_compaction(now);
   compaction_pace_.on_time(now, replica_.store().counters().puts + replica_.store().counters().deletes);
@@ -169,7 +174,9 @@ std::optional<base::Duration> MemberFsm::compact_some(base::Instant now, bool is
   const bool is_space_short = is_quota_near || is_volume_full_ || told_index_use_ != IndexUse::roomy;
   const CompactionPace::Step step =
       compaction_pace_.next_step(now, is_awaited || is_space_short, replica_.store().is_compaction_erasing());
-  return replica_.store().compact_step(step.records) ? std::optional(step.pause) : std::nullopt;
+  bool has_more = false;
+  replica_.use_store([&] { has_more = replica_.store().compact_step(step.records); });
+  return has_more ? std::optional(step.pause) : std::nullopt;
 }
 
 std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const VolumeStatus& volume) {
@@ -181,9 +188,15 @@ std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const Vol
   const bool is_log_long = log.segments - log.segments_free > flush_above_segments || pressure != LogPressure::low;
   // The store on disk decides whether an earlier version may start, so it must soon say whether the cluster is closed.
   const bool lacks_closure = replica_.store().durable_applied_index() < replica_.store().closure_index();
-  const bool wants_flush = is_log_long || lacks_closure;
-  if (is_behind && wants_flush && volume.free_bytes >= flush_bytes_min) (void)replica_.store().flush_async();
-  const core::Index upto = replica_.releasable(pressure);
+  const bool wants_flush = is_log_long || lacks_closure || log.damaged_upto > released_;
+  if (is_behind && wants_flush && volume.free_bytes >= flush_bytes_min) {
+    replica_.use_store([&] { (void)replica_.store().flush_async(); });
+  }
+  core::Index upto = replica_.releasable(pressure);
+  // The store makes up for a damaged segment. A member that lacks its entries gets a snapshot.
+  if (!replica_.node().is_store_damaged()) {
+    upto = std::max(upto, std::min(log.damaged_upto, replica_.store().durable_applied_index()));
+  }
   if (upto <= released_) return std::nullopt;
   released_ = upto;
   replica_.on_log_released(upto);
@@ -194,6 +207,7 @@ MemberEffects MemberFsm::take_effects(bool is_log_full) {
   replica_.set_log_full(is_log_full);
   lessor_.set_log_full(is_log_full);
   MemberEffects effects{replica_.take_effects(), {}, {}};
+  if (replica_.is_store_damaged()) catch_up_ = {};
   count_leases();
   std::erase_if(effects.proposals, [&](const ProposalDone& done) {
     if (done.ticket != compaction_ticket_) return lessor_tickets_.erase(done.ticket) > 0;

@@ -25,6 +25,7 @@ struct LogStatus {
   std::uint32_t segments_max = 0;  // the budget, or what there is while the disk refuses more
   bool is_full = false;
   base::Duration oldest_write_age{0};  // of a write in flight
+  core::Index damaged_upto{};          // a release up to here frees every damaged segment; zero: there is none
 };
 [[nodiscard]] LogPressure pressure_of(const LogStatus& log);
 

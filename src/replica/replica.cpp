@@ -7,6 +7,7 @@
 
 #include "base/assert.hpp"
 #include "kv/command_codec.hpp"
+#include "kv/stand_in.hpp"
 
 namespace whitewater::replica {
 namespace {
@@ -61,6 +62,7 @@ void Replica::look_at_clock(base::Instant now) {
 
 base::Result<Ticket> Replica::on_propose(base::Instant now, base::Instant accepted, base::SharedBytes command) {
   look_at_clock(now);
+  if (is_store_damaged()) return base::make_error_code(base::Errc::no_leader);
   if (command.size_bytes() > kv::command_bytes_max_at(store_->level())) {
     return base::make_error_code(base::Errc::request_too_large);
   }
@@ -77,6 +79,7 @@ base::Result<Ticket> Replica::on_propose(base::Instant now, base::Instant accept
 
 base::Result<Ticket> Replica::on_propose_change(base::Instant now, core::ConfigurationChange change) {
   look_at_clock(now);
+  if (is_store_damaged()) return base::make_error_code(base::Errc::no_leader);
   if (pending_.count() >= options_.pending_proposals_max) {
     return base::make_error_code(base::Errc::too_many_requests);
   }
@@ -101,6 +104,7 @@ base::Result<Ticket> Replica::add_proposal(base::Instant now, PendingProposal pr
 
 base::Result<Ticket> Replica::on_read(base::Instant now) {
   look_at_clock(now);
+  if (is_store_damaged()) return base::make_error_code(base::Errc::no_leader);
   if (pending_reads_ >= options_.pending_reads_max) return base::make_error_code(base::Errc::too_many_requests);
   ++pending_reads_;
   waiting_reads_.push_back({next_read_ticket_, now + options_.request_timeout});
@@ -123,6 +127,9 @@ void Replica::note_stage(std::deque<AwaitedEntry>& awaiting, core::Index reached
 void Replica::on_tick(base::Instant now) {
   look_at_clock(now);
   last_tick_ = now;
+  // Other threads read the store too, and so do the scrub and the comparison.
+  const auto failure = node_.is_store_damaged() ? std::nullopt : store_->failure();
+  if (failure && failure->is_damage) on_damage_found(now, failure->text);
   node_.on_tick(now);
   expire(now);
   propose_held();
@@ -145,6 +152,7 @@ void Replica::on_persisted(base::Instant now, std::uint64_t token) {
 }
 
 void Replica::maybe_persist_store() {
+  if (node_.is_store_damaged()) return;
   const bool is_due = is_persisting_ || now_ - persisted_at_ >= options_.store_delay;
   if (is_due || store_->has_unpersisted(store_group_entries_min, store_group_bytes_min)) persist_store();
 }
@@ -152,7 +160,7 @@ void Replica::maybe_persist_store() {
 // The store may only become durable as far as the own log is (hazard S12).
 void Replica::persist_store() {
   const core::Index upto = std::min(node_.log().durable_index(), store_->applied_index());
-  is_persisting_ = store_->persist_some(upto, options_.overlay_bytes_max, options_.store_group);
+  use_store([&] { is_persisting_ = store_->persist_some(upto, options_.overlay_bytes_max, options_.store_group); });
   persisted_at_ = now_;
 }
 
@@ -168,18 +176,49 @@ void Replica::on_snapshot_sent(base::Instant now, core::NodeId peer, core::Index
   node_.on_snapshot_sent(now, peer, index);
 }
 
+void Replica::on_damage_found(base::Instant now, const std::string& sentence) {
+  look_at_clock(now);
+  if (is_alone() || node_.is_store_damaged()) return;
+  store_->note_damage(sentence);
+  node_.on_store_damaged(now_);
+  end_requests(base::Errc::no_leader, base::Errc::dropped);
+  unapplied_.clear();
+  is_persisting_ = false;
+  told_revision_ = 0;
+}
+
+bool Replica::can_install(core::Index index, core::Term term) const {
+  if (is_leader()) return false;
+  const bool is_stuck = node_.has_unreadable_entry() && index > node_.handed_to_apply();
+  return node_.needs_snapshot(index, term) ||
+         ((node_.is_store_damaged() || is_stuck) && node_.can_apply_behind(index, term));
+}
+
+std::unique_ptr<kv::Store> Replica::take_damaged_store() {
+  WW_ASSERT(node_.is_store_damaged());
+  auto stand_in = kv::make_stand_in(store_->applied_index(), store_->configuration());
+  if (const auto failure = store_->failure()) stand_in->note_damage(failure->text);
+  return std::exchange(store_, std::move(stand_in));
+}
+
+void Replica::on_committed(base::Instant now, core::EntryId prev, std::vector<core::Entry> entries) {
+  look_at_clock(now);
+  node_.on_committed(now, prev, std::move(entries));
+}
+
 std::unique_ptr<kv::Store> Replica::install_snapshot(base::Instant now, core::SnapshotPoint point,
                                                      std::unique_ptr<kv::Store> store) {
   WW_ASSERT(store != nullptr);
   WW_ASSERT(store->applied_index() == point.index);
   WW_ASSERT(store->durable_applied_index() == point.index);
+  WW_ASSERT(can_install(point.index, point.term));
   look_at_clock(now);
   // A proposal that is under way may be in the snapshot, whose entries this member does not see. Its outcome is
   // unknown, so it must not be proposed again.
   pending_.for_each([](Ticket, PendingProposal& proposal) { proposal.proposed_term = core::term_max; });
   just_proposed_.clear();
   unapplied_.clear();
-  node_.install_snapshot(now, std::move(point));
+  node_.on_store_mended(now, std::move(point));
   return std::exchange(store_, std::move(store));
 }
 
@@ -201,16 +240,21 @@ bool Replica::transfer_leadership_to(base::Instant now, const std::set<core::Nod
 }
 
 void Replica::stop() {
+  end_requests(base::Errc::stopped, base::Errc::stopped);
+  use_store([&] { store_->persist_upto(node_.log().durable_index()); });
+}
+
+void Replica::end_requests(base::Errc refusal, base::Errc unknown) {
   pending_.expire(base::Instant{base::Duration::max()}, [&](Ticket, const PendingProposal& proposal) {
-    effects_.proposals.push_back({proposal.client, base::make_error_code(base::Errc::stopped), proposal.times});
+    const base::Errc reason = proposal.state == PendingProposal::State::held ? refusal : unknown;
+    effects_.proposals.push_back({proposal.client, base::make_error_code(reason), proposal.times});
   });
   held_.clear();
-  for (ConfirmedReads& confirmed : confirmed_) fail_reads(confirmed.reads, base::Errc::stopped);
+  for (ConfirmedReads& confirmed : confirmed_) fail_reads(confirmed.reads, refusal);
   confirmed_.clear();
-  fail_reads(batch_.reads, base::Errc::stopped);
+  fail_reads(batch_.reads, refusal);
   batch_ = {};
-  fail_reads(waiting_reads_, base::Errc::stopped);
-  store_->persist_upto(node_.log().durable_index());
+  fail_reads(waiting_reads_, refusal);
 }
 
 void Replica::try_propose(Ticket ticket, PendingProposal& proposal) {
@@ -357,7 +401,9 @@ void Replica::fail_reads(std::vector<WaitingRead>& reads, base::Errc reason) {
 }
 
 bool Replica::has_store_work() const {
+  if (node_.is_store_damaged()) return false;
   if (is_persisting_) return true;
+  if (unapplied_.empty() && node_.waits_for_own_log()) return false;
   return store_->applied_index() < node_.committed() && !store_->is_backlogged(options_.overlay_bytes_max);
 }
 
@@ -461,13 +507,13 @@ Effects Replica::take_effects() {
                     std::move_iterator(output.committed.rend()));
   const bool has_output = effects_.persist || !effects_.send.empty();
   is_apply_put_off_ = has_output && !unapplied_.empty() && !is_apply_put_off_;
-  if (!is_apply_put_off_) apply_slice();
+  if (!is_apply_put_off_) use_store([this] { apply_slice(); });
   for (const core::ReadResult& read : output.reads) on_read_result(read);
   finish_reads();
   for (const core::RejectedProposal& rejected : output.rejected) on_rejected(rejected);
   effects_.log_reads = std::move(output.log_reads);
   effects_.snapshots = std::move(output.snapshots);
-  if (store_->current_revision() != told_revision_) {
+  if (store_->current_revision() != told_revision_ && !is_store_damaged()) {
     told_revision_ = store_->current_revision();
     effects_.revision = told_revision_;
   }
@@ -475,6 +521,7 @@ Effects Replica::take_effects() {
 }
 
 core::Index Replica::releasable(LogPressure pressure) const {
+  if (node_.is_store_damaged()) return {};  // the repair may need every entry
   core::Index bound = store_->durable_applied_index();
   if (pressure == LogPressure::low) bound = std::min(bound, node_.releasable());
   if (pressure == LogPressure::high) bound = std::min(bound, node_.releasable_behind_healthy());

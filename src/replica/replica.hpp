@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "core/node.hpp"
+#include "kv/damage.hpp"
 #include "kv/store.hpp"
 #include "replica/pending.hpp"
 
@@ -118,10 +119,29 @@ class Replica {
   void on_unsent(const std::vector<core::RequestId>& forwarded);
   void on_snapshot_started(core::NodeId peer, core::Index index) { node_.on_snapshot_started(peer, index); }
   void on_snapshot_sent(base::Instant now, core::NodeId peer, core::Index index);
+  // Whether a store that ends at this committed entry is of use: it is beyond the log, or it mends a damaged one.
+  [[nodiscard]] bool can_install(core::Index index, core::Term term) const;
   // `store`, durable and the one that the next start opens, takes the place of the present one, which is returned. Only
-  // what node().needs_snapshot().
+  // what can_install().
   std::unique_ptr<kv::Store> install_snapshot(base::Instant now, core::SnapshotPoint point,
                                               std::unique_ptr<kv::Store> store);
+  // The store is not used any more, unless this member is alone.
+  void on_damage_found(base::Instant now, const std::string& sentence);
+  // Gives up the damaged store, to make room for a whole one.
+  std::unique_ptr<kv::Store> take_damaged_store();
+  void on_committed(base::Instant now, core::EntryId prev, std::vector<core::Entry> entries);
+  // Runs work on a store that is not known to be damaged. Damage that it meets stops the store's use, and not the member.
+  // Only a member that is alone passes it on, because nobody could mend its store.
+  template <class Work>
+  void use_store(Work&& work) {
+    if (node_.is_store_damaged()) return;
+    try {
+      std::forward<Work>(work)();
+    } catch (const kv::StoreDamage& damage) {
+      if (is_alone()) throw;
+      on_damage_found(now_, damage.sentence());
+    }
+  }
   // The log's space: while full, this leader refuses writes (no_space).
   void set_log_full(bool full);
   void set_pending_max(std::size_t proposals, std::size_t bytes) {
@@ -157,6 +177,11 @@ class Replica {
   [[nodiscard]] kv::Store& store() { return *store_; }
   [[nodiscard]] const kv::Store& store() const { return *store_; }
   [[nodiscard]] bool is_leader() const { return node_.role() == core::Role::leader; }
+  // From the finding of damage until a mended store is as far as the damaged one was. Requests are refused meanwhile.
+  [[nodiscard]] bool is_store_damaged() const {
+    return node_.is_store_damaged() || store_->applied_index() < node_.whole_at();
+  }
+  [[nodiscard]] bool is_alone() const { return node_.configuration().members().size() == 1; }
   [[nodiscard]] base::Instant next_deadline() const;
   [[nodiscard]] std::size_t pending_proposals() const { return pending_.count(); }
   [[nodiscard]] std::uint64_t proposals_failed() const { return proposals_failed_; }
@@ -190,6 +215,8 @@ class Replica {
   using StageTime = std::optional<base::Instant> StageTimes::*;
 
   void look_at_clock(base::Instant now);
+  // Ends every request that waits: writes that may have been appended with `unknown`, all others with `refusal`.
+  void end_requests(base::Errc refusal, base::Errc unknown);
   [[nodiscard]] bool has_leader() const { return !node_.leader().is_zero() && !node_.is_transferring(); }
   base::Result<Ticket> add_proposal(base::Instant now, PendingProposal proposal);
   void propose_held();

@@ -1,0 +1,109 @@
+// A member whose store is damaged goes on with its log alone (docs/decisions/0022). It votes and acknowledges, applies
+// nothing, and does not lead. A repair brings a store from anywhere in its log, and the entries behind that are applied
+// again, from the disk if memory has dropped them. Without a leader, the repair also tells it what is committed.
+#include <algorithm>
+
+#include "base/assert.hpp"
+#include "core/node.hpp"
+
+namespace whitewater::core {
+
+void Node::on_store_damaged(base::Instant now) {
+  WW_ASSERT(now >= now_);
+  now_ = now;
+  is_store_damaged_ = true;
+  read_back_.clear();
+  if (role_ == Role::leader) {
+    leave_damaged_store();
+  } else if (role_ != Role::follower) {
+    become_follower(hard_state_.term, NodeId{});
+  }
+}
+
+// Unlike a stalled disk, a damaged store ends the leadership also when nobody can take it: such a leader cannot answer.
+void Node::leave_damaged_store() {
+  WW_ASSERT(role_ == Role::leader);
+  if (transfer_target_) return;
+  if (std::exchange(has_tried_to_hand_over_, true) || !transfer_leadership(now_)) {
+    become_follower(hard_state_.term, NodeId{});
+  }
+}
+
+bool Node::can_apply_behind(Index index, Term term) const {
+  return index.next() >= log_.first_index() && log_.matches(index, term);
+}
+
+void Node::on_store_mended(base::Instant now, SnapshotPoint point) {
+  WW_ASSERT(now >= now_);
+  now_ = now;
+  WW_ASSERT(role_ != Role::leader);
+  if (!can_apply_behind(point.index, point.term)) {
+    if (point.term > hard_state_.term) become_follower(point.term, NodeId{});
+    return install_snapshot(now, std::move(point));
+  }
+  set_committed(point.index);
+  if (point.index >= configurations_.front().index) {
+    configurations_.front() = {point.index, normalized(std::move(point.configuration))};
+  }
+  resume_apply(point.index);
+}
+
+void Node::resume_apply(Index applied) {
+  applied_ = applied;
+  if (std::exchange(is_store_damaged_, false)) whole_at_ = committed_;
+  has_unreadable_entry_ = false;
+  read_back_.clear();
+}
+
+void Node::on_read_back(std::vector<Entry> entries) {
+  if (!std::exchange(is_reading_back_, false) || is_store_damaged_) return;
+  if (reading_back_from_ != applied_.next()) return;  // it was meant for an earlier store
+  has_unreadable_entry_ = entries.empty();
+  read_back_ = std::move(entries);
+}
+
+void Node::fill_read_back(Output& output) {
+  if (read_back_.empty()) {
+    if (waits_for_own_log()) return;
+    is_reading_back_ = true;
+    reading_back_from_ = applied_.next();
+    output.log_reads.push_back({options_.id, applied_.next(), options_.append_bytes_max});
+    return;
+  }
+  for (Entry& entry : std::exchange(read_back_, {})) {
+    // The disk may have given entries that were replaced before they were committed.
+    if (entry.index > committed_ || !log_.matches(entry.index, entry.term)) break;
+    WW_ASSERT(entry.index == applied_.next());
+    applied_ = entry.index;
+    // A start without a store has not seen the configurations before its first entry in memory.
+    if (entry.type == EntryType::configuration && entry.index > configurations_.front().index) {
+      auto configuration = decode_configuration(entry.payload.view());
+      WW_ASSERT(configuration.has_value());
+      configurations_.front() = {entry.index, normalized(std::move(*configuration))};
+    }
+    output.committed.push_back(std::move(entry));
+  }
+}
+
+// Committed entries are in every later leader's log. So what they replace here could never have been committed.
+void Node::on_committed(base::Instant now, EntryId prev, std::vector<Entry> entries) {
+  WW_ASSERT(now >= now_);
+  now_ = now;
+  if (role_ == Role::leader || !log_.matches(prev.index, prev.term)) return;
+  const Index last = prev.index + entries.size();
+  if (has_unreadable_entry_ && prev.index == applied_ && !entries.empty()) {
+    has_unreadable_entry_ = false;
+    read_back_ = entries;
+  }
+  std::erase_if(entries, [&](const Entry& entry) { return holds({entry.index, entry.term}); });
+  if (!entries.empty()) {
+    if (refusal_ || is_memory_full()) return;
+    const Term term = std::max(hard_state_.term, entries.back().term);
+    if (role_ != Role::follower || term > hard_state_.term) become_follower(term, NodeId{});
+    if (entries.front().index <= log_.last_index()) truncate_log(entries.front().index);
+    for (Entry& entry : entries) append_to_log(std::move(entry));
+  }
+  set_committed(last);
+}
+
+}  // namespace whitewater::core
