@@ -22,7 +22,8 @@ set(sources
   log/spare_damage
   net/keys net/member_tls net/revocations net/server_tls net/sniff net/tls_context
   net/peer/frame net/peer/handshake net/peer/handshake_codec net/peer/message_codec net/peer/run_table
-  net/peer/snapshot_message)
+  net/peer/snapshot_message
+  repair/messages)
 list(TRANSFORM sources PREPEND "${CMAKE_SOURCE_DIR}/src/")
 list(TRANSFORM sources APPEND ".cpp")
 
@@ -55,7 +56,7 @@ target_link_libraries(fuzz_main PRIVATE fuzz_code)
 target_precompile_headers(fuzz_main REUSE_FROM fuzz_code)
 
 add_custom_target(fuzz)
-foreach(name backup configuration discovery frames handshake log messages requests snapshot_messages snapshot_store)
+foreach(name backup configuration discovery frames handshake log messages repair requests snapshot_messages snapshot_store)
   add_executable(fuzz_${name} ${name}_fuzz.cpp)
   target_precompile_headers(fuzz_${name} REUSE_FROM fuzz_code)
   target_link_libraries(fuzz_${name} PRIVATE fuzz_main fuzz_code)

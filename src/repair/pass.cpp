@@ -1,0 +1,82 @@
+#include "repair/pass.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/assert.hpp"
+
+namespace whitewater::repair {
+namespace {
+
+// Files change most often while their member is stopped, so a start reads faster for a moment.
+constexpr std::uint64_t first_bytes = 64UL << 20;
+constexpr double first_factor = 8;
+// The store grows during a pass, and the pass waits for disks and members.
+constexpr double interval_share = 0.5;
+
+double seconds_of(base::Duration duration) { return std::chrono::duration<double>(duration).count(); }
+
+}  // namespace
+
+Pass::Pass(PaceOptions options, base::Instant now, const PassStart& start)
+    : options_(options), resumed_bytes_(start.done_bytes), ended_at_(now - start.age), due_at_(now) {
+  report_.has_ever_ended = start.has_ever_ended;
+}
+
+std::optional<base::Instant> Pass::due_at() const {
+  return is_on() || is_hurried_ ? std::optional(due_at_) : std::nullopt;
+}
+
+void Pass::start_over(base::Instant now, std::uint64_t total_bytes) {
+  ++report_.number;
+  report_.is_running = true;
+  report_.done_bytes = 0;
+  report_.total_bytes = total_bytes;
+  began_at_ = due_at_ = now;
+  is_resumed_ = false;
+}
+
+bool Pass::begin(base::Instant now, std::uint64_t total_bytes) {
+  WW_ASSERT(!is_running());
+  start_over(now, total_bytes);
+  is_resumed_ = resumed_bytes_.has_value();
+  report_.done_bytes = std::exchange(resumed_bytes_, std::nullopt).value_or(0);
+  return is_resumed_;
+}
+
+void Pass::hurry(base::Instant now, std::uint64_t total_bytes) {
+  start_over(now, total_bytes);
+  resumed_bytes_.reset();
+  is_hurried_ = true;
+}
+
+void Pass::on_read(base::Instant now, std::uint64_t bytes) {
+  report_.done_bytes += bytes;
+  report_.total_bytes = std::max(report_.total_bytes, report_.done_bytes);
+  report_.read_bytes_total += bytes;
+  if (is_hurried_ || !is_on()) return;
+  const double needed = static_cast<double>(report_.total_bytes) / (seconds_of(options_.interval) * interval_share);
+  const double factor = report_.read_bytes_total <= first_bytes && report_.number <= 2 ? first_factor : 1;
+  const double rate = std::max(static_cast<double>(options_.rate_bytes) * factor, needed);
+  const auto share = std::chrono::duration<double>(static_cast<double>(bytes) / rate);
+  // The time of the reading counts, but no more than a second is made up for.
+  due_at_ = std::max(due_at_, now - base::seconds(1)) + std::chrono::duration_cast<base::Duration>(share);
+}
+
+void Pass::end(base::Instant now) {
+  WW_ASSERT(is_running());
+  abandon();
+  report_.has_ever_ended = true;
+  report_.total_bytes = report_.done_bytes;
+  ended_at_ = now;
+  // A resumed pass has not seen what happened to its beginning while the member was stopped.
+  if (!is_resumed_) due_at_ = std::max(due_at_, began_at_ + std::min(options_.rest, options_.interval / 2));
+}
+
+PassReport Pass::report(base::Instant now) const {
+  PassReport report = report_;
+  report.age_seconds = static_cast<std::uint64_t>((now - ended_at_) / base::seconds(1));
+  return report;
+}
+
+}  // namespace whitewater::repair

@@ -1,0 +1,35 @@
+// Policy: whether a member may mend itself from others. Pure; its owner keeps it current.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "repair/report.hpp"
+
+namespace whitewater::repair {
+
+struct Policy {
+  bool is_on = true;  // auto_repair
+  std::uint32_t repairs_in_a_day = 0;
+  std::uint32_t repairs_per_day_max = UINT32_MAX;
+};
+
+// What a damaged member is and does.
+struct Standing {
+  Condition condition = Condition::mending;
+  std::string remedy;
+  bool operator==(const Standing&) const = default;
+};
+
+[[nodiscard]] inline Standing asking_the_others() { return {Condition::mending, "asking the other members"}; }
+
+// Nothing if it may.
+[[nodiscard]] inline std::optional<Standing> hindrance_of(const Policy& policy) {
+  if (!policy.is_on) return Standing{Condition::left_alone, "auto_repair is off, so nothing is mended"};
+  if (policy.repairs_in_a_day < policy.repairs_per_day_max) return std::nullopt;
+  return Standing{Condition::worn, "this disk has needed " + std::to_string(policy.repairs_in_a_day) +
+                                       " repairs within a day, and is not mended again (repairs_per_day_max)"};
+}
+
+}  // namespace whitewater::repair
