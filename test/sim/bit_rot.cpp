@@ -1,5 +1,7 @@
 #include "sim/bit_rot.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "log/format.hpp"
@@ -9,20 +11,39 @@ namespace {
 
 constexpr std::uint64_t flips_max = 8;
 
-// A sector of zeros, as a device returns one that it has lost, or some flipped bits.
+std::uint32_t draw_block(const log::CrashDisk& disk, base::Rng& rng) {
+  return static_cast<std::uint32_t>(rng.in_range(0, disk.segment_bytes() / log::block_bytes - 1)) * log::block_bytes;
+}
+
+log::Slot draw_slot(const log::CrashDisk& disk, base::Rng& rng) {
+  return static_cast<log::Slot>(rng.in_range(0, disk.slot_count() - 1));
+}
+
 std::string damage(log::CrashDisk& disk, const VouchedRegion& region, base::Rng& rng) {
   const auto draw_offset = [&] {
     return static_cast<std::uint32_t>(region.offset_bytes + rng.in_range(0, region.size_bytes - 1));
   };
-  if (rng.chance(1, 3)) {
-    disk.zero(region.slot, draw_offset() / log::sector_bytes * log::sector_bytes, log::sector_bytes);
-    return "a sector of zeros";
+  switch (rng.in_range(0, 4)) {
+    case 0:
+      disk.zero(region.slot, draw_offset() / log::sector_bytes * log::sector_bytes, log::sector_bytes);
+      return "a sector of zeros";
+    case 1:
+      disk.zero(region.slot, region.offset_bytes, region.size_bytes);
+      return "a lost write";
+    case 2: {
+      const log::Slot from = draw_slot(disk, rng);
+      const std::uint32_t from_offset = draw_block(disk, rng);
+      disk.copy(from, from_offset, region.slot, draw_offset() / log::block_bytes * log::block_bytes, log::block_bytes);
+      return fmt::format("a misdirected write of the block at {} in file {}", from_offset, from);
+    }
+    default:
+      const std::uint64_t flips = rng.in_range(1, flips_max);
+      for (std::uint64_t i = 0; i < flips; ++i) {
+        const std::uint32_t offset = draw_offset();
+        disk.flip_bit(region.slot, offset, static_cast<int>(rng.in_range(0, 7)));
+      }
+      return fmt::format("{} flipped bits", flips);
   }
-  const std::uint64_t flips = rng.in_range(1, flips_max);
-  for (std::uint64_t i = 0; i < flips; ++i) {
-    disk.flip_bit(region.slot, draw_offset(), static_cast<int>(rng.in_range(0, 7)));
-  }
-  return std::to_string(flips) + " flipped bits";
 }
 
 }  // namespace
@@ -52,12 +73,86 @@ std::vector<VouchedRegion> vouched_regions(log::CrashDisk& disk, const log::Reco
   return regions;
 }
 
-std::optional<std::string> rot(log::CrashDisk& disk, const log::RecoveredLog& recovered, base::Rng& rng) {
-  const std::vector<VouchedRegion> regions = vouched_regions(disk, recovered);
+std::string rot(log::CrashDisk& disk, const VouchedRegion& region, base::Rng& rng) {
+  return fmt::format("{} in segment file {} in the {} bytes at offset {}", damage(disk, region, rng), region.slot,
+                     region.size_bytes, region.offset_bytes);
+}
+
+void RottingDisk::submit(const log::WriteOp& op) {
+  actual_.submit(op);
+  if (intended_) intended_->submit(op);
+}
+
+void RottingDisk::complete(std::uint64_t id) {
+  actual_.complete(id);
+  if (intended_) intended_->complete(id);
+}
+
+void RottingDisk::make_slot(log::Slot slot) {
+  damaged_.erase(slot);
+  actual_.make_slot(slot);
+  if (intended_) intended_->make_slot(slot);
+}
+
+void RottingDisk::crash_random(base::Rng& rng) {
+  base::Rng same = rng;
+  actual_.crash_random(rng);
+  if (intended_) intended_->crash_random(same);
+}
+
+std::optional<log::RecoveredLog> RottingDisk::intended_log() {
+  if (!intended_) intended_ = actual_;
+  auto result = log::recover(*intended_, {node_, {}, core::Index(UINT64_MAX), 0});
+  auto& recovered = std::get<log::RecoveredLog>(result);
+  return recovered.last_index.is_zero() ? std::nullopt : std::optional(std::move(recovered));
+}
+
+bool RottingDisk::may_damage(const log::RecoveredLog& log, log::Slot slot) {
+  const auto is_at_end = [&](log::Slot one) {
+    return log.live.end() - std::ranges::find(log.live, one, &log::RecoveredSegment::slot) <= 2;
+  };
+  if (is_at_end(slot) && std::ranges::any_of(damaged_, is_at_end)) return false;
+  damaged_.insert(slot);
+  return true;
+}
+
+std::optional<std::string> RottingDisk::rot_in_use(std::uint64_t per_mille, base::Rng& rng) {
+  const auto log = intended_log();
+  const auto regions = log ? vouched_regions(*intended_, *log) : std::vector<VouchedRegion>();
   if (regions.empty()) return std::nullopt;
-  const VouchedRegion& region = regions[rng.in_range(0, regions.size() - 1)];
-  return damage(disk, region, rng) + " in segment file " + std::to_string(region.slot) + " in the " +
-         std::to_string(region.size_bytes) + " bytes at offset " + std::to_string(region.offset_bytes);
+  const std::size_t position = std::min<std::size_t>(regions.size() * per_mille / 1000, regions.size() - 1);
+  const VouchedRegion& region = regions[position];
+  if (!may_damage(*log, region.slot)) return std::nullopt;
+  if (region.offset_bytes != log::block_bytes || rng.chance(1, 2)) return rot(actual_, region, rng);
+  actual_.zero(region.slot, 0, region.offset_bytes + region.size_bytes);
+  return fmt::format("zeros in the header and the first batch of segment file {}", region.slot);
+}
+
+// A write that is under way may be about to take the file into use.
+std::optional<std::string> RottingDisk::rot_unused(base::Rng& rng) {
+  const auto log = intended_log();
+  const log::Slot slot = draw_slot(actual_, rng);
+  if (!log || !actual_.pending().empty() || std::ranges::count(log->live, slot, &log::RecoveredSegment::slot) > 0) {
+    return std::nullopt;
+  }
+  return rot(actual_, {slot, rng.chance(1, 2) ? 0 : draw_block(actual_, rng), log::block_bytes}, rng) + ", unused";
+}
+
+std::optional<std::string> RottingDisk::make_bad_sectors(base::Rng& rng) {
+  const auto log = intended_log();
+  const log::Slot slot = draw_slot(actual_, rng);
+  if (!log || !may_damage(*log, slot)) return std::nullopt;
+  const bool is_whole_file = rng.chance(1, 3);
+  const std::uint32_t offset = is_whole_file ? 0 : draw_block(actual_, rng);
+  actual_.make_unreadable(slot, offset, is_whole_file ? actual_.segment_bytes() : log::block_bytes);
+  return is_whole_file ? fmt::format("segment file {} is unreadable", slot)
+                       : fmt::format("a bad block in segment file {} at offset {}", slot, offset);
+}
+
+std::optional<std::string> RottingDisk::erase() {
+  if (!intended_log()) return std::nullopt;
+  for (log::Slot slot = 0; slot < actual_.slot_count(); ++slot) actual_.make_slot(slot);
+  return "the whole log is zeros";
 }
 
 }  // namespace whitewater::sim

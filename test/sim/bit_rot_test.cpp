@@ -46,10 +46,10 @@ TEST_CASE("rot in whatever is vouched for is refused or does no harm") {
     write_entries(rig, 31, 35, 3000);
     for (std::uint64_t i = 36; i < 39; ++i) rig.append_entry(i, 1);
     rig.disk().crash_random(rng);
-    const auto done = rot(rig.disk(), recover_whole(rig), rng);
-    REQUIRE(done);
+    const auto regions = vouched_regions(rig.disk(), recover_whole(rig));
+    const std::string done = rot(rig.disk(), regions.at(rng.in_range(0, regions.size() - 1)), rng);
     const std::string problem = rig.recover_and_check();
-    INFO("seed " << seed << ": " << *done);
+    INFO("seed " << seed << ": " << done);
     CHECK((problem.empty() || problem.find("the log is ") == 0));
     refused += problem.empty() ? 0 : 1;
   }

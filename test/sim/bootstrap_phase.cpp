@@ -64,7 +64,7 @@ void BootstrapPhase::start() {
   }
   // One disk, and only where the loss of its member leaves a quorum for good.
   const SimOptions& o = world_.options;
-  const bool is_one_of_many = o.rot_crash_percent != 0 || o.rollout_wipe_percent != 0;
+  const bool is_one_of_many = has_damage(o) || o.rollout_wipe_percent != 0;
   if (o.members < 3 || o.change_interval_ms != 0 || is_one_of_many || !rng_.chance(1, 2)) return;
   const std::size_t victim = rng_.chance(1, 2) ? 0 : rng_.in_range(0, nodes_.size() - 1);
   world_.scheduler.after(base::milliseconds(rng_.in_range(0, loss_ms_max)), [this, victim] { lose_disk(victim); });

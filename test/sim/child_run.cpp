@@ -26,7 +26,8 @@ void drop_output() {
                result.kind == ExitClass::liveness ? "LIVENESS" : "CORRECTNESS", result.message);
   }
   const ChildReport report{result.kind,       result.events,       result.simulated_ms,
-                           result.operations, result.is_undecided, false};
+                           result.operations, result.damages,      result.repairs,
+                           result.is_stopped, result.is_undecided, false};
   const bool is_written = ::write(report_fd, &report, sizeof report) == sizeof report;
   std::fflush(nullptr);
   ::_exit(is_written ? static_cast<int>(result.kind) : static_cast<int>(ExitClass::crash));

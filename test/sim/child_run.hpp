@@ -19,6 +19,9 @@ struct ChildReport {
   std::uint64_t events = 0;
   std::uint64_t simulated_ms = 0;
   std::uint64_t operations = 0;
+  std::uint64_t damages = 0;
+  std::uint64_t repairs = 0;
+  bool is_stopped = false;
   bool is_undecided = false;
   bool has_timed_out = false;
 };

@@ -153,7 +153,7 @@ void SimClient::attempt() {
   SimMember& member = draw_member();
   world_.scheduler.after(draw_hop(), [this, &member, number = current_->number] {
     if (!is_current(number)) return;
-    if (!member.is_up()) {
+    if (!member.is_up() || member.is_edited()) {
       attempt_later();  // the connection is refused
     } else if (current_->command.empty()) {
       send_read(member);
@@ -180,7 +180,11 @@ void SimClient::send_read(SimMember& member) {
   const bool is_sent = member.read([this, number, &member, request](const ReadAnswer& answer) {
     // The server reads the store as soon as the read is confirmed.
     std::optional<kv::RangeResult> result;
-    if (answer && *answer) result = member.replica().store().range(request);
+    try {
+      if (answer && *answer) result = member.replica().store().range(request);
+    } catch (const kv::StoreDamage&) {
+      result.reset();
+    }
     world_.scheduler.after(draw_hop(), [this, number, answer, result] { on_read_answer(number, answer, result); });
   });
   WW_ASSERT(is_sent);
@@ -245,7 +249,7 @@ void SimClient::record_write(const kv::CommandResponse& response) {
 void SimClient::on_read_answer(std::uint64_t number, const ReadAnswer& answer,
                                const std::optional<kv::RangeResult>& result) {
   if (!is_current(number)) return;
-  if (!answer) {
+  if (!answer || (*answer && !result)) {
     attempt_later();
     return;
   }
@@ -277,6 +281,10 @@ void SimClient::record_read(const kv::RangeResult& result) {
   }
   history_.push_back(record);
   world_.hash.mix_all(op.invoked, *op.completed, op.observed.value_or(absent), record.revision.value_or(0));
+}
+
+void SimClient::give_up() {
+  if (current_) on_timeout(current_->number);
 }
 
 void SimClient::on_timeout(std::uint64_t number) {

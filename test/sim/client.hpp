@@ -28,6 +28,8 @@ class SimClient {
             Value& next_value, History& history);
 
   void start();
+  // Ends the request that is under way, as its time-out does.
+  void give_up();
   // Begins nothing new.
   void stop() { is_stopped_ = true; }
   void heal() { is_healed_ = true; }

@@ -8,6 +8,11 @@
 #include "sim/revision_check.hpp"
 
 namespace whitewater::sim {
+namespace {
+
+constexpr base::Duration stopped_after = base::seconds(5);
+
+}  // namespace
 
 SimCluster::SimCluster(const SimOptions& options, Trace trace)
     : options_(options),
@@ -20,6 +25,7 @@ SimCluster::SimCluster(const SimOptions& options, Trace trace)
                  }
                  members_[to]->receive(std::move(message));
                }),
+      promise_(checker_, members_, scheduler_),
       world_{options_,
              scheduler_,
              network_,
@@ -43,7 +49,13 @@ SimCluster::SimCluster(const SimOptions& options, Trace trace)
              [this](std::size_t member) { return members_[member]->is_up(); },
              [this] { return members_.size(); },
              [this](std::size_t member) { return members_beside(member); },
-             [this](std::size_t member) { return members_[member]->gate().closure(); }},
+             [this](std::size_t member) { return members_[member]->gate().closure(); },
+             [this](std::size_t to, std::size_t from, const std::string& question, ReplyTo reply_to) {
+               members_[to]->on_question(from, question, std::move(reply_to));
+             },
+             [this](std::size_t member) { return members_[member]->is_up() || members_[member]->is_mending_log(); },
+             [this](std::size_t member) { nemesis_.rejoin(member); },
+             promise_},
       nemesis_(world_, members_, base::Rng(rng_.next())),
       transfers_(world_, members_, base::Rng(rng_.next())),
       lease_holders_(world_, members_, base::Rng(options.seed ^ 0x6c6561736573ULL)),
@@ -102,7 +114,12 @@ base::Duration SimCluster::liveness_limit() const {
 
 void SimCluster::run_until(base::Duration limit, const std::function<bool()>& done, std::string_view awaited) {
   const base::Duration end = scheduler_.now() + limit;
+  base::Duration next_look = scheduler_.now();
   while (!done()) {
+    if (has_damage(options_) && scheduler_.now() >= next_look + stopped_after) {
+      next_look = scheduler_.now();
+      promise_.end_if_rightly_stopped();
+    }
     if (scheduler_.run_one(end)) continue;
     throw Failure(ExitClass::liveness, fmt::format("{} ms after everything was healed still waiting until {}\n{}",
                                                    limit / base::milliseconds(1), awaited, describe_members()));
@@ -165,14 +182,17 @@ bool SimCluster::is_converged() const {
   const core::Index committed(checker_.committed().size());
   bool has_leader = false;
   for (const std::size_t position : current_members()) {
-    if (!members_[position]->is_up()) return false;
+    if (!members_[position]->is_up() || !members_[position]->is_whole()) return false;
     const replica::Replica& replica = members_[position]->replica();
     if (replica.store().applied_index() != committed || replica.node().log().last_index() != committed) return false;
     if (replica.node().configuration().is_joint()) return false;
     if (members_[position]->gate().closure().is_closed == checker_.closed_since().is_zero()) return false;
     has_leader = has_leader || (replica.is_leader() && replica.node().has_committed_in_term());
   }
-  return has_leader;
+  // A wrong value that a compaction has removed in time does no harm.
+  return has_leader && std::ranges::all_of(current_members(), [&](std::size_t position) {
+           return !members_[position]->is_edited() || promise_.is_right(members_[position]->replica().store());
+         });
 }
 
 void SimCluster::run_until_converged() {
@@ -236,17 +256,30 @@ std::string SimCluster::describe_members() const {
   return text;
 }
 
+void SimCluster::heal_and_converge() {
+  run_until_live();
+  run_until_converged();
+  nemesis_.crash_all();
+  run_until_converged();
+}
+
 SimResult SimCluster::run() {
   SimResult result;
   try {
     found();
-    run_faults();
-    run_until_live();
-    run_until_converged();
-    nemesis_.crash_all();
-    run_until_converged();
+    try {
+      run_faults();
+      heal_and_converge();
+      check_watches(result);
+    } catch (const Promise::Stopped&) {
+      result.is_stopped = true;
+    } catch (const kv::StoreDamage&) {
+      // A member that has become the only one ends with its damage.
+      if (!promise_.is_a_member_alone()) throw;
+      result.is_stopped = true;
+    }
+    for (const auto& client : clients_) client->give_up();
     check_history(result);
-    check_watches(result);
   } catch (const Failure& failure) {
     result.kind = failure.kind();
     result.message = failure.what();
@@ -259,6 +292,8 @@ SimResult SimCluster::run() {
   result.faults = nemesis_.faults();
   result.snapshots = transfers_.installed();
   result.lost = nemesis_.lost();
+  result.damages = nemesis_.damages();
+  result.repairs = promise_.repairs();
   result.configurations = static_cast<std::uint64_t>(
       std::count_if(checker_.committed().begin(), checker_.committed().end(),
                     [](const core::Entry& entry) { return entry.type == core::EntryType::configuration; }));
@@ -277,12 +312,12 @@ SimResult SimCluster::run() {
 std::string describe(const SimResult& r) {
   return fmt::format(
       "hash={:016x} events={} simulated_ms={} committed={} elections={} faults={} snapshots={} lost={} "
-      "configurations={} "
+      "damages={} repairs={} configurations={} "
       "answered={} unknown={} refused={} denied={} "
-      "retries={} operations={} watched={} hashes_compared={}{}",
-      r.hash, r.events, r.simulated_ms, r.committed, r.elections, r.faults, r.snapshots, r.lost, r.configurations,
-      r.clients.answered, r.clients.unknown, r.clients.refused, r.clients.denied, r.clients.retries, r.operations,
-      r.watched, r.hashes_compared, r.is_undecided ? " undecided" : "");
+      "retries={} operations={} watched={} hashes_compared={}{}{}",
+      r.hash, r.events, r.simulated_ms, r.committed, r.elections, r.faults, r.snapshots, r.lost, r.damages, r.repairs,
+      r.configurations, r.clients.answered, r.clients.unknown, r.clients.refused, r.clients.denied, r.clients.retries,
+      r.operations, r.watched, r.hashes_compared, r.is_undecided ? " undecided" : "", r.is_stopped ? " stopped" : "");
 }
 
 SimResult run_seed(const SimOptions& options, Trace trace) { return SimCluster(options, std::move(trace)).run(); }

@@ -1,7 +1,7 @@
 // SimCluster: one simulated run from founding to verdict. Phase 1, safety: clients work under faults, and every step is
 // checked. Phase 2, liveness: all is healed; a leader must come, every client must write, and every member must reach
 // the same state in bounded simulated time. Then the power fails for all at once, and what was committed must be there
-// again. At the end the clients' history is judged. Single-threaded and deterministic: the same options give the same
+// again. After damage it may stop instead (sim/promise.hpp). At the end the clients' history is judged. Single-threaded and deterministic: the same options give the same
 // result. Pure: no clock, no thread, no file.
 #pragma once
 
@@ -31,7 +31,10 @@ struct SimResult {
   std::uint64_t elections = 0;
   std::uint64_t faults = 0;
   std::uint64_t snapshots = 0;
-  std::uint64_t lost = 0;            // members whose log was refused after bit rot
+  std::uint64_t lost = 0;  // members whose disk was wiped or given up
+  std::uint64_t damages = 0;
+  std::uint64_t repairs = 0;         // new logs and stores of damaged members
+  bool is_stopped = false;           // rightly, because something is whole nowhere
   std::uint64_t configurations = 0;  // committed
   std::uint64_t hashes_compared = 0;
   std::uint64_t operations = 0;  // in the history
@@ -55,6 +58,7 @@ class SimCluster {
   void run_until_live();
   void run_until_converged();
   void check_history(SimResult& result);
+  void heal_and_converge();
   void check_watches(SimResult& result);
   void check_final_content() const;
   [[nodiscard]] bool is_converged() const;
@@ -73,6 +77,7 @@ class SimCluster {
   EventHash hash_;
   ClusterChecker checker_;
   Network network_;
+  Promise promise_;
   SimWorld world_;
   std::vector<std::unique_ptr<SimMember>> members_;
   Nemesis nemesis_;

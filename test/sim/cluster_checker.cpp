@@ -66,8 +66,13 @@ void ClusterChecker::note_change(Shadow& shadow, std::uint64_t token, Change cha
   shadow.pending.push_back({token, std::move(change)});
 }
 
+bool ClusterChecker::is_committed(core::EntryId entry) const {
+  if (entry.index.is_zero()) return true;
+  return entry.index.value <= committed_.size() && committed_[entry.index.value - 1].term == entry.term;
+}
+
 void ClusterChecker::on_snapshot_installed(std::size_t member, const core::TermRun& end) {
-  require(end.first.value <= committed_.size() && committed_[end.first.value - 1].term == end.term, [&] {
+  require(is_committed({end.first, end.term}), [&] {
     return fmt::format("member {} installs a snapshot at {} of term {} that is not the committed history", member + 1,
                        end.first.value, end.term.value);
   });
@@ -217,6 +222,33 @@ void ClusterChecker::on_start(std::size_t member, const log::RecoveredLog& recov
   shadow.last_step.reset();
 }
 
+// The member may have told others of any term and vote that was durable, and of any durable entry.
+void ClusterChecker::on_log_rewritten(std::size_t member, const core::HardState& hard_state, core::EntryId base,
+                                      const std::deque<core::Entry>& entries) {
+  Shadow& shadow = shadows_[member];
+  const core::HardState& before = shadow.durable.hard_state;
+  require(hard_state.term > before.term ||
+              (hard_state.term == before.term && (before.vote.is_zero() || hard_state.vote == before.vote)),
+          [&] {
+            return fmt::format("member {} mends its log with {}, and had {}", member + 1, core::describe(hard_state),
+                               core::describe(before));
+          });
+  require(is_committed(base), [&] {
+    return fmt::format("member {} begins its mended log behind {} of term {}, which is not committed", member + 1,
+                       base.index.value, base.term.value);
+  });
+  LogState mended{hard_state, {committed_.begin(), committed_.begin() + static_cast<std::ptrdiff_t>(base.index.value)}};
+  mended.entries.insert(mended.entries.end(), entries.begin(), entries.end());
+  for (std::size_t i = 0; i < std::min(committed_.size(), shadow.durable.entries.size()); ++i) {
+    const bool is_kept = i < mended.entries.size() && mended.entries[i] == committed_[i];
+    require(is_kept || !(shadow.durable.entries[i] == committed_[i]), [&] {
+      return fmt::format("member {} drops the committed {} from its log", member + 1, core::describe(committed_[i]));
+    });
+  }
+  shadow.durable = shadow.appended = std::move(mended);
+  shadow.pending.clear();
+}
+
 ClusterChecker::DiskState ClusterChecker::disk_state(std::size_t member) const {
   const Shadow& shadow = shadows_[member];
   DiskState state;
@@ -250,7 +282,7 @@ void ClusterChecker::forget_lonely_votes(core::NodeId member) {
 }
 
 void ClusterChecker::on_step(std::size_t member, std::uint64_t incarnation, const replica::Replica& replica,
-                             bool should_hash) {
+                             Content content) {
   Shadow& shadow = shadows_[member];
   const core::Node& node = replica.node();
   core::Invariants::check_basic(node);
@@ -260,7 +292,7 @@ void ClusterChecker::on_step(std::size_t member, std::uint64_t incarnation, cons
   check_leader(member, incarnation, node);
   check_committed(member, node);
   check_uncommitted_changes(member);
-  check_store(member, replica, should_hash);
+  if (!node.is_store_damaged()) check_store(member, replica, content);
 }
 
 void ClusterChecker::check_leader(std::size_t member, std::uint64_t incarnation, const core::Node& node) {
@@ -384,7 +416,7 @@ bool ClusterChecker::can_go_on(const std::function<bool(core::NodeId)>& stays) c
   return true;
 }
 
-void ClusterChecker::check_store(std::size_t member, const replica::Replica& replica, bool should_hash) {
+void ClusterChecker::check_store(std::size_t member, const replica::Replica& replica, Content content) {
   const kv::Store& store = replica.store();
   const core::Index handed = replica.node().handed_to_apply();
   require(store.applied_index() == handed || (store.applied_index() < handed && replica.has_store_work()), [&] {
@@ -397,16 +429,18 @@ void ClusterChecker::check_store(std::size_t member, const replica::Replica& rep
                                store.persisted_index().value, shadows_[member].durable.entries.size());
           });
   core::Index& hashed = shadows_[member].hashed;
-  if (!should_hash && (hashed == store.applied_index() || !is_hash_point(store.applied_index()))) return;
+  if (content == Content::never) return;
+  if (content == Content::sometimes && (hashed == store.applied_index() || !is_hash_point(store.applied_index())))
+    return;
   hashed = store.applied_index();
-  const std::uint64_t content = store.hash();
-  const auto [stored, is_new] = hashes_.try_emplace(store.applied_index(), content);
+  const std::uint64_t hash = store.hash();
+  const auto [stored, is_new] = hashes_.try_emplace(store.applied_index(), hash);
   if (!is_new) ++hashes_compared_;
-  require(stored->second == content, [&] {
+  require(stored->second == hash, [&] {
     return fmt::format("member {} at applied index {} holds other content than another member (S58)", member + 1,
                        store.applied_index().value);
   });
-  hash_.mix(content);
+  hash_.mix(hash);
 }
 
 }  // namespace whitewater::sim

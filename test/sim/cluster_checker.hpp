@@ -45,8 +45,13 @@ class ClusterChecker {
   void on_entries_read(std::size_t member, const Entries& entries, core::Index applied) const {
     for (const core::Entry& entry : entries) check_entry_read(member, entry, applied);
   }
-  // After every step; `should_hash` also compares the content of the store.
-  void on_step(std::size_t member, std::uint64_t incarnation, const replica::Replica& replica, bool should_hash);
+  // Whether a step compares the content of the store with that of other members.
+  enum class Content : std::uint8_t { never, sometimes, now };
+  // After every step.
+  void on_step(std::size_t member, std::uint64_t incarnation, const replica::Replica& replica, Content content);
+  // A repair puts another log in the place of a damaged one.
+  void on_log_rewritten(std::size_t member, const core::HardState& hard_state, core::EntryId base,
+                        const std::deque<core::Entry>& entries);
 
   // One more member than there were, with an empty disk.
   void add_member() { shadows_.emplace_back(); }
@@ -59,6 +64,10 @@ class ClusterChecker {
   // The members that stay have a quorum in every configuration that can be in force now.
   [[nodiscard]] bool can_go_on(const std::function<bool(core::NodeId)>& stays) const;
 
+  // What the member has made durable, whatever its disk has done to it since. Index 1 first.
+  [[nodiscard]] const std::vector<core::Entry>& durable_log(std::size_t member) const {
+    return shadows_[member].durable.entries;
+  }
   // Index 1 first.
   [[nodiscard]] const std::vector<core::Entry>& committed() const { return committed_; }
   [[nodiscard]] const core::Configuration& configuration() const { return configuration_; }
@@ -114,6 +123,7 @@ class ClusterChecker {
     std::uint64_t incarnation;
   };
 
+  [[nodiscard]] bool is_committed(core::EntryId entry) const;
   void note_change(Shadow& shadow, std::uint64_t token, Change change);
   void note_vote(std::size_t member, const core::HardState& state);
   void forget_lonely_votes(core::NodeId member);
@@ -125,7 +135,7 @@ class ClusterChecker {
   void note_closure(const core::Entry& entry);
   void check_majority_holds(const core::Entry& entry, std::size_t member) const;
   void check_leader(std::size_t member, std::uint64_t incarnation, const core::Node& node);
-  void check_store(std::size_t member, const replica::Replica& replica, bool should_hash);
+  void check_store(std::size_t member, const replica::Replica& replica, Content content);
 
   std::vector<Shadow> shadows_;
   std::vector<core::Entry> committed_;

@@ -8,11 +8,10 @@
 
 namespace whitewater::sim {
 
-void SimGate::start(const kv::Store& store, bool holds_entries) {
+void SimGate::start(bool holds_entries) {
   disk.knows_cluster |= holds_entries;
   told_again_at_ = {};
   fsm_.emplace(known_cluster(), disk.note);
-  follow(store, {});
 }
 
 void SimGate::follow(const kv::Store& store, base::Duration now) {

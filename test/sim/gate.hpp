@@ -20,7 +20,7 @@ class SimGate {
 
   explicit SimGate(base::ClusterId cluster) : cluster_(cluster) {}
 
-  void start(const kv::Store& store, bool holds_entries);
+  void start(bool holds_entries);
   void follow(const kv::Store& store, base::Duration now);
   // A handshake with a member that says this.
   void on_met(net::Closure closure);

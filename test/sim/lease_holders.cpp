@@ -24,7 +24,7 @@ void LeaseHolders::look_at_stores() {
   for (const Holder& holder : holders_) {
     if (now >= holder.valid_until) continue;
     for (const auto& member : members_) {
-      if (!member->is_up() || member->replica().store().applied_index() < holder.promised_at) continue;
+      if (!member->has_usable_store() || member->replica().store().applied_index() < holder.promised_at) continue;
       require(member->replica().store().leases().find(holder.lease) != nullptr, [&] {
         return fmt::format("lease {} has ended {} ms before its time (S56)", holder.lease,
                            (holder.valid_until - now) / base::milliseconds(1));

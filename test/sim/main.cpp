@@ -162,6 +162,9 @@ class Batch {
     simulated_ms_ += report.simulated_ms;
     operations_ += report.operations;
     undecided_ += report.is_undecided ? 1 : 0;
+    damages_ += report.damages;
+    repairs_ += report.repairs;
+    stopped_ += report.is_stopped ? 1 : 0;
     ++done_;
     if (report.kind != ExitClass::ok) on_failure(seed, report, status);
     if (seconds_since(last_progress_) > 5) print_progress();
@@ -182,10 +185,9 @@ class Batch {
     last_progress_ = Clock::now();
     const double seconds = seconds_since(started_);
     fmt::print(
-        "{} of {} seeds, {} failed, {} undecided, {} events, {} operations, {} s simulated, {:.1f} s, "
-        "{:.0f} events/s\n",
-        done_, arguments_.seeds, failed_, undecided_, events_, operations_, simulated_ms_ / 1000, seconds,
-        static_cast<double>(events_) / seconds);
+        "{} of {} seeds, {} failed, {} undecided, {} events, {} operations, {} damages, {} repairs, {} rightly stopped, {} s simulated, {:.1f} s, {:.0f} events/s\n",
+        done_, arguments_.seeds, failed_, undecided_, events_, operations_, damages_, repairs_, stopped_,
+        simulated_ms_ / 1000, seconds, static_cast<double>(events_) / seconds);
     std::fflush(stdout);
   }
 
@@ -200,6 +202,9 @@ class Batch {
   std::uint64_t events_ = 0;
   std::uint64_t simulated_ms_ = 0;
   std::uint64_t operations_ = 0;
+  std::uint64_t damages_ = 0;
+  std::uint64_t repairs_ = 0;
+  std::uint64_t stopped_ = 0;
   int worst_ = 0;
 };
 

@@ -44,8 +44,10 @@ SimMember::SimMember(SimWorld& world, std::size_t position, base::Rng rng)
       position_(position),
       place_(position),
       rng_(rng),
+      repair_rng_(world.options.seed * members_max + position),
       clock_offset_(base::milliseconds(rng_.in_range(0, 1'000'000))),
-      disk_(first_slots, static_cast<std::uint32_t>(world.options.segment_kib << 10)),
+      disk_(id_of(position), first_slots, static_cast<std::uint32_t>(world.options.segment_kib << 10)),
+      log_id_(log_id_base + position),
       store_disk_(std::make_shared<kv::MemoryDisk>()),
       gate_(cluster_id) {
   const auto drift = static_cast<std::int64_t>(world.options.clock_drift_ppm);
@@ -72,6 +74,7 @@ watch::Hub& SimMember::hub() {
 }
 
 std::string SimMember::describe() const {
+  if (mending_) return "mends its log: " + standing().remedy;
   if (!is_up()) return is_lost_ ? "lost its disk" : "down";
   const replica::Replica& replica = *process_->replica;
   std::string text = fmt::format("{}\n    {} releasable={} store applied={} persisted={} durable={} waiting={}{}",
@@ -79,6 +82,7 @@ std::string SimMember::describe() const {
                                  replica.store().applied_index().value, replica.store().persisted_index().value,
                                  replica.store().durable_applied_index().value, replica.pending_proposals(),
                                  process_->planner.is_full() ? " log full" : "");
+  if (standing().condition != repair::Condition::whole) text += "\n    is not whole: " + standing().remedy;
   for (const auto& [id, progress] : replica.node().progress()) {
     text += fmt::format("\n    to {}: {}", id.value, core::describe(progress));
   }
@@ -96,7 +100,7 @@ void SimMember::trace(const std::function<std::string()>& text) const {
                            position_ + 1, text()));
 }
 
-log::LogIdentity SimMember::identity() const { return {cluster_id, id_of(position_), log_id_base + position_}; }
+log::LogIdentity SimMember::identity() const { return {cluster_id, id_of(position_), log_id_}; }
 
 log::PlannerLimits SimMember::limits() const {
   log::PlannerLimits limits;
@@ -112,7 +116,7 @@ void SimMember::found(const core::Configuration& configuration) {
   founding_configuration_ = configuration;
   ++incarnation_;
   log::RecoveredLog empty;
-  Process process(identity(), base::Incarnation(incarnation_), limits(), empty, disk_.slot_count());
+  Process process(identity(), base::Incarnation(incarnation_), limits(), empty, disk_.actual().slot_count());
   const core::HardState hard_state{core::Term(1), core::NodeId{}};
   const core::Entry entry{core::Term(1),
                           core::Index(1),
@@ -137,20 +141,14 @@ void SimMember::start() {
   WW_ASSERT(!is_up());
   WW_ASSERT(!is_lost_);
   ++incarnation_;
-  auto backend = std::make_unique<kv::MemoryBackend>(store_disk_);
-  kv::MemoryBackend& backend_in_store = *backend;
-  auto store = std::make_unique<kv::Store>(std::move(backend));
-  if (is_rotten_) {
-    const auto result = try_recover_log(core::Index(1));
-    if (const auto* refusal = std::get_if<log::RecoveryRefusal>(&result)) {
-      trace([&] { return "stays down: " + log::describe(*refusal); });
-      world_.hash.mix_all(position_, 0x105e);
-      is_lost_ = true;
-      return;
-    }
-  }
-  log::RecoveredLog recovered = recover_log(store->applied_index().next());
-  const bool is_behind_snapshot = replica::is_log_behind_snapshot(recovered, store->applied_index(), installed_);
+  starting_.reset();
+  mending_.reset();
+  OpenedStore opened = open_store();
+  std::optional<log::RecoveredLog> whole_log = open_log(opened);
+  if (!whole_log) return begin_mending(std::move(opened));
+  log::RecoveredLog recovered = std::move(*whole_log);
+  const kv::Store* store = opened.store.get();
+  const bool is_behind_snapshot = replica::is_log_behind_snapshot(recovered, opened.stored, installed_);
   world_.checker.on_start(position_, recovered, store->applied_index(), is_behind_snapshot);
   // The whole disk, for the checker: a start itself looks only at what the store lacks.
   const core::Index relied_on = is_behind_snapshot ? core::Index(0) : store->applied_index();
@@ -161,7 +159,8 @@ void SimMember::start() {
   }
   trace([&] { return fmt::format("starts run {}: {}", incarnation_, log::describe(recovered)); });
   world_.hash.mix_all(position_, incarnation_, recovered.last_index.value);
-  gate_.start(*store, !recovered.last_index.is_zero());
+  gate_.start(!recovered.last_index.is_zero());
+  if (!opened.damaged) gate_.follow(*store, {});
   std::vector<core::NodeId> others;
   // A member that starts for the first time has told nobody anything.
   if (!recovered.last_index.is_zero() || incarnation_ > 1) others = world_.members_beside(position_);
@@ -169,8 +168,8 @@ void SimMember::start() {
   // the only one that knows what this member has acknowledged, and has to be heard before this member votes.
   const base::Duration limit =
       is_disk_returned_ ? base::Duration::max() / 2 : base::milliseconds(world_.options.election_timeout_ms);
-  starting_ = std::make_unique<Starting>(Starting{std::move(store), &backend_in_store, std::move(recovered),
-                                                  cluster::IntroductionFsm(local_now(), limit, others)});
+  starting_ = std::make_unique<Starting>(
+      Starting{std::move(opened), std::move(recovered), cluster::IntroductionFsm(local_now(), limit, others)});
   call_roll();
 }
 
@@ -190,7 +189,7 @@ void SimMember::call_roll() {
 
 core::Testimony SimMember::testimony_for(std::size_t member) {
   if (process_) return process_->replica->testimony_for(id_of(member));
-  const core::Index applied = starting_->store->applied_index();
+  const core::Index applied = starting_->opened.store->applied_index();
   const core::EntryId committed{applied, starting_->recovered.terms.term_at(applied)};
   const core::AcknowledgedEntries known(acknowledged_);
   return {starting_->recovered.hard_state.term, committed, known.of(id_of(member)).value_or(core::EntryId{})};
@@ -256,12 +255,12 @@ void SimMember::on_told(std::size_t by, const core::Testimony& testimony) {
 
 void SimMember::run(Starting starting) {
   log::RecoveredLog& recovered = starting.recovered;
-  std::unique_ptr<kv::Store>& store = starting.store;
+  std::unique_ptr<kv::Store>& store = starting.opened.store;
   is_disk_returned_ = false;
   world_.checker.on_disk_accepted(position_);
-  process_ =
-      std::make_unique<Process>(identity(), base::Incarnation(incarnation_), limits(), recovered, disk_.slot_count());
-  process_->backend = starting.backend;
+  process_ = std::make_unique<Process>(identity(), base::Incarnation(incarnation_), limits(), recovered,
+                                       disk_.actual().slot_count());
+  process_->backend = starting.opened.backend;
   const SimOptions& o = world_.options;
   replica::ReplicaOptions options;
   options.node.id = id_of(position_);
@@ -291,7 +290,9 @@ void SimMember::run(Starting starting) {
   node_start.hard_state = recovered.hard_state;
   node_start.log = replica::take_log_start(recovered);
   node_start.applied = store->applied_index();
-  node_start.configuration = configuration_of(*store);
+  node_start.configuration =
+      starting.opened.damaged && store->configuration().empty() ? core::Configuration{} : configuration_of(*store);
+  if (starting.opened.damaged) node_start.damaged_at = starting.opened.stored;
   node_start.now = local_now();
   node_start.rng_seed = rng_.next();
   node_start.known_term = starting.introduction.testimony().term;
@@ -309,6 +310,7 @@ void SimMember::run(Starting starting) {
   give_after(base::microseconds(rng_.in_range(0, o.tick_us)), [this] { tick(); });
   if (o.autopilot != 0) give_after(base::Duration(0), [this] { look_after_members(); });
   give_after(base::milliseconds(rng_.in_range(1, o.flush_interval_ms)), [this] { keep_house(); });
+  if (has_repair(o)) begin_repair(std::move(starting.opened.damaged));
   move_log_output();
   request_step();
   world_.on_up(position_);
@@ -337,9 +339,13 @@ void SimMember::restore_copy() {
 }
 
 void SimMember::crash() {
+  if (mending_) {
+    trace([] { return "is killed while it mends its log"; });
+    return mending_.reset();
+  }
   WW_ASSERT(is_up());
-  trace([&] { return fmt::format("crashes with {} writes under way", disk_.pending().size()); });
-  world_.hash.mix_all(position_, 0xdead, disk_.pending().size());
+  trace([&] { return fmt::format("crashes with {} writes under way", disk_.actual().pending().size()); });
+  world_.hash.mix_all(position_, 0xdead, disk_.actual().pending().size());
   world_.network.on_member_down(position_);
   disk_.crash_random(rng_);
   world_.on_store_gone(position_);
@@ -380,6 +386,7 @@ void SimMember::lose_disk() {
   WW_ASSERT(!is_lost_);
   if (is_up()) crash();
   starting_.reset();
+  mending_.reset();
   trace([] { return "loses its disk"; });
   is_lost_ = true;
 }
@@ -430,9 +437,14 @@ void SimMember::step() {
       step();
     });
   }
-  require(process_->revision == process_->replica->store().current_revision(),
+  if (process_->repair) look_at_damage();
+  const bool is_damaged = process_->replica->is_store_damaged();
+  require(is_damaged || process_->revision == process_->replica->store().current_revision(),
           [&] { return fmt::format("member {}: whoever follows the store misses its last revision", position_ + 1); });
-  world_.checker.on_step(position_, incarnation_, *process_->replica, rng_.chance(1, 200));
+  const auto content = rng_.chance(1, 200) ? ClusterChecker::Content::now : ClusterChecker::Content::sometimes;
+  const bool is_readable = !is_edited_ && store_disk_->holes.empty();
+  world_.checker.on_step(position_, incarnation_, *process_->replica,
+                         is_readable ? content : ClusterChecker::Content::never);
   gate_.check(position_, world_.checker.closed_since());
   check_catch_up();
   // Without an autopilot nobody would take the new member in.
@@ -456,7 +468,7 @@ void SimMember::check_catch_up() {
 void SimMember::perform(replica::MemberEffects effects) {
   for (const base::LogLine& notice : effects.notices) trace([&] { return "says: " + notice.message; });
   if (effects.revision) {
-    require(*effects.revision > process_->revision,
+    require(*effects.revision >= process_->revision + (std::exchange(process_->was_damaged, false) ? 0 : 1),
             [&] { return fmt::format("member {}: the store's revision goes back", position_ + 1); });
     process_->revision = *effects.revision;
     process_->hub.on_revision(*effects.revision);
@@ -485,7 +497,11 @@ void SimMember::perform(replica::MemberEffects effects) {
     WW_ASSERT_MSG(waiting != process_->writes.end(), "a proposal is answered twice, or was never made");
     const auto callback = std::move(waiting->second);
     process_->writes.erase(waiting);
-    if (done.unread) done.outcome = done.unread->read_all({});
+    try {
+      if (done.unread) done.outcome = done.unread->read_all({});
+    } catch (const kv::StoreDamage&) {
+      done.outcome = base::make_error_code(base::Errc::dropped);
+    }
     callback(std::move(done.outcome));
   }
   for (replica::ReadDone& done : effects.reads) {
@@ -580,7 +596,7 @@ founding::PeerInfo SimMember::own_info() const {
   info.cluster_id = cluster_id;
   info.state = founding::MemberState::member;
   info.commit = std::max(node.committed(), core::Index(node.log().last_index().is_zero() ? 0 : 1));
-  info.members = node.committed_configuration().members();
+  if (!process_->replica->is_store_damaged()) info.members = node.committed_configuration().members();
   return info;
 }
 
@@ -627,12 +643,19 @@ void SimMember::install_snapshot(core::SnapshotPoint point, std::unique_ptr<kv::
   WW_ASSERT(is_up() && !is_paused_);
   trace([&] { return fmt::format("installs a snapshot at {}", point.index.value); });
   world_.hash.mix_all(position_, 0x5a, point.index.value);
+  world_.promise.on_new_store(position_, *store);
+  if (process_->repair) process_->repair->on_store_gone();
+  if (!store_disk_->holes.empty() || is_edited_) damage_news_at_ = world_.scheduler.now();
+  is_edited_ = false;
+  difference_.clear();
+  earlier_store_.reset();
   store_disk_ = std::move(disk);
   installed_ = core::TermRun{point.index, point.term};
   world_.checker.on_snapshot_installed(position_, *installed_);
   process_->backend = nullptr;
   process_->membership->removal().on_base(process_->replica->node(), point.configuration);
-  (void)process_->replica->install_snapshot(local_now(), std::move(point), std::move(store));
+  auto replaced = process_->replica->install_snapshot(local_now(), std::move(point), std::move(store));
+  if (replaced->is_held()) process_->replaced_stores.push_back(std::move(replaced));
   request_step();
 }
 
@@ -665,7 +688,7 @@ bool SimMember::read(std::function<void(ReadAnswer)> done) {
 
 void SimMember::tick() {
   process_->fsm->on_tick(local_now(), log_status());
-  gate_.follow(process_->replica->store(), world_.scheduler.now());
+  if (!process_->replica->is_store_damaged()) gate_.follow(process_->replica->store(), world_.scheduler.now());
   give_after(base::microseconds(world_.options.tick_us), [this] { tick(); });
 }
 
@@ -676,6 +699,7 @@ replica::LogStatus SimMember::log_status() const {
   status.segments_free = static_cast<std::uint32_t>(planner.free_slots());
   status.segments_max = planner.slots_max();
   status.is_full = planner.is_full();
+  status.damaged_upto = planner.damaged_upto();
   if (!process_->writes_under_way.empty()) {
     status.oldest_write_age = world_.scheduler.now() - process_->writes_under_way.begin()->second;
   }
@@ -688,8 +712,11 @@ void SimMember::keep_house() {
   const bool is_busy = rng_.chance(world_.options.store_busy_percent, 100);
   if (!is_healed_ && process_->backend != nullptr) process_->backend->set_busy(is_busy);
   // A real backend also flushes by itself, and a compaction may pause after any record.
-  if (rng_.chance(3, 4)) replica.store().flush_async();
-  (void)replica.store().compact_step(rng_.in_range(1, 100));
+  replica.use_store([&] {
+    if (rng_.chance(3, 4)) replica.store().flush_async();
+    (void)replica.store().compact_step(rng_.in_range(1, 100));
+  });
+  if (process_->repair) process_->planner.seal();
   acknowledged_ = replica.acknowledged_by_all();
   replica::LogStatus log = log_status();
   // In some runs the log says that it has no room, so that it is released without waiting for any member.

@@ -14,13 +14,16 @@
 #include "cluster/introduction_fsm.hpp"
 #include "cluster/membership_fsm.hpp"
 #include "kv/memory_backend.hpp"
-#include "log/crash_disk.hpp"
 #include "log/planner.hpp"
 #include "net/peer/run_table.hpp"
+#include "repair/repair_fsm.hpp"
+#include "repair/salvage.hpp"
 #include "replica/member_fsm.hpp"
+#include "sim/bit_rot.hpp"
 #include "sim/cluster_checker.hpp"
 #include "sim/gate.hpp"
 #include "sim/network.hpp"
+#include "sim/promise.hpp"
 
 namespace whitewater::watch {
 class Hub;
@@ -33,6 +36,9 @@ struct Hello {
   founding::PeerInfo sender;  // commit 0: it holds no entry, and waits to be added
   std::vector<core::Departure> departures;
 };
+
+// Takes the bytes of an answer back to the member that has asked.
+using ReplyTo = std::function<void(std::string)>;
 
 // What all members share; outlives them.
 struct SimWorld {
@@ -56,7 +62,11 @@ struct SimWorld {
   // All other members that may answer one that starts.
   std::function<std::vector<core::NodeId>(std::size_t member)> members_beside;
   std::function<net::Closure(std::size_t member)> closure_of;  // what its handshakes say
-  bool has_users = false;                                      // commands may carry an actor
+  std::function<void(std::size_t to, std::size_t from, const std::string& question, ReplyTo)> ask;
+  std::function<bool(std::size_t member)> is_running;  // also while it mends its log
+  std::function<void(std::size_t member)> on_rejoin;   // it gives its disk up, and comes back as a new member
+  Promise& promise;
+  bool has_users = false;  // commands may carry an actor
 };
 
 // Nothing: the connection broke before an answer.
@@ -83,8 +93,7 @@ class SimMember {
     join_later();
     place_ = place;
   }
-  // Asks the others what they know of it, and takes part after that. Leaves it down when the log is refused after bit
-  // rot.
+  // Mends its log if it has to, asks the others what they know of it, and takes part after that.
   void start();
   // Unsynced writes land not at all, torn or whole; what the store has not flushed is gone.
   void crash();
@@ -92,8 +101,25 @@ class SimMember {
   void pause(base::Duration duration);
   // Its clock jumps ahead; no time passes for the other members.
   void jump_clock(base::Duration distance);
-  // While down: something of the log decays that recovery promises to notice. False: there is nothing of the kind yet.
-  bool rot_disk();
+  // At any time. `per_mille` is the place in the log or in the history. False: there is nothing to damage yet.
+  bool rot_log(std::uint64_t per_mille);
+  bool rot_store(std::uint64_t per_mille);
+  // While down.
+  bool edit_value();
+  // What its disk and its memory really hold, whatever it believes.
+  [[nodiscard]] Copies copies();
+  // No damage is left, known or not.
+  [[nodiscard]] bool is_whole() const;
+  // It would answer clients from a wrong value, which no member can prevent before the comparison has found it.
+  [[nodiscard]] bool is_edited() const { return is_edited_; }
+  [[nodiscard]] bool has_usable_store() const { return is_up() && !replica().is_store_damaged() && !is_edited_; }
+  // Its process runs, and has no replica because its log is damaged.
+  [[nodiscard]] bool is_mending_log() const { return mending_ != nullptr; }
+  [[nodiscard]] repair::Standing standing() const;
+  // For a snapshot that it sends; see repair::RepairFsm.
+  void want_proof();
+  [[nodiscard]] std::optional<bool> is_proven();
+  void on_question(std::size_t from, const std::string& bytes, ReplyTo reply_to);
   // The whole disk as a snapshot of the running machine has it; replaces an earlier copy.
   void copy_disk();
   [[nodiscard]] bool has_copy() const { return copy_ != nullptr; }
@@ -135,7 +161,7 @@ class SimMember {
   [[nodiscard]] base::Instant local_now() const;
   [[nodiscard]] bool is_paused() const { return is_paused_; }
   [[nodiscard]] bool is_up() const { return process_ != nullptr; }
-  // Its disk is gone, or its log was refused after bit rot. It never starts again.
+  // Its disk is gone, or it has given that up. It never starts again.
   [[nodiscard]] bool is_lost() const { return is_lost_; }
   [[nodiscard]] const replica::Replica& replica() const;
   [[nodiscard]] cluster::AutopilotFsm& autopilot();
@@ -150,6 +176,10 @@ class SimMember {
   struct Process;
   struct Starting;
   struct DiskCopy;
+  struct OpenedStore;
+  struct Mending;
+  using OnAnswer = std::function<void(repair::MaybeAnswer)>;
+  using OnSurveys = std::function<void(std::map<core::NodeId, repair::Survey>)>;
 
   // Runs `input` in the present run of the process, now or when its pause ends, and performs what follows from it.
   void give(std::function<void()> input);
@@ -175,7 +205,6 @@ class SimMember {
   [[nodiscard]] log::LogIdentity identity() const;
   [[nodiscard]] log::PlannerLimits limits() const;
   [[nodiscard]] core::Configuration configuration_of(const kv::Store& store) const;
-  [[nodiscard]] log::RecoveryResult try_recover_log(core::Index keep_from);
   [[nodiscard]] log::RecoveredLog recover_log(core::Index keep_from);
   [[nodiscard]] core::Testimony testimony_for(std::size_t member);
   [[nodiscard]] net::RunVerdict judge(std::size_t member, base::RunId run, bool takes_part);
@@ -189,17 +218,45 @@ class SimMember {
   // Everything appended becomes durable at once.
   void write_all(Process& process, std::uint64_t token);
   [[nodiscard]] replica::LogStatus log_status() const;
+
+  // member_damage.cpp
+  [[nodiscard]] OpenedStore open_store();
+  [[nodiscard]] OpenedStore do_without_store(std::string sentence, bool differs);
+  [[nodiscard]] std::optional<log::RecoveredLog> open_log(OpenedStore& store);
+  [[nodiscard]] std::optional<log::RecoveredLog> try_log(core::Index keep_from);
+  void begin_mending(OpenedStore store);
+  void mend_log();
+  void take_new_log(const repair::NewLog& log);
+  void note_damage(const std::string& what);
+
+  // member_repair.cpp
+  void begin_repair(std::optional<repair::DamagedStore> damaged);
+  void look_at_damage();
+  void survey_loop();
+  void repair_loop();
+  void comparison_loop();
+  void scrub();
+  void install_mended(repair::action::Install install);
+  void answer(core::NodeId asker, const repair::Question& question, std::function<void(repair::Answer)> done);
+  void ask(const repair::Ask& ask, OnAnswer on_answer);
+  void survey(const repair::Surveys& known, const std::function<repair::SurveyQuestion(core::NodeId)>& question_for,
+              OnSurveys on_surveys);
+
   void trace(const std::function<std::string()>& text) const;
 
   SimWorld& world_;
   std::size_t position_;
   std::size_t place_;
   base::Rng rng_;
+  base::Rng repair_rng_;  // a stream of its own, so that a run without damage does not depend on it
   base::Duration clock_offset_;
   std::int64_t clock_drift_ppm_ = 0;
 
   // Survives a crash.
-  log::CrashDisk disk_;
+  RottingDisk disk_;
+  std::uint64_t log_id_;
+  bool must_have_log_ = false;
+  std::string difference_;  // the note that its store differs from the majority's
   std::shared_ptr<kv::MemoryDisk> store_disk_;
   std::optional<core::TermRun> installed_;  // where the snapshot ended that the store's disk was made of
   core::Configuration founding_configuration_;
@@ -208,11 +265,15 @@ class SimMember {
   std::vector<core::Acknowledged> acknowledged_;
   SimGate gate_;
   core::Index served_;  // how far its store has come while it served clients
-  bool is_rotten_ = false;
+  bool is_edited_ = false;
+  std::optional<kv::MemoryDisk> earlier_store_;  // what a lost write brings back
+  bool is_log_suspect_ = false;                  // since its last rot, no start and no scrub has read all of it
+  base::Duration damage_news_at_{-1};            // when damage last came or was found
   bool is_lost_ = false;
 
   std::unique_ptr<DiskCopy> copy_;
-  bool is_disk_returned_ = false;       // and it has not taken part since
+  bool is_disk_returned_ = false;  // and it has not taken part since
+  std::unique_ptr<Mending> mending_;
   std::unique_ptr<Starting> starting_;  // waits for the others' answers
   std::unique_ptr<Process> process_;
   bool is_paused_ = false;

@@ -1,8 +1,7 @@
-// The member's log: the planner's writes on the crash disk, its growth, reads of old entries, recovery and rot.
+// The member's log: the planner's writes on the crash disk, its growth, reads of old entries, and recovery.
 #include <fmt/format.h>
 
 #include "replica/log_start.hpp"
-#include "sim/bit_rot.hpp"
 #include "sim/failure.hpp"
 #include "sim/member_process.hpp"
 
@@ -56,7 +55,7 @@ void SimMember::grow(log::Slot slot) {
   world_.scheduler.after(zero_fill_time, [this, slot, run = incarnation_] {
     if (run != incarnation_ || !is_up()) return;
     const bool is_refused = !is_healed_ && rng_.chance(world_.options.growth_failure_percent, 100);
-    if (!is_refused) disk_.add_slot();
+    if (!is_refused) disk_.make_slot(slot);
     give([this, slot, is_refused] {
       if (is_refused) {
         process_->planner.on_segment_add_failed(slot);
@@ -82,10 +81,16 @@ std::vector<core::Entry> SimMember::read_log(core::Index first, std::size_t byte
     const core::Index next = entries.empty() ? first : entries.back().index.next();
     const auto ref = process_->planner.locate(next);
     if (!ref) break;
-    const auto view = disk_.read(ref->slot, ref->offset_bytes, ref->length_bytes);
-    WW_ASSERT(view.has_value());
-    const auto owner = std::make_shared<const std::string>(*view);
-    auto batch = log::read_entries(*ref, identity().log_id, next, owner, *owner);
+    const auto view = disk_.actual().read(ref->slot, ref->offset_bytes, ref->length_bytes);
+    const auto owner = std::make_shared<const std::string>(view ? *view : std::string_view());
+    auto batch = view ? log::read_entries(*ref, identity().log_id, next, owner, *owner) : view.error();
+    if (!batch && disk_.has_rotted()) {
+      process_->planner.on_segment_damaged(ref->slot,
+                                           log::ByteRange{ref->offset_bytes, ref->offset_bytes + ref->length_bytes});
+      note_damage("cannot read an entry");
+      move_log_output();
+      break;
+    }
     require(batch.has_value() && !batch->empty() && batch->front().index == next,
             [&] { return fmt::format("member {} cannot read its durable entry {} back", position_ + 1, next.value); });
     for (core::Entry& entry : *batch) {
@@ -94,17 +99,14 @@ std::vector<core::Entry> SimMember::read_log(core::Index first, std::size_t byte
       entries.push_back(std::move(entry));
     }
   }
-  world_.checker.on_entries_read(position_, entries, process_->replica->store().applied_index());
+  // A follower's disk may still hold entries that it has just replaced. A leader replaces none.
+  const replica::Replica& replica = *process_->replica;
+  if (replica.is_leader()) world_.checker.on_entries_read(position_, entries, replica.store().applied_index());
   return entries;
 }
 
-log::RecoveryResult SimMember::try_recover_log(core::Index keep_from) {
-  constexpr std::size_t keep_bytes_max = 1UL << 30;
-  return log::recover(disk_, {id_of(position_), identity().cluster, keep_from, keep_bytes_max});
-}
-
 log::RecoveredLog SimMember::recover_log(core::Index keep_from) {
-  auto result = try_recover_log(keep_from);
+  auto result = log::recover(disk_.actual(), {id_of(position_), identity().cluster, keep_from, SIZE_MAX});
   if (const auto* refusal = std::get_if<log::RecoveryRefusal>(&result)) {
     throw Failure(ExitClass::correctness,
                   fmt::format("member {} refuses its own log: {}", position_ + 1, log::describe(*refusal)));
@@ -125,7 +127,7 @@ void SimMember::write_all(Process& process, std::uint64_t token) {
     for (const log::WriteOp& op : process.planner_output.writes) ids.push_back(op.id);
     for (const std::uint64_t id : ids) process.planner.on_write_done(id);
     if (process.planner_output.grow) {
-      disk_.add_slot();
+      disk_.make_slot(*process.planner_output.grow);
       process.planner.on_segment_added(*process.planner_output.grow);
     }
   }
@@ -133,23 +135,13 @@ void SimMember::write_all(Process& process, std::uint64_t token) {
 
 void SimMember::begin_log_behind_snapshot(log::RecoveredLog& recovered) {
   constexpr std::uint64_t token = 1;
-  Process process(identity(), base::Incarnation(incarnation_), limits(), recovered, disk_.slot_count());
+  Process process(identity(), base::Incarnation(incarnation_), limits(), recovered, disk_.actual().slot_count());
   log::LogAppend beginning = replica::begin_behind_snapshot(recovered, *installed_, token);
   world_.checker.on_persist(position_, {token, beginning.hard_state, installed_, {}});
   process.planner.on_append(std::move(beginning));
   write_all(process, token);
   world_.checker.on_durable(position_, token);
   recovered = recover_log(installed_->first.next());
-}
-
-bool SimMember::rot_disk() {
-  WW_ASSERT(!is_up());
-  const auto damage = rot(disk_, recover_log(core::Index(1)), rng_);
-  if (!damage) return false;
-  is_rotten_ = true;
-  trace([&] { return "has bit rot: " + *damage; });
-  world_.hash.mix_all(position_, 0xb17);
-  return true;
 }
 
 }  // namespace whitewater::sim

@@ -1,6 +1,8 @@
 // The part of a simulated member that a crash takes: planner, store, replica and the requests that wait for an answer.
-// Private to member.cpp and member_log.cpp.
+// Private to member*.cpp.
 #pragma once
+
+#include <list>
 
 #include "sim/member.hpp"
 #include "watch/hub.hpp"
@@ -28,6 +30,16 @@ struct SimMember::Process {
   replica::Replica* replica = nullptr;         // inside fsm
   cluster::AttributeTable attributes{{}, {}};  // stays empty: no place is kept by `member add` here
   std::unique_ptr<cluster::MembershipFsm> membership;
+  std::vector<std::unique_ptr<kv::Store>> replaced_stores;  // a read may still hold them
+  std::list<repair::StoreRead> store_reads;
+  std::optional<repair::RepairFsm> repair;
+  std::shared_ptr<kv::MemoryDisk> new_store_disk;  // of the copy that is under way
+  bool was_damaged = false;                        // since the replica last told a revision
+  bool awaits_surveys = false;                     // the loop of the repair does
+  base::Duration surveyed_at{0};                   // when the last whole round began
+  base::Duration copy_began_at{0};                 // when the round began that the copy has started from
+  std::vector<log::SegmentUse> unscrubbed;
+  base::Duration scrub_began_at{0};
   bool is_slice_due = false;
   bool has_applied_removal = false;  // its log has told it, not another member
   bool is_leaving = false;
@@ -37,17 +49,31 @@ struct SimMember::Process {
   std::map<replica::Ticket, std::function<void(ReadAnswer)>> reads;
 };
 
+struct SimMember::OpenedStore {
+  std::unique_ptr<kv::Store> store;  // a stand-in beside `damaged`
+  kv::MemoryBackend* backend = nullptr;
+  std::optional<repair::DamagedStore> damaged;
+  core::Index stored;
+};
+
+// A process whose log does not open.
+struct SimMember::Mending {
+  OpenedStore store;
+  std::optional<repair::Salvage> salvage{};
+  std::optional<repair::LogRepairFsm> fsm{};
+  base::Duration surveyed_at{0};
+};
+
 // What recovery has found, while the others are asked about this member.
 struct SimMember::Starting {
-  std::unique_ptr<kv::Store> store;
-  kv::MemoryBackend* backend = nullptr;
+  OpenedStore opened;
   log::RecoveredLog recovered;
   cluster::IntroductionFsm introduction;
 };
 
 // Everything that survives a crash, as it was at one moment.
 struct SimMember::DiskCopy {
-  log::CrashDisk disk;
+  RottingDisk disk;
   kv::MemoryDisk store_disk;
   std::optional<core::TermRun> installed;
   std::optional<core::MissingEntry> missing;

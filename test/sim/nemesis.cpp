@@ -30,7 +30,10 @@ void Nemesis::start() {
   repeat(o.transfer_interval_ms, &Nemesis::transfer);
   repeat(o.change_interval_ms, &Nemesis::change_members);
   if (o.autopilot != 0) repeat(o.rollout_interval_ms, &Nemesis::roll_out);
-  repeat(o.disk_return_interval_ms, &Nemesis::return_disk);
+  // An old disk needs a member that knows all, and the comparison a majority that is right.
+  if (!has_damage(o)) repeat(o.disk_return_interval_ms, &Nemesis::return_disk);
+  repeat(o.damage_interval_ms, &Nemesis::damage);
+  if (o.damage_interval_ms == 0) repeat(o.edit_interval_ms, &Nemesis::edit_value);
   repeat(o.copy_call_interval_ms, &Nemesis::call_as_copy);
 }
 
@@ -56,9 +59,8 @@ std::optional<std::size_t> Nemesis::leader() const {
 }
 
 void Nemesis::crash(std::size_t member) {
-  if (!members_[member]->is_up() || returned_) return;
+  if ((!members_[member]->is_up() && !members_[member]->is_mending_log()) || returned_) return;
   members_[member]->crash();
-  maybe_rot(member);
   restart_later(member);
 }
 
@@ -99,14 +101,32 @@ void Nemesis::return_disk() {
   restart_later(member);
 }
 
-// One disk a run, and only if the loss of its member leaves a quorum. Not in runs with changes by command, which could
-// take votes away that this quorum needs.
-void Nemesis::maybe_rot(std::size_t member) {
-  const SimOptions& o = world_.options;
-  if (is_healed_ || rotten_ || o.change_interval_ms != 0 || !rng_.chance(o.rot_crash_percent, 100)) return;
-  if (!can_lose(member) || !members_[member]->rot_disk()) return;
-  rotten_ = member;
-  ++faults_;
+// One member, or several at once and then often at the same place. A member that is alone has nobody to mend it.
+void Nemesis::damage() {
+  if (world_.checker.configuration().members().size() < 2) return;
+  const std::uint64_t set = rng_.chance(1, 2) ? 1ULL << draw_member() : rng_.in_range(1, (1ULL << members_.size()) - 1);
+  const bool is_same_place = rng_.chance(1, 3);
+  const std::uint64_t stores_percent = 50 * rng_.in_range(0, 2);
+  const std::uint64_t crash_percent = 50 * rng_.in_range(0, 2);
+  std::uint64_t per_mille = rng_.in_range(0, 1000);
+  for (std::size_t i = 0; i < members_.size(); ++i) {
+    if ((set >> i & 1) == 0 || members_[i]->is_lost()) continue;
+    if (rng_.chance(crash_percent, 100)) crash(i);
+    if (!is_same_place) per_mille = rng_.chance(1, 4) ? 1000 : rng_.in_range(0, 1000);
+    const bool is_done =
+        rng_.chance(stores_percent, 100) ? members_[i]->rot_store(per_mille) : members_[i]->rot_log(per_mille);
+    damages_ += is_done ? 1 : 0;
+  }
+}
+
+// Now and then a second member, so that no majority may be left.
+void Nemesis::edit_value() {
+  const auto edited = std::ranges::count_if(members_, [](const auto& member) { return member->is_edited(); });
+  const std::size_t member = draw_member();
+  if (edited > (rng_.chance(1, 8) ? 1 : 0) || !members_[member]->is_up()) return;
+  if (world_.checker.configuration().members().size() < 2) return;
+  crash(member);
+  damages_ += members_[member]->edit_value() ? 1 : 0;
 }
 
 std::uint64_t Nemesis::lost() const {
@@ -118,13 +138,8 @@ void Nemesis::restart_later(std::size_t member) {
   const base::Duration delay = base::microseconds(rng_.in_range(1, world_.options.restart_ms_max * 1000));
   world_.scheduler.after(delay, [this, member] {
     if (members_[member]->is_up() || members_[member]->is_lost()) return;
-    start_member(member);
+    members_[member]->start();
   });
-}
-
-void Nemesis::start_member(std::size_t member) {
-  members_[member]->start();
-  if (members_[member]->is_lost()) replace_disk(member);
 }
 
 void Nemesis::on_up(std::size_t member) {
@@ -247,7 +262,7 @@ std::size_t Nemesis::holder_of(std::size_t place) const {
 bool Nemesis::can_lose(std::size_t member) const {
   return world_.checker.can_go_on([&](core::NodeId id) {
     const std::size_t position = id.value - 1;
-    return position != member && position != rotten_ && !members_[position]->is_lost() &&
+    return position != member && members_[position]->is_whole() && !members_[position]->is_lost() &&
            !members_[position]->lacks_entries();
   });
 }
@@ -350,14 +365,24 @@ void Nemesis::end_removed(std::size_t member) {
     if (is_checker_behind && world_.checker.configuration().is_voter(SimMember::id_of(member))) return;
     world_.checker.on_removed(member);
     members_[member]->lose_disk();
-    if (holder_of(members_[member]->place()) != member) return;
-    if (!has_new_disk() && members_.size() < members_max) {
-      members_.push_back(std::make_unique<SimMember>(world_, members_.size(), base::Rng(rng_.next())));
-      world_.checker.add_member();
-      if (is_healed_) members_.back()->heal();
-    }
-    replace_disk(member);
+    join_anew(member);
   });
+}
+
+// Without an autopilot nobody would take the new member in.
+void Nemesis::rejoin(std::size_t member) {
+  members_[member]->lose_disk();
+  if (world_.options.autopilot != 0) join_anew(member);
+}
+
+void Nemesis::join_anew(std::size_t lost) {
+  if (holder_of(members_[lost]->place()) != lost) return;
+  if (!has_new_disk() && members_.size() < members_max) {
+    members_.push_back(std::make_unique<SimMember>(world_, members_.size(), base::Rng(rng_.next())));
+    world_.checker.add_member();
+    if (is_healed_) members_.back()->heal();
+  }
+  replace_disk(lost);
 }
 
 void Nemesis::heal() {
@@ -368,7 +393,7 @@ void Nemesis::heal() {
     members_[i]->heal();
     const bool is_bootstrapping = members_[i]->incarnation() == 0;
     if (members_[i]->is_up() || members_[i]->is_lost() || is_bootstrapping) continue;
-    start_member(i);
+    members_[i]->start();
   }
 }
 

@@ -22,9 +22,12 @@ class Nemesis {
   void on_up(std::size_t member);
   // It has learned that it was removed. It ends, and joins again with an empty disk as a new member.
   void end_removed(std::size_t member);
+  // The same for a member that has lost its vote.
+  void rejoin(std::size_t member);
   // All members at once, as a power cut does; each comes back on its own time.
   void crash_all();
   [[nodiscard]] std::uint64_t faults() const { return faults_; }
+  [[nodiscard]] std::uint64_t damages() const { return damages_; }
   // Members that lost their disk.
   [[nodiscard]] std::uint64_t lost() const;
   // Another member has the place of this one, with another disk.
@@ -44,8 +47,9 @@ class Nemesis {
   void crash_one();
   void crash_leader();
   void restart_later(std::size_t member);
-  void start_member(std::size_t member);
-  void maybe_rot(std::size_t member);
+  void damage();
+  void edit_value();
+  void join_anew(std::size_t lost);
   void partition();
   void pause_one();
   void slow_one_disk();
@@ -74,13 +78,13 @@ class Nemesis {
   std::vector<std::unique_ptr<SimMember>>& members_;
   base::Rng rng_;
   bool is_healed_ = false;
-  std::optional<std::size_t> rotten_;
   bool is_rolling_out_ = false;
   std::optional<std::size_t> leaving_;  // it has said good-bye, and must not go on without a restart
   std::size_t disks_replaced_ = 0;
   std::uint64_t copies_started_ = 0;
   std::optional<std::size_t> returned_;  // its disk went back, and it has not been told yet
   std::uint64_t faults_ = 0;
+  std::uint64_t damages_ = 0;
 };
 
 }  // namespace whitewater::sim

@@ -66,7 +66,6 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(crash_leader_interval_ms);
   WW_OPTION(crash_all_interval_ms);
   WW_OPTION(crash_voting_percent);
-  WW_OPTION(rot_crash_percent);
   WW_OPTION(restart_ms_max);
   WW_OPTION(partition_interval_ms);
   WW_OPTION(one_way_percent);
@@ -85,6 +84,10 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(growth_failure_percent);
   WW_OPTION(disk_return_interval_ms);
   WW_OPTION(copy_call_interval_ms);
+  WW_OPTION(damage_interval_ms);
+  WW_OPTION(edit_interval_ms);
+  WW_OPTION(compares);
+  WW_OPTION(lacks_room);
   WW_OPTION(clients);
   WW_OPTION(keys);
   WW_OPTION(think_ms_max);
@@ -214,7 +217,7 @@ void draw_autopilot(base::Rng& rng, SimOptions& o) {
 // Drawn last, so that the knobs above are what they were for each seed.
 void draw_later_additions(base::Rng& rng, SimOptions& o) {
   o.past_get_percent = maybe(rng, 50, 5, 50);
-  o.rot_crash_percent = maybe(rng, 15, 10, 100);
+  o.damage_interval_ms = 30 * maybe(rng, 15, 10, 100);
   o.clock_jump_interval_ms = maybe(rng, 25, 50, 1500);
   o.clock_jump_ms_max = one_of(rng, {1, 200, 5000});
   draw_autopilot(rng, o);
@@ -233,6 +236,9 @@ void draw_later_additions(base::Rng& rng, SimOptions& o) {
   o.commit_notice_ms = one_of(rng, {0, 2, 20});
   o.read_patience_ms = one_of(rng, {0, 3, 30});
   o.store_delay_ms = one_of(rng, {0, 10, 100});
+  if (o.damage_interval_ms == 0) o.edit_interval_ms = maybe(rng, 5, 300, 3000);
+  o.compares = maybe(rng, 8, 1, 1);
+  o.lacks_room = maybe(rng, 20, 1, 1);
 }
 
 }  // namespace

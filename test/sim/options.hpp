@@ -84,8 +84,6 @@ struct SimOptions {
   std::uint64_t crash_all_interval_ms = 0;
   std::uint64_t crash_voting_percent =
       0;  // of the writes of a term or vote, a crash follows before or soon after the end
-  // Of the crashes, until one has left bits that rotted: a member that refuses its log is gone for good.
-  std::uint64_t rot_crash_percent = 0;
   std::uint64_t restart_ms_max = 300;
   std::uint64_t partition_interval_ms = 0;
   std::uint64_t one_way_percent = 0;  // of the partitions
@@ -104,6 +102,12 @@ struct SimOptions {
   std::uint64_t growth_failure_percent = 0;   // of the new log segments, the disk refuses
   std::uint64_t disk_return_interval_ms = 0;  // a member starts from an earlier copy of its disk
   std::uint64_t copy_call_interval_ms = 0;    // a process with a copy of a disk calls one of the members
+  std::uint64_t damage_interval_ms = 0;       // logs and stores rot, of one member or of several at once
+  std::uint64_t edit_interval_ms = 0;         // a stopped member gets a wrong value with right checksums
+
+  // Repair
+  std::uint64_t compares = 0;    // 1: the members scrub and compare also in a run without damage
+  std::uint64_t lacks_room = 0;  // 1: no volume has room for two stores
 
   // Clients
   std::uint64_t clients = 5;
@@ -122,6 +126,11 @@ struct SimOptions {
   std::uint64_t lease_trial = 0;             // a value of LeaseFaults
   std::uint64_t access_interval_ms = 0;      // between two changes of users, permissions or the need for peer TLS
 };
+
+[[nodiscard]] inline bool has_damage(const SimOptions& o) {
+  return o.damage_interval_ms != 0 || o.edit_interval_ms != 0;
+}
+[[nodiscard]] inline bool has_repair(const SimOptions& o) { return has_damage(o) || o.compares != 0; }
 
 // The number of places. A member has a place as a pod of a StatefulSet has its ordinal.
 [[nodiscard]] inline std::size_t place_count(const SimOptions& o) { return o.members + o.spares; }

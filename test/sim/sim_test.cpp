@@ -13,6 +13,7 @@ SimOptions options_as_found(std::uint64_t seed) {
   SimOptions options = draw_options(seed);
   options.slice_units = 0;
   options.access_interval_ms = 0;
+  options.damage_interval_ms = options.edit_interval_ms = options.compares = 0;
   return options;
 }
 
@@ -162,19 +163,21 @@ TEST_CASE("with leases no client reads stale data when clocks jump while the lea
   }
 }
 
-TEST_CASE("a member whose disk rots stays down or has everything, and the others go on") {
-  std::uint64_t lost = 0;
-  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+TEST_CASE("damaged members mend themselves, and the cluster stops only where something is whole nowhere") {
+  std::uint64_t repairs = 0;
+  std::uint64_t stopped = 0;
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     SimOptions options = quiet_options(seed);
-    options.crash_interval_ms = 200;
-    options.rot_crash_percent = 100;
+    options.damage_interval_ms = 300;
     const SimResult result = run_seed(options);
     INFO("seed " << seed << ": " << result.message);
     CHECK(result.kind == ExitClass::ok);
-    CHECK(result.lost <= 1);
-    lost += result.lost;
+    repairs += result.repairs;
+    stopped += result.is_stopped ? 1 : 0;
   }
-  CHECK(lost >= 8);
+  CHECK(repairs >= 40);
+  CHECK(stopped >= 1);
+  CHECK(stopped <= 15);
 }
 
 TEST_CASE("a member whose disk returns to before its first entry asks the others before it votes") {

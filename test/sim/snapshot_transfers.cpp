@@ -72,19 +72,35 @@ bool SnapshotTransfers::advance(Key key, Transfer& transfer) {
   if (!transfer.reader && !open(key, transfer)) return true;
   if (!transfer.writer || transfer.to_run != members_[to]->incarnation()) return offer(key, transfer);
   if (transfer.is_finishing) return finish(key, transfer);
-  if (auto chunk = transfer.reader->next_chunk(chunk_bytes)) {
+  std::optional<kv::SnapshotChunk> chunk;
+  try {
+    chunk = transfer.reader->next_chunk(chunk_bytes);
+  } catch (const kv::StoreDamage&) {
+    return begin_again(transfer);
+  }
+  if (chunk) {
     const auto taken = transfer.writer->add_chunk(chunk->bytes);
     require(taken.has_value(), [&] { return "a snapshot's chunk is refused: " + taken.error().message(); });
     return true;
   }
+  const std::optional<bool> is_proven = members_[from]->is_proven();
+  if (is_proven != true) return !is_proven || begin_again(transfer);
   const auto begun = transfer.writer->begin_finish(*transfer.reader->total());
   require(begun.has_value(), [&] { return "a snapshot's end is refused: " + begun.error().message(); });
   transfer.is_finishing = true;
   return true;
 }
 
+bool SnapshotTransfers::begin_again(Transfer& transfer) {
+  transfer.reader.reset();
+  transfer.writer.reset();
+  return true;
+}
+
 bool SnapshotTransfers::open(Key key, Transfer& transfer) {
   SimMember& leader = *members_[key.first];
+  leader.want_proof();
+  if (leader.is_proven() == false) return false;
   auto reader = leader.replica().store().open_snapshot();
   const core::Index index = reader->header().meta.applied;
   const auto term = leader.replica().node().log().term_at(index);

@@ -35,6 +35,7 @@ class SnapshotTransfers {
   void step_later(Key key, const Transfer& transfer);
   // Whether there is something to wait for.
   [[nodiscard]] bool advance(Key key, Transfer& transfer);
+  [[nodiscard]] static bool begin_again(Transfer& transfer);
   [[nodiscard]] bool open(Key key, Transfer& transfer);
   [[nodiscard]] bool offer(Key key, Transfer& transfer);
   [[nodiscard]] bool finish(Key key, Transfer& transfer);

@@ -72,6 +72,15 @@ void Watchers::on_process_gone(std::size_t member) {
 
 void Watchers::tick(Watcher& watcher) {
   world_.scheduler.after(base::microseconds(rng_.in_range(1, tick_us_max)), [this, &watcher] { tick(watcher); });
+  try {
+    follow(watcher);
+  } catch (const kv::StoreDamage&) {
+    watcher.stream.reset();
+  }
+}
+
+void Watchers::follow(Watcher& watcher) {
+  if (watcher.stream && !members_[watcher.member]->has_usable_store()) watcher.stream.reset();
   if (!watcher.stream || rng_.chance(1, 100)) connect(watcher);
   if (!watcher.stream || members_[watcher.member]->is_paused()) return;
   watch::Hub& hub = members_[watcher.member]->hub();
@@ -90,7 +99,7 @@ void Watchers::connect(Watcher& watcher) {
   watcher.member =
       kept_to_.empty() ? rng_.in_range(0, members_.size() - 1) : kept_to_[rng_.in_range(0, kept_to_.size() - 1)];
   SimMember& member = *members_[watcher.member];
-  if (!member.is_up() || member.is_paused()) return;
+  if (!member.has_usable_store() || member.is_paused()) return;
   watcher.stream = std::make_unique<watch::ClientWatches>(member.hub(), watch::ClientOptions{}, [] {});
   for (std::size_t i = 0; i < watcher.watches.size(); ++i) {
     api::WatchCreateRequest request;

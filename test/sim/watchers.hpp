@@ -38,6 +38,7 @@ class Watchers {
   struct Watcher;
 
   void tick(Watcher& watcher);
+  void follow(Watcher& watcher);
   void connect(Watcher& watcher);
   void take(Watcher& watcher, const watch::Outgoing& outgoing);
   void take_events(Watcher& watcher, Watch& watch, const watch::Outgoing& outgoing);
