@@ -19,7 +19,7 @@ MAY_INCLUDE = {
     "kv/rocksdb": {"base", "kv"},
     "backup": {"base", "kv"},
     "replica": {"base", "core", "kv", "log"},
-    "repair": {"base"},
+    "repair": {"base", "core", "kv", "log", "replica"},
     "net": {"base"},
     "net/backend": {"net"},
     "net/http": {"base", "net"},
@@ -55,7 +55,8 @@ MAY_INCLUDE = {
     "server/frontend": {"base", "discovery/dns", "gateway/grpc", "gateway/http", "net", "net/http", "net/http2", "net/peer", "options", "server",
                         "service", "service/remote", "status"},
     "server/peering": {"api", "backup", "base", "cluster", "core", "discovery", "discovery/kubernetes", "kv", "net", "net/http", "net/peer",
-                       "options", "replica", "runtime", "server", "server/status", "status"},
+                       "options", "replica", "runtime", "server", "server/repair", "server/status", "status"},
+    "server/repair": {"base", "kv/rocksdb", "log", "net", "net/peer", "repair", "runtime", "server", "server/peering"},
     "server/status": {"base", "discovery", "founding", "kv", "log", "net", "net/http", "net/peer", "repair", "replica", "runtime", "server",
                       "server/peering", "service", "status"},
 }

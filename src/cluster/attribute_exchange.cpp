@@ -22,6 +22,13 @@ std::vector<MemberAttributes> stored_attributes(const runtime::Identity& identit
   return decode_attributes_file(identity.cluster(), runtime::read_whole(path, attributes_bytes_max));
 }
 
+base::NodeId stored_id(const std::string& data_dir, base::ClusterId cluster, std::string_view name) {
+  const auto rows =
+      decode_attributes_file(cluster, runtime::read_whole(data_dir + "/" + attributes_name, attributes_bytes_max));
+  const auto row = std::ranges::find(rows, name, &MemberAttributes::name);
+  return row == rows.end() ? base::NodeId{} : row->id;
+}
+
 AttributeExchange::AttributeExchange(net::Executor executor, const MemberAttributes& own,
                                      const runtime::Identity& identity, runtime::ReplicaLoop& replica,
                                      runtime::Peers& peers, MemberTransport& transport)
@@ -118,11 +125,18 @@ void AttributeExchange::merge(const std::vector<MemberAttributes>& told) {
   store();
 }
 
+std::vector<runtime::SmallFile> AttributeExchange::files() const {
+  if (stored_bytes_.empty()) return {};
+  return {{attributes_name, stored_bytes_}};
+}
+
 void AttributeExchange::store() {
   if (stored_generation_ == generation_ || net::now() < store_again_at_) return;
   try {
-    runtime::write_whole(identity_.directory().path(), attributes_name,
-                         encode_attributes_file(identity_.cluster(), table_.all()));
+    std::string bytes = encode_attributes_file(identity_.cluster(), table_.all());
+    stored_bytes_.clear();
+    runtime::write_whole(identity_.directory().path(), attributes_name, bytes);
+    stored_bytes_ = std::move(bytes);
     stored_generation_ = generation_;
   } catch (const base::FatalError&) {
     // A full volume must not end the member for this: the others have the same table.

@@ -17,6 +17,8 @@ namespace whitewater::cluster {
 
 // As the last run left them.
 [[nodiscard]] std::vector<MemberAttributes> stored_attributes(const runtime::Identity& identity);
+// For a directory that has lost its identity: the id under which the attributes know this name, or zero.
+[[nodiscard]] base::NodeId stored_id(const std::string& data_dir, base::ClusterId cluster, std::string_view name);
 
 class AttributeExchange {
  public:
@@ -35,6 +37,8 @@ class AttributeExchange {
   // Every connected member has been asked since the last change.
   [[nodiscard]] bool is_settled() const;
   [[nodiscard]] const AttributeTable& table() const { return table_; }
+  // The table's file, as this run has last written it.
+  [[nodiscard]] std::vector<runtime::SmallFile> files() const;
 
  private:
   // A swap is due when either part has changed.
@@ -62,6 +66,7 @@ class AttributeExchange {
   AttributeTable table_;
   std::uint64_t generation_ = 1;
   std::uint64_t stored_generation_ = 0;
+  std::string stored_bytes_;
   base::Instant store_again_at_;
   std::map<base::NodeId, base::Instant> publishing_;  // sent until then, even if they are in no configuration
   std::map<base::NodeId, Partner> partners_;

@@ -231,15 +231,14 @@ void DataDir::load_or_create(const DataDirOptions& options) {
     throw FatalError(ExitCode::disk, "cannot sync " + path + ": " + std::strerror(errno));
   std::string file(meta_file_bytes, '\0');
   const auto got = ::pread(meta_file_.get(), file.data(), file.size(), 0);
+  if (got < 0 && errno == EIO) return lose_identity(options, "the device cannot read " + path, "");
   if (got < 0) throw FatalError(ExitCode::disk, "cannot read " + path + ": " + std::strerror(errno));
   file.resize(static_cast<std::size_t>(got));
   const auto choice = choose_meta(file);
   if (choice.has_error() && choice.error() == base::Errc::unsupported_version) {
     throw FatalError(ExitCode::newer_format, path + " was written by a newer version. Start that version again");
   }
-  if (choice.has_error() || !choice->record) {
-    throw FatalError(ExitCode::corrupt, path + " is damaged in both copies. " + base::replace_disk_advice);
-  }
+  if (choice.has_error() || !choice->record) return lose_identity(options, path + " is damaged in both copies", "");
   meta_ = *choice->record;
   if (choice->needs_rewrite) warnings_.push_back("one copy of " + path + " was damaged or behind and is written again");
   if (!options.pod_name.empty() && !meta_.pod_name.empty() && meta_.pod_name != options.pod_name) {
@@ -259,14 +258,39 @@ void DataDir::load_or_create(const DataDirOptions& options) {
   store(record);
 }
 
-// A new record takes three steps: 1. the whole record under another name, synced; 2. its rename; 3. the directory,
-// synced. After a stop before step 2 the directory has neither a record nor a log. The next start makes a new record
+void DataDir::lose_identity(const DataDirOptions& options, std::string damage, const std::string& advice) {
+  if (!options.may_lack_identity)
+    throw FatalError(ExitCode::corrupt, damage + ". " + advice + base::replace_disk_advice);
+  identity_damage_ = std::move(damage);
+  meta_.pod_name = options.pod_name;
+}
+
+void DataDir::assume_identity(base::NodeId node, base::ClusterId cluster, base::Incarnation incarnation) {
+  WW_ASSERT(!identity_damage_.empty());
+  meta_ = {.generation = 1,
+           .cluster = cluster,
+           .node = node,
+           .incarnation = incarnation,
+           .state = MetaState::member,
+           .pod_name = meta_.pod_name};
+}
+
+std::string DataDir::record_file() const { return encode(meta_) + encode(meta_); }
+
+void DataDir::recreate() {
+  make_directory();
+  if (::access((path_ + lock_name).c_str(), F_OK) != 0) take_lock();
+  write_new_record();
+  identity_damage_.clear();
+}
+
+// After a stop before the record is there, the directory has neither a record nor a log. The next start makes a new record
 // with another node id; no other member has heard of the first one.
 void DataDir::create_record(const DataDirOptions& options) {
-  if (holds_segments(log_dir())) {
-    throw FatalError(ExitCode::corrupt, log_dir() + " holds a log, and " + path_ +
-                                            " no identity record. Mount the right volume, if there is one. " +
-                                            base::replace_disk_advice);
+  if (holds_segments(log_dir()) || options.holds_store) {
+    const std::string held =
+        holds_segments(log_dir()) ? log_dir() + " holds a log, and " + path_ : path_ + " holds a store, and";
+    return lose_identity(options, held + " no identity record", "Mount the right volume, if there is one. ");
   }
   is_new_ = true;
   std::uint64_t id = 0;
@@ -277,11 +301,16 @@ void DataDir::create_record(const DataDirOptions& options) {
   meta_.node = base::NodeId(id);
   meta_.incarnation = base::Incarnation(1);
   meta_.pod_name = options.pod_name;
+  write_new_record();
+}
+
+// Three steps: 1. the whole record under another name, synced; 2. its rename; 3. the directory, synced.
+void DataDir::write_new_record() {
   const std::string path = path_ + meta_name;
   const std::string unfinished = path + ".new";
   meta_file_ = UniqueFd(::open(unfinished.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   if (!meta_file_.is_open()) refuse("cannot write to the data directory", path_, errno);
-  const std::string copies = encode(meta_) + encode(meta_);
+  const std::string copies = record_file();
   if (::pwrite(meta_file_.get(), copies.data(), copies.size(), 0) != static_cast<ssize_t>(copies.size())) {
     refuse("cannot write to the data directory", path_, errno);
   }
@@ -333,6 +362,7 @@ void DataDir::begin_anew_as(base::NodeId node) {
 }
 
 void DataDir::write_record(MetaRecord record) {
+  WW_ASSERT_MSG(identity_damage_.empty(), "an identity that is only assumed stays off the disk");
   record.generation = meta_.generation + 1;
   const std::string copy = encode(record);
   // The second copy is touched only when the first is safe.

@@ -20,6 +20,8 @@ struct DataDirOptions {
   std::string pod_name;                  // written into a new record; a directory of another name is refused
   bool allow_unsafe_filesystem = false;  // network file systems, and programs that may not keep synced data
   bool allow_other_name = false;         // take over a directory whose record has another pod name
+  bool may_lack_identity = false;        // a lost record is no error: see identity_damage()
+  bool holds_store = false;              // of a member, so that a missing record is lost even without a log
 };
 
 // Whether overwriting the log's files needs new space: a copy-on-write file system, unless they are exempt from it (on
@@ -35,6 +37,8 @@ class DataDir {
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] std::string log_dir() const { return path_ + "/log"; }
   [[nodiscard]] const MetaRecord& meta() const { return meta_; }
+  // What has become of the record, if it is lost. Nothing is written then, and meta() is empty until assume_identity().
+  [[nodiscard]] const std::string& identity_damage() const { return identity_damage_; }
   [[nodiscard]] bool is_new() const { return is_new_; }
   // The file system of path(); that of log_dir() where only that one loses its data. filesystem_path() says which.
   [[nodiscard]] const FilesystemKind& filesystem() const { return filesystem_; }
@@ -59,8 +63,16 @@ class DataDir {
   void become(base::NodeId node, base::ClusterId cluster);
   // Makes a fresh member with this id of one whose log holds no entry. The log must be closed.
   void begin_anew_as(base::NodeId node);
+  // In memory only: the member whose record is lost, as the other files show it.
+  void assume_identity(base::NodeId node, base::ClusterId cluster, base::Incarnation incarnation);
+  // What the file `identity` holds.
+  [[nodiscard]] std::string record_file() const;
+  // Makes the directory, the lock and the record anew, from memory. Durable when it returns.
+  void recreate();
 
  private:
+  void lose_identity(const DataDirOptions& options, std::string damage, const std::string& advice);
+  void write_new_record();
   void write_record(MetaRecord record);
   DataDir() = default;
   void make_directory();
@@ -78,6 +90,7 @@ class DataDir {
   UniqueFd lock_;
   UniqueFd meta_file_;
   MetaRecord meta_;
+  std::string identity_damage_;
   bool is_new_ = false;
   bool has_direct_io_ = false;
   FilesystemKind filesystem_;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "net/timeout.hpp"
 
 namespace whitewater::net {
 
@@ -36,6 +37,14 @@ void Event::notify() {
 
 void Event::resume_now() {
   if (waiter_) std::exchange(waiter_, Handler())(error_code());
+}
+
+Awaitable<void> Event::wait_for(base::Duration limit) {
+  const auto notified = [](Event* event) -> Awaitable<base::Result<void>> {
+    co_await event->wait();
+    co_return base::Result<void>();
+  };
+  (void)co_await with_timeout(notified(this), limit);
 }
 
 Awaitable<void> Event::wait() {

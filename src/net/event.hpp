@@ -8,6 +8,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/time.hpp"
 #include "net/reactor.hpp"
 
 namespace whitewater::net {
@@ -34,6 +35,8 @@ class Event {
   void resume_now();
   // At most one waiter at a time. Throws operation_aborted when the waiting coroutine is cancelled.
   Awaitable<void> wait();
+  // The same, for at most `limit`.
+  Awaitable<void> wait_for(base::Duration limit);
   // Like wait(), but takes no notice of an earlier notification, and so needs no coroutine of its own. To be awaited at once.
   [[nodiscard]] auto next() {
     is_notified_ = false;

@@ -12,8 +12,10 @@ namespace whitewater::net {
 
 class WorkerThread {
  public:
+  enum class Priority : std::uint8_t { normal, low };  // low: requests go first where cores are short
+
   // `name` is what `top -H` shows: a literal of at most 15 characters.
-  explicit WorkerThread(const char* name) : name_(name) {}
+  explicit WorkerThread(const char* name, Priority priority = Priority::normal) : name_(name), priority_(priority) {}
   // Waits for the work that it was given. So declare it after everything that the work refers to.
   ~WorkerThread();
   WorkerThread(const WorkerThread&) = delete;
@@ -24,6 +26,7 @@ class WorkerThread {
 
  private:
   const char* name_;
+  Priority priority_;
   std::optional<asio::thread_pool> thread_;
 };
 

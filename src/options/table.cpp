@@ -224,8 +224,8 @@ std::vector<OptionRow> make_table() {
        "after so many repairs within 24 hours the disk counts as worn, and the next damage is not mended", 1, 1000,
        none, live},
       {"scrub_rate_bytes", "WHITEWATER_SCRUB_RATE_BYTES", "Damage", &O::scrub_rate_bytes, "1MiB",
-       "bytes a second that the scrub reads from the disk, and as many for the comparison with other members; 0: both "
-       "run only on `whitewater check`",
+       "bytes a second that the scrub reads from the disk, and as many for the comparison with other members; 0: only "
+       "`whitewater check`, a backup or a new member starts them",
        0, 1024 * gib, bytes, live},
       {"scrub_interval_ms", "WHITEWATER_SCRUB_INTERVAL_MS", "Damage", &O::scrub_interval_ms, "86400000",
        "a whole scrub and a whole comparison end at least this often: they read faster than scrub_rate_bytes if need be",

@@ -5,14 +5,16 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <filesystem>
 #include <iterator>
 
 #include "base/advice.hpp"
 #include "base/assert.hpp"
+#include "base/codec.hpp"
 #include "base/error.hpp"
-#include "runtime/whole_file.hpp"
+#include "runtime/store_slots.hpp"
 
 namespace whitewater::runtime {
 namespace {
@@ -54,6 +56,12 @@ constexpr const char* founded_at_name = "founded_at";
 // The id of the cluster that this member founded with restored data. Earlier versions read no more in `founded_at`.
 constexpr const char* restored_name = "restored";
 
+constexpr const char* attributes_name = "attributes";  // begins with the cluster's id
+// "keep" or "delete", a blank, and the damage. It is moved to the old data last.
+constexpr const char* rejoining_name = "rejoining";
+constexpr const char* old_member_name = "damaged";
+constexpr std::string_view keep_word = "keep ";
+
 std::string founders_name(std::uint64_t set_hash) { return "founders-" + base::to_hex(set_hash); }
 
 // When the cluster was founded, in seconds since 1970, behind the cluster's id: the folder may have belonged to another
@@ -83,11 +91,25 @@ bool may_rejoin(const log::DataDir& directory, const Rejoin& rejoin) {
   return rejoin.pod_uid.empty() || read_bounded(directory.path(), removed_in_name) != rejoin.pod_uid;
 }
 
+bool is_anything(std::string_view /*name*/) { return true; }
+
+// What belongs to one member. It is deleted later, so nothing of an operator's is among it.
+bool is_of_member(std::string_view name) {
+  constexpr std::array names{"identity",   "log",     "store", "membership.jsonl", "attributes",   "ran_in",
+                             "removed_in", "place",   "copy",  "missing",          "acknowledged", "founded_at",
+                             "restored",   "differs", "scrub", "guarded"};
+  constexpr std::array beginnings{"store-", "store.", "founders-", "segment-"};
+  return std::ranges::find(names, name) != names.end() ||
+         std::ranges::any_of(beginnings, [&](std::string_view one) { return name.starts_with(one); });
+}
+
 // Moves the content of a folder to `archive` in it. A log that is the mount point of its own volume cannot be moved:
 // its content goes to `archive` there.
-void set_aside(const std::filesystem::path& folder, const std::string& archive) {
+void set_aside(const std::filesystem::path& folder, const std::string& archive, bool (*is_moved)(std::string_view)) {
   namespace fs = std::filesystem;
-  const auto is_archive = [](const fs::path& path) { return path.filename().string().starts_with("removed-"); };
+  const auto is_archive = [](const fs::path& path) {
+    return path.filename().string().starts_with("removed-") || path.filename() == old_member_name;
+  };
   const fs::path target = folder / archive;
   std::error_code error;
   fs::create_directory(target, error);
@@ -99,9 +121,10 @@ void set_aside(const std::filesystem::path& folder, const std::string& archive) 
   });
   for (const fs::path& path : entries) {
     if (path.filename() == "lock" || path.filename() == "lost+found" || is_archive(path)) continue;
+    if (!is_moved(path.filename().string())) continue;
     fs::rename(path, target / path.filename(), error);
     if (error == std::errc::device_or_resource_busy) {
-      set_aside(path, archive);
+      set_aside(path, archive, is_moved);
     } else if (error) {
       throw FatalError(ExitCode::disk,
                        "cannot move " + path.string() + " to " + target.string() + ": " + error.message());
@@ -114,9 +137,48 @@ void set_aside(const std::filesystem::path& folder, const std::string& archive) 
   }
 }
 
+void finish_giving_up(const std::string& data_dir, bool keeps_old_data) {
+  set_aside(data_dir, old_member_name, is_of_member);
+  const std::string archive = data_dir + "/" + old_member_name;
+  if (!keeps_old_data) forget_old_member(data_dir);
+  std::error_code error;
+  std::filesystem::create_directory(archive, error);
+  std::filesystem::rename(data_dir + "/" + rejoining_name, archive + "/" + rejoining_name, error);
+  if (error) throw FatalError(ExitCode::disk, "cannot move a file to " + archive + ": " + error.message());
+  sync_directory(data_dir);
+}
+
 }  // namespace
 
-log::DataDir open_data_dir(const log::DataDirOptions& options, const Rejoin& rejoin, base::LogSink& sink) {
+void give_up_identity(const std::string& data_dir, const std::string& damage, bool keeps_old_data) {
+  forget_old_member(data_dir);
+  write_whole(data_dir, rejoining_name, std::string(keeps_old_data ? keep_word : "delete ") + damage);
+}
+
+std::string damage_of_old_member(const std::string& data_dir) {
+  const std::string text = read_bounded(data_dir + "/" + old_member_name, rejoining_name);
+  return text.substr(std::min(text.find(' ') + 1, text.size()));
+}
+
+void forget_old_member(const std::string& data_dir) {
+  std::error_code ignored;  // the next start tries again
+  std::filesystem::remove_all(data_dir + "/log/" + old_member_name, ignored);
+  std::filesystem::remove_all(data_dir + "/" + old_member_name, ignored);
+}
+
+base::ClusterId noted_cluster(const std::string& data_dir) {
+  const std::string bytes = read_bounded(data_dir, attributes_name);
+  return base::ClusterId(base::ByteReader(bytes).u64());
+}
+
+log::DataDir open_data_dir(log::DataDirOptions options, const Rejoin& rejoin, base::LogSink& sink) {
+  options.holds_store = StoreSlots::holds_store(options.path) && !noted_cluster(options.path).is_zero();
+  if (const std::string plan = read_bounded(options.path, rejoining_name); !plan.empty()) {
+    options.may_lack_identity = true;
+    const log::DataDir locked = log::DataDir::open(options);
+    finish_giving_up(locked.path(), plan.starts_with(keep_word));
+    options.holds_store = false;
+  }
   {
     log::DataDir directory = log::DataDir::open(options);
     // Removed and without a cluster id: its cluster was gone before it added this member. It holds no data, so it may
@@ -130,7 +192,8 @@ log::DataDir open_data_dir(const log::DataDirOptions& options, const Rejoin& rej
                   ? "the cluster that this member waited for is gone, so it begins anew"
                   : "this member was removed from its cluster and begins anew (rejoin_removed); what it held is kept",
               {{"folder", directory.path() + "/" + archive}});
-    set_aside(directory.path(), archive);
+    set_aside(directory.path(), archive, is_anything);
+    options.holds_store = false;
   }
   return log::DataDir::open(options);
 }
@@ -153,6 +216,12 @@ Identity::Identity(log::DataDir directory) : directory_(std::move(directory)) {
     throw FatalError(ExitCode::corrupt, "the set of founders that this member promised (" + path +
                                             ") is missing or damaged. " + base::replace_disk_advice);
   }
+}
+
+std::vector<SmallFile> Identity::files() const {
+  std::vector<SmallFile> files{{"lock", ""}, {"identity", directory_.record_file()}};
+  if (bootstrap_.founded_at != 0) files.push_back({founded_at_name, founded_at_text(bootstrap_)});
+  return files;
 }
 
 std::string Identity::founders_path(std::uint64_t set_hash) const {

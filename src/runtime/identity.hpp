@@ -9,6 +9,7 @@
 #include "base/log_line.hpp"
 #include "founding/meta_store.hpp"
 #include "log/data_dir.hpp"
+#include "runtime/whole_file.hpp"
 
 namespace whitewater::runtime {
 
@@ -22,8 +23,19 @@ struct Rejoin {
 
 // Opens the data directory. One whose member was removed from its cluster is set aside when it may rejoin, and in any
 // case one whose cluster ended before it was taken in (removed, of no cluster): what it holds goes to
-// removed-<node id>/ in it, and the member begins anew. Throws FatalError as DataDir::open.
-[[nodiscard]] log::DataDir open_data_dir(const log::DataDirOptions& options, const Rejoin& rejoin, base::LogSink& sink);
+// removed-<node id>/ in it, and the member begins anew. So it does after give_up_identity(). Throws FatalError as
+// DataDir::open.
+[[nodiscard]] log::DataDir open_data_dir(log::DataDirOptions options, const Rejoin& rejoin, base::LogSink& sink);
+
+// For a member that has lost its vote or its identity: from the next opening on, the directory is that of a new member. The
+// old data is set aside in it, or deleted.
+void give_up_identity(const std::string& data_dir, const std::string& damage, bool keeps_old_data);
+// The damage of the member whose place this one has taken, until forget_old_member(); else empty.
+[[nodiscard]] std::string damage_of_old_member(const std::string& data_dir);
+// Deletes what was set aside. Any thread.
+void forget_old_member(const std::string& data_dir);
+// The cluster that the notes of a directory name, for one without identity and log; zero: none.
+[[nodiscard]] base::ClusterId noted_cluster(const std::string& data_dir);
 
 class Identity final : public founding::MetaStore {
  public:
@@ -35,6 +47,9 @@ class Identity final : public founding::MetaStore {
   [[nodiscard]] base::Incarnation incarnation() const { return directory_.meta().incarnation; }
   [[nodiscard]] base::ClusterId cluster() const { return directory_.meta().cluster; }
   [[nodiscard]] const founding::BootstrapMeta& bootstrap() const { return bootstrap_; }
+  // The lock and the record are the first two: recreate() writes them.
+  [[nodiscard]] std::vector<SmallFile> files() const;
+  void recreate() { directory_.recreate(); }
 
   // Other members know an earlier run of this member with this incarnation. An older copy of its disk has forgotten
   // that run, so the incarnations go on from there.

@@ -5,9 +5,8 @@
 #include <sstream>
 #include <utility>
 
-#include "base/crc32c.hpp"
 #include "base/small_file.hpp"
-#include "runtime/whole_file.hpp"
+#include "runtime/sealed_text.hpp"
 
 namespace whitewater::runtime {
 namespace {
@@ -18,20 +17,6 @@ constexpr const char* place_name = "place";
 constexpr const char* copy_name = "copy";
 constexpr const char* closure_name = "closure";
 constexpr std::size_t file_bytes_max = 16UL << 10;
-
-std::string sealed(const std::string& text) {
-  const std::uint32_t checksum = base::crc32c(text);
-  return text + fmt::format("checksum {:08x}\n", checksum);
-}
-
-// The lines before the checksum; nothing when it is missing or wrong.
-std::optional<std::string_view> unsealed(std::string_view text) {
-  constexpr std::size_t seal_bytes = 18;  // "checksum 01234567\n"
-  if (text.size() < seal_bytes) return std::nullopt;
-  const std::string_view content = text.substr(0, text.size() - seal_bytes);
-  if (sealed(std::string(content)) != text) return std::nullopt;
-  return content;
-}
 
 }  // namespace
 
@@ -105,6 +90,15 @@ MemberNotes::MemberNotes(std::string directory) : directory_(std::move(directory
   place_ = decode_place(read(place_name));
   closure_ = decode_closure(read(closure_name));
   is_copy_ = !read(copy_name).empty();
+}
+
+std::vector<SmallFile> MemberNotes::files() const {
+  std::vector<SmallFile> files;
+  if (!acknowledged_.empty()) files.push_back({acknowledged_name, encode(acknowledged_)});
+  if (missing_) files.push_back({missing_name, encode(*missing_)});
+  if (place_) files.push_back({place_name, encode(*place_)});
+  if (closure_ != ClosureNote()) files.push_back({closure_name, encode(closure_)});
+  return files;
 }
 
 void MemberNotes::store(std::vector<core::Acknowledged> acknowledged) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/acknowledged.hpp"
+#include "runtime/whole_file.hpp"
 
 namespace whitewater::runtime {
 
@@ -48,6 +49,7 @@ class MemberNotes {
   [[nodiscard]] const ClosureNote& closure() const { return closure_; }
   // Another member has said that this data is a copy whose original runs.
   [[nodiscard]] bool is_copy() const { return is_copy_; }
+  [[nodiscard]] std::vector<SmallFile> files() const;
 
   // Writes what has changed. A power cut may take the newest of `acknowledged` and `closure`; the others are durable
   // on return.

@@ -108,29 +108,24 @@ net::Awaitable<void> ReplicaLoop::slice_loop() {
 
 void ReplicaLoop::poll_log() {
   log_.poll(log_events_);
-  const base::Instant now = net::now();
   if (log_events_.durable_token > tokens_used_) {
-    fsm_.replica().on_persisted(now, log_events_.durable_token - tokens_used_);
+    fsm_.replica().on_persisted(net::now(), log_events_.durable_token - tokens_used_);
   }
   for (log::FinishedRead& read : log_events_.reads) {
     const auto asked = log_reads_.find(read.request_id);
     if (asked == log_reads_.end()) continue;
-    fsm_.replica().on_log_read(now, asked->second, std::move(read.entries));
+    asked->second(std::move(read.entries));
     log_reads_.erase(asked);
   }
 }
 
 replica::LogStatus ReplicaLoop::log_status() const {
   const log::LogStats stats = log_.stats();
-  return {stats.segments, stats.segments_free, stats.segments_max, stats.is_full, stats.oldest_write_age};
+  return {stats.segments, stats.segments_free,    stats.segments_max,
+          stats.is_full,  stats.oldest_write_age, stats.damaged_upto};
 }
 
 bool ReplicaLoop::is_log_pressed() const { return replica::pressure_of(log_status()) != replica::LogPressure::low; }
-
-net::Awaitable<base::Result<void>> ReplicaLoop::wait_until_pressed() {
-  co_await log_pressed_.wait();
-  co_return base::Result<void>{};
-}
 
 net::Awaitable<void> ReplicaLoop::housekeeping_loop() {
   std::optional<base::Duration> pause;  // while a compaction has records left
@@ -142,7 +137,7 @@ net::Awaitable<void> ReplicaLoop::housekeeping_loop() {
     } else if (pause) {
       co_await net::sleep_for(*pause);
     } else {
-      (void)co_await net::with_timeout(wait_until_pressed(), housekeeping_interval);
+      co_await log_pressed_.wait_for(housekeeping_interval);
     }
     const base::Instant now = net::now();
     pause = base::or_terminate([&] { return fsm_.compact_some(now, now < compaction_awaited_until_); });
@@ -220,7 +215,9 @@ void ReplicaLoop::perform(replica::MemberEffects effects) {
   }
   finish_reads(effects.reads);
   for (const core::LogRead& read : effects.log_reads) {
-    log_reads_.emplace(next_log_read_, read.peer);
+    log_reads_.emplace(next_log_read_, [this, peer = read.peer](std::vector<core::Entry> entries) {
+      fsm_.replica().on_log_read(net::now(), peer, std::move(entries));
+    });
     log_.read(read.first, read.bytes_max, next_log_read_++);
   }
   for (const replica::AppliedConfiguration& applied : effects.configurations) {
@@ -262,10 +259,43 @@ void ReplicaLoop::on_snapshot_sent(base::NodeId peer, base::Index index) {
 
 std::unique_ptr<kv::Store> ReplicaLoop::install_snapshot(core::SnapshotPoint point, std::unique_ptr<kv::Store> store) {
   if (observers_.on_snapshot_configuration) observers_.on_snapshot_configuration(point.configuration);
+  if (observers_.on_store_gone) observers_.on_store_gone();
   std::unique_ptr<kv::Store> replaced = base::or_terminate(
       [&] { return fsm_.replica().install_snapshot(net::now(), std::move(point), std::move(store)); });
   drive_soon();
   return replaced;
+}
+
+std::unique_ptr<kv::Store> ReplicaLoop::take_damaged_store() {
+  if (observers_.on_store_gone) observers_.on_store_gone();
+  return fsm_.replica().take_damaged_store();
+}
+
+void ReplicaLoop::on_damage_found(const std::string& sentence) {
+  fsm_.replica().on_damage_found(net::now(), sentence);
+  drive_soon();
+}
+
+void ReplicaLoop::on_committed(core::EntryId prev, std::vector<core::Entry> entries) {
+  fsm_.replica().on_committed(net::now(), prev, std::move(entries));
+  drive_soon();
+}
+
+net::Awaitable<std::vector<core::Entry>> ReplicaLoop::read_log(core::Index first, std::size_t bytes_max) {
+  // Shared, because the waiting coroutine may be cancelled while the disk reads.
+  struct Read {
+    explicit Read(const net::Executor& executor) : finished(executor) {}
+    net::Event finished;
+    std::vector<core::Entry> entries;
+  };
+  const auto read = std::make_shared<Read>(executor_);
+  log_reads_.emplace(next_log_read_, [read](std::vector<core::Entry> entries) {
+    read->entries = std::move(entries);
+    read->finished.notify();
+  });
+  log_.read(first, bytes_max, next_log_read_++);
+  co_await read->finished.wait();
+  co_return std::move(read->entries);
 }
 
 void ReplicaLoop::begin_write(base::Instant accepted, std::string command,

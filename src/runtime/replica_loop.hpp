@@ -1,7 +1,7 @@
 // ReplicaLoop: carries out what MemberFsm decides: moves its effects to the log, the peers and the waiting requests,
 // and completions, messages and time back into it. Everything that happens in one turn of the reactor is taken
 // together, which is what makes batches. Owned by the server once this process belongs to a cluster; reactor thread.
-// Decides nothing. A failure of the log or the store in the middle of the replica's work ends the process at once: an entry
+// Decides nothing. A failure of the disk in the middle of the replica's work ends the process at once: an entry
 // may be half applied then, and nothing may be answered or sent from that state.
 #pragma once
 
@@ -41,6 +41,8 @@ struct ReplicaObservers {
   std::function<void(const replica::AppliedConfiguration&)> on_applied_configuration;
   // The configuration that an installed snapshot has brought.
   std::function<void(const core::Configuration&)> on_snapshot_configuration;
+  // The store is about to be exchanged.
+  std::function<void()> on_store_gone;
   // The store has reached this revision.
   std::function<void(kv::Revision)> on_revision;
   // A follower needs a snapshot.
@@ -75,11 +77,10 @@ class ReplicaLoop final : public service::ReplicaAccess {
   net::Awaitable<bool> move_leadership(base::NodeId target, base::Duration limit) override;
   [[nodiscard]] const core::Node& node() const override { return fsm_.replica().node(); }
   [[nodiscard]] const kv::Store& store() const override { return fsm_.replica().store(); }
-  [[nodiscard]] bool has_caught_up() const override { return fsm_.catch_up().has_caught_up(); }
-  [[nodiscard]] bool is_store_damaged() const override {
-    const auto failure = store().failure();
-    return failure && failure->is_damage;
+  [[nodiscard]] bool has_caught_up() const override {
+    return fsm_.catch_up().has_caught_up() && !holds_clients_back_ && !is_store_damaged();
   }
+  [[nodiscard]] bool is_store_damaged() const override { return fsm_.replica().is_store_damaged(); }
   [[nodiscard]] bool is_space_used_up() const override {
     return fsm_.is_volume_full() || fsm_.is_quota_used_up() || fsm_.is_index_full();
   }
@@ -112,6 +113,13 @@ class ReplicaLoop final : public service::ReplicaAccess {
   // The store that is replaced; see Replica::install_snapshot.
   [[nodiscard]] std::unique_ptr<kv::Store> install_snapshot(core::SnapshotPoint point,
                                                             std::unique_ptr<kv::Store> store);
+  [[nodiscard]] std::unique_ptr<kv::Store> take_damaged_store();
+  void on_damage_found(const std::string& sentence);
+  void on_committed(core::EntryId prev, std::vector<core::Entry> entries);
+  // From the disk; none if the first is not there, or is damaged.
+  net::Awaitable<std::vector<core::Entry>> read_log(core::Index first, std::size_t bytes_max);
+  // While set, this member counts as not caught up.
+  void hold_clients_back(bool holds) { holds_clients_back_ = holds; }
   // Members that are about to end and are not to lead.
   void set_leaving(std::set<base::NodeId> leaving) { fsm_.replica().set_leaving(std::move(leaving)); }
   // Writes that may wait for commit.
@@ -131,7 +139,6 @@ class ReplicaLoop final : public service::ReplicaAccess {
   net::Awaitable<void> log_loop();
   net::Awaitable<void> slice_loop();
   net::Awaitable<void> housekeeping_loop();
-  net::Awaitable<base::Result<void>> wait_until_pressed();
   [[nodiscard]] replica::LogStatus log_status() const;
   [[nodiscard]] bool is_log_pressed() const;
   void keep_house();
@@ -153,7 +160,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
 
   WaitingCalls<service::WriteOutcome> writes_;
   WaitingCalls<base::Result<void>> reads_;
-  std::unordered_map<std::uint64_t, base::NodeId> log_reads_;
+  std::unordered_map<std::uint64_t, std::function<void(std::vector<core::Entry>)>> log_reads_;  // what takes each
   std::uint64_t next_log_read_ = 1;
   net::Timer tick_timer_;
   base::Instant next_tick_;
@@ -165,6 +172,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   std::size_t requests_ = 0;  // since the last drive()
   bool is_drive_posted_ = false;
   bool is_driving_ = false;
+  bool holds_clients_back_ = false;
 };
 
 }  // namespace whitewater::runtime

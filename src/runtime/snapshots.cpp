@@ -16,7 +16,7 @@ constexpr base::Duration retry_max = base::seconds(10);
 // A chunk that a busy disk refuses is offered again after busy_pause, for up to busy_limit.
 constexpr base::Duration busy_pause = base::milliseconds(5);
 constexpr base::Duration busy_limit = base::seconds(60);
-constexpr base::Duration retire_interval = base::milliseconds(200);
+constexpr base::Duration forget_interval = base::seconds(1);
 // How long an interrupted transfer is kept. A sender that still runs comes back within seconds.
 constexpr base::Duration interrupted_keep = base::seconds(300);
 
@@ -53,7 +53,7 @@ base::Result<kv::SnapshotTotal> decode_total(std::string_view bytes) {
 
 class ReaderSource final : public net::SnapshotSource {
  public:
-  explicit ReaderSource(kv::SnapshotReader& reader) : reader_(reader) {}
+  ReaderSource(kv::SnapshotReader& reader, StoreProof& proof) : reader_(reader), proof_(proof) {}
 
   base::Result<void> seek(std::string_view resume_position) override {
     const auto position = decode_position(resume_position);
@@ -65,8 +65,16 @@ class ReaderSource final : public net::SnapshotSource {
     return reader_.seek(kv::RecordId{});
   }
   base::Result<std::string> next_chunk(std::size_t bytes_max) override {
-    auto chunk = reader_.next_chunk(bytes_max);
-    return chunk ? std::move(chunk->bytes) : std::string();
+    try {
+      if (auto chunk = reader_.next_chunk(bytes_max)) return std::move(chunk->bytes);
+    } catch (const kv::StoreDamage&) {
+      return base::Errc::checksum_mismatch;  // the store has taken note of it
+    }
+    // The receiver uses nothing before the end.
+    const std::optional<bool> is_proven = proof_.is_proven();
+    if (!is_proven) return base::Errc::change_in_progress;
+    if (!*is_proven) return base::Errc::checksum_mismatch;
+    return std::string();
   }
   std::string trailer() override {
     const auto total = reader_.total();
@@ -76,6 +84,7 @@ class ReaderSource final : public net::SnapshotSource {
 
  private:
   kv::SnapshotReader& reader_;
+  StoreProof& proof_;
 };
 
 // True when the receiver found the records themselves to be wrong. Any other error, as a lost connection, passes by
@@ -97,12 +106,13 @@ struct SnapshotSender::Attempt {
   [[nodiscard]] base::Index index() const { return reader->header().meta.applied; }
 };
 
-SnapshotSender::SnapshotSender(net::Executor executor, ReplicaLoop& member, Peers& peers,
+SnapshotSender::SnapshotSender(net::Executor executor, ReplicaLoop& member, Peers& peers, StoreProof& proof,
                                std::uint64_t rate_bytes_per_s, base::Rng rng, base::LogSink& sink,
                                SnapshotCounters& counters)
     : executor_(executor),
       member_(member),
       peers_(peers),
+      proof_(proof),
       rate_bytes_per_s_(rate_bytes_per_s),
       rng_(rng),
       sink_(sink),
@@ -145,8 +155,9 @@ net::Awaitable<void> SnapshotSender::send_until_followed(base::NodeId peer) {
       continue;
     }
     ++counters_.failed;
-    sink_.warn("snapshot", "not sent: " + outcome.error().message() + "; trying again",
-               {{"peer_id", base::to_hex(peer)}});
+    const std::string cause =
+        proof_.is_proven() == false ? "this store is damaged, or differs from another" : outcome.error().message();
+    sink_.warn("snapshot", "not sent: " + cause + "; trying again", {{"peer_id", base::to_hex(peer)}});
     // The follower already holds this state. The core then probes its log behind the snapshot.
     if (outcome.error() == base::Errc::not_needed) member_.on_snapshot_sent(peer, attempt.index());
     // Close the reader if nothing was sent: there is nothing to resume, and an open view keeps deleted records on the
@@ -165,6 +176,8 @@ net::Awaitable<base::Result<base::Index>> SnapshotSender::send_once(base::NodeId
   // A snapshot is of no use any more once the log has released what follows it.
   if (attempt->reader && !node.log().term_at(attempt->index())) attempt->reader.reset();
   if (!attempt->reader) {
+    proof_.begin_proof();
+    if (proof_.is_proven() == false) co_return base::Errc::checksum_mismatch;
     attempt->reader = member_.store().open_snapshot();
     const auto term = node.log().term_at(attempt->index());
     if (!term) {
@@ -189,7 +202,7 @@ net::Awaitable<base::Result<base::Index>> SnapshotSender::send_once(base::NodeId
   net::SnapshotSendOptions options;
   options.rate_bytes_per_s = rate_bytes_per_s_;
   options.gate = peers_.gate();
-  ReaderSource source(*attempt->reader);
+  ReaderSource source(*attempt->reader, proof_);
   net::SnapshotProgress progress;
   auto result =
       co_await net::send_snapshot(*endpoints, net::make_hello(peers_.identity(), net::Channel::snapshot, peer),
@@ -207,20 +220,13 @@ struct SnapshotInstaller::Incoming {
   std::optional<base::Instant> interrupted_at;
 };
 
-SnapshotInstaller::SnapshotInstaller(StoreSlots& slots, kv::RocksdbOptions store_options,
-                                     std::function<ReplicaLoop*()> member, std::function<bool()> is_reading,
-                                     base::LogSink& sink, SnapshotCounters& counters)
-    : slots_(slots),
-      store_options_(std::move(store_options)),
-      member_(std::move(member)),
-      is_reading_(std::move(is_reading)),
-      sink_(sink),
-      counters_(counters) {}
+SnapshotInstaller::SnapshotInstaller(StoreExchange& exchange, base::LogSink& sink, SnapshotCounters& counters)
+    : exchange_(exchange), sink_(sink), counters_(counters) {}
 
 SnapshotInstaller::~SnapshotInstaller() = default;
 
 net::Awaitable<base::Result<std::string>> SnapshotInstaller::on_offer(net::PeerInfo from, net::SnapshotOffer offer) {
-  const ReplicaLoop* member = member_();
+  const ReplicaLoop* member = exchange_.member();
   if (member == nullptr) co_return base::make_error_code(base::Errc::stopped);
   const core::Node& node = member->node();
   if (offer.term < node.term() || node.role() == core::Role::leader || offer.index_term > offer.term) {
@@ -251,12 +257,9 @@ net::Awaitable<base::Result<void>> SnapshotInstaller::begin(net::PeerInfo from, 
   auto incoming = std::make_unique<Incoming>();
   incoming->offer = std::move(offer);
   incoming->configuration = std::move(*configuration);
-  incoming->folder = slots_.fresh();
-  const auto backend = std::make_shared<std::unique_ptr<kv::Backend>>();
-  kv::RocksdbOptions options = store_options_;
-  options.directory = incoming->folder;
-  co_await opener_.run([backend, options] { *backend = std::make_unique<kv::RocksdbBackend>(options); });
-  incoming->writer = std::make_unique<kv::SnapshotWriter>(std::move(*backend), *header);
+  StoreExchange::Empty empty = co_await exchange_.open_empty();
+  incoming->folder = std::move(empty.folder);
+  incoming->writer = std::make_unique<kv::SnapshotWriter>(std::move(empty.backend), *header);
   incoming_ = std::move(incoming);
   co_return base::Result<void>{};
 }
@@ -264,7 +267,7 @@ net::Awaitable<base::Result<void>> SnapshotInstaller::begin(net::PeerInfo from, 
 void SnapshotInstaller::give_up() {
   if (!incoming_) return;
   std::string folder = incoming_->folder;
-  unused_.push_back({std::move(incoming_), std::move(folder)});
+  exchange_.drop(std::move(incoming_), std::move(folder));
 }
 
 net::Awaitable<base::Result<void>> SnapshotInstaller::on_chunk(net::PeerInfo, std::string_view bytes) {
@@ -303,9 +306,8 @@ net::Awaitable<base::Result<base::Index>> SnapshotInstaller::on_end(net::PeerInf
   co_return base::make_error_code(base::Errc::timed_out);
 }
 
-// Runs in one turn of the reactor, so that nothing happens between the exchange of the folders and that of the stores.
 base::Result<base::Index> SnapshotInstaller::install() {
-  ReplicaLoop* member = member_();
+  ReplicaLoop* member = exchange_.member();
   const core::SnapshotPoint point{incoming_->offer.index, incoming_->offer.index_term, incoming_->configuration};
   const core::Node& node = member->node();
   const bool is_of_use =
@@ -314,11 +316,8 @@ base::Result<base::Index> SnapshotInstaller::install() {
     give_up();
     return base::make_error_code(base::Errc::not_needed);
   }
-  std::unique_ptr<kv::Store> store = incoming_->writer->take_store();
-  const std::string old_folder = slots_.active();
-  slots_.activate(incoming_->folder, {point.index, point.term});
+  exchange_.install(point, incoming_->writer->take_store(), incoming_->folder);
   incoming_.reset();
-  replaced_.push_back({member->install_snapshot(point, std::move(store)), old_folder});
   ++counters_.installed;
   sink_.info("snapshot", "installed", {{"index", point.index.value}, {"term", point.term.value}});
   return point.index;
@@ -333,25 +332,10 @@ void SnapshotInstaller::on_abort(net::PeerInfo from) {
 
 net::Awaitable<void> SnapshotInstaller::run() {
   while (true) {
-    co_await net::sleep_for(retire_interval);
+    co_await net::sleep_for(forget_interval);
     const bool is_forgotten =
         incoming_ && incoming_->interrupted_at && net::now() - *incoming_->interrupted_at > interrupted_keep;
     if (is_forgotten) give_up();
-    if (!is_reading_()) {
-      std::erase_if(replaced_, [&](Replaced& one) {
-        if (one.store->is_held()) return false;
-        unused_.push_back({std::move(one.store), std::move(one.folder)});
-        return true;
-      });
-    }
-    if (unused_.empty()) continue;
-    const auto unused = std::make_shared<std::vector<Unused>>(std::exchange(unused_, {}));
-    co_await closer_.run([unused] {
-      for (Unused& one : *unused) {
-        one.store.reset();
-        StoreSlots::remove(one.folder);
-      }
-    });
   }
 }
 

@@ -10,14 +10,12 @@
 #include <optional>
 #include <string>
 
-#include "kv/rocksdb/backend.hpp"
 #include "kv/snapshot.hpp"
 #include "net/peer/snapshot_receiver.hpp"
 #include "net/peer/snapshot_sender.hpp"
-#include "net/worker_thread.hpp"
 #include "runtime/peers.hpp"
 #include "runtime/replica_loop.hpp"
-#include "runtime/store_slots.hpp"
+#include "runtime/store_exchange.hpp"
 
 namespace whitewater::runtime {
 
@@ -29,11 +27,20 @@ struct SnapshotCounters {
   std::uint64_t received_bytes = 0;
 };
 
+// Shows that the store is the same as other members' before a snapshot of it counts; see service::Host::begin_proof.
+class StoreProof {
+ public:
+  virtual ~StoreProof() = default;
+  virtual void begin_proof() = 0;
+  // Nothing while the comparison runs.
+  [[nodiscard]] virtual std::optional<bool> is_proven() = 0;
+};
+
 class SnapshotSender {
  public:
   // `rate_bytes_per_s`: 0 is unlimited. Everything outlives the sender.
-  SnapshotSender(net::Executor executor, ReplicaLoop& member, Peers& peers, std::uint64_t rate_bytes_per_s,
-                 base::Rng rng, base::LogSink& sink, SnapshotCounters& counters);
+  SnapshotSender(net::Executor executor, ReplicaLoop& member, Peers& peers, StoreProof& proof,
+                 std::uint64_t rate_bytes_per_s, base::Rng rng, base::LogSink& sink, SnapshotCounters& counters);
 
   // Until cancelled; send() works while it runs.
   net::Awaitable<void> run();
@@ -53,6 +60,7 @@ class SnapshotSender {
   net::Executor executor_;
   ReplicaLoop& member_;
   Peers& peers_;
+  StoreProof& proof_;
   std::uint64_t rate_bytes_per_s_;
   base::Rng rng_;
   base::LogSink& sink_;
@@ -63,10 +71,8 @@ class SnapshotSender {
 
 class SnapshotInstaller final : public net::SnapshotHandler {
  public:
-  // `member` gives null until this process belongs to a cluster. `is_reading` tells whether the present store is still
-  // read by a SnapshotSender, which it must outlive.
-  SnapshotInstaller(StoreSlots& slots, kv::RocksdbOptions store_options, std::function<ReplicaLoop*()> member,
-                    std::function<bool()> is_reading, base::LogSink& sink, SnapshotCounters& counters);
+  // All outlive it.
+  SnapshotInstaller(StoreExchange& exchange, base::LogSink& sink, SnapshotCounters& counters);
   ~SnapshotInstaller() override;
   SnapshotInstaller(const SnapshotInstaller&) = delete;
   SnapshotInstaller& operator=(const SnapshotInstaller&) = delete;
@@ -77,37 +83,20 @@ class SnapshotInstaller final : public net::SnapshotHandler {
   // What has arrived stays for some minutes: the next offer of the same snapshot goes on from there.
   void on_abort(net::PeerInfo from) override;
 
-  // Closes and removes replaced stores as soon as nobody reads them, and snapshots that were given up; until cancelled.
+  // Gives up a transfer that is not offered again; until cancelled.
   net::Awaitable<void> run();
 
  private:
   struct Incoming;
-  // A store, whole or not, and where it is. Closing and removing one may take seconds.
-  struct Unused {
-    std::shared_ptr<void> store;
-    std::string folder;
-  };
-
-  struct Replaced {
-    std::unique_ptr<kv::Store> store;
-    std::string folder;
-  };
 
   net::Awaitable<base::Result<void>> begin(net::PeerInfo from, net::SnapshotOffer offer);
   void give_up();
   [[nodiscard]] base::Result<base::Index> install();
 
-  StoreSlots& slots_;
-  kv::RocksdbOptions store_options_;
-  std::function<ReplicaLoop*()> member_;
-  std::function<bool()> is_reading_;
+  StoreExchange& exchange_;
   base::LogSink& sink_;
   SnapshotCounters& counters_;
   std::unique_ptr<Incoming> incoming_;
-  std::vector<Replaced> replaced_;  // a SnapshotSender or a client's long read may still need them
-  std::vector<Unused> unused_;
-  net::WorkerThread opener_{"store-open"};  // opening and closing a store waits for its disk
-  net::WorkerThread closer_{"store-close"};
 };
 
 }  // namespace whitewater::runtime

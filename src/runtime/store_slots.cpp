@@ -9,7 +9,6 @@
 #include <fstream>
 #include <set>
 
-#include "base/advice.hpp"
 #include "base/codec.hpp"
 #include "base/crc32c.hpp"
 #include "base/error.hpp"
@@ -56,11 +55,30 @@ std::set<std::string> folders_with_files(const std::string& data_dir) {
   return found;
 }
 
+std::string encode_record(const std::string& name, core::TermRun end) {
+  std::string bytes;
+  base::ByteWriter writer(bytes);
+  writer.u32(record_magic);
+  writer.u16(record_version);
+  writer.blob(name);
+  writer.u64(end.first.value);
+  writer.u64(end.term.value);
+  writer.u32(base::crc32c(bytes));
+  return bytes;
+}
+
 }  // namespace
 
 StoreSlots::StoreSlots(std::string data_dir) : data_dir_(std::move(data_dir)), name_(first_name) {
   read_record();
-  remove_unused();
+  if (damage_.empty()) remove_unused();
+}
+
+bool StoreSlots::holds_store(const std::string& data_dir) { return !folders_with_files(data_dir).empty(); }
+
+std::vector<SmallFile> StoreSlots::files() const {
+  if (!installed_) return {};
+  return {{record_name, encode_record(name_, *installed_)}};
 }
 
 std::string StoreSlots::active() const { return data_dir_ + "/" + name_; }
@@ -109,8 +127,9 @@ void StoreSlots::read_record() {
 void StoreSlots::do_without_record(const std::string& problem) {
   const auto folders = folders_with_files(data_dir_);
   if (folders.size() != 1) {
-    throw FatalError(ExitCode::corrupt, problem + ", so that it is not known which folder of " + data_dir_ +
-                                            " holds the store. " + base::replace_disk_advice);
+    damage_ = problem + ", so that it is not known which folder of " + data_dir_ + " holds the store";
+    for (const std::string& folder : folders) next_ = std::max(next_, number_of(folder).value_or(0) + 1);
+    return;
   }
   name_ = *folders.begin();
   next_ = number_of(name_).value_or(0) + 1;
@@ -132,19 +151,12 @@ std::string StoreSlots::fresh() { return data_dir_ + "/" + prefix + std::to_stri
 
 void StoreSlots::activate(const std::string& folder, core::TermRun end) {
   const std::string name = std::filesystem::path(folder).filename().string();
-  std::string bytes;
-  base::ByteWriter writer(bytes);
-  writer.u32(record_magic);
-  writer.u16(record_version);
-  writer.blob(name);
-  writer.u64(end.first.value);
-  writer.u64(end.term.value);
-  writer.u32(base::crc32c(bytes));
   // The new folder's own name must be on the disk before anything points at it.
   sync_directory(data_dir_);
-  write_whole(data_dir_, record_name, bytes);
+  write_whole(data_dir_, record_name, encode_record(name, end));
   name_ = name;
   installed_ = end;
+  damage_.clear();
 }
 
 void StoreSlots::remove(const std::string& folder) {

@@ -10,15 +10,16 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/log_view.hpp"
+#include "runtime/whole_file.hpp"
 
 namespace whitewater::runtime {
 
 class StoreSlots {
  public:
-  // Reads the record and removes the folders of stores that are not in use. Throws FatalError: disk, corrupt (nothing
-  // is removed), newer_format.
+  // Reads the record and removes the folders of stores that are not in use. Throws FatalError: disk, newer_format.
   explicit StoreSlots(std::string data_dir);
 
   [[nodiscard]] std::string active() const;
@@ -27,6 +28,13 @@ class StoreSlots {
 
   // A sentence for the log where the record was lost or damaged; else empty.
   [[nodiscard]] const std::string& repaired() const { return repaired_; }
+
+  // The same where it is not known which folder holds the store. Nothing is removed then, and active() is not to be opened.
+  [[nodiscard]] const std::string& damage() const { return damage_; }
+  // Some folder holds the files of a store.
+  [[nodiscard]] static bool holds_store(const std::string& data_dir);
+  // The record, if there is one.
+  [[nodiscard]] std::vector<SmallFile> files() const;
 
   // The folder for a store under construction; does not exist yet.
   [[nodiscard]] std::string fresh();
@@ -45,6 +53,7 @@ class StoreSlots {
   std::optional<core::TermRun> installed_;
   std::uint64_t next_ = 1;
   std::string repaired_;
+  std::string damage_;
 };
 
 }  // namespace whitewater::runtime

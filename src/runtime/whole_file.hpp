@@ -6,6 +6,12 @@
 
 namespace whitewater::runtime {
 
+// One that a running member holds in memory too, so that the scrub can check it and write it again.
+struct SmallFile {
+  std::string name;
+  std::string bytes;
+};
+
 // The whole content or the earlier one, also after a crash. Throws FatalError(disk).
 void write_whole(const std::string& directory, const std::string& name, const std::string& bytes);
 // Empty when there is no such file; at most `bytes_max` of a longer one.

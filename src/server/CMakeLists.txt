@@ -9,8 +9,9 @@ ww_library(ww_server ASIO COLD
           peering/introduce.cpp peering/joining.cpp peering/large_requests.cpp peering/log_beginning.cpp
           peering/member_gate.cpp peering/own_attributes.cpp peering/peer_calls.cpp peering/peer_search.cpp
           peering/peering.cpp peering/placement.cpp peering/running_member.cpp
-          disk.cpp etcd_guard.cpp etcd_import.cpp new_cluster.cpp restore_inbox.cpp stop_order.cpp systemd.cpp
-  LINK ww_cluster_io ww_discovery_setup ww_gateway ww_service)
+          repair/damage_book.cpp repair/log_repair.cpp repair/questions.cpp repair/repairs.cpp repair/scrub.cpp
+          damaged_disk.cpp disk.cpp etcd_guard.cpp etcd_import.cpp new_cluster.cpp restore_inbox.cpp stop_order.cpp systemd.cpp
+  LINK ww_cluster_io ww_discovery_setup ww_gateway ww_repair ww_service)
 ww_library(ww_main ASIO COLD SOURCES main.cpp allocator.cpp LINK ww_cli ww_discover ww_log_sink ww_process ww_server)
 if(NOT WHITEWATER_SANITIZER)  # the sanitizers have an allocator of their own
   target_compile_definitions(ww_main PRIVATE WHITEWATER_JEMALLOC)

@@ -1,13 +1,13 @@
 #include "server/disk.hpp"
 
-#include "backup/restore.hpp"
-#include "base/advice.hpp"
 #include "base/text.hpp"
 #include "cluster/data_place.hpp"
 #include "options/check.hpp"
 #include "options/discovery_setup.hpp"
 #include "replica/log_start.hpp"
 #include "runtime/copied_data.hpp"
+#include "runtime/log_rewrite.hpp"
+#include "server/damaged_disk.hpp"
 #include "server/etcd_guard.hpp"
 #include "server/etcd_import.hpp"
 #include "server/new_cluster.hpp"
@@ -15,11 +15,8 @@
 namespace whitewater::server {
 namespace {
 
-using base::ExitCode;
-using base::FatalError;
-
 constexpr std::size_t recovered_entries_bytes_max = 1UL << 30;
-constexpr std::size_t command_framing_bytes = 1UL << 20;  // more than the longest transaction adds to its request
+constexpr base::Duration late_write_min = base::milliseconds(100);
 
 // The name guards against the volume of another member. As in etcd it is only a label where commands state the members,
 // and a member without peers has nobody to be mistaken for.
@@ -29,12 +26,16 @@ log::DataDirOptions data_dir_options(const options::Options& options) {
 }
 
 Disk open_identity(const options::Options& options, base::LogSink& sink) {
-  log::DataDir directory =
-      runtime::open_data_dir(data_dir_options(options), {options.rejoin_removed, options.pod_uid}, sink);
-  const bool was_renamed = runtime::finish_renaming(directory);
+  log::DataDirOptions tolerant = data_dir_options(options);
+  tolerant.may_lack_identity = true;
+  log::DataDir directory = runtime::open_data_dir(tolerant, {options.rejoin_removed, options.pod_uid}, sink);
+  (void)runtime::finish_log_rewrite(directory);
+  if (!directory.identity_damage().empty()) assume_identity(directory, options);
+  const bool was_renamed = directory.identity_damage().empty() && runtime::finish_renaming(directory);
   Disk disk;
   disk.identity = std::make_unique<runtime::Identity>(std::move(directory));
   disk.notes = std::make_unique<runtime::MemberNotes>(disk.identity->directory().path());
+  disk.repairs = std::make_unique<runtime::RepairNotes>(disk.identity->directory().path());
   if (was_renamed) {
     disk.notes->store_is_copy(false);
     disk.notes->store(cluster::place_of(options, options::advertised_address(options)));
@@ -54,33 +55,6 @@ void log_identity(const Disk& disk, const options::Options& options, const std::
   fields.insert(fields.end(), about.begin(), about.end());
   sink.info("server", "I am " + options.name, std::move(fields));
   for (const std::string& warning : directory.warnings()) sink.warn("server", warning);
-}
-
-// Before the log, because the log hands over the entries that the store has not applied.
-void open_store(Disk& disk, kv::RocksdbOptions backend, base::LogSink& sink) {
-  disk.slots = std::make_unique<runtime::StoreSlots>(disk.identity->directory().path());
-  if (!disk.slots->repaired().empty()) sink.warn("store", disk.slots->repaired());
-  backend.directory = disk.slots->active();
-  disk.store = std::make_unique<kv::Store>(std::make_unique<kv::RocksdbBackend>(backend));
-  disk.origin = backup::origin_of(disk.store->configuration());
-}
-
-log::LogOptions log_options(const Disk& disk, const options::Options& options) {
-  const log::DataDir& directory = disk.identity->directory();
-  log::LogOptions log;
-  log.dir = directory.log_dir();
-  log.segment_bytes = static_cast<std::uint32_t>(options.log_segment_bytes);
-  log.budget_bytes = options.log_budget_bytes;
-  log.strategy = options.log_strategy;
-  log.uring.hands_off_batches = options.network_threads > 0;
-  log.direct_io = directory.has_direct_io();
-  log.node = disk.identity->node();
-  log.cluster = disk.identity->cluster();
-  log.incarnation = disk.identity->incarnation();
-  log.must_exist = disk.identity->bootstrap().state == founding::MemberState::member;
-  log.keep_from = disk.store->applied_index().next();
-  log.keep_bytes_max = recovered_entries_bytes_max;
-  return log;
 }
 
 // The option copy_as does not suffice, because it may stay set for good: a note on the disk or another namespace has to
@@ -119,21 +93,27 @@ void prepare_own_cluster(Disk& disk, const runtime::CopiedCluster& to, const opt
                             *disk.store, sink);
 }
 
-void check_that_store_fits_log(const Disk& disk) {
-  if (is_log_behind_snapshot(disk)) return;
-  const std::string& log_dir = disk.identity->directory().log_dir();
-  const core::Index applied = disk.store->applied_index();
-  if (applied > disk.recovered.last_index) {
-    throw FatalError(ExitCode::corrupt, "the store in " + disk.slots->active() + " is ahead of the log in " + log_dir +
-                                            ": part of the log is missing. " + base::replace_disk_advice);
-  }
-  if (applied.next() < disk.recovered.first_index) {
-    throw FatalError(ExitCode::corrupt, "the log in " + log_dir + " begins after what the store in " +
-                                            disk.slots->active() + " holds. " + base::replace_disk_advice);
-  }
+}  // namespace
+
+log::LogOptions log_options(const Disk& disk, const options::Options& options) {
+  const log::DataDir& directory = disk.identity->directory();
+  log::LogOptions log;
+  log.dir = directory.log_dir();
+  log.segment_bytes = static_cast<std::uint32_t>(options.log_segment_bytes);
+  log.budget_bytes = options.log_budget_bytes;
+  log.strategy = options.log_strategy;
+  log.uring.hands_off_batches = options.network_threads > 0;
+  log.direct_io = directory.has_direct_io();
+  log.node = disk.identity->node();
+  log.cluster = disk.identity->cluster();
+  log.incarnation = disk.identity->incarnation();
+  log.must_exist = disk.identity->bootstrap().state == founding::MemberState::member;
+  log.keep_from = disk.stored.next();
+  log.keep_bytes_max = recovered_entries_bytes_max;
+  return log;
 }
 
-}  // namespace
+bool is_disk_late(const Disk& disk) { return disk.log && disk.log->stats().oldest_write_age > late_write_min; }
 
 Disk open_disk(const options::Options& options, const kv::RocksdbOptions& store_options,
                const std::vector<base::LogField>& about, base::LogSink& sink) {
@@ -143,11 +123,12 @@ Disk open_disk(const options::Options& options, const kv::RocksdbOptions& store_
     log_identity(disk, options, about, sink);
     keep_etcd_out(disk.identity->directory().path(), sink);
     open_store(disk, store_options, sink);
-    auto opened = log::RaftLog::open(log_options(disk, options), sink);
-    disk.log = std::move(opened.log);
-    disk.recovered = std::move(opened.recovered);
-    disk.log->check_room_for(options.max_request_bytes + command_framing_bytes);
-    check_that_store_fits_log(disk);
+    open_log(disk, options, store_options, sink);
+    if (disk.damaged_log || disk.damaged_store) {
+      const bool is_forced = is_to_be_forced(disk, options, sink);
+      mend_or_refuse(disk, {is_forced, is_copy_to_be_renamed(disk, options)}, options, store_options, sink);
+      if (disk.damaged_log || disk.damaged_store) return disk;
+    }
     auto own_cluster = plan_new_cluster(disk, options, sink);
     if (!own_cluster && is_copy_to_be_renamed(disk, options)) own_cluster = plan_copy(disk, options, sink);
     if (!own_cluster) return disk;
@@ -162,11 +143,11 @@ void take_assigned_id(const options::Options& options, base::NodeId id, base::Lo
 }
 
 bool holds_entries(const Disk& disk) {
-  return !disk.recovered.last_index.is_zero() || !disk.store->applied_index().is_zero();
+  return !disk.recovered.last_index.is_zero() || !disk.stored.is_zero() || disk.damaged_log;
 }
 
 bool is_log_behind_snapshot(const Disk& disk) {
-  return replica::is_log_behind_snapshot(disk.recovered, disk.store->applied_index(), disk.slots->installed());
+  return replica::is_log_behind_snapshot(disk.recovered, disk.stored, disk.slots->installed());
 }
 
 }  // namespace whitewater::server

@@ -11,8 +11,6 @@ namespace {
 constexpr base::Duration watch_files_interval = base::seconds(1);
 constexpr base::Duration watch_interval = base::milliseconds(100);
 constexpr base::Duration note_interval = base::seconds(1);
-constexpr base::Duration look_at_store_interval = base::seconds(5);
-constexpr base::Duration late_write_min = base::milliseconds(100);
 
 void log_first_steps(const Parts& parts) {
   const std::string& address = parts.peering->advertise;
@@ -105,15 +103,6 @@ net::Awaitable<void> watch_activity(Parts* parts) {
   while (true) {
     parts->context.metrics->take_sample(net::now());
     co_await net::sleep_for(status::sample_interval);
-  }
-}
-
-net::Awaitable<void> watch_store(Parts* parts) {
-  while (true) {
-    co_await net::sleep_for(look_at_store_interval);
-    // Do not read while the disk does not answer: that would block the reactor. The log's watchdog handles that case.
-    if (parts->disk.log->stats().oldest_write_age > late_write_min) continue;
-    parts->store_check.look(parts->peering->member->replica.store(), parts->context.sink);
   }
 }
 

@@ -16,7 +16,5 @@ void take_live_options(Parts& parts, const options::Options& changed);
 net::Awaitable<void> watch_member(Parts* parts);
 // Keeps the series that the cluster page plots.
 net::Awaitable<void> watch_activity(Parts* parts);
-// Reads the store now and then, to notice damage before a client does.
-net::Awaitable<void> watch_store(Parts* parts);
 
 }  // namespace whitewater::server

@@ -20,6 +20,8 @@ constexpr const char* forcing_name = "forcing";
 // Exists while the option stays set, so that it takes effect once.
 constexpr const char* forced_name = "forced";
 constexpr base::Duration look_for_request_interval = base::milliseconds(250);
+constexpr const char* has_majority =
+    "this member has a leader, so its cluster has a majority. `whitewater member remove` takes lost members out";
 // A majority that runs elects a leader in less.
 constexpr std::uint64_t leaderless_timeouts = 3;
 
@@ -55,6 +57,11 @@ void write_forcing(const Disk& disk, const kv::Store& store, core::Index last) {
                                    random(), random(), report));
 }
 
+// Of a damaged log, as much is kept as follows the store without a gap.
+core::Index last_kept(const Disk& disk) {
+  return disk.damaged_log ? disk.damaged_log->salvage.rest_upto() : disk.recovered.last_index;
+}
+
 // A start without the option lets it take effect again.
 void follow_option(Disk& disk, const options::Options& options, base::LogSink& sink) {
   if (!options.force_new_cluster) return runtime::remove_whole(data_dir_of(disk), forced_name);
@@ -64,12 +71,17 @@ void follow_option(Disk& disk, const options::Options& options, base::LogSink& s
     return;
   }
   const bool is_member = disk.identity->bootstrap().state == founding::MemberState::member;
-  if (is_member && holds_entries(disk) && !is_forcing) write_forcing(disk, *disk.store, disk.recovered.last_index);
+  if (is_member && holds_entries(disk) && !is_forcing) write_forcing(disk, *disk.store, last_kept(disk));
   runtime::write_whole(data_dir_of(disk), forced_name, "set\n");
 }
 
 // Empty: none.
 net::Awaitable<std::string> refusal_of_new_cluster(Peering* peering) {
+  const Disk& disk = peering->disk;
+  if (disk.damaged_store || (peering->member && peering->member->replica.is_store_damaged())) {
+    co_return "this member's store is damaged. Run the command beside one whose store is whole, or restore the backup";
+  }
+  if (disk.damaged_log) co_return disk.damaged_log->has_leader ? has_majority : "";
   if (!peering->member || peering->member->replica.node().log().last_index().is_zero()) {
     co_return "this member holds no data of a cluster. Run the command beside one that does";
   }
@@ -79,10 +91,17 @@ net::Awaitable<std::string> refusal_of_new_cluster(Peering* peering) {
     if (net::now() >= until) co_return "";
     co_await net::sleep_for(look_for_request_interval);
   }
-  co_return "this member has a leader, so its cluster has a majority. `whitewater member remove` takes lost members out";
+  co_return has_majority;
 }
 
 }  // namespace
+
+bool is_to_be_forced(Disk& disk, const options::Options& options, base::LogSink& sink) {
+  if (disk.damaged_store) return options.force_new_cluster && read_note(disk, forced_name).empty();
+  runtime::remove_whole(data_dir_of(disk), runtime::new_cluster_request_name);
+  follow_option(disk, options, sink);
+  return !read_note(disk, forcing_name).empty();
+}
 
 std::optional<runtime::CopiedCluster> plan_new_cluster(Disk& disk, const options::Options& options,
                                                        base::LogSink& sink) {
@@ -117,14 +136,16 @@ net::Awaitable<void> watch_for_new_cluster(Peering* peering) {
   const Disk& disk = peering->disk;
   while (true) {
     co_await net::sleep_for(look_for_request_interval);
-    // A look at a disk that does not answer would block the reactor.
-    if (disk.log->stats().oldest_write_age > look_for_request_interval / 2) continue;
-    if (!is_new_cluster_requested(disk)) continue;
+    if (is_disk_late(disk) || !is_new_cluster_requested(disk)) continue;
     const std::string refusal = co_await refusal_of_new_cluster(peering);
     if (!is_new_cluster_requested(disk)) continue;  // the command has given up
     runtime::remove_whole(data_dir_of(disk), runtime::new_cluster_request_name);
     if (refusal.empty()) break;
     runtime::write_whole(data_dir_of(disk), runtime::new_cluster_answer_name, refusal);
+  }
+  if (!peering->member) {
+    write_forcing(disk, *disk.store, last_kept(disk));
+    throw DiskChanged{};
   }
   runtime::ReplicaLoop& replica = peering->member->replica;
   write_forcing(disk, replica.store(), replica.node().log().durable_index());

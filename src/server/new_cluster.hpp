@@ -14,6 +14,8 @@ namespace whitewater::server {
 
 struct Peering;
 
+// While a damaged disk is opened: the member is to become a new cluster. From here on that is durable, if its store is whole.
+[[nodiscard]] bool is_to_be_forced(Disk& disk, const options::Options& options, base::LogSink& sink);
 // While the disk is opened. What the member is to be renamed to, if that was asked for and is not done yet.
 [[nodiscard]] std::optional<runtime::CopiedCluster> plan_new_cluster(Disk& disk, const options::Options& options,
                                                                      base::LogSink& sink);

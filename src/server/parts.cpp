@@ -25,16 +25,15 @@ void add_share_metrics(Parts& parts) {
 void make_metrics(Parts& parts) {
   parts.context.metrics = std::make_unique<status::ServerMetrics>(
       parts.context.registry,
-      status::ServerFacts{base::to_hex(parts.node()), parts.context.about.version, std::string(net::reactor_name()),
-                          std::string(log::describe(parts.disk.log->stats().strategy)),
-                          parts.context.about.reactor_reason},
+      status::ServerFacts{
+          base::to_hex(parts.node()), parts.context.about.version, std::string(net::reactor_name()),
+          std::string(log::describe(parts.disk.log ? parts.disk.log->stats().strategy : log::Strategy::automatic)),
+          parts.context.about.reactor_reason},
       [&parts] { return take_metrics(parts); });
   parts.context.registry.gauge_callback(
       "whitewater_reactor_longest_turn_cpu_seconds",
       "Upper bound of the CPU time between two looks at sockets and timers, since this member began to serve.",
       [&parts] { return std::chrono::duration<double>(parts.turn_meter.longest()).count(); });
-  parts.disk.log->on_write_latency(
-      [&parts](base::Duration latency) { parts.context.metrics->on_log_written(latency); });
 }
 
 service::ServicesOptions services_options(Context& context) {
@@ -57,11 +56,12 @@ service::ServicesOptions services_options(Context& context) {
 // The tasks that need a replica.
 void on_member(Parts& parts, const std::string& root_password) {
   net::TaskGroup& tasks = parts.context.tasks;
+  parts.disk.log->on_write_latency(
+      [&parts](base::Duration latency) { parts.context.metrics->on_log_written(latency); });
   tasks.spawn(parts.turn_meter.run());
   tasks.spawn(watch_member(&parts));
   if (!root_password.empty()) tasks.spawn(enable_auth(&parts, root_password));
   tasks.spawn(parts.frontend->watch_overload());
-  tasks.spawn(watch_store(&parts));
 }
 
 PeeringHooks peering_hooks(Parts& parts, std::string root_password) {
@@ -70,6 +70,7 @@ PeeringHooks peering_hooks(Parts& parts, std::string root_password) {
           .on_member = [&parts, password = std::move(
                                     root_password)]() mutable { on_member(parts, std::exchange(password, {})); },
           .on_revision = [&parts](kv::Revision revision) { parts.services->watch().on_revision(revision); },
+          .on_store_gone = [&parts] { (void)parts.services->maybe_end_streams_for_damage(); },
           .on_removed = [&parts](const std::string& how) { parts.ending.on_removed(how); }};
 }
 

@@ -9,7 +9,6 @@
 
 #include "net/turn_meter.hpp"
 #include "options/config_watch.hpp"
-#include "runtime/store_check.hpp"
 #include "server/ending.hpp"
 #include "server/frontend/frontend.hpp"
 #include "server/peering/peering.hpp"
@@ -39,7 +38,6 @@ struct Parts {
   std::unique_ptr<Peering> peering;
   std::unique_ptr<service::Services> services;
   std::unique_ptr<Frontend> frontend;
-  runtime::StoreCheck store_check;
   net::TurnMeter turn_meter;
 };
 

@@ -10,6 +10,7 @@ namespace whitewater::server {
 namespace {
 
 constexpr base::Duration invited_poll_interval = base::milliseconds(20);
+constexpr base::Duration proof_poll_interval = base::milliseconds(5);
 constexpr const char* kept_place_reason = "member add, by command, before it runs";
 constexpr base::Duration steady_after = base::seconds(5);  // etcd's
 
@@ -207,18 +208,23 @@ net::Awaitable<std::optional<api::Status>> ProcessHost::allow_large_request(std:
 
 net::Awaitable<bool> ProcessHost::drain(base::Duration limit) { return parts_.ending.drain(limit); }
 
-std::vector<repair::MemberReport> ProcessHost::damage_reports() {
-  return {{.id = node(), .name = parts_.peering->advertise, .report = parts_.context.condition.damage}};
+std::vector<repair::MemberReport> ProcessHost::damage_reports() { return parts_.peering->repairs->reports(); }
+
+net::Awaitable<std::vector<repair::MemberReport>> ProcessHost::check(bool begins) {
+  return parts_.peering->repairs->check(begins);
 }
 
-net::Awaitable<std::vector<repair::MemberReport>> ProcessHost::check(bool /*begins*/) { co_return damage_reports(); }
+bool ProcessHost::was_guarded() const { return parts_.disk.repairs->is_guarded(); }
 
 bool ProcessHost::is_disputed() const {
   return parts_.context.condition.damage.condition == repair::Condition::disputed;
 }
 
-void ProcessHost::begin_proof() {}
+void ProcessHost::begin_proof() { parts_.peering->repairs->begin_proof(); }
 
-net::Awaitable<bool> ProcessHost::await_proof() { co_return !is_disputed() && !replica()->is_store_damaged(); }
+net::Awaitable<bool> ProcessHost::await_proof() {
+  while (!parts_.peering->repairs->is_proven()) co_await net::sleep_for(proof_poll_interval);
+  co_return parts_.peering->repairs->is_proven() == true;
+}
 
 }  // namespace whitewater::server

@@ -33,6 +33,7 @@ class ProcessHost final : public service::Host {
   net::Awaitable<bool> drain(base::Duration limit) override;
   std::vector<repair::MemberReport> damage_reports() override;
   net::Awaitable<std::vector<repair::MemberReport>> check(bool begins) override;
+  bool was_guarded() const override;
   bool is_disputed() const override;
   void begin_proof() override;
   net::Awaitable<bool> await_proof() override;

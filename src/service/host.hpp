@@ -127,6 +127,8 @@ class Host {
   [[nodiscard]] virtual std::vector<repair::MemberReport> damage_reports() = 0;
   // The same, asked now. With `begins`, each member first begins a scrub and a comparison at full speed.
   virtual net::Awaitable<std::vector<repair::MemberReport>> check(bool begins) = 0;
+  // Auth was on when the store was last whole. A damaged store cannot tell.
+  [[nodiscard]] virtual bool was_guarded() const = 0;
   // This member differs from another one, and no majority says which is right.
   [[nodiscard]] virtual bool is_disputed() const = 0;
   // Before the store is given to a backup: begins to compare it with other members, unless that has just been done.

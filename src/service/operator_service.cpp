@@ -60,14 +60,13 @@ net::Awaitable<std::optional<api::Status>> OperatorService::admit(const PageRequ
   if (std::holds_alternative<status::ClosureRequest>(request->page))
     co_return co_await host_.guard().admit(caller, administrator("Peers", Reach::cluster));
   // The other pages are about this process, and tell why it has not caught up. A member's credential needs no store.
-  const ReplicaAccess* replica = host_.replica();
   const bool acts_as_member = is_member(*caller) && caller->token.empty();
   // A check loads every member, so a store that may not know of auth admits nobody to it. Its reports tell no more than
   // `doctor` does, and must be there while this member is being mended.
   const auto* check = std::get_if<status::CheckRequest>(&request->page);
   if (check != nullptr && check->begins && !acts_as_member)
     co_return co_await host_.guard().admit(caller, administrator("Check"));
-  if (acts_as_member || replica == nullptr || !replica->store().auth().is_enabled()) co_return std::nullopt;
+  if (acts_as_member || !knows_of_auth()) co_return std::nullopt;
   if (std::holds_alternative<status::DrainRequest>(request->page))
     co_return co_await host_.guard().admit(caller, administrator("Drain"));
   // Members ask each other for this, and have nothing to prove themselves with before the cluster is closed.
@@ -79,6 +78,11 @@ net::Awaitable<std::optional<api::Status>> OperatorService::admit(const PageRequ
   co_return co_await host_.guard().admit(caller, any_user(request->path));
 }
 
+bool OperatorService::knows_of_auth() {
+  if (is_out_for_damage(host_)) return host_.was_guarded();
+  return host_.replica() != nullptr && host_.replica()->store().auth().is_enabled();
+}
+
 bool OperatorService::takes_logins() {
   const ReplicaAccess* replica = host_.replica();
   return replica != nullptr && replica->has_caught_up() && !replica->is_store_damaged() &&
@@ -87,8 +91,7 @@ bool OperatorService::takes_logins() {
 
 // `doctor` is needed most when no login is possible. The Unix socket serves only root and this process's user.
 bool OperatorService::stands_in_for_login(const PageRequest& request) {
-  const ReplicaAccess* replica = host_.replica();
-  return request.is_local && replica != nullptr && replica->store().auth().is_enabled() && !takes_logins();
+  return request.is_local && knows_of_auth() && !takes_logins();
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::own_status(const PageRequest* request, Caller* caller) {

@@ -32,6 +32,7 @@ class OperatorService {
 
  private:
   net::Awaitable<std::optional<api::Status>> admit(const PageRequest* request, Caller* caller);
+  [[nodiscard]] bool knows_of_auth();
   [[nodiscard]] bool takes_logins();
   [[nodiscard]] bool stands_in_for_login(const PageRequest& request);
   net::Awaitable<api::HttpAnswer> own_status(const PageRequest* request, Caller* caller);

@@ -139,6 +139,6 @@ def edit_value(data_dir: pathlib.Path, old: bytes, new: bytes) -> None:
 
 
 def digests(data_dir: pathlib.Path) -> dict[str, str]:
-    """Of all files that hold data, by their paths below the directory."""
+    """Of all tables and log files, by their paths below the directory."""
     paths = {str(path.relative_to(data_dir)): path for path in data_dir.rglob("*") if path.is_file()}
-    return {name: hashlib.sha256(path.read_bytes()).hexdigest() for name, path in paths.items() if name.split("/")[0] not in ("lock", "reserve")}
+    return {name: hashlib.sha256(path.read_bytes()).hexdigest() for name, path in paths.items() if path.suffix in (".sst", ".wwlog")}

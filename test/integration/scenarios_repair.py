@@ -84,7 +84,7 @@ def check_list(context: "Context", ledger: Ledger, members: list[Member]) -> Non
 
 @contextlib.contextmanager
 def untouched(*members: Member) -> Iterator[None]:
-    """No file of these members changes or goes in the block."""
+    """No table or log file of these members changes or goes in the block."""
     before = [damage.digests(member.data_dir) for member in members]
     yield
     for member, digests in zip(members, before):
@@ -123,6 +123,7 @@ def scenario_table_of_one_member(context: "Context") -> None:
         flip(in_table(stopped.data_dir, values[80]))
         stopped.start()
         check_is_damaged(stopped, "worn")
+        wait_for("the others hear of it", lambda: alarms(third), 10)
         check(stopped.name in run(context, "doctor", "--endpoints", endpoints([third]), code=1), "doctor does not name the worn disk")
         check(mended_count(stopped) == 1, "the worn disk was mended")
 
@@ -221,10 +222,12 @@ def check_stuck_until_one_is_whole(context: "Context", cluster: Cluster, ledger:
     said = run(context, "doctor", "--endpoints", endpoints(cluster.members), code=1)
     check(re.search(r"missing|lacks|no member", said), f"doctor does not say what is missing: {said}")
     first, *others = cluster.members
-    with mended(*others):
-        first.kill()
-        flip(places[0])
-        first.start()
+    counts = [mended_count(member) for member in others]
+    first.kill()
+    flip(places[0])
+    first.start()
+    for member, count in zip(others, counts):
+        wait_for(f"{member.name} is whole again", lambda: check_runs(member) or mended_count(member) > count, 40, interval=0.1)
     cluster.wait_ready()
     ledger.check(*cluster.members)
 

@@ -40,7 +40,7 @@ const core::TermRun end{core::Index(70), core::Term(5)};
 
 int exit_code_of(const std::string& path) {
   try {
-    StoreSlots slots(path);
+    if (!StoreSlots(path).damage().empty()) return static_cast<int>(base::ExitCode::corrupt);
   } catch (const base::FatalError& error) {
     return static_cast<int>(error.code());
   }

@@ -122,7 +122,10 @@ TEST_CASE("a member of a cluster whose log is gone does not start as if it were 
     disk.identity->store(meta);
   }
   fs::remove_all(folder.path() + "/log");
-  CHECK(folder.refusal() == static_cast<int>(base::ExitCode::corrupt));
+  const Disk disk = folder.open();
+  REQUIRE(disk.damaged_log != nullptr);
+  CHECK(disk.log == nullptr);
+  CHECK_FALSE(disk.damaged_log->salvage.survey().knows_vote);
 }
 
 }  // namespace

@@ -87,6 +87,7 @@ net::Awaitable<void> check_peering(net::Executor executor) {
                        },
                    .on_member = [&] { is_member = true; },
                    .on_revision = [&](kv::Revision revision) { told = revision; },
+                   .on_store_gone = [] {},
                    .on_removed = [](const std::string& how) { FAIL(how); }});
   CHECK(peering.gate->state() == "off");
   CHECK_FALSE(peering.peer_calls.identity().takes_part);

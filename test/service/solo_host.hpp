@@ -158,6 +158,7 @@ class SoloHost final : public Host {
     checks_begun += begins ? 1 : 0;
     co_return reports;
   }
+  bool was_guarded() const override { return has_guarded_note; }
   bool is_disputed() const override { return has_dispute; }
   void begin_proof() override { ++proofs_begun; }
   net::Awaitable<bool> await_proof() override { co_return is_proven; }
@@ -165,6 +166,7 @@ class SoloHost final : public Host {
   std::vector<repair::MemberReport> reports;
   int checks_begun = 0;
   bool has_dispute = false;
+  bool has_guarded_note = false;
   int proofs_begun = 0;
   bool is_proven = true;
 

@@ -44,6 +44,8 @@ enum class FrameType : std::uint8_t {
   snapshot_ack = 11,         // acceptor
   snapshot_end = 12,         // dialler
   snapshot_done = 13,        // acceptor, then it closes
+  // On the discovery channel, in place of `bootstrap`: any number of questions, each followed by its answer.
+  repair = 14,
 };
 
 struct FrameHeader {

@@ -23,7 +23,7 @@
 namespace whitewater::net {
 
 inline constexpr std::uint16_t protocol_version_min = 1;
-inline constexpr std::uint16_t protocol_version_max = 4;
+inline constexpr std::uint16_t protocol_version_max = 5;
 // From this version on heartbeats tell what each member has acknowledged, and the copy of a member is told that it is
 // one.
 inline constexpr std::uint16_t protocol_version_testimony = 2;
@@ -37,6 +37,8 @@ inline constexpr std::uint16_t protocol_version_tls = 3;
 inline constexpr std::uint16_t protocol_version_attributes = 4;
 // From this version on a member takes payloads of more than core::ordinary_payload_bytes_max.
 inline constexpr std::uint16_t protocol_version_large_entries = 4;
+// From this version on members mend and compare each other's data.
+inline constexpr std::uint16_t protocol_version_repair = 5;
 // host:port, as the configuration will hold it.
 inline constexpr std::size_t advertised_address_bytes_max = core::member_name_bytes_max;
 inline constexpr std::size_t refusal_text_bytes_max = 512;
@@ -46,7 +48,7 @@ inline constexpr std::size_t refusal_text_bytes_max = 512;
 enum class Channel : std::uint8_t {
   raft = 1,       // core messages of every kind
   control = 2,    // core messages that must not wait: heartbeats, votes, read rounds
-  discovery = 3,  // one bootstrap exchange; open to members without a cluster
+  discovery = 3,  // one bootstrap exchange, or questions of repair; open to members without a cluster
   snapshot = 4,   // bulk transfer
 };
 

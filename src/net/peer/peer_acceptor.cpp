@@ -231,6 +231,7 @@ bool PeerAcceptor::on_frame(Session& session, const Frame& frame) {
     case FrameType::snapshot_ack:
     case FrameType::snapshot_end:
     case FrameType::snapshot_done:
+    case FrameType::repair:
       return false;
   }
   return false;
@@ -265,6 +266,9 @@ Awaitable<void> PeerAcceptor::answer_bootstrap(Session* session) {
   const auto frame = co_await stream.read_frame();
   if (frame.has_error() && frame.error() == base::Errc::connection_lost)
     co_return;  // the dialler wanted only the handshake
+  if (frame.has_value() && frame->type == FrameType::repair) {
+    co_return co_await answer_repair(session, std::string(frame->payload));
+  }
   if (frame.has_error() || frame->type != FrameType::bootstrap) {
     ++counters_.bad_frames;
     co_return;
@@ -274,6 +278,21 @@ Awaitable<void> PeerAcceptor::answer_bootstrap(Session* session) {
   session->deadline.arm(options_.exchange_timeout);
   const auto sent = co_await stream.write(encode_frame(FrameType::bootstrap, answer));
   if (sent.has_value()) co_await close_politely(&stream.socket(), refusal_discard_bytes_max, refusal_linger);
+}
+
+Awaitable<void> PeerAcceptor::answer_repair(Session* session, std::string question) {
+  auto& stream = session->stream;
+  while (!session->is_ended && !stream.stream().is_withdrawn()) {
+    session->deadline.arm(options_.exchange_timeout);
+    const auto answer = co_await handler_.on_repair(session->peer, std::move(question));
+    if (answer.empty()) co_return;
+    session->deadline.arm(options_.exchange_timeout);
+    if (!co_await stream.write(encode_frame(FrameType::repair, answer))) co_return;
+    session->deadline.arm(options_.idle_timeout);
+    const auto frame = co_await stream.read_frame();
+    if (frame.has_error() || frame->type != FrameType::repair) co_return;
+    question = frame->payload;
+  }
 }
 
 Awaitable<void> PeerAcceptor::receive_snapshot(Session* session) {

@@ -46,6 +46,8 @@ class PeerHandler {
   virtual void on_batch_end() {}
   // Discovery's question; returns the answer. An empty answer closes the connection.
   virtual Awaitable<std::string> on_bootstrap(PeerInfo from, std::string payload) = 0;
+  // The same for a question of repair, which may be followed by others.
+  virtual Awaitable<std::string> on_repair(PeerInfo /*from*/, std::string /*payload*/) { co_return std::string(); }
   // A process with this member's identity has called, and it takes part in the cluster. So this process runs on a copy
   // of its disk and has to end (ExitCode::superseded).
   virtual void on_own_original(const PeerInfo& original) = 0;
@@ -101,6 +103,7 @@ class PeerAcceptor final : public StreamHandler {
   Awaitable<void> refuse(Session* session, Refused refused);
   Awaitable<void> read_messages(Session* session);
   Awaitable<void> answer_bootstrap(Session* session);
+  Awaitable<void> answer_repair(Session* session, std::string question);
   Awaitable<void> receive_snapshot(Session* session);
   [[nodiscard]] bool on_read(Session& session, Frame frame);
   [[nodiscard]] bool on_frame(Session& session, const Frame& frame);

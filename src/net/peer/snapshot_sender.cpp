@@ -13,6 +13,8 @@
 namespace whitewater::net {
 namespace {
 
+constexpr base::Duration source_wait_max = base::seconds(7);  // the receiver gives up after 10 s without a frame
+constexpr base::Duration source_poll_interval = base::milliseconds(10);
 static_assert(snapshot_payload_bytes_max <= frame_payload_bytes_max);
 
 constexpr std::size_t window_chunks_max = 64;
@@ -130,6 +132,11 @@ Awaitable<base::Result<void>> stream_chunks(Sending* sending) {
       if (answered.has_error()) co_return answered.error();
     }
     auto bytes = sending->source.next_chunk(sending->chunk_bytes);
+    const base::Instant give_up = now() + source_wait_max;
+    while (bytes.has_error() && bytes.error() == base::Errc::change_in_progress && now() < give_up) {
+      co_await sleep_for(source_poll_interval);
+      bytes = sending->source.next_chunk(sending->chunk_bytes);
+    }
     if (bytes.has_error()) co_return bytes.error();
     if (bytes->empty()) co_return base::Result<void>();
     const auto sent = co_await send_chunk(sending, std::move(*bytes));

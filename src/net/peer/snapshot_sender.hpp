@@ -28,7 +28,7 @@ class SnapshotSource {
   // Called once, before the first chunk: where to begin; empty for the beginning. An error ends the attempt.
   virtual base::Result<void> seek(std::string_view resume_position) = 0;
   // About `bytes_max` bytes: more, up to snapshot_chunk_bytes_max, only where a piece cannot be smaller. Empty at the
-  // end. An error ends the attempt.
+  // end. After change_in_progress it is asked again for a while; any other error ends the attempt.
   virtual base::Result<std::string> next_chunk(std::size_t bytes_max) = 0;
   // After the last chunk: at most snapshot_trailer_bytes_max.
   virtual std::string trailer() = 0;

@@ -8,6 +8,7 @@
 #include "server/peering/log_beginning.hpp"
 #include "server/peering/peering.hpp"
 #include "server/peering/placement.hpp"
+#include "server/repair/log_repair.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -81,6 +82,7 @@ core::NodeStart node_start(Peering& peering) {
   start.first_election_delay = base::microseconds(peering.context.rng.in_range(half_timeout_us / 3, half_timeout_us));
   start.acknowledged = disk.notes->acknowledged();
   start.missing = disk.notes->missing();
+  if (disk.damaged_store) start.damaged_at = disk.stored;
   return start;
 }
 
@@ -129,6 +131,7 @@ net::Awaitable<void> find_cluster(Peering* peering) {
 
 net::Awaitable<void> serve_member(Peering* peering) {
   const bool was_member = peering->disk.identity->bootstrap().state == founding::MemberState::member;
+  if (peering->disk.damaged_log) co_await mend_log(peering);
   co_await find_cluster(peering);
   core::NodeStart start = node_start(*peering);
   core::Testimony told;
@@ -151,6 +154,7 @@ net::Awaitable<void> serve_member(Peering* peering) {
   peering->bootstrap->on_goodbye(
       [peering](founding::Goodbye goodbye) { return peering->member->farewell.answer(std::move(goodbye)); });
   net::TaskGroup& tasks = peering->context.tasks;
+  tasks.spawn(peering->repairs->run());
   tasks.spawn(member.snapshots.run());
   tasks.spawn(member.attributes.run());
   tasks.spawn(member.places.run());
@@ -172,6 +176,7 @@ net::Awaitable<void> join_the_others(Peering* peering) {
   tasks.spawn(peering->bootstrap->run());
   if (peering->search->kubernetes() != nullptr) tasks.spawn(learn_founders(peering));
   tasks.spawn(peering->peers->run());
+  tasks.spawn(peering->exchange->run());
   tasks.spawn(peering->snapshot_installer->run());
   tasks.spawn(serve_member(peering));
 }

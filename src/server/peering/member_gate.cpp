@@ -30,7 +30,7 @@ MemberGate::MemberGate(Peering& peering)
                                [this] { return known_hosts(); }, options.peer_skip_client_san_verification};
   const auto make = [names](const net::TlsTexts& texts) { return net::make_member_tls(texts, names); };
   if (!files.empty()) files_.emplace("members", files, make, peering.context.sink);
-  follow(*peering.disk.store);
+  if (!peering.disk.damaged_store) follow(*peering.disk.store);
   if (files_) return;
   if (fsm_.is_closed()) {
     throw base::FatalError(base::ExitCode::usage,
@@ -54,6 +54,8 @@ void MemberGate::on_met(const net::PeerInfo& peer) {
 }
 
 void MemberGate::follow(const kv::Store& store) {
+  // A stand-in would say that the cluster is open.
+  if (peering_.member && peering_.member->replica.is_store_damaged()) return;
   const bool was_closed = fsm_.is_closed();
   fsm_.on_store(peering_.disk.identity->cluster(),
                 {store.are_peers_closed(), store.applied_index(), store.closure_index()}, unix_ms_now() / 1000);

@@ -90,6 +90,10 @@ net::Awaitable<std::string> PeerCalls::on_bootstrap(net::PeerInfo from, std::str
   co_return reply ? std::move(*reply) : std::string();
 }
 
+net::Awaitable<std::string> PeerCalls::on_repair(net::PeerInfo from, std::string payload) {
+  return peering_.repairs->questions().answer(std::move(from), std::move(payload));
+}
+
 void PeerCalls::on_own_original(const net::PeerInfo& original) {
   end_copied(peering_.disk, "it runs at " + original.address);
 }

@@ -23,6 +23,7 @@ class PeerCalls final : public net::PeerHandler, public cluster::BootstrapTransp
   void on_message(core::Message message) override;
   void on_batch_end() override;
   net::Awaitable<std::string> on_bootstrap(net::PeerInfo from, std::string payload) override;
+  net::Awaitable<std::string> on_repair(net::PeerInfo from, std::string payload) override;
   void on_own_original(const net::PeerInfo& original) override;
   core::Testimony testimony_for(base::NodeId peer) override;
   // BootstrapTransport and MemberTransport

@@ -50,7 +50,9 @@ void make_discovery(Peering& peering) {
                                                peering.peer_calls, *peering.disk.identity, peering.context.sink);
   // Before the first HELLO, or the leader would take a removed member for a joiner.
   const Disk& disk = peering.disk;
-  peering.bootstrap->on_cluster_view(cluster_view_of_disk(holds_entries(disk), disk.store->current_revision()));
+  founding::ClusterView view = cluster_view_of_disk(holds_entries(disk), disk.store->current_revision());
+  view.has_data |= disk.damaged_store.has_value();
+  peering.bootstrap->on_cluster_view(std::move(view));
   peering.search->refresher().add_listener([&peering](const discovery::PeerSet& peers) {
     // A peers file that came late may state the number of founders and the token.
     if (peering.context.options.bootstrap_expect == 0 && peers.expect > 1)
@@ -63,11 +65,12 @@ void make_discovery(Peering& peering) {
 }
 
 void make_peers(Peering& peering) {
-  peering.snapshot_installer = std::make_unique<runtime::SnapshotInstaller>(
+  peering.exchange = std::make_unique<runtime::StoreExchange>(
       *peering.disk.slots, store_options(peering.context),
       [&peering] { return peering.member ? &peering.member->replica : nullptr; },
-      [&peering] { return peering.member && peering.member->snapshots.is_sending(); }, peering.context.sink,
-      peering.snapshot_counters);
+      [&peering] { return peering.member && peering.member->snapshots.is_sending(); });
+  peering.snapshot_installer =
+      std::make_unique<runtime::SnapshotInstaller>(*peering.exchange, peering.context.sink, peering.snapshot_counters);
   net::PeerAcceptorOptions acceptor;
   acceptor.gate = peering.gate.get();
   peering.acceptor = std::make_unique<net::PeerAcceptor>(
@@ -95,6 +98,7 @@ Peering::Peering(Context& of_run, Disk& opened, PeeringHooks others)
   gate = std::make_unique<MemberGate>(*this);
   make_discovery(*this);
   make_peers(*this);
+  repairs = std::make_unique<Repairs>(*this);
 }
 
 Peering::~Peering() = default;

@@ -16,6 +16,7 @@
 #include "server/peering/peer_calls.hpp"
 #include "server/peering/peer_search.hpp"
 #include "server/peering/running_member.hpp"
+#include "server/repair/repairs.hpp"
 #include "status/member_table.hpp"
 
 namespace whitewater::server {
@@ -26,6 +27,7 @@ struct PeeringHooks {
   std::function<status::MemberRow()> own_row;
   std::function<void()> on_member;  // there is a replica from now on
   std::function<void(kv::Revision)> on_revision;
+  std::function<void()> on_store_gone;  // just before another one takes its place
   std::function<void(const std::string& how)> on_removed;
 };
 
@@ -50,7 +52,9 @@ struct Peering {
   std::unique_ptr<cluster::Introduction> introduction;  // while it lasts
   runtime::SnapshotCounters snapshot_counters;
   std::unique_ptr<RunningMember> member;  // once this process belongs to a cluster
+  std::unique_ptr<runtime::StoreExchange> exchange;
   std::unique_ptr<runtime::SnapshotInstaller> snapshot_installer;
+  std::unique_ptr<Repairs> repairs;
   std::unique_ptr<net::PeerAcceptor> acceptor;
 };
 

@@ -140,6 +140,9 @@ founding::ClusterView cluster_view_of(const Facts& facts) {
   founding::ClusterView view = cluster_view_of_disk(replica.holds_entries, replica.revision);
   view.term = replica.term;
   view.members = replica.committed_configuration.members();
+  // Without a store the configuration may be an old one, and a later member would take itself for removed.
+  if (replica.is_store_damaged) view.members.clear();
+  view.has_data |= replica.is_store_damaged;
   view.is_in_configuration = replica.committed_configuration.contains(facts.node);
   view.commit = std::max(view.commit, replica.committed);
   view.has_silent_members = std::any_of(view.members.begin(), view.members.end(), [&](const core::Member& member) {

@@ -1,0 +1,307 @@
+#include "server/repair/repairs.hpp"
+
+#include <algorithm>
+
+#include "log/volume.hpp"
+#include "net/timeout.hpp"
+#include "server/peering/peering.hpp"
+#include "server/repair/pass_notes.hpp"
+
+namespace whitewater::server {
+namespace {
+
+constexpr base::Duration repair_look_interval = base::milliseconds(100);
+constexpr base::Duration note_passes_interval = base::seconds(10);
+constexpr base::Duration busy_store_pause = base::milliseconds(5);
+constexpr base::Duration unanswered_pause = base::milliseconds(100);
+constexpr std::uint64_t leaderless_election_timeouts = 3;
+
+}  // namespace
+
+repair::Standing with_hindrance(repair::Standing standing, const Questions& questions) {
+  const std::string hindrance = questions.hindrance();
+  if (standing.condition == repair::Condition::stuck && !hindrance.empty()) standing.remedy = hindrance;
+  return standing;
+}
+
+Repairs::Repairs(Peering& peering)
+    : peering_(peering),
+      book_(peering.context, peering.disk),
+      questions_(peering),
+      surveyed_(peering.context.executor),
+      survey_wanted_(peering.context.executor),
+      comparison_wanted_(peering.context.executor),
+      old_member_damage_(runtime::damage_of_old_member(peering.disk.identity->directory().path())) {
+  if (peering.disk.damaged_log || peering.disk.damaged_store) {
+    book_.on_standing(repair::asking_the_others());
+  }
+  if (!old_member_damage_.empty()) book_.on_found(repair::Part::log, old_member_damage_);
+  peering.context.condition.awaits_initial_check = peering.context.options.initial_check;
+}
+
+Repairs::~Repairs() {
+  if (fsm_) note_passes();
+}
+
+runtime::ReplicaLoop& Repairs::replica() const { return peering_.member->replica; }
+
+void Repairs::begin() {
+  Context& context = peering_.context;
+  Disk& disk = peering_.disk;
+  const runtime::PassNotes noted = disk.repairs->passes().value_or(runtime::PassNotes{});
+  repair::RepairOptions options;
+  options.comparison.pace = pace_of(context.options);
+  options.leaderless_limit = base::milliseconds(leaderless_election_timeouts * context.options.election_timeout_ms);
+  repair::RepairStart start{
+      std::exchange(disk.damaged_store, std::nullopt),
+      context.rng.next(),
+      start_of(noted.comparison),
+      {static_cast<kv::Revision>(noted.comparison.major), static_cast<std::uint32_t>(noted.comparison.minor)}};
+  fsm_.emplace(options, replica().fsm(), disk.log->planner(), std::move(start), net::now());
+  scrub_.emplace(peering_, noted.scrub, std::bind_front(&Repairs::on_scrub_finding, this));
+  replica().observers().on_store_gone = [this] {
+    fsm_->on_store_gone();
+    peering_.hooks.on_store_gone();
+  };
+  replica().hold_clients_back(context.condition.awaits_initial_check);
+}
+
+net::Awaitable<void> Repairs::run() {
+  begin();
+  const Questions::Answering answering(questions_, std::bind_front(&Repairs::answer, this));
+  net::TaskGroup tasks(peering_.context.executor);
+  tasks.spawn(look_loop());
+  tasks.spawn(survey_loop());
+  tasks.spawn(repair_loop());
+  tasks.spawn(comparison_loop());
+  tasks.spawn(scrub_->run());
+  co_await tasks.join();
+}
+
+net::Awaitable<void> Repairs::look_loop() {
+  base::Instant noted_at = net::now();
+  while (true) {
+    look();
+    look_at_start();
+    if (replica().has_caught_up()) peering_.disk.repairs->note_guarded(replica().store().auth().is_enabled());
+    // A disk that does not answer would block the reactor.
+    if (net::now() - noted_at >= note_passes_interval && !is_disk_late(peering_.disk)) {
+      noted_at = net::now();
+      note_passes();
+    }
+    if (!old_member_damage_.empty() && replica().has_caught_up() &&
+        replica().node().configuration().contains(peering_.node())) {
+      co_await scrub_->run_on_thread(
+          [path = peering_.disk.identity->directory().path()] { runtime::forget_old_member(path); });
+      book_.on_mended(repair::Part::log, std::exchange(old_member_damage_, {}));
+    }
+    co_await net::sleep_for(repair_look_interval);
+  }
+}
+
+// Brings the report up to date.
+void Repairs::look() {
+  const base::Instant now = net::now();
+  fsm_->set_policy(book_.policy());
+  fsm_->set_pace(pace_of(peering_.context.options));
+  fsm_->look(now);
+  for (const repair::RepairFsm::Event& event : fsm_->take_events()) {
+    if (event.kind == repair::RepairFsm::Event::Kind::found) {
+      book_.on_found(event.part, event.sentence);
+      survey_wanted_.notify();
+    } else {
+      book_.on_mended(event.part, event.sentence);
+      peering_.disk.repairs->forget_difference();
+    }
+  }
+  look_at_log();
+  repair::Report& report = book_.report();
+  fsm_->describe(now, report);
+  report.scrub = scrub_->pass().report(now);
+  repair::Standing standing = with_hindrance({report.condition, report.remedy}, questions_);
+  if (const auto failure = replica().replica().is_alone() ? replica().store().failure() : std::nullopt) {
+    if (failure->is_damage) on_scrub_finding(repair::Part::store, failure->text);
+  }
+  if (!damage_alone_.empty() && standing.condition == repair::Condition::whole) {
+    standing = {repair::Condition::left_alone, "there is no other member to mend it from: restore the newest backup"};
+  }
+  book_.on_standing(standing);
+}
+
+// The log makes a damaged segment anew by itself, once the replica has released it.
+void Repairs::look_at_log() {
+  const log::LogStats stats = peering_.disk.log->stats();
+  if (std::exchange(log_findings_, stats.damage_found) != stats.damage_found && !std::exchange(is_log_damaged_, true)) {
+    book_.on_found(repair::Part::log, stats.damage);
+  }
+  if (stats.damaged_segments == 0 && std::exchange(is_log_damaged_, false))
+    book_.on_mended(repair::Part::log, stats.damage);
+}
+
+// The option initial_check. The comparison needs the others, which a member that has caught up has met.
+void Repairs::look_at_start() {
+  bool& awaits = peering_.context.condition.awaits_initial_check;
+  if (!awaits || !replica().fsm().catch_up().has_caught_up()) return;
+  if (!std::exchange(has_begun_initial_check_, true)) begin_proof();
+  awaits = !is_proven().value_or(false);
+  replica().hold_clients_back(awaits);
+}
+
+void Repairs::on_scrub_finding(repair::Part part, const std::string& sentence) {
+  if (part == repair::Part::small_file) {
+    book_.on_found(part, sentence);
+    book_.on_mended(part, sentence);
+  } else if (!replica().replica().is_alone()) {
+    replica().on_damage_found(sentence);
+  } else if (damage_alone_.empty()) {
+    damage_alone_ = sentence;
+    book_.on_found(part, sentence);
+  }
+}
+
+void Repairs::note_passes() {
+  const kv::RecordId position = fsm_->comparison().position();
+  const runtime::PassNotes before = peering_.disk.repairs->passes().value_or(runtime::PassNotes{});
+  peering_.disk.repairs->store(
+      {scrub_->note(before.scrub),
+       note_of(fsm_->comparison().pass(), before.comparison, static_cast<std::uint64_t>(position.main), position.sub)});
+}
+
+net::Awaitable<void> Repairs::survey_loop() {
+  while (true) {
+    questions_.learn_members(fsm_->surveys(), replica().is_store_damaged());
+    auto surveys = co_await questions_.survey([this](base::NodeId member) { return fsm_->question_for(member); });
+    fsm_->on_surveys(net::now(), std::move(surveys));
+    surveyed_.notify();
+    comparison_wanted_.notify();
+    co_await survey_wanted_.wait_for(fsm_->survey_pause());
+  }
+}
+
+net::Awaitable<void> Repairs::repair_loop() {
+  while (true) {
+    if (replica().is_store_damaged() && !fsm_->is_copying()) {
+      // What is being removed gives its space back first.
+      while (!peering_.exchange->is_settled() && copy_folder_.empty()) co_await net::sleep_for(repair_look_interval);
+      const log::VolumeSpace volume = log::volume_space(peering_.disk.identity->directory().path());
+      fsm_->set_free_bytes(volume.free_bytes - std::min(volume.free_bytes, volume.reserve_bytes));
+    }
+    co_await carry_out(fsm_->next_repair(net::now()));
+  }
+}
+
+net::Awaitable<void> Repairs::carry_out(repair::RepairAction action) {
+  runtime::StoreExchange& exchange = *peering_.exchange;
+  if (auto* ask = std::get_if<repair::Ask>(&action)) {
+    co_await ask_for_repair(std::move(*ask));
+  } else if (std::holds_alternative<repair::action::Wait>(action)) {
+    co_await surveyed_.wait();
+  } else if (std::holds_alternative<repair::action::Pause>(action)) {
+    co_await net::sleep_for(busy_store_pause);
+  } else if (std::holds_alternative<repair::action::OpenBackend>(action)) {
+    runtime::StoreExchange::Empty empty = co_await exchange.open_empty();
+    copy_folder_ = std::move(empty.folder);
+    fsm_->on_backend(std::move(empty.backend));
+    copy_pace_.reset();
+    if (const std::uint64_t rate = peering_.context.options.snapshot_rate_bytes)
+      copy_pace_.emplace(rate, repair::piece_bytes_max);
+  } else if (auto* drop = std::get_if<repair::action::DropCopy>(&action)) {
+    if (!copy_folder_.empty()) exchange.drop(std::move(drop->copy), std::exchange(copy_folder_, {}));
+  } else if (std::holds_alternative<repair::action::DiscardStore>(action)) {
+    peering_.context.sink.warn("repair", "the volume has no room for two stores, so the old one is deleted first");
+    exchange.discard_damaged();
+    while (!exchange.is_settled()) co_await net::sleep_for(repair_look_interval);
+  } else if (auto* commit = std::get_if<repair::action::Commit>(&action)) {
+    replica().on_committed(commit->prev, std::move(commit->entries));
+  } else {
+    install(std::get<repair::action::Install>(std::move(action)));
+  }
+}
+
+net::Awaitable<void> Repairs::ask_for_repair(repair::Ask ask) {
+  repair::MaybeAnswer answer = co_await questions_.ask(std::move(ask));
+  base::Duration pause =
+      answer && answer != repair::Answer(repair::Refusal::not_now) ? base::Duration(0) : unanswered_pause;
+  const auto* piece = repair::answer_as<kv::RecordPiece>(answer);
+  if (piece != nullptr && copy_pace_) pause = copy_pace_->take(piece->records.size(), net::now());
+  fsm_->on_repair_answer(std::move(answer));
+  // Also without a pause the reactor gets a turn, because an answer of this member's own may have needed no wait.
+  co_await net::sleep_for(pause);
+}
+
+void Repairs::install(repair::action::Install install) {
+  std::string folder = std::exchange(copy_folder_, {});
+  if (!replica().replica().can_install(install.point.index, install.point.term)) {
+    return peering_.exchange->drop(std::move(install.store), std::move(folder));
+  }
+  peering_.exchange->install(install.point, std::move(install.store), folder);
+}
+
+net::Awaitable<void> Repairs::comparison_loop() {
+  while (true) {
+    repair::ComparisonFsm::Action action = fsm_->next_comparison(net::now());
+    if (auto* ask = std::get_if<repair::Ask>(&action)) {
+      repair::MaybeAnswer answer = co_await questions_.ask(std::move(*ask));
+      fsm_->on_comparison_answer(net::now(), std::move(answer));
+    } else if (const auto* differs = std::get_if<repair::ComparisonFsm::Differs>(&action)) {
+      replica().on_damage_found(differs->sentence);
+      peering_.disk.repairs->note_difference(peering_.disk.slots->active(), differs->sentence);
+      look();
+    } else {
+      co_await comparison_wanted_.wait_for(std::get<repair::ComparisonFsm::WaitUntil>(action).time - net::now());
+    }
+  }
+}
+
+net::Awaitable<repair::Answer> Repairs::answer(base::NodeId asker, repair::Question question) {
+  const auto* survey = std::get_if<repair::SurveyQuestion>(&question);
+  if (survey != nullptr && survey->begins_check) scrub_->hurry();
+  repair::RepairFsm::Reply reply = fsm_->on_question(net::now(), asker, question);
+  if (survey != nullptr) {
+    if (survey->begins_check || survey->wants_proof) hurry_loops();
+    look();
+    std::get<repair::Survey>(std::get<repair::Answer>(reply)).report = book_.report();
+  }
+  if (auto* read = std::get_if<repair::StoreRead>(&reply)) {
+    repair::StoreRead done = co_await readers_.run(std::move(*read));
+    co_return fsm_->finish(net::now(), std::move(done), question);
+  }
+  if (const auto* read = std::get_if<repair::RepairFsm::LogRead>(&reply)) {
+    co_return repair::RepairFsm::finish(*read, co_await replica().read_log(read->question.first, read->bytes_max));
+  }
+  co_return std::get<repair::Answer>(std::move(reply));
+}
+
+std::vector<repair::MemberReport> Repairs::reports_of(const std::map<base::NodeId, repair::Survey>& surveys) {
+  std::vector<repair::MemberReport> reports{{peering_.node(), peering_.advertise, book_.report()}};
+  for (const auto& [member, name] : questions_.members()) {
+    const auto found = surveys.find(member);
+    reports.push_back({member, name, found != surveys.end() ? std::optional(found->second.report) : std::nullopt,
+                       questions_.is_earlier_version(member)});
+  }
+  std::ranges::sort(reports, {}, &repair::MemberReport::name);
+  return reports;
+}
+
+std::vector<repair::MemberReport> Repairs::reports() { return reports_of(questions_.last_surveys()); }
+
+net::Awaitable<std::vector<repair::MemberReport>> Repairs::check(bool begins) {
+  const repair::SurveyQuestion question{.begins_check = begins};
+  const auto surveys = co_await questions_.survey([question](base::NodeId) { return question; });
+  if (fsm_) (void)co_await answer(peering_.node(), question);
+  co_return reports_of(surveys);
+}
+
+void Repairs::hurry_loops() {
+  comparison_wanted_.notify();
+  survey_wanted_.notify();
+}
+
+void Repairs::begin_proof() {
+  fsm_->want_proof(net::now());
+  hurry_loops();
+}
+
+std::optional<bool> Repairs::is_proven() { return fsm_->is_proven(net::now()); }
+
+}  // namespace whitewater::server

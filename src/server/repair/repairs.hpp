@@ -1,0 +1,78 @@
+// Repairs: carries out repair::RepairFsm for a member with a replica, beside the scrub. It decides nothing. Owned by the
+// Peering; the replica's thread.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "net/token_bucket.hpp"
+#include "repair/repair_fsm.hpp"
+#include "runtime/snapshots.hpp"
+#include "server/repair/damage_book.hpp"
+#include "server/repair/questions.hpp"
+#include "server/repair/readers.hpp"
+#include "server/repair/scrub.hpp"
+
+namespace whitewater::server {
+
+// A member that is stuck says so if an earlier version is the reason.
+[[nodiscard]] repair::Standing with_hindrance(repair::Standing standing, const Questions& questions);
+
+class Repairs final : public runtime::StoreProof {
+ public:
+  explicit Repairs(Peering& peering);
+  // Notes how far the passes have got.
+  ~Repairs() override;
+  Repairs(const Repairs&) = delete;
+  Repairs& operator=(const Repairs&) = delete;
+
+  [[nodiscard]] DamageBook& book() { return book_; }
+  [[nodiscard]] Questions& questions() { return questions_; }
+  // From when there is a replica, until cancelled.
+  net::Awaitable<void> run();
+
+  // See service::Host.
+  [[nodiscard]] std::vector<repair::MemberReport> reports();
+  net::Awaitable<std::vector<repair::MemberReport>> check(bool begins);
+  void begin_proof() override;
+  [[nodiscard]] std::optional<bool> is_proven() override;
+
+ private:
+  [[nodiscard]] runtime::ReplicaLoop& replica() const;
+  void begin();
+  net::Awaitable<void> look_loop();
+  net::Awaitable<void> survey_loop();
+  net::Awaitable<void> repair_loop();
+  net::Awaitable<void> comparison_loop();
+  net::Awaitable<void> carry_out(repair::RepairAction action);
+  net::Awaitable<void> ask_for_repair(repair::Ask ask);
+  void install(repair::action::Install install);
+  net::Awaitable<repair::Answer> answer(base::NodeId asker, repair::Question question);
+  void hurry_loops();
+  void look();
+  void look_at_log();
+  void look_at_start();
+  void on_scrub_finding(repair::Part part, const std::string& sentence);
+  void note_passes();
+  [[nodiscard]] std::vector<repair::MemberReport> reports_of(const std::map<base::NodeId, repair::Survey>& surveys);
+
+  Peering& peering_;
+  DamageBook book_;
+  Questions questions_;
+  std::optional<repair::RepairFsm> fsm_;
+  std::optional<Scrub> scrub_;
+  Readers readers_;
+  net::Event surveyed_;
+  net::Event survey_wanted_;
+  net::Event comparison_wanted_;
+  std::string copy_folder_;
+  std::optional<net::TokenBucket> copy_pace_;
+  std::uint64_t log_findings_ = 0;
+  bool is_log_damaged_ = false;
+  std::string damage_alone_;       // what a member without others has found in its store
+  std::string old_member_damage_;  // while this member takes the place of a damaged one
+  bool has_begun_initial_check_ = false;
+};
+
+}  // namespace whitewater::server

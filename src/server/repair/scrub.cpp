@@ -1,0 +1,219 @@
+#include "server/repair/scrub.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "base/unique_fd.hpp"
+#include "kv/rocksdb/table_check.hpp"
+#include "server/peering/peering.hpp"
+#include "server/repair/pass_notes.hpp"
+
+namespace whitewater::server {
+namespace {
+
+constexpr base::Duration deleted_files_interval = base::seconds(5);
+constexpr base::Duration scrub_look_interval = base::milliseconds(500);
+constexpr std::size_t log_step_bytes = 256UL << 10;
+
+// An error that says nothing about the file, such as a lack of descriptors, is no finding.
+bool is_intact(const std::string& directory, const runtime::SmallFile& file) {
+  const base::UniqueFd fd(::open((directory + "/" + file.name).c_str(), O_RDONLY | O_CLOEXEC));
+  if (!fd.is_open()) return errno != ENOENT;
+  (void)::posix_fadvise(fd.get(), 0, 0, POSIX_FADV_DONTNEED);
+  std::string bytes(file.bytes.size() + 1, '\0');
+  const ssize_t got = ::pread(fd.get(), bytes.data(), bytes.size(), 0);
+  if (got < 0) return errno != EIO;
+  return std::string_view(bytes).substr(0, static_cast<std::size_t>(got)) == file.bytes;
+}
+
+// Runs `work` on the thread. Its result is shared, because the coroutine may be cancelled meanwhile.
+template <class Work>
+net::Awaitable<std::invoke_result_t<Work>> result_of(net::WorkerThread* thread, Work work) {
+  const auto result = std::make_shared<std::invoke_result_t<Work>>();
+  co_await thread->run([result, work = std::move(work)]() mutable { *result = work(); });
+  co_return std::move(*result);
+}
+
+}  // namespace
+
+Scrub::Scrub(Peering& peering, const runtime::PassNote& noted, OnFinding on_finding)
+    : peering_(peering),
+      on_finding_(std::move(on_finding)),
+      pass_(pace_of(peering.context.options), net::now(), start_of(noted)),
+      stage_(static_cast<Stage>(noted.major % stage_count)),
+      next_file_(noted.major / stage_count),
+      segment_tag_(static_cast<std::uint32_t>(noted.minor >> 32)),
+      segment_offset_(static_cast<std::uint32_t>(noted.minor)),
+      woken_(peering.context.executor) {}
+
+runtime::PassNote Scrub::note(const runtime::PassNote& before) const {
+  return note_of(pass_, before, next_file_ * stage_count + static_cast<std::uint64_t>(stage_),
+                 std::uint64_t{segment_tag_} << 32 | segment_offset_);
+}
+
+std::uint64_t Scrub::total_bytes() const {
+  std::uint64_t bytes = 0;
+  for (const log::SegmentFileUse& file : peering_.disk.log->uses()) bytes += file.use.durable_bytes;
+  for (const kv::TableFile& table : peering_.member->replica.store().tables()) bytes += table.size_bytes;
+  return bytes;
+}
+
+void Scrub::start_over() {
+  stage_ = Stage::small_files;
+  next_file_ = last_table_ = segment_offset_ = 0;
+}
+
+void Scrub::hurry() {
+  pass_.hurry(net::now(), total_bytes());
+  start_over();
+  woken_.notify();
+}
+
+net::Awaitable<void> Scrub::run() {
+  base::Instant looked_at = net::now();
+  while (true) {
+    pass_.set_options(pace_of(peering_.context.options));
+    if (peering_.member->replica.is_store_damaged()) pass_.abandon();
+    const bool may_read = !peering_.member->replica.is_store_damaged() && !is_disk_late(peering_.disk);
+    if (may_read && pass_.is_on() && net::now() - looked_at >= deleted_files_interval) {
+      looked_at = net::now();
+      co_await look_for_deleted_files();
+      continue;
+    }
+    const base::Duration wait = pass_.due_at().value_or(net::now() + scrub_look_interval) - net::now();
+    if (!may_read || wait > base::Duration(0)) {
+      co_await woken_.wait_for(may_read ? std::min(wait, scrub_look_interval) : scrub_look_interval);
+      continue;
+    }
+    if (!pass_.is_running() && !pass_.begin(net::now(), total_bytes())) start_over();
+    pass_.on_read(net::now(), co_await step());
+  }
+}
+
+net::Awaitable<std::uint64_t> Scrub::step() {
+  if (stage_ == Stage::log) co_return co_await check_log();
+  if (stage_ == Stage::tables) co_return co_await check_table();
+  stage_ = Stage::log;
+  co_await check_small_files();
+  co_return 0;
+}
+
+// Each step moves the place on before it reads, so that a hurried pass that begins meanwhile is not disturbed.
+net::Awaitable<std::uint64_t> Scrub::check_log() {
+  std::optional<log::SegmentFileUse> next;
+  for (log::SegmentFileUse& file : peering_.disk.log->uses()) {
+    if (file.use.slot >= next_file_ && (!next || file.use.slot < next->use.slot)) next = std::move(file);
+  }
+  if (!next) {
+    stage_ = Stage::tables;
+    next_file_ = 0;
+    co_return 0;
+  }
+  const auto tag = static_cast<std::uint32_t>(next->log_id + next->use.sequence);
+  const bool goes_on =
+      next->use.slot == next_file_ && tag == segment_tag_ && segment_offset_ <= next->use.durable_bytes;
+  const std::uint32_t offset = goes_on ? segment_offset_ : 0;
+  const std::uint64_t pass_number = pass_.report(net::now()).number;
+  const log::SegmentFileCheck check = co_await result_of(
+      &thread_, [file = *next, offset] { return log::check_segment_file(file, offset, log_step_bytes); });
+  if (check.damage) peering_.disk.log->on_damage(*next, *check.damage);
+  if (pass_number != pass_.report(net::now()).number) co_return 0;
+  const bool is_done = check.is_done || !check.obstacle.empty();
+  next_file_ = next->use.slot + (is_done ? 1 : 0);
+  segment_tag_ = tag;
+  segment_offset_ = is_done ? 0 : check.next_offset_bytes;
+  co_return check.read_bytes;
+}
+
+net::Awaitable<std::uint64_t> Scrub::check_table() {
+  std::vector<kv::TableFile> tables = peering_.member->replica.store().tables();
+  std::ranges::sort(tables, {}, &kv::TableFile::number);
+  if (last_table_ == 0 && !tables.empty()) last_table_ = tables.back().number;
+  const auto next = std::ranges::lower_bound(tables, next_file_, {}, &kv::TableFile::number);
+  if (next == tables.end() || next->number > last_table_) {
+    pass_.end(net::now());
+    co_return 0;
+  }
+  const kv::TableFile table = *next;
+  next_file_ = table.number + 1;
+  const auto finding = co_await result_of(&thread_, [table] { return kv::check_table(table); });
+  if (finding && peering_.member->replica.store().has_table(table)) on_finding_(repair::Part::store, *finding);
+  co_return table.size_bytes;
+}
+
+std::vector<runtime::SmallFile> Scrub::small_files() const {
+  const Disk& disk = peering_.disk;
+  std::vector<runtime::SmallFile> files = disk.identity->files();
+  for (auto more :
+       {disk.slots->files(), disk.notes->files(), disk.repairs->files(), peering_.member->attributes.files()}) {
+    std::ranges::move(more, std::back_inserter(files));
+  }
+  return files;
+}
+
+net::Awaitable<void> Scrub::check_small_files() {
+  const std::string directory = peering_.disk.identity->directory().path();
+  const auto suspects = co_await result_of(&thread_, [directory, files = small_files()]() mutable {
+    std::erase_if(files, [&](const runtime::SmallFile& file) { return is_intact(directory, file); });
+    return files;
+  });
+  for (const runtime::SmallFile& suspect : suspects) mend(suspect.name);
+  if (peering_.member->replica.is_store_damaged()) co_return;
+  const std::string folder = peering_.disk.slots->active();
+  const kv::FilesCheck check = co_await result_of(&thread_, peering_.member->replica.store().files_check());
+  for (const std::string& sentence : check.mended) on_finding_(repair::Part::small_file, sentence);
+  if (check.damage && folder == peering_.disk.slots->active()) on_finding_(repair::Part::store, *check.damage);
+}
+
+// The member may have written the file anew since it was read, so it is compared once more.
+void Scrub::mend(const std::string& name) {
+  const std::string& directory = peering_.disk.identity->directory().path();
+  const std::vector<runtime::SmallFile> files = small_files();
+  const auto file = std::ranges::find(files, name, &runtime::SmallFile::name);
+  if (file == files.end() || is_intact(directory, *file)) return;
+  try {
+    if (name == "lock" || name == "identity") {
+      peering_.disk.identity->recreate();
+    } else {
+      runtime::write_whole(directory, name, file->bytes);
+    }
+    on_finding_(repair::Part::small_file, directory + "/" + name + " was damaged or deleted");
+  } catch (const base::FatalError& error) {
+    // A full volume must not end the member for this. The next look tries again.
+    peering_.context.sink.warn("repair", "a damaged or deleted file is not mended yet", {{"cause", error.what()}});
+  }
+}
+
+// A pass of a large store takes hours, and a restart in that time would find the files gone.
+net::Awaitable<void> Scrub::look_for_deleted_files() {
+  struct Deleted {
+    std::vector<std::string> small_files;
+    std::vector<std::pair<log::SegmentFileUse, log::SegmentDamage>> segments;
+    std::vector<kv::TableFile> tables;
+  };
+  const auto look = [directory = peering_.disk.identity->directory().path(), files = small_files(),
+                     segments = peering_.disk.log->uses(), tables = peering_.member->replica.store().tables()] {
+    const auto is_gone = [](const std::string& path) { return ::access(path.c_str(), F_OK) != 0 && errno == ENOENT; };
+    Deleted deleted;
+    for (const runtime::SmallFile& file : files) {
+      if (is_gone(directory + "/" + file.name)) deleted.small_files.push_back(file.name);
+    }
+    for (const log::SegmentFileUse& file : segments) {
+      if (auto damage = log::check_segment_name(file)) deleted.segments.emplace_back(file, std::move(*damage));
+    }
+    std::ranges::copy_if(tables, std::back_inserter(deleted.tables), is_gone, &kv::TableFile::path);
+    return deleted;
+  };
+  const Deleted deleted = co_await result_of(&thread_, look);
+  for (const std::string& name : deleted.small_files) mend(name);
+  for (const auto& [file, damage] : deleted.segments) peering_.disk.log->on_damage(file, damage);
+  for (const kv::TableFile& table : deleted.tables) {
+    if (peering_.member->replica.store().has_table(table))
+      on_finding_(repair::Part::store, "the table " + table.path + " was deleted");
+  }
+}
+
+}  // namespace whitewater::server

@@ -1,0 +1,61 @@
+// Scrub: reads all files of the member from the disk, again and again: the small files, the log, the store's tables. Between
+// two steps it also looks whether files were deleted. A small file is written again at once, from memory. Damage in the log
+// goes to the log, and damage in the store to the owner. Decides on the replica's thread, and reads on `scrub`.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "net/event.hpp"
+#include "net/worker_thread.hpp"
+#include "repair/pass.hpp"
+#include "runtime/repair_notes.hpp"
+
+namespace whitewater::server {
+
+struct Peering;
+
+class Scrub {
+ public:
+  using OnFinding = std::function<void(repair::Part, const std::string& sentence)>;
+
+  // Goes on where `noted` says. The peering has its member.
+  Scrub(Peering& peering, const runtime::PassNote& noted, OnFinding on_finding);
+
+  // Until cancelled. It rests while the store is damaged.
+  net::Awaitable<void> run();
+  // Begins a pass at full speed.
+  void hurry();
+  [[nodiscard]] const repair::Pass& pass() const { return pass_; }
+  [[nodiscard]] runtime::PassNote note(const runtime::PassNote& before) const;
+  // For other work that waits for the disk.
+  net::Awaitable<void> run_on_thread(std::function<void()> work) { return thread_.run(std::move(work)); }
+
+ private:
+  enum class Stage : std::uint8_t { small_files, log, tables };
+  static constexpr std::uint64_t stage_count = 3;
+
+  [[nodiscard]] std::uint64_t total_bytes() const;
+  void start_over();
+  // Each returns what it has read.
+  net::Awaitable<std::uint64_t> step();
+  net::Awaitable<std::uint64_t> check_log();
+  net::Awaitable<std::uint64_t> check_table();
+  net::Awaitable<void> check_small_files();
+  net::Awaitable<void> look_for_deleted_files();
+  [[nodiscard]] std::vector<runtime::SmallFile> small_files() const;
+  void mend(const std::string& name);
+
+  Peering& peering_;
+  OnFinding on_finding_;
+  repair::Pass pass_;
+  Stage stage_ = Stage::small_files;
+  std::uint64_t next_file_ = 0;    // the lowest slot or table number that this stage has yet to read
+  std::uint64_t last_table_ = 0;   // later ones wait for the next pass, or a busy store would never let one end
+  std::uint32_t segment_tag_ = 0;  // tells this use of the slot from others, also in another log
+  std::uint32_t segment_offset_ = 0;
+  net::Event woken_;
+  net::WorkerThread thread_{"scrub", net::WorkerThread::Priority::low};
+};
+
+}  // namespace whitewater::server
