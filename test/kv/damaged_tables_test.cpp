@@ -425,6 +425,25 @@ TEST_CASE("the check of a table covers its filter, index and properties") {
   CHECK_FALSE(check_table(file));
 }
 
+TEST_CASE("a check in steps reads within its budget, finds the same, and can be given up") {
+  TablesOnDisk store;
+  store.open();
+  const TableFile file = store.h->store().tables().front();
+  const auto last_step = [&] {
+    TableCheck check(file);
+    TableCheck::Step step;
+    int steps = 0;
+    for (; !step.is_done && steps < 1000; ++steps) step = check.step(1);
+    CHECK(steps > 2);
+    return step;
+  };
+  CHECK_FALSE(last_step().finding);
+  CHECK_FALSE(TableCheck(file).step(1).is_done);
+  CHECK(TableCheck(file).step(UINT64_MAX).read_bytes >= file.size_bytes);
+  flip(file.path, file.size_bytes / 2);
+  CHECK(last_step().finding);
+}
+
 TEST_CASE("CURRENT and INVENTORY are mended under a running store, and a damaged manifest is a finding") {
   TablesOnDisk store;
   store.open();

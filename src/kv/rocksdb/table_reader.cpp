@@ -9,12 +9,13 @@
 namespace whitewater::kv {
 namespace {
 
-constexpr std::size_t verify_readahead_bytes = 256UL << 10;
+constexpr std::size_t verify_readahead_bytes = 64UL << 10;  // a write of the log may have to wait for it
 
-rocksdb::Options reader_options(TableReader::Access access) {
+rocksdb::Options reader_options(TableReader::Access access, rocksdb::Env* env) {
   rocksdb::BlockBasedTableOptions table;
   table.no_block_cache = true;
   rocksdb::Options options;
+  options.env = env;
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   options.use_direct_reads = access == TableReader::Access::direct;
   return options;
@@ -22,8 +23,8 @@ rocksdb::Options reader_options(TableReader::Access access) {
 
 }  // namespace
 
-TableReader::TableReader(const TableFile& table, Access access)
-    : reader_(reader_options(access)), status_(open(table)) {}
+TableReader::TableReader(const TableFile& table, Access access, rocksdb::Env* env)
+    : reader_(reader_options(access, env)), status_(open(table)) {}
 
 rocksdb::Status TableReader::open(const TableFile& table) {
   std::uint64_t size_bytes = 0;

@@ -2,6 +2,7 @@
 // was asked for: size and id have to fit. Owned by one check or one read, on any thread. Changes nothing.
 #pragma once
 
+#include <rocksdb/env.h>
 #include <rocksdb/sst_file_reader.h>
 
 #include <cstdint>
@@ -15,8 +16,9 @@ class TableReader {
  public:
   enum class Access : std::uint8_t { cached, direct };
 
-  // A table without an id is taken for any table of its size.
-  explicit TableReader(const TableFile& table, Access access = Access::cached);
+  // A table without an id is taken for any table of its size. `env` outlives the reader.
+  explicit TableReader(const TableFile& table, Access access = Access::cached,
+                       rocksdb::Env* env = rocksdb::Env::Default());
 
   // Unless it is ok, nothing else may be called.
   [[nodiscard]] const rocksdb::Status& status() const { return status_; }

@@ -7,7 +7,6 @@
 #include <filesystem>
 
 #include "base/unique_fd.hpp"
-#include "kv/rocksdb/table_check.hpp"
 #include "server/peering/peering.hpp"
 #include "server/repair/pass_notes.hpp"
 
@@ -16,7 +15,7 @@ namespace {
 
 constexpr base::Duration deleted_files_interval = base::seconds(5);
 constexpr base::Duration scrub_look_interval = base::milliseconds(500);
-constexpr std::size_t log_step_bytes = 256UL << 10;
+constexpr std::size_t step_bytes = 64UL << 10;
 
 // An error that says nothing about the file, such as a lack of descriptors, is no finding.
 bool is_intact(const std::string& directory, const runtime::SmallFile& file) {
@@ -64,6 +63,7 @@ std::uint64_t Scrub::total_bytes() const {
 void Scrub::start_over() {
   stage_ = Stage::small_files;
   next_file_ = last_table_ = segment_offset_ = 0;
+  table_check_.reset();
 }
 
 void Scrub::hurry() {
@@ -76,7 +76,10 @@ net::Awaitable<void> Scrub::run() {
   base::Instant looked_at = net::now();
   while (true) {
     pass_.set_options(pace_of(peering_.context.options));
-    if (peering_.member->replica.is_store_damaged()) pass_.abandon();
+    if (peering_.member->replica.is_store_damaged()) {
+      pass_.abandon();
+      table_check_.reset();
+    }
     const bool may_read = !peering_.member->replica.is_store_damaged() && !is_disk_late(peering_.disk);
     if (may_read && pass_.is_on() && net::now() - looked_at >= deleted_files_interval) {
       looked_at = net::now();
@@ -118,7 +121,7 @@ net::Awaitable<std::uint64_t> Scrub::check_log() {
   const std::uint32_t offset = goes_on ? segment_offset_ : 0;
   const std::uint64_t pass_number = pass_.report(net::now()).number;
   const log::SegmentFileCheck check = co_await result_of(
-      &thread_, [file = *next, offset] { return log::check_segment_file(file, offset, log_step_bytes); });
+      &thread_, [file = *next, offset] { return log::check_segment_file(file, offset, step_bytes); });
   if (check.damage) peering_.disk.log->on_damage(*next, *check.damage);
   if (pass_number != pass_.report(net::now()).number) co_return 0;
   const bool is_done = check.is_done || !check.obstacle.empty();
@@ -128,20 +131,36 @@ net::Awaitable<std::uint64_t> Scrub::check_log() {
   co_return check.read_bytes;
 }
 
-net::Awaitable<std::uint64_t> Scrub::check_table() {
-  std::vector<kv::TableFile> tables = peering_.member->replica.store().tables();
-  std::ranges::sort(tables, {}, &kv::TableFile::number);
+// False: the pass has read them all.
+bool Scrub::begin_next_table() {
+  const std::vector<kv::TableFile> tables = peering_.member->replica.store().tables();
   if (last_table_ == 0 && !tables.empty()) last_table_ = tables.back().number;
   const auto next = std::ranges::lower_bound(tables, next_file_, {}, &kv::TableFile::number);
-  if (next == tables.end() || next->number > last_table_) {
+  if (next == tables.end() || next->number > last_table_) return false;
+  next_file_ = next->number;
+  table_check_ = std::make_shared<kv::TableCheck>(*next);
+  return true;
+}
+
+net::Awaitable<std::uint64_t> Scrub::check_table() {
+  if (table_check_ && !peering_.member->replica.store().has_table(table_check_->table())) table_check_.reset();
+  if (!table_check_ && !begin_next_table()) {
     pass_.end(net::now());
     co_return 0;
   }
-  const kv::TableFile table = *next;
-  next_file_ = table.number + 1;
-  const auto finding = co_await result_of(&thread_, [table] { return kv::check_table(table); });
-  if (finding && peering_.member->replica.store().has_table(table)) on_finding_(repair::Part::store, *finding);
-  co_return table.size_bytes;
+  // A restart begins a table again. So the first one is read at once, or frequent restarts would never get past it.
+  const bool is_first = pass_.is_resumed() && !std::exchange(has_read_a_table_, true);
+  const std::uint64_t budget = is_first || pass_.is_hurried() ? UINT64_MAX : step_bytes;
+  const std::shared_ptr<kv::TableCheck> check = table_check_;
+  const kv::TableCheck::Step step = co_await result_of(&thread_, [check, budget] { return check->step(budget); });
+  if (step.finding && peering_.member->replica.store().has_table(check->table()))
+    on_finding_(repair::Part::store, *step.finding);
+  if (check != table_check_) co_return 0;  // a hurried pass has begun meanwhile
+  if (step.is_done) {
+    ++next_file_;
+    table_check_.reset();
+  }
+  co_return step.read_bytes;
 }
 
 std::vector<runtime::SmallFile> Scrub::small_files() const {

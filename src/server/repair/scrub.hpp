@@ -6,6 +6,7 @@
 #include <functional>
 #include <string>
 
+#include "kv/rocksdb/table_check.hpp"
 #include "net/event.hpp"
 #include "net/worker_thread.hpp"
 #include "repair/pass.hpp"
@@ -37,6 +38,7 @@ class Scrub {
 
   [[nodiscard]] std::uint64_t total_bytes() const;
   void start_over();
+  [[nodiscard]] bool begin_next_table();
   // Each returns what it has read.
   net::Awaitable<std::uint64_t> step();
   net::Awaitable<std::uint64_t> check_log();
@@ -54,6 +56,8 @@ class Scrub {
   std::uint64_t last_table_ = 0;   // later ones wait for the next pass, or a busy store would never let one end
   std::uint32_t segment_tag_ = 0;  // tells this use of the slot from others, also in another log
   std::uint32_t segment_offset_ = 0;
+  std::shared_ptr<kv::TableCheck> table_check_;
+  bool has_read_a_table_ = false;
   net::Event woken_;
   net::WorkerThread thread_{"scrub", net::WorkerThread::Priority::low};
 };
