@@ -65,8 +65,11 @@ LogRepairFsm::Action LogRepairFsm::rejoin() {
                 "it has lost its vote or its identity, and joins as a new member once a majority is ready without it" +
                     surveys_.describe_silent());
   }
-  if (surveys_.of.at(*leader).proof < (lacks_room_ ? Proof::whole : Proof::partial)) {
+  const Proof proof = surveys_.of.at(*leader).proof;
+  if (proof == Proof::none)
     return wait(Condition::mending, "the others check their stores before this member gives its own up");
+  if (proof == Proof::partial && lacks_room_) {
+    return wait(Condition::stuck, "the volume has no room for two stores, and no member confirms the leader's store");
   }
   return Rejoin{!lacks_room_};
 }
@@ -90,6 +93,8 @@ std::vector<Index> LogRepairFsm::bases() const {
   bases.emplace_back(0);
   // A silent member may have the only whole store, and need the entries that would be dropped here.
   if (!surveys_.have_all_voters_answered() && surveys_.round < silent_rounds_max) return bases;
+  // The holes of these stores may need every entry that can still be had.
+  if (!holed.empty() && lacking_ < holed.back()) bases.push_back(lacking_);
   bases.insert(bases.end(), holed.begin(), holed.end());
   return bases;
 }

@@ -12,16 +12,20 @@ struct Verdict {
   Proof proof = Proof::none;
 };
 
+Survey comparable(const core::Configuration& configuration) {
+  Survey survey;
+  survey.configuration = configuration;
+  survey.store = StoreState::whole;
+  survey.applied = Index(10);
+  survey.revision = 10;
+  return survey;
+}
+
 // `hashes` are of the members 1, 2 and so on; zero: that one is away.
 Verdict compare(const core::Configuration& configuration, const std::vector<std::uint64_t>& hashes) {
   Surveys surveys{NodeId(1), {}};
   for (std::size_t i = 0; i < hashes.size(); ++i) {
-    Survey survey;
-    survey.configuration = configuration;
-    survey.store = StoreState::whole;
-    survey.applied = Index(10);
-    survey.revision = 10;
-    if (hashes[i] != 0) surveys.of.emplace(NodeId(i + 1), survey);
+    if (hashes[i] != 0) surveys.of.emplace(NodeId(i + 1), comparable(configuration));
   }
   base::Instant now{};
   ComparisonFsm fsm({}, now, {}, {});
@@ -56,6 +60,29 @@ TEST_CASE("S94: the only voter is no majority against a learner") {
   const Verdict verdict = compare(configuration, {1, 2});
   CHECK(!verdict.differs);
   CHECK(verdict.is_disputed);
+}
+
+TEST_CASE("S95: a difference that is decided does not hide a second one") {
+  // Member 2 is wrong in the first of two ranges, and member 1 in the second. Member 3 answers only after the pass.
+  Surveys surveys{NodeId(1), {}};
+  for (std::uint64_t id = 1; id <= 3; ++id) surveys.of.emplace(NodeId(id), comparable(voters_upto(3)));
+  base::Instant now{};
+  ComparisonFsm fsm({.pace = {.rate_bytes = 0}}, now, {}, {});
+  fsm.want_proof(now, surveys.own());
+  bool differs = false;
+  for (int step = 0; step < 300 && !differs; ++step, now = now + base::milliseconds(20)) {
+    ++surveys.round;
+    const ComparisonFsm::Action action = fsm.next(now, surveys);
+    differs = std::holds_alternative<ComparisonFsm::Differs>(action);
+    REQUIRE(fsm.proof(now) == Proof::none);
+    const auto* ask = std::get_if<Ask>(&action);
+    if (ask == nullptr) continue;
+    const bool is_first = std::get<RangeSubject>(std::get<HashQuestion>(ask->question).subject).after.main == 0;
+    const bool is_wrong = ask->member == NodeId(is_first ? 2 : 1);
+    const Hash hash{is_wrong ? 2U : 1U, {is_first ? 5 : 10, kv::record_sub_lease - 1}, 1};
+    fsm.on_answer(now, ask->member == NodeId(3) && step < 40 ? MaybeAnswer() : hash);
+  }
+  CHECK(differs);
 }
 
 TEST_CASE("S95: a store is proven by another member that agrees, and only in part without one") {

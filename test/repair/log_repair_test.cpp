@@ -106,6 +106,15 @@ TEST_CASE("S91: a new log begins behind another member's store only if it is on 
   CHECK(std::get<NewLog>(outcome.action).hard_state == core::HardState{Term(3), {}});
 }
 
+TEST_CASE("S92: beside damaged stores a new log keeps every entry that can be had") {
+  Survey own = with_log(10, {span_of(4, 10, 2, 2)});
+  own.store = StoreState::holed;
+  own.committed = own.stored = entry_at(9, 2);
+  const LogOutcome outcome = repair_log(own, {own, own});
+  REQUIRE(end_of_new_log(outcome) == 10);
+  CHECK(std::get<NewLog>(outcome.action).base == entry_at(3, 2));
+}
+
 TEST_CASE("S92: a member without its vote rejoins only beside a ready majority whose leader has checked its store") {
   Survey own = lacking_entry_8();
   own.knows_vote = false;

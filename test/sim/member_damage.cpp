@@ -198,7 +198,9 @@ void SimMember::begin_mending(OpenedStore store) {
                                     acknowledged_,
                                     missing_};
   repair::Salvage& salvage = mending_->salvage.emplace(id_of(position_), disk_.actual(), leftovers, incarnation_ << 32);
-  mending_->fsm = salvage.begin_repair(world_.options.lacks_room != 0);
+  // A full volume needs two members that confirm each other's stores.
+  const bool has_two_others = world_.checker.configuration().voters.size() > 2;
+  mending_->fsm = salvage.begin_repair(world_.options.lacks_room != 0 && has_two_others);
   mending_->surveyed_at = world_.scheduler.now();
   trace([&] {
     const repair::Survey& own = salvage.survey();

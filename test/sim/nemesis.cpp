@@ -369,10 +369,10 @@ void Nemesis::end_removed(std::size_t member) {
   });
 }
 
-// Without an autopilot nobody would take the new member in.
+// Only the autopilot takes the new member in. Commands beside it could promote that one and leave the old one its vote.
 void Nemesis::rejoin(std::size_t member) {
   members_[member]->lose_disk();
-  if (world_.options.autopilot != 0) join_anew(member);
+  if (world_.options.autopilot != 0 && world_.options.change_interval_ms == 0) join_anew(member);
 }
 
 void Nemesis::join_anew(std::size_t lost) {

@@ -113,9 +113,11 @@ void Promise::end_if_rightly_stopped() const {
   };
   // A member that has lost its vote, and that nobody replaces, leaves no one to say anything.
   const bool lacks_members = !checker_.can_go_on([&](core::NodeId id) { return !members_[id.value - 1]->is_lost(); });
-  // Nobody can tell that the only member has a wrong value.
+  // The only member has nobody to mend it, or to tell it of a wrong value.
   const auto& members = checker_.configuration().members();
-  if (members.size() == 1 && members_[members.front().id.value - 1]->is_edited()) throw Stopped{};
+  if (members.empty()) return;
+  const SimMember& first = *members_[members.front().id.value - 1];
+  if (members.size() == 1 && (first.is_edited() || !first.is_whole())) throw Stopped{};
   if ((lacks_members || says({repair::Condition::stuck, repair::Condition::disputed})) && !must_recover())
     throw Stopped{};
 }
