@@ -54,12 +54,11 @@ Answer Donor::open_view(base::Instant now, NodeId asker, const Holdings& holding
   if (holdings.is_disputed || views_.size() >= core::configuration_members_max) return Refusal::not_now;
   std::shared_ptr<const kv::Remains> remains = holdings.remains;
   if (!remains) remains = kv::remains_of(holdings.store->open_view());
-  const View view{
-      .id = ++last_view_,
-      .meta = remains->meta(),
-      .term = {},
-      .erased_upto = holdings.store != nullptr ? holdings.store->history_start() : remains->meta().compacted,
-      .has_index = holdings.store != nullptr};
+  View view{.id = ++last_view_,
+            .meta = remains->meta(),
+            .term = {},
+            .erased_upto = holdings.store != nullptr ? holdings.store->history_start() : remains->meta().compacted,
+            .has_index = holdings.store != nullptr};
   views_.emplace(asker, OpenView{view.id, std::move(remains), now});
   return view;
 }

@@ -151,7 +151,7 @@ RepairAction StoreRepairFsm::go_on(base::Instant now, const Surveys& surveys, co
     return fail(now, surveys, {"the volume takes no more of the new store: free space on it, or enlarge it"});
   }
   attempt.busy_since.reset();
-  if (auto* ask = std::get_if<Ask>(&step)) return std::move(*ask);
+  if (auto* ask = std::get_if<Ask>(&step)) return *ask;
   if (auto* failed = std::get_if<StoreCopy::Failed>(&step)) return fail(now, surveys, std::move(*failed));
   if (std::holds_alternative<StoreCopy::OpenBackend>(step)) return action::OpenBackend{};
   if (std::holds_alternative<StoreCopy::AwaitSurveys>(step)) return action::Wait{};

@@ -8,7 +8,7 @@
 #include "kv/rocksdb/remains.hpp"
 #include "kv/stand_in.hpp"
 #include "log/new_log.hpp"
-#include "options/discovery_setup.hpp"
+#include "options/check.hpp"
 #include "runtime/log_rewrite.hpp"
 
 namespace whitewater::server {

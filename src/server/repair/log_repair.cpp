@@ -34,7 +34,7 @@ net::Awaitable<repair::LogRepairFsm::Action> decide(Peering* peering) {
     repair::LogRepairFsm::Action action = fsm.next(book.policy());
     book.on_standing(with_hindrance(fsm.standing(), questions));
     if (auto* ask = std::get_if<repair::Ask>(&action)) {
-      fsm.on_answer(co_await questions.ask(std::move(*ask)));
+      fsm.on_answer(co_await questions.ask(*ask));
       continue;
     }
     if (!std::holds_alternative<repair::LogRepairFsm::AskAll>(action)) co_return action;

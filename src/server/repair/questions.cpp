@@ -103,16 +103,16 @@ net::Awaitable<base::Result<repair::Answer>> Questions::ask_other(repair::Ask as
 }
 
 net::Awaitable<repair::MaybeAnswer> Questions::ask(repair::Ask ask) {
-  if (ask.member == peering_.node()) co_return co_await answerer_(ask.member, std::move(ask.question));
+  if (ask.member == peering_.node()) co_return co_await answerer_(ask.member, ask.question);
   const bool is_survey = std::holds_alternative<repair::SurveyQuestion>(ask.question);
-  auto answer = co_await net::with_timeout(ask_other(std::move(ask)), is_survey ? survey_timeout : question_timeout);
+  auto answer = co_await net::with_timeout(ask_other(ask), is_survey ? survey_timeout : question_timeout);
   if (!answer) co_return std::nullopt;
   co_return std::move(*answer);
 }
 
 net::Awaitable<void> Questions::survey_one(repair::Ask ask, std::map<base::NodeId, repair::Survey>* surveys) {
   const base::NodeId member = ask.member;
-  repair::MaybeAnswer answer = co_await this->ask(std::move(ask));
+  repair::MaybeAnswer answer = co_await this->ask(ask);
   if (auto* survey = repair::answer_as<repair::Survey>(answer)) surveys->emplace(member, std::move(*survey));
 }
 
@@ -126,7 +126,7 @@ net::Awaitable<std::map<base::NodeId, repair::Survey>> Questions::survey(SurveyQ
   }
   std::map<base::NodeId, repair::Survey> surveys;
   net::TaskGroup tasks(peering_.context.executor);
-  for (repair::Ask& one : asks) tasks.spawn(survey_one(std::move(one), &surveys));
+  for (const repair::Ask& one : asks) tasks.spawn(survey_one(one, &surveys));
   co_await tasks.join();
   last_surveys_ = surveys;
   co_return surveys;
@@ -136,7 +136,7 @@ net::Awaitable<std::string> Questions::answer(net::PeerInfo from, std::string pa
   auto question = repair::decode_question(payload);
   const bool is_of_cluster = !from.cluster.is_zero() && from.cluster == peering_.disk.identity->cluster();
   if (!question || !is_of_cluster || !answerer_) co_return std::string();
-  co_return repair::encode(co_await answerer_(from.node, std::move(*question)));
+  co_return repair::encode(co_await answerer_(from.node, *question));
 }
 
 }  // namespace whitewater::server

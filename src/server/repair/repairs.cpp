@@ -193,7 +193,7 @@ net::Awaitable<void> Repairs::repair_loop() {
 net::Awaitable<void> Repairs::carry_out(repair::RepairAction action) {
   runtime::StoreExchange& exchange = *peering_.exchange;
   if (auto* ask = std::get_if<repair::Ask>(&action)) {
-    co_await ask_for_repair(std::move(*ask));
+    co_await ask_for_repair(*ask);
   } else if (std::holds_alternative<repair::action::Wait>(action)) {
     co_await surveyed_.wait();
   } else if (std::holds_alternative<repair::action::Pause>(action)) {
@@ -219,7 +219,7 @@ net::Awaitable<void> Repairs::carry_out(repair::RepairAction action) {
 }
 
 net::Awaitable<void> Repairs::ask_for_repair(repair::Ask ask) {
-  repair::MaybeAnswer answer = co_await questions_.ask(std::move(ask));
+  repair::MaybeAnswer answer = co_await questions_.ask(ask);
   base::Duration pause =
       answer && answer != repair::Answer(repair::Refusal::not_now) ? base::Duration(0) : unanswered_pause;
   const auto* piece = repair::answer_as<kv::RecordPiece>(answer);
@@ -241,7 +241,7 @@ net::Awaitable<void> Repairs::comparison_loop() {
   while (true) {
     repair::ComparisonFsm::Action action = fsm_->next_comparison(net::now());
     if (auto* ask = std::get_if<repair::Ask>(&action)) {
-      repair::MaybeAnswer answer = co_await questions_.ask(std::move(*ask));
+      repair::MaybeAnswer answer = co_await questions_.ask(*ask);
       fsm_->on_comparison_answer(net::now(), std::move(answer));
     } else if (const auto* differs = std::get_if<repair::ComparisonFsm::Differs>(&action)) {
       replica().on_damage_found(differs->sentence);
