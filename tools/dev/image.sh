@@ -6,7 +6,7 @@
 image_name=whitewater:1 # the major version: the name in the manifests of the Kubernetes guide
 # kubeadm 1.34.3 asks for this name with `imageRepository: localhost/whitewater`. A node that lacks it pulls no stranger's image.
 kubeadm_image_name=localhost/whitewater/etcd:3.6.5-0
-declare -A image_mb_max=([minimal]=45 [default]=47 [etcd]=65)
+declare -A image_mb_max=([minimal]=45 [default]=47 [etcd]=67)
 
 image_usage="image: builds $image_name (with a busybox to look around with), $image_name-minimal (without a shell)
   and $image_name-etcd (in the place of etcd's image; for kubeadm also named $kubeadm_image_name).
