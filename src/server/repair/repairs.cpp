@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "kv/auth_table.hpp"
 #include "log/volume.hpp"
 #include "net/timeout.hpp"
 #include "server/peering/peering.hpp"
