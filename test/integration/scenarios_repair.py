@@ -184,6 +184,34 @@ def scenario_every_store(context: "Context") -> None:
         Store(cluster.members[0].address).as_root().check_guarded()
 
 
+def scenario_damaged_store_keeps_auth(context: "Context") -> None:
+    """A store that does not open cannot say that auth is on. Its member still answers `doctor` to nobody without a login."""
+    with Cluster(context, environment={**NOT_SCRUBBING, "WHITEWATER_AUTO_REPAIR": "false"}) as cluster:
+        member = cluster.members[0]
+        _, values = fill_tables(cluster)
+        cluster.start()
+        Store(member.address).fill()
+        wait_for("auth is noted", (member.data_dir / "guarded").exists, 10)
+        stop_all([member])
+        flip(in_table(member.data_dir, values[50]))
+        member.start()
+        wait_state(member, "left_alone")
+        check(member.get("/whitewater/doctor").status in (401, 403, 503), "a damaged member answers everybody")
+        check(not is_served(member, "kv/range", key=b64("key/00001"), serializable=True), "a damaged member serves without a login")
+
+
+def scenario_initial_check(context: "Context") -> None:
+    """With initial_check a member that starts with a wrong value never serves it."""
+    with Cluster(context, environment={**NOT_SCRUBBING, "WHITEWATER_INITIAL_CHECK": "true"}) as cluster:
+        member = cluster.members[0]
+        _, values = fill_tables(cluster)
+        with mended(member):
+            damage.edit_value(member.data_dir, values[50], random.Random(0).randbytes(4000))
+            start_all(cluster.members)
+            wait_for("it serves", lambda: is_served(member, "kv/range", key=b64("key/00001"), serializable=True), 30, interval=0.01)
+            check(value_at(member, "key/00050", serializable=True) == values[50], "the wrong value is served")
+
+
 def scenario_every_log(context: "Context") -> None:
     """After kill -9 of all, a bit in entries that no store holds: another entry in each log, then the same entry in two."""
     with Cluster(context, environment=QUICK) as cluster:
