@@ -70,10 +70,9 @@ rocksdb::Options common_options(const RocksdbOptions& options) {
 
   out.max_background_jobs = 2;  // one flush, one compaction
   out.max_subcompactions = 1;
-  // A sync of the log waits for what the disk has taken before it. So tables go to the disk in small, even steps.
-  constexpr std::int64_t refill_us = 4000;
-  out.bytes_per_sync = out.writable_file_max_buffer_size = 256UL << 10;
-  out.rate_limiter.reset(rocksdb::NewGenericRateLimiter(options.background_bytes_per_second, refill_us));
+  out.bytes_per_sync = 1UL << 20;  // spreads the write-back that would otherwise come at the final fsync
+  // Keep the default period. With 4 ms, a writer of RocksDB 7.8 has stopped in the middle of a table for good.
+  out.rate_limiter.reset(rocksdb::NewGenericRateLimiter(options.background_bytes_per_second));
 
   out.write_buffer_size = options.write_buffer_bytes;
   out.max_write_buffer_number = options.write_buffers_max;
