@@ -56,7 +56,7 @@ MAY_INCLUDE = {
                         "service", "service/remote", "status"},
     "server/peering": {"api", "backup", "base", "cluster", "core", "discovery", "discovery/kubernetes", "kv", "net", "net/http", "net/peer",
                        "options", "replica", "runtime", "server", "server/repair", "server/status", "status"},
-    "server/repair": {"base", "kv/rocksdb", "log", "net", "net/peer", "repair", "runtime", "server", "server/peering"},
+    "server/repair": {"base", "kv", "kv/rocksdb", "log", "net", "net/peer", "repair", "runtime", "server", "server/peering"},
     "server/status": {"base", "discovery", "founding", "kv", "log", "net", "net/http", "net/peer", "repair", "replica", "runtime", "server",
                       "server/peering", "service", "status"},
 }
