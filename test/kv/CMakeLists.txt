@@ -26,6 +26,7 @@ ww_test(test_kv_differential
 ww_test(test_kv_rocksdb
   SOURCES
     background_rate_test.cpp
+    even_rate_limiter_test.cpp
     foreign_table_test.cpp
     record_cache_test.cpp
     rocksdb_backend_test.cpp

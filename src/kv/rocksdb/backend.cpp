@@ -538,7 +538,8 @@ bool RocksdbBackend::write_without_meta(std::span<const RecordWrite> puts, Write
   state.add_puts(puts);
   if (!state.write_batch(mode)) return false;
   state.has_records_without_meta = true;
-  state.background_rate->on_written(std::chrono::steady_clock::now(), state.batch.GetDataSize());
+  // Ascending records are flushed and never compacted, so they need a third of the rate of others.
+  state.background_rate->on_written(std::chrono::steady_clock::now(), state.batch.GetDataSize() / 3);
   return true;
 }
 

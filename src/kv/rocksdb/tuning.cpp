@@ -3,7 +3,6 @@
 #include <rocksdb/cache.h>
 #include <rocksdb/convenience.h>
 #include <rocksdb/filter_policy.h>
-#include <rocksdb/rate_limiter.h>
 #include <rocksdb/table.h>
 #include <rocksdb/table_properties.h>
 
@@ -14,6 +13,7 @@
 #include <utility>
 
 #include "kv/rocksdb/backend.hpp"
+#include "kv/rocksdb/even_rate_limiter.hpp"
 #include "kv/rocksdb/log.hpp"
 #include "kv/rocksdb/quota_env.hpp"
 
@@ -70,9 +70,9 @@ rocksdb::Options common_options(const RocksdbOptions& options) {
 
   out.max_background_jobs = 2;  // one flush, one compaction
   out.max_subcompactions = 1;
-  out.bytes_per_sync = 1UL << 20;  // spreads the write-back that would otherwise come at the final fsync
-  // Keep the default period. With 4 ms, a writer of RocksDB 7.8 has stopped in the middle of a table for good.
-  out.rate_limiter.reset(rocksdb::NewGenericRateLimiter(options.background_bytes_per_second));
+  out.rate_limiter = std::make_shared<EvenRateLimiter>(options.background_bytes_per_second);
+  // Each step goes to the disk at once. Otherwise the write-back would come in one burst, at the final fsync.
+  out.bytes_per_sync = out.writable_file_max_buffer_size = EvenRateLimiter::step_bytes;
 
   out.write_buffer_size = options.write_buffer_bytes;
   out.max_write_buffer_number = options.write_buffers_max;
