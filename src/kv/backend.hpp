@@ -87,8 +87,7 @@ class BackendView {
   virtual ~BackendView() = default;
 
   [[nodiscard]] virtual StoreMeta meta() const = 0;
-  // The records after `after` in ascending order (after RecordId{}: all), until `visit` returns false. Between calls
-  // nothing is held but the view itself.
+  // The records after `after` in ascending order (after RecordId{}: all), until `visit` returns false.
   virtual void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const = 0;
   // See Backend.
   virtual void note_damage(const std::string& /*sentence*/) const {}
@@ -147,6 +146,9 @@ class Backend {
   // True when nothing was ever written: no record and no meta record.
   [[nodiscard]] virtual bool is_empty() const = 0;
   [[nodiscard]] virtual std::unique_ptr<BackendView> open_view() const = 0;
+  // For frequent reads that end in a moment, on one thread at a time. It causes no background work, but holds write buffers
+  // and files while it lives.
+  [[nodiscard]] virtual std::unique_ptr<BackendView> open_brief_view() const { return open_view(); }
   // What can still be read of all that was written, flushed or not. It ends the backend's writes and its background work
   // for good, and is destroyed like a view. Null: the meta record is not known.
   [[nodiscard]] virtual std::unique_ptr<Remains> open_remains() = 0;

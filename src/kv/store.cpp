@@ -521,6 +521,10 @@ std::unique_ptr<BackendView> Store::open_view() const {
   return std::make_unique<HeldView>(settled_backend().open_view(), held_);
 }
 
+std::unique_ptr<BackendView> Store::open_brief_view() const {
+  return std::make_unique<HeldView>(settled_backend().open_brief_view(), held_);
+}
+
 std::unique_ptr<Remains> Store::open_remains() const {
   try {
     overlay_->finish_write();

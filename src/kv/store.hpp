@@ -177,6 +177,7 @@ class Store {
   [[nodiscard]] std::unique_ptr<SnapshotReader> open_snapshot() const;
   // The same state for a backup. The store is_held() while the view lives.
   [[nodiscard]] std::unique_ptr<BackendView> open_view() const;
+  [[nodiscard]] std::unique_ptr<BackendView> open_brief_view() const;  // see Backend
   // What can still be read of that state, in a store that is damaged. The store is_held() while they live. From now on its
   // files stand still: a write throws StoreDamage, and a flush does nothing. Null: its meta record is not known.
   [[nodiscard]] std::unique_ptr<Remains> open_remains() const;

@@ -92,7 +92,7 @@ Donor::Reply Donor::hash(const HashQuestion& question, const Holdings& holdings)
   const bool is_compacted = range.after.main <= std::max(range.compacted, store.compact_revision());
   if (is_compacted && range.compacted != store.compact_revision()) return Refusal::not_now;
   StoreRead read;
-  read.remains_ = kv::remains_of(store.open_view());
+  read.remains_ = kv::remains_of(store.open_brief_view());
   const kv::StoreMeta meta = read.remains_->meta();
   if (meta.current < range.upto.main) return Refusal::not_now;
   read.generation_ = generation_;

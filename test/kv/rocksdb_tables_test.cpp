@@ -95,6 +95,22 @@ TEST_CASE("0019: full tables move down the levels without being rewritten") {
   CHECK(store.h->store().hash() == hash);
 }
 
+TEST_CASE("0022: brief views have no table rewritten, and show the store as it was") {
+  Tables store;
+  for (int i = 0; i < 10; ++i) {
+    const auto view = store.h->store().open_brief_view();
+    store.fill(1);
+    RecordId last;
+    view->for_each_after({}, [&](RecordId id, std::string_view) {
+      last = id;
+      return true;
+    });
+    CHECK(last.main == (i == 0 ? 0 : view->meta().current));
+  }
+  store.wait_for_tables_in_level_1(3);
+  CHECK(std::ranges::all_of(store.close().tables, is_as_flushed));
+}
+
 TEST_CASE("0019: the meta records that tables were left with go when the tables are rewritten") {
   Tables store;
   store.fill(5);

@@ -51,6 +51,7 @@ constexpr std::size_t records_per_report = 1024;
 constexpr auto bulk_retry_pause = std::chrono::seconds(2);
 
 using Job = std::shared_future<rocksdb::Status>;
+using SharedIterator = std::shared_ptr<rocksdb::Iterator>;
 using SharedSnapshot = std::shared_ptr<rocksdb::ManagedSnapshot>;
 
 template <class Work>
@@ -79,9 +80,20 @@ RecordId checked_name(const rocksdb::DB& db, Failures& failures, const rocksdb::
   failures.fail_damaged("a record of revision " + std::to_string(id.main) + " is missing in " + db.GetName());
 }
 
-void visit_after(rocksdb::DB& db, Failures& failures, const rocksdb::ReadOptions& options, RecordId after,
+// Without a snapshot it shows the present state.
+SharedIterator open_iterator(rocksdb::DB& db, const SharedSnapshot& snapshot, rocksdb::ReadOptions options) {
+  if (snapshot) options.snapshot = snapshot->snapshot();
+  return SharedIterator(db.NewIterator(options));
+}
+
+rocksdb::ReadOptions view_options() {
+  rocksdb::ReadOptions options = scan_options();
+  options.fill_cache = false;
+  return options;
+}
+
+void visit_after(const rocksdb::DB& db, Failures& failures, const SharedIterator& records, RecordId after,
                  const std::function<bool(RecordId, std::string_view)>& visit) {
-  const std::unique_ptr<rocksdb::Iterator> records(db.NewIterator(options));
   if (after.main <= 0) {
     records->SeekToFirst();
   } else {
@@ -98,8 +110,9 @@ void visit_after(rocksdb::DB& db, Failures& failures, const rocksdb::ReadOptions
 class RocksdbView final : public BackendView {
  public:
   // `open_views` counts this one while it lives.
-  RocksdbView(rocksdb::DB& db, Failures& failures, SharedSnapshot snapshot, StoreMeta meta, std::size_t& open_views)
-      : db_(db), failures_(failures), snapshot_(std::move(snapshot)), meta_(std::move(meta)), open_views_(open_views) {
+  RocksdbView(rocksdb::DB& db, Failures& failures, std::function<SharedIterator()> records, StoreMeta meta,
+              std::size_t& open_views)
+      : db_(db), failures_(failures), records_(std::move(records)), meta_(std::move(meta)), open_views_(open_views) {
     ++open_views_;
   }
   ~RocksdbView() override { --open_views_; }
@@ -107,20 +120,15 @@ class RocksdbView final : public BackendView {
   RocksdbView& operator=(const RocksdbView&) = delete;
 
   [[nodiscard]] StoreMeta meta() const override { return meta_; }
-  // An iterator of its own for each call: one kept from call to call would keep memtables and files from being
-  // released.
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override {
-    rocksdb::ReadOptions options = scan_options();
-    options.snapshot = snapshot_->snapshot();
-    options.fill_cache = false;
-    visit_after(db_, failures_, options, after, visit);
+    visit_after(db_, failures_, records_(), after, visit);
   }
   void note_damage(const std::string& sentence) const override { failures_.note_damage(sentence); }
 
  private:
   rocksdb::DB& db_;
   Failures& failures_;
-  SharedSnapshot snapshot_;
+  std::function<SharedIterator()> records_;
   StoreMeta meta_;
   std::size_t& open_views_;
 };
@@ -184,6 +192,10 @@ struct RocksdbBackend::State {
     SharedSnapshot snapshot = before_bulk;
     if (!snapshot) snapshot = std::make_shared<rocksdb::ManagedSnapshot>(db.get());
     return snapshot;
+  }
+
+  [[nodiscard]] std::unique_ptr<BackendView> view_through(std::function<SharedIterator()> iterator) {
+    return std::make_unique<RocksdbView>(*db, *failures, std::move(iterator), planner.meta(), open_views);
   }
 
   void add_puts(std::span<const RecordWrite> puts) {
@@ -435,9 +447,18 @@ StoreMeta RocksdbBackend::meta() const { return state_->planner.meta(); }
 // A database with records and without a meta record does not open.
 bool RocksdbBackend::is_empty() const { return !state_->planner.has_meta() && !state_->has_records_without_meta; }
 
+// Each read has an iterator of its own. One that is kept would keep write buffers and files from being released.
 std::unique_ptr<BackendView> RocksdbBackend::open_view() const {
-  return std::make_unique<RocksdbView>(*state_->db, *state_->failures, state_->snapshot(), state_->planner.meta(),
-                                       state_->open_views);
+  return state_->view_through(
+      [&db = *state_->db, snapshot = state_->snapshot()] { return open_iterator(db, snapshot, view_options()); });
+}
+
+// It takes no snapshot. When one is released, RocksDB rewrites all older tables that it would otherwise only move.
+std::unique_ptr<BackendView> RocksdbBackend::open_brief_view() const {
+  WW_ASSERT(!state_->is_writing);
+  rocksdb::ReadOptions options = view_options();
+  options.background_purge_on_iterator_cleanup = true;  // the store's thread closes the view, and must not delete files
+  return state_->view_through([records = open_iterator(*state_->db, state_->before_bulk, options)] { return records; });
 }
 
 std::unique_ptr<Remains> RocksdbBackend::open_remains() {
@@ -467,9 +488,8 @@ void RocksdbBackend::for_each(const std::function<void(RecordId, std::string_vie
 
 void RocksdbBackend::for_each_after(RecordId after,
                                     const std::function<bool(RecordId, std::string_view)>& visit) const {
-  rocksdb::ReadOptions options = scan_options();
-  if (state_->before_bulk) options.snapshot = state_->before_bulk->snapshot();
-  visit_after(*state_->db, *state_->failures, options, after, visit);
+  rocksdb::DB& db = *state_->db;
+  visit_after(db, *state_->failures, open_iterator(db, state_->before_bulk, scan_options()), after, visit);
 }
 
 void RocksdbBackend::read(std::span<const RecordId> ids,

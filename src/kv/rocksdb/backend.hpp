@@ -53,6 +53,7 @@ class RocksdbBackend final : public Backend {
   [[nodiscard]] bool is_empty() const override;
   // Pins a sequence number of RocksDB, no file and no memtable.
   [[nodiscard]] std::unique_ptr<BackendView> open_view() const override;
+  [[nodiscard]] std::unique_ptr<BackendView> open_brief_view() const override;
   [[nodiscard]] std::unique_ptr<Remains> open_remains() override;
   void for_each(const std::function<void(RecordId, std::string_view)>& visit) const override;
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override;
