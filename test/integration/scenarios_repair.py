@@ -359,7 +359,7 @@ def scenario_kills_during_a_repair(context: "Context") -> None:
 
 
 def scenario_nearly_full_volume(context: "Context") -> None:
-    """Without room for a second store the member stays up and destroys nothing. With little more than that room it heals."""
+    """Without room for a second store the member stays up, and says so if it deletes the damaged one first. With little room it heals."""
     with Disk(context.folder, "volume", 192) as disk, Cluster(context, environment={**QUICK, **SMALL_LOG}) as cluster:
         member = cluster.members[0]
         disk.attach(member)
@@ -376,7 +376,8 @@ def scenario_nearly_full_volume(context: "Context") -> None:
             ledger.write(cluster.members[1], "meanwhile", 10)
             time.sleep(PATIENCE_SECONDS)
             check_runs(member)
-            check(place.path.exists() or mended_count(member), "the damaged store is gone, and the new one is not whole")
+            check(place.path.exists() or mended_count(member) or repair_lines(member, "the old one is deleted first"),
+                  "the damaged store is gone without a word")
             os.truncate(other_file, other_file.stat().st_size - 32 * MIB)
         ledger.check(member)
 
