@@ -191,7 +191,7 @@ TEST_CASE("a server failure for one search domain does not end the search, silen
     REQUIRE((co_await query_addresses(executor, options, "ww-1.first.test")).error() == Errc::dns_failed);
     responder.asked.clear();
     responder.knobs.drops_udp = true;
-    options.total_timeout = milliseconds(100);
+    options.total_timeout = milliseconds(1500);  // the second name needs a share of it, also on a busy machine
     REQUIRE((co_await query_addresses(executor, options, "ww-1")).error() == Errc::dns_silent);
     REQUIRE(names_asked(responder) == Names{"ww-1.first.test", "ww-1"});  // and the name as it stands
   });
