@@ -98,9 +98,9 @@ TEST_CASE("a load and its check: exit codes 0, 1 after a loss, 3 when nobody ans
   const std::string endpoint = server->endpoint();
   const std::string protocol = GENERATE("json", "grpc");
   const Run load = run(
-      {"put", "--endpoints", endpoint, "--protocol", protocol, "--seconds", "0.1", "--warmup", "0", "--record", path});
+      {"put", "--endpoints", endpoint, "--protocol", protocol, "--seconds", "0.5", "--warmup", "0", "--record", path});
   CHECK(load.exit_code == 0);
-  CHECK_THAT(load.out, contains_text("puts in 0.1 s"));
+  CHECK_THAT(load.out, contains_text("puts in 0.5 s"));
   const std::vector<std::string> check{"check", "--endpoints", endpoint, "--record", path};
   const Run good = run(check);
   CHECK(good.exit_code == 0);
@@ -132,14 +132,14 @@ TEST_CASE("a load of reads says which it made") {
   FakeServer server;
   server.start();
   const Run load = run({"range", "--endpoints", server.endpoint(), "--protocol", "grpc", "--consistency", "s",
-                        "--seconds", "0.1", "--warmup", "0", "--json", "-", "--quiet"});
+                        "--seconds", "0.5", "--warmup", "0", "--json", "-", "--quiet"});
   REQUIRE(load.exit_code == 0);
   const auto result = json::parse(load.out).as_object();
   CHECK(result.at("operation") == "serializable range");
   CHECK(result.at("protocol") == "grpc");
   CHECK(server.serializable_reads() >= json::value_to<std::uint64_t>(result.at("completed")));
-  const Run text = run({"range", "--endpoints", server.endpoint(), "--seconds", "0.1", "--warmup", "0"});
-  CHECK_THAT(text.out, contains_text("reads in 0.1 s"));
+  const Run text = run({"range", "--endpoints", server.endpoint(), "--seconds", "0.5", "--warmup", "0"});
+  CHECK_THAT(text.out, contains_text("reads in 0.5 s"));
   CHECK(server.reads() > 0);
 }
 
@@ -158,7 +158,7 @@ TEST_CASE("a load reports its watchers, compactions and servers, and exits with 
                         "--streams",
                         "4",
                         "--seconds",
-                        "0.2",
+                        "0.5",
                         "--warmup",
                         "0",
                         "--watchers",
@@ -198,7 +198,7 @@ TEST_CASE("a fill that cannot finish gives up, with exit code 1") {
 
 TEST_CASE("a load that nobody answers exits with 1 and says why") {
   const std::string endpoint = FakeServer().endpoint();
-  const Run load = run({"put", "--endpoints", endpoint, "--seconds", "0.1", "--warmup", "0", "--quiet"});
+  const Run load = run({"put", "--endpoints", endpoint, "--seconds", "0.5", "--warmup", "0", "--quiet"});
   CHECK(load.exit_code == 1);
   CHECK_THAT(load.err, contains_text(endpoint));
   CHECK_THAT(load.err, contains_text("refused"));

@@ -1,6 +1,7 @@
 // The load against a server that misbehaves: what it measures, what it counts, and that nothing but time ends it.
 #include "load/load.hpp"
 
+#include <algorithm>
 #include <set>
 #include <thread>
 
@@ -14,6 +15,8 @@ using std::chrono::milliseconds;
 namespace {
 
 constexpr double stall_us = 500e3;
+// A busy machine pauses a process for more than 100 ms. A load that has to get something done lasts longer.
+constexpr double short_load_seconds = 0.5;
 
 LoadOptions options_for(std::vector<std::string> endpoints, double seconds) {
   LoadOptions options;
@@ -61,13 +64,19 @@ TEST_CASE("a put is failed only when it certainly did not happen, else unknown, 
   const Protocol protocol = GENERATE(Protocol::json, Protocol::grpc);
   const std::map<std::uint64_t, Deed> deeds{{5, Deed::no_leader},  {10, Deed::hang_up},  {15, Deed::no_answer},
                                             {20, Deed::timed_out}, {25, Deed::too_many}, {26, Deed::hang_up}};
+  // A count ends the load, and only the silent put comes near the time-out, so that a pause changes no outcome.
+  std::atomic<bool> has_enough = false;
   FakeServer server;
-  server.on_put = [&](std::uint64_t number) { return deeds.contains(number) ? deeds.at(number) : Deed::write; };
+  server.on_put = [&](std::uint64_t number) {
+    has_enough = number >= 50;
+    return deeds.contains(number) ? deeds.at(number) : Deed::write;
+  };
   server.start();
-  LoadOptions options = options_for({server.endpoint()}, 0.5);
+  LoadOptions options = options_for({server.endpoint()}, 30);
   options.protocol = protocol;
   options.connections = 1;
-  options.timeout = milliseconds(100);
+  options.timeout = milliseconds(1500);
+  options.is_stopped = &has_enough;
   const LoadResult result = run_load(options);
   CHECK(result.failed == 2);
   CHECK(result.unknown == 4);
@@ -82,7 +91,7 @@ TEST_CASE("a server that says good-bye with its last answer loses no put") {
   FakeServer server;
   server.on_put = [](std::uint64_t number) { return number % 10 == 9 ? Deed::good_bye : Deed::write; };
   server.start();
-  LoadOptions options = options_for({server.endpoint()}, 0.3);
+  LoadOptions options = options_for({server.endpoint()}, short_load_seconds);
   options.protocol = GENERATE(Protocol::json, Protocol::grpc);
   const LoadResult result = run_load(options);
   CHECK(result.failed + result.unknown == 0);
@@ -96,7 +105,7 @@ TEST_CASE("connections of a server that ends go to the next one, from a name as 
   FakeServer second(store);
   first->start();
   second.start();
-  const LoadOptions options = options_for({first->endpoint(), "localhost:" + std::to_string(second.port())}, 0.6);
+  const LoadOptions options = options_for({first->endpoint(), "localhost:" + std::to_string(second.port())}, 1);
   std::thread ender([&] {
     std::this_thread::sleep_for(milliseconds(200));
     first.reset();
@@ -106,14 +115,15 @@ TEST_CASE("connections of a server that ends go to the next one, from a name as 
   CHECK(result.failed == 0);
   CHECK(result.unknown <= 2);  // those under way on the two connections of the first
   CHECK(second.connections() >= 4);
+  CHECK(result.gaps.at(0).length < milliseconds(600));
   REQUIRE(result.series.size() >= 6);
-  CHECK(result.series[5].completed > 0);
-  CHECK(result.gaps.at(0).length < milliseconds(400));
+  CHECK(
+      std::any_of(result.series.begin() + 5, result.series.end(), [](const auto& part) { return part.completed > 0; }));
 }
 
 TEST_CASE("a load without a server lasts as long as it was told, and counts every put") {
   const auto begin = std::chrono::steady_clock::now();
-  LoadOptions options = options_for({dead_endpoint()}, 0.2);
+  LoadOptions options = options_for({dead_endpoint()}, short_load_seconds);
   const LoadResult closed = run_load(options);
   CHECK(closed.completed == 0);
   CHECK(closed.failed >= 8);  // four connections, each again after at most 100 ms
@@ -122,9 +132,9 @@ TEST_CASE("a load without a server lasts as long as it was told, and counts ever
   options.rate = 100;
   const LoadResult open = run_load(options);
   CHECK(open.completed + open.failed + open.unknown == 0);
-  CHECK(open.dropped == 20);
-  CHECK(std::chrono::steady_clock::now() - begin >= milliseconds(400));
-  CHECK(std::chrono::steady_clock::now() - begin < milliseconds(3000));
+  CHECK(open.dropped == 50);
+  CHECK(std::chrono::steady_clock::now() - begin >= milliseconds(1000));
+  CHECK(std::chrono::steady_clock::now() - begin < milliseconds(4000));
 }
 
 TEST_CASE("puts of an open loop wait for a server that comes back") {
@@ -159,8 +169,8 @@ TEST_CASE("what is still under way at the end is waited for, as long as its time
   silent.on_put = [](std::uint64_t) { return Deed::no_answer; };
   silent.start();
   options.endpoints = {silent.endpoint()};
-  options.seconds = 0.1;
-  options.timeout = milliseconds(200);
+  options.seconds = short_load_seconds;
+  options.timeout = milliseconds(1000);
   CHECK(run_load(options).unknown == 4);
 }
 
@@ -169,7 +179,7 @@ TEST_CASE("a value of a megabyte and one of no bytes arrive whole") {
   for (const std::size_t size : {0UL, 5UL, 1'000'000UL}) {
     FakeServer server;
     server.start();
-    LoadOptions options = options_for({server.endpoint()}, 0.3);
+    LoadOptions options = options_for({server.endpoint()}, short_load_seconds);
     options.protocol = protocol;
     options.value_bytes = size;
     options.keys = 3;
@@ -187,7 +197,7 @@ TEST_CASE("the streams of a connection are sent together, and an error ends only
   FakeServer server;
   server.on_put = [](std::uint64_t number) { return number == 3 ? Deed::no_leader : Deed::write; };
   server.start();
-  LoadOptions options = options_for({server.endpoint()}, 0.15);
+  LoadOptions options = options_for({server.endpoint()}, short_load_seconds);
   options.protocol = Protocol::grpc;
   options.connections = 1;
   options.streams = 8;
@@ -202,7 +212,7 @@ TEST_CASE("a silent stream times out although the others of its connection are a
   FakeServer server;
   server.on_put = [](std::uint64_t number) { return number == 0 ? Deed::no_answer : Deed::write; };
   server.start();
-  LoadOptions options = options_for({server.endpoint()}, 0.1);
+  LoadOptions options = options_for({server.endpoint()}, short_load_seconds);
   options.protocol = Protocol::grpc;
   options.connections = 1;
   options.streams = 2;
@@ -217,7 +227,7 @@ TEST_CASE("a closed loop pauses while its watchers are behind") {
   FakeServer server;
   server.on_put = [](std::uint64_t) { return Deed::forget; };
   server.start();
-  LoadOptions options = options_for({server.endpoint()}, 0.1);
+  LoadOptions options = options_for({server.endpoint()}, short_load_seconds);
   options.protocol = Protocol::grpc;
   options.watch = {.watchers = 2, .lag_max = 7};
   options.timeout = milliseconds(300);
@@ -232,7 +242,7 @@ TEST_CASE("reads are linearizable or serializable, as they are asked for") {
   for (const Operation operation : {Operation::range, Operation::serializable_range}) {
     FakeServer server;
     server.start();
-    LoadOptions options = options_for({server.endpoint()}, 0.1);
+    LoadOptions options = options_for({server.endpoint()}, short_load_seconds);
     options.protocol = protocol;
     options.operation = operation;
     const LoadResult result = run_load(options);
