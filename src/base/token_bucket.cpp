@@ -1,8 +1,8 @@
-#include "net/token_bucket.hpp"
+#include "base/token_bucket.hpp"
 
 #include "base/assert.hpp"
 
-namespace whitewater::net {
+namespace whitewater::base {
 namespace {
 
 constexpr std::uint64_t ns_per_s = 1'000'000'000;
@@ -11,25 +11,29 @@ constexpr std::size_t take_bytes_max = 1UL << 30;  // times ns_per_s it still fi
 
 }  // namespace
 
-TokenBucket::TokenBucket(std::uint64_t rate_bytes_per_s, std::size_t burst_bytes)
-    : rate_bytes_per_s_(rate_bytes_per_s), burst_(0) {
-  WW_ASSERT(rate_bytes_per_s > 0);
-  WW_ASSERT(rate_bytes_per_s <= rate_max);
+TokenBucket::TokenBucket(std::uint64_t rate_bytes_per_s, std::size_t burst_bytes) {
+  set_rate(rate_bytes_per_s);
   burst_ = cost(burst_bytes);
 }
 
-base::Duration TokenBucket::cost(std::size_t size_bytes) const {
-  WW_ASSERT(size_bytes <= take_bytes_max);
-  // Rounded up: a long run of small pieces is not faster than the rate.
-  return base::Duration((size_bytes * ns_per_s + rate_bytes_per_s_ - 1) / rate_bytes_per_s_);
+void TokenBucket::set_rate(std::uint64_t rate_bytes_per_s) {
+  WW_ASSERT(rate_bytes_per_s > 0);
+  WW_ASSERT(rate_bytes_per_s <= rate_max);
+  rate_bytes_per_s_ = rate_bytes_per_s;
 }
 
-base::Duration TokenBucket::take(std::size_t size_bytes, base::Instant now) {
+Duration TokenBucket::cost(std::size_t size_bytes) const {
+  WW_ASSERT(size_bytes <= take_bytes_max);
+  // Rounded up: a long run of small pieces is not faster than the rate.
+  return Duration((size_bytes * ns_per_s + rate_bytes_per_s_ - 1) / rate_bytes_per_s_);
+}
+
+Duration TokenBucket::take(std::size_t size_bytes, Instant now) {
   const auto earliest = now - burst_;
   if (!is_started_ || paid_until_ < earliest) paid_until_ = earliest;
   is_started_ = true;
   paid_until_ = paid_until_ + cost(size_bytes);
-  return paid_until_ > now ? paid_until_ - now : base::Duration(0);
+  return paid_until_ > now ? paid_until_ - now : Duration(0);
 }
 
-}  // namespace whitewater::net
+}  // namespace whitewater::base

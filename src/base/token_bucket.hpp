@@ -7,7 +7,7 @@
 
 #include "base/time.hpp"
 
-namespace whitewater::net {
+namespace whitewater::base {
 
 class TokenBucket {
  public:
@@ -16,15 +16,19 @@ class TokenBucket {
 
   // How long to wait from `now` before these bytes may go; zero within the burst. At most 1 GiB at once. A caller whose
   // clock steps back waits for longer, never less.
-  [[nodiscard]] base::Duration take(std::size_t size_bytes, base::Instant now);
+  [[nodiscard]] Duration take(std::size_t size_bytes, Instant now);
+
+  // For the bytes that are taken from now on. A pause earns as much time as before.
+  void set_rate(std::uint64_t rate_bytes_per_s);
+  [[nodiscard]] std::uint64_t rate() const { return rate_bytes_per_s_; }
 
  private:
-  [[nodiscard]] base::Duration cost(std::size_t size_bytes) const;
+  [[nodiscard]] Duration cost(std::size_t size_bytes) const;
 
-  std::uint64_t rate_bytes_per_s_;
-  base::Duration burst_;
-  base::Instant paid_until_;
+  std::uint64_t rate_bytes_per_s_ = 0;
+  Duration burst_{0};
+  Instant paid_until_;
   bool is_started_ = false;
 };
 
-}  // namespace whitewater::net
+}  // namespace whitewater::base

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "base/token_bucket.hpp"
 #include "kv/held_revisions.hpp"
-#include "net/token_bucket.hpp"
 #include "service/call/stream.hpp"
 #include "service/host.hpp"
 #include "service/messages.hpp"
@@ -52,7 +52,7 @@ class BackupService {
   void publish_verified_time();
 
   Host& host_;
-  std::optional<net::TokenBucket> bucket_;
+  std::optional<base::TokenBucket> bucket_;
   std::size_t saves_ = 0;
   std::unique_ptr<kv::HeldRevisions::Hold> held_;  // what the continuous backup asks for next
   base::Instant held_since_;

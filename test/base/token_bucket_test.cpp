@@ -1,13 +1,13 @@
 // The rate limit: a burst at once, then never more than the rate, whatever the sizes and the pauses.
-#include "net/token_bucket.hpp"
+#include "base/token_bucket.hpp"
 
 #include "base/rng.hpp"
 #include "catch.hpp"
 
 using namespace whitewater;
-using namespace whitewater::net;
 using base::milliseconds;
 using base::seconds;
+using base::TokenBucket;
 
 namespace {
 

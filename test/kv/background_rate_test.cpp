@@ -1,6 +1,7 @@
 #include "kv/rocksdb/background_rate.hpp"
 
 #include "catch.hpp"
+#include "kv/rocksdb/even_rate_limiter.hpp"
 
 namespace whitewater::kv::test {
 
@@ -8,7 +9,7 @@ TEST_CASE("0019: the limit on background writes rises with the writes, and retur
   constexpr std::int64_t mib = 1 << 20;
   RocksdbOptions options;
   options.background_factor = 4;
-  const std::shared_ptr<rocksdb::RateLimiter> limiter(rocksdb::NewGenericRateLimiter(64 * mib));
+  const auto limiter = std::make_shared<EvenRateLimiter>(64 * mib);
   BackgroundRate rate(limiter, options);
   auto now = BackgroundRate::Clock::now();
   const auto limit_after_a_second_of = [&](std::int64_t bytes) {

@@ -5,12 +5,12 @@
 
 #include <rocksdb/rate_limiter.h>
 
-#include <algorithm>
-#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <mutex>
 #include <thread>
+
+#include "base/token_bucket.hpp"
 
 namespace whitewater::kv {
 
@@ -19,22 +19,28 @@ class EvenRateLimiter final : public rocksdb::RateLimiter {
   using Clock = std::chrono::steady_clock;
   static constexpr std::int64_t step_bytes = 256L << 10;
 
-  explicit EvenRateLimiter(std::int64_t bytes_per_second) : bytes_per_second_(bytes_per_second) {}
+  explicit EvenRateLimiter(std::int64_t bytes_per_second)
+      : bucket_(static_cast<std::uint64_t>(bytes_per_second),
+                static_cast<std::size_t>(bytes_per_second * credit_ms / 1000)) {}
 
   // When a write of this size may begin. It takes its turn behind those that asked before.
   [[nodiscard]] Clock::time_point take_turn(std::int64_t bytes, Clock::time_point now) {
     const std::scoped_lock lock(mutex_);
-    paid_until_ = std::max(paid_until_, now - credit_max) +
-                  std::chrono::nanoseconds(std::chrono::seconds(bytes)) / bytes_per_second_.load();
-    return paid_until_;
+    return now + bucket_.take(static_cast<std::size_t>(bytes), {now.time_since_epoch()});
   }
 
   using RateLimiter::Request;
   void Request(std::int64_t bytes, rocksdb::Env::IOPriority, rocksdb::Statistics*) override {
     std::this_thread::sleep_until(take_turn(bytes, Clock::now()));
   }
-  void SetBytesPerSecond(std::int64_t bytes_per_second) override { bytes_per_second_ = bytes_per_second; }
-  [[nodiscard]] std::int64_t GetBytesPerSecond() const override { return bytes_per_second_; }
+  void SetBytesPerSecond(std::int64_t bytes_per_second) override {
+    const std::scoped_lock lock(mutex_);
+    bucket_.set_rate(static_cast<std::uint64_t>(bytes_per_second));
+  }
+  [[nodiscard]] std::int64_t GetBytesPerSecond() const override {
+    const std::scoped_lock lock(mutex_);
+    return static_cast<std::int64_t>(bucket_.rate());
+  }
   [[nodiscard]] std::int64_t GetSingleBurstBytes() const override { return step_bytes; }
   // The interface asks for statistics, which nobody reads.
   [[nodiscard]] std::int64_t GetTotalBytesThrough(rocksdb::Env::IOPriority) const override { return 0; }
@@ -42,11 +48,10 @@ class EvenRateLimiter final : public rocksdb::RateLimiter {
 
  private:
   // A writer that had to wait for a core may catch up by this much.
-  static constexpr std::chrono::milliseconds credit_max{8};
+  static constexpr std::int64_t credit_ms = 8;
 
-  std::atomic<std::int64_t> bytes_per_second_;
-  std::mutex mutex_;
-  Clock::time_point paid_until_;
+  mutable std::mutex mutex_;
+  base::TokenBucket bucket_;
 };
 
 }  // namespace whitewater::kv

@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/token_bucket.hpp"
 #include "net/peer/peer_dial.hpp"
 #include "net/peer/snapshot_fsm.hpp"
 #include "net/timeout.hpp"
-#include "net/token_bucket.hpp"
 
 namespace whitewater::net {
 namespace {
@@ -45,7 +45,7 @@ struct Sending {
   SnapshotSendOptions options;
   SnapshotSendFsm fsm;
   std::size_t chunk_bytes;
-  std::optional<TokenBucket> bucket;
+  std::optional<base::TokenBucket> bucket;
   std::optional<base::Index> installed;
 };
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "net/token_bucket.hpp"
+#include "base/token_bucket.hpp"
 #include "repair/repair_fsm.hpp"
 #include "runtime/snapshots.hpp"
 #include "server/repair/damage_book.hpp"
@@ -67,7 +67,7 @@ class Repairs final : public runtime::StoreProof {
   net::Event survey_wanted_;
   net::Event comparison_wanted_;
   std::string copy_folder_;
-  std::optional<net::TokenBucket> copy_pace_;
+  std::optional<base::TokenBucket> copy_pace_;
   std::uint64_t log_findings_ = 0;
   bool is_log_damaged_ = false;
   std::string damage_alone_;       // what a member without others has found in its store
