@@ -159,17 +159,16 @@ TEST_CASE("puts of an open loop wait for a server that comes back") {
 
 TEST_CASE("what is still under way at the end is waited for, as long as its time-out") {
   FakeServer server;
-  server.stall(milliseconds(200), milliseconds(300));
+  server.stall(milliseconds(100), milliseconds(800));
   server.start();
-  LoadOptions options = options_for({server.endpoint()}, 0.3);
+  LoadOptions options = options_for({server.endpoint()}, short_load_seconds);
   const LoadResult answered = run_load(options);
   CHECK(answered.unknown == 0);
-  CHECK(answered.latency.max() > milliseconds(200));
+  CHECK(answered.latency.max() > milliseconds(700));
   FakeServer silent;
   silent.on_put = [](std::uint64_t) { return Deed::no_answer; };
   silent.start();
   options.endpoints = {silent.endpoint()};
-  options.seconds = short_load_seconds;
   options.timeout = milliseconds(1000);
   CHECK(run_load(options).unknown == 4);
 }
