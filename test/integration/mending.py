@@ -2,10 +2,12 @@
 import base64
 import contextlib
 import json
+import pathlib
 import random
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+import damage
 from harness import Cluster, Failure, Member, b64, check, wait_for
 
 STATES = ("mending", "stuck", "disputed", "worn", "left_alone")
@@ -120,6 +122,9 @@ def mended(*members: Member, seconds: float = 40) -> Iterator[None]:
         check(len(repair_lines(member, FOUND)) > found, f"{member.name} does not say what was damaged")
     for member in members:
         wait_state(member, "whole", seconds)
+        # A stop before that leaves both folders until the next start, and further damage could go to the wrong one.
+        data_dir = pathlib.Path(f"/proc/{member.process.pid}/root{member.data_dir}")  # its volume may be mounted for it alone
+        wait_for(f"{member.name} has removed its replaced store", lambda: len(damage.store_folders(data_dir)) == 1, seconds)
     members[0].cluster.wait_ready(members, seconds)
 
 
