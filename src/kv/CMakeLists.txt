@@ -11,8 +11,12 @@ ww_library(ww_kv
     counted_tree.cpp
     flush_planner.cpp
     history_read.cpp
+    image_keeper.cpp
+    image_reader.cpp
+    image_writer.cpp
     index.cpp
     index_entry.cpp
+    index_loader.cpp
     kept_tombstones.cpp
     leases.cpp
     overlay.cpp
@@ -27,6 +31,7 @@ ww_library(ww_kv
     snapshot.cpp
     stand_in.cpp
     store.cpp
+    store_indexes.cpp
     table_journal.cpp
     txn.cpp
     write_reads.cpp
@@ -40,6 +45,7 @@ ww_library(ww_kv_rocksdb
     rocksdb/cached_records.cpp
     rocksdb/errors.cpp
     rocksdb/folder.cpp
+    rocksdb/image_on_disk.cpp
     rocksdb/inventory.cpp
     rocksdb/listener.cpp
     rocksdb/name_list.cpp

@@ -1,5 +1,7 @@
 #include "kv/backend.hpp"
 
+#include "kv/piece_builder.hpp"
+
 namespace whitewater::kv {
 namespace {
 
@@ -18,6 +20,15 @@ class UncachedRecords final : public RecordSource {
 };
 
 }  // namespace
+
+void Backend::read_present(std::span<const RecordId> ids, const RecordSource::Visit& visit) const {
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    for_each_after(name_before(ids[i]), [&](RecordId id, std::string_view bytes) {
+      if (id == ids[i]) visit(i, bytes);
+      return false;
+    });
+  }
+}
 
 std::shared_ptr<const RecordSource> Backend::records() const { return std::make_shared<UncachedRecords>(*this); }
 

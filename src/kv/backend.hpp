@@ -22,6 +22,7 @@
 
 namespace whitewater::kv {
 
+class ImageFile;
 class Remains;
 
 struct RecordWrite {
@@ -159,6 +160,10 @@ class Backend {
   // The bytes of every id in `ids`, each of which must exist; visited once each with its position, in any order.
   virtual void read(std::span<const RecordId> ids,
                     const std::function<void(std::size_t, std::string_view)>& visit) const = 0;
+  // Those of `ids` that exist, in the order of `ids`.
+  virtual void read_present(std::span<const RecordId> ids, const RecordSource::Visit& visit) const;
+  // Null: this backend keeps no image of the index.
+  [[nodiscard]] virtual ImageFile* image_file() { return nullptr; }
   // Unless it is overridden: read() itself, which serves this thread alone and only while the backend lives.
   [[nodiscard]] virtual std::shared_ptr<const RecordSource> records() const;
   // False: refused, nothing changed, try again later.

@@ -10,11 +10,16 @@ namespace {
 constexpr std::size_t index_bytes_per_gathered_byte = 4;
 constexpr std::size_t map_node_bytes = 48;
 
-bool write_step(Backend& backend, std::span<const RecordId> erases, const StoreMeta& meta) {
+}  // namespace
+
+bool CompactionWalk::write_step(Backend& backend, std::span<const RecordId> erases, const StoreMeta& meta) const {
+  std::vector<RecordId> present;
+  if (may_be_erased_) {
+    backend.read_present(erases, [&](std::size_t position, std::string_view) { present.push_back(erases[position]); });
+    erases = present;
+  }
   return backend.write({.puts = {}, .erases = erases, .meta = meta, .is_compaction = true}, WriteMode::may_refuse);
 }
-
-}  // namespace
 
 void CompactionWalk::Period::list_firsts(Revision number) {
   if (!ids.empty()) return;

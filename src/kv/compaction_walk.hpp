@@ -27,7 +27,9 @@ class CompactionWalk {
     finished,  // and the backend knows
   };
 
-  explicit CompactionWalk(Revision compacted) : compacted_(compacted) {}
+  // `may_be_erased`: the index comes from an image, and an earlier run may have erased some of the obsolete records.
+  explicit CompactionWalk(Revision compacted, bool may_be_erased = false)
+      : compacted_(compacted), may_be_erased_(may_be_erased) {}
   Step step(KeyIndex& index, Backend& backend, std::size_t records_max);
   [[nodiscard]] bool is_erasing() const { return is_erasing_; }
 
@@ -47,8 +49,10 @@ class CompactionWalk {
   void add(RecordId id);
   void gather(KeyIndex& index, std::size_t records_max);
   [[nodiscard]] Step erase(Backend& backend, std::size_t records_max);
+  [[nodiscard]] bool write_step(Backend& backend, std::span<const RecordId> erases, const StoreMeta& meta) const;
 
   Revision compacted_;
+  bool may_be_erased_;
   std::string cursor_;  // the key to go on from
   bool has_more_keys_ = true;
   std::map<Revision, Period> gathered_;  // what only the backend still has

@@ -163,6 +163,10 @@ void move_tail(Inner& from, unsigned begin, Inner& to) {
   from.count = static_cast<std::uint16_t>(begin);
 }
 
+void note_alive(Leaf& leaf) {
+  for (unsigned i = 0; i < leaf.count; ++i) leaf.alive |= std::uint64_t{leaf.entries[i]->is_alive()} << i;
+}
+
 void unlink(Leaf* leaf) {
   if (leaf->previous != nullptr) leaf->previous->next = leaf->next;
   if (leaf->next != nullptr) leaf->next->previous = leaf->previous;
@@ -216,6 +220,36 @@ void check_node(const Node* node, unsigned level, unsigned depth) {
 }
 
 }  // namespace
+
+CountedTree::Builder::Builder(CountedTree& tree) : tree_(tree), leaves_{tree.root_} {
+  WW_ASSERT(tree.size().total == 0);
+}
+
+IndexEntry* CountedTree::Builder::append(std::string_view key) {
+  Leaf* leaf = as_leaf(leaves_.back());
+  if (leaf->count == fanout) {
+    note_alive(*leaf);
+    leaf->next = new Leaf;
+    leaf->next->previous = leaf;
+    leaf = leaf->next;
+    leaves_.push_back(leaf);
+  }
+  return leaf->entries[leaf->count++] = IndexEntry::make(key);
+}
+
+CountedTree::Builder::~Builder() {
+  note_alive(*as_leaf(leaves_.back()));
+  std::vector<Node*> level = std::move(leaves_);
+  while (level.size() > 1) {
+    std::vector<Node*> parents;
+    for (Node* child : level) {
+      if (parents.empty() || parents.back()->count == fanout) parents.push_back(new Inner);
+      insert_child(*as_inner(parents.back()), parents.back()->count, child);
+    }
+    level = std::move(parents);
+  }
+  tree_.root_ = level.front();
+}
 
 CountedTree::CountedTree() : root_(new Leaf) {}
 

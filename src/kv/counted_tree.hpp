@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 #include "kv/index_entry.hpp"
 
@@ -55,6 +56,22 @@ class CountedTree {
     void prefetch() const;
     const Leaf* leaf_;
     unsigned position_;
+  };
+
+  // Fills an empty tree from the bottom up, with full leaves. The tree is whole once the builder is gone.
+  class Builder {
+   public:
+    explicit Builder(CountedTree& tree);
+    ~Builder();
+    Builder(const Builder&) = delete;
+    Builder& operator=(const Builder&) = delete;
+
+    // `key` is greater than all before it, whose entries have their records.
+    IndexEntry* append(std::string_view key);
+
+   private:
+    CountedTree& tree_;
+    std::vector<Node*> leaves_;
   };
 
   CountedTree();

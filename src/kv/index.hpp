@@ -55,6 +55,26 @@ class KeyIndex {
  public:
   static constexpr std::size_t count_log_max = 1UL << 16;
 
+  // Fills an empty index with keys in ascending order, each with its records from the oldest on. The index is whole once
+  // the builder is gone. It has no count log for these records.
+  class Builder {
+   public:
+    explicit Builder(KeyIndex& index) : index_(index), tree_(index.tree_) {}
+    const IndexEntry& add_key(std::string_view key) {
+      entry_ = tree_.append(key);
+      index_.entry_bytes_ += entry_->memory_bytes();
+      return *entry_;
+    }
+    void add_record(RecordId id, PutOutcome outcome, std::size_t value_bytes) {
+      index_.push(*entry_, id, outcome, value_bytes);
+    }
+
+   private:
+    KeyIndex& index_;
+    CountedTree::Builder tree_;
+    IndexEntry* entry_ = nullptr;
+  };
+
   // Changes; `id` is newer than every record so far.
   const IndexEntry& put(std::string_view key, RecordId id, std::size_t value_bytes);
   // False, and nothing happens, when the key is not alive.
@@ -66,6 +86,8 @@ class KeyIndex {
 
   // Null when the index has no record of the key.
   [[nodiscard]] const IndexEntry* find(std::string_view key) const { return look_up(key); }
+  // The same for a key that nobody will ask for again soon.
+  [[nodiscard]] const IndexEntry* find_seldom(std::string_view key) const { return tree_.find(key); }
   [[nodiscard]] RecentKeys::Entries prefetch(std::span<const std::string_view> keys) const {
     return recent_.prefetch(keys);
   }
@@ -107,6 +129,7 @@ class KeyIndex {
   // What the keys and their history take in memory; the same on these members too.
   [[nodiscard]] std::uint64_t memory_bytes() const;
   [[nodiscard]] CountedTree::Cursor begin() const { return tree_.begin(); }
+  [[nodiscard]] CountedTree::Cursor lower_bound(std::string_view key) const { return tree_.lower_bound(key); }
 
   // Logical compaction: counts at revisions below are no longer asked for.
   void forget_counts(Revision compacted);

@@ -1,17 +1,25 @@
 #include "kv/kept_tombstones.hpp"
 
 #include <ranges>
+#include <utility>
 
 #include "base/assert.hpp"
 
 namespace whitewater::kv {
 
-void KeptTombstones::add(RecordId id, std::size_t record_bytes) {
-  OfRevision& kept = revisions_[id.main];
-  if (kept.runs.empty() || kept.runs.back().end != id.sub) kept.runs.push_back({id.sub, id.sub});
-  ++kept.runs.back().end;
+void KeptTombstones::add(RecordId first, std::uint64_t record_bytes, std::uint32_t count) {
+  OfRevision& kept = revisions_[first.main];
+  if (kept.runs.empty() || kept.runs.back().end != first.sub) kept.runs.push_back({first.sub, first.sub});
+  kept.runs.back().end += count;
   kept.record_bytes += record_bytes;
   record_bytes_ += record_bytes;
+}
+
+void KeptTombstones::for_each(const std::function<void(RecordId, std::uint32_t, std::uint64_t)>& visit) const {
+  for (const auto& [revision, kept] : revisions_) {
+    std::uint64_t record_bytes = kept.record_bytes;
+    for (const Subs& run : kept.runs) visit({revision, run.begin}, run.end - run.begin, std::exchange(record_bytes, 0));
+  }
 }
 
 std::vector<RecordId> KeptTombstones::obsolete(Revision compacted, std::size_t count_max) const {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <span>
 #include <vector>
@@ -14,7 +15,11 @@ namespace whitewater::kv {
 
 class KeptTombstones {
  public:
-  void add(RecordId id, std::size_t record_bytes);
+  // So many with consecutive names, and what they take together.
+  void add(RecordId first, std::uint64_t record_bytes, std::uint32_t count = 1);
+  // Calls that would add() them all again.
+  void for_each(
+      const std::function<void(RecordId first, std::uint32_t count, std::uint64_t record_bytes)>& visit) const;
   // Up to `count_max` of the revisions below `compacted`, in the order in which forget() takes them.
   [[nodiscard]] std::vector<RecordId> obsolete(Revision compacted, std::size_t count_max) const;
   // The backend has erased what obsolete() returned.

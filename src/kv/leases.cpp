@@ -1,9 +1,8 @@
 #include "kv/leases.hpp"
 
 #include "base/assert.hpp"
-#include "kv/auth_table.hpp"
 #include "kv/digest.hpp"
-#include "kv/index.hpp"
+#include "kv/index_entry.hpp"
 
 namespace whitewater::kv {
 namespace {
@@ -115,17 +114,6 @@ void LeaseTable::check_basic() const {
   WW_ASSERT(digest == digest_);
   WW_ASSERT(keys == attached_.size());
   WW_ASSERT(by_id_.size() == leases_.size());
-}
-
-const char* restore(const CheckedRecord& checked, RecordId id, Revision compacted, KeyIndex& keys, LeaseTable& leases,
-                    AuthTable& auth) {
-  if (checked.auth) return auth.restore(*checked.auth, id);
-  if (checked.lease) return leases.restore(*checked.lease, id);
-  const RecordView& record = checked.record;
-  const IndexEntry* key =
-      keys.restore(record.key, id, {record.create_revision, record.version}, record.value.size(), compacted);
-  if (key != nullptr) leases.attach(*key, record.lease);
-  return nullptr;
 }
 
 }  // namespace whitewater::kv

@@ -17,9 +17,7 @@ namespace whitewater::kv {
 // As in etcd.
 inline constexpr std::int64_t ttl_seconds_max = 9'000'000'000;
 
-class AuthTable;
 class IndexEntry;
-class KeyIndex;
 
 class LeaseTable {
  public:
@@ -65,9 +63,5 @@ class LeaseTable {
   Attached attached_;
   std::uint64_t digest_ = 0;
 };
-
-// Enters a record into the indexes. Returns what is wrong with it; null: nothing.
-[[nodiscard]] const char* restore(const CheckedRecord& checked, RecordId id, Revision compacted, KeyIndex& keys,
-                                  LeaseTable& leases, AuthTable& auth);
 
 }  // namespace whitewater::kv

@@ -179,12 +179,7 @@ std::optional<SnapshotTotal> SnapshotReader::total() const {
 }
 
 SnapshotWriter::SnapshotWriter(std::unique_ptr<Backend> backend, SnapshotHeader header)
-    : backend_(std::move(backend)),
-      index_(std::make_unique<KeyIndex>()),
-      leases_(std::make_unique<LeaseTable>()),
-      auth_(std::make_unique<AuthTable>()),
-      header_(std::move(header)),
-      header_checksum_(checksum_of(header_)) {
+    : backend_(std::move(backend)), header_(std::move(header)), header_checksum_(checksum_of(header_)) {
   if (!backend_->is_empty()) {
     throw base::FatalError(base::ExitCode::data_directory, "the store that is to take a snapshot is not empty");
   }
@@ -220,7 +215,7 @@ base::Result<void> SnapshotWriter::take(std::string_view records, std::optional<
   if (!backend_->write_without_meta(writes, WriteMode::may_refuse)) return Errc::too_many_requests;
 
   for (std::size_t i = 0; i < writes.size(); ++i) {
-    const char* problem = restore(checked[i], writes[i].id, header_.meta.compacted, *index_, *leases_, *auth_);
+    const char* problem = indexes_.restore(checked[i], writes[i].id, header_.meta.compacted);
     if (problem != nullptr) is_whole_ = false;
   }
   so_far_.record_count += writes.size();
@@ -236,7 +231,7 @@ base::Result<void> SnapshotWriter::begin_finish(const SnapshotTotal& total) {
 
 base::Result<void> SnapshotWriter::begin_finish() {
   if (is_finishing_) return {};
-  if (!is_whole_ || leases_->check_restored() != nullptr) return Errc::malformed;
+  if (!is_whole_ || indexes_.leases->check_restored() != nullptr) return Errc::malformed;
   // The meta record comes last and so reaches the disk last: a crash leaves a whole store or none.
   if (!backend_->write({{}, {}, header_.meta}, WriteMode::may_refuse)) return Errc::too_many_requests;
   is_finishing_ = true;
@@ -252,8 +247,7 @@ bool SnapshotWriter::is_durable() {
 
 std::unique_ptr<Store> SnapshotWriter::take_store() {
   WW_ASSERT_MSG(is_durable(), "a snapshot is taken into use only when it would survive a crash");
-  return std::unique_ptr<Store>(
-      new Store(std::move(backend_), std::move(index_), std::move(leases_), std::move(auth_)));
+  return std::unique_ptr<Store>(new Store(std::move(backend_), std::move(indexes_)));
 }
 
 }  // namespace whitewater::kv

@@ -22,12 +22,10 @@
 #include "base/error.hpp"
 #include "kv/backend.hpp"
 #include "kv/record.hpp"
+#include "kv/store_indexes.hpp"
 
 namespace whitewater::kv {
 
-class AuthTable;
-class KeyIndex;
-class LeaseTable;
 class Store;
 
 inline constexpr std::uint8_t snapshot_format_max = 2;
@@ -142,9 +140,7 @@ class SnapshotWriter {
   base::Result<void> take(std::string_view records, std::optional<RecordId> last);
 
   std::unique_ptr<Backend> backend_;
-  std::unique_ptr<KeyIndex> index_;
-  std::unique_ptr<LeaseTable> leases_;
-  std::unique_ptr<AuthTable> auth_;
+  StoreIndexes indexes_;
   SnapshotHeader header_;
   std::uint32_t header_checksum_;
   RecordId position_;

@@ -15,6 +15,7 @@
 #include "kv/damage.hpp"
 #include "kv/digest.hpp"
 #include "kv/history_read.hpp"
+#include "kv/image_keeper.hpp"
 #include "kv/index.hpp"
 #include "kv/leases.hpp"
 #include "kv/overlay.hpp"
@@ -31,8 +32,6 @@ namespace {
 // One command changes each lease that it names.
 constexpr std::uint32_t lease_records_max = record_sub_meta - record_sub_lease - lease_list_max - 1;
 static_assert(auth_names_max < lease_list_max, "deleting a role may change every user");
-
-[[noreturn]] void refuse_store(const std::string& why) { throw StoreDamage("the store is damaged: it holds " + why); }
 
 constexpr PieceLimits any_size{.total_bytes = std::numeric_limits<std::size_t>::max()};
 
@@ -82,19 +81,16 @@ struct Store::Applying {
   LeaseId revoked = 0;  // instead of a transaction
 };
 
-Store::Store(std::unique_ptr<Backend> backend)
-    : Store(std::move(backend), std::make_unique<KeyIndex>(), std::make_unique<LeaseTable>(),
-            std::make_unique<AuthTable>()) {
-  rebuild_index();
-  begin_digests();
-}
+Store::Store(std::unique_ptr<Backend> backend) : Store(backend, load_indexes(*backend)) {}
 
-Store::Store(std::unique_ptr<Backend> backend, std::unique_ptr<KeyIndex> index, std::unique_ptr<LeaseTable> leases,
-             std::unique_ptr<AuthTable> auth)
+Store::Store(std::unique_ptr<Backend> backend, StoreIndexes indexes)
+    : Store(backend, LoadedIndexes{std::move(indexes), {}}) {}
+
+Store::Store(std::unique_ptr<Backend>& backend, LoadedIndexes loaded)
     : backend_(std::move(backend)),
-      index_(std::move(index)),
-      leases_(std::move(leases)),
-      auth_(std::move(auth)),
+      indexes_(std::move(loaded.indexes)),
+      opening_(std::move(loaded.opening)),
+      images_(std::make_unique<ImageKeeper>(*backend_, indexes_, opening_)),
       overlay_(std::make_unique<RecordOverlay>(*backend_)),
       held_(std::make_shared<HeldRevisions>()) {
   const StoreMeta meta = backend_->meta();
@@ -103,6 +99,7 @@ Store::Store(std::unique_ptr<Backend> backend, std::unique_ptr<KeyIndex> index, 
   current_ = meta.current;
   compacted_ = meta.compacted;
   history_start_ = compacted_;  // its removals may have begun in an earlier run
+  compacted_at_start_ = compacted_;
   configuration_ = meta.configuration;
   level_ = meta.level;
   are_peers_closed_ = meta.are_peers_closed;
@@ -114,24 +111,12 @@ Store::~Store() = default;
 
 bool Store::is_held() const { return !held_->empty() || pin_.use_count() > 1; }
 
-void Store::rebuild_index() {
-  const StoreMeta meta = backend_->meta();
-  RecordId last;
-  backend_->for_each([&](RecordId id, std::string_view bytes) {
-    const CheckedRecord checked = check_record(meta, last, id, bytes);
-    if (checked.problem != nullptr) refuse_store(checked.problem);
-    last = id;
-    if (const char* problem = restore(checked, id, compacted_, *index_, *leases_, *auth_)) refuse_store(problem);
-  });
-  if (const char* problem = leases_->check_restored()) refuse_store(problem);
-}
-
 // The factors are odd, so that a change of any one number shows.
 std::uint64_t Store::state_digest() const {
   const std::uint64_t revisions = static_cast<std::uint64_t>(current_) * 0x9e3779b97f4a7c15ULL +
                                   static_cast<std::uint64_t>(compacted_) * 0xc2b2ae3d27d4eb4fULL;
   const std::uint64_t settings = (level_ * 2ULL + (are_peers_closed_ ? 1 : 0)) * 0x165667b19e3779f9ULL;
-  return mix(revisions + settings + configuration_digest_ + leases_->digest() + auth_->digest());
+  return mix(revisions + settings + configuration_digest_ + indexes_.leases->digest() + indexes_.auth->digest());
 }
 
 void Store::begin_digests() {
@@ -166,15 +151,15 @@ std::optional<Applied> Store::apply_some(Index index, std::string_view encoded_c
 void Store::prefetch_commands(std::span<const std::string_view> encoded_commands) const {
   boost::container::static_vector<std::string_view, prefetched_max> keys;
   std::ranges::transform(encoded_commands, std::back_inserter(keys), first_key_of);
-  const RecentKeys::Entries entries = index_->prefetch({keys.data(), keys.size()});
+  const RecentKeys::Entries entries = indexes_.keys->prefetch({keys.data(), keys.size()});
   for (const IndexEntry* entry : entries) entry->prefetch_history();
   for (const IndexEntry* entry : entries) entry->prefetch_history_end();
 }
 
-void Store::prefetch_keys(std::span<const std::string_view> keys) const { (void)index_->prefetch(keys); }
+void Store::prefetch_keys(std::span<const std::string_view> keys) const { (void)indexes_.keys->prefetch(keys); }
 
 void Store::prefetch_pairs(std::span<const std::string_view> keys) const {
-  const RecentKeys::Entries entries = index_->prefetch(keys);
+  const RecentKeys::Entries entries = indexes_.keys->prefetch(keys);
   boost::container::static_vector<RecordId, prefetched_max> ids;
   for (const IndexEntry* entry : entries) ids.push_back(entry->newest());
   overlay_->persisted()->prefetch({ids.data(), ids.size()});
@@ -187,10 +172,10 @@ std::optional<Applied> Store::go_on_applying(WorkBudget& budget) {
     if (!txn->apply_some(writer, budget)) return std::nullopt;
     applied = txn->is_done() ? Applied{txn->take_response()} : Applied{Done{writer.revision()}, std::move(txn)};
   } else {
-    const LeaseTable::Entry& lease = *leases_->find(revoked);
+    const LeaseTable::Entry& lease = *indexes_.leases->find(revoked);
     if (!writer.delete_some(lease, budget)) return std::nullopt;
     overlay_->erase(lease.record);
-    leases_->remove(revoked);
+    indexes_.leases->remove(revoked);
     lease_changes_.push_back({revoked, LeaseChange::Kind::ended});
     applied.response = LeaseResponse{.header_revision = writer.revision(), .ttl_seconds = {}};
   }
@@ -249,7 +234,7 @@ void Store::rename_configuration(std::string_view encoded, std::optional<Revisio
 
 std::optional<CommandResponse> Store::execute(Command&& command, std::string_view put_value, const Actor& actor,
                                               WorkBudget& budget) {
-  if (const auto refused = Rights(*auth_, *leases_, actor).refusal_of(command)) return *refused;
+  if (const auto refused = Rights(*indexes_.auth, *indexes_.leases, actor).refusal_of(command)) return *refused;
   if (auto* put = std::get_if<PutRequest>(&command)) return execute_put(std::move(*put), put_value, budget);
   if (std::holds_alternative<DeleteRangeRequest>(command) || std::holds_alternative<TxnRequest>(command)) {
     return execute_txn(std::move(command));
@@ -263,9 +248,9 @@ std::optional<CommandResponse> Store::execute(Command&& command, std::string_vie
   return execute_later_command(command);
 }
 
-ReadView Store::view() const { return {*index_, *leases_, *overlay_, current_, compacted_}; }
+ReadView Store::view() const { return {*indexes_.keys, *indexes_.leases, *overlay_, current_, compacted_}; }
 
-WriteTxn Store::begin_write() { return {*index_, *leases_, *overlay_, counters_, current_}; }
+WriteTxn Store::begin_write() { return {*indexes_.keys, *indexes_.leases, *overlay_, counters_, current_}; }
 
 void Store::commit(const WriteTxn& writer) {
   if (writer.revision() != current_) lease_records_ = 0;
@@ -297,7 +282,7 @@ CommandResponse Store::execute_compaction(const CompactionRequest& request) {
   if (request.revision > current_) return ErrorCode::future_revision;
   if (pin_) held_->hold_for(std::exchange(pin_, nullptr), compacted_);
   compacted_ = request.revision;
-  index_->forget_counts(compacted_);
+  indexes_.keys->forget_counts(compacted_);
   return CompactionResponse{.header_revision = current_};
 }
 
@@ -324,7 +309,7 @@ std::optional<CommandResponse> Store::execute_later_command(const Command& comma
 }
 
 CommandResponse Store::execute_auth(const ChangeAuth& change) {
-  const auto refused = auth_->apply(change, [&](RecordId old, std::string bytes) {
+  const auto refused = indexes_.auth->apply(change, [&](RecordId old, std::string bytes) {
     if (const auto record = decode_auth_record(bytes)) {
       const auto* settings = std::get_if<AuthSettings>(&*record);
       note_in_journal(settings ? encode_auth_record(AuthSettings{settings->is_enabled, settings->revision, {}})
@@ -351,13 +336,13 @@ RecordId Store::replace_record(RecordId old, std::string bytes) {
 }
 
 void Store::write_lease(const Lease& lease) {
-  const LeaseTable::Entry* old = leases_->find(lease.id);
-  leases_->set(lease, replace_record(old == nullptr ? RecordId() : old->record, encode_record(lease)));
+  const LeaseTable::Entry* old = indexes_.leases->find(lease.id);
+  indexes_.leases->set(lease, replace_record(old == nullptr ? RecordId() : old->record, encode_record(lease)));
 }
 
 CommandResponse Store::execute_grant(const GrantLease& request) {
   if (request.id == 0 || request.ttl_seconds <= 0) return ErrorCode::malformed_command;
-  if (leases_->find(request.id) != nullptr) return ErrorCode::lease_exists;
+  if (indexes_.leases->find(request.id) != nullptr) return ErrorCode::lease_exists;
   const Lease lease{.id = request.id, .ttl_seconds = request.ttl_seconds};
   write_lease(lease);
   note_in_journal(encode_record(lease));
@@ -366,7 +351,7 @@ CommandResponse Store::execute_grant(const GrantLease& request) {
 }
 
 std::optional<CommandResponse> Store::execute_revoke(const RevokeLease& request) {
-  const LeaseTable::Entry* entry = leases_->find(request.id);
+  const LeaseTable::Entry* entry = indexes_.leases->find(request.id);
   if (entry == nullptr) return ErrorCode::lease_not_found;
   const bool was_renewed = request.mark != 0 && request.mark != entry->lease.mark;
   if (was_renewed) return LeaseResponse{.header_revision = current_, .ttl_seconds = {}};
@@ -377,9 +362,9 @@ std::optional<CommandResponse> Store::execute_revoke(const RevokeLease& request)
 LeaseResponse Store::execute_renew(const RenewLeases& request) {
   LeaseResponse response;
   response.ttl_seconds.reserve(request.ids.size());
-  leases_->prefetch(request.ids);
+  indexes_.leases->prefetch(request.ids);
   for (const LeaseId id : request.ids) {
-    const LeaseTable::Entry* entry = leases_->find(id);
+    const LeaseTable::Entry* entry = indexes_.leases->find(id);
     response.ttl_seconds.push_back(entry == nullptr ? 0 : entry->lease.ttl_seconds);
     if (entry == nullptr) continue;
     const Lease renewed{.id = id, .ttl_seconds = entry->lease.ttl_seconds};
@@ -392,7 +377,7 @@ LeaseResponse Store::execute_renew(const RenewLeases& request) {
 
 void Store::execute_mark(const MarkLeases& request) {
   for (const LeaseId id : request.ids) {
-    const LeaseTable::Entry* entry = leases_->find(id);
+    const LeaseTable::Entry* entry = indexes_.leases->find(id);
     if (entry == nullptr) continue;
     Lease marked = entry->lease;
     marked.mark = applied_.next().value;
@@ -403,7 +388,7 @@ void Store::execute_mark(const MarkLeases& request) {
 
 void Store::execute_checkpoint(const CheckpointLeases& request) {
   for (const Lease& checkpoint : request.leases) {
-    const LeaseTable::Entry* entry = leases_->find(checkpoint.id);
+    const LeaseTable::Entry* entry = indexes_.leases->find(checkpoint.id);
     if (entry == nullptr || entry->lease.mark == 0 || entry->lease.mark != checkpoint.mark) continue;
     if (checkpoint.remaining_seconds <= 0 || checkpoint.remaining_seconds > entry->lease.ttl_seconds) continue;
     Lease changed = entry->lease;
@@ -425,7 +410,7 @@ RangeResult Store::range(const RangeRequest& request) const {
 std::optional<KeyValue> Store::pair_before(std::string_view key, Revision revision) const {
   WW_ASSERT(revision > compacted_);
   ++counters_.ranges;
-  const IndexEntry* entry = index_->find(key);
+  const IndexEntry* entry = indexes_.keys->find(key);
   const auto mark = entry != nullptr ? entry->alive_at(revision - 1) : std::nullopt;
   if (!mark) return std::nullopt;
   overlay_->cache_next_records();
@@ -477,7 +462,7 @@ std::optional<ErrorCode> Store::read_on(HistoryRead& read) const {
 }
 
 std::optional<Revision> Store::first_change(std::string_view key, std::string_view range_end, Revision from) const {
-  const auto first = index_->first_change({key, range_end}, from);
+  const auto first = indexes_.keys->first_change({key, range_end}, from);
   return first && *first <= current_ ? first : std::nullopt;
 }
 
@@ -539,7 +524,7 @@ bool Store::is_obsolete_put(RecordId id, std::string_view key, Revision compacte
   WW_ASSERT(history_start_ <= compacted);
   const Revision upto = std::min(compacted, current_);  // not into an entry that is half applied
   if (id.main > upto) return false;
-  const IndexEntry* entry = index_->find(key);
+  const IndexEntry* entry = indexes_.keys->find(key);
   const std::size_t marks = entry == nullptr ? 0 : entry->marks_upto(upto);
   return marks == 0 || entry->mark(marks - 1).id() > id;
 }
@@ -569,9 +554,10 @@ bool Store::compact_step(std::size_t max_records) {
   if (!walk_) {
     if (!has_more()) return false;
     history_start_ = removable_upto();
-    walk_ = std::make_unique<CompactionWalk>(history_start_);
+    walk_ = std::make_unique<CompactionWalk>(history_start_, may_name_erased());
+    images_->drop_draft();
   }
-  const auto step = walk_->step(*index_, settled_backend(), max_records);
+  const auto step = walk_->step(*indexes_.keys, settled_backend(), max_records);
   if (step == CompactionWalk::Step::finished) walk_.reset();
   return step != CompactionWalk::Step::finished || has_more();
 }
@@ -581,9 +567,44 @@ bool Store::is_compaction_erasing() const { return walk_ && walk_->is_erasing();
 // A read that takes its time needs the records of its revision.
 Revision Store::removable_upto() const { return std::min(backend_->meta().compacted, held_->lowest()); }
 
+bool Store::may_name_erased() const {
+  return opening_.image && backend_->meta().compaction_finished < compacted_at_start_;
+}
+
+std::uint64_t Store::written_units() const {
+  return scan_units(counters_.puts + counters_.deletes, counters_.put_bytes);
+}
+
+ImageStatus Store::image_status() const { return images_->status(written_units(), current_, compacted_); }
+
+bool Store::begin_image() {
+  const Revision finished = backend_->meta().compaction_finished;
+  if (walk_ || finished < std::min(compacted_, held_->lowest()) || may_name_erased()) return false;
+  if (!images_->begin({current_, lease_records_, finished}, written_units())) return false;
+  // The erases of a compaction raise no index, so nothing else tells when they are durable.
+  if (finished >= 0 && images_->is_compaction_new(finished)) flush_async();
+  return true;
+}
+
+void Store::image_step(std::size_t units) { images_->step(units, applying_ ? std::nullopt : std::optional(applied_)); }
+
+void Store::give_up_images() const { images_->stop(); }
+
+std::optional<std::string> Store::check_index(const StoreMeta& meta, std::string_view records) const {
+  std::optional<std::string> finding;
+  const bool is_well_formed = for_each_record(records, [&](RecordId id, std::string_view bytes) {
+    if (finding || id.sub >= record_sub_lease) return;
+    if (const char* problem = check_indexed(indexes_, history_start_, meta, id, decode_own_record(bytes))) {
+      finding = std::string("the index of the keys ") + problem + " of revision " + std::to_string(id.main);
+    }
+  });
+  WW_ASSERT(is_well_formed);
+  return finding;
+}
+
 std::uint64_t Store::hash() const {
   std::vector<RecordId> ids;
-  for (auto cursor = index_->begin(); cursor.is_valid(); cursor.next()) {
+  for (auto cursor = indexes_.keys->begin(); cursor.is_valid(); cursor.next()) {
     const IndexEntry& entry = *cursor.entry();
     const std::size_t upto = entry.marks_upto(compacted_);
     for (std::size_t i = upto == 0 ? 0 : upto - 1; i < entry.mark_count(); ++i) {
@@ -603,26 +624,26 @@ std::uint64_t Store::hash() const {
   if (are_peers_closed_) hash = mix(~hash);
   if (level_ == 0) return hash;  // the same as of a member that knows no levels
   hash = mix(hash ^ level_);
-  hash = mix(hash ^ auth_->checksum());
-  for (const auto& [id, entry] : leases_->all()) hash = mix(hash ^ base::crc32c(encode_record(entry.lease)));
+  hash = mix(hash ^ indexes_.auth->checksum());
+  for (const auto& [id, entry] : indexes_.leases->all()) hash = mix(hash ^ base::crc32c(encode_record(entry.lease)));
   return hash;
 }
 
-std::uint64_t Store::record_bytes() const { return index_->record_bytes(); }
+std::uint64_t Store::record_bytes() const { return indexes_.keys->record_bytes(); }
 
-std::uint64_t Store::index_bytes() const { return index_->memory_bytes() + leases_->memory_bytes(); }
+std::uint64_t Store::index_bytes() const { return indexes_.keys->memory_bytes() + indexes_.leases->memory_bytes(); }
 
 // A backend that compresses may take less than its records.
 StoreSize Store::size() const {
-  return {.keys = index_->keys_alive(),
+  return {.keys = indexes_.keys->keys_alive(),
           .overlay_bytes = overlay_->bytes(),
           .in_use_bytes = record_bytes(),
           .total_bytes = std::max(record_bytes(), backend_->size_bytes())};
 }
 
 void Store::check_invariants() const {
-  index_->check_basic();
-  leases_->check_basic();
+  indexes_.keys->check_basic();
+  indexes_.leases->check_basic();
   WW_ASSERT(persisted_index() <= applied_);
   WW_ASSERT(durable_applied_index() <= persisted_index());
   WW_ASSERT(compacted_ <= current_);

@@ -12,7 +12,8 @@
 //
 // Whatever reads or writes records may throw StoreDamage (kv/damage.hpp), and failure() says so from then on. After a read
 // the store goes on as before. After apply_some(), persist_some() or compact_step() an entry may be half applied: the store
-// may then be asked for its sizes, indexes, revisions, digests(), open_remains() and is_obsolete_put(), and be destroyed.
+// may then be asked for its sizes, indexes, revisions, digests(), open_remains() and is_obsolete_put(), be told to
+// give_up_images(), and be destroyed.
 #pragma once
 
 #include <cstdint>
@@ -27,6 +28,8 @@
 
 #include "kv/backend.hpp"
 #include "kv/held_revisions.hpp"
+#include "kv/image_status.hpp"
+#include "kv/index_loader.hpp"
 #include "kv/table_journal.hpp"
 #include "kv/types.hpp"
 #include "kv/work_budget.hpp"
@@ -34,11 +37,9 @@
 namespace whitewater::kv {
 
 class AppliedDigests;
-class AuthTable;
 class CompactionWalk;
 class HistoryRead;
-class KeyIndex;
-class LeaseTable;
+class ImageKeeper;
 class RangeRead;
 class ReadView;
 class RecordOverlay;
@@ -81,7 +82,7 @@ struct LeaseChange {
 
 class Store {
  public:
-  // Rebuilds the index from the backend's records. Throws StoreDamage when they cannot be read or make no sense.
+  // Builds the index (index_loader.hpp). Throws StoreDamage when records cannot be read or make no sense.
   explicit Store(std::unique_ptr<Backend> backend);
   ~Store();
   Store(const Store&) = delete;
@@ -115,8 +116,8 @@ class Store {
   void rename_configuration(std::string_view encoded, std::optional<Revision> revision = std::nullopt);
   // What this cluster uses: see kv::Level.
   [[nodiscard]] Level level() const { return level_; }
-  [[nodiscard]] const LeaseTable& leases() const { return *leases_; }
-  [[nodiscard]] const AuthTable& auth() const { return *auth_; }
+  [[nodiscard]] const LeaseTable& leases() const { return *indexes_.leases; }
+  [[nodiscard]] const AuthTable& auth() const { return *indexes_.auth; }
   [[nodiscard]] bool are_peers_closed() const { return are_peers_closed_; }
   // The entry of the last ClosePeers since this store was opened; zero: none.
   [[nodiscard]] Index closure_index() const { return closure_index_; }
@@ -201,6 +202,17 @@ class Store {
   void start_defragmentation() { backend_->start_defragmentation(); }
   [[nodiscard]] BackgroundWork defragmentation() { return backend_->defragmentation(); }
 
+  [[nodiscard]] const StoreOpening& opening() const { return opening_; }
+  [[nodiscard]] ImageStatus image_status() const;
+  // Begins a new image of the index. False: not now, as during a compaction, which also ends a draft.
+  [[nodiscard]] bool begin_image();
+  // Bounded work on the draft, to be called between other things.
+  void image_step(std::size_t units);
+  // For a store that may be damaged: its next start reads every record. Waits for the disk.
+  void give_up_images() const;
+  // Whether the index agrees with these records (remains.hpp) of a view whose meta record is `meta`. Returns a sentence if not.
+  [[nodiscard]] std::optional<std::string> check_index(const StoreMeta& meta, std::string_view records) const;
+
   // A hash of the logical content: revisions, and every record that a read can reach. Independent of physical
   // compaction, of the overlay and of the backend. Reads every record: for checks, not for the hot path.
   [[nodiscard]] std::uint64_t hash() const;
@@ -225,8 +237,8 @@ class Store {
  private:
   friend class SnapshotWriter;
   // With the indexes of the backend's records, built already.
-  Store(std::unique_ptr<Backend> backend, std::unique_ptr<KeyIndex> index, std::unique_ptr<LeaseTable> leases,
-        std::unique_ptr<AuthTable> auth);
+  Store(std::unique_ptr<Backend> backend, StoreIndexes indexes);
+  Store(std::unique_ptr<Backend>& backend, LoadedIndexes loaded);
 
   struct Applying;
 
@@ -255,16 +267,18 @@ class Store {
   // Keeps the lease under a new record.
   void write_lease(const Lease& lease);
   void note_in_journal(std::string_view record, bool is_removal = false);
-  void rebuild_index();
+  [[nodiscard]] std::uint64_t written_units() const;
+  // The index may name records that an unfinished compaction of an earlier run has erased.
+  [[nodiscard]] bool may_name_erased() const;
   // Of the state beside the keys.
   [[nodiscard]] std::uint64_t state_digest() const;
   void begin_digests();
   [[nodiscard]] Revision removable_upto() const;
 
   std::unique_ptr<Backend> backend_;
-  std::unique_ptr<KeyIndex> index_;
-  std::unique_ptr<LeaseTable> leases_;
-  std::unique_ptr<AuthTable> auth_;
+  StoreIndexes indexes_;
+  StoreOpening opening_;
+  std::unique_ptr<ImageKeeper> images_;
   std::unique_ptr<RecordOverlay> overlay_;
   std::shared_ptr<HeldRevisions> held_;
   // What pin_uncompacted() has given out since the last compaction.
@@ -274,6 +288,7 @@ class Store {
   Revision current_ = 1;
   Revision compacted_ = -1;
   Revision history_start_ = -1;
+  Revision compacted_at_start_ = -1;
   base::SharedBytes configuration_;
   std::uint64_t configuration_digest_ = 0;
   Level level_ = 0;

@@ -20,7 +20,7 @@ ww_test(test_kv
   LINK ww_kv)
 
 ww_test(test_kv_differential
-  SOURCES differential_test.cpp naive_model.cpp random_request.cpp
+  SOURCES differential_test.cpp image_test.cpp naive_model.cpp random_request.cpp
   LINK ww_kv_rocksdb)
 
 ww_test(test_kv_rocksdb

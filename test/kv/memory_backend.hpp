@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "kv/backend.hpp"
+#include "kv/image_file.hpp"
 #include "kv/remains.hpp"
 
 namespace whitewater::kv {
@@ -23,6 +24,32 @@ struct MemoryDisk {
   std::map<RecordId, std::string> records;
   StoreMeta meta;
   std::vector<MemoryHole> holes{};  // in any order; a running backend and its views see new ones at once
+  std::string identity = "memory";
+  std::string image{};  // of the index; empty: none
+};
+
+// Its work ends at once. A crash takes the draft.
+class MemoryImage final : public ImageFile {
+ public:
+  explicit MemoryImage(MemoryDisk& disk) : disk_(disk) {}
+
+  [[nodiscard]] std::string owner() const override { return disk_.identity; }
+  [[nodiscard]] bool exists() const override { return !disk_.image.empty(); }
+  [[nodiscard]] bool read(std::uint64_t offset, std::size_t size_bytes, std::string& out) override {
+    out = disk_.image.substr(std::min(offset, disk_.image.size()), size_bytes);
+    return out.size() == size_bytes;
+  }
+  void remove() override { disk_.image.clear(); }
+  void begin_draft() override { draft_.clear(); }
+  void append(std::string bytes) override { draft_ += bytes; }
+  void publish() override { disk_.image = draft_; }
+  [[nodiscard]] BackgroundWork state() override { return answer; }
+
+  BackgroundWork answer = BackgroundWork::done;  // test hook
+
+ private:
+  MemoryDisk& disk_;
+  std::string draft_;
 };
 
 // As for a folder that does not open: the disk as it is now. Null if a hole hides the meta record, whose id is
@@ -42,6 +69,7 @@ class MemoryBackend : public Backend {
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override;
   void read(std::span<const RecordId> ids,
             const std::function<void(std::size_t, std::string_view)>& visit) const override;
+  [[nodiscard]] MemoryImage* image_file() override { return &image_; }
   [[nodiscard]] bool write(const WriteGroup& group, WriteMode mode) override;
   [[nodiscard]] std::unique_ptr<BulkWrite> begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) override;
   [[nodiscard]] bool write_without_meta(std::span<const RecordWrite> puts, WriteMode mode) override;
@@ -82,6 +110,7 @@ class MemoryBackend : public Backend {
   void check_writable() const;
 
   std::shared_ptr<MemoryDisk> disk_;
+  MemoryImage image_{*disk_};
   std::map<RecordId, std::string> records_;
   StoreMeta meta_;
   std::vector<Unflushed> unflushed_;

@@ -25,6 +25,7 @@
 #include "kv/rocksdb/cached_records.hpp"
 #include "kv/rocksdb/errors.hpp"
 #include "kv/rocksdb/folder.hpp"
+#include "kv/rocksdb/image_on_disk.hpp"
 #include "kv/rocksdb/inventory.hpp"
 #include "kv/rocksdb/listener.hpp"
 #include "kv/rocksdb/old_meta_filter.hpp"
@@ -78,6 +79,39 @@ RecordId checked_name(const rocksdb::DB& db, Failures& failures, const rocksdb::
 [[noreturn]] void fail_record(const rocksdb::DB& db, Failures& failures, RecordId id, const rocksdb::Status& status) {
   if (!status.IsNotFound()) failures.fail_read("cannot read a record", status);
   failures.fail_damaged("a record of revision " + std::to_string(id.main) + " is missing in " + db.GetName());
+}
+
+void read_records(rocksdb::DB& db, Failures& failures, std::span<const RecordId> ids, const RecordSource::Visit& visit,
+                  bool may_be_erased) {
+  const rocksdb::ReadOptions options;
+  auto* family = db.DefaultColumnFamily();
+  if (ids.size() == 1) {
+    rocksdb::PinnableSlice value;
+    const auto name = encode_name(ids[0]);
+    const auto status = db.Get(options, family, slice(name), &value);
+    if (may_be_erased && status.IsNotFound()) return;
+    if (!status.ok()) fail_record(db, failures, ids[0], status);
+    visit(0, view(value));
+    return;
+  }
+  std::array<std::array<char, record_name_bytes>, multi_get_keys> names;
+  std::array<rocksdb::Slice, multi_get_keys> keys;
+  std::array<rocksdb::PinnableSlice, multi_get_keys> values;
+  std::array<rocksdb::Status, multi_get_keys> statuses;
+  for (std::size_t begin = 0; begin < ids.size(); begin += multi_get_keys) {
+    const std::size_t count = std::min(multi_get_keys, ids.size() - begin);
+    for (std::size_t i = 0; i < count; ++i) {
+      names[i] = encode_name(ids[begin + i]);
+      keys[i] = slice(names[i]);
+    }
+    db.MultiGet(options, family, count, keys.data(), values.data(), statuses.data());
+    for (std::size_t i = 0; i < count; ++i) {
+      if (may_be_erased && statuses[i].IsNotFound()) continue;
+      if (!statuses[i].ok()) fail_record(db, failures, ids[begin + i], statuses[i]);
+      visit(begin + i, view(values[i]));
+      values[i].Reset();
+    }
+  }
 }
 
 // Without a snapshot it shows the present state.
@@ -163,6 +197,7 @@ struct RocksdbBackend::State {
   std::optional<BackgroundRate> background_rate;
   std::optional<RecordId> rewrite_from;  // the first record of the tables that wait for it
   base::Duration write_time{};           // of the last group
+  std::optional<ImageOnDisk> image;
   std::optional<WriteThread> write_thread;
   bool is_writing = false;  // `batch` and `write_time` belong to that thread, and the planner gets no input
 
@@ -387,7 +422,7 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
   const std::string& directory = options.directory;
   state.on_write = options.on_write;
   state.on_reading = options.on_reading;
-  if (options.has_write_thread) state.write_thread.emplace();
+  if (options.has_write_thread) state.write_thread.emplace("store-write");
   state.records = std::make_shared<CachedRecords>(*this, options.record_cache_bytes);
   try {
     if (!fs::exists(directory)) take_back_repair(directory);
@@ -421,6 +456,7 @@ RocksdbBackend::RocksdbBackend(const RocksdbOptions& options) : state_(std::make
   BulkTable::remove_leftover(directory);
   state.inventory->note(*state.db);
   state.inventory->open(*state.db);
+  if (std::string identity; state.db->GetDbIdentity(identity).ok()) state.image.emplace(directory, std::move(identity));
   // There is no write-ahead log: all that the store holds when it opens is in files, and so is durable.
   state.tracker->reset(state.db->GetLatestSequenceNumber(), state.planner.meta());
 }
@@ -472,9 +508,8 @@ std::unique_ptr<Remains> RocksdbBackend::open_remains() {
 }
 
 void RocksdbBackend::for_each(const std::function<void(RecordId, std::string_view)>& visit) const {
-  rocksdb::ReadOptions options = scan_options();
+  rocksdb::ReadOptions options = view_options();
   options.readahead_size = open_readahead_bytes;
-  options.fill_cache = false;
   const std::unique_ptr<rocksdb::Iterator> records(state_->db->NewIterator(options));
   std::size_t count = 0;
   for (records->SeekToFirst(); records->Valid(); records->Next()) {
@@ -494,34 +529,14 @@ void RocksdbBackend::for_each_after(RecordId after,
 
 void RocksdbBackend::read(std::span<const RecordId> ids,
                           const std::function<void(std::size_t, std::string_view)>& visit) const {
-  const rocksdb::ReadOptions options;
-  auto* family = state_->db->DefaultColumnFamily();
-  if (ids.size() == 1) {
-    rocksdb::PinnableSlice value;
-    const auto name = encode_name(ids[0]);
-    const auto status = state_->db->Get(options, family, slice(name), &value);
-    if (!status.ok()) fail_record(*state_->db, *state_->failures, ids[0], status);
-    visit(0, view(value));
-    return;
-  }
-  std::array<std::array<char, record_name_bytes>, multi_get_keys> names;
-  std::array<rocksdb::Slice, multi_get_keys> keys;
-  std::array<rocksdb::PinnableSlice, multi_get_keys> values;
-  std::array<rocksdb::Status, multi_get_keys> statuses;
-  for (std::size_t begin = 0; begin < ids.size(); begin += multi_get_keys) {
-    const std::size_t count = std::min(multi_get_keys, ids.size() - begin);
-    for (std::size_t i = 0; i < count; ++i) {
-      names[i] = encode_name(ids[begin + i]);
-      keys[i] = slice(names[i]);
-    }
-    state_->db->MultiGet(options, family, count, keys.data(), values.data(), statuses.data());
-    for (std::size_t i = 0; i < count; ++i) {
-      if (!statuses[i].ok()) fail_record(*state_->db, *state_->failures, ids[begin + i], statuses[i]);
-      visit(begin + i, view(values[i]));
-      values[i].Reset();
-    }
-  }
+  read_records(*state_->db, *state_->failures, ids, visit, /*may_be_erased=*/false);
 }
+
+void RocksdbBackend::read_present(std::span<const RecordId> ids, const RecordSource::Visit& visit) const {
+  read_records(*state_->db, *state_->failures, ids, visit, /*may_be_erased=*/true);
+}
+
+ImageFile* RocksdbBackend::image_file() { return state_->image ? &*state_->image : nullptr; }
 
 std::shared_ptr<const RecordSource> RocksdbBackend::records() const { return state_->records; }
 

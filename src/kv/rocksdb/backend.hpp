@@ -59,6 +59,8 @@ class RocksdbBackend final : public Backend {
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override;
   void read(std::span<const RecordId> ids,
             const std::function<void(std::size_t, std::string_view)>& visit) const override;
+  void read_present(std::span<const RecordId> ids, const RecordSource::Visit& visit) const override;
+  [[nodiscard]] ImageFile* image_file() override;
   [[nodiscard]] std::shared_ptr<const RecordSource> records() const override;
   [[nodiscard]] bool write(const WriteGroup& group, WriteMode mode) override;
   [[nodiscard]] std::unique_ptr<BackgroundWrite> begin_write(const WriteGroup& group) override;

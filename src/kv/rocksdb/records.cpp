@@ -4,10 +4,9 @@
 #include <string>
 
 #include "base/error.hpp"
-#include "kv/auth_table.hpp"
-#include "kv/index.hpp"
 #include "kv/leases.hpp"
 #include "kv/rocksdb/errors.hpp"
+#include "kv/store_indexes.hpp"
 
 namespace whitewater::kv {
 
@@ -39,9 +38,7 @@ StoreMeta check_everything(rocksdb::DB& db) {
   options.fill_cache = false;
   const std::unique_ptr<rocksdb::Iterator> records(db.NewIterator(options));
   RecordId last;
-  KeyIndex keys;
-  LeaseTable leases;
-  AuthTable auth;
+  const StoreIndexes indexes;
   std::optional<Revision> table_end;  // of the name before this one, if that was a meta record's
   for (records->SeekToFirst(); records->Valid(); records->Next()) {
     if (records->key().size() != record_name_bytes) throw Damage("it holds a malformed name");
@@ -51,14 +48,12 @@ StoreMeta check_everything(rocksdb::DB& db) {
     }
     table_end = id.sub == record_sub_meta ? std::optional(id.main) : std::nullopt;
     if (table_end) continue;
-    const auto checked = check_record(*meta, last, id, view(records->value()));
-    const char* problem = checked.problem;
-    if (problem == nullptr) problem = restore(checked, id, meta->compacted, keys, leases, auth);
+    const char* problem = indexes.restore(check_record(*meta, last, id, view(records->value())), id, meta->compacted);
     if (problem != nullptr) throw Damage(std::string("it holds ") + problem);
     last = id;
   }
   if (!records->status().ok()) tell_damage(records->status());
-  if (const char* problem = leases.check_restored()) throw Damage(std::string("it holds ") + problem);
+  if (const char* problem = indexes.leases->check_restored()) throw Damage(std::string("it holds ") + problem);
   return *meta;
 }
 

@@ -8,8 +8,8 @@
 
 namespace whitewater::kv {
 
-WriteThread::WriteThread() : thread_([this] { work(); }) {
-  ::pthread_setname_np(thread_.native_handle(), "store-write");
+WriteThread::WriteThread(const char* name) : thread_([this] { work(); }) {
+  ::pthread_setname_np(thread_.native_handle(), name);
 }
 
 WriteThread::~WriteThread() {

@@ -1,5 +1,5 @@
-// WriteThread: puts groups into RocksDB's write buffer, one at a time, while the store's thread goes on. Owned by
-// RocksdbBackend, and called on the store's thread.
+// WriteThread: runs one write at a time while the store's thread goes on: a group into RocksDB's write buffer, or a
+// part of the index's image. Called on the store's thread.
 #pragma once
 
 #include <condition_variable>
@@ -11,7 +11,8 @@ namespace whitewater::kv {
 
 class WriteThread {
  public:
-  WriteThread();
+  // `name` is what `top -H` shows.
+  explicit WriteThread(const char* name);
   ~WriteThread();
   WriteThread(const WriteThread&) = delete;
   WriteThread& operator=(const WriteThread&) = delete;

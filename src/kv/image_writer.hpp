@@ -1,0 +1,53 @@
+// ImageWriter: turns the store's indexes into the bytes of an image, in slices between which the store goes on. It leaves out
+// what is newer than its point. No compaction may remove records meanwhile. Owned by ImageKeeper, on the store's thread. Pure.
+#pragma once
+
+#include <initializer_list>
+#include <limits>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "kv/image_format.hpp"
+#include "kv/store_indexes.hpp"
+
+namespace whitewater::kv {
+
+class IndexEntry;
+
+class ImageWriter {
+ public:
+  ImageWriter(std::string_view owner, ImagePoint point);
+
+  // Looks at about so many records. True once nothing is left.
+  [[nodiscard]] bool write_some(const StoreIndexes& indexes, std::size_t units);
+  // What it has left out is in the entries up to `applied`, so only a store that has them can use the image.
+  void end(Index applied);
+  // Whole blocks.
+  [[nodiscard]] bool has_bytes() const { return !sealed_.empty(); }
+  [[nodiscard]] std::string take_bytes() { return std::exchange(sealed_, {}); }
+
+ private:
+  enum class Stage : std::uint8_t { keys, leases, rest, done };
+
+  [[nodiscard]] bool write_keys(const StoreIndexes& indexes, std::size_t units);
+  void write_key(std::string_view key);
+  void write_record(const IndexEntry& entry, std::size_t position, const LeaseTable& leases);
+  [[nodiscard]] bool write_leases(const LeaseTable& leases, std::size_t units);
+  void write_rest(const StoreIndexes& indexes);
+  void write_table_record(RecordId id);
+  void write_item(ImageItem kind, std::initializer_list<std::uint64_t> numbers, std::string_view bytes = {});
+  void seal();
+
+  ImagePoint point_;
+  Stage stage_ = Stage::keys;
+  std::string next_key_;
+  std::size_t next_mark_ = 0;  // of that key
+  std::string last_key_;       // that was written
+  LeaseId next_lease_ = std::numeric_limits<LeaseId>::min();
+  std::string block_;
+  std::uint32_t checksum_ = 0;
+  std::string sealed_;
+};
+
+}  // namespace whitewater::kv

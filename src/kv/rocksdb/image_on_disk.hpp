@@ -1,0 +1,52 @@
+// ImageOnDisk: the image of the index as the file INDEX in the store's folder, where RocksDB and earlier versions ignore it.
+// Owned by RocksdbBackend, on the store's thread. The draft is written on the thread `index-image`, which begins with the
+// first one.
+#pragma once
+
+#include <future>
+#include <optional>
+#include <string>
+
+#include "base/unique_fd.hpp"
+#include "kv/image_file.hpp"
+#include "kv/rocksdb/write_thread.hpp"
+
+namespace whitewater::kv {
+
+class ImageOnDisk final : public ImageFile {
+ public:
+  // Removes a draft that an earlier run has left.
+  ImageOnDisk(std::string directory, std::string owner);
+  ~ImageOnDisk() override;
+  ImageOnDisk(const ImageOnDisk&) = delete;
+  ImageOnDisk& operator=(const ImageOnDisk&) = delete;
+
+  [[nodiscard]] std::string owner() const override { return owner_; }
+  [[nodiscard]] bool exists() const override;
+  [[nodiscard]] bool read(std::uint64_t offset, std::size_t size_bytes, std::string& out) override;
+  void remove() override;
+  void begin_draft() override;
+  void append(std::string bytes) override;
+  void publish() override;
+  [[nodiscard]] BackgroundWork state() override;
+
+ private:
+  // `work` returns whether it has succeeded.
+  void begin(std::function<bool()> work);
+  [[nodiscard]] bool write_draft(std::string_view bytes);
+  void remove_draft();
+
+  std::string directory_;
+  std::string path_;
+  std::string draft_path_;
+  std::string owner_;
+  base::UniqueFd image_;  // while a start reads it
+  // These three are the thread's while it works.
+  base::UniqueFd draft_;
+  std::uint64_t draft_bytes_ = 0;
+  bool has_failed_ = false;
+  std::future<void> work_;
+  std::optional<WriteThread> thread_;
+};
+
+}  // namespace whitewater::kv

@@ -1,0 +1,26 @@
+#include "kv/store_indexes.hpp"
+
+#include "kv/auth_table.hpp"
+#include "kv/index.hpp"
+#include "kv/leases.hpp"
+
+namespace whitewater::kv {
+
+StoreIndexes::StoreIndexes()
+    : keys(std::make_unique<KeyIndex>()), leases(std::make_unique<LeaseTable>()), auth(std::make_unique<AuthTable>()) {}
+StoreIndexes::StoreIndexes(StoreIndexes&&) noexcept = default;
+StoreIndexes& StoreIndexes::operator=(StoreIndexes&&) noexcept = default;
+StoreIndexes::~StoreIndexes() = default;
+
+const char* StoreIndexes::restore(const CheckedRecord& checked, RecordId id, Revision compacted) const {
+  if (checked.problem != nullptr) return checked.problem;
+  if (checked.auth) return auth->restore(*checked.auth, id);
+  if (checked.lease) return leases->restore(*checked.lease, id);
+  const RecordView& record = checked.record;
+  const IndexEntry* key =
+      keys->restore(record.key, id, {record.create_revision, record.version}, record.value.size(), compacted);
+  if (key != nullptr) leases->attach(*key, record.lease);
+  return nullptr;
+}
+
+}  // namespace whitewater::kv

@@ -1,0 +1,28 @@
+// What a store keeps in memory about its records. Pure.
+#pragma once
+
+#include <memory>
+
+#include "kv/record.hpp"
+
+namespace whitewater::kv {
+
+class AuthTable;
+class KeyIndex;
+class LeaseTable;
+
+struct StoreIndexes {
+  StoreIndexes();  // of an empty store
+  StoreIndexes(StoreIndexes&&) noexcept;
+  StoreIndexes& operator=(StoreIndexes&&) noexcept;
+  ~StoreIndexes();
+
+  // Enters a record of the backend; they come in ascending order. Returns what is wrong with it; null: nothing.
+  [[nodiscard]] const char* restore(const CheckedRecord& checked, RecordId id, Revision compacted) const;
+
+  std::unique_ptr<KeyIndex> keys;
+  std::unique_ptr<LeaseTable> leases;
+  std::unique_ptr<AuthTable> auth;
+};
+
+}  // namespace whitewater::kv
