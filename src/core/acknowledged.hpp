@@ -17,6 +17,10 @@ struct EntryId {
   Index index;
   Term term;
   bool operator==(const EntryId&) const = default;
+  // As an election compares logs.
+  [[nodiscard]] bool is_newer_than(const EntryId& other) const {
+    return term != other.term ? term > other.term : index > other.index;
+  }
 };
 
 struct Acknowledged {
@@ -30,10 +34,12 @@ struct Testimony {
   Term term;             // the newest that it knows
   EntryId committed;     // the newest committed entry that the sender's log holds
   EntryId acknowledged;  // by the receiver, as far as the sender knows; index 0: nothing is known
+  // To the receiver, while the sender does not know whether it is committed. The receiver may have answered it.
+  EntryId promised{};
   bool operator==(const Testimony&) const = default;
 };
 
-// A committed entry that a member's log lacks, as others or its own notes tell.
+// An entry that a member's log lacks, as others or its own notes tell. It is committed, or was promised to this member.
 struct MissingEntry {
   EntryId entry;
   bool was_acknowledged = false;  // by this member itself, so its disk is older than it was

@@ -79,6 +79,8 @@ void Node::on_append(const Message& message, AppendRequest request) {
   }
   // The commit index moves no further than the entries that this message proves to match (hazard S22).
   set_committed(std::min(std::max(request.commit, committed_), std::max(last_new, committed_)));
+  promised_ = std::max(promised_, std::min(request.promised, last_new));
+  commit_promised();
   send_after_persist(message.from, hard_state_.term, AppendResponse{false, last_new, Index(0), Term(0)});
 }
 
@@ -107,8 +109,9 @@ void Node::on_vote_request(const Message& message, const VoteRequest& request) {
   // This includes the candidate that the own disk names: on an old copy that vote may be one that a crash took from the
   // original, which then voted for another candidate.
   const bool may_have_voted = !request.pre_vote && message.term <= known_term_;
-  const bool granted = is_free && !may_have_voted && log_.is_up_to_date(request.last_index, request.last_term) &&
-                       request.last_index >= known_committed_ && may_hold_missing_entry(request);
+  bool granted = is_free && !may_have_voted && log_.is_up_to_date(request.last_index, request.last_term) &&
+                 request.last_index >= known_committed_ && may_hold_missing_entry(request);
+  if (is_future_pre_vote) granted = settle_turn(message.from, request, granted);
   if (!granted) {
     send_after_persist(message.from, hard_state_.term, VoteResponse{request.pre_vote, false});
     return;
@@ -131,8 +134,9 @@ void Node::on_forward_rejected(const ForwardRejected& rejected) {
   for (const RequestId& request : rejected.requests) output_.rejected.push_back({request, rejected.reason});
 }
 
-void Node::on_read_index_response(const ReadIndexResponse& response) {
-  output_.reads.push_back({response.tag, response.refused ? std::nullopt : std::optional(response.index)});
+void Node::on_read_index_response(const Message& message, const ReadIndexResponse& response) {
+  output_.reads.push_back(
+      {response.tag, response.refused ? std::nullopt : std::optional(response.index), message.term});
 }
 
 }  // namespace whitewater::core

@@ -248,31 +248,48 @@ bool Node::is_commit_notice_due(const Progress& progress) const {
   return !is_in_burst() || progress.commit_sent() < std::max(progress.awaited(), awaited_by_all_);
 }
 
-// Sends to each follower whatever its window allows: new entries, a probe, or only the commit index.
+bool Node::can_pipeline(std::size_t under_way, base::Instant last) const {
+  const base::Duration interval = options_.pipeline_interval;
+  return interval > base::Duration(0) && under_way < pipelined_max && now_ - last >= interval;
+}
+
+WindowLimits Node::window_for(const Progress& progress) const {
+  WindowLimits window = options_.window;
+  if (can_pipeline(progress.in_flight_messages(), progress.last_entries())) window.messages_max = pipelined_max;
+  return window;
+}
+
+// Sends whatever the follower's window allows: new entries, a probe, or only the commit index.
+void Node::send_window(NodeId id, Progress& progress) {
+  while (progress.can_send(window_for(progress))) {
+    const Index next = progress.next();
+    if (next < log_.first_index() || !log_.term_at(next.prev())) {
+      progress.become_snapshot();
+      output_.snapshots.push_back({id, progress.match()});
+      break;
+    }
+    if (next > log_.last_index()) {
+      const bool is_probe = progress.state() == Progress::State::probe;
+      if (is_probe || is_commit_notice_due(progress)) send_append(id, progress, {});
+      break;
+    }
+    if (next < log_.cached_from()) {
+      progress.set_reading_log(true);
+      output_.log_reads.push_back({id, next, options_.append_bytes_max});
+      break;
+    }
+    send_append(id, progress, log_.slice(next, message_entries_max, options_.append_bytes_max));
+  }
+}
+
 void Node::replicate() {
   WW_ASSERT(role_ == Role::leader);
   for (auto& [id, progress] : progress_) {
     // A follower that waits for the commit index gets the gathered entries with it.
-    if (gathers_for(progress) && progress.commit_sent() >= std::min(progress.awaited(), committed_)) continue;
-    while (progress.can_send(options_.window)) {
-      const Index next = progress.next();
-      if (next < log_.first_index() || !log_.term_at(next.prev())) {
-        progress.become_snapshot();
-        output_.snapshots.push_back({id, progress.match()});
-        break;
-      }
-      if (next > log_.last_index()) {
-        const bool is_probe = progress.state() == Progress::State::probe;
-        if (is_probe || is_commit_notice_due(progress)) send_append(id, progress, {});
-        break;
-      }
-      if (next < log_.cached_from()) {
-        progress.set_reading_log(true);
-        output_.log_reads.push_back({id, next, options_.append_bytes_max});
-        break;
-      }
-      send_append(id, progress, log_.slice(next, message_entries_max, options_.append_bytes_max));
-    }
+    const bool waits = progress.commit_sent() < std::min(progress.awaited(), committed_);
+    if (waits || !gathers_for(progress)) send_window(id, progress);
+    // An append without entries takes no place in the window.
+    if (!due_promise(id, progress).is_zero()) send_append(id, progress, {});
   }
   if (!is_gathering_ || gathered_bytes_ >= options_.gathered_bytes_max) gathered_bytes_ = 0;
   is_gathering_ = log_.durable_index() < log_.last_index();
@@ -285,8 +302,10 @@ void Node::send_append(NodeId peer, Progress& progress, std::vector<Entry> entri
   std::size_t bytes = 0;
   for (const Entry& entry : entries) bytes += entry.payload.size_bytes();
   const Index last = prev + entries.size();
-  send(peer, AppendRequest{prev, *prev_term, committed_, std::move(entries)});
   progress.on_sent(last, bytes, std::min(committed_, last), reads_.round());
+  if (last > prev) progress.set_last_entries(now_);
+  const Index promised = make_promise(peer, progress);
+  send(peer, AppendRequest{prev, *prev_term, committed_, std::move(entries), promised});
 }
 
 void Node::on_log_read(base::Instant now, NodeId peer, std::vector<Entry> entries) {
@@ -303,7 +322,7 @@ void Node::on_log_read(base::Instant now, NodeId peer, std::vector<Entry> entrie
     return;
   }
   // If the follower has answered meanwhile, these entries are the wrong ones: the next replicate() reads again.
-  if (entries.front().index != progress.next() || !progress.can_send(options_.window)) return;
+  if (entries.front().index != progress.next() || !progress.can_send(window_for(progress))) return;
   // The log counts bytes; many small entries would make a message that the peer refuses.
   if (entries.size() > message_entries_max) entries.resize(message_entries_max);
   if (!log_.matches(entries.back().index, entries.back().term) || !log_.term_at(progress.next().prev())) return;
@@ -388,23 +407,28 @@ void Node::on_read_index_request(const Message& message, const ReadIndexRequest&
     send(message.from, ReadIndexResponse{request.tag, true, Index(0)});
     return;
   }
-  if (holds_lease(now_)) {
-    note_awaited(message.from, committed_);
-    send(message.from, ReadIndexResponse{request.tag, false, committed_});
-    return;
+  note_awaited(message.from, read_index());  // so that it arrives with the answer, or while the round runs
+  // The request shows that its sender was in this term after the read began.
+  if (holds_lease(now_) || is_majority_with(message.from)) {
+    send(message.from, ReadIndexResponse{request.tag, false, read_index()});
+  } else {
+    reads_.add({message.from, request.tag});
   }
-  note_awaited(message.from, committed_);  // so that it arrives while the round runs
-  reads_.add({message.from, request.tag});
 }
 
 void Node::maybe_start_read_round() {
   // Before this term's first commit the commit index may be older than what a predecessor acknowledged (hazard S49).
-  if (reads_.is_running() || reads_.waiting_count() == 0 || !has_committed_in_term()) return;
-  reads_.start(committed_);
+  if (reads_.waiting_count() == 0 || !has_committed_in_term()) return;
+  const bool is_pipelined = reads_.is_running();
+  if (is_pipelined && !can_pipeline(reads_.running_count(), last_read_round_)) return;
+  reads_.start(read_index());
+  last_read_round_ = now_;
   maybe_finish_read_round();
   if (!reads_.is_running()) return;
   const bool follows_last = now_ < std::exchange(patience_end_, now_ + options_.read_round_patience);
-  if (!follows_last || confirmed_by_.empty() || narrow_rounds_ == narrow_rounds_max) return send_heartbeats(false);
+  if (!follows_last || is_pipelined || confirmed_by_.empty() || narrow_rounds_ == narrow_rounds_max) {
+    return send_heartbeats(false);
+  }
   // A majority has to answer all the same, so this is as safe as a round to all.
   is_round_narrow_ = true;
   ++narrow_rounds_;
@@ -415,19 +439,20 @@ void Node::maybe_start_read_round() {
 }
 
 void Node::maybe_finish_read_round() {
-  const bool confirmed = is_quorum(configuration(), [&](NodeId id) { return id == options_.id || reads_.has_ack(id); });
-  if (!confirmed) return;
-  confirmed_by_.clear();
-  for (const auto& [id, progress] : progress_) {
-    if (reads_.has_ack(id) && configuration().is_voter(id)) confirmed_by_.push_back(id);
+  const auto has_confirmed = [&](NodeId id) { return id == options_.id || reads_.has_ack(id); };
+  while (reads_.is_running() && is_quorum(configuration(), has_confirmed)) {
+    confirmed_by_.clear();
+    for (const auto& [id, progress] : progress_) {
+      if (reads_.has_ack(id) && configuration().is_voter(id)) confirmed_by_.push_back(id);
+    }
+    answer_reads(reads_.finish());
   }
-  answer_reads(reads_.finish());
 }
 
 void Node::answer_reads(const std::vector<ConfirmedRead>& reads) {
   for (const ConfirmedRead& read : reads) {
     if (read.request.origin == options_.id) {
-      output_.reads.push_back({read.request.tag, read.index});
+      output_.reads.push_back({read.request.tag, read.index, hard_state_.term});
     } else {
       note_awaited(read.request.origin, read.index);
       send(read.request.origin, ReadIndexResponse{read.request.tag, false, read.index});

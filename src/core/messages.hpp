@@ -26,6 +26,8 @@ struct AppendRequest {
   Term prev_term;
   Index commit;
   std::vector<Entry> entries;  // contiguous, from prev_index + 1
+  // The leader's disk holds the entries up to here, and with the receiver's it is a majority (promises.cpp). Zero: no news.
+  Index promised{};
 };
 
 // Sent only once what it acknowledges is durable.

@@ -14,17 +14,26 @@ bool Node::holds(const EntryId& committed) const {
   return committed.index <= committed_ || log_.matches(committed.index, committed.term);
 }
 
+// A commit of a later term decides about all entries of earlier ones.
+bool Node::is_decided(const EntryId& entry) const {
+  return entry.index <= committed_ || log_.term_at(committed_) > entry.term;
+}
+
 void Node::on_told(base::Instant now, const Testimony& testimony) {
   WW_ASSERT(now >= now_);
   now_ = now;
   note_missing(testimony.committed, false);
   note_missing(testimony.acknowledged, true);
+  // An earlier run may have answered the promised entry. This run has forgotten nothing since it first matched that leader.
+  // A log with a later term holds the entry if it was committed.
+  const EntryId& promised = testimony.promised;
+  if (matched_term_ < promised.term && log_.last_term() <= promised.term) note_missing(promised, false);
 }
 
 void Node::note_missing(const EntryId& entry, bool was_acknowledged) {
   if (holds(entry)) return;
   if (!missing_) missing_ = MissingEntry{entry, false};
-  if (entry.index > missing_->entry.index) missing_->entry = entry;
+  if (entry.is_newer_than(missing_->entry)) missing_->entry = entry;
   missing_->was_acknowledged = missing_->was_acknowledged || was_acknowledged;
   // Votes for a log that lacks committed entries do not count: step back from a campaign or from leading.
   if (role_ != Role::follower) become_follower(hard_state_.term, NodeId{});
@@ -41,7 +50,7 @@ void Node::note_lost_entries() {
 }
 
 void Node::note_recovered_entries() {
-  if (missing_ && holds(missing_->entry)) missing_.reset();
+  if (missing_ && (holds(missing_->entry) || is_decided(missing_->entry))) missing_.reset();
 }
 
 bool Node::may_hold_missing_entry(const VoteRequest& request) const {
@@ -53,7 +62,12 @@ bool Node::may_hold_missing_entry(const VoteRequest& request) const {
 Testimony Node::testimony_for(NodeId member) {
   if (role_ == Role::leader) note_acknowledged();
   const Term committed_term = log_.term_at(committed_).value_or(Term(0));
-  return {hard_state_.term, {committed_, committed_term}, acknowledged_.of(member).value_or(EntryId{})};
+  const auto promise = promises_.find(member);
+  const bool is_open = promise != promises_.end() && !is_decided(promise->second);
+  return {hard_state_.term,
+          {committed_, committed_term},
+          acknowledged_.of(member).value_or(EntryId{}),
+          is_open ? promise->second : EntryId{}};
 }
 
 std::vector<Acknowledged> Node::acknowledged_by_all() {

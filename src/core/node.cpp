@@ -116,7 +116,7 @@ void Node::on_message(base::Instant now, Message message) {
         if constexpr (std::is_same_v<Body, ForwardedChange>) on_forwarded_change(message, body);
         if constexpr (std::is_same_v<Body, ForwardRejected>) on_forward_rejected(body);
         if constexpr (std::is_same_v<Body, ReadIndexRequest>) on_read_index_request(message, body);
-        if constexpr (std::is_same_v<Body, ReadIndexResponse>) on_read_index_response(body);
+        if constexpr (std::is_same_v<Body, ReadIndexResponse>) on_read_index_response(message, body);
       },
       message.body);
 }
@@ -133,6 +133,7 @@ bool Node::is_message_of_current_term(const Message& message) {
     return false;
   }
   if (vote_request != nullptr && !vote_request->transfer && message.term > hard_state_.term && is_leader_recent()) {
+    if (vote_request->pre_vote) keep_pre_vote(message);
     return false;  // §4.2.3: a member that hears its leader does not help to depose it
   }
   if (message.term > hard_state_.term) {
@@ -176,6 +177,8 @@ void Node::on_persisted(base::Instant now, std::uint64_t token) {
   if (role_ == Role::leader) {
     maybe_commit();
     maybe_finish_transfer();
+  } else {
+    commit_promised();
   }
 }
 
@@ -205,7 +208,7 @@ base::Result<void> Node::on_read(base::Instant now, std::uint64_t tag) {
   now_ = now;
   if (role_ == Role::leader) {
     if (holds_lease(now)) {
-      output_.reads.push_back({tag, committed_});
+      output_.reads.push_back({tag, read_index(), hard_state_.term});
     } else {
       reads_.add({options_.id, tag});
     }
@@ -221,11 +224,13 @@ void Node::set_term(Term term) {
   if (term == hard_state_.term) return;
   hard_state_ = {term, NodeId{}};
   heard_leader_ = false;
+  promised_ = {};
 }
 
 void Node::become_follower(Term term, NodeId leader) {
   if (role_ == Role::leader) {
     note_acknowledged();
+    promised_ = {};  // its own disk alone is no majority
     for (const ReadRequest& read : reads_.take_all()) {
       if (read.origin == options_.id) {
         output_.reads.push_back({read.tag, std::nullopt});
@@ -239,6 +244,7 @@ void Node::become_follower(Term term, NodeId leader) {
   leader_ = leader;
   votes_.clear();
   own_vote_pending_ = false;
+  has_turn_ = false;
   progress_.clear();
   transfer_target_.reset();
   round_times_.clear();

@@ -60,7 +60,13 @@ struct NodeOptions {
   // While rounds of reads follow each other within this time, a round goes to the majority that has confirmed the last
   // one, and to the others only after this time. Zero: every round goes to all.
   base::Duration read_round_patience{0};
+  // This long after the last one, an append may leave although the window is full, and a round of reads although one is
+  // under way. So a long round trip makes no request wait for an earlier one. Zero: neither may.
+  base::Duration pipeline_interval{0};
 };
+
+// Appends to one follower, or rounds of reads, that pipeline_interval lets be under way.
+inline constexpr std::size_t pipelined_max = 512;
 
 struct NodeStart {
   HardState hard_state;
@@ -107,6 +113,8 @@ struct LogRead {
 struct ReadResult {
   std::uint64_t tag = 0;
   std::optional<Index> index;  // nothing: refused (leader changed or unknown); a new read must be started
+  // Of the leader that has confirmed it. `index` may never be committed: an applied entry of a later term serves as well.
+  Term term{};
 };
 
 // A proposal of this member that the leader did not append, so proposing it again cannot apply it twice.
@@ -177,6 +185,10 @@ class Node {
   void on_stall(base::Instant now);
   // A new connection to `peer`: appends in flight on the old one are gone.
   void on_peer_connected(NodeId peer);
+  // All connections with `peer` have ended, and a handshake has failed since. If it is the leader, an election begins now.
+  void on_peer_gone(base::Instant now, NodeId peer);
+  // Every member has said that it knows AppendRequest::promised.
+  void set_all_know_promises(bool do_all_know) { do_all_know_promises_ = do_all_know; }
   // What another member told this one when they connected. May change missing(), which must be durable before anything
   // of the next output leaves.
   void on_told(base::Instant now, const Testimony& testimony);
@@ -208,6 +220,10 @@ class Node {
   [[nodiscard]] Term term() const { return hard_state_.term; }
   [[nodiscard]] NodeId vote() const { return hard_state_.vote; }
   [[nodiscard]] NodeId leader() const { return leader_; }
+  // The leader is gone, and without evidence of that this member would still believe in it.
+  [[nodiscard]] bool is_failing_over() const { return leader_.is_zero() && now_ < failover_end_; }
+  // A request that needs a leader has reason to wait for its answer.
+  [[nodiscard]] bool expects_leader() const { return !leader_.is_zero() || is_failing_over(); }
   [[nodiscard]] Index committed() const { return committed_; }
   // The newest index that a leader has called committed. On a member that is behind, its log does not reach there.
   [[nodiscard]] Index known_committed() const { return known_committed_; }
@@ -264,6 +280,10 @@ class Node {
     Term term;   // of `last`
     Index last;  // up to here this write vouches for the log; replace_pending_writes() cuts it
   };
+  struct KeptPreVote {
+    base::Instant at;
+    Message request;
+  };
 
   // node.cpp: terms, roles, the log
   void set_term(Term term);
@@ -290,7 +310,20 @@ class Node {
   void on_read_back(std::vector<Entry> entries);
   void fill_read_back(Output& output);
 
+  // promises.cpp
+  [[nodiscard]] bool is_majority_with(NodeId follower) const;
+  [[nodiscard]] Index due_promise(NodeId follower, const Progress& progress) const;  // zero: none
+  [[nodiscard]] Index make_promise(NodeId follower, Progress& progress);
+  [[nodiscard]] Index read_index() const;
+  void commit_promised();
+
+  // failover.cpp
+  void keep_pre_vote(const Message& request);
+  // Decides which of two voters with evidence campaigns. Returns whether the pre-vote is granted.
+  [[nodiscard]] bool settle_turn(NodeId asker, const VoteRequest& request, bool would_grant);
+
   // missing_entries.cpp
+  [[nodiscard]] bool is_decided(const EntryId& entry) const;
   void note_missing(const EntryId& entry, bool was_acknowledged);
   void note_lost_entries();
   void note_recovered_entries();
@@ -303,7 +336,7 @@ class Node {
   void on_vote_request(const Message& message, const VoteRequest& request);
   void on_timeout_now(const Message& message);
   void on_forward_rejected(const ForwardRejected& rejected);
-  void on_read_index_response(const ReadIndexResponse& response);
+  void on_read_index_response(const Message& message, const ReadIndexResponse& response);
   [[nodiscard]] bool is_leader_recent() const;
   void drop_new_commands(AppendRequest& request) const;
 
@@ -316,6 +349,9 @@ class Node {
   void become_leader();
   void tick_leader();
   void replicate();
+  void send_window(NodeId id, Progress& progress);
+  [[nodiscard]] bool can_pipeline(std::size_t under_way, base::Instant last) const;
+  [[nodiscard]] WindowLimits window_for(const Progress& progress) const;
   [[nodiscard]] bool gathers_for(const Progress& progress) const;
   [[nodiscard]] bool is_commit_notice_due(const Progress& progress) const;
   [[nodiscard]] bool is_in_burst() const;
@@ -382,6 +418,15 @@ class Node {
   std::optional<MissingEntry> missing_;
   AcknowledgedEntries acknowledged_;
 
+  bool do_all_know_promises_ = false;
+  Index promised_;  // the highest promise of this term: a leader's own, or its leader's to a follower
+  std::map<NodeId, EntryId> promises_;  // the last to each follower; they outlast the leadership
+
+  base::Instant failover_end_;
+  base::Instant next_failover_;
+  bool has_turn_ = false;  // in this failover; it has not given way to another voter
+  std::map<NodeId, KeptPreVote> kept_pre_votes_;
+
   VoteMap votes_;                     // candidates
   std::uint64_t own_vote_token_ = 0;  // the persist that carries the own vote; zero: not asked to be persisted yet
   bool own_vote_pending_ = false;
@@ -413,7 +458,8 @@ class Node {
   std::vector<NodeId> confirmed_by_;  // the last round of reads
   bool is_round_narrow_ = false;      // the running round has gone to those alone
   std::size_t narrow_rounds_ = 0;     // in a row
-  base::Instant patience_end_;        // read_round_patience after the last round began
+  base::Instant last_read_round_;     // when it began
+  base::Instant patience_end_;        // read_round_patience after that
   bool lease_is_void_ = false;
 
   std::uint64_t next_token_ = 1;

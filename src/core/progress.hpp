@@ -3,6 +3,7 @@
 // window is full.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <optional>
 
@@ -29,10 +30,17 @@ class Progress {
   [[nodiscard]] State state() const { return state_; }
   [[nodiscard]] Index match() const { return match_; }
   [[nodiscard]] Index next() const { return next_; }
-  [[nodiscard]] Index commit_sent() const { return commit_sent_; }
+  // The commit index that the follower knows, or will know once all that was sent has arrived.
+  [[nodiscard]] Index commit_sent() const { return std::max(commit_sent_, std::min(promised_, match_)); }
   // The follower has clients that wait until it knows this index to be committed.
   [[nodiscard]] Index awaited() const { return awaited_; }
   void set_awaited(Index index) { awaited_ = std::max(awaited_, index); }
+  // What was promised to it on this connection. It commits that by itself.
+  [[nodiscard]] Index promised() const { return promised_; }
+  void on_promised(Index index) { promised_ = index; }
+  // When entries last left for it.
+  [[nodiscard]] base::Instant last_entries() const { return last_entries_; }
+  void set_last_entries(base::Instant now) { last_entries_ = now; }
   // When the follower last answered. Until it has: when this leadership or its membership began.
   [[nodiscard]] base::Instant last_contact() const { return last_contact_; }
   [[nodiscard]] bool has_answered() const { return has_answered_; }
@@ -91,6 +99,8 @@ class Progress {
   Index next_;
   Index commit_sent_;
   Index awaited_;
+  Index promised_;
+  base::Instant last_entries_;
   base::Instant last_contact_;
   bool has_answered_ = false;
   std::optional<base::Instant> lease_;

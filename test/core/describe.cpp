@@ -9,6 +9,7 @@ struct Describer {
   std::string operator()(const AppendRequest& m) const {
     std::string text =
         fmt::format("Append prev={}/{} commit={}", m.prev_term.value, m.prev_index.value, m.commit.value);
+    if (!m.promised.is_zero()) text += fmt::format(" promised={}", m.promised.value);
     if (!m.entries.empty()) {
       fmt::format_to(std::back_inserter(text), " entries=[{}{}]", describe(m.entries.front()),
                      m.entries.size() > 1 ? " .. " + describe(m.entries.back()) : "");

@@ -1,0 +1,49 @@
+// One round trip at a follower (docs/decisions/0023). Where the leader and a follower are a majority, the leader promises
+// that its disk holds an entry, and the follower commits the entry once its own disk does. The follower may answer before
+// the leader knows of the commit, so every read covers all promises.
+#include <algorithm>
+
+#include "base/assert.hpp"
+#include "core/node.hpp"
+
+namespace whitewater::core {
+
+bool Node::is_majority_with(NodeId follower) const {
+  if (!do_all_know_promises_ || !has_committed_in_term()) return false;
+  if (has_uncommitted_change() || configuration().is_joint()) return false;
+  return is_quorum(configuration(), [&](NodeId id) { return id == options_.id || id == follower; });
+}
+
+// Only what the follower's clients wait for is promised, because reads have to wait for it too.
+Index Node::due_promise(NodeId follower, const Progress& progress) const {
+  const Index index = std::min({log_.durable_index(), progress.awaited(), progress.next().prev()});
+  if (index <= std::max(committed_, progress.promised())) return {};
+  if (options_.lease_reads || progress.state() != Progress::State::replicate) return {};
+  return is_majority_with(follower) ? index : Index();
+}
+
+Index Node::make_promise(NodeId follower, Progress& progress) {
+  const Index index = due_promise(follower, progress);
+  if (index.is_zero()) return {};
+  WW_ASSERT(log_.matches(index, hard_state_.term));
+  progress.on_promised(index);
+  promised_ = std::max(promised_, index);
+  std::erase_if(promises_,
+                [&](const auto& promise) { return promise.first != follower && is_decided(promise.second); });
+  EntryId& last = promises_[follower];
+  if (const EntryId entry{index, hard_state_.term}; entry.is_newer_than(last)) last = entry;
+  return index;
+}
+
+Index Node::read_index() const { return std::max(committed_, promised_); }
+
+void Node::commit_promised() {
+  const Index index = std::min(promised_, log_.durable_index());
+  if (index <= committed_ || !log_.matches(index, hard_state_.term)) return;
+  set_committed(index);
+  // The leader may end before its heartbeats tell of this commit.
+  acknowledged_.note(leader_, {index, hard_state_.term});
+  acknowledged_.note(options_.id, {index, hard_state_.term});
+}
+
+}  // namespace whitewater::core
