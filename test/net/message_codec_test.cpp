@@ -53,6 +53,18 @@ TEST_CASE("decoded entries equal the ones that were sent, indexes included") {
   CHECK(received.entries.back().index == core::Index(105));
 }
 
+TEST_CASE("a promise follows the bytes that an append has in every version, and is left out when there is none") {
+  auto sent = samples::append(41, 2, 10);
+  const std::string without = encode_message(samples::message(sent));
+  sent.promised = core::Index(42);
+  const std::string with = encode_message(samples::message(sent));
+  CHECK(with == without + std::string("\x2a\0\0\0\0\0\0\0", 8));
+  CHECK(with.size() == encoded_size_bytes(samples::message(sent)));
+  CHECK(std::get<core::AppendRequest>(decode(with).value().body).promised == sent.promised);
+  CHECK(decode(without + std::string(8, '\0')).has_error());
+  CHECK(decode(with.substr(0, with.size() - 1)).has_error());
+}
+
 TEST_CASE("every prefix of a message is refused as malformed") {
   for (const auto& message : samples::every_message()) {
     const auto bytes = encode_message(message);

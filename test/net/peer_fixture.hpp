@@ -78,6 +78,7 @@ class RecordingOwner final : public PeerLinkOwner {
   }
   void on_link_up(const PeerInfo&) override { ++up_count; }
   void on_link_down(base::NodeId, std::string) override { ++down_count; }
+  void on_no_handshake(base::NodeId) override { ++unanswered_count; }
   void on_round_trip(base::NodeId, base::Duration duration) override { last_round_trip = duration; }
   void on_link_refused(base::NodeId, const Refusal& refusal) override { refusals.push_back(refusal); }
 
@@ -88,6 +89,7 @@ class RecordingOwner final : public PeerLinkOwner {
   int resolve_count = 0;
   int up_count = 0;
   int down_count = 0;
+  int unanswered_count = 0;
 };
 
 inline PeerLinkOptions quick() {

@@ -239,6 +239,34 @@ TEST_CASE("S24: a stale address that leads to another member is passed over for 
   });
 }
 
+TEST_CASE("S100: only a dial that the peer itself does not answer is evidence that it has ended") {
+  const std::uint64_t answering = GENERATE(22U, 33U);
+  run_on_reactor([answering](Executor executor) -> Awaitable<void> {
+    Receiver receiver(executor, identity(answering, 1, 600));
+    Dialler dialler(executor, identity(11), 22, {receiver.endpoint()});
+    CHECK(co_await eventually([&] { return dialler.owner.refusals.size() >= 2; }));
+    CHECK((dialler.owner.unanswered_count > 0) == (answering != 22));
+    co_await dialler.stop();
+    co_await receiver.stop();
+  });
+}
+
+TEST_CASE("0023: after a connection that has lasted, a link dials the same address at once") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    auto receiver = std::make_unique<Receiver>(executor, identity(22));
+    PeerLinkOptions options;
+    options.backoff_min = options.backoff_max = base::seconds(60);
+    options.lasting_min = {};
+    Dialler dialler(executor, identity(11), 22, {receiver->endpoint()}, options);
+    REQUIRE(co_await dialler.connected());
+    co_await receiver->stop();
+    receiver.reset();
+    CHECK(co_await eventually([&] { return dialler.owner.unanswered_count == 1; }));
+    CHECK(dialler.owner.resolve_count == 1);
+    co_await dialler.stop();
+  });
+}
+
 TEST_CASE("redial_soon cuts the backoff short") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     Receiver receiver(executor, identity(22));

@@ -41,19 +41,31 @@ void read_run(ByteReader& reader, base::RunId& run, bool& takes_part, core::Test
   testimony.acknowledged = read_entry_id(reader);
 }
 
+// Fields that may be left out have a tag, and come in the order of their tags.
 constexpr std::uint8_t closure_tag = 1;
+constexpr std::uint8_t promise_tag = 2;
 
-void write_closure(ByteWriter& writer, const Closure& closure) {
-  if (closure == Closure()) return;
-  writer.u8(closure_tag);
-  writer.u8(closure.is_closed ? 1 : 0);
-  writer.u64(closure.as_of.value);
+void write_tagged(ByteWriter& writer, const Closure& closure, const core::EntryId& promised) {
+  if (closure != Closure()) {
+    writer.u8(closure_tag);
+    writer.u8(closure.is_closed ? 1 : 0);
+    writer.u64(closure.as_of.value);
+  }
+  if (promised != core::EntryId()) {
+    writer.u8(promise_tag);
+    write(writer, promised);
+  }
 }
 
-Closure read_closure(ByteReader& reader) {
-  if (reader.at_end() || reader.u8() != closure_tag) return {};
-  const bool is_closed = reader.u8() != 0;
-  return {is_closed, base::Index(reader.u64())};
+void read_tagged(ByteReader& reader, Closure& closure, core::EntryId& promised) {
+  const auto next_tag = [&] { return reader.at_end() ? 0 : reader.u8(); };
+  auto tag = next_tag();
+  if (tag == closure_tag) {
+    closure.is_closed = reader.u8() != 0;
+    closure.as_of = base::Index(reader.u64());
+    tag = next_tag();
+  }
+  if (tag == promise_tag) promised = read_entry_id(reader);
 }
 
 std::string_view cut(std::string_view text, std::size_t bytes_max) { return text.substr(0, bytes_max); }
@@ -75,7 +87,7 @@ std::string encode(const Hello& hello) {
   writer.blob(cut(hello.sender_name, core::member_name_bytes_max));
   writer.blob(cut(hello.sender_address, advertised_address_bytes_max));
   write_run(writer, hello.run, hello.takes_part, hello.testimony);
-  write_closure(writer, hello.closure);
+  write_tagged(writer, hello.closure, hello.testimony.promised);
   WW_ASSERT(out.size() <= handshake_payload_bytes_max);
   return out;
 }
@@ -95,7 +107,7 @@ base::Result<Hello> decode_hello(std::string_view bytes) {
   hello.sender_name = reader.blob(core::member_name_bytes_max);
   hello.sender_address = reader.blob(advertised_address_bytes_max);
   if (reader.ok() && !reader.at_end()) read_run(reader, hello.run, hello.takes_part, hello.testimony);
-  hello.closure = read_closure(reader);
+  read_tagged(reader, hello.closure, hello.testimony.promised);
   if (!reader.ok()) return Errc::malformed;
   if (channel < static_cast<std::uint8_t>(Channel::raft)) return Errc::malformed;
   if (channel > static_cast<std::uint8_t>(Channel::snapshot)) return Errc::malformed;
@@ -118,7 +130,7 @@ std::string encode(const HelloReply& reply) {
   writer.blob(cut(reply.address, advertised_address_bytes_max));
   write_run(writer, reply.run, reply.takes_part, reply.testimony);
   writer.u64(reply.known_incarnation.value);
-  write_closure(writer, reply.closure);
+  write_tagged(writer, reply.closure, reply.testimony.promised);
   WW_ASSERT(out.size() <= handshake_payload_bytes_max);
   return out;
 }
@@ -137,7 +149,7 @@ base::Result<HelloReply> decode_hello_reply(std::string_view bytes) {
   if (reader.ok() && !reader.at_end()) {
     read_run(reader, reply.run, reply.takes_part, reply.testimony);
     reply.known_incarnation = base::Incarnation(reader.u64());
-    reply.closure = read_closure(reader);
+    read_tagged(reader, reply.closure, reply.testimony.promised);
   }
   if (!reader.ok()) return Errc::malformed;
   if (reply.node.is_zero()) return Errc::malformed;

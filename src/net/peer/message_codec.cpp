@@ -49,7 +49,7 @@ constexpr std::size_t change_bytes_max =
 // Encoded sizes of the bodies.
 struct BodySize {
   std::size_t operator()(const core::AppendRequest& body) const {
-    std::size_t size = append_head_bytes;
+    std::size_t size = append_head_bytes + (body.promised.is_zero() ? 0 : 8);
     for (const auto& entry : body.entries) size += entry_head_bytes + entry.payload.size_bytes();
     return size;
   }
@@ -101,6 +101,7 @@ class Encoder {
       request_id(entry.request);
       payload(entry.payload);
     }
+    if (!body.promised.is_zero()) u64(body.promised.value);
   }
   void operator()(const core::AppendResponse& body) {
     head(Kind::append_response);
@@ -266,6 +267,9 @@ class Decoder {
       entry.type = static_cast<core::EntryType>(type);
       body.entries.push_back(std::move(entry));
     }
+    if (refusal_ || !reader_.ok() || reader_.at_end()) return true;
+    body.promised = index();
+    if (body.promised.is_zero()) refuse(Errc::malformed);
     return true;
   }
   bool append_response(core::AppendResponse& body) {

@@ -59,19 +59,27 @@ PeerAcceptor::~PeerAcceptor() { WW_ASSERT_MSG(sessions_.empty(), "the acceptor o
 
 Awaitable<void> PeerAcceptor::serve(Stream stream, std::string head) {
   if (is_closed_) co_return;
+  const base::NodeId sender = co_await run_session(std::move(stream), std::move(head));
+  if (!sender.is_zero() && !senders().contains(sender)) handler_.on_sender_gone(sender);
+}
+
+Awaitable<base::NodeId> PeerAcceptor::run_session(Stream stream, std::string head) {
   Session session(*this, std::move(stream), head);
   session.deadline.arm(options_.handshake_timeout);
   {
     const SilentConnections::Entry stranger(strangers_, session.stream.socket());
-    if (!co_await shake_hands(&session)) co_return;
+    if (!co_await shake_hands(&session)) co_return base::NodeId{};
   }
   if (session.peer.channel == Channel::discovery) {
     co_await answer_bootstrap(&session);
-  } else if (session.peer.channel == Channel::snapshot) {
+    co_return base::NodeId{};
+  }
+  if (session.peer.channel == Channel::snapshot) {
     co_await receive_snapshot(&session);
   } else {
     co_await read_messages(&session);
   }
+  co_return session.peer.node;
 }
 
 Awaitable<bool> PeerAcceptor::shake_hands(Session* session) {

@@ -44,6 +44,8 @@ class PeerHandler {
   virtual void on_message(core::Message message) = 0;
   // After the last message of one read: the moment to act on all of them at once.
   virtual void on_batch_end() {}
+  // No connection of this member is left, and all that it has sent is handed over.
+  virtual void on_sender_gone(base::NodeId /*member*/) {}
   // Discovery's question; returns the answer. An empty answer closes the connection.
   virtual Awaitable<std::string> on_bootstrap(PeerInfo from, std::string payload) = 0;
   // The same for a question of repair, which may be followed by others.
@@ -99,6 +101,8 @@ class PeerAcceptor final : public StreamHandler {
   struct Session;
   using SessionKey = std::pair<base::NodeId, Channel>;
 
+  // Returns the member whose connection it was; zero for a stranger and for a question.
+  Awaitable<base::NodeId> run_session(Stream stream, std::string head);
   Awaitable<bool> shake_hands(Session* session);
   Awaitable<void> refuse(Session* session, Refused refused);
   Awaitable<void> read_messages(Session* session);

@@ -61,7 +61,7 @@ Awaitable<base::Result<DialOutcome>> connect_and_shake_hands(Endpoint endpoint, 
   PeerInfo& peer = std::get<PeerInfo>(*decision);
   peer.is_encrypted = is_encrypted;
   gate->on_met(peer);
-  co_return DialOutcome(DialedPeer{.peer = std::move(peer), .stream = std::move(stream)});
+  co_return DialOutcome(DialedPeer{.peer = std::move(peer), .stream = std::move(stream), .endpoint = endpoint});
 }
 
 Awaitable<base::Result<std::string>> ask(Endpoint endpoint, Hello hello, std::string payload, PeerGate* gate,

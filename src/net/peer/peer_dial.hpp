@@ -16,6 +16,7 @@ namespace whitewater::net {
 struct DialedPeer {
   PeerInfo peer;
   std::unique_ptr<FrameStream> stream;
+  Endpoint endpoint{};
 };
 // Connected, or refused by the peer with a reason. Failures of the network are the Result's error.
 using DialOutcome = std::variant<DialedPeer, Refusal>;

@@ -84,11 +84,17 @@ void PeerLink::close() { loop_.cancel(); }
 Awaitable<void> PeerLink::link_loop() {
   for (;;) {
     auto dialed = co_await dial();
-    if (dialed.has_error()) {
-      note_failure(dialed.error().message());
-    } else {
-      co_await serve(std::move(*dialed));
+    while (dialed) {
+      const Endpoint endpoint = dialed->endpoint;
+      const error_code why = co_await serve(std::move(*dialed));
+      // A peer that accepts and hangs up at once is dialled more and more rarely, like one that does not answer.
+      if (now() - connected_at_ < options_.lasting_min) break;
+      backoff_.reset();
+      if (why == base::Errc::timed_out) break;
+      // The same address, without a look-up: its answer tells at once whether the peer's process has ended.
+      dialed = co_await dial_at(std::vector<Endpoint>(1, endpoint));
     }
+    if (dialed.has_error()) note_failure(dialed.error().message());
     co_await wait_backoff();
   }
 }
@@ -96,17 +102,25 @@ Awaitable<void> PeerLink::link_loop() {
 Awaitable<base::Result<DialedPeer>> PeerLink::dial() {
   auto addresses = co_await with_timeout(owner_.resolve(peer_), options_.resolve_timeout);
   if (addresses.has_error()) co_return addresses.error();
+  co_return co_await dial_at(std::move(*addresses));
+}
+
+Awaitable<base::Result<DialedPeer>> PeerLink::dial_at(std::vector<Endpoint> endpoints) {
   const auto hello = make_hello(owner_.identity(), options_.channel, peer_.id, owner_.testimony_for(peer_.id));
-  co_return co_await dial_any(std::move(*addresses), hello, options_.dial_timeout, options_.gate,
-                              [this](const Refusal& refusal) {
-                                ++counters_.refusals;
-                                owner_.on_link_refused(peer_.id, refusal);
-                              });
+  bool has_answered = false;
+  auto dialed = co_await dial_any(std::move(endpoints), hello, options_.dial_timeout, options_.gate,
+                                  [this, &has_answered](const Refusal& refusal) {
+                                    ++counters_.refusals;
+                                    has_answered |= refusal.node == peer_.id;
+                                    owner_.on_link_refused(peer_.id, refusal);
+                                  });
+  if (!dialed && !has_answered && dialed.error() != base::Errc::not_trusted) owner_.on_no_handshake(peer_.id);
+  co_return dialed;
 }
 
 // A renewal loses no message: 1. The writer stops between two batches and closes its half. 2. The peer reads all of it and
 // closes too. 3. The link dials at once. It counts as connected meanwhile, so new messages wait in the queue.
-Awaitable<void> PeerLink::serve(DialedPeer dialed) {
+Awaitable<error_code> PeerLink::serve(DialedPeer dialed) {
   queue_.drop_older_than(now() - options_.stale_after);
   error_code why;
   try {
@@ -124,6 +138,7 @@ Awaitable<void> PeerLink::serve(DialedPeer dialed) {
     throw;
   }
   on_disconnected(why.message());
+  co_return why;
 }
 
 Awaitable<error_code> PeerLink::run_loops(FrameStream* stream) {
@@ -166,9 +181,6 @@ void PeerLink::on_disconnected(const std::string& why) {
   counters_.stream += stream_->counters();
   stream_ = nullptr;
   is_connected_ = false;
-  // The backoff starts over only after a connection that lasted: a peer that accepts and hangs up at once is dialled
-  // more and more rarely, like one that does not answer.
-  if (now() - connected_at_ >= options_.backoff_max) backoff_.reset();
   // Messages for the broken connection will be out of date when the next one stands. Raft sends them again.
   queue_.clear();
   sink_.info("net", "lost the connection to a peer",
@@ -205,6 +217,8 @@ void PeerLink::fill_batch() {
   for (auto& message : taken_) {
     auto* heartbeat = std::get_if<core::Heartbeat>(&message.body);
     if (heartbeat != nullptr && version_ < protocol_version_testimony) heartbeat->acknowledged.clear();
+    auto* append = std::get_if<core::AppendRequest>(&message.body);
+    if (append != nullptr && version_ < protocol_version_promises) append->promised = {};
     batch_.add_message(message);
   }
   counters_.sent_messages += taken_.size();

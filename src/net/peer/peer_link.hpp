@@ -30,6 +30,7 @@ struct PeerLinkOptions {
   base::Duration backoff_min = base::milliseconds(30);
   // short, so that a member that lost its disk soon hears of its cluster
   base::Duration backoff_max = base::seconds(1);
+  base::Duration lasting_min = base::milliseconds(100);  // after a connection this long, the link dials again at once
   base::Duration ping_interval = base::seconds(1);
   base::Duration idle_timeout = base::seconds(5);        // nothing heard for so long: the connection is dead
   base::Duration stale_after = base::milliseconds(500);  // a message that waited longer for a connection is not sent
@@ -61,6 +62,8 @@ class PeerLinkOwner {
   virtual Awaitable<base::Result<std::vector<Endpoint>>> resolve(core::Member peer) = 0;
   virtual void on_link_up(const PeerInfo& peer) = 0;
   virtual void on_link_down(base::NodeId peer, std::string why) = 0;
+  // The peer has not answered a dial: nothing listens at its addresses, or something else does.
+  virtual void on_no_handshake(base::NodeId /*peer*/) {}
   virtual void on_round_trip(base::NodeId peer, base::Duration duration) = 0;  // of each ping
   // stale_incarnation and copied mean that another process has this member's identity: the owner ends this process.
   virtual void on_link_refused(base::NodeId peer, const Refusal& refusal) = 0;
@@ -96,7 +99,8 @@ class PeerLink {
  private:
   Awaitable<void> link_loop();
   Awaitable<base::Result<DialedPeer>> dial();
-  Awaitable<void> serve(DialedPeer dialed);
+  Awaitable<base::Result<DialedPeer>> dial_at(std::vector<Endpoint> endpoints);
+  Awaitable<error_code> serve(DialedPeer dialed);  // returns why it has ended
   Awaitable<error_code> run_loops(FrameStream* stream);
   Awaitable<void> write_loop(FrameStream* stream);
   Awaitable<void> read_loop(FrameStream* stream);
