@@ -93,6 +93,9 @@ std::string LeaseQuestions::missing_members() const {
 net::Awaitable<LeaseAnswer> LeaseQuestions::answer_as_leader(LeaseQuestion question) {
   if (!replica_.replica().is_leader()) co_return LeaseAnswer{.refusal = Errc::not_leader};
   if (question.step == LeaseStep::remaining) {
+    // The asking member may have applied a grant or a renewal before this one (docs/decisions/0023).
+    if (const auto barrier = co_await replica_.read_barrier(); !barrier) co_return refuse(barrier.error());
+    if (!replica_.replica().is_leader()) co_return LeaseAnswer{.refusal = Errc::not_leader};
     if (!replica_.has_lease(question.lease)) co_return LeaseAnswer{.refusal = Errc::not_found};
     co_return LeaseAnswer{
         .seconds = replica_.fsm().lessor().remaining_seconds(replica_.replica().store().leases(), question.lease)};

@@ -32,11 +32,13 @@ LogPressure pressure_of(const LogStatus& log) {
 MemberFsm::MemberFsm(MemberOptions options, core::NodeStart start, std::unique_ptr<kv::Store> store)
     : replica_(options.replica, std::move(start), std::move(store)),
       disk_stall_limit_(options.disk_stall_limit),
+      log_end_at_start_(replica_.node().log().last_index()),
       lessor_({.election_timeout = options.replica.node.election_timeout,
                .checkpoint_interval = options.lease_checkpoint_interval},
               replica_.now()),
       auto_compactor_(options.auto_compaction, replica_.now(), replica_.store().current_revision()),
       compaction_pace_(replica_.now()),
+      image_pace_(replica_.now()),
       seen_compaction_(replica_.store().compact_revision()),
       compacted_at_(replica_.now()),
       quota_bytes_(options.quota_bytes),
@@ -109,7 +111,10 @@ void MemberFsm::on_tick(base::Instant now, const LogStatus& log) {
   const core::Node& node = replica_.node();
   if (node.leader().is_zero()) return;
   const core::Index applied = replica_.store().applied_index();
-  catch_up_.observe(now, node.known_committed(), applied, node.log().matches(applied, node.term()));
+  // An earlier run may have applied promised entries, which the leader does not call committed yet.
+  const bool is_as_far_as_before = applied >= std::min(log_end_at_start_, node.log().last_index());
+  catch_up_.observe(now, node.known_committed(), applied,
+                    is_as_far_as_before && node.log().matches(applied, node.term()));
 }
 
 void MemberFsm::watch_disk(base::Duration write_age) {
@@ -177,6 +182,19 @@ std::optional<base::Duration> MemberFsm::compact_some(base::Instant now, bool is
   bool has_more = false;
   replica_.use_store([&] { has_more = replica_.store().compact_step(step.records); });
   return has_more ? std::optional(step.pause) : std::nullopt;
+}
+
+base::Duration MemberFsm::keep_image(base::Instant now) {
+  kv::ImageStatus status;
+  replica_.use_store([&] {
+    kv::Store& store = replica_.store();
+    const ImagePace::Step step = image_pace_.next_step(now, store.image_status());
+    if (step.begins && store.begin_image()) image_pace_.on_begun(now);
+    if (step.flushes && !is_volume_full_) store.flush_async();
+    store.image_step(step.units);
+    status = store.image_status();
+  });
+  return image_pace_.pause(status);
 }
 
 std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const VolumeStatus& volume) {
@@ -250,7 +268,11 @@ void MemberFsm::note_role(MemberEffects& effects) {
   if (node.leader() == seen_leader_) return;
   seen_leader_ = node.leader();
   if (seen_leader_.is_zero()) {
-    tell(base::LogLevel::warn, "raft", "no leader is known; waiting for an election", {{"term", node.term().value}});
+    tell(base::LogLevel::warn, "raft",
+         node.is_failing_over()
+             ? "no leader is known: its connections have closed and it takes no new one; an election begins now"
+             : "no leader is known; waiting for an election",
+         {{"term", node.term().value}});
     return;
   }
   ++counters_.leader_changes;

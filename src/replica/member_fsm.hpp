@@ -13,6 +13,7 @@
 #include "replica/auto_compactor.hpp"
 #include "replica/catch_up.hpp"
 #include "replica/compaction_pace.hpp"
+#include "replica/image_pace.hpp"
 #include "replica/lessor.hpp"
 #include "replica/replica.hpp"
 
@@ -71,6 +72,8 @@ class MemberFsm {
   // Removes some records that were compacted. While more are left, returns the pause before the next call.
   // `is_awaited`: a client waits for the end.
   [[nodiscard]] std::optional<base::Duration> compact_some(base::Instant now, bool is_awaited);
+  // Does a little for the image of the index. Returns the pause before the next call.
+  [[nodiscard]] base::Duration keep_image(base::Instant now);
 
   // What follows from all inputs since the last call, in the order of its fields. Call it again while has_more().
   [[nodiscard]] MemberEffects take_effects(bool is_log_full);
@@ -109,12 +112,14 @@ class MemberFsm {
 
   Replica replica_;
   base::Duration disk_stall_limit_;
+  core::Index log_end_at_start_;
   CatchUp catch_up_;
   Lessor lessor_;
   const kv::Store* counted_store_ = nullptr;  // a snapshot brings another
   std::set<Ticket> lessor_tickets_;           // of the lessor's own proposals, which no client waits for
   AutoCompactor auto_compactor_;
   CompactionPace compaction_pace_;
+  ImagePace image_pace_;
   std::optional<Ticket> compaction_ticket_;  // of its proposal
   kv::Revision seen_compaction_;
   base::Instant compacted_at_;

@@ -26,7 +26,8 @@ struct PendingProposal {
   std::optional<core::ConfigurationChange> change;  // instead of a payload
   StageTimes times;
   base::Instant deadline;
-  std::uint64_t client = 0;  // the sequence number of the first attempt: what the client waits for
+  std::uint64_t client = 0;      // the sequence number of the first attempt: what the client waits for. Zero: no client
+  std::uint64_t connection = 0;  // to the leader that it was forwarded over, as the replica counts them
   // The latest term in which a leader may have appended it. If an entry of a later term is applied first, this proposal
   // never will be.
   base::Term proposed_term;

@@ -171,6 +171,28 @@ void Replica::on_log_read(base::Instant now, core::NodeId peer, std::vector<core
 
 void Replica::on_peer_connected(core::NodeId peer) { node_.on_peer_connected(peer); }
 
+// Requests may have been lost with the old connection. Any later one that is applied shows which (answer_applied).
+void Replica::on_link_up(base::Instant now, core::NodeId peer) {
+  look_at_clock(now);
+  if (peer == node_.leader()) take_reads_back();
+  if (peer != forwarded_to_) return;
+  ++connection_;
+  bool is_in_doubt = false;
+  pending_.for_each([&](Ticket, const PendingProposal& proposal) {
+    is_in_doubt |= proposal.client != 0 && proposal.state == PendingProposal::State::proposed;
+  });
+  if (!is_in_doubt) return;
+  PendingProposal fence;
+  fence.payload = base::SharedBytes(kv::encode_command(kv::TxnRequest{}));
+  fence.deadline = now + options_.request_timeout;
+  held_.push_back(pending_.add(std::move(fence)));
+}
+
+void Replica::on_peer_gone(base::Instant now, core::NodeId peer) {
+  look_at_clock(now);
+  node_.on_peer_gone(now, peer);
+}
+
 void Replica::on_snapshot_sent(base::Instant now, core::NodeId peer, core::Index index) {
   look_at_clock(now);
   node_.on_snapshot_sent(now, peer, index);
@@ -178,6 +200,7 @@ void Replica::on_snapshot_sent(base::Instant now, core::NodeId peer, core::Index
 
 void Replica::on_damage_found(base::Instant now, const std::string& sentence) {
   look_at_clock(now);
+  store_->give_up_images();
   if (is_alone() || node_.is_store_damaged()) return;
   store_->note_damage(sentence);
   node_.on_store_damaged(now_);
@@ -246,15 +269,18 @@ void Replica::stop() {
 
 void Replica::end_requests(base::Errc refusal, base::Errc unknown) {
   pending_.expire(base::Instant{base::Duration::max()}, [&](Ticket, const PendingProposal& proposal) {
-    const base::Errc reason = proposal.state == PendingProposal::State::held ? refusal : unknown;
-    effects_.proposals.push_back({proposal.client, base::make_error_code(reason), proposal.times});
+    end_proposal(proposal, proposal.state == PendingProposal::State::held ? refusal : unknown);
   });
   held_.clear();
   for (ConfirmedReads& confirmed : confirmed_) fail_reads(confirmed.reads, refusal);
   confirmed_.clear();
-  fail_reads(batch_.reads, refusal);
-  batch_ = {};
+  take_reads_back();
   fail_reads(waiting_reads_, refusal);
+}
+
+void Replica::end_proposal(const PendingProposal& proposal, base::Errc reason) {
+  if (proposal.client != 0)
+    effects_.proposals.push_back({proposal.client, base::make_error_code(reason), proposal.times});
 }
 
 void Replica::try_propose(Ticket ticket, PendingProposal& proposal) {
@@ -293,8 +319,8 @@ void Replica::propose_held() {
 void Replica::fail(Ticket ticket, base::Errc reason) {
   PendingProposal* proposal = pending_.find(ticket);
   if (proposal == nullptr) return;
-  ++proposals_failed_;
-  effects_.proposals.push_back({proposal->client, base::make_error_code(reason), proposal->times});
+  proposals_failed_ += proposal->client != 0 ? 1 : 0;
+  end_proposal(*proposal, reason);
   pending_.finish(ticket);
 }
 
@@ -314,17 +340,17 @@ void Replica::on_unsent(const std::vector<core::RequestId>& forwarded) {
   for (const core::RequestId& request : forwarded) on_rejected({request, base::Errc::no_leader});
 }
 
-// An entry of `term` is applied. A request that was proposed to a leader of an older term and is not applied by now is
-// in no log that can still commit (thesis §3.6.3: terms never go back along the log), so proposing it again cannot
-// apply it twice. It gets a new number: a late refusal of the first attempt must not be taken for one of the second.
-void Replica::propose_lost_again(core::Term term) {
+// A lost request is in no log that can still commit, so proposing it again cannot apply it twice. It gets a new number: a
+// late refusal of the first attempt must not be taken for one of the second.
+void Replica::propose_lost_again(const std::function<bool(const PendingProposal&)>& is_lost) {
   std::vector<Ticket> lost;
   pending_.for_each([&](Ticket ticket, PendingProposal& proposal) {
-    if (proposal.state == PendingProposal::State::proposed && proposal.proposed_term < term) lost.push_back(ticket);
+    if (proposal.state == PendingProposal::State::proposed && is_lost(proposal)) lost.push_back(ticket);
   });
   for (const Ticket ticket : lost) {
     PendingProposal proposal = *pending_.find(ticket);
     pending_.finish(ticket);
+    if (proposal.client == 0) continue;
     proposal.state = PendingProposal::State::held;
     held_.push_back(pending_.add(std::move(proposal)));
     are_requests_due_ = true;
@@ -334,10 +360,9 @@ void Replica::propose_lost_again(core::Term term) {
 void Replica::expire(base::Instant now) {
   const std::size_t pending_before = pending_.count();
   pending_.expire(now, [&](Ticket, const PendingProposal& proposal) {
-    ++proposals_failed_;
+    proposals_failed_ += proposal.client != 0 ? 1 : 0;
     const bool is_known = proposal.state == PendingProposal::State::held;
-    const base::Errc reason = is_known ? base::Errc::no_leader : base::Errc::timed_out;
-    effects_.proposals.push_back({proposal.client, base::make_error_code(reason), proposal.times});
+    end_proposal(proposal, is_known ? base::Errc::no_leader : base::Errc::timed_out);
   });
   // Nothing else removes them from held_ while there is no leader.
   if (pending_.count() < pending_before) {
@@ -354,35 +379,51 @@ void Replica::expire(base::Instant now) {
   };
   expire_reads(waiting_reads_);
   for (ConfirmedReads& confirmed : confirmed_) expire_reads(confirmed.reads);
-  if (batch_.tag != 0 && now - batch_.started >= options_.read_retry_interval) {
-    // The question or its answer was lost: these reads share the next batch, under a new tag (hazard S50).
-    waiting_reads_.insert(waiting_reads_.begin(), batch_.reads.begin(), batch_.reads.end());
-    batch_ = {};
+  // The question or its answer was lost.
+  if (!batches_.empty() && now - batches_.front().started >= options_.read_retry_interval) take_reads_back();
+}
+
+// The reads under way share the next batch, under a new tag (hazard S50).
+void Replica::take_reads_back() {
+  for (; !batches_.empty(); batches_.pop_back()) {
+    waiting_reads_.insert(waiting_reads_.begin(), batches_.back().reads.begin(), batches_.back().reads.end());
   }
+}
+
+std::optional<base::Instant> Replica::next_pipelined_batch() const {
+  const base::Duration interval = options_.node.pipeline_interval;
+  if (interval == base::Duration(0) || batches_.size() >= core::pipelined_max) return std::nullopt;
+  return batches_.back().started + interval;
 }
 
 void Replica::start_read_batch() {
-  if (batch_.tag != 0 || waiting_reads_.empty() || node_.leader().is_zero()) return;
+  if (node_.leader().is_zero()) return;
+  if (!batches_.empty() && batches_.front().term != node_.term()) take_reads_back();
+  if (waiting_reads_.empty()) return;
+  if (!batches_.empty()) {
+    const auto next = next_pipelined_batch();
+    if (!next || now_ < *next) return;
+  }
   const std::uint64_t tag = next_read_tag_++;
   if (!node_.on_read(now_, tag)) return;
-  batch_ = {tag, now_, std::exchange(waiting_reads_, {})};
+  batches_.push_back({tag, now_, node_.term(), std::exchange(waiting_reads_, {})});
 }
 
+// A refused batch keeps its tag until the retry interval is over: a member that believes in a deposed leader would
+// otherwise ask it again and again. An answer also confirms the batches that began before its own.
 void Replica::on_read_result(const core::ReadResult& result) {
-  if (result.tag != batch_.tag) return;  // of a batch that was given up
-  if (result.index) {
-    confirmed_.push_back({*result.index, std::move(batch_.reads)});
-    batch_ = {};
+  if (!result.index || batches_.empty() || result.tag > batches_.back().tag) return;
+  for (; !batches_.empty() && batches_.front().tag <= result.tag; batches_.pop_front()) {
+    last_batch_time_ = now_ - batches_.front().started;
+    confirmed_.push_back({*result.index, result.term, std::move(batches_.front().reads)});
     if (!waiting_reads_.empty()) are_requests_due_ = true;
   }
-  // A refused batch keeps its tag until the retry interval is over: a member that believes in a deposed leader would
-  // otherwise ask it again and again.
 }
 
 void Replica::finish_reads() {
   const core::Index applied = store_->applied_index();
   std::erase_if(confirmed_, [&](ConfirmedReads& confirmed) {
-    if (confirmed.index > applied) return false;
+    if (confirmed.index > applied && confirmed.term >= applied_term_) return false;
     for (const WaitingRead& read : confirmed.reads) {
       --pending_reads_;
       effects_.reads.push_back({read.ticket, {}});
@@ -426,7 +467,8 @@ void Replica::apply_slice() {
     WW_ASSERT(store_->applied_index() == entry.index);
     if (entry.term > applied_term_) {
       applied_term_ = entry.term;
-      propose_lost_again(entry.term);
+      // Terms never go back along the log (thesis §3.6.3).
+      propose_lost_again([&](const PendingProposal& proposal) { return proposal.proposed_term < entry.term; });
     }
     unapplied_.pop_back();
   }
@@ -465,9 +507,18 @@ void Replica::answer_applied(const core::Entry& entry, kv::Applied applied) {
   PendingProposal* proposal = pending_.find(entry.request.sequence);
   if (proposal == nullptr) return;  // of an earlier run, or given up
   proposal->times.committed = now_;
-  effects_.proposals.push_back(
-      {proposal->client, std::move(applied.response), proposal->times, std::move(applied.unread)});
+  if (proposal->client != 0) {
+    effects_.proposals.push_back(
+        {proposal->client, std::move(applied.response), proposal->times, std::move(applied.unread)});
+  }
+  const std::uint64_t connection = proposal->connection;
   pending_.finish(entry.request.sequence);
+  if (connection <= settled_connection_) return;
+  settled_connection_ = connection;
+  // What this entry's leader has taken from earlier connections lies before this entry.
+  propose_lost_again([&](const PendingProposal& earlier) {
+    return earlier.proposed_term == entry.term && earlier.connection < connection;
+  });
 }
 
 void Replica::release_deferred(std::uint64_t token) {
@@ -483,7 +534,11 @@ Effects Replica::take_effects() {
   start_read_batch();
   core::Output output = node_.take_output(unapplied_.empty());
   for (const Ticket ticket : std::exchange(just_proposed_, {})) {
-    if (PendingProposal* proposal = pending_.find(ticket)) proposal->proposed_term = node_.term();
+    PendingProposal* proposal = pending_.find(ticket);
+    if (proposal == nullptr) continue;
+    proposal->proposed_term = node_.term();
+    proposal->connection = connection_;
+    forwarded_to_ = node_.leader();
   }
   // 1. Persist before anything that depends on it may leave.
   if (output.persist) {
@@ -528,6 +583,13 @@ core::Index Replica::releasable(LogPressure pressure) const {
   return bound.is_zero() ? bound : bound.prev();
 }
 
-base::Instant Replica::next_deadline() const { return node_.next_deadline(); }
+// Waiting reads are worth a timer only where the answer to the batch before them takes much longer.
+base::Instant Replica::next_deadline() const {
+  constexpr int intervals_min = 4;
+  const bool is_far = last_batch_time_ > intervals_min * options_.node.pipeline_interval;
+  const bool is_waiting = !waiting_reads_.empty() && !batches_.empty() && !node_.leader().is_zero();
+  const auto batch = is_far && is_waiting ? next_pipelined_batch() : std::nullopt;
+  return batch ? std::min(*batch, node_.next_deadline()) : node_.next_deadline();
+}
 
 }  // namespace whitewater::replica

@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <set>
 #include <string_view>
@@ -111,6 +112,11 @@ class Replica {
   void on_persisted(base::Instant now, std::uint64_t token);
   void on_log_read(base::Instant now, core::NodeId peer, std::vector<core::Entry> entries);
   void on_peer_connected(core::NodeId peer);
+  // The link that carries forwarded requests to `peer` has a new connection. Nothing arrives over the old one any more.
+  void on_link_up(base::Instant now, core::NodeId peer);
+  // See Node::on_peer_gone.
+  void on_peer_gone(base::Instant now, core::NodeId peer);
+  void set_all_know_promises(bool do_all_know) { node_.set_all_know_promises(do_all_know); }
   // What another member tells when the two connect; see Node::on_told and Node::missing.
   void on_told(base::Instant now, const core::Testimony& testimony);
   [[nodiscard]] core::Testimony testimony_for(core::NodeId member) { return node_.testimony_for(member); }
@@ -195,12 +201,14 @@ class Replica {
     base::Instant deadline;
   };
   struct ReadBatch {
-    std::uint64_t tag = 0;  // zero: no batch is under way
+    std::uint64_t tag = 0;
     base::Instant started;
+    core::Term term;
     std::vector<WaitingRead> reads;
   };
   struct ConfirmedReads {
     core::Index index;
+    core::Term term;  // see core::ReadResult
     std::vector<WaitingRead> reads;
   };
   struct DeferredMessages {
@@ -221,7 +229,8 @@ class Replica {
   base::Result<Ticket> add_proposal(base::Instant now, PendingProposal proposal);
   void propose_held();
   void on_rejected(const core::RejectedProposal& rejected);
-  void propose_lost_again(core::Term term);
+  void propose_lost_again(const std::function<bool(const PendingProposal&)>& is_lost);
+  void end_proposal(const PendingProposal& proposal, base::Errc reason);
   void note_stage(std::deque<AwaitedEntry>& awaiting, core::Index reached, StageTime stage);
   void try_propose(Ticket ticket, PendingProposal& proposal);
   void fail(Ticket ticket, base::Errc reason);
@@ -233,7 +242,10 @@ class Replica {
   void answer_applied(const core::Entry& entry, kv::Applied applied);
   void persist_store();
   void maybe_persist_store();
+  // When the next batch of reads may leave beside those under way; nothing: only when these have ended.
+  [[nodiscard]] std::optional<base::Instant> next_pipelined_batch() const;
   void start_read_batch();
+  void take_reads_back();
   void on_read_result(const core::ReadResult& result);
   void finish_reads();
   void fail_reads(std::vector<WaitingRead>& reads, base::Errc reason);
@@ -256,6 +268,9 @@ class Replica {
   PendingProposals pending_;
   std::vector<Ticket> just_proposed_;       // since the last output: their term is known with the next
   core::Term applied_term_;                 // of the last entry applied
+  core::NodeId forwarded_to_;               // last
+  std::uint64_t connection_ = 0;            // grows with each new one to that member
+  std::uint64_t settled_connection_ = 0;    // what was lost with earlier ones has been proposed again
   std::deque<Ticket> held_;                 // in order; proposed as soon as there is a leader
   std::deque<AwaitedEntry> awaiting_disk_;  // leader: for the stage times
   std::deque<AwaitedEntry> awaiting_quorum_;
@@ -264,8 +279,9 @@ class Replica {
   Ticket next_read_ticket_ = 1;
   std::uint64_t next_read_tag_;  // never one of an earlier run: its answer may still be on its way (hazard S50)
   std::vector<WaitingRead> waiting_reads_;  // for the next batch
-  ReadBatch batch_;
-  std::deque<ConfirmedReads> confirmed_;  // wait until the store has applied `index`
+  std::deque<ReadBatch> batches_;           // under way, oldest first
+  base::Duration last_batch_time_{0};       // from its start to its answer
+  std::deque<ConfirmedReads> confirmed_;    // wait until the store has applied `index`
   std::size_t pending_reads_ = 0;
 
   std::uint64_t issued_token_ = 0;

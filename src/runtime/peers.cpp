@@ -114,7 +114,7 @@ void Peers::note_address(base::NodeId node, const std::string& address, base::In
 
 void Peers::note_source(const net::PeerInfo& peer) {
   const auto links = links_.find(peer.node);
-  if (links != links_.end()) links->second->version = peer.version;
+  note_met(peer);
   const auto advertised = base::parse_host_port(peer.address, base::raft_port_default);
   boost::system::error_code error;
   const auto address = net::asio::ip::make_address(peer.source, error);
@@ -188,9 +188,30 @@ net::Awaitable<base::Result<std::vector<net::Endpoint>>> Peers::resolve(core::Me
   co_return endpoints;
 }
 
+void Peers::note_met(const net::PeerInfo& peer) {
+  const auto links = links_.find(peer.node);
+  if (links == links_.end()) return;
+  links->second->version = peer.version;
+  links->second->is_unanswered = false;
+}
+
 void Peers::on_link_up(const net::PeerInfo& peer) {
-  if (const auto links = links_.find(peer.node); links != links_.end()) links->second->version = peer.version;
+  note_met(peer);
   if (link_up_) link_up_(peer);
+}
+
+void Peers::on_no_handshake(base::NodeId peer) {
+  const auto links = links_.find(peer);
+  if (links == links_.end()) return;
+  links->second->is_unanswered = true;
+  if (no_handshake_) no_handshake_(peer);
+}
+
+bool Peers::is_out_of_reach(base::NodeId peer) const {
+  const auto found = links_.find(peer);
+  if (found == links_.end()) return false;
+  const Links& links = *found->second;
+  return links.is_unanswered && !links.raft->is_connected() && !links.control->is_connected();
 }
 
 void Peers::on_link_down(base::NodeId peer, std::string why) {

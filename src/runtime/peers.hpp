@@ -54,10 +54,17 @@ class Peers final : public MessageSender, public net::PeerLinkOwner {
   void on_round_trip_call(std::function<void(base::NodeId, base::Duration)> observer) {
     round_trip_ = std::move(observer);
   }
+  // A dial has got no answer from the member.
+  void on_no_handshake_call(std::function<void(base::NodeId)> observer) { no_handshake_ = std::move(observer); }
   // A peer says that another process is this member.
   void on_superseded_call(std::function<void(const net::Refusal&)> observer) { superseded_ = std::move(observer); }
 
   bool send(core::Message message) override;
+  [[nodiscard]] bool knows_promises(base::NodeId peer) const override {
+    return last_version_of(peer) >= net::protocol_version_promises;
+  }
+  // Both links are down, and the last dial has got no answer from the member.
+  [[nodiscard]] bool is_out_of_reach(base::NodeId peer) const;
   [[nodiscard]] bool is_connected(base::NodeId peer) const;
   // The link that carries the entries to a member; null while it is not connected.
   [[nodiscard]] const net::PeerLink* link_to(base::NodeId peer) const;
@@ -76,6 +83,7 @@ class Peers final : public MessageSender, public net::PeerLinkOwner {
   net::Awaitable<base::Result<std::vector<net::Endpoint>>> resolve(core::Member peer) override;
   void on_link_up(const net::PeerInfo& peer) override;
   void on_link_down(base::NodeId peer, std::string why) override;
+  void on_no_handshake(base::NodeId peer) override;
   void on_round_trip(base::NodeId peer, base::Duration duration) override;
   void on_link_refused(base::NodeId peer, const net::Refusal& refusal) override;
 
@@ -88,6 +96,7 @@ class Peers final : public MessageSender, public net::PeerLinkOwner {
     std::unique_ptr<net::PeerLink> raft;
     std::unique_ptr<net::PeerLink> control;
     std::uint16_t version = 0;                // of the newest connection to it or from it
+    bool is_unanswered = false;               // a dial was, and no handshake has succeeded since
     std::optional<Source> source;             // where it connected from last
     std::optional<base::Instant> left_since;  // in no configuration, and not connected to this member
   };
@@ -95,6 +104,7 @@ class Peers final : public MessageSender, public net::PeerLinkOwner {
     std::string address;
     base::Incarnation incarnation;
   };
+  void note_met(const net::PeerInfo& peer);
   void begin_links(const core::Member& member);
   net::Awaitable<void> run_links(Links* links);
   [[nodiscard]] std::unique_ptr<net::PeerLink> make_link(const core::Member& member, net::Channel channel);
@@ -111,6 +121,7 @@ class Peers final : public MessageSender, public net::PeerLinkOwner {
   std::vector<std::unique_ptr<Links>> closing_;
   std::map<base::NodeId, Announced> announced_;  // at most announced_max
   std::function<void(const net::PeerInfo&)> link_up_;
+  std::function<void(base::NodeId)> no_handshake_;
   std::function<core::Testimony(base::NodeId)> testimony_;
   std::function<void(base::NodeId, base::Duration)> round_trip_;
   std::function<void(const net::Refusal&)> superseded_;

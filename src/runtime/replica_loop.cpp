@@ -68,6 +68,7 @@ net::Awaitable<void> ReplicaLoop::run() {
   tasks.spawn(log_loop());
   tasks.spawn(slice_loop());
   tasks.spawn(housekeeping_loop());
+  tasks.spawn(image_loop());
   drive();
   co_await tasks.join();
 }
@@ -83,10 +84,16 @@ net::Awaitable<void> ReplicaLoop::tick_loop() {
     if (interrupted) continue;
     base::or_terminate([this] {
       poll_log();  // If the kernel lost a signal of the log, a write waits for one tick, and not for ever.
+      note_versions();
       fsm_.on_tick(net::now(), log_status());
     });
     drive();
   }
+}
+
+void ReplicaLoop::note_versions() {
+  const auto knows = [this](const auto& follower) { return sender_.knows_promises(follower.first); };
+  fsm_.replica().set_all_know_promises(replica().is_leader() && std::ranges::all_of(node().progress(), knows));
 }
 
 net::Awaitable<void> ReplicaLoop::log_loop() {
@@ -145,6 +152,10 @@ net::Awaitable<void> ReplicaLoop::housekeeping_loop() {
     kept_at = now;
     base::or_terminate([this] { keep_house(); });
   }
+}
+
+net::Awaitable<void> ReplicaLoop::image_loop() {
+  while (true) co_await net::sleep_for(base::or_terminate([this] { return fsm_.keep_image(net::now()); }));
 }
 
 void ReplicaLoop::keep_house() {
@@ -359,6 +370,16 @@ net::Awaitable<bool> ReplicaLoop::defragment() {
 
 void ReplicaLoop::on_peer_connected(base::NodeId peer) {
   fsm_.replica().on_peer_connected(peer);
+  drive_soon();
+}
+
+void ReplicaLoop::on_link_up(base::NodeId peer) {
+  fsm_.replica().on_link_up(net::now(), peer);
+  on_peer_connected(peer);
+}
+
+void ReplicaLoop::on_peer_gone(base::NodeId peer) {
+  base::or_terminate([&] { fsm_.replica().on_peer_gone(net::now(), peer); });
   drive_soon();
 }
 

@@ -31,6 +31,8 @@ class MessageSender {
   virtual ~MessageSender() = default;
   // False: the message was dropped at once, and nothing of it left.
   virtual bool send(core::Message message) = 0;
+  // The member has said so.
+  [[nodiscard]] virtual bool knows_promises(base::NodeId /*peer*/) const { return false; }
 };
 
 // What others want to know of the replica; each may be empty.
@@ -104,6 +106,9 @@ class ReplicaLoop final : public service::ReplicaAccess {
   // After a batch of inputs: acts on all of them at once.
   void drive();
   void on_peer_connected(base::NodeId peer);
+  // See Replica.
+  void on_link_up(base::NodeId peer);
+  void on_peer_gone(base::NodeId peer);
   // What another member has told of this one's log.
   void on_told(const core::Testimony& testimony);
   [[nodiscard]] core::Testimony testimony_for(base::NodeId peer) { return fsm_.replica().testimony_for(peer); }
@@ -139,9 +144,11 @@ class ReplicaLoop final : public service::ReplicaAccess {
   net::Awaitable<void> log_loop();
   net::Awaitable<void> slice_loop();
   net::Awaitable<void> housekeeping_loop();
+  net::Awaitable<void> image_loop();
   [[nodiscard]] replica::LogStatus log_status() const;
   [[nodiscard]] bool is_log_pressed() const;
   void keep_house();
+  void note_versions();
   void drive_soon();
   void on_request();
   void perform(replica::MemberEffects effects);

@@ -8,6 +8,7 @@
 #include "kv/rocksdb/remains.hpp"
 #include "kv/stand_in.hpp"
 #include "log/new_log.hpp"
+#include "net/timeout.hpp"
 #include "options/check.hpp"
 #include "runtime/log_rewrite.hpp"
 
@@ -38,6 +39,15 @@ void do_without_store(Disk& disk, kv::RocksdbOptions options, std::string senten
   disk.store = kv::make_stand_in(meta.applied, meta.configuration.view());
   disk.damaged_store =
       repair::damaged_store(std::move(sentence), std::move(remains), differs, folder_bytes(options.directory));
+}
+
+void log_opening(const kv::StoreOpening& opening, base::Duration time, base::LogSink& sink) {
+  if (!opening.image && opening.records == 0) return;
+  std::string how =
+      opening.image ? "built the index from its image and the newer records" : "built the index from all records";
+  if (!opening.doubt.empty()) how += "; its image was not used, because " + opening.doubt;
+  sink.info("store", how,
+            {{"records_read", opening.records}, {"ms", static_cast<std::uint64_t>(time / base::milliseconds(1))}});
 }
 
 core::Configuration configuration_in(std::string_view bytes) {
@@ -121,11 +131,13 @@ void open_store(Disk& disk, kv::RocksdbOptions store_options, base::LogSink& sin
   if (std::string difference = disk.repairs->difference_of(store_options.directory); !difference.empty()) {
     return do_without_store(disk, store_options, std::move(difference), true);
   }
+  const base::Instant began = net::now();
   try {
     disk.store = std::make_unique<kv::Store>(std::make_unique<kv::RocksdbBackend>(store_options));
   } catch (const kv::StoreDamage& damage) {
     return do_without_store(disk, store_options, damage.sentence(), false);
   }
+  log_opening(disk.store->opening(), net::now() - began, sink);
   disk.stored = disk.store->applied_index();
   disk.origin = backup::origin_of(disk.store->configuration());
 }

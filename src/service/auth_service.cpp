@@ -36,7 +36,7 @@ AuthService::Call<pb::AuthenticateResponse> AuthService::log_in_viewer(std::stri
                                                                        const CallContext* context) {
   if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
   Guard::Refusal unconfirmed = api::to_status(api::Error::no_leader);
-  if (!host_.replica()->node().leader().is_zero()) unconfirmed = co_await wait_for_store();
+  if (host_.replica()->node().expects_leader()) unconfirmed = co_await wait_for_store();
   if (host_.replica()->is_store_damaged()) co_return refuse_for_damage();
   // A store that no leader confirms may judge a password. It must not make the token key: that enables auth, which
   // the cluster may have disabled since.

@@ -77,7 +77,7 @@ net::Awaitable<Guard::Refusal> Guard::catch_up(Reach reach) {
   ReplicaAccess& replica = *host_.replica();
   if (replica.is_store_damaged()) co_return refuse_for_damage();
   base::Result<void> barrier;
-  if (reach == Reach::cluster || !replica.node().leader().is_zero()) barrier = co_await replica.read_barrier();
+  if (reach == Reach::cluster || replica.node().expects_leader()) barrier = co_await replica.read_barrier();
   if (replica.is_store_damaged()) co_return refuse_for_damage();
   if (!trusts_store()) co_return refuse_before_catch_up(replica.node());
   if (!barrier) co_return api::to_status(barrier.error());
@@ -115,7 +115,7 @@ net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, Need need) {
     if (auto refused = co_await catch_up(need.reach)) co_return refused;
   }
   Refusal refusal = check(*caller, need);
-  if (may_be_behind(*caller, refusal) && !catches_up && !replica->node().leader().is_zero()) {
+  if (may_be_behind(*caller, refusal) && !catches_up && replica->node().expects_leader()) {
     (void)co_await replica->read_barrier();
     if (replica->is_store_damaged()) co_return refuse_for_damage();
     refusal = check(*caller, need);

@@ -186,7 +186,7 @@ net::Awaitable<void> WatchService::wait_for_room() {
   co_await net::sleep_for(room_look_interval + room_look_interval_per_call * static_cast<int>(calls_without_room_));
 }
 
-bool WatchService::has_leader() { return !host_.replica()->node().leader().is_zero(); }
+bool WatchService::has_leader() { return host_.replica()->node().expects_leader(); }
 
 net::Awaitable<StreamEnd> WatchService::watch(Stream* stream, CallContext* context) {
   if (auto refused = co_await host_.guard().admit_stream()) {

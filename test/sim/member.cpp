@@ -275,6 +275,7 @@ void SimMember::run(Starting starting) {
   options.node.gathered_bytes_max = o.gathered_bytes;
   options.node.commit_notice_delay = base::milliseconds(o.commit_notice_ms);
   options.node.read_round_patience = base::milliseconds(o.read_patience_ms);
+  options.node.pipeline_interval = base::microseconds(o.pipeline_us);
   options.store_delay = base::milliseconds(o.store_delay_ms);
   options.node.promotion_lag_entries_max = o.promotion_lag_entries;
   options.incarnation = base::Incarnation(incarnation_);
@@ -303,6 +304,7 @@ void SimMember::run(Starting starting) {
                              base::milliseconds(world_.options.lease_checkpoint_ms)},
       std::move(node_start), std::move(store));
   process_->replica = &process_->fsm->replica();
+  process_->replica->set_all_know_promises(o.promises != 0);
   process_->replica->on_told(local_now(), starting.introduction.testimony());
   process_->membership = std::make_unique<cluster::MembershipFsm>(autopilot_options(o), slot_of, process_->attributes);
   const core::Node& node = process_->replica->node();
@@ -548,8 +550,17 @@ void SimMember::on_peer_connected(std::size_t peer) {
   give([this, peer] {
     if (world_.is_up(peer)) take_run(peer);
     world_.network.begin_connection(peer, position_);  // the acceptor ends what an earlier run has left
+    world_.network.begin_connection(position_, peer);
+    process_->replica->on_link_up(local_now(), id_of(peer));
     process_->replica->on_peer_connected(id_of(peer));
     tell(peer);
+  });
+}
+
+void SimMember::on_peer_gone(std::size_t peer) {
+  give([this, peer] {
+    trace([&] { return fmt::format("has no handshake with {}", peer + 1); });
+    process_->replica->on_peer_gone(local_now(), id_of(peer));
   });
 }
 
@@ -689,7 +700,18 @@ bool SimMember::read(std::function<void(ReadAnswer)> done) {
 void SimMember::tick() {
   process_->fsm->on_tick(local_now(), log_status());
   if (!process_->replica->is_store_damaged()) gate_.follow(process_->replica->store(), world_.scheduler.now());
+  if (world_.options.image_slice_units != 0) keep_image();
   give_after(base::microseconds(world_.options.tick_us), [this] { tick(); });
+}
+
+// Far more often than a server, whose pace would give no store of this size an image.
+void SimMember::keep_image() {
+  process_->replica->use_store([this] {
+    kv::Store& store = process_->replica->store();
+    const bool has_draft = store.image_status().draft != kv::ImageStatus::Draft::none;
+    if (!has_draft && repair_rng_.chance(1, 20)) (void)store.begin_image();
+    store.image_step(world_.options.image_slice_units);
+  });
 }
 
 replica::LogStatus SimMember::log_status() const {

@@ -136,11 +136,13 @@ class SimMember {
   void heal();
 
   void on_introduced(std::size_t from);
+  [[nodiscard]] core::Testimony testimony_for(std::size_t member);
   // A process with a copy of that member's disk calls.
   void on_copy_calls(std::size_t member, base::RunId run);
   void on_told(std::size_t by, const core::Testimony& testimony);
   void receive(core::Message message);
   void on_peer_connected(std::size_t peer);
+  void on_peer_gone(std::size_t peer);
   void transfer_leadership();
   void transfer_leadership_to(std::size_t member);
   void change_members(core::ConfigurationChange change);
@@ -201,12 +203,12 @@ class SimMember {
   [[nodiscard]] founding::PeerInfo own_info() const;
   void say_hello();
   void keep_house();
+  void keep_image();
   [[nodiscard]] base::Duration draw_write_time();
   [[nodiscard]] log::LogIdentity identity() const;
   [[nodiscard]] log::PlannerLimits limits() const;
   [[nodiscard]] core::Configuration configuration_of(const kv::Store& store) const;
   [[nodiscard]] log::RecoveredLog recover_log(core::Index keep_from);
-  [[nodiscard]] core::Testimony testimony_for(std::size_t member);
   [[nodiscard]] net::RunVerdict judge(std::size_t member, base::RunId run, bool takes_part);
   // That member's process connects anew.
   void take_run(std::size_t member);
@@ -221,6 +223,7 @@ class SimMember {
 
   // member_damage.cpp
   [[nodiscard]] OpenedStore open_store();
+  void check_index(const kv::Store& store, const kv::MemoryBackend& backend) const;
   [[nodiscard]] OpenedStore do_without_store(std::string sentence, bool differs);
   [[nodiscard]] std::optional<log::RecoveredLog> open_log(OpenedStore& store);
   [[nodiscard]] std::optional<log::RecoveredLog> try_log(core::Index keep_from);

@@ -131,12 +131,24 @@ SimMember::OpenedStore SimMember::do_without_store(std::string sentence, bool di
           repair::damaged_store(std::move(sentence), std::move(remains), differs, store_bytes), meta.applied};
 }
 
+void SimMember::check_index(const kv::Store& store, const kv::MemoryBackend& backend) const {
+  std::string records;
+  for (const auto& [id, bytes] : backend.all_records()) kv::append_record(records, id, bytes);
+  const auto finding = store.check_index(backend.meta(), records);
+  require(!finding, [&] { return fmt::format("member {} starts from an image, and {}", position_ + 1, *finding); });
+}
+
 SimMember::OpenedStore SimMember::open_store() {
   if (!difference_.empty()) return do_without_store(difference_, true);
   try {
     auto backend = std::make_unique<kv::MemoryBackend>(store_disk_);
     kv::MemoryBackend* backend_in_store = backend.get();
     auto store = std::make_unique<kv::Store>(std::move(backend));
+    // Only a compaction or lost writes make an image useless.
+    const std::string& doubt = store->opening().doubt;
+    require(doubt != "it is damaged" && (doubt != "it does not fit the records" || is_edited_),
+            [&] { return fmt::format("member {} does not use its image, because {}", position_ + 1, doubt); });
+    if (store->opening().image && !is_edited_) check_index(*store, *backend_in_store);
     const core::Index stored = store->applied_index();
     return {std::move(store), backend_in_store, std::nullopt, stored};
   } catch (const kv::StoreDamage& damage) {

@@ -15,7 +15,7 @@ constexpr base::Duration rollout_wait_max = base::seconds(3);
 }  // namespace
 
 Nemesis::Nemesis(SimWorld& world, std::vector<std::unique_ptr<SimMember>>& members, base::Rng rng)
-    : world_(world), members_(members), rng_(rng) {}
+    : world_(world), members_(members), rng_(rng), evidence_rng_(world.options.seed) {}
 
 void Nemesis::start() {
   const SimOptions& o = world_.options;
@@ -61,7 +61,16 @@ std::optional<std::size_t> Nemesis::leader() const {
 void Nemesis::crash(std::size_t member) {
   if ((!members_[member]->is_up() && !members_[member]->is_mending_log()) || returned_) return;
   members_[member]->crash();
+  for (std::size_t peer = 0; peer < members_.size(); ++peer) maybe_give_evidence(peer, member);
   restart_later(member);
+}
+
+// Also where the other member lives, and while its messages are still under way: no promise of Raft rests on evidence.
+void Nemesis::maybe_give_evidence(std::size_t member, std::size_t about) {
+  const SimOptions& o = world_.options;
+  if (member == about || !evidence_rng_.chance(o.evidence_percent, 100)) return;
+  const auto delay = base::microseconds(evidence_rng_.in_range(o.delay_us_min, 3 * o.delay_us_max));
+  world_.scheduler.after(delay, [this, member, about] { members_[member]->on_peer_gone(about); });
 }
 
 // A process with a copy of some member's disk calls another member. The copies are started anew now and then.
@@ -88,8 +97,10 @@ void Nemesis::return_disk() {
     if (other == member || !members_[other]->is_up() || members_[other]->is_paused()) return false;
     const core::Node& node = members_[other]->replica().node();
     const std::size_t committed = world_.checker.committed().size();
-    return node.committed().value == committed && node.log().durable_index().value >= committed &&
-           !node.configuration().is_joint() && node.configuration().is_voter(node.id());
+    const core::EntryId promised = members_[other]->testimony_for(member).promised;
+    return std::max(node.committed(), promised.index).value >= committed &&
+           node.log().durable_index().value >= committed && !node.configuration().is_joint() &&
+           node.configuration().is_voter(node.id());
   };
   bool is_known = found && *found != member && knows(*found);
   for (std::size_t i = 0; found == member && i < members_.size(); ++i) is_known = is_known || knows(i);
@@ -178,7 +189,10 @@ void Nemesis::partition() {
     }
   }
   if (world_.trace) world_.trace(fmt::format("partition {:b} one way {}", side, is_one_way));
-  for (const auto& [a, b] : cut) world_.network.set_blocked(a, b, true);
+  for (const auto& [a, b] : cut) {
+    world_.network.set_blocked(a, b, true);
+    maybe_give_evidence(a, b);
+  }
   const base::Duration duration = base::microseconds(rng_.in_range(1, world_.options.partition_ms_max * 1000));
   world_.scheduler.after(duration, [this, cut] {
     for (const auto& [a, b] : cut) world_.network.set_blocked(a, b, false);
@@ -213,6 +227,7 @@ void Nemesis::disconnect_two() {
   world_.network.break_connection(a, b);
   members_[a]->on_peer_connected(b);
   members_[b]->on_peer_connected(a);
+  maybe_give_evidence(a, b);
 }
 
 // Hands over to the most complete member, or to one that is drawn as the preferred one.

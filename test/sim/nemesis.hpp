@@ -46,6 +46,7 @@ class Nemesis {
   void repeat(std::uint64_t interval_ms, void (Nemesis::*fault)());
   void crash_one();
   void crash_leader();
+  void maybe_give_evidence(std::size_t member, std::size_t about);
   void restart_later(std::size_t member);
   void damage();
   void edit_value();
@@ -77,6 +78,7 @@ class Nemesis {
   SimWorld& world_;
   std::vector<std::unique_ptr<SimMember>>& members_;
   base::Rng rng_;
+  base::Rng evidence_rng_;  // a stream of its own, so that the faults of a seed do not depend on it
   bool is_healed_ = false;
   bool is_rolling_out_ = false;
   std::optional<std::size_t> leaving_;  // it has said good-bye, and must not go on without a restart

@@ -42,6 +42,8 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(gathered_bytes);
   WW_OPTION(commit_notice_ms);
   WW_OPTION(read_patience_ms);
+  WW_OPTION(pipeline_us);
+  WW_OPTION(promises);
   WW_OPTION(store_delay_ms);
   WW_OPTION(promotion_lag_entries);
   WW_OPTION(segment_kib);
@@ -51,6 +53,7 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(flush_interval_ms);
   WW_OPTION(release_early_percent);
   WW_OPTION(snapshot_chunk_us_max);
+  WW_OPTION(image_slice_units);
   WW_OPTION(store_busy_percent);
   WW_OPTION(delay_us_min);
   WW_OPTION(delay_us_max);
@@ -77,6 +80,7 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(clock_jump_interval_ms);
   WW_OPTION(clock_jump_ms_max);
   WW_OPTION(disconnect_interval_ms);
+  WW_OPTION(evidence_percent);
   WW_OPTION(transfer_interval_ms);
   WW_OPTION(change_interval_ms);
   WW_OPTION(rollout_interval_ms);
@@ -239,6 +243,10 @@ void draw_later_additions(base::Rng& rng, SimOptions& o) {
   if (o.damage_interval_ms == 0) o.edit_interval_ms = maybe(rng, 5, 300, 3000);
   o.compares = maybe(rng, 8, 1, 1);
   o.lacks_room = maybe(rng, 20, 1, 1);
+  o.promises = maybe(rng, 85, 1, 1);
+  o.pipeline_us = one_of(rng, {0, 500, 5000});
+  o.evidence_percent = one_of(rng, {0, 50, 100, 100});
+  o.image_slice_units = one_of(rng, {0, 1, 8, 1024});
 }
 
 }  // namespace

@@ -49,6 +49,8 @@ struct SimOptions {
   std::uint64_t gathered_bytes = 0;
   std::uint64_t commit_notice_ms = 0;
   std::uint64_t read_patience_ms = 0;
+  std::uint64_t pipeline_us = 0;
+  std::uint64_t promises = 0;  // 1: all members know them
   std::uint64_t store_delay_ms = 0;
   std::uint64_t promotion_lag_entries = 100;
 
@@ -60,6 +62,7 @@ struct SimOptions {
   std::uint64_t flush_interval_ms = 300;
   std::uint64_t release_early_percent = 0;  // of the releases wait for no follower
   std::uint64_t snapshot_chunk_us_max = 2000;
+  std::uint64_t image_slice_units = 0;   // of the index's image; 0: none is written
   std::uint64_t store_busy_percent = 0;  // of the time the store's backend refuses to be written in passing
 
   // Network
@@ -95,6 +98,7 @@ struct SimOptions {
   std::uint64_t clock_jump_interval_ms = 0;
   std::uint64_t clock_jump_ms_max = 1000;  // forward, beyond half an election time-out
   std::uint64_t disconnect_interval_ms = 0;
+  std::uint64_t evidence_percent = 0;  // of the crashes, partitions and broken connections fail a peer's next handshake
   std::uint64_t transfer_interval_ms = 0;
   std::uint64_t change_interval_ms = 0;       // of the members
   std::uint64_t rollout_interval_ms = 0;      // every place restarts, one after the other; only with the autopilot

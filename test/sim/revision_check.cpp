@@ -66,7 +66,8 @@ class Replay {
   }
   // The clients' transactions compare the value of one key (or its absence) and put that key.
   void run(const kv::TxnRequest& request) {
-    const kv::Compare& compare = request.compare.at(0);
+    if (request.compare.empty()) return;  // a follower's own, after a new connection
+    const kv::Compare& compare = request.compare.front();
     const Value found = at(compare.key, revision_);
     const bool holds = compare.target == kv::CompareTarget::create
                            ? found == absent

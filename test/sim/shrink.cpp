@@ -27,6 +27,8 @@ constexpr Knob faults[] = {
     &SimOptions::slow_disk_interval_ms,
     &SimOptions::clock_jump_interval_ms,
     &SimOptions::disconnect_interval_ms,
+    &SimOptions::evidence_percent,
+    &SimOptions::image_slice_units,
     &SimOptions::transfer_interval_ms,
     &SimOptions::change_interval_ms,
     &SimOptions::growth_failure_percent,

@@ -55,6 +55,11 @@ void PeerCalls::repeat_early_hellos() {
   for (const auto& [node, peer] : std::exchange(early_hellos_, {})) peering_.member->membership.on_hello(peer);
 }
 
+void PeerCalls::look_for_evidence(base::NodeId member) {
+  if (!peering_.member || !peering_.peers->is_out_of_reach(member)) return;
+  if (!peering_.acceptor->senders().contains(member)) peering_.member->replica.on_peer_gone(member);
+}
+
 void PeerCalls::on_refused_hello(const net::PeerInfo& dialler) {
   if (dialler.node == peering_.node()) return;
   peering_.bootstrap->on_member_heard(dialler.cluster, dialler.name, dialler.address);

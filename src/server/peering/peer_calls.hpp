@@ -22,6 +22,7 @@ class PeerCalls final : public net::PeerHandler, public cluster::BootstrapTransp
   void on_refused_hello(const net::PeerInfo& dialler) override;
   void on_message(core::Message message) override;
   void on_batch_end() override;
+  void on_sender_gone(base::NodeId member) override { look_for_evidence(member); }
   net::Awaitable<std::string> on_bootstrap(net::PeerInfo from, std::string payload) override;
   net::Awaitable<std::string> on_repair(net::PeerInfo from, std::string payload) override;
   void on_own_original(const net::PeerInfo& original) override;
@@ -33,6 +34,8 @@ class PeerCalls final : public net::PeerHandler, public cluster::BootstrapTransp
   // Tells the member that has just been made of those that have connected before. They do not say hello again, and a
   // member without a configuration has no other way to answer its leader.
   void repeat_early_hellos();
+  // Tells the replica if the connections in both directions have ended, and the member takes no new one.
+  void look_for_evidence(base::NodeId member);
 
  private:
   Peering& peering_;

@@ -82,9 +82,10 @@ void make_peers(Peering& peering) {
   if (peering.context.options.manual_membership) recall_peer_addresses(peering.disk, *peering.peers);
   peering.peers->on_testimony_call([&peering](base::NodeId peer) { return testimony_for(peering, peer); });
   peering.peers->on_link_up_call([&peering](const net::PeerInfo& peer) {
-    if (peering.member && peer.channel == net::Channel::raft) peering.member->replica.on_peer_connected(peer.node);
+    if (peering.member && peer.channel == net::Channel::raft) peering.member->replica.on_link_up(peer.node);
     on_met(peering, peer);
   });
+  peering.peers->on_no_handshake_call([&peering](base::NodeId peer) { peering.peer_calls.look_for_evidence(peer); });
   peering.peers->on_round_trip_call([&peering](base::NodeId peer, base::Duration duration) {
     peering.context.metrics->peer_round_trip(base::to_hex(peer)).record_ns(duration.count());
   });

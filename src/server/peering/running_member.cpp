@@ -26,6 +26,7 @@ replica::MemberOptions member_options(const Peering& peering) {
   replica.node.gathered_bytes_max = 128UL << 10;
   replica.node.commit_notice_delay = base::milliseconds(2);
   replica.node.read_round_patience = base::milliseconds(3);
+  replica.node.pipeline_interval = base::microseconds(500);
   replica.store_delay = base::milliseconds(10);
   replica.overlay_bytes_max = peering.context.budget.overlay_bytes;
   replica.incarnation = peering.disk.identity->incarnation();

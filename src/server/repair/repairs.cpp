@@ -152,9 +152,10 @@ void Repairs::on_scrub_finding(repair::Part part, const std::string& sentence) {
   if (part == repair::Part::small_file) {
     book_.on_found(part, sentence);
     book_.on_mended(part, sentence);
-  } else if (!replica().replica().is_alone()) {
-    replica().on_damage_found(sentence);
-  } else if (damage_alone_.empty()) {
+    return;
+  }
+  replica().on_damage_found(sentence);
+  if (replica().replica().is_alone() && damage_alone_.empty()) {
     damage_alone_ = sentence;
     book_.on_found(part, sentence);
   }

@@ -46,24 +46,30 @@ Scrub::Scrub(Peering& peering, const runtime::PassNote& noted, OnFinding on_find
       next_file_(noted.major / stage_count),
       segment_tag_(static_cast<std::uint32_t>(noted.minor >> 32)),
       segment_offset_(static_cast<std::uint32_t>(noted.minor)),
-      woken_(peering.context.executor) {}
+      woken_(peering.context.executor) {
+  if (next_file_ == records_place) compared_upto_.main = static_cast<kv::Revision>(noted.minor & INT64_MAX);
+}
 
 runtime::PassNote Scrub::note(const runtime::PassNote& before) const {
+  const std::uint64_t in_segment = std::uint64_t{segment_tag_} << 32 | segment_offset_;
   return note_of(pass_, before, next_file_ * stage_count + static_cast<std::uint64_t>(stage_),
-                 std::uint64_t{segment_tag_} << 32 | segment_offset_);
+                 next_file_ == records_place ? static_cast<std::uint64_t>(compared_upto_.main) : in_segment);
 }
 
 std::uint64_t Scrub::total_bytes() const {
   std::uint64_t bytes = 0;
   for (const log::SegmentFileUse& file : peering_.disk.log->uses()) bytes += file.use.durable_bytes;
-  for (const kv::TableFile& table : peering_.member->replica.store().tables()) bytes += table.size_bytes;
-  return bytes;
+  const kv::Store& store = peering_.member->replica.store();
+  for (const kv::TableFile& table : store.tables()) bytes += table.size_bytes;
+  return bytes + (store.opening().image ? store.record_bytes() : 0);
 }
 
 void Scrub::start_over() {
   stage_ = Stage::small_files;
   next_file_ = last_table_ = segment_offset_ = 0;
   table_check_.reset();
+  compared_upto_ = {};
+  last_revision_ = 0;
 }
 
 void Scrub::hurry() {
@@ -98,6 +104,7 @@ net::Awaitable<void> Scrub::run() {
 
 net::Awaitable<std::uint64_t> Scrub::step() {
   if (stage_ == Stage::log) co_return co_await check_log();
+  if (next_file_ == records_place) co_return co_await check_records();
   if (stage_ == Stage::tables) co_return co_await check_table();
   stage_ = Stage::log;
   co_await check_small_files();
@@ -145,7 +152,7 @@ bool Scrub::begin_next_table() {
 net::Awaitable<std::uint64_t> Scrub::check_table() {
   if (table_check_ && !peering_.member->replica.store().has_table(table_check_->table())) table_check_.reset();
   if (!table_check_ && !begin_next_table()) {
-    pass_.end(net::now());
+    next_file_ = records_place;
     co_return 0;
   }
   // A restart begins a table again. So the first one is read at once, or frequent restarts would never get past it.
@@ -161,6 +168,38 @@ net::Awaitable<std::uint64_t> Scrub::check_table() {
     table_check_.reset();
   }
   co_return step.read_bytes;
+}
+
+// A start from an image has not read these records. So this checks each of them as such a start would have.
+net::Awaitable<std::uint64_t> Scrub::check_records() {
+  const kv::Store* store = &peering_.member->replica.store();
+  if (last_revision_ == 0) last_revision_ = store->current_revision();
+  const kv::RecordId after = compared_upto_;
+  if (store->opening().image) reading_ = kv::remains_of(store->open_brief_view());
+  const kv::StoreMeta meta = reading_ ? reading_->meta() : kv::StoreMeta{};
+  const kv::RecordId end{std::min(last_revision_, meta.current), kv::record_sub_meta};
+  if (!reading_ || after >= end) {
+    reading_.reset();
+    pass_.end(net::now());
+    co_return 0;
+  }
+  const std::uint64_t pass_number = pass_.report(net::now()).number;
+  const auto piece =
+      co_await result_of(&thread_, [remains = reading_.get(), after, end]() -> std::optional<kv::RecordPiece> {
+        try {
+          return remains->read(after, end, step_bytes);
+        } catch (const kv::StoreDamage&) {
+          return std::nullopt;  // the store has noted it
+        }
+      });
+  // The view has kept its store from being closed, so no other store can have that address.
+  const bool is_same_store = store == &peering_.member->replica.store() && !peering_.member->replica.is_store_damaged();
+  reading_.reset();
+  if (!is_same_store || pass_number != pass_.report(net::now()).number) co_return 0;
+  compared_upto_ = piece ? piece->upto : end;
+  if (!piece) co_return 0;
+  if (const auto finding = store->check_index(meta, piece->records)) on_finding_(repair::Part::store, *finding);
+  co_return piece->records.size();
 }
 
 std::vector<runtime::SmallFile> Scrub::small_files() const {

@@ -1,4 +1,5 @@
-// Scrub: reads all files of the member from the disk, again and again: the small files, the log, the store's tables. Between
+// Scrub: reads all files of the member from the disk, again and again: the small files, the log, the store's tables. If the
+// index has come from an image, it then compares the records with the index. Between
 // two steps it also looks whether files were deleted. A small file is written again at once, from memory. Damage in the log
 // goes to the log, and damage in the store to the owner. Decides on the replica's thread, and reads on `scrub`.
 #pragma once
@@ -6,6 +7,7 @@
 #include <functional>
 #include <string>
 
+#include "kv/remains.hpp"
 #include "kv/rocksdb/table_check.hpp"
 #include "net/event.hpp"
 #include "net/worker_thread.hpp"
@@ -35,6 +37,8 @@ class Scrub {
  private:
   enum class Stage : std::uint8_t { small_files, log, tables };
   static constexpr std::uint64_t stage_count = 3;
+  // The records come behind all tables. An earlier version that reads such a note finds no table left, and ends its pass.
+  static constexpr std::uint64_t records_place = 1ULL << 56;
 
   [[nodiscard]] std::uint64_t total_bytes() const;
   void start_over();
@@ -43,6 +47,7 @@ class Scrub {
   net::Awaitable<std::uint64_t> step();
   net::Awaitable<std::uint64_t> check_log();
   net::Awaitable<std::uint64_t> check_table();
+  net::Awaitable<std::uint64_t> check_records();
   net::Awaitable<void> check_small_files();
   net::Awaitable<void> look_for_deleted_files();
   [[nodiscard]] std::vector<runtime::SmallFile> small_files() const;
@@ -58,6 +63,9 @@ class Scrub {
   std::uint32_t segment_offset_ = 0;
   std::shared_ptr<kv::TableCheck> table_check_;
   bool has_read_a_table_ = false;
+  kv::RecordId compared_upto_;
+  kv::Revision last_revision_ = 0;        // later records wait for the next pass
+  std::unique_ptr<kv::Remains> reading_;  // it has to end on this thread, also when the coroutine is cancelled
   net::Event woken_;
   net::WorkerThread thread_{"scrub", net::WorkerThread::Priority::low};
 };

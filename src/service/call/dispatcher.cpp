@@ -70,7 +70,7 @@ void Dispatcher::note_refusal(const api::Method& method, api::GrpcCode code) {
 
 // A client that asks for a leader does not want to wait for one.
 bool Dispatcher::lacks_wanted_leader(const CallContext& context) {
-  return context.requires_leader && (host_.replica() == nullptr || host_.replica()->node().leader().is_zero());
+  return context.requires_leader && (host_.replica() == nullptr || !host_.replica()->node().expects_leader());
 }
 
 std::optional<api::Status> Dispatcher::refusal_of(const api::Method& method, const CallContext& context) {
