@@ -86,7 +86,7 @@ bool OperatorService::knows_of_auth() {
 bool OperatorService::takes_logins() {
   const ReplicaAccess* replica = host_.replica();
   return replica != nullptr && replica->has_caught_up() && !replica->is_store_damaged() &&
-         !replica->node().leader().is_zero();
+         replica->node().expects_leader();
 }
 
 // `doctor` is needed most when no login is possible. The Unix socket serves only root and this process's user.
