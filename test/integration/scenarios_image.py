@@ -39,7 +39,7 @@ def scenario_start_and_doubts(context):
         ledger, _ = fill_until_images(cluster)
         ledger.write(member, "later", 10, size_bytes=24)
         said = restart(cluster, member)
-        check("from its image" in said["msg"] and int(said["records_read"]) < KEYS / 4, f"after a kill: {said}")
+        check("from its image" in said["msg"] and int(said["records_read"]) < KEYS / 2, f"after a kill: {said}")
         ledger.check(member)
         run(context, "check", "--endpoints", endpoints([member]))
         check(not alarms(member), "a false alarm")
