@@ -239,6 +239,24 @@ TEST_CASE("a log that is full to the last block of a segment goes on after a rel
   CHECK(rig.recover_and_check().empty());
 }
 
+TEST_CASE("a full log whose oldest segment has held a longer end takes entries until that segment is released") {
+  auto limits = LogRig::small_limits();
+  limits.segments_max = 3;
+  LogRig rig(limits, 3);
+  rig.complete_all();
+  rig.append(entries_append(1, 60, 1, 1));
+  rig.complete_all();
+  for (std::uint64_t index = 1; index <= 70; ++index) {
+    REQUIRE_FALSE(rig.planner().is_full());
+    rig.append_entry(index, 2, std::string(3000, 'v'));
+    rig.complete_all();
+    rig.release(index - 1);
+    rig.complete_all();
+  }
+  CHECK(rig.planner().slots_max() > 3);
+  CHECK(rig.recover_and_check().empty());
+}
+
 TEST_CASE("a log that comes back full takes what a new leader needs before anything can be released") {
   // Intent: members that are all restarted with full logs would else wait for each other for ever.
   auto limits = LogRig::small_limits();
