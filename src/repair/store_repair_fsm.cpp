@@ -110,7 +110,8 @@ bool StoreRepairFsm::begin(base::Instant now, const Surveys& surveys, const Stor
                              .copy = std::make_unique<StoreCopy>(survey != nullptr ? std::optional(base) : std::nullopt,
                                                                  donors_for(surveys, base)),
                              .store_bytes = std::max<std::uint64_t>(survey != nullptr ? survey->store_bytes : 0, 1),
-                             .needs_proof = survey != nullptr && can_prove(*survey)});
+                             .needs_proof = survey != nullptr && can_prove(*survey),
+                             .round = surveys.round});
     standing_ = {Condition::mending,
                  survey == nullptr ? "applying the log again from its first entry"
                  : survey->store == StoreState::whole
@@ -131,7 +132,7 @@ RepairAction StoreRepairFsm::go_on(base::Instant now, const Surveys& surveys, co
   if (attempt.needs_proof) {
     const Survey* base = surveys.find(attempt.base);
     const bool is_sound = base != nullptr && can_prove(*base) && gives_records(*base);
-    if (is_sound) attempt.proof = std::max(attempt.proof, base->proof);
+    if (is_sound && surveys.round > attempt.round) attempt.proof = std::max(attempt.proof, base->proof);
     const bool waits_for_proof = attempt.proof == Proof::none && (attempt.log_check || !attempt.has_room);
     if (!is_sound && (base != nullptr || waits_for_proof)) {
       return fail(now, surveys, {surveys.name_of(attempt.base) + " cannot vouch for its store"});

@@ -76,6 +76,7 @@ class StoreRepairFsm {
     std::unique_ptr<StoreCopy> copy;
     std::uint64_t store_bytes = 0;
     bool needs_proof = false;
+    std::uint64_t round = 0;  // of the surveys that it began with; a proof in these may be of an earlier run
     Proof proof = Proof::none;
     bool has_room = false;
     std::optional<base::Instant> busy_since{};
