@@ -39,10 +39,13 @@ struct Testimony {
   bool operator==(const Testimony&) const = default;
 };
 
-// An entry that a member's log lacks, as others or its own notes tell. It is committed, or was promised to this member.
+// What a member's log lacks, as others or its own notes tell. One of the two entries may have index 0.
 struct MissingEntry {
-  EntryId entry;
+  EntryId entry;                  // a committed one
   bool was_acknowledged = false;  // by this member itself, so its disk is older than it was
+  EntryId promised{};             // to an earlier run of this member; it may never be committed
+
+  [[nodiscard]] EntryId newest() const { return promised.is_newer_than(entry) ? promised : entry; }
   bool operator==(const MissingEntry&) const = default;
 };
 

@@ -27,16 +27,22 @@ void Node::on_told(base::Instant now, const Testimony& testimony) {
   // An earlier run may have answered the promised entry. This run has forgotten nothing since it first matched that leader.
   // A log with a later term holds the entry if it was committed.
   const EntryId& promised = testimony.promised;
-  if (matched_term_ < promised.term && log_.last_term() <= promised.term) note_missing(promised, false);
+  if (matched_term_ >= promised.term || log_.last_term() > promised.term || holds(promised)) return;
+  MissingEntry& missing = begin_missing();
+  if (promised.is_newer_than(missing.promised)) missing.promised = promised;
 }
 
 void Node::note_missing(const EntryId& entry, bool was_acknowledged) {
   if (holds(entry)) return;
-  if (!missing_) missing_ = MissingEntry{entry, false};
-  if (entry.is_newer_than(missing_->entry)) missing_->entry = entry;
-  missing_->was_acknowledged = missing_->was_acknowledged || was_acknowledged;
+  MissingEntry& missing = begin_missing();
+  if (entry.index > missing.entry.index) missing.entry = entry;
+  missing.was_acknowledged = missing.was_acknowledged || was_acknowledged;
+}
+
+MissingEntry& Node::begin_missing() {
   // Votes for a log that lacks committed entries do not count: step back from a campaign or from leading.
   if (role_ != Role::follower) become_follower(hard_state_.term, NodeId{});
+  return missing_ ? *missing_ : missing_.emplace();
 }
 
 // At the start. The own notes are a witness that is there when all others are down.
@@ -46,16 +52,19 @@ void Node::note_lost_entries() {
     if (member == options_.id || configuration().contains(member)) note_missing(entry, member == options_.id);
   }
   // The term may be lost with the entries. A leader of an earlier term must not get this member's acknowledgement.
-  if (missing_) known_term_ = std::max(known_term_, missing_->entry.term);
+  if (missing_) known_term_ = std::max(known_term_, missing_->newest().term);
 }
 
 void Node::note_recovered_entries() {
-  if (missing_ && (holds(missing_->entry) || is_decided(missing_->entry))) missing_.reset();
+  if (!missing_ || !holds(missing_->entry)) return;
+  const EntryId promised = missing_->promised;
+  missing_.reset();
+  if (!holds(promised) && !is_decided(promised)) missing_.emplace().promised = promised;
 }
 
 bool Node::may_hold_missing_entry(const VoteRequest& request) const {
   if (!missing_) return true;
-  const EntryId& entry = missing_->entry;
+  const EntryId entry = missing_->newest();
   return request.last_term > entry.term || (request.last_term == entry.term && request.last_index >= entry.index);
 }
 

@@ -316,6 +316,7 @@ class Node {
   [[nodiscard]] Index make_promise(NodeId follower, Progress& progress);
   [[nodiscard]] Index read_index() const;
   void commit_promised();
+  void forget_promise_of(NodeId peer);
 
   // failover.cpp
   void keep_pre_vote(const Message& request);
@@ -325,6 +326,7 @@ class Node {
   // missing_entries.cpp
   [[nodiscard]] bool is_decided(const EntryId& entry) const;
   void note_missing(const EntryId& entry, bool was_acknowledged);
+  [[nodiscard]] MissingEntry& begin_missing();
   void note_lost_entries();
   void note_recovered_entries();
   [[nodiscard]] bool may_hold_missing_entry(const VoteRequest& request) const;

@@ -11,6 +11,8 @@ namespace whitewater::core {
 bool Node::is_majority_with(NodeId follower) const {
   if (!do_all_know_promises_ || !has_committed_in_term()) return false;
   if (has_uncommitted_change() || configuration().is_joint()) return false;
+  // A leader that no longer votes could not be elected again, and may be the only one that holds a promised entry.
+  if (!configuration().is_voter(options_.id)) return false;
   return is_quorum(configuration(), [&](NodeId id) { return id == options_.id || id == follower; });
 }
 
@@ -44,6 +46,11 @@ void Node::commit_promised() {
   // The leader may end before its heartbeats tell of this commit.
   acknowledged_.note(leader_, {index, hard_state_.term});
   acknowledged_.note(options_.id, {index, hard_state_.term});
+}
+
+// The peer may be a new run on an older disk, and is told now what it has held. A later commit would come too late for that.
+void Node::forget_promise_of(NodeId peer) {
+  if (role_ != Role::leader && (peer == leader_ || leader_.is_zero())) promised_ = {};
 }
 
 }  // namespace whitewater::core

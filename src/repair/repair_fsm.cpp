@@ -95,8 +95,8 @@ Survey RepairFsm::survey(base::Instant now, bool with_spans) const {
   own.last = {node().log().last_index(), node().log().last_term()};
   own.committed = id_at(node().committed());
   if (const auto& missing = node().missing()) {
-    own.last = std::max(own.last, missing->entry, is_older);
-    own.committed = missing->entry;
+    own.last = std::max(own.last, missing->newest(), is_older);
+    if (missing->entry.index > own.committed.index) own.committed = missing->entry;
   }
   if (with_spans) {
     own.spans = log_.spans();

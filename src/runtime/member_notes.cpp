@@ -43,8 +43,11 @@ std::vector<core::Acknowledged> decode_acknowledged(std::string_view text) {
 }
 
 std::string encode(const core::MissingEntry& missing) {
-  return sealed(fmt::format("{} {} {}\n", missing.entry.index.value, missing.entry.term.value,
-                            missing.was_acknowledged ? "acknowledged" : "committed"));
+  std::string text = fmt::format("{} {} {}\n", missing.entry.index.value, missing.entry.term.value,
+                                 missing.was_acknowledged ? "acknowledged" : "committed");
+  const core::EntryId& promised = missing.promised;
+  if (!promised.index.is_zero()) text += fmt::format("{} {} promised\n", promised.index.value, promised.term.value);
+  return sealed(text);
 }
 
 std::optional<core::MissingEntry> decode_missing(std::string_view text) {
@@ -55,7 +58,9 @@ std::optional<core::MissingEntry> decode_missing(std::string_view text) {
   std::uint64_t term = 0;
   std::string kind;
   if (!(in >> index >> term >> kind)) return std::nullopt;
-  return core::MissingEntry{{core::Index(index), core::Term(term)}, kind == "acknowledged"};
+  core::MissingEntry missing{{core::Index(index), core::Term(term)}, kind == "acknowledged"};
+  if (in >> index >> term) missing.promised = {core::Index(index), core::Term(term)};
+  return missing;
 }
 
 std::string encode(const Place& place) { return sealed(place.name_space + "\n" + place.host + "\n"); }

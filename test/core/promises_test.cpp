@@ -134,6 +134,7 @@ TEST_CASE("S99: a follower's new run is told what was promised to it, also by a 
 
   SoloEnv returned({.id = 2, .hard_state = {}, .log = make_log({1})});
   returned.node.on_told(returned.now, told);
+  CHECK(returned.node.missing() == MissingEntry{.entry = {}, .promised = told.promised});
   const Output vote = returned.receive(3, 2, VoteRequest{false, false, Index(1), Term(1)});
   CHECK_FALSE(find_body<VoteResponse>(vote.after_persist)->granted);
 }
@@ -158,6 +159,30 @@ TEST_CASE("S99: a follower that has committed a promise tells the leader that it
   env.receive(1, 1, append_of(1, 1, 0, 1));
   env.persist_all();
   CHECK(env.node.testimony_for(NodeId(1)).acknowledged == EntryId{Index(1), Term(1)});
+}
+
+TEST_CASE("S99: a promise that is not used yet ends when its leader connects again") {
+  const bool has_evidence = GENERATE(false, true);
+  SoloEnv env({.id = 2, .hard_state = {}, .log = {}});
+  env.receive(1, 1, append_of(1, 1, 0, 1));
+  if (has_evidence) env.node.on_peer_gone(env.now, NodeId(1));
+  env.node.on_peer_connected(NodeId(1));
+  env.persist_all();
+  CHECK(env.node.committed() == Index(0));
+}
+
+TEST_CASE("S99: a leader that has given up its vote promises nothing") {
+  Leader env(make_configuration({1, 2}));
+  REQUIRE(env.node.on_propose_change(env.now, {}, {{{ChangeKind::demote, {NodeId(1), ""}}}}));
+  env.persist_all();
+  const Index change = env.node.log().last_index();
+  env.forward(2);
+  env.persist_all();
+  const Output output = env.receive(2, 1, AppendResponse{false, change, Index(0), Term(0)});
+  REQUIRE(env.node.committed() == change);
+  for (const Message& message : output.messages) {
+    if (const auto* append = std::get_if<AppendRequest>(&message.body)) CHECK(append->promised.is_zero());
+  }
 }
 
 TEST_CASE("0023: on a long round trip, appends and rounds of reads do not wait for earlier ones") {

@@ -25,7 +25,7 @@ const std::vector<core::Acknowledged> known{{core::NodeId(7), {core::Index(42), 
 
 TEST_CASE("notes come back after a restart") {
   const Folder folder;
-  const core::MissingEntry missing{{core::Index(9), core::Term(2)}, true};
+  const core::MissingEntry missing{{core::Index(9), core::Term(2)}, true, {core::Index(11), core::Term(3)}};
   {
     MemberNotes notes(folder.path);
     CHECK(notes.acknowledged().empty());
