@@ -1,9 +1,9 @@
-"""Runs whitewater-load against a cluster's leader, and turns its result into figures. A command may name options, as {keys}."""
+"""Runs whitewater-load against a cluster, mostly its leader, and turns its result into figures. A command may name options, as {keys}."""
 import contextlib
 import dataclasses
 import json
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from tables.clusters import LONG_SECONDS, Cluster, Failed, output_of
@@ -22,10 +22,12 @@ JSON_PUT = f"put --protocol json --hex-values {SMALL_KEYS}"
 ONE, WIDE, MULTIPLEXED = "--connections 1", "--connections 64", "--connections 4 --streams 64"
 
 
-def command_line(cluster: Cluster, command: str) -> list[str]:
+def command_line(cluster: Cluster, command: str, members: Sequence[int] = (), timeout_ms: int = 30_000) -> list[str]:
+    """For these members, or else for the leader."""
     # A slow answer is a figure, not an error. Clusters that get the same loads get the same seeds.
-    return [str(cluster.options.tools / "whitewater-load"), *command.format_map(vars(cluster.options)).split(), "--timeout-ms", "30000",
-            "--seed", str(len(cluster.loads)), "--endpoints", cluster.address(cluster.leader()), "--json", "-", "--quiet"]
+    endpoints = ",".join(cluster.address(member) for member in members or [cluster.leader()])
+    return [str(cluster.options.tools / "whitewater-load"), *command.format_map(vars(cluster.options)).split(), "--timeout-ms", str(timeout_ms),
+            "--seed", str(len(cluster.loads)), "--endpoints", endpoints, "--json", "-", "--quiet"]
 
 
 def fill(cluster: Cluster, command: str) -> None:
@@ -34,9 +36,9 @@ def fill(cluster: Cluster, command: str) -> None:
 
 
 @contextlib.contextmanager
-def background(cluster: Cluster, command: str) -> Iterator[dict[str, Any]]:
+def background(cluster: Cluster, command: str, members: Sequence[int] = ()) -> Iterator[dict[str, Any]]:
     """Runs a load for as long as the block lasts, and then puts its result into the dictionary. Raises Failed if that load had troubles."""
-    line = command_line(cluster, f"{command} --seconds {LONG_SECONDS} --warmup 0")
+    line = command_line(cluster, f"{command} --seconds {LONG_SECONDS} --warmup 0", members)
     result: dict[str, Any] = {}
     with subprocess.Popen(line, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
         try:

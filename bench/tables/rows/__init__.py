@@ -1,4 +1,5 @@
 """The rows of ./dev bench, one topic in each file. docs/internals/benchmarks.md says how to add one."""
-from tables.rows import backup, damage, disturbances, internals, latency, store, throughput, tls
+from tables.rows import backup, damage, disturbances, internals, latency, size, store, throughput, tls, zones
 
-TOPICS = (throughput.TOPIC, latency.TOPIC, store.TOPIC, tls.TOPIC, disturbances.TOPIC, backup.TOPIC, damage.TOPIC, internals.TOPIC)
+TOPICS = (throughput.TOPIC, latency.TOPIC, zones.TOPIC, store.TOPIC, tls.TOPIC, disturbances.TOPIC, backup.TOPIC, damage.TOPIC,
+          size.TOPIC, internals.TOPIC)
