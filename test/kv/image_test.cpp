@@ -131,6 +131,17 @@ TEST_CASE("S102: an image that a compaction has overtaken revives no deleted key
   CHECK(one.disk->image.empty());
 }
 
+TEST_CASE("S102: a compaction that removes records ends the draft, which may be in the middle of a key") {
+  Restartable one;
+  for (int i = 0; i < 5; ++i) one.h->put("key", "v");
+  REQUIRE(one.store().begin_image());
+  one.store().image_step(2);
+  REQUIRE(one.store().image_status().draft == Draft::writing);
+  one.h->compact(4);
+  one.h->compact_physically();
+  CHECK(one.store().image_status().draft == Draft::none);
+}
+
 TEST_CASE("S102: an image does not fit an older state of its store") {
   Restartable one;
   one.h->put("a", "1");
