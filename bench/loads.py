@@ -80,7 +80,7 @@ def parse(words: list[str]) -> tuple[Options, list[Row]]:
                                      (disturbances.SLOW_DISK, os.geteuid() != 0, "only root can freeze a disk"),
                                      *((row, not (options.only or options.record), "it takes minutes and 10 GB; --only Damage measures it")
                                        for row in damage.REPAIR_ROWS),
-                                     (store.TENFOLD_START, not (options.only or options.record), "it takes minutes and 4 GB; --only 'Many keys' measures it"),
+                                     (store.TENFOLD_START, not (options.only or options.record), "it takes minutes; --only 'Many keys' measures it"),
                                      *((row, options.before or "Size" not in options.only, "it takes half an hour; --only Size measures it")
                                        for row in size.TOPIC.rows),
                                      *((row, options.before and not options.only, "an earlier build may have no scrub; --only Damage measures it")

@@ -22,7 +22,8 @@ def behind_relays(context, environment, round_trip_seconds=0):
         peers = ",".join(f"{member.name}={member.address}:{RELAY_PORT}" for member in cluster.members)
         relays = {}
         for member in cluster.members:
-            member.environment = {"WHITEWATER_DISCOVERY": "static", "WHITEWATER_PEERS": peers, "WHITEWATER_ADVERTISE": f"{member.address}:{RELAY_PORT}"}
+            member.environment = {"WHITEWATER_DISCOVERY": "static", "WHITEWATER_PEERS": peers,
+                                  "WHITEWATER_ADVERTISE": f"{member.address}:{RELAY_PORT}"}
             relays[member] = stack.enter_context(Relays({(member.address, RELAY_PORT): (member.address, RAFT_PORT)}, round_trip_seconds))
         cluster.start()
         yield cluster, relays

@@ -63,7 +63,7 @@ def failover(cluster: Cluster) -> Run:
 
 
 ZONES = Setup(SMALL_DATA.replace("--streams 4", "--streams 128"), prepare=add_relays)
-FAILOVER = Setup(rounds=lambda options: options.rounds * (1 if options.before else 4))
+FAILOVER = Setup(rounds=lambda options: int(options.rounds) * (1 if options.before else 4))
 TOPIC = Topic("Zones and failover", [
     *(Row(f"{name} at {place}{beside}", ZONES, step, f"{name} at {place}", must if place == PLACES[0] else 1.35, 1.1, is_absolute=True)
       for beside, step, must in (("", round_trips, 1.25), (", beside 1,000 puts a second", round_trips_beside_writes, 1.35))
