@@ -79,6 +79,7 @@ void Node::on_append(const Message& message, AppendRequest request) {
   }
   // The commit index moves no further than the entries that this message proves to match (hazard S22).
   set_committed(std::min(std::max(request.commit, committed_), std::max(last_new, committed_)));
+  promiser_ = message.from;
   promised_ = std::max(promised_, std::min(request.promised, last_new));
   commit_promised();
   send_after_persist(message.from, hard_state_.term, AppendResponse{false, last_new, Index(0), Term(0)});

@@ -421,7 +421,8 @@ class Node {
   AcknowledgedEntries acknowledged_;
 
   bool do_all_know_promises_ = false;
-  Index promised_;  // the highest promise of this term: a leader's own, or its leader's to a follower
+  Index promised_;   // the highest promise of this term: a leader's own, or its leader's to a follower
+  NodeId promiser_;  // that leader; a follower forgets `leader_` after evidence or a time-out
   std::map<NodeId, EntryId> promises_;  // the last to each follower; they outlast the leadership
 
   base::Instant failover_end_;

@@ -44,13 +44,13 @@ void Node::commit_promised() {
   if (index <= committed_ || !log_.matches(index, hard_state_.term)) return;
   set_committed(index);
   // The leader may end before its heartbeats tell of this commit.
-  acknowledged_.note(leader_, {index, hard_state_.term});
+  acknowledged_.note(promiser_, {index, hard_state_.term});
   acknowledged_.note(options_.id, {index, hard_state_.term});
 }
 
 // The peer may be a new run on an older disk, and is told now what it has held. A later commit would come too late for that.
 void Node::forget_promise_of(NodeId peer) {
-  if (role_ != Role::leader && (peer == leader_ || leader_.is_zero())) promised_ = {};
+  if (role_ != Role::leader && peer == promiser_) promised_ = {};
 }
 
 }  // namespace whitewater::core

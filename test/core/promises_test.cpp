@@ -155,8 +155,10 @@ TEST_CASE(
 }
 
 TEST_CASE("S99: a follower that has committed a promise tells the leader that it had that entry") {
+  const bool has_evidence = GENERATE(false, true);
   SoloEnv env({.id = 2, .hard_state = {}, .log = {}});
   env.receive(1, 1, append_of(1, 1, 0, 1));
+  if (has_evidence) env.node.on_peer_gone(env.now, NodeId(1));
   env.persist_all();
   CHECK(env.node.testimony_for(NodeId(1)).acknowledged == EntryId{Index(1), Term(1)});
 }
