@@ -122,7 +122,9 @@ struct StoreRig {
       if (std::holds_alternative<action::OpenBackend>(next)) fsm.on_backend(std::make_unique<kv::MemoryBackend>());
       if (auto* install = std::get_if<action::Install>(&next)) outcome.store = std::move(install->store);
       outcome.has_discarded |= std::holds_alternative<action::DiscardStore>(next);
-      surveys.round += std::holds_alternative<action::Wait>(next) ? 1 : 0;
+      if (!std::holds_alternative<action::Wait>(next)) continue;
+      ++surveys.round;
+      for (auto& [id, survey] : surveys.of) survey.proof = later_proof.value_or(survey.proof);
     }
     outcome.standing = fsm.standing();
     return outcome;
@@ -132,6 +134,7 @@ struct StoreRig {
   std::deque<Holder> members{};
   NodeId self{1};
   Index log_begins_after{1};
+  std::optional<Proof> later_proof{};  // what all members say from the second round on
 };
 
 // Three stores that hold all 20 entries. That of member 1 is lost.
@@ -212,6 +215,14 @@ TEST_CASE("S95: a store that is in use is taken only once its member has compare
     rig.members[2].serve(proof, true);
     CHECK((rig.mend().store != nullptr) == (proof == Proof::whole));
   }
+}
+
+TEST_CASE("S95: a proof from before the repair does not count, because its member may have restarted since") {
+  StoreRig rig = beside_whole_stores();
+  rig.members[1].serve(Proof::whole);
+  rig.members[2].serve(Proof::whole, true);
+  rig.later_proof = Proof::none;
+  CHECK(!rig.mend().store);
 }
 
 TEST_CASE("S95: a store that differs or is in dispute gives no records") {
