@@ -23,7 +23,7 @@ class IntroductionFsm {
     merged_.term = std::max(merged_.term, testimony.term);
     if (testimony.committed.index > merged_.committed.index) merged_.committed = testimony.committed;
     if (testimony.acknowledged.index > merged_.acknowledged.index) merged_.acknowledged = testimony.acknowledged;
-    if (testimony.promised.is_newer_than(merged_.promised)) merged_.promised = testimony.promised;
+    if (core::is_older(merged_.promised, testimony.promised)) merged_.promised = testimony.promised;
   }
 
   [[nodiscard]] bool is_over(base::Instant now) const { return silent_.empty() || now >= give_up_; }

@@ -17,11 +17,12 @@ struct EntryId {
   Index index;
   Term term;
   bool operator==(const EntryId&) const = default;
-  // As an election compares logs.
-  [[nodiscard]] bool is_newer_than(const EntryId& other) const {
-    return term != other.term ? term > other.term : index > other.index;
-  }
 };
+
+// Thesis §3.6.1: the later term wins, then the longer log.
+[[nodiscard]] inline bool is_older(const EntryId& one, const EntryId& other) {
+  return one.term != other.term ? one.term < other.term : one.index < other.index;
+}
 
 struct Acknowledged {
   NodeId member;
@@ -45,7 +46,7 @@ struct MissingEntry {
   bool was_acknowledged = false;  // by this member itself, so its disk is older than it was
   EntryId promised{};             // to an earlier run of this member; it may never be committed
 
-  [[nodiscard]] EntryId newest() const { return promised.is_newer_than(entry) ? promised : entry; }
+  [[nodiscard]] EntryId newest() const { return is_older(entry, promised) ? promised : entry; }
   bool operator==(const MissingEntry&) const = default;
 };
 

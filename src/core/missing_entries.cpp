@@ -29,7 +29,7 @@ void Node::on_told(base::Instant now, const Testimony& testimony) {
   const EntryId& promised = testimony.promised;
   if (matched_term_ >= promised.term || log_.last_term() > promised.term || holds(promised)) return;
   MissingEntry& missing = begin_missing();
-  if (promised.is_newer_than(missing.promised)) missing.promised = promised;
+  if (is_older(missing.promised, promised)) missing.promised = promised;
 }
 
 void Node::note_missing(const EntryId& entry, bool was_acknowledged) {
@@ -63,9 +63,7 @@ void Node::note_recovered_entries() {
 }
 
 bool Node::may_hold_missing_entry(const VoteRequest& request) const {
-  if (!missing_) return true;
-  const EntryId entry = missing_->newest();
-  return request.last_term > entry.term || (request.last_term == entry.term && request.last_index >= entry.index);
+  return !missing_ || !is_older({request.last_index, request.last_term}, missing_->newest());
 }
 
 Testimony Node::testimony_for(NodeId member) {

@@ -33,7 +33,7 @@ Index Node::make_promise(NodeId follower, Progress& progress) {
   std::erase_if(promises_,
                 [&](const auto& promise) { return promise.first != follower && is_decided(promise.second); });
   EntryId& last = promises_[follower];
-  if (const EntryId entry{index, hard_state_.term}; entry.is_newer_than(last)) last = entry;
+  last = std::max(last, EntryId{index, hard_state_.term}, is_older);
   return index;
 }
 

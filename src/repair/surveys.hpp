@@ -14,10 +14,7 @@
 
 namespace whitewater::repair {
 
-// Thesis §3.6.1: the later term wins, then the longer log.
-[[nodiscard]] inline bool is_older(const EntryId& one, const EntryId& other) {
-  return std::pair(one.term, one.index) < std::pair(other.term, other.index);
-}
+using core::is_older;
 
 // Whether the survey says that this entry is whole.
 [[nodiscard]] bool offers(const Survey& survey, EntryId entry);
