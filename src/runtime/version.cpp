@@ -3,6 +3,7 @@
 #include <string_view>
 
 #include "backup/increment.hpp"
+#include "kv/image_format.hpp"
 #include "kv/record.hpp"
 #include "kv/snapshot.hpp"
 #include "kv/types.hpp"
@@ -20,13 +21,14 @@ std::string format_line(std::string_view name, unsigned oldest, unsigned newest)
 }  // namespace
 
 std::string describe_version() {
-  // Every format on disk is read back to its first version.
+  // Every format on disk is read back to its first version. An image of another version is replaced by a scan.
   return std::string("whitewater ") + version_number() + "\ncommit: " + source_commit() + "\n" +
          format_line("peer protocol", net::protocol_version_min, net::protocol_version_max) +
          format_line("feature level", 0, kv::level_max) + format_line("log format", 1, log::format_version) +
          format_line("store format", 1, kv::meta_version_max) +
          format_line("peer snapshot format", 1, kv::snapshot_format_max) +
-         format_line("continuous backup format", 1, backup::increment_format);
+         format_line("continuous backup format", 1, backup::increment_format) +
+         format_line("index image format", kv::image_version, kv::image_version);
 }
 
 }  // namespace whitewater::runtime
