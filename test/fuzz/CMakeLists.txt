@@ -56,7 +56,7 @@ target_link_libraries(fuzz_main PRIVATE fuzz_code)
 target_precompile_headers(fuzz_main REUSE_FROM fuzz_code)
 
 add_custom_target(fuzz)
-foreach(name backup configuration discovery frames handshake log messages repair requests snapshot_messages snapshot_store)
+foreach(name backup configuration discovery frames handshake image log messages repair requests snapshot_messages snapshot_store)
   add_executable(fuzz_${name} ${name}_fuzz.cpp)
   target_precompile_headers(fuzz_${name} REUSE_FROM fuzz_code)
   target_link_libraries(fuzz_${name} PRIVATE fuzz_main fuzz_code)
