@@ -72,7 +72,7 @@ PUT = {"seconds": 10.0, "completed": 997, "failed": 1, "unknown": 1, "dropped": 
 SIDES = {
     "install": {"first_write_s": (10, 10.1), "clusters": (1, 2), "warnings": (0, 1), "leftovers": (0, 1)},
     "latency": {"ratio": (0.99, 1)}, "throughput": {"ratio": (1.01, 1)}, "openloop": {"ratio": (0.99, 1)}, "profile": {},
-    "graceful": {"gap_ms": (100, 100.1), "lost": (0, 1)}, "hard": {"gap_ms": (1500, 1500.1), "lost": (0, 1)},
+    "graceful": {"gap_ms": (100, 100.1), "lost": (0, 1)}, "hard": {"gap_ms": (300, 300.1), "lost": (0, 1)},
     "rolling": {"failed_percent": (0.03, 0.0301), "lost": (0, 1)},
     "volume": {"follower_s": (60, 60.1), "leader_s": (60, 60.1), "lost": (0, 1)},
     "scale": {"leftovers": (0, 1), "without_quorum": (0, 1), "lost": (0, 1)},

@@ -127,7 +127,7 @@ def refusal(members, pods):
 SCENARIOS = {
     "graceful": leader_loss("The leader's pod is deleted", lambda members, name: members.kubectl("delete", "pod", name, "--wait=false"), 100),
     # Both systems elect after 1 s of silence.
-    "hard": leader_loss("The leader's process is killed", faults.kill_process, 1500, needs_nodes=True),
+    "hard": leader_loss("The leader's process is killed", faults.kill_process, 300, needs_nodes=True),
     "rolling": Scenario("Rolling restart", rolling, 500, {"failed_percent": Bar("percent of the puts not served", "at most", 0.03), **LOST}),
     "volume": Scenario("Lost volumes", volume, 700, {
         **{f"{who}_s": Bar(f"seconds from the new pod's start until it takes the {who}'s place", "at most", 60) for who in ("follower", "leader")},
