@@ -13,7 +13,8 @@ from tables.results import Peer, Row, Run, Topic
 
 PUTS = Load(f"{PUT} --connections 8", length=2, warms_up=False)
 CALM = Peer("calm", PUTS)
-SNAPSHOT_DATA = "fill --key-prefix big/ --keys 8192 --value-bytes 8192"
+# One put at a time: a faster burst can fill the small log before the store has flushed, and is then refused.
+SNAPSHOT_DATA = "fill --connections 1 --key-prefix big/ --keys 8192 --value-bytes 8192"
 SMALL_LOG = {"WHITEWATER_LOG_SEGMENT_BYTES": "4MiB", "WHITEWATER_LOG_BUDGET_BYTES": "32MiB"}  # SNAPSHOT_DATA overruns it
 READ_KEYS = "--key-prefix big/ --keys 10000"
 
@@ -73,9 +74,11 @@ def without_follower(cluster: Cluster) -> Run:
 def beside_snapshot(cluster: Cluster) -> Run:
     follower = cluster.follower()
     cluster.stop(follower, is_killed=True)
-    fill(cluster, SNAPSHOT_DATA)
-    await_quiet(cluster)
-    cluster.start()
+    try:
+        fill(cluster, SNAPSHOT_DATA)
+        await_quiet(cluster)
+    finally:
+        cluster.start()  # or the next round would kill a second member
     run = PUTS(cluster)
     cluster.wait_for("the snapshot", lambda: re.search(r"(?m)^whitewater_snapshots_installed_total [1-9]", cluster.ask(follower, "/metrics")))
     cluster.wait_for("the follower's return", lambda: cluster.ask(follower, "/readyz"))
