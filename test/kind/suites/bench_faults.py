@@ -126,7 +126,7 @@ def refusal(members, pods):
 
 SCENARIOS = {
     "graceful": leader_loss("The leader's pod is deleted", lambda members, name: members.kubectl("delete", "pod", name, "--wait=false"), 100),
-    # Both systems elect after 1 s of silence.
+    # Far below the election time-out of 1 s: the followers must notice the closed connections.
     "hard": leader_loss("The leader's process is killed", faults.kill_process, 300, needs_nodes=True),
     "rolling": Scenario("Rolling restart", rolling, 500, {"failed_percent": Bar("percent of the puts not served", "at most", 0.03), **LOST}),
     "volume": Scenario("Lost volumes", volume, 700, {
