@@ -1,4 +1,4 @@
-ww_library(ww_base SOURCES assert.cpp crc32c.cpp error.cpp host_port.cpp ids.cpp small_file.cpp token_bucket.cpp utf8.cpp)
+ww_library(ww_base SOURCES assert.cpp crc32c.cpp error.cpp fair_queue.cpp host_port.cpp ids.cpp small_file.cpp token_bucket.cpp utf8.cpp)
 find_package(OpenSSL REQUIRED COMPONENTS Crypto)
 ww_library(ww_sha256 SOURCES sha256.cpp LINK ww_base OpenSSL::Crypto)
 # Boost.JSON's own sources, compiled once, and JSON that people write.
