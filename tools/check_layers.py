@@ -32,14 +32,14 @@ MAY_INCLUDE = {
     "api": {"api/json", "base", "kv"},
     "api/json": {"api", "base"},
     "ui": {"api"},
-    "status": {"api", "api/json", "base", "repair", "ui"},
+    "status": {"api", "api/json", "base", "kv", "repair", "ui"},
     "auth": {"api/json", "base", "net"},
     "options": {"base", "core", "discovery", "discovery/dns", "discovery/kubernetes", "log", "net"},
     "watch": {"api", "base", "kv"},
     "service": {"api", "api/json", "auth", "backup", "base", "core", "kv", "net", "repair", "replica", "service/call", "service/kv",
                 "status", "watch"},
     "service/call": {"api", "base", "net", "replica", "service", "status"},
-    "service/kv": {"api", "base", "kv", "net", "service", "service/call"},
+    "service/kv": {"api", "base", "kv", "net", "service", "service/call", "status"},
     "service/remote": {"base", "net", "service/call"},
     "gateway": {"api", "net/http", "service/call"},
     "gateway/grpc": {"api", "base", "gateway", "net", "net/http2", "service/call"},
@@ -57,7 +57,7 @@ MAY_INCLUDE = {
     "server/peering": {"api", "backup", "base", "cluster", "core", "discovery", "discovery/kubernetes", "kv", "net", "net/http", "net/peer",
                        "options", "replica", "runtime", "server", "server/repair", "server/status", "status"},
     "server/repair": {"base", "kv", "kv/rocksdb", "log", "net", "net/peer", "repair", "runtime", "server", "server/peering"},
-    "server/status": {"base", "discovery", "founding", "kv", "log", "net", "net/http", "net/peer", "repair", "replica", "runtime", "server",
+    "server/status": {"base", "cluster", "discovery", "founding", "kv", "log", "net", "net/http", "net/peer", "repair", "replica", "runtime", "server",
                       "server/peering", "service", "status"},
 }
 
@@ -76,7 +76,9 @@ ONLY_HEADERS = {
     ("cli", "runtime"): re.compile(r"runtime/(new_cluster_files|restored_data|version|whole_file)\.hpp$"),
     ("options", "log"): re.compile(r"log/strategy\.hpp$"),
     ("cli", "core"): re.compile(r"core/types\.hpp$"),
-    ("cli", "kv"): re.compile(r"kv/command_codec\.hpp$"),
+    ("cli", "kv"): re.compile(r"kv/(command_codec|prefix_use)\.hpp$"),
+    ("status", "kv"): re.compile(r"kv/prefix_use\.hpp$"),
+    ("service/kv", "status"): re.compile(r"status/read_samples\.hpp$"),
     ("cli", "log"): re.compile(r"log/log_reader\.hpp$"),
 }
 

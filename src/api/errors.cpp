@@ -5,6 +5,7 @@
 #include "api/json/writer.hpp"
 #include "base/assert.hpp"
 #include "base/error.hpp"
+#include "base/text.hpp"
 
 namespace whitewater::api {
 namespace {
@@ -209,6 +210,11 @@ Status to_status(kv::ErrorCode error) {
           resource_exhausted,
           "etcdserver: over a limit of users and roles: 256 bytes for a name, 1 MiB for one of them, 50,000 and 16 MiB "
           "for all"};
+    case kv::ErrorCode::quota_not_found:
+      return {GrpcCode::not_found, "this prefix has no quota; `whitewater quota list` shows those that have one"};
+    case kv::ErrorCode::too_many_quotas:
+      return {resource_exhausted, "there are " + std::to_string(kv::Quota::count_max) +
+                                      " quotas already; remove one, or use a shorter prefix for several"};
     case kv::ErrorCode::response_too_large:
       return {resource_exhausted,
               "etcdserver: the answer is too large; read the range in parts, with limit and range_end"};
@@ -216,6 +222,13 @@ Status to_status(kv::ErrorCode error) {
       return {internal, "etcdserver: command of an unknown version in the log"};
   }
   return {unknown, "etcdserver: unknown error"};
+}
+
+Status to_status(const kv::OverQuota& refusal) {
+  const char* measure = refusal.measure == kv::OverQuota::Measure::keys ? " keys" : " bytes";
+  return {resource_exhausted, "etcdserver: quota exceeded: the prefix \"" + base::key_text(refusal.prefix) +
+                                  "\" may hold " + std::to_string(refusal.limit) + measure +
+                                  ". Delete some, or have the operator raise it (`whitewater quota list`)"};
 }
 
 Status to_status(boost::system::error_code error) {

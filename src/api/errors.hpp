@@ -132,6 +132,7 @@ struct Status {
 };
 [[nodiscard]] Status to_status(Error error);
 [[nodiscard]] Status to_status(kv::ErrorCode error);
+[[nodiscard]] Status to_status(const kv::OverQuota& refusal);
 // For any error of this process, base::Errc or a system's. An unknown outcome never gets a message that suggests a safe
 // retry: it becomes one of the "request timed out" family.
 [[nodiscard]] Status to_status(boost::system::error_code error);

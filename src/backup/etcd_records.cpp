@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "base/big_endian.hpp"
+#include "base/codec.hpp"
 #include "base/protobuf.hpp"
 #include "kv/leases.hpp"
+#include "kv/quota_record.hpp"
 
 namespace whitewater::backup {
 namespace {
@@ -163,6 +165,22 @@ std::optional<kv::Role> decode_etcd_role(std::string_view value) {
   const auto key = &kv::Permission::key;
   if (!std::ranges::is_sorted(role.permissions, {}, key)) std::ranges::sort(role.permissions, {}, key);
   return role;
+}
+
+std::string encode_quotas(const Quotas& quotas) {
+  std::string out;
+  for (const auto& [prefix, quota] : quotas) base::ByteWriter(out).blob(kv::encode_quota(quota));
+  return out;
+}
+
+std::optional<Quotas> decode_quotas(std::string_view value) {
+  Quotas quotas;
+  for (base::ByteReader reader(value); !reader.at_end();) {
+    const auto quota = kv::decode_quota(reader.blob(kv::quota_record_bytes_max));
+    if (!quota || quotas.size() == kv::Quota::count_max) return std::nullopt;
+    quotas.insert_or_assign(quota->prefix, *quota);
+  }
+  return quotas;
 }
 
 }  // namespace whitewater::backup

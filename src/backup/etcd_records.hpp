@@ -8,12 +8,14 @@
 //   auth       authEnabled -> u8; authRevision -> u64
 //   meta       scheduledCompactRev, finishedCompactRev -> revision; consistent_index -> u64
 //              whitewaterSaved -> u64 cluster id, u64 seconds since 1970. Ours; etcd ignores it, and keeps it
+//              whitewaterQuotas -> { blob of kv/quota_record.hpp }. The same; left out where there are none
 //   alarm      (member id, kind) -> nothing
 //   members    id in hexadecimal -> JSON
 //
 // A revision is u64 main, `_`, u64 sub.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -38,6 +40,7 @@ inline constexpr std::string_view auth_revision_key = "authRevision";
 inline constexpr std::string_view applied_index_key = "consistent_index";
 inline constexpr std::string_view finished_compaction_key = "finishedCompactRev";
 inline constexpr std::string_view scheduled_compaction_key = "scheduledCompactRev";
+inline constexpr std::string_view quotas_key = "whitewaterQuotas";
 inline constexpr std::string_view provenance_key = "whitewaterSaved";
 
 // Leaves room to move any revision forward.
@@ -63,5 +66,8 @@ void encode_key_value(kv::RecordId id, const kv::RecordView& record, std::string
 [[nodiscard]] std::optional<kv::User> decode_etcd_user(std::string_view value);
 [[nodiscard]] std::string encode_etcd_role(const kv::Role& role);
 [[nodiscard]] std::optional<kv::Role> decode_etcd_role(std::string_view value);
+using Quotas = std::map<std::string, kv::Quota>;  // by their prefixes
+[[nodiscard]] std::string encode_quotas(const Quotas& quotas);
+[[nodiscard]] std::optional<Quotas> decode_quotas(std::string_view value);
 
 }  // namespace whitewater::backup

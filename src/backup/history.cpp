@@ -1,5 +1,7 @@
 #include "backup/history.hpp"
 
+#include "kv/quota_record.hpp"
+
 namespace whitewater::backup {
 namespace {
 
@@ -15,6 +17,11 @@ void set_row(Table& table, const Key& key, const Row& row, bool is_removal) {
 }  // namespace
 
 bool Tables::apply(std::string_view record, bool is_removal) {
+  if (kv::is_quota_record(record)) {
+    const auto quota = kv::decode_quota(record);
+    if (quota) set_row(quotas, quota->prefix, *quota, is_removal);
+    return quota.has_value();
+  }
   if (!kv::is_auth_record(record)) {
     const auto lease = kv::decode_lease(record);
     if (lease) set_row(leases, static_cast<std::uint64_t>(lease->id), *lease, is_removal);

@@ -1,4 +1,4 @@
-// History: a store as a backup holds it: the changes of the keys in their order, and the leases, users and roles at the
+// History: a store as a backup holds it: the changes of the keys in their order, and the leases, users, roles and quotas at the
 // end. A snapshot file is one (snapshot_file.hpp), and so is a snapshot with increments (chain.hpp). Pure.
 #pragma once
 
@@ -24,6 +24,7 @@ struct Tables {
   kv::AuthSettings auth;
   std::map<std::string, kv::User> users;
   std::map<std::string, kv::Role> roles;
+  std::map<std::string, kv::Quota> quotas;
 
   // The bytes of a record of the store that is no key's. False when they do not decode.
   [[nodiscard]] bool apply(std::string_view record, bool is_removal = false);

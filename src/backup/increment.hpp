@@ -4,7 +4,7 @@
 // Cursor: u64 cluster id, u64 main and u32 sub of the last record taken, u64 index of the log.
 // Question: u8 format (1), cursor (all zero: begin now), u64 milliseconds since the backup was verified (all ones: never).
 // Increment: u8 format (1), cursor from, cursor to, u64 compacted revision, u8 whether more follows, u32 number of
-//   records; each record as u64 main, u32 sub, blob (kv/record.hpp); then to the end each change of a lease, user or role
+//   records; each record as u64 main, u32 sub, blob (kv/record.hpp); then to the end each change of a lease, user, role or quota
 //   as u64 index, u64 revision, u8 removal, blob.
 // In a file: u32 CRC-32C of the rest, u64 milliseconds since 1970, blob increment. An increment that ends where it
 //   begins notes that nothing had changed by that time.

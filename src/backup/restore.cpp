@@ -14,6 +14,7 @@
 #include "kv/auth_table.hpp"
 #include "kv/command_codec.hpp"
 #include "kv/leases.hpp"
+#include "kv/quota_record.hpp"
 #include "kv/snapshot.hpp"
 
 namespace whitewater::backup {
@@ -202,11 +203,16 @@ void Restore::encode_tables(Tables tables, const Survey& survey) {
     refuse(fmt::format("holds more users and roles than the limit: {} of them, or {} MiB", kv::auth_names_max,
                        kv::auth_bytes_max >> 20));
   }
+  if (tables.quotas.size() > kv::Quota::count_max)
+    refuse(fmt::format("holds more than {} quotas", kv::Quota::count_max));
+  for (const auto& [prefix, quota] : tables.quotas) table_records_.push_back(kv::encode_quota(quota));
+  if (!tables.quotas.empty()) meta_.level = std::max(meta_.level, kv::level_quotas);
   if (!table_records_.empty()) meta_.level = std::max(meta_.level, kv::level_leases);
   meta_.lease_changes = static_cast<std::uint32_t>(table_records_.size());
   summary_.leases = tables.leases.size();
   summary_.users = tables.users.size();
   summary_.roles = tables.roles.size();
+  summary_.quotas = tables.quotas.size();
   summary_.has_auth = tables.auth.is_enabled;
 }
 

@@ -44,6 +44,7 @@ struct RestoreSummary {
   std::uint64_t leases = 0;
   std::uint64_t users = 0;
   std::uint64_t roles = 0;
+  std::uint64_t quotas = 0;
   bool has_auth = false;
   std::string origin;
   std::vector<std::string> warnings;

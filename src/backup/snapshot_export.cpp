@@ -138,6 +138,7 @@ void SnapshotExport::write_rest() {
   if (meta_.compaction_finished >= 0)
     writer.add(finished_compaction_key, encode_revision({meta_.compaction_finished, 0}));
   if (meta_.compacted >= 0) writer.add(scheduled_compaction_key, encode_revision({meta_.compacted, 0}));
+  if (!tables_.quotas.empty()) writer.add(quotas_key, encode_quotas(tables_.quotas));
   const auto saved_at = static_cast<std::uint64_t>(provenance_.time.time_since_epoch().count());
   writer.add(provenance_key, base::to_big_endian(provenance_.cluster.value) + base::to_big_endian(saved_at));
   writer.end_bucket(bucket::meta);

@@ -124,6 +124,12 @@ Tables SnapshotFile::tables() const {
     if (key == auth_enabled_key) tables.auth.is_enabled = value != std::string_view("\0", 1);
     if (key == auth_revision_key) tables.auth.revision = std::max<std::uint64_t>(from_big_endian(value).value_or(1), 1);
   });
+  bolt_->for_each(bucket::meta, [&](std::string_view key, std::string_view value) {
+    if (key != quotas_key) return;
+    auto quotas = decode_quotas(value);
+    if (!quotas) file_->refuse_damaged("a quota that does not decode");
+    tables.quotas = std::move(*quotas);
+  });
   return tables;
 }
 

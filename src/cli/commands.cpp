@@ -33,6 +33,8 @@ Cluster
   status              each endpoint's own state
   doctor              why a member is not ready, and the next step; exit code 1: there is a problem; --members N
   check               have all members read and compare their data now; exit code 1: not all are known to be whole
+  top [PREFIX]        who uses the cluster: the largest and busiest prefixes, and the busiest clients
+  quota COMMAND       limits on the keys and bytes of a prefix: set, list, remove
   alarm list|disarm   what stops writes, and which members are damaged
 
 Backup
@@ -91,8 +93,8 @@ const CommandTable& command_table() {
   static const CommandTable table = [] {
     CommandTable made{{}, overview};
     for (const auto family : {kv_commands, watch_commands, lease_commands, lock_commands, status_commands,
-                              check_commands, membership_commands, access_commands, backup_commands, release_commands,
-                              local_commands, log_commands, help_commands}) {
+                              check_commands, top_commands, quota_commands, membership_commands, access_commands,
+                              backup_commands, release_commands, local_commands, log_commands, help_commands}) {
       for (Command& command : family()) made.commands.push_back(std::move(command));
     }
     return made;

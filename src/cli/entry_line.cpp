@@ -213,6 +213,15 @@ struct CommandFields {
     out.end();
   }
 
+  void operator()(const kv::ChangeQuota& change) const {
+    out.begin(change.is_removal ? "quota_remove" : "quota_set");
+    out.key("prefix", change.quota.prefix);
+    if (change.quota.keys_max != kv::Quota::no_limit) out.word("keys", std::to_string(change.quota.keys_max));
+    if (change.quota.bytes_max != kv::Quota::no_limit) out.word("bytes", std::to_string(change.quota.bytes_max));
+    out.flag("warn_only", change.quota.is_warn_only);
+    out.end();
+  }
+
   template <class Request>
   void keys(const Request& request) const {
     out.key("key", request.key);

@@ -12,6 +12,8 @@ namespace whitewater::cli {
 [[nodiscard]] Commands lock_commands();        // lock, elect
 [[nodiscard]] Commands status_commands();      // members, status, doctor, alarm
 [[nodiscard]] Commands check_commands();       // check
+[[nodiscard]] Commands top_commands();         // top
+[[nodiscard]] Commands quota_commands();       // quota
 [[nodiscard]] Commands membership_commands();  // member, membership, scale, drain
 [[nodiscard]] Commands access_commands();      // auth, user, role, peers
 [[nodiscard]] Commands backup_commands();      // snapshot, backup, force-new-cluster

@@ -78,6 +78,10 @@ std::string describe_size(std::uint64_t bytes) {
   return in(20) >= 1 ? fmt::format("{:.1f} MiB", in(20)) : fmt::format("{:.0f} KiB", in(10));
 }
 
+std::string describe_bytes(std::uint64_t bytes) {
+  return bytes < 10UL << 10 ? fmt::format("{} B", bytes) : describe_size(bytes);
+}
+
 std::string time_text(std::int64_t unix_seconds) {
   const std::time_t time = unix_seconds;
   std::tm parts{};

@@ -19,6 +19,8 @@ namespace whitewater::cli {
 
 // "1.5 GiB"
 [[nodiscard]] std::string describe_size(std::uint64_t bytes);
+// The same, but "300 B" below 10 KiB.
+[[nodiscard]] std::string describe_bytes(std::uint64_t bytes);
 
 // In UTC: 2026-01-31T12:00:00Z
 [[nodiscard]] std::string time_text(std::int64_t unix_seconds);

@@ -139,6 +139,7 @@ void report_restore(const BackupCommand& command, const RestoreSource& source, c
       {"leases", summary.leases},
       {"users", summary.users},
       {"roles", summary.roles},
+      {"quotas", summary.quotas},
       {"origin", summary.origin},
       {"warnings", boost::json::array(warnings.begin(), warnings.end())},
       {"next", next}};

@@ -34,6 +34,7 @@ void show_file(const BackupCommand& command) {
                                  {"leases", summary.leases},
                                  {"users", summary.users},
                                  {"roles", summary.roles},
+                                 {"quotas", summary.quotas},
                                  {"auth_enabled", summary.has_auth},
                                  {"size_bytes", file.size_bytes()},
                                  {"has_sha256", file.has_digest()},
@@ -128,7 +129,8 @@ std::string describe_content(const backup::RestoreSummary& summary) {
     return fmt::format("{} {}{}", number, noun, number == 1 ? "" : "s");
   };
   return fmt::format("{}, {}, {}, {}", count(summary.keys, "key"), count(summary.leases, "lease"),
-                     count(summary.users, "user"), count(summary.roles, "role"));
+                     count(summary.users, "user"), count(summary.roles, "role")) +
+         (summary.quotas != 0 ? ", " + count(summary.quotas, "quota") : "");
 }
 
 }  // namespace whitewater::cli

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "core/acknowledged.hpp"
 
 namespace whitewater::core {
 namespace {
@@ -41,8 +42,7 @@ std::optional<Term> LogView::term_at(Index index) const {
 }
 
 bool LogView::is_up_to_date(Index last_index, Term last_term_of_other) const {
-  const Term mine = last_term();
-  return last_term_of_other > mine || (last_term_of_other == mine && last_index >= last_);
+  return !is_older({.index = last_index, .term = last_term_of_other}, {.index = last_, .term = last_term()});
 }
 
 Index LogView::last_index_at_most(Index index, Term term) const {

@@ -36,12 +36,12 @@ enum class EntryType : std::uint8_t {
   command = 3,        // payload: a command of the state machine, opaque to Raft
   later_command = 4,  // the same in a later format: versions that do not know it refuse the entry and its log
   level_command = 5,  // the same again; it precedes the first payload that is more than ordinary
+  quota_command = 6,  // the same again; it precedes the first limit by prefix
 };
+inline constexpr EntryType entry_type_max = EntryType::quota_command;
 // Raft looks at the first byte of a command alone, which is its format.
 [[nodiscard]] EntryType type_of_command(std::string_view command);
-[[nodiscard]] constexpr bool is_command(EntryType type) {
-  return type == EntryType::command || type == EntryType::later_command || type == EntryType::level_command;
-}
+[[nodiscard]] constexpr bool is_command(EntryType type) { return type >= EntryType::command && type <= entry_type_max; }
 
 // Who proposed an entry: the member that the client talked to, and its running number. When that member applies the
 // entry it answers its client. {0, 0} for entries that nobody waits for.

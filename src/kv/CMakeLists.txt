@@ -21,6 +21,10 @@ ww_library(ww_kv
     leases.cpp
     overlay.cpp
     piece_builder.cpp
+    prefix_survey.cpp
+    quota_check.cpp
+    quota_record.cpp
+    quota_table.cpp
     range_read.cpp
     ranking.cpp
     read_view.cpp

@@ -2,6 +2,7 @@
 
 #include "base/assert.hpp"
 #include "base/codec.hpp"
+#include "kv/quota_record.hpp"
 
 namespace whitewater::kv {
 namespace {
@@ -25,18 +26,23 @@ enum class Kind : std::uint8_t {
   checkpoint = 10,
   change_auth = 11,
   close_peers = 12,
-  actor = 13
+  actor = 13,
+  change_quota = 14
 };
 // The first format that knows the kind: each command has exactly one encoding.
 std::uint8_t format_of(Kind kind) {
+  if (kind == Kind::change_quota) return 5;
   if (kind == Kind::close_peers) return 3;
   return kind >= Kind::raise_level ? 2 : 1;
 }
-// The variant's order is Kind's.
-Kind kind_of(const Command& command) { return static_cast<Kind>(command.index() + 1); }
+// The variant's order is Kind's, but the actor is no command.
+Kind kind_of(const Command& command) {
+  return std::holds_alternative<ChangeQuota>(command) ? Kind::change_quota : static_cast<Kind>(command.index() + 1);
+}
 std::uint8_t format_of(const Command& command) {
   const auto* raise = std::get_if<RaiseLevel>(&command);
-  return raise != nullptr && raise->level >= level_large_entries ? 4 : format_of(kind_of(command));
+  if (raise == nullptr || raise->level < level_large_entries) return format_of(kind_of(command));
+  return raise->level < level_quotas ? 4 : 5;
 }
 enum class OpKind : std::uint8_t { range = 1, put = 2, delete_range = 3, txn = 4 };
 
@@ -220,7 +226,7 @@ class Decoder {
 
   base::Result<Command> command(std::string_view& put_value) {
     const std::uint8_t format = reader_.u8();
-    if (format < 1 || format > 4) return reader_.ok() ? Errc::unsupported_version : Errc::malformed;
+    if (format < 1 || format > command_format_max) return reader_.ok() ? Errc::unsupported_version : Errc::malformed;
     const auto kind = static_cast<Kind>(reader_.u8());
     Command command;
     switch (kind) {
@@ -263,6 +269,9 @@ class Decoder {
         break;
       case Kind::close_peers:
         command = ClosePeers{flags(reader_.u8(), 1) == 1};
+        break;
+      case Kind::change_quota:
+        command = change_quota();
         break;
       default:
         fail(Errc::malformed);
@@ -447,6 +456,13 @@ class Decoder {
     return out;
   }
 
+  ChangeQuota change_quota() {
+    const bool is_removal = flags(reader_.u8(), 1) == 1;
+    auto quota = decode_quota(reader_.blob(quota_record_bytes_max));
+    if (!quota) fail(Errc::malformed);
+    return {quota ? std::move(*quota) : Quota(), is_removal};
+  }
+
   ByteReader reader_;
   bool is_failed_ = false;
   Errc error_ = Errc::malformed;
@@ -494,6 +510,10 @@ std::string encode_command(const Command& command, const Actor& actor) {
   if (const auto* checkpoint = std::get_if<CheckpointLeases>(&command)) encode(writer, *checkpoint);
   if (const auto* change = std::get_if<ChangeAuth>(&command)) encode(writer, *change);
   if (const auto* close = std::get_if<ClosePeers>(&command)) writer.u8(close->is_closed ? 1 : 0);
+  if (const auto* change = std::get_if<ChangeQuota>(&command)) {
+    writer.u8(change->is_removal ? 1 : 0);
+    writer.blob(encode_quota(change->quota));
+  }
   return out;
 }
 

@@ -10,7 +10,8 @@
 //   u64 mark}), 11 change auth (u8 kind; user, role, hash, token key; u8 access, key, range end), 13 actor (u8 is member,
 //   u64 login revision, user; then a whole command of any other kind).
 // - Format 3, which earlier versions skip: 12 close peers (u8).
-// - Format 4, whose entry earlier versions refuse: 5 raise level (u16), from level 2 on.
+// - Format 4, whose entry earlier versions refuse: 5 raise level (u16), to level 2.
+// - Format 5, the same: 5 raise level (u16), from level 3 on; 14 change quota (u8 is removal, blob quota_record.hpp).
 #pragma once
 
 #include <string>
@@ -21,6 +22,7 @@
 
 namespace whitewater::kv {
 
+inline constexpr std::uint8_t command_format_max = 5;
 // Largest encoded command; the log's entry_payload_bytes_max is the same.
 inline constexpr std::size_t command_bytes_max = 11UL << 20;
 inline constexpr std::size_t ordinary_command_bytes_max = 2UL << 20;

@@ -18,10 +18,6 @@ ObsoleteRecords obsolete_of(IndexEntry* entry, Revision compacted) {
   return {entry, upto - 1, last.tombstone && upto == entry->mark_count()};
 }
 
-std::size_t size_bytes(const IndexEntry& entry, const RecordMark& mark) {
-  return record_size_bytes(mark.tombstone, entry.key().size(), ValueSize::decode(mark.value_size));
-}
-
 }  // namespace
 
 IndexEntry* KeyIndex::look_up(std::string_view key) const {
@@ -35,7 +31,7 @@ void KeyIndex::push(IndexEntry& entry, RecordId id, PutOutcome outcome, std::siz
   entry_bytes_ -= entry.memory_bytes();
   entry.push(id, outcome, value_bytes);
   entry_bytes_ += entry.memory_bytes();
-  record_bytes_ += size_bytes(entry, entry.newest_mark());
+  record_bytes_ += entry.stored_bytes(entry.newest_mark());
 }
 
 IndexEntry* KeyIndex::insert(CountedTree::Path& path, std::string_view key) {
@@ -187,10 +183,10 @@ bool KeyIndex::collect_obsolete(std::string& cursor, Revision compacted, std::si
 void KeyIndex::drop(const ObsoleteRecords& obsolete) {
   IndexEntry* entry = obsolete.entry;
   WW_ASSERT(obsolete.count <= entry->mark_count());
-  for (std::size_t i = 0; i < obsolete.count; ++i) record_bytes_ -= size_bytes(*entry, entry->mark(i));
+  for (std::size_t i = 0; i < obsolete.count; ++i) record_bytes_ -= entry->stored_bytes(entry->mark(i));
   entry_bytes_ -= entry->memory_bytes();
   if (obsolete.keeps_tombstone) {
-    const std::size_t tombstone_bytes = size_bytes(*entry, entry->newest_mark());
+    const std::size_t tombstone_bytes = entry->stored_bytes(entry->newest_mark());
     kept_.add(entry->newest(), tombstone_bytes);
     record_bytes_ -= tombstone_bytes;
   }
@@ -217,7 +213,7 @@ void KeyIndex::check_basic() const {
     WW_ASSERT(entry.newest().main > 0);
     WW_ASSERT(entry.is_alive() == (entry.outcome().create_revision != 0));
     for (std::size_t i = 1; i < entry.mark_count(); ++i) WW_ASSERT(entry.mark(i - 1).id() < entry.mark(i).id());
-    for (std::size_t i = 0; i < entry.mark_count(); ++i) record_bytes += size_bytes(entry, entry.mark(i));
+    for (std::size_t i = 0; i < entry.mark_count(); ++i) record_bytes += entry.stored_bytes(entry.mark(i));
   }
   WW_ASSERT(record_bytes == record_bytes_);
   WW_ASSERT(entry_bytes == entry_bytes_);

@@ -92,6 +92,10 @@ class IndexEntry {
   [[nodiscard]] std::size_t mark_count() const;
   [[nodiscard]] RecordMark mark(std::size_t position) const;
   [[nodiscard]] std::size_t marks_upto(ReadPoint at) const;
+  // What one of its records takes in the store, with its name; see ValueSize for how exact that is.
+  [[nodiscard]] std::size_t stored_bytes(const RecordMark& mark) const {
+    return record_size_bytes(mark.tombstone, key_bytes_, ValueSize::decode(mark.value_size));
+  }
   // The record that is the key's state at `at`, if the key is alive there.
   [[nodiscard]] std::optional<RecordMark> alive_at(ReadPoint at) const {
     if (newest() >= at.next) return alive_earlier(at);

@@ -4,6 +4,7 @@
 #include "base/big_endian.hpp"
 #include "base/codec.hpp"
 #include "kv/damage.hpp"
+#include "kv/quota_record.hpp"
 
 namespace whitewater::kv {
 namespace {
@@ -118,6 +119,12 @@ CheckedRecord check_record(const StoreMeta& meta, RecordId previous, RecordId id
     if (!auth) return problem("a user or a role does not decode");
     if (meta.level < level_users) return problem("a user or a role from before there were any");
     return {.record = {}, .lease = {}, .auth = std::make_shared<AuthRecord>(std::move(*auth)), .problem = nullptr};
+  }
+  if (id.sub >= record_sub_lease && is_quota_record(bytes)) {
+    auto quota = decode_quota(bytes);
+    if (!quota) return problem("a quota does not decode");
+    if (meta.level < level_quotas) return problem("a quota from before there were any");
+    return {.record = {}, .lease = {}, .quota = std::make_shared<Quota>(std::move(*quota)), .problem = nullptr};
   }
   if (id.sub >= record_sub_lease) {
     const auto lease = decode_lease(bytes);

@@ -8,8 +8,8 @@
 //
 // A lease is a record too (kind 3), whose name is the revision at which it was granted or changed and record_sub_lease
 // plus the number of lease changes at that revision. So names stay in the order of history, and no earlier record is
-// touched. When a lease changes or ends, its old record is erased. Users and roles (auth_record.hpp) are named in the
-// same way, and count as lease changes.
+// touched. When a lease changes or ends, its old record is erased. Users, roles (auth_record.hpp) and quotas
+// (quota_record.hpp) are named in the same way, and count as lease changes.
 #pragma once
 
 #include <array>
@@ -34,7 +34,7 @@ inline constexpr std::size_t record_name_bytes = 12;
 // Subs of one revision end below this value; the name (main, record_sub_meta) belongs to the meta record
 // (rocksdb/records.hpp).
 inline constexpr std::uint32_t record_sub_meta = 0xffffffffU;
-// Subs from here on belong to leases, users and roles.
+// Subs from here on belong to leases, users, roles and quotas.
 inline constexpr std::uint32_t record_sub_lease = 0x80000000U;
 // A record holds one key and value of a command (command_codec.hpp: command_bytes_max) and its own header.
 inline constexpr std::size_t record_bytes_max = (11UL << 20) + 64;
@@ -104,7 +104,8 @@ struct CheckedRecord {
   RecordView record;                         // of a key's record
   std::optional<Lease> lease;                // of a lease's record
   std::shared_ptr<const AuthRecord> auth{};  // of a user, a role or the settings of auth
-  const char* problem = nullptr;             // what is wrong with it; null: nothing
+  std::shared_ptr<const Quota> quota{};
+  const char* problem = nullptr;  // what is wrong with it; null: nothing
 };
 [[nodiscard]] CheckedRecord check_record(const StoreMeta& meta, RecordId previous, RecordId id, std::string_view bytes);
 

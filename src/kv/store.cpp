@@ -19,6 +19,8 @@
 #include "kv/index.hpp"
 #include "kv/leases.hpp"
 #include "kv/overlay.hpp"
+#include "kv/prefix_survey.hpp"
+#include "kv/quota_record.hpp"
 #include "kv/range_read.hpp"
 #include "kv/remains.hpp"
 #include "kv/rights.hpp"
@@ -79,6 +81,11 @@ struct Store::Applying {
   WriteTxn writer;
   std::shared_ptr<Txn> txn;
   LeaseId revoked = 0;  // instead of a transaction
+  struct NewQuota {
+    Quota quota;
+    UsageCount count;
+  };
+  std::unique_ptr<NewQuota> new_quota{};  // instead of both
 };
 
 Store::Store(std::unique_ptr<Backend> backend) : Store(backend, load_indexes(*backend)) {}
@@ -104,6 +111,7 @@ Store::Store(std::unique_ptr<Backend>& backend, LoadedIndexes loaded)
   level_ = meta.level;
   are_peers_closed_ = meta.are_peers_closed;
   lease_records_ = meta.lease_changes;
+  indexes_.quotas->count_restored(*indexes_.keys);
   begin_digests();
 }
 
@@ -116,7 +124,8 @@ std::uint64_t Store::state_digest() const {
   const std::uint64_t revisions = static_cast<std::uint64_t>(current_) * 0x9e3779b97f4a7c15ULL +
                                   static_cast<std::uint64_t>(compacted_) * 0xc2b2ae3d27d4eb4fULL;
   const std::uint64_t settings = (level_ * 2ULL + (are_peers_closed_ ? 1 : 0)) * 0x165667b19e3779f9ULL;
-  return mix(revisions + settings + configuration_digest_ + indexes_.leases->digest() + indexes_.auth->digest());
+  return mix(revisions + settings + configuration_digest_ + indexes_.leases->digest() + indexes_.auth->digest() +
+             indexes_.quotas->digest());
 }
 
 void Store::begin_digests() {
@@ -166,11 +175,13 @@ void Store::prefetch_pairs(std::span<const std::string_view> keys) const {
 }
 
 std::optional<Applied> Store::go_on_applying(WorkBudget& budget) {
-  auto& [writer, txn, revoked] = *applying_;
+  auto& [writer, txn, revoked, new_quota] = *applying_;
+  if (new_quota) return go_on_counting(budget);
   Applied applied;
   if (txn) {
     if (!txn->apply_some(writer, budget)) return std::nullopt;
     applied = txn->is_done() ? Applied{txn->take_response()} : Applied{Done{writer.revision()}, std::move(txn)};
+    if (std::holds_alternative<OverQuota>(applied.response)) ++counters_.quota_refusals;
   } else {
     const LeaseTable::Entry& lease = *indexes_.leases->find(revoked);
     if (!writer.delete_some(lease, budget)) return std::nullopt;
@@ -183,6 +194,14 @@ std::optional<Applied> Store::go_on_applying(WorkBudget& budget) {
   if (revoked != 0) note_in_journal(encode_record(Lease{.id = revoked, .ttl_seconds = 1}), true);
   applying_.reset();
   return applied;
+}
+
+std::optional<Applied> Store::go_on_counting(WorkBudget& budget) {
+  auto& [quota, count] = *applying_->new_quota;
+  if (!count.count_some(*indexes_.keys, budget)) return std::nullopt;
+  write_quota(quota, count.used());
+  applying_.reset();
+  return Applied{Done{current_}};
 }
 
 CommandResponse Store::apply(Index index, std::string_view encoded_command) {
@@ -250,7 +269,9 @@ std::optional<CommandResponse> Store::execute(Command&& command, std::string_vie
 
 ReadView Store::view() const { return {*indexes_.keys, *indexes_.leases, *overlay_, current_, compacted_}; }
 
-WriteTxn Store::begin_write() { return {*indexes_.keys, *indexes_.leases, *overlay_, counters_, current_}; }
+WriteTxn Store::begin_write() {
+  return {*indexes_.keys, *indexes_.leases, *indexes_.quotas, *overlay_, counters_, current_};
+}
 
 void Store::commit(const WriteTxn& writer) {
   if (writer.revision() != current_) lease_records_ = 0;
@@ -262,7 +283,7 @@ std::optional<CommandResponse> Store::execute_put(PutRequest&& request, std::str
   WriteTxn writer = begin_write();
   if (!writer.is_lease_known(request.lease)) return ErrorCode::lease_not_found;
   if (writer.lacks_key_for(request)) return ErrorCode::key_not_found;
-  if (request.prev_kv) {
+  if (request.prev_kv || writer.is_under_quota(request.key)) {
     request.value = value;
     return execute_txn(std::move(request));
   }
@@ -300,6 +321,7 @@ std::optional<CommandResponse> Store::execute_later_command(const Command& comma
     lease_records_ = 0;
   }
   if (const auto* change = std::get_if<ChangeAuth>(&command)) return execute_auth(*change);
+  if (const auto* change = std::get_if<ChangeQuota>(&command)) return execute_quota(*change);
   if (const auto* grant = std::get_if<GrantLease>(&command)) return execute_grant(*grant);
   if (const auto* revoke = std::get_if<RevokeLease>(&command)) return execute_revoke(*revoke);
   if (const auto* renew = std::get_if<RenewLeases>(&command)) return execute_renew(*renew);
@@ -321,6 +343,33 @@ CommandResponse Store::execute_auth(const ChangeAuth& change) {
   if (change.kind == ChangeAuth::Kind::delete_user) note_in_journal(encode_auth_record(User{change.user}), true);
   if (change.kind == ChangeAuth::Kind::delete_role) note_in_journal(encode_auth_record(Role{change.role}), true);
   return Done{current_};
+}
+
+std::optional<CommandResponse> Store::execute_quota(const ChangeQuota& change) {
+  if (level_ < level_quotas) return ErrorCode::malformed_command;
+  const QuotaTable::Entry* old = indexes_.quotas->find(change.quota.prefix);
+  if (old == nullptr) {
+    if (change.is_removal) return ErrorCode::quota_not_found;
+    if (indexes_.quotas->all().size() == Quota::count_max) return ErrorCode::too_many_quotas;
+    applying_ = std::make_unique<Applying>(Applying{begin_write(), nullptr});
+    applying_->new_quota = std::make_unique<Applying::NewQuota>(change.quota, UsageCount(change.quota.prefix));
+    return std::nullopt;
+  }
+  if (change.is_removal) {
+    replace_record(old->record, {});
+    indexes_.quotas->remove(change.quota.prefix);
+    note_in_journal(encode_quota(change.quota), true);
+  } else {
+    write_quota(change.quota, old->used);
+  }
+  return Done{current_};
+}
+
+void Store::write_quota(const Quota& quota, KeyUsage used) {
+  const QuotaTable::Entry* old = indexes_.quotas->find(quota.prefix);
+  const std::string record = encode_quota(quota);
+  indexes_.quotas->set(quota, used, replace_record(old == nullptr ? RecordId() : old->record, record));
+  note_in_journal(record);
 }
 
 void Store::note_in_journal(std::string_view record, bool is_removal) {
@@ -464,6 +513,10 @@ std::optional<ErrorCode> Store::read_on(HistoryRead& read) const {
 std::optional<Revision> Store::first_change(std::string_view key, std::string_view range_end, Revision from) const {
   const auto first = indexes_.keys->first_change({key, range_end}, from);
   return first && *first <= current_ ? first : std::nullopt;
+}
+
+bool Store::survey_some(PrefixSurvey& survey, WorkBudget& budget) const {
+  return survey.walk_some(*indexes_.keys, budget);
 }
 
 std::shared_ptr<Txn> Store::begin_read(TxnRequest request) const {
@@ -626,6 +679,7 @@ std::uint64_t Store::hash() const {
   hash = mix(hash ^ level_);
   hash = mix(hash ^ indexes_.auth->checksum());
   for (const auto& [id, entry] : indexes_.leases->all()) hash = mix(hash ^ base::crc32c(encode_record(entry.lease)));
+  for (const QuotaUse& one : indexes_.quotas->all()) hash = mix(hash ^ base::crc32c(encode_quota(one.quota)));
   return hash;
 }
 
@@ -644,6 +698,7 @@ StoreSize Store::size() const {
 void Store::check_invariants() const {
   indexes_.keys->check_basic();
   indexes_.leases->check_basic();
+  indexes_.quotas->check_basic(*indexes_.keys);
   WW_ASSERT(persisted_index() <= applied_);
   WW_ASSERT(durable_applied_index() <= persisted_index());
   WW_ASSERT(compacted_ <= current_);

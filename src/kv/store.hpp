@@ -30,6 +30,7 @@
 #include "kv/held_revisions.hpp"
 #include "kv/image_status.hpp"
 #include "kv/index_loader.hpp"
+#include "kv/prefix_use.hpp"
 #include "kv/table_journal.hpp"
 #include "kv/types.hpp"
 #include "kv/work_budget.hpp"
@@ -40,6 +41,7 @@ class AppliedDigests;
 class CompactionWalk;
 class HistoryRead;
 class ImageKeeper;
+class PrefixSurvey;
 class RangeRead;
 class ReadView;
 class RecordOverlay;
@@ -64,6 +66,7 @@ struct StoreCounters {
   std::uint64_t ranges = 0;
   std::uint64_t txns = 0;
   std::uint64_t put_bytes = 0;  // keys and values
+  std::uint64_t quota_refusals = 0;
 };
 
 struct StoreSize {
@@ -118,6 +121,7 @@ class Store {
   [[nodiscard]] Level level() const { return level_; }
   [[nodiscard]] const LeaseTable& leases() const { return *indexes_.leases; }
   [[nodiscard]] const AuthTable& auth() const { return *indexes_.auth; }
+  [[nodiscard]] const QuotaTable& quotas() const { return *indexes_.quotas; }
   [[nodiscard]] bool are_peers_closed() const { return are_peers_closed_; }
   // The entry of the last ClosePeers since this store was opened; zero: none.
   [[nodiscard]] Index closure_index() const { return closure_index_; }
@@ -155,6 +159,8 @@ class Store {
   // Where a reader of the history that wants this range alone may begin; see KeyIndex::first_change.
   [[nodiscard]] std::optional<Revision> first_change(std::string_view key, std::string_view range_end,
                                                      Revision from) const;
+  // The next part of its walk; true when that has ended.
+  [[nodiscard]] bool survey_some(PrefixSurvey& survey, WorkBudget& budget) const;
   // A transaction that is_read_only(), at applied_index(). Call Txn::read_some before anything else happens to the store.
   [[nodiscard]] std::shared_ptr<Txn> begin_read(TxnRequest request) const;
 
@@ -256,13 +262,16 @@ class Store {
   std::optional<CommandResponse> execute_txn(Command command);
   std::optional<CommandResponse> execute_revoke(const RevokeLease& request);
   std::optional<Applied> go_on_applying(WorkBudget& budget);
+  std::optional<Applied> go_on_counting(WorkBudget& budget);
   CommandResponse execute_compaction(const CompactionRequest& request);
   CommandResponse execute_grant(const GrantLease& request);
   LeaseResponse execute_renew(const RenewLeases& request);
   void execute_mark(const MarkLeases& request);
   void execute_checkpoint(const CheckpointLeases& request);
   CommandResponse execute_auth(const ChangeAuth& change);
-  // For the record of a lease, a user or a role: see AuthTable::Replace.
+  std::optional<CommandResponse> execute_quota(const ChangeQuota& change);
+  void write_quota(const Quota& quota, KeyUsage used);
+  // For the record of a lease, a user, a role or a quota: see AuthTable::Replace.
   RecordId replace_record(RecordId old, std::string bytes);
   // Keeps the lease under a new record.
   void write_lease(const Lease& lease);

@@ -3,11 +3,15 @@
 #include "kv/auth_table.hpp"
 #include "kv/index.hpp"
 #include "kv/leases.hpp"
+#include "kv/quota_table.hpp"
 
 namespace whitewater::kv {
 
 StoreIndexes::StoreIndexes()
-    : keys(std::make_unique<KeyIndex>()), leases(std::make_unique<LeaseTable>()), auth(std::make_unique<AuthTable>()) {}
+    : keys(std::make_unique<KeyIndex>()),
+      leases(std::make_unique<LeaseTable>()),
+      auth(std::make_unique<AuthTable>()),
+      quotas(std::make_unique<QuotaTable>()) {}
 StoreIndexes::StoreIndexes(StoreIndexes&&) noexcept = default;
 StoreIndexes& StoreIndexes::operator=(StoreIndexes&&) noexcept = default;
 StoreIndexes::~StoreIndexes() = default;
@@ -15,6 +19,7 @@ StoreIndexes::~StoreIndexes() = default;
 const char* StoreIndexes::restore(const CheckedRecord& checked, RecordId id, Revision compacted) const {
   if (checked.problem != nullptr) return checked.problem;
   if (checked.auth) return auth->restore(*checked.auth, id);
+  if (checked.quota) return quotas->restore(*checked.quota, id);
   if (checked.lease) return leases->restore(*checked.lease, id);
   const RecordView& record = checked.record;
   const IndexEntry* key =

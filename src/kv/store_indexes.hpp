@@ -10,6 +10,7 @@ namespace whitewater::kv {
 class AuthTable;
 class KeyIndex;
 class LeaseTable;
+class QuotaTable;
 
 struct StoreIndexes {
   StoreIndexes();  // of an empty store
@@ -23,6 +24,7 @@ struct StoreIndexes {
   std::unique_ptr<KeyIndex> keys;
   std::unique_ptr<LeaseTable> leases;
   std::unique_ptr<AuthTable> auth;
+  std::unique_ptr<QuotaTable> quotas;
 };
 
 }  // namespace whitewater::kv

@@ -1,4 +1,4 @@
-// TableJournal: the newest changes of leases, users and roles, for a continuous backup. The store keeps the history of
+// TableJournal: the newest changes of leases, users, roles and quotas, for a continuous backup. The store keeps the history of
 // keys, but of these only the present state. Renewals and the key that signs tokens are left out. In memory and bounded;
 // owned by the Store and used on its thread. Pure.
 #pragma once
@@ -18,7 +18,7 @@ struct TableChange {
   Index index;            // of its entry in the log
   Revision revision = 0;  // of the store after that entry
   bool is_removal = false;
-  std::string_view record;  // of a removal only the id or the name counts
+  std::string_view record;  // of a removal only the id, the name or the prefix counts
 };
 
 class TableJournal {

@@ -138,6 +138,7 @@ bool Txn::has_deleted(std::string_view key, WorkBudget& budget) const {
 
 bool Txn::apply_some(WriteTxn& writer, WorkBudget& budget) {
   if (!decide_some(&writer, budget)) return false;
+  if (writer.has_quotas() && !check_quotas_some(writer, budget)) return false;
   for (; next_write_ < steps_.size(); ++next_write_) {
     if (budget.is_spent() || !write_some(steps_[next_write_], writer, budget)) return false;
   }
@@ -148,6 +149,19 @@ bool Txn::apply_some(WriteTxn& writer, WorkBudget& budget) {
   }
   skip_to_read();
   hold_revisions();
+  return true;
+}
+
+bool Txn::check_quotas_some(const WriteTxn& writer, WorkBudget& budget) {
+  if (!quota_check_) {
+    quota_check_ = writer.begin_quota_check();
+    for (const Step& step : steps_) {
+      if (const auto* put = std::get_if<PutRequest>(&step.request->op)) quota_check_->add(*put);
+      if (const auto* erase = std::get_if<DeleteRangeRequest>(&step.request->op)) quota_check_->add(*erase);
+    }
+  }
+  if (!quota_check_->check_some(budget)) return false;
+  if (quota_check_->refusal()) steps_.clear();
   return true;
 }
 
@@ -234,6 +248,7 @@ void Txn::finish_read(const Step& step) {
 CommandResponse Txn::take_response() {
   WW_ASSERT(is_done());
   if (refusal_) return *refusal_;
+  if (quota_check_ && quota_check_->refusal()) return *quota_check_->refusal();
   if (!is_single_operation_) return std::move(response_);
   auto& only = response_.responses.front().op;
   if (auto* put = std::get_if<PutResponse>(&only)) return std::move(*put);

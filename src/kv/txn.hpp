@@ -1,5 +1,6 @@
 // Txn: a transaction with etcd's order of evaluation, in three phases that each proceed in slices.
 //   1. Decide: every compare on the chosen path, and every check that can refuse it, against the state before.
+//      The quotas come last.
 //   2. Write: the puts and deletes in order. Nothing can fail any more.
 //   3. Read: the ranges and previous pairs of the answer, each from the history as it was when its operation ran.
 // Applying an entry is phases 1 and 2. Only the member that answers the client reads, while later entries are applied.
@@ -35,7 +36,7 @@ class Txn {
   [[nodiscard]] bool is_done() const { return refusal_ || (branches_.empty() && next_read_ == steps_.size()); }
   [[nodiscard]] std::size_t held_bytes() const { return read_bytes_ + (read_ ? read_->held_bytes() : 0); }
   // Once done: the response of the command's kind. Nested responses carry a revision of their own, nested transactions
-  // none, as in etcd. Errors: key_not_found, lease_not_found, compacted, future_revision, response_too_large.
+  // none, as in etcd. Errors: key_not_found, lease_not_found, compacted, future_revision, response_too_large. Or OverQuota.
   [[nodiscard]] CommandResponse take_response();
   // Reads without a break, for callers that have no reactor.
   [[nodiscard]] CommandResponse read_all(PieceLimits limits);
@@ -59,6 +60,7 @@ class Txn {
   void compare_some(Branch& branch, WorkBudget& budget);
   void add_operation(Branch& branch, const WriteTxn* writer, WorkBudget& budget);
   [[nodiscard]] bool has_deleted(std::string_view key, WorkBudget& budget) const;
+  [[nodiscard]] bool check_quotas_some(const WriteTxn& writer, WorkBudget& budget);
   [[nodiscard]] bool write_some(Step& step, WriteTxn& writer, WorkBudget& budget);
   void begin_read(const Step& step, PieceLimits limits);
   void finish_read(const Step& step);
@@ -78,6 +80,8 @@ class Txn {
   std::optional<ReadView::CompareProgress> comparing_;
   boost::container::small_vector<Step, 2> steps_;
   bool keeps_deleted_key_ = false;  // a put ignores the value or lease of a key that an earlier step deletes
+
+  std::unique_ptr<QuotaCheck> quota_check_;  // stays when it has ended
 
   std::size_t next_write_ = 0;
   std::optional<std::string> delete_cursor_;

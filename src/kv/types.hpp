@@ -145,7 +145,8 @@ using Level = std::uint16_t;
 inline constexpr Level level_leases = 1;
 inline constexpr Level level_users = 1;
 inline constexpr Level level_large_entries = 2;
-inline constexpr Level level_max = level_large_entries;
+inline constexpr Level level_quotas = 3;
+inline constexpr Level level_max = level_quotas;
 
 // Of a key that is written. The index keeps each key in memory, and its size in 21 bits.
 inline constexpr std::size_t key_bytes_max = (2UL << 20) - 1;
@@ -237,14 +238,41 @@ struct ClosePeers {
   bool is_closed = true;
 };
 
-// The answer to ChangeAuth and ClosePeers.
+// A limit on the keys that begin with a prefix. Their history does not count (docs/decisions/0024).
+struct Quota {
+  static constexpr std::uint64_t no_limit = UINT64_MAX;
+  static constexpr std::size_t prefix_bytes_max = 1024;
+  static constexpr std::size_t count_max = 256;
+
+  std::string prefix;  // not empty
+  std::uint64_t keys_max = no_limit;
+  std::uint64_t bytes_max = no_limit;  // of the keys and their values
+  bool is_warn_only = false;
+  bool operator==(const Quota&) const = default;
+};
+// It needs level_quotas.
+struct ChangeQuota {
+  Quota quota;
+  bool is_removal = false;  // then only the prefix counts
+};
+// The answer to a write that a quota has refused. It has had no effect.
+struct OverQuota {
+  enum class Measure : std::uint8_t { keys, bytes };
+  std::string prefix;
+  Measure measure = Measure::keys;
+  std::uint64_t limit = 0;
+  bool operator==(const OverQuota&) const = default;
+};
+
+// The answer to ChangeAuth, ClosePeers and ChangeQuota.
 struct Done {
   Revision header_revision = 0;
 };
 
 // Everything that goes through the log.
-using Command = std::variant<PutRequest, DeleteRangeRequest, TxnRequest, CompactionRequest, RaiseLevel, GrantLease,
-                             MarkLeases, RevokeLease, RenewLeases, CheckpointLeases, ChangeAuth, ClosePeers>;
+using Command =
+    std::variant<PutRequest, DeleteRangeRequest, TxnRequest, CompactionRequest, RaiseLevel, GrantLease, MarkLeases,
+                 RevokeLease, RenewLeases, CheckpointLeases, ChangeAuth, ClosePeers, ChangeQuota>;
 
 // Refusals, each with etcd's gRPC code and exact message (api/errors.hpp holds the table: the strings are API).
 enum class ErrorCode : std::uint8_t {
@@ -277,10 +305,13 @@ enum class ErrorCode : std::uint8_t {
   role_not_granted,
   permission_not_granted,
   auth_too_large,
+  // Of quotas.
+  quota_not_found,
+  too_many_quotas,
 };
 
-using CommandResponse =
-    std::variant<ErrorCode, PutResponse, DeleteRangeResponse, TxnResponse, CompactionResponse, LeaseResponse, Done>;
+using CommandResponse = std::variant<ErrorCode, PutResponse, DeleteRangeResponse, TxnResponse, CompactionResponse,
+                                     LeaseResponse, Done, OverQuota>;
 using RangeResult = std::variant<ErrorCode, RangeResponse>;
 
 }  // namespace whitewater::kv

@@ -7,9 +7,9 @@
 
 namespace whitewater::kv {
 
-WriteTxn::WriteTxn(KeyIndex& index, LeaseTable& leases, RecordOverlay& records, StoreCounters& counters,
-                   Revision current)
-    : index_(index), leases_(leases), records_(records), counters_(counters) {
+WriteTxn::WriteTxn(KeyIndex& index, LeaseTable& leases, QuotaTable& quotas, RecordOverlay& records,
+                   StoreCounters& counters, Revision current)
+    : index_(index), leases_(leases), quotas_(quotas), records_(records), counters_(counters) {
   WW_ASSERT(current < std::numeric_limits<Revision>::max());
   next_ = {current + 1, 0};
 }
@@ -34,6 +34,7 @@ void WriteTxn::put(const PutRequest& request, std::string_view given_value, Work
   const RecordId id = next_id();
   const std::string_view value = request.ignore_value ? previous.value : given_value;
   const LeaseId lease = request.ignore_lease ? previous.lease : request.lease;
+  if (has_quotas()) count_for_quotas(request.key, KeyUsage::of_pair(request.key.size(), value.size()));
   const IndexEntry& entry = index_.put(request.key, id, value.size());
   leases_.attach(entry, lease);
   records_.add(id, encode_record({.tombstone = false,
@@ -49,12 +50,20 @@ void WriteTxn::put(const PutRequest& request, std::string_view given_value, Work
 
 void WriteTxn::remove(const IndexEntry& entry, WorkBudget& budget) {
   const RecordId id = next_id();
+  if (has_quotas()) count_for_quotas(entry.key(), {});
   const bool is_removed = index_.remove(entry.key(), id);
   WW_ASSERT(is_removed);
   leases_.attach(entry, 0);
   records_.add_tombstone(id, entry);
   ++counters_.deletes;
   budget.on_record_written(entry.key().size());
+}
+
+void WriteTxn::count_for_quotas(std::string_view key, KeyUsage after) {
+  QuotaTable::Entry* innermost = quotas_.innermost(key);
+  if (innermost == nullptr) return;
+  after -= usage_of(index_.find(key));
+  quotas_.add_use(innermost, after);
 }
 
 bool WriteTxn::delete_some(std::string& cursor, const KeyRange& range, WorkBudget& budget) {

@@ -3,10 +3,12 @@
 // every check before the first change. Does not evaluate compares or order operations; txn.hpp does.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 
 #include "kv/leases.hpp"
+#include "kv/quota_check.hpp"
 #include "kv/read_view.hpp"
 
 namespace whitewater::kv {
@@ -15,12 +17,21 @@ struct StoreCounters;
 
 class WriteTxn {
  public:
-  WriteTxn(KeyIndex& index, LeaseTable& leases, RecordOverlay& records, StoreCounters& counters, Revision current);
+  WriteTxn(KeyIndex& index, LeaseTable& leases, QuotaTable& quotas, RecordOverlay& records, StoreCounters& counters,
+           Revision current);
 
   [[nodiscard]] bool is_lease_known(LeaseId lease) const { return lease == 0 || leases_.find(lease) != nullptr; }
   // The request ignores the value or the lease of a key that does not exist.
   [[nodiscard]] bool lacks_key_for(const PutRequest& request) const;
-  // The request has passed both checks above. `given_value` stands for its value.
+  [[nodiscard]] bool has_quotas() const { return !quotas_.empty(); }
+  [[nodiscard]] bool is_under_quota(std::string_view key) const {
+    return has_quotas() && quotas_.innermost(key) != nullptr;
+  }
+  // Before the first change.
+  [[nodiscard]] std::unique_ptr<QuotaCheck> begin_quota_check() const {
+    return std::make_unique<QuotaCheck>(quotas_, index_);
+  }
+  // The request has passed the checks above. `given_value` stands for its value.
   void put(const PutRequest& request, std::string_view given_value, WorkBudget& budget);
   // Deletes the keys of the range from `cursor` on. False when the budget was not enough.
   [[nodiscard]] bool delete_some(std::string& cursor, const KeyRange& range, WorkBudget& budget);
@@ -35,9 +46,12 @@ class WriteTxn {
  private:
   [[nodiscard]] RecordId next_id();
   void remove(const IndexEntry& entry, WorkBudget& budget);
+  // Before the key changes to take `after`.
+  void count_for_quotas(std::string_view key, KeyUsage after);
 
   KeyIndex& index_;
   LeaseTable& leases_;
+  QuotaTable& quotas_;
   RecordOverlay& records_;
   StoreCounters& counters_;
   RecordId next_;

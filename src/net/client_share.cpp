@@ -1,6 +1,8 @@
 #include "net/client_share.hpp"
 
 #include <algorithm>
+#include <atomic>
+#include <vector>
 
 #include "base/assert.hpp"
 
@@ -8,22 +10,30 @@ namespace whitewater::net {
 namespace {
 
 constexpr std::size_t newcomer_bytes = 128UL << 10;  // a connection with TLS and a few streams
+constexpr std::size_t modest_connections_max = 64;
 
 std::string client_name(const Origin* origin) {
   if (origin == nullptr || origin->address.empty()) return "a local process";
   return origin->common_name.empty() ? origin->address : origin->address + " (" + origin->common_name + ")";
 }
 
+// No address begins with a blank.
+std::string group_key(const Origin* origin) {
+  if (origin == nullptr) return {};
+  return origin->common_name.empty() ? origin->address : " " + origin->common_name;
+}
+
 }  // namespace
 
 struct ClientShare::Connection {
-  Connection(ClientShare& in, std::shared_ptr<const Origin> of, Addresses::iterator at)
-      : share(in), origin(std::move(of)), address(at) {}
+  Connection(ClientShare& in, std::shared_ptr<const Origin> of, Groups::iterator at)
+      : share(in), origin(std::move(of)), group(at) {}
   ~Connection() {
     WW_ASSERT(bytes == 0);
     WW_ASSERT(call_bytes == 0);
     const std::scoped_lock lock(share.mutex_);
-    if (--address->second.connections == 0) share.addresses_.erase(address);
+    --group->second.connections;
+    if (group->second.connections == 0) share.groups_.erase(group);
     // Another thread may have made a new one for the same origin meanwhile.
     const auto listed = share.connections_.find(origin.get());
     if (listed != share.connections_.end() && listed->second.expired()) share.connections_.erase(listed);
@@ -33,44 +43,73 @@ struct ClientShare::Connection {
 
   ClientShare& share;
   const std::shared_ptr<const Origin> origin;
-  const Addresses::iterator address;
+  const Groups::iterator group;
   base::SharedCount bytes;
   base::SharedCount call_bytes;
+  std::atomic<bool> is_dismissed = false;
 };
 
 ClientShare::~ClientShare() {
-  WW_ASSERT_MSG(held_bytes_ == 0, "every part gives its bytes back");
-  WW_ASSERT(addresses_.empty());
+  WW_ASSERT_MSG(held_bytes() == 0, "every part gives its bytes back");
+  WW_ASSERT(groups_.empty());
 }
 
 bool ClientShare::admits(const Connection& connection, Use use, std::size_t more_bytes) const {
-  const std::size_t total_bytes = held_bytes_ + more_bytes;
-  if (total_bytes <= bytes_max_ / 4 * 3) return true;
+  const std::size_t total_bytes = held_bytes() + more_bytes;
+  if (is_below(total_bytes, 3, 4)) return true;
+  const std::size_t bound = bytes_max();
   if (connection.origin && connection.origin->is_member) return true;
-  const std::size_t modest_bytes = bytes_max_ / 64;
+  const std::size_t modest_bytes = bound / 64;
   if (use == Use::call) {
-    return connection.call_bytes == 0 ||
-           (total_bytes <= bytes_max_ && connection.call_bytes + more_bytes <= modest_bytes);
+    return connection.call_bytes == 0 || (total_bytes <= bound && connection.call_bytes + more_bytes <= modest_bytes);
   }
   if (connection.bytes + more_bytes > modest_bytes) return false;
-  if (total_bytes <= bytes_max_ / 8 * 7) return true;
-  return total_bytes <= bytes_max_ / 16 * 15 && connection.address->second.bytes + more_bytes <= bytes_max_ / 8;
+  if (total_bytes <= bound / 8 * 7) return true;
+  return total_bytes <= bound / 16 * 15 && connection.group->second.bytes + more_bytes <= bound / 8;
 }
 
-bool ClientShare::is_exhausted() const { return held_bytes_ + newcomer_bytes > bytes_max_ / 16 * 15; }
+bool ClientShare::is_exhausted() const { return held_bytes() + newcomer_bytes > bytes_max() / 16 * 15; }
 
 std::string ClientShare::describe_largest() const {
   const std::scoped_lock lock(mutex_);
   const auto largest =
-      std::ranges::max_element(addresses_, {}, [](const auto& one) -> std::size_t { return one.second.bytes; });
-  if (largest == addresses_.end()) return {};
-  const Address& address = largest->second;
+      std::ranges::max_element(groups_, {}, [](const auto& one) -> std::size_t { return one.second.bytes; });
+  if (largest == groups_.end()) return {};
+  const Group& group = largest->second;
   const auto size = [&](Use use) {
-    return std::to_string(address.bytes_by_use[static_cast<std::size_t>(use)] >> 10) + " KiB";
+    return std::to_string(group.bytes_by_use[static_cast<std::size_t>(use)] >> 10) + " KiB";
   };
-  return address.name + ", with " + std::to_string(address.connections) + " connections (" + size(Use::connection) +
+  return group.name + ", with " + std::to_string(group.connections) + " connections (" + size(Use::connection) +
          "), calls (" + size(Use::call) + "), streams (" + size(Use::stream) + ") and watches (" + size(Use::watches) +
          ")";
+}
+
+std::size_t ClientShare::dismiss_overdraft(base::Instant now) {
+  std::size_t overdraft_bytes = account_.overdraft_bytes();
+  if (overdraft_bytes == 0) return 0;
+  // Their sizes change meanwhile. And the last owner of a connection takes the lock.
+  std::vector<std::pair<std::size_t, std::shared_ptr<Connection>>> open;
+  {
+    const std::scoped_lock lock(mutex_);
+    for (const auto& [origin, known] : connections_) {
+      if (auto connection = known.lock()) open.emplace_back(std::size_t{connection->bytes}, connection);
+    }
+  }
+  std::ranges::sort(open, std::greater(), [](const auto& one) { return one.first; });
+  std::size_t count = 0;
+  for (const auto& [bytes, connection] : open) {
+    if (overdraft_bytes == 0) break;
+    overdraft_bytes -= std::min(overdraft_bytes, bytes);
+    if (!connection->is_dismissed.exchange(true)) on_evicted(connection->origin.get(), now);
+    ++count;
+  }
+  return count;
+}
+
+bool ClientShare::Part::is_dismissed() const { return connection_ && connection_->is_dismissed; }
+
+bool ClientShare::Part::is_one_of_many() const {
+  return connection_ && connection_->group->second.connections > modest_connections_max;
 }
 
 void ClientShare::on_evicted(const Origin* origin, base::Instant now) {
@@ -87,10 +126,10 @@ std::shared_ptr<ClientShare::Connection> ClientShare::connection_of(const std::s
   const std::scoped_lock lock(mutex_);
   std::weak_ptr<Connection>& known = connections_[origin.get()];
   if (auto open = known.lock()) return open;
-  const auto address = addresses_.try_emplace(origin ? origin->address : std::string()).first;
-  address->second.name = client_name(origin.get());
-  ++address->second.connections;
-  auto made = std::make_shared<Connection>(*this, origin, address);
+  const auto group = groups_.try_emplace(group_key(origin.get())).first;
+  group->second.name = client_name(origin.get());
+  ++group->second.connections;
+  auto made = std::make_shared<Connection>(*this, origin, group);
   known = made;
   return made;
 }
@@ -108,12 +147,12 @@ void ClientShare::Part::hold(std::size_t bytes) {
   if (!connection_ || bytes == bytes_) return;
   const std::size_t more_bytes = bytes - bytes_;  // wraps around when the part shrinks, and so do the sums
   bytes_ = bytes;
-  connection_->share.held_bytes_ += more_bytes;
+  connection_->share.account_.held_bytes += more_bytes;
   connection_->bytes += more_bytes;
   if (use_ == Use::call) connection_->call_bytes += more_bytes;
-  Address& address = connection_->address->second;
-  address.bytes += more_bytes;
-  address.bytes_by_use[static_cast<std::size_t>(use_)] += more_bytes;
+  Group& group = connection_->group->second;
+  group.bytes += more_bytes;
+  group.bytes_by_use[static_cast<std::size_t>(use_)] += more_bytes;
 }
 
 bool ClientShare::Part::change_use(Use use) {

@@ -1,10 +1,11 @@
-// ClientShare: the memory of connections, streams and watches, under one bound and counted by client. These last as long
-// as their client likes, so the end of the share is kept for clients that hold little. Any thread, but each
-// Part on one at a time. A call takes no lock: only the first and the last part of a connection do.
+// ClientShare: the memory of connections, streams and watches, counted by client, under one bound that follows the
+// MemoryPool. These last as long as their client likes, so the end of the share is kept for clients that hold little. Any
+// thread, but each Part on one at a time. A call takes no lock: only the first and the last part of a connection do.
 //
 //   up to 3/4     anybody grows
+//   from 13/16    a client with many connections loses idle ones; one with many streams gets no more (service::ClientMeter)
 //   up to 7/8     a connection that holds at most 1/64 of the share
-//   up to 15/16   the same, if all connections of its address hold at most 1/8
+//   up to 15/16   the same, if all connections of its certificate, else of its address, hold at most 1/8
 //   the rest      calls with one answer, up to 1/64 for each connection; one such call is always taken
 #pragma once
 
@@ -19,6 +20,7 @@
 
 #include "base/shared_count.hpp"
 #include "base/time.hpp"
+#include "net/memory_pool.hpp"
 #include "net/origin.hpp"
 
 namespace whitewater::net {
@@ -30,7 +32,9 @@ class ClientShare {
  public:
   enum class Use : std::uint8_t { connection, call, stream, watches };
 
-  explicit ClientShare(std::size_t bytes_max) : bytes_max_(bytes_max) {}
+  explicit ClientShare(std::size_t bytes_max) : account_({bytes_max}, nullptr) {}
+  // `pool` outlives it.
+  ClientShare(ShareTerms terms, MemoryPool& pool) : account_(terms, &pool) {}
   ~ClientShare();
   ClientShare(const ClientShare&) = delete;
   ClientShare& operator=(const ClientShare&) = delete;
@@ -52,6 +56,10 @@ class ClientShare {
     void hold(std::size_t bytes);
     // Counts the same bytes under another use. False when they would have been refused there.
     [[nodiscard]] bool change_use(Use use);
+    // Its connection is to be closed; see dismiss_overdraft().
+    [[nodiscard]] bool is_dismissed() const;
+    // Its certificate, else its address, has many connections.
+    [[nodiscard]] bool is_one_of_many() const;
 
    private:
     std::shared_ptr<Connection> connection_;  // null: nothing is counted
@@ -59,14 +67,18 @@ class ClientShare {
     Use use_;
   };
 
-  [[nodiscard]] std::size_t held_bytes() const { return held_bytes_; }
+  [[nodiscard]] std::size_t held_bytes() const { return account_.held_bytes; }
+  // As of now.
+  [[nodiscard]] std::size_t bytes_max() const { return account_.bytes_max(); }
   // Large clients are refused, or will be soon.
-  [[nodiscard]] bool is_crowded() const { return held_bytes_ > bytes_max_ / 3 * 2; }
-  // Connections may use larger buffers than they need.
-  [[nodiscard]] bool has_spare_room() const { return held_bytes_ < bytes_max_ / 16 * 13; }
+  [[nodiscard]] bool is_crowded() const { return !is_below(held_bytes(), 2, 3); }
+  // Connections may use larger buffers than they need, and stay open without use.
+  [[nodiscard]] bool has_spare_room() const { return is_below(held_bytes(), 13, 16); }
+  // When the index has taken back memory that connections hold: marks the largest ones, until the others fit. Returns how many.
+  std::size_t dismiss_overdraft(base::Instant now);
   // Not even a client from a new address is sure to get a connection.
   [[nodiscard]] bool is_exhausted() const;
-  // The address that holds most, and what for; empty when there is no client.
+  // The certificate or address that holds most, and what for; empty when there is no client.
   [[nodiscard]] std::string describe_largest() const;
 
   // Calls that were ended because their client took nothing while others needed the memory.
@@ -79,21 +91,25 @@ class ClientShare {
   [[nodiscard]] Evictions evictions() const;
 
  private:
-  struct Address {
+  // The connections of one certificate, or those without one from one address.
+  struct Group {
     std::string name;  // of its newest connection
-    std::size_t connections = 0;
+    base::SharedCount connections;
     base::SharedCount bytes;
     std::array<base::SharedCount, 4> bytes_by_use{};
   };
-  using Addresses = std::map<std::string, Address>;
+  using Groups = std::map<std::string, Group>;
 
   [[nodiscard]] std::shared_ptr<Connection> connection_of(const std::shared_ptr<const Origin>& origin);
   [[nodiscard]] bool admits(const Connection& connection, Use use, std::size_t more_bytes) const;
 
-  std::size_t bytes_max_;
-  base::SharedCount held_bytes_;
+  [[nodiscard]] bool is_below(std::size_t bytes, std::size_t parts, std::size_t of) const {
+    return bytes <= account_.guaranteed_bytes() / of * parts || bytes <= bytes_max() / of * parts;
+  }
+
+  MemoryPool::Account account_;
   mutable std::mutex mutex_;  // for what follows, but for the counts of bytes
-  Addresses addresses_;
+  Groups groups_;
   std::unordered_map<const Origin*, std::weak_ptr<Connection>> connections_;
   Evictions evictions_;
 };

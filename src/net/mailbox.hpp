@@ -1,6 +1,6 @@
 // Mailbox: takes work from one reactor's thread to another's, in order. What is sent while the sender is busy crosses as one batch,
-// for one lock and at most one wake-up. It has no bound: each message belongs to a call or a connection, and those are
-// bounded. Shared with the handlers that it has posted.
+// for one lock and at most one wake-up. It has no bound: its users count what they send.
+// Shared with the handlers that it has posted.
 #pragma once
 
 #include <memory>

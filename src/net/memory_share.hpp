@@ -1,6 +1,6 @@
-// MemoryShare: bytes that many requests hold together, under one bound. Each request counts its own in a Part, which
-// gives them back when it ends. It counts, and allocates nothing. Any thread, but each Part on one at a time. Threads that
-// grow at the same moment may pass the bound by one part each.
+// MemoryShare: bytes that many requests hold together, under one bound that follows the MemoryPool. Each request counts its
+// own in a Part, which gives them back when it ends. It counts, and allocates nothing. Any thread, but each Part on one at a
+// time. Threads that grow at the same moment may pass the bound by one part each.
 #pragma once
 
 #include <boost/intrusive/list.hpp>
@@ -10,6 +10,7 @@
 
 #include "base/assert.hpp"
 #include "base/shared_count.hpp"
+#include "net/memory_pool.hpp"
 
 namespace whitewater::net {
 
@@ -22,16 +23,20 @@ class MemoryShare {
   // out.
   static constexpr std::size_t small_bytes_max = 16UL << 10;
 
-  explicit MemoryShare(std::size_t bytes_max = std::numeric_limits<std::size_t>::max() / 2) : bytes_max_(bytes_max) {}
-  ~MemoryShare() { WW_ASSERT_MSG(held_bytes_ == 0, "every part gives its bytes back"); }
+  explicit MemoryShare(std::size_t bytes_max = std::numeric_limits<std::size_t>::max() / 2)
+      : account_({bytes_max}, nullptr) {}
+  // `pool` outlives it.
+  MemoryShare(ShareTerms terms, MemoryPool& pool) : account_(terms, &pool) {}
+  ~MemoryShare() { WW_ASSERT_MSG(held_bytes() == 0, "every part gives its bytes back"); }
   MemoryShare(const MemoryShare&) = delete;
   MemoryShare& operator=(const MemoryShare&) = delete;
 
-  [[nodiscard]] std::size_t bytes_max() const { return bytes_max_; }
-  [[nodiscard]] std::size_t held_bytes() const { return held_bytes_; }
-  [[nodiscard]] bool is_full() const { return held_bytes_ >= bytes_max_; }
+  // As of now.
+  [[nodiscard]] std::size_t bytes_max() const { return account_.bytes_max(); }
+  [[nodiscard]] std::size_t held_bytes() const { return account_.held_bytes; }
+  [[nodiscard]] bool is_full() const { return held_bytes() >= bytes_max(); }
   // It is full, or has refused a part and has had no room for it since: clients that stand still must give way.
-  [[nodiscard]] bool is_tight() const { return is_full() || held_bytes_ + refused_bytes_ > bytes_max_; }
+  [[nodiscard]] bool is_tight() const { return is_full() || held_bytes() + refused_bytes_ > bytes_max(); }
   // Not even a small part is sure to fit.
   [[nodiscard]] bool is_exhausted() const { return !has_room(0, small_bytes_max); }
 
@@ -46,7 +51,7 @@ class MemoryShare {
     // Sets the bytes that this part holds. False when it would grow beyond the bound; then nothing changes.
     [[nodiscard]] bool try_hold(std::size_t bytes) {
       if (bytes > bytes_ && !share_.has_room(bytes_, bytes)) {
-        if (bytes <= share_.bytes_max_) share_.refused_bytes_ = bytes;
+        if (bytes <= share_.bytes_max()) share_.refused_bytes_ = bytes;
         return false;
       }
       hold(bytes);
@@ -56,7 +61,7 @@ class MemoryShare {
     void hold(std::size_t bytes) {
       if (bytes == bytes_) return;
       if (share_.refused_bytes_ != 0 && !share_.is_tight()) share_.refused_bytes_ = 0;
-      share_.held_bytes_ += bytes - bytes_;
+      share_.account_.held_bytes += bytes - bytes_;
       share_.small_bytes_ += if_small(bytes) - if_small(bytes_);
       bytes_ = bytes;
     }
@@ -88,14 +93,16 @@ class MemoryShare {
   static std::size_t if_small(std::size_t bytes) { return bytes <= small_bytes_max ? bytes : 0; }
   [[nodiscard]] bool has_room(std::size_t from_bytes, std::size_t to_bytes) const {
     const std::size_t more_bytes = to_bytes - from_bytes;
-    if (to_bytes > small_bytes_max) return held_bytes_ + more_bytes <= bytes_max_;
+    const std::size_t total_bytes = held_bytes() + more_bytes;
+    if (total_bytes <= account_.guaranteed_bytes()) return true;
+    const std::size_t bound = bytes_max();
+    if (to_bytes > small_bytes_max) return total_bytes <= bound;
     // Small parts keep their eighth when large ones hold more than the bound.
-    return held_bytes_ + more_bytes <= bytes_max_ + bytes_max_ / 8 || small_bytes_ + more_bytes <= bytes_max_ / 8;
+    return total_bytes <= bound + bound / 8 || small_bytes_ + more_bytes <= bound / 8;
   }
 
-  std::size_t bytes_max_;
-  base::SharedCount held_bytes_;
-  base::SharedCount small_bytes_;  // of them, in small parts
+  MemoryPool::Account account_;
+  base::SharedCount small_bytes_;  // held in small parts
   base::SharedCount refused_bytes_;
   boost::intrusive::list<QueuedPart, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>>
       growing_;

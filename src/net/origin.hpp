@@ -1,9 +1,19 @@
-// Origin: what a connection has proved about its other end. A value, shared by the connection's requests.
+// Origin: what a connection has proved about its other end. Shared by the connection's requests.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
+#include "base/shared_count.hpp"
+
 namespace whitewater::net {
+
+// Of one connection since it was opened. Its thread counts, and the replica's thread reads.
+struct Traffic {
+  base::SharedCount received_bytes;
+  base::SharedCount sent_bytes;
+  base::SharedCount refusals;  // of calls, for want of room
+};
 
 struct Origin {
   std::string address{};      // IP address
@@ -12,6 +22,8 @@ struct Origin {
   bool has_certificate = false;  // a verified one, of a client or of a member
   bool is_member = false;        // holds the members' secret, or a member's certificate
   bool is_grpc_only = false;     // it came to an address that serves no pages and no JSON
+  std::uint16_t port = 0;
+  mutable Traffic traffic{};
 };
 
 }  // namespace whitewater::net

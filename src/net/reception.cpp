@@ -19,8 +19,8 @@ constexpr base::Duration tls_line_interval = base::seconds(60);  // of one cause
 // What an idle connection takes beside the buffers that its handler counts.
 std::size_t connection_bytes(Protocol protocol, bool is_encrypted) {
   constexpr std::size_t http1_bytes = 6UL << 10;
-  constexpr std::size_t http2_bytes = 36UL << 10;
-  constexpr std::size_t tls_bytes = 24UL << 10;
+  constexpr std::size_t http2_bytes = 22UL << 10;
+  constexpr std::size_t tls_bytes = 22UL << 10;
   return (protocol == Protocol::http2 ? http2_bytes : http1_bytes) + (is_encrypted ? tls_bytes : 0);
 }
 

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 
 #include <array>
+#include <optional>
 
 #include "net/timeout.hpp"
 
@@ -20,6 +21,14 @@ constexpr std::size_t discard_buffer_bytes = 4096;
 // A failure is ignored: without the option the connection works, only its loss is noticed later.
 void set_option(TcpSocket& socket, int level, int name, int value) {
   (void)::setsockopt(socket.native_handle(), level, name, &value, sizeof value);
+}
+
+// Nothing for a Unix socket.
+std::optional<Endpoint> remote_endpoint_of(const TcpSocket& socket) {
+  Endpoint remote;
+  auto size = static_cast<socklen_t>(remote.capacity());
+  const bool is_known = ::getpeername(socket.native_handle(), remote.data(), &size) == 0;
+  return is_known && remote.data()->sa_family != AF_UNIX ? std::optional(remote) : std::nullopt;
 }
 
 }  // namespace
@@ -40,12 +49,11 @@ void set_stream_options(TcpSocket& socket, base::Duration user_timeout) {
 }
 
 std::string remote_address(const TcpSocket& socket) {
-  Endpoint remote;
-  auto size = static_cast<socklen_t>(remote.capacity());
-  if (::getpeername(socket.native_handle(), remote.data(), &size) != 0 || remote.data()->sa_family == AF_UNIX)
-    return {};
-  return in_own_form(remote.address()).to_string();
+  const auto remote = remote_endpoint_of(socket);
+  return remote ? in_own_form(remote->address()).to_string() : std::string();
 }
+
+std::uint16_t remote_port(const TcpSocket& socket) { return remote_endpoint_of(socket).value_or(Endpoint()).port(); }
 
 void ignore_new_connections(TcpAcceptor& acceptor) {
   constexpr std::uint32_t flags_offset = 13;  // in the TCP header, where a TCP socket's filter begins to read

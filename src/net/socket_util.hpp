@@ -18,6 +18,7 @@ void set_stream_options(TcpSocket& socket, base::Duration user_timeout = base::s
 // The address that the other side connected from, IPv4 in its own form also where the port takes both families; empty
 // when the connection is gone.
 [[nodiscard]] std::string remote_address(const TcpSocket& socket);
+[[nodiscard]] std::uint16_t remote_port(const TcpSocket& socket);
 
 // Ends whatever waits on the socket: pending reads see the end, pending writes an error. The socket stays open, so that
 // its number cannot be reused under an operation that has not completed yet; its owner closes it.

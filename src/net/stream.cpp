@@ -38,6 +38,7 @@ Awaitable<base::Result<void>> Stream::shake_hands() {
     if (error) co_return error;
     tls.on_input(size);
   }
+  tls.free_buffers();
   connection_->open.connection = tls.native();
   connection_->open.end = [socket = &socket()] { abort_connection(*socket); };
   connections_of(tls.context()).push_back(connection_->open);
@@ -48,7 +49,8 @@ void Stream::note_origin(bool is_member, bool is_grpc_only) {
   Origin origin{.address = remote_address(socket()),
                 .is_encrypted = is_encrypted(),
                 .is_member = is_member,
-                .is_grpc_only = is_grpc_only};
+                .is_grpc_only = is_grpc_only,
+                .port = remote_port(socket())};
   const X509* certificate = is_encrypted() ? SSL_get0_peer_certificate(connection_->tls->native()) : nullptr;
   origin.has_certificate = certificate != nullptr;
   if (certificate != nullptr && !is_member) origin.common_name = common_name_of(certificate);

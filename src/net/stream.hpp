@@ -44,6 +44,10 @@ class Stream {
   void note_origin(bool is_member, bool is_grpc_only = false);
   // Null before note_origin().
   [[nodiscard]] const std::shared_ptr<const Origin>& origin() const { return connection_->origin; }
+  // Adds to the origin's traffic, if there is an origin.
+  void count(base::SharedCount Traffic::* what, std::size_t more = 1) const {
+    if (origin()) origin()->traffic.*what += more;
+  }
   // What was wrong with the client's certificate; empty: nothing, or it showed none.
   [[nodiscard]] std::string certificate_problem() const;
   // Says that no more comes, so that the client does not take the end for a cut. A plain connection needs no such word.

@@ -91,7 +91,17 @@ asio::const_buffer TlsEngine::take_output(error_code& error) {
 }
 
 void TlsEngine::trim() {
-  if (output_.capacity() <= tls_kept_bytes_max || BIO_ctrl_pending(SSL_get_wbio(ssl_.get())) > 0) return;
+  if (output_.capacity() > tls_kept_bytes_max) free_output();
+}
+
+void TlsEngine::free_buffers() {
+  free_output();
+  std::string(tls_input_bytes_min, '\0').swap(input_);
+  if (BIO_ctrl_pending(SSL_get_rbio(ssl_.get())) == 0) SSL_set0_rbio(ssl_.get(), BIO_new(BIO_s_mem()));
+}
+
+void TlsEngine::free_output() {
+  if (BIO_ctrl_pending(SSL_get_wbio(ssl_.get())) > 0) return;
   unsealed_.shrink_to_fit();
   std::string().swap(output_);
   SSL_set0_wbio(ssl_.get(), BIO_new(BIO_s_mem()));

@@ -38,6 +38,8 @@ class TlsEngine {
 
   // Frees the buffers that a burst has grown. Not while a write is under way.
   void trim();
+  // The same for all that are empty, also those of the handshake. Not while a read is under way either.
+  void free_buffers();
   // Whether the buffer for input may become larger.
   void set_may_grow(bool may_grow) { may_grow_ = may_grow; }
   [[nodiscard]] std::size_t buffer_bytes() const;
@@ -49,6 +51,7 @@ class TlsEngine {
  private:
   // Nothing when the call only lacks input.
   [[nodiscard]] error_code error_of(int result);
+  void free_output();
 
   SharedContext context_;
   std::unique_ptr<SSL, void (*)(SSL*)> ssl_;

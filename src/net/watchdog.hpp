@@ -48,6 +48,7 @@ class Deadline : public Watchdog::Hook {
   // that is tight, the limit is stall_limit.
   void arm(base::Duration limit, const MemoryShare* held_in = nullptr);
   void disarm();
+  [[nodiscard]] base::Instant armed_at() const { return armed_at_; }
   [[nodiscard]] bool has_expired() const { return has_expired_; }
   [[nodiscard]] bool has_expired_early() const { return has_expired_ && is_early_; }
 

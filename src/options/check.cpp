@@ -467,6 +467,11 @@ void derive_defaults(const OptionInputs& inputs, LoadedOptions& loaded) {
     options.proposal_queue_bytes = proposals_bytes;
     mark_derived(loaded, "proposal_queue_bytes");
   }
+  const std::uint64_t connections = fitting_connections(options.memory_bytes, inputs.open_files);
+  if (connections > options.max_connections && !is_given(loaded, "max_connections")) {
+    options.max_connections = connections;
+    mark_derived(loaded, "max_connections");
+  }
   if (options.log_format == LogFormatChoice::automatic) {
     options.log_format = inputs.stderr_is_terminal ? LogFormatChoice::text : LogFormatChoice::json;
     mark_derived(loaded, "log_format");

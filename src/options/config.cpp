@@ -74,6 +74,7 @@ OptionInputs gather_option_inputs(std::vector<std::string> arguments) {
   if (::gethostname(host.data(), host.size() - 1) == 0) inputs.host_name = host.data();
   inputs.memory_bytes = find_memory_limit();
   inputs.cores = find_cores();
+  inputs.open_files = find_open_files();
   inputs.stderr_is_terminal = ::isatty(STDERR_FILENO) == 1;
   return inputs;
 }

@@ -1,6 +1,7 @@
 #include "options/limits.hpp"
 
 #include <sched.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -77,6 +78,11 @@ std::uint64_t find_memory_limit(const std::string& root) {
     }
   }
   return std::max(limit / mib, std::uint64_t{1}) * mib;
+}
+
+std::uint64_t find_open_files() {
+  rlimit limit{};
+  return ::getrlimit(RLIMIT_NOFILE, &limit) == 0 ? std::min<std::uint64_t>(limit.rlim_max, 1'048'576) : 0;
 }
 
 std::uint64_t find_cores(const std::string& root) {

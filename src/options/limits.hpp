@@ -11,5 +11,7 @@ namespace whitewater::options {
 [[nodiscard]] std::uint64_t find_memory_limit(const std::string& root = "/");
 // The cores that it may run on, or those that its quota of CPU time fills when they are fewer. At least one.
 [[nodiscard]] std::uint64_t find_cores(const std::string& root = "/");
+// The hard limit, as far as a member raises its own to it.
+[[nodiscard]] std::uint64_t find_open_files();
 
 }  // namespace whitewater::options

@@ -6,10 +6,6 @@ namespace whitewater::options {
 namespace {
 
 constexpr std::uint64_t mib = 1UL << 20;
-// The largest answer on a machine with enough memory.
-constexpr std::size_t answer_pairs_bytes_max = 64 * mib;
-// The 16 MiB that a transaction may read, and room for other answers beside it.
-constexpr std::size_t answers_bytes_min = 20 * mib;
 constexpr std::uint64_t plenty_bytes = 8192 * mib;
 
 }  // namespace
@@ -20,14 +16,17 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
     return std::min(memory / divisor, bytes_max);
   };
   MemoryBudget budget;
-  budget.bodies_bytes = part(16, 256 * mib);
   budget.recent_changes_bytes = part(64, 32 * mib);
   budget.events_bytes = memory / 64;
-  budget.answers_bytes = std::max(memory / 8, answers_bytes_min);
-  budget.answer_pairs_bytes = std::min(memory / 32 * 3, answer_pairs_bytes_max);
+  budget.watch_response_bytes = std::min(memory / 32 * 3, 64 * mib);
+  // Requests and answers come in floods, and are copied on their way. So they may borrow less than connections.
+  budget.bodies = {.guaranteed_bytes = part(32, 256 * mib), .pool_eighths = 4, .bytes_max = 1024 * mib};
+  budget.answers = {.guaranteed_bytes = memory / 16, .pool_eighths = 4};
+  budget.connections = {.guaranteed_bytes = memory / 16, .pool_eighths = 7};
   const std::uint64_t clients_bytes = memory / 8 * 3;
-  budget.connections_bytes =
-      clients_bytes - budget.bodies_bytes - budget.recent_changes_bytes - budget.events_bytes - budget.answers_bytes;
+  budget.pool_bytes_min = clients_bytes - budget.recent_changes_bytes - budget.events_bytes -
+                          budget.bodies.guaranteed_bytes - budget.answers.guaranteed_bytes -
+                          budget.connections.guaranteed_bytes;
   budget.proposals_bytes = part(32, 64 * mib);
   budget.uncommitted_bytes = part(16, 64 * mib);
   budget.entry_cache_bytes = part(32, 64 * mib);
@@ -52,14 +51,21 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
 
 std::string describe(const MemoryBudget& budget) {
   const auto size = [](std::size_t bytes) { return std::to_string(bytes / mib) + "MiB"; };
-  return "request bodies " + size(budget.bodies_bytes) + ", answers " + size(budget.answers_bytes) +
-         " (one: " + size(budget.answer_pairs_bytes) + " of pairs), changes for watches " +
-         size(budget.recent_changes_bytes) + " + " + size(budget.events_bytes) + ", connections " +
-         size(budget.connections_bytes) + ", waiting writes " + size(budget.proposals_bytes) + ", uncommitted log " +
-         size(budget.uncommitted_bytes) + ", log cache " + size(budget.entry_cache_bytes) + ", store " +
-         size(budget.overlay_bytes) + " + " + std::to_string(budget.write_buffers) + " x " +
-         size(budget.write_buffer_bytes) + ", cache " + size(budget.block_cache_bytes + budget.record_cache_bytes) +
-         ", index " + size(budget.index_bytes) + ", reserve " + size(budget.reserve_bytes);
+  return "request bodies " + size(budget.bodies.guaranteed_bytes) + ", answers " +
+         size(budget.answers.guaranteed_bytes) + ", connections " + size(budget.connections.guaranteed_bytes) +
+         ", a pool for these of " + size(budget.pool_bytes_min) + " to " + size(budget.pool_bytes(0)) +
+         ", changes for watches " + size(budget.recent_changes_bytes) + " + " + size(budget.events_bytes) +
+         ", waiting writes " + size(budget.proposals_bytes) + ", uncommitted log " + size(budget.uncommitted_bytes) +
+         ", log cache " + size(budget.entry_cache_bytes) + ", store " + size(budget.overlay_bytes) + " + " +
+         std::to_string(budget.write_buffers) + " x " + size(budget.write_buffer_bytes) + ", cache " +
+         size(budget.block_cache_bytes + budget.record_cache_bytes) + ", index " + size(budget.index_bytes) +
+         ", reserve " + size(budget.reserve_bytes);
+}
+
+std::uint64_t fitting_connections(std::uint64_t memory_bytes, std::uint64_t open_files) {
+  constexpr std::uint64_t connection_bytes = 16UL << 10;
+  const MemoryBudget budget = share_memory(memory_bytes);
+  return std::min(budget.connections.limit(budget.pool_bytes(0)) / connection_bytes, open_files / 2);
 }
 
 std::uint64_t default_network_threads(std::uint64_t cores, std::uint64_t memory_bytes) {

@@ -1,13 +1,15 @@
 // How a member divides the memory that it may use: what clients, the log, the store and the index of the keys may
-// each hold at most. The shares and a reserve for the process add up to the memory.
+// each hold. The shares, the pool from which the clients borrow, and a reserve for the process add up to the memory.
 // Pure. Called once, at the start; any thread.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
 
 #include "base/time.hpp"
+#include "net/memory_pool.hpp"
 
 namespace whitewater::options {
 
@@ -15,12 +17,13 @@ namespace whitewater::options {
 inline constexpr std::uint64_t memory_bytes_min = 128UL << 20;
 
 struct MemoryBudget {
-  std::size_t bodies_bytes = 0;          // requests that are being received or handled
-  std::size_t answers_bytes = 0;         // answers that are being made or sent
-  std::size_t answer_pairs_bytes = 0;    // the largest answer to a range: its pairs, as they are in memory
+  net::ShareTerms bodies;                // requests that are being received or handled
+  net::ShareTerms answers;               // answers that are being made or sent
+  net::ShareTerms connections;           // clients' connections, streams and watches
+  std::size_t pool_bytes_min = 0;        // for these three, while the index is full
+  std::size_t watch_response_bytes = 0;  // with previous values; a longer one comes in fragments
   std::size_t recent_changes_bytes = 0;  // of the store, for all watches together
   std::size_t events_bytes = 0;          // older changes and previous values on their way to watchers
-  std::size_t connections_bytes = 0;     // clients' connections, streams and watches
   std::size_t proposals_bytes = 0;       // own clients' writes that wait for commit
   std::size_t uncommitted_bytes = 0;     // of the log; on a follower, what its disk does not hold yet
   std::size_t entry_cache_bytes = 0;     // of the log, for followers
@@ -32,13 +35,21 @@ struct MemoryBudget {
   std::size_t reserve_bytes = 0;       // the process itself, and what the allocator keeps
   std::size_t index_bytes = 0;         // of the keys: all that is left
   base::Duration free_memory_time{0};  // until the allocator has given free memory back to the system
+
+  // The index lends most of what it does not use. The rest lets it grow until the clients have given memory back.
+  [[nodiscard]] std::size_t pool_bytes(std::size_t index_used_bytes) const {
+    return pool_bytes_min + (index_bytes - std::min(index_used_bytes, index_bytes)) / 4 * 3;
+  }
 };
 
-// Every share is a part of `memory_bytes`. From 4 GiB on only answers, events, connections, the reserve and the index
+// Every share is a part of `memory_bytes`. From 4 GiB on only the clients' shares, the reserve and the index
 // grow, because a busy member cannot use more of the others. 0: not known, treated as plenty.
 [[nodiscard]] MemoryBudget share_memory(std::uint64_t memory_bytes);
-// "request bodies 32MiB, answers 64MiB, ...": for the log.
+// "request bodies 8MiB, answers 16MiB, ...": for the log.
 [[nodiscard]] std::string describe(const MemoryBudget& budget);
+
+// As many as the memory holds, and half of the files that may be open. 0: that number is not known.
+[[nodiscard]] std::uint64_t fitting_connections(std::uint64_t memory_bytes, std::uint64_t open_files);
 
 // Half of the cores, because the replica's thread, the store's threads and the kernel need the others. None up to two cores.
 [[nodiscard]] std::uint64_t default_network_threads(std::uint64_t cores, std::uint64_t memory_bytes);

@@ -228,6 +228,7 @@ struct OptionInputs {
   std::uint64_t memory_bytes = 0;  // that this process may use; 0: not known
   std::uint64_t cores = 0;         // that this process may keep busy; 0: not known
   bool stderr_is_terminal = false;
+  std::uint64_t open_files = 0;  // that this process may have at most; 0: not known
 };
 
 struct LoadedOptions {

@@ -189,7 +189,7 @@ void fields(auto& io, Is<Entries> auto& answer) {
   for (auto& entry : answer.entries) {
     io.number(entry.index.value);
     io.number(entry.term.value);
-    io.small(entry.type, core::EntryType::noop, core::EntryType::level_command);
+    io.small(entry.type, core::EntryType::noop, core::entry_type_max);
     io.number(entry.request.node.value);
     io.number(entry.request.sequence);
     io.payload(entry.payload);

@@ -5,6 +5,7 @@
 #include "kv/auth_table.hpp"
 #include "kv/command_codec.hpp"
 #include "kv/leases.hpp"
+#include "kv/quota_record.hpp"
 
 namespace whitewater::repair {
 
@@ -25,6 +26,7 @@ void TableChanges::add(const core::Entry& entry) {
     for (const kv::Lease& lease : checkpoint->leases) leases_[lease.id].checkpoints.push_back(lease);
   }
   has_auth_change_ |= std::holds_alternative<kv::ChangeAuth>(*command);
+  has_quota_change_ |= std::holds_alternative<kv::ChangeQuota>(*command);
 }
 
 void TableChanges::add_revoke(const kv::RevokeLease& revoke, const kv::Actor& actor) {
@@ -39,6 +41,7 @@ void TableChanges::add_revoke(const kv::RevokeLease& revoke, const kv::Actor& ac
 // The record stays as it is until a command has an effect on it, so their order does not matter. The conditions are those
 // of kv::Store.
 TableChanges::Fate TableChanges::fate_of(std::string_view record) {
+  if (kv::is_quota_record(record)) return has_quota_change_ ? Fate::unknown : Fate::kept;
   const auto lease = kv::decode_lease(record);
   if (!lease) return has_auth_change_ ? Fate::unknown : Fate::kept;
   const auto found = leases_.find(lease->id);
@@ -63,7 +66,7 @@ bool TableChanges::fits_later(const kv::Store& store) const {
 }
 
 bool TableChanges::fits_earlier(const kv::Store& store) const {
-  return !has_auth_change_ &&
+  return !has_auth_change_ && !has_quota_change_ &&
          std::ranges::all_of(leases_, [&](const auto& item) { return store.leases().find(item.first) != nullptr; });
 }
 

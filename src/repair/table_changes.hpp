@@ -1,4 +1,4 @@
-// TableChanges: what the entries between the states of two stores may have done to leases, users and roles. The record of a
+// TableChanges: what the entries between the states of two stores may have done to leases, users, roles and quotas. The record of a
 // key stays until a compaction, but one of these is erased when it changes, and its end leaves no trace. So only the log
 // tells whether two stores have the same of them in a range. Pure.
 #pragma once
@@ -40,6 +40,7 @@ class TableChanges {
 
   std::map<kv::LeaseId, OfLease> leases_;
   bool has_auth_change_ = false;
+  bool has_quota_change_ = false;
   bool assumes_no_auth_ = false;
 };
 

@@ -11,6 +11,8 @@ namespace {
 constexpr std::uint32_t flush_above_segments = 3;
 // A flush writes what is in memory, a few write buffers at most; on a disk without that much room it ends the process.
 constexpr std::uint64_t flush_bytes_min = 16UL << 20;
+// A log that is full for longer does not just wait for a flush of the store.
+constexpr base::Duration log_freeing_time_max = base::seconds(3);
 
 std::uint64_t milliseconds_of(base::Duration duration) {
   return static_cast<std::uint64_t>(duration / base::milliseconds(1));
@@ -41,6 +43,7 @@ MemberFsm::MemberFsm(MemberOptions options, core::NodeStart start, std::unique_p
       image_pace_(replica_.now()),
       seen_compaction_(replica_.store().compact_revision()),
       compacted_at_(replica_.now()),
+      log_had_room_at_(replica_.now()),
       quota_bytes_(options.quota_bytes),
       index_bytes_max_(options.index_bytes_max) {
   seen_configuration_ = replica_.node().configuration();
@@ -201,6 +204,7 @@ std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const Vol
   watch_volume(volume);
   watch_quota();
   watch_index();
+  if (!replica_.is_store_damaged()) quota_watch_.look(replica_.store().quotas(), notices_);
   const LogPressure pressure = pressure_of(log);
   const bool is_behind = replica_.store().durable_applied_index() < replica_.store().applied_index();
   const bool is_log_long = log.segments - log.segments_free > flush_above_segments || pressure != LogPressure::low;
@@ -222,7 +226,8 @@ std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const Vol
 }
 
 MemberEffects MemberFsm::take_effects(bool is_log_full) {
-  replica_.set_log_full(is_log_full);
+  if (!is_log_full) log_had_room_at_ = replica_.now();
+  replica_.set_log_full(is_log_full, !is_volume_full_ && replica_.now() - log_had_room_at_ < log_freeing_time_max);
   lessor_.set_log_full(is_log_full);
   MemberEffects effects{replica_.take_effects(), {}, {}};
   if (replica_.is_store_damaged()) catch_up_ = {};

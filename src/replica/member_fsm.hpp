@@ -15,6 +15,7 @@
 #include "replica/compaction_pace.hpp"
 #include "replica/image_pace.hpp"
 #include "replica/lessor.hpp"
+#include "replica/quota_watch.hpp"
 #include "replica/replica.hpp"
 
 namespace whitewater::replica {
@@ -123,6 +124,8 @@ class MemberFsm {
   std::optional<Ticket> compaction_ticket_;  // of its proposal
   kv::Revision seen_compaction_;
   base::Instant compacted_at_;
+  base::Instant log_had_room_at_;
+  QuotaWatch quota_watch_;
   MemberCounters counters_;
   std::uint64_t told_stalls_ = 0;
   bool is_disk_stalled_ = false;

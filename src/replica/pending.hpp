@@ -22,6 +22,7 @@ struct PendingProposal {
     done,
   };
   State state = State::held;
+  base::Errc held_for = base::Errc::no_leader;  // what its client is told if it ends while it is held
   base::SharedBytes payload;
   std::optional<core::ConfigurationChange> change;  // instead of a payload
   StageTimes times;

@@ -8,6 +8,7 @@
 #include "base/assert.hpp"
 #include "kv/command_codec.hpp"
 #include "kv/stand_in.hpp"
+#include "replica/admission_window.hpp"
 
 namespace whitewater::replica {
 namespace {
@@ -77,6 +78,13 @@ base::Result<Ticket> Replica::on_propose(base::Instant now, base::Instant accept
   return add_proposal(now, std::move(proposal));
 }
 
+bool Replica::has_room_for_client(std::size_t command_bytes) const {
+  if (is_store_damaged()) return true;  // it is refused at once
+  if (node_.committed() - store_->applied_index() > options_.apply_backlog_entries_max / 2) return false;
+  return pending_.count() == 0 || (pending_.count() < options_.pending_proposals_max / 8 * 7 &&
+                                   pending_.payload_bytes() + command_bytes <= options_.pending_bytes_max / 8 * 7);
+}
+
 base::Result<Ticket> Replica::on_propose_change(base::Instant now, core::ConfigurationChange change) {
   look_at_clock(now);
   if (is_store_damaged()) return base::make_error_code(base::Errc::no_leader);
@@ -131,6 +139,8 @@ void Replica::on_tick(base::Instant now) {
   const auto failure = node_.is_store_damaged() ? std::nullopt : store_->failure();
   if (failure && failure->is_damage) on_damage_found(now, failure->text);
   node_.on_tick(now);
+  held_.insert(held_.begin(), put_off_.begin(), put_off_.end());
+  put_off_.clear();
   expire(now);
   propose_held();
   // Offer again what a busy backend refused earlier: the next commit, which would do so, never comes while the log is
@@ -250,7 +260,10 @@ void Replica::on_told(base::Instant now, const core::Testimony& testimony) {
   node_.on_told(now, testimony);
 }
 
-void Replica::set_log_full(bool full) { node_.set_refusal(full ? std::optional(base::Errc::no_space) : std::nullopt); }
+void Replica::set_log_full(bool full, bool is_being_freed) {
+  const base::Errc refusal = is_being_freed ? base::Errc::too_many_requests : base::Errc::no_space;
+  node_.set_refusal(full ? std::optional(refusal) : std::nullopt);
+}
 
 bool Replica::transfer_leadership(base::Instant now) {
   look_at_clock(now);
@@ -272,6 +285,7 @@ void Replica::end_requests(base::Errc refusal, base::Errc unknown) {
     end_proposal(proposal, proposal.state == PendingProposal::State::held ? refusal : unknown);
   });
   held_.clear();
+  put_off_.clear();
   for (ConfirmedReads& confirmed : confirmed_) fail_reads(confirmed.reads, refusal);
   confirmed_.clear();
   take_reads_back();
@@ -299,11 +313,18 @@ void Replica::try_propose(Ticket ticket, PendingProposal& proposal) {
       awaiting_disk_.push_back({node_.log().last_index(), ticket});
       awaiting_quorum_.push_back({node_.log().last_index(), ticket});
     }
-  } else if (proposed.error() == base::Errc::no_leader) {
-    held_.push_back(ticket);
   } else {
-    fail(ticket, static_cast<base::Errc>(proposed.error().value()));
+    on_refused(ticket, proposal, static_cast<base::Errc>(proposed.error().value()));
   }
+}
+
+// No leader has appended it. etcd's clients repeat no write, so it waits where that may help.
+void Replica::on_refused(Ticket ticket, PendingProposal& proposal, base::Errc reason) {
+  const bool is_leadership = reason == base::Errc::not_leader || reason == base::Errc::no_leader;
+  if (!is_leadership && reason != base::Errc::too_many_requests) return fail(ticket, reason);
+  proposal.state = PendingProposal::State::held;
+  proposal.held_for = is_leadership ? base::Errc::no_leader : reason;
+  is_leadership ? held_.push_back(ticket) : put_off_.push_back(ticket);
 }
 
 // Proposes requests that found no leader, or that a former leader refused, as soon as a leader is known. Only requests
@@ -327,13 +348,7 @@ void Replica::fail(Ticket ticket, base::Errc reason) {
 void Replica::on_rejected(const core::RejectedProposal& rejected) {
   PendingProposal* proposal = pending_.find(rejected.request.sequence);
   if (proposal == nullptr || proposal->state != PendingProposal::State::proposed) return;
-  const bool is_leadership = rejected.reason == base::Errc::not_leader || rejected.reason == base::Errc::no_leader;
-  if (is_leadership) {
-    proposal->state = PendingProposal::State::held;
-    held_.push_back(rejected.request.sequence);
-  } else {
-    fail(rejected.request.sequence, rejected.reason);
-  }
+  on_refused(rejected.request.sequence, *proposal, rejected.reason);
 }
 
 void Replica::on_unsent(const std::vector<core::RequestId>& forwarded) {
@@ -362,7 +377,8 @@ void Replica::expire(base::Instant now) {
   pending_.expire(now, [&](Ticket, const PendingProposal& proposal) {
     proposals_failed_ += proposal.client != 0 ? 1 : 0;
     const bool is_known = proposal.state == PendingProposal::State::held;
-    end_proposal(proposal, is_known ? base::Errc::no_leader : base::Errc::timed_out);
+    const base::Errc refusal = has_leader() ? proposal.held_for : base::Errc::no_leader;
+    end_proposal(proposal, is_known ? refusal : base::Errc::timed_out);
   });
   // Nothing else removes them from held_ while there is no leader.
   if (pending_.count() < pending_before) {
@@ -488,6 +504,7 @@ bool Replica::apply(const core::Entry& entry, kv::WorkBudget& budget) {
     case core::EntryType::command:
     case core::EntryType::later_command:
     case core::EntryType::level_command:
+    case core::EntryType::quota_command:
       auto applied = store_->apply_some(entry.index, entry.payload.view(), budget);
       if (!applied) return false;
       answer_applied(entry, std::move(*applied));
@@ -503,7 +520,10 @@ void Replica::note_configuration(const core::Entry& entry) {
 }
 
 void Replica::answer_applied(const core::Entry& entry, kv::Applied applied) {
-  if (entry.request.node != node_.id()) return;
+  if (entry.request.node != node_.id()) {
+    applied_cost_of_others_ += entry.payload.size_bytes() + AdmissionWindow::request_cost;
+    return;
+  }
   PendingProposal* proposal = pending_.find(entry.request.sequence);
   if (proposal == nullptr) return;  // of an earlier run, or given up
   proposal->times.committed = now_;

@@ -148,8 +148,9 @@ class Replica {
       on_damage_found(now_, damage.sentence());
     }
   }
-  // The log's space: while full, this leader refuses writes (no_space).
-  void set_log_full(bool full);
+  // The log's space: while full, this leader takes no writes. They wait while it `is_being_freed`, and are refused
+  // otherwise (no_space).
+  void set_log_full(bool full, bool is_being_freed = false);
   void set_pending_max(std::size_t proposals, std::size_t bytes) {
     options_.pending_proposals_max = proposals;
     options_.pending_bytes_max = bytes;
@@ -190,6 +191,15 @@ class Replica {
   [[nodiscard]] bool is_alone() const { return node_.configuration().members().size() == 1; }
   [[nodiscard]] base::Instant next_deadline() const;
   [[nodiscard]] std::size_t pending_proposals() const { return pending_.count(); }
+  [[nodiscard]] std::size_t pending_bytes() const { return pending_.payload_bytes(); }
+  [[nodiscard]] std::size_t pending_reads() const { return pending_reads_; }
+  // With such a request of a client there would still be room for renewals, probes and the operator.
+  [[nodiscard]] bool has_room_for_client(std::size_t command_bytes) const;
+  [[nodiscard]] bool has_room_for_read() const { return pending_reads_ < options_.pending_reads_max / 8 * 7; }
+  // Of the commands that other members have proposed, as an AdmissionWindow counts it.
+  [[nodiscard]] std::uint64_t applied_cost_of_others() const { return applied_cost_of_others_; }
+  // From the question for a read index to its answer.
+  [[nodiscard]] base::Duration last_read_time() const { return last_batch_time_; }
   [[nodiscard]] std::uint64_t proposals_failed() const { return proposals_failed_; }
   [[nodiscard]] const StallCounters& stalls() const { return stalls_; }
   [[nodiscard]] base::Instant last_tick() const { return last_tick_; }
@@ -233,6 +243,7 @@ class Replica {
   void end_proposal(const PendingProposal& proposal, base::Errc reason);
   void note_stage(std::deque<AwaitedEntry>& awaiting, core::Index reached, StageTime stage);
   void try_propose(Ticket ticket, PendingProposal& proposal);
+  void on_refused(Ticket ticket, PendingProposal& proposal, base::Errc reason);
   void fail(Ticket ticket, base::Errc reason);
   void prefetch_unapplied() const;
   void apply_slice();
@@ -272,9 +283,11 @@ class Replica {
   std::uint64_t connection_ = 0;            // grows with each new one to that member
   std::uint64_t settled_connection_ = 0;    // what was lost with earlier ones has been proposed again
   std::deque<Ticket> held_;                 // in order; proposed as soon as there is a leader
+  std::vector<Ticket> put_off_;             // the leader had no room: proposed again at the next tick
   std::deque<AwaitedEntry> awaiting_disk_;  // leader: for the stage times
   std::deque<AwaitedEntry> awaiting_quorum_;
   std::uint64_t proposals_failed_ = 0;
+  std::uint64_t applied_cost_of_others_ = 0;
 
   Ticket next_read_ticket_ = 1;
   std::uint64_t next_read_tag_;  // never one of an earlier run: its answer may still be on its way (hazard S50)

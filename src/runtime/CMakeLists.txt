@@ -17,5 +17,5 @@ ww_library(ww_version COLD SOURCES version.cpp "${version_source}" LINK ww_base)
 # The running replica: the loop around it, its links to the others, and what it keeps on disk.
 ww_library(ww_runtime ASIO
   SOURCES copied_cluster.cpp copied_data.cpp identity.cpp member_notes.cpp peers.cpp repair_notes.cpp replica_loop.cpp
-          snapshots.cpp store_exchange.cpp
+          replica_loop_requests.cpp snapshots.cpp store_exchange.cpp
   LINK ww_founding ww_json ww_kv_rocksdb ww_log_io ww_log_rewrite ww_options ww_replica ww_restored_data ww_store_slots ww_discovery_io ww_service)

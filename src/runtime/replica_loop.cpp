@@ -56,6 +56,7 @@ ReplicaLoop::ReplicaLoop(net::Executor executor, replica::MemberOptions options,
       sender_(sender),
       sink_(sink),
       tick_interval_(std::min(tick_interval_max, options.replica.node.heartbeat_interval / 2)),
+      request_timeout_(options.replica.request_timeout),
       tick_timer_(executor),
       log_descriptor_(executor, ::dup(log.completion_fd())),
       log_pressed_(executor),
@@ -86,6 +87,8 @@ net::Awaitable<void> ReplicaLoop::tick_loop() {
       poll_log();  // If the kernel lost a signal of the log, a write waits for one tick, and not for ever.
       note_versions();
       fsm_.on_tick(net::now(), log_status());
+      refuse_queued(replica().now() - request_timeout_,
+                    node().leader().is_zero() ? base::Errc::no_leader : base::Errc::too_many_requests);
     });
     drive();
   }
@@ -191,8 +194,10 @@ void ReplicaLoop::drive() {
   WW_ASSERT(!is_driving_);
   is_driving_ = true;
   base::or_terminate([this] {
-    perform(fsm_.take_effects(log_.is_full()));
-    if (replica().is_apply_put_off()) perform(fsm_.take_effects(log_.is_full()));
+    admit();
+    perform(take_effects());
+    if (replica().is_apply_put_off()) perform(take_effects());
+    if (admit()) drive_soon();
   });
   if (fsm_.has_more()) has_more_.notify();
   if (std::max(replica().next_deadline(), replica().now()) + 2 * tick_interval_min < next_tick_) {
@@ -309,27 +314,6 @@ net::Awaitable<std::vector<core::Entry>> ReplicaLoop::read_log(core::Index first
   co_return std::move(read->entries);
 }
 
-void ReplicaLoop::begin_write(base::Instant accepted, std::string command,
-                              service::Waiter<service::WriteOutcome>& waiter) {
-  const base::Instant now = net::now();
-  const auto ticket = fsm_.replica().on_propose(now, accepted, base::SharedBytes(std::move(command)));
-  if (!ticket) {
-    replica::StageTimes times;
-    times.accepted = accepted;
-    times.proposed = now;
-    return waiter.on_outcome({ticket.error(), times, now});
-  }
-  writes_.add(*ticket, waiter);
-  on_request();
-}
-
-void ReplicaLoop::begin_read_barrier(service::Waiter<base::Result<void>>& waiter) {
-  const auto ticket = fsm_.replica().on_read(net::now());
-  if (!ticket) return waiter.on_outcome(ticket.error());
-  reads_.add(*ticket, waiter);
-  on_request();
-}
-
 net::Awaitable<base::Result<void>> ReplicaLoop::use_leases() {
   const service::WriteOutcome outcome =
       co_await write(net::now(), kv::encode_command(kv::RaiseLevel{kv::level_leases}));
@@ -418,6 +402,7 @@ net::Awaitable<bool> ReplicaLoop::move_leadership(base::NodeId target, base::Dur
 
 void ReplicaLoop::stop() {
   fsm_.replica().stop();
+  refuse_queued(net::now(), base::Errc::stopped);
   base::or_terminate([this] { perform(fsm_.take_effects(log_.is_full())); });
 }
 

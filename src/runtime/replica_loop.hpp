@@ -20,6 +20,7 @@
 #include "net/peer/handshake.hpp"
 #include "net/timer.hpp"
 #include "replica/member_fsm.hpp"
+#include "runtime/admission.hpp"
 #include "runtime/waiting_calls.hpp"
 #include "service/host.hpp"
 
@@ -98,6 +99,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   [[nodiscard]] bool has_lease(kv::LeaseId lease) const { return store().leases().find(lease) != nullptr; }
   // The oldest peer protocol that a member of this cluster may speak.
   [[nodiscard]] std::uint16_t protocol_needed() const {
+    if (store().level() >= kv::level_quotas) return net::protocol_version_quotas;
     if (store().level() >= kv::level_large_entries) return net::protocol_version_large_entries;
     return uses_leases() ? net::protocol_version_leases : net::protocol_version_min;
   }
@@ -128,6 +130,8 @@ class ReplicaLoop final : public service::ReplicaAccess {
   // Members that are about to end and are not to lead.
   void set_leaving(std::set<base::NodeId> leaving) { fsm_.replica().set_leaving(std::move(leaving)); }
   // Writes that may wait for commit.
+  // Clients' writes that wait for their turn.
+  [[nodiscard]] std::size_t queued_writes() const { return queued_writes_.size(); }
   void set_pending_max(std::size_t proposals, std::size_t bytes) { fsm_.replica().set_pending_max(proposals, bytes); }
   // Hands leadership over; true when this member leads no more within `limit`.
   net::Awaitable<bool> hand_over(base::Duration limit);
@@ -151,6 +155,17 @@ class ReplicaLoop final : public service::ReplicaAccess {
   void note_versions();
   void drive_soon();
   void on_request();
+  // False: the waiter has been refused.
+  bool propose(base::Instant accepted, std::string command, service::Waiter<service::WriteOutcome>& waiter);
+  bool ask_for_read(service::Waiter<base::Result<void>>& waiter);
+  [[nodiscard]] std::size_t writes_under_way() const;
+  [[nodiscard]] std::size_t reads_under_way() const;
+  // Gives the replica the requests whose turn it is. False: none.
+  bool admit();
+  void refuse_queued(base::Instant older_than, base::Errc reason);
+  void note_call(base::Flow flow);
+  // Also tells the windows what has ended.
+  [[nodiscard]] replica::MemberEffects take_effects();
   void perform(replica::MemberEffects effects);
   void finish_reads(std::span<const replica::ReadDone> reads);
   void poll_log();
@@ -163,8 +178,11 @@ class ReplicaLoop final : public service::ReplicaAccess {
   MessageSender& sender_;
   base::LogSink& sink_;
   base::Duration tick_interval_;
+  base::Duration request_timeout_;
   ReplicaObservers observers_;
 
+  Admission<service::WriteOutcome> queued_writes_;
+  Admission<base::Result<void>> queued_reads_;
   WaitingCalls<service::WriteOutcome> writes_;
   WaitingCalls<base::Result<void>> reads_;
   std::unordered_map<std::uint64_t, std::function<void(std::vector<core::Entry>)>> log_reads_;  // what takes each

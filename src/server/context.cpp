@@ -24,9 +24,10 @@ Context::Context(net::Executor io, options::Options loaded, About started_as, ba
       sink(log_sink),
       rng(static_cast<std::uint64_t>(started.since_start.count())),
       run(random_run()),
-      clients(budget.connections_bytes),
-      bodies(budget.bodies_bytes),
-      answers(budget.answers_bytes),
+      pool(budget.pool_bytes_min),
+      clients(budget.connections, pool),
+      bodies(budget.bodies, pool),
+      answers(budget.answers, pool),
       tasks(executor) {}
 
 kv::RocksdbOptions store_options(Context& context) {

@@ -65,6 +65,7 @@ struct Context {
   Condition condition;
   status::Registry registry;
   std::unique_ptr<status::ServerMetrics> metrics;  // once the disk is open
+  net::MemoryPool pool;
   net::ClientShare clients;
   net::MemoryShare bodies;   // of requests that are received or handled
   net::MemoryShare answers;  // the memory of answers that are being made or sent

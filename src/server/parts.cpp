@@ -1,5 +1,6 @@
 #include "server/parts.hpp"
 
+#include "kv/quota_table.hpp"
 #include "server/housekeeping.hpp"
 #include "server/status/own_facts.hpp"
 #include "server/users.hpp"
@@ -13,13 +14,37 @@ void add_share_metrics(Parts& parts) {
     const status::Labels labels{{"share", std::string(share.name)}};
     registry.gauge_callback(
         "whitewater_memory_share_used_bytes", "What a share of the memory holds now.",
-        [&parts, at = i++] { return static_cast<double>(memory_shares(parts)[at].used_bytes); }, labels);
-    registry.gauge("whitewater_memory_share_limit_bytes", "The size of a share of the memory.", labels)
-        .set(static_cast<double>(share.limit_bytes));
+        [&parts, i] { return static_cast<double>(memory_shares(parts)[i].used_bytes); }, labels);
+    registry.gauge_callback(
+        "whitewater_memory_share_limit_bytes", "What a share of the memory may hold now.",
+        [&parts, i] { return static_cast<double>(memory_shares(parts)[i].limit_bytes); }, labels);
+    ++i;
   }
   registry.counter_callback("whitewater_calls_evicted_total",
                             "Calls cut off because their client took nothing while others needed the memory.",
                             [&parts] { return static_cast<double>(parts.context.clients.evictions().count); });
+}
+
+// Everybody may read the metrics, so no label names a prefix.
+void add_quota_metrics(Parts& parts) {
+  const auto add = [&parts](auto read) {
+    return [&parts, read] {
+      return parts.peering->member ? static_cast<double>(read(parts.peering->member->replica.store())) : 0;
+    };
+  };
+  const auto highest_ratio = [](const kv::Store& store) {
+    double ratio = 0;
+    for (const kv::QuotaUse& use : store.quotas().all()) ratio = std::max(ratio, use.ratio());
+    return ratio;
+  };
+  status::Registry& registry = parts.context.registry;
+  registry.gauge_callback("whitewater_prefix_quotas", "Limits by prefix that are set.",
+                          add([](const kv::Store& store) { return store.quotas().all().size(); }));
+  registry.gauge_callback("whitewater_prefix_quota_highest_use_ratio",
+                          "How far the fullest prefix has used its quota; 1: it has reached it.", add(highest_ratio));
+  registry.counter_callback("whitewater_prefix_quota_refusals_total",
+                            "Writes that a quota has refused, at whichever member they were asked for.",
+                            add([](const kv::Store& store) { return store.counters().quota_refusals; }));
 }
 
 void make_metrics(Parts& parts) {
@@ -41,9 +66,9 @@ service::ServicesOptions services_options(Context& context) {
   const options::MemoryBudget& budget = context.budget;
   return {.guard = guard_options(options),
           .bcrypt_cost = static_cast<unsigned>(options.bcrypt_cost),
-          .kv = {options.max_request_bytes, options.max_txn_ops, {.sorted_bytes = budget.answer_pairs_bytes}},
+          .kv = {options.max_request_bytes, options.max_txn_ops},
           .watch = {.max_request_bytes = options.max_request_bytes,
-                    .whole_bytes_max = budget.answer_pairs_bytes,
+                    .whole_bytes_max = budget.watch_response_bytes,
                     .recent_bytes_max = budget.recent_changes_bytes,
                     .events_bytes_max = budget.events_bytes,
                     .progress_interval = base::milliseconds(options.watch_progress_interval_ms),
@@ -67,6 +92,7 @@ void on_member(Parts& parts, const std::string& root_password) {
 PeeringHooks peering_hooks(Parts& parts, std::string root_password) {
   return {.removal = parts.ending,
           .own_row = [&parts] { return parts.pages.own_row(); },
+          .own_usage = [&parts] { return parts.pages.top_reports().own_usage(); },
           .on_member = [&parts, password = std::move(
                                     root_password)]() mutable { on_member(parts, std::exchange(password, {})); },
           .on_revision = [&parts](kv::Revision revision) { parts.services->watch().on_revision(revision); },
@@ -84,6 +110,7 @@ Parts::Parts(net::Executor executor, options::ConfigWatch& watched, About about,
   disk = open_disk(options, store_options(context),
                    {{"reactor", net::reactor_name()}, {"reactor_reason", context.about.reactor_reason}}, sink);
   sink.info("server", "memory: " + describe(context.budget), {{"memory_mib", options.memory_bytes >> 20}});
+  context.pool.set_bytes(context.budget.pool_bytes(disk.store->index_bytes()));
   context.rng = base::Rng(context.rng.next() ^ node().value);
   const std::string root_password = disk.store->auth().was_ever_enabled() ? "" : read_root_password(options);
   make_metrics(*this);
@@ -92,6 +119,7 @@ Parts::Parts(net::Executor executor, options::ConfigWatch& watched, About about,
       of_services,
       service::ServicesContext{host, pages, context.registry, *context.metrics, context.answers, context.tasks, sink});
   add_share_metrics(*this);
+  add_quota_metrics(*this);
   services->guard().set_waits_for_auth(!root_password.empty());
   services->guard().set_serves_before_catch_up(options.serve_before_catch_up);
   services->set_backup_rate(options.backup_rate_bytes);

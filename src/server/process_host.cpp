@@ -4,6 +4,7 @@
 #include "server/parts.hpp"
 #include "server/peering/large_requests.hpp"
 #include "server/peering/own_attributes.hpp"
+#include "server/peering/quota_level.hpp"
 #include "server/status/own_facts.hpp"
 
 namespace whitewater::server {
@@ -204,6 +205,10 @@ net::Awaitable<base::Result<std::int64_t>> ProcessHost::remaining_seconds(kv::Le
 
 net::Awaitable<std::optional<api::Status>> ProcessHost::allow_large_request(std::size_t request_bytes) {
   return server::allow_large_request(parts_.peering.get(), request_bytes);
+}
+
+net::Awaitable<std::optional<api::Status>> ProcessHost::allow_quotas() {
+  return server::allow_quotas(parts_.peering.get());
 }
 
 net::Awaitable<bool> ProcessHost::drain(base::Duration limit) { return parts_.ending.drain(limit); }

@@ -12,7 +12,7 @@ namespace whitewater::service {
 template <class Outcome>
 class Awaited final : public Waiter<Outcome> {
  public:
-  explicit Awaited(net::Executor executor) : event_(std::move(executor)) {}
+  explicit Awaited(net::Executor executor, base::Flow flow = {}) : event_(std::move(executor)), flow_(flow) {}
 
   net::Awaitable<Outcome> take() {
     if (!outcome_) co_await event_.next();
@@ -20,12 +20,14 @@ class Awaited final : public Waiter<Outcome> {
   }
 
  private:
+  [[nodiscard]] base::Flow flow() const override { return flow_; }
   void on_outcome(Outcome&& outcome) override {
     outcome_.emplace(std::move(outcome));
     event_.notify();
   }
 
   net::Event event_;
+  base::Flow flow_;
   std::optional<Outcome> outcome_;
 };
 

@@ -158,11 +158,7 @@ Guard::Refusal Guard::identify(Caller& caller, const Need& need) {
   }
   const kv::AuthSettings& settings = store.auth().settings();
   if (!settings.is_enabled) return std::nullopt;
-  if (store.auth().lacks_token_key() && !tokens_.options().jwt) return api::to_status(api::Error::invalid_auth_token);
-  constexpr std::string_view scheme = "Bearer ";
-  std::string_view token = caller.token;
-  if (token.starts_with(scheme)) token.remove_prefix(scheme.size());
-  const auth::Claims* claims = tokens_.verify(token, settings.token_key, host_.unix_seconds());
+  const auth::Claims* claims = claims_of(caller.token);
   if (claims == nullptr) return api::to_status(api::Error::invalid_auth_token);
   if (need.is_for_keys && tokens_.options().jwt && claims->revision < settings.revision) {
     return api::to_status(api::Error::old_auth_revision);
@@ -171,18 +167,35 @@ Guard::Refusal Guard::identify(Caller& caller, const Need& need) {
   return std::nullopt;
 }
 
+const auth::Claims* Guard::claims_of(std::string_view token) {
+  const kv::Store& store = host_.replica()->store();
+  if (store.auth().lacks_token_key() && !tokens_.options().jwt) return nullptr;
+  constexpr std::string_view scheme = "Bearer ";
+  if (token.starts_with(scheme)) token.remove_prefix(scheme.size());
+  return tokens_.verify(token, store.auth().settings().token_key, host_.unix_seconds());
+}
+
+std::string_view Guard::user_of_token(std::string_view token) {
+  if (token.empty() || host_.replica() == nullptr || !trusts_store() || !host_.replica()->store().auth().is_enabled())
+    return {};
+  const auth::Claims* claims = claims_of(token);
+  return claims != nullptr ? std::string_view(claims->user) : std::string_view();
+}
+
 std::string Guard::viewer_secret() {
   const std::string& token_key = host_.replica()->store().auth().settings().token_key;
   WW_ASSERT(!token_key.empty());
   return token_key + " viewer";
 }
 
-bool Guard::is_viewer(const Caller& caller) {
+std::optional<kv::Rights> Guard::viewer_rights(const Caller& caller) {
   const kv::Store& store = host_.replica()->store();
-  if (host_.replica()->is_store_damaged()) return false;
-  if (caller.token.empty() || store.auth().settings().token_key.empty()) return false;
+  if (host_.replica()->is_store_damaged()) return std::nullopt;
+  if (caller.token.empty() || store.auth().settings().token_key.empty()) return std::nullopt;
   const auth::Claims* claims = viewer_tokens_.verify(caller.token, viewer_secret(), host_.unix_seconds());
-  return claims != nullptr && !rights_of({.actor = {claims->user, claims->revision}}).identity_refusal();
+  if (claims == nullptr) return std::nullopt;
+  const kv::Rights rights = rights_of({.actor = {claims->user, claims->revision}});
+  return rights.identity_refusal() ? std::nullopt : std::optional(rights);
 }
 
 void Guard::note_refusal(const Caller& caller, std::string_view call, const api::Status& refusal) {

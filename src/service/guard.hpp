@@ -60,9 +60,14 @@ class Guard {
   // Of a caller that was admitted before, by the store as it is now.
   [[nodiscard]] kv::Rights rights_of(const Caller& caller);
 
+  // Whose token this is; empty: nobody's, or that is not known now. It grants nothing. Valid until the next call.
+  [[nodiscard]] std::string_view user_of_token(std::string_view token);
+
   // A viewer of the cluster page has a token with a key of its own, which admit() does not take. This member's store judges
   // it, however old that is, unless it is damaged: the page is needed most without a leader. There is a replica.
-  [[nodiscard]] bool is_viewer(const Caller& caller);
+  [[nodiscard]] bool is_viewer(const Caller& caller) { return viewer_rights(caller).has_value(); }
+  // Nothing for a caller that is no viewer.
+  [[nodiscard]] std::optional<kv::Rights> viewer_rights(const Caller& caller);
   // The store has a token key.
   [[nodiscard]] auth::JwtKey viewer_key() { return viewer_tokens_.key(viewer_secret()); }
 
@@ -83,6 +88,8 @@ class Guard {
  private:
   friend class Audit;
   [[nodiscard]] bool trusts_store();
+  // Null unless it is valid. Auth is enabled.
+  [[nodiscard]] const auth::Claims* claims_of(std::string_view token);
   [[nodiscard]] std::string viewer_secret();
   net::Awaitable<Refusal> catch_up(Reach reach);
   [[nodiscard]] bool may_be_behind(const Caller& caller, const Refusal& refusal);

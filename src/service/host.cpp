@@ -8,18 +8,19 @@ namespace whitewater::service {
 
 std::optional<api::Status> refusal_in(const WriteOutcome& outcome) {
   if (!outcome.response) return api::to_status(outcome.response.error());
+  if (const auto* over = std::get_if<kv::OverQuota>(&*outcome.response)) return api::to_status(*over);
   const auto* refused = std::get_if<kv::ErrorCode>(&*outcome.response);
   return refused == nullptr ? std::nullopt : std::optional(api::to_status(*refused));
 }
 
-net::Awaitable<WriteOutcome> ReplicaAccess::write(base::Instant accepted, std::string command) {
-  Awaited<WriteOutcome> written(co_await boost::asio::this_coro::executor);
+net::Awaitable<WriteOutcome> ReplicaAccess::write(base::Instant accepted, std::string command, base::Flow flow) {
+  Awaited<WriteOutcome> written(co_await boost::asio::this_coro::executor, flow);
   begin_write(accepted, std::move(command), written);
   co_return co_await written.take();
 }
 
-net::Awaitable<base::Result<void>> ReplicaAccess::read_barrier() {
-  Awaited<base::Result<void>> barrier(co_await boost::asio::this_coro::executor);
+net::Awaitable<base::Result<void>> ReplicaAccess::read_barrier(base::Flow flow) {
+  Awaited<base::Result<void>> barrier(co_await boost::asio::this_coro::executor, flow);
   begin_read_barrier(barrier);
   co_return co_await barrier.take();
 }

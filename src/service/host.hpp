@@ -37,13 +37,14 @@ class ReplicaAccess {
  public:
   virtual ~ReplicaAccess() = default;
 
+  // In these two a client's request may wait for its turn; see Waiter::flow.
   // A write, through the log of a majority. `accepted` is when the client's request was read.
   virtual void begin_write(base::Instant accepted, std::string command, Waiter<WriteOutcome>& waiter) = 0;
   // Ends when the store may be read linearizably.
   virtual void begin_read_barrier(Waiter<base::Result<void>>& waiter) = 0;
   // The same two for a coroutine.
-  net::Awaitable<WriteOutcome> write(base::Instant accepted, std::string command);
-  net::Awaitable<base::Result<void>> read_barrier();
+  net::Awaitable<WriteOutcome> write(base::Instant accepted, std::string command, base::Flow flow = {});
+  net::Awaitable<base::Result<void>> read_barrier(base::Flow flow = {});
   // A change of who is a member; returns when it is committed and applied here, or refused.
   virtual net::Awaitable<base::Result<void>> change(core::ConfigurationChange change) = 0;
   // Returns when a compaction up to `revision` has removed its records here, or after `limit`.
@@ -119,6 +120,8 @@ class Host {
   virtual net::Awaitable<boost::system::result<void, api::Status>> raise_level(std::string_view feature) = 0;
   // Before a command of more than kv::ordinary_command_bytes_max. Refused unless every member takes such a request.
   virtual net::Awaitable<std::optional<api::Status>> allow_large_request(std::size_t request_bytes) = 0;
+  // Returns once the cluster may use quotas. Refused as long as a member does not know them.
+  virtual net::Awaitable<std::optional<api::Status>> allow_quotas() = 0;
   // What the leader has counted. not_found: there is no such lease any more.
   virtual net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId lease) = 0;
   // Not ready any more, and not the leader: true when that was done within `limit`.

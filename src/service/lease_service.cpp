@@ -12,6 +12,7 @@
 #include "net/task_group.hpp"
 #include "service/damage.hpp"
 #include "service/guard.hpp"
+#include "service/kv/pair_reader.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -47,7 +48,7 @@ bool fit_into(const kv::LeaseTable::Keys& keys, std::size_t bytes_max) {
 
 LeaseService::LeaseService(LeaseOptions options, Host& host)
     : ttl_seconds_min_(std::chrono::ceil<std::chrono::seconds>(options.election_timeout * 3 / 2).count()),
-      keys_bytes_max_(options.keys_bytes_max),
+      answers_(options.answers),
       host_(host),
       rng_(options.seed),
       renewals_(host) {}
@@ -76,7 +77,8 @@ net::Awaitable<Answer<pb::LeaseGrantResponse>> LeaseService::grant(pb::LeaseGran
   while (true) {
     while (request.id() == 0) request.set_id(static_cast<kv::LeaseId>(rng_.next() >> 1U));  // never negative
     WriteOutcome outcome = co_await host_.replica()->write(
-        context->clock.received, kv::encode_command(kv::GrantLease{request.id(), ttl_seconds}, context->caller.actor));
+        context->clock.received, kv::encode_command(kv::GrantLease{request.id(), ttl_seconds}, context->caller.actor),
+        context->caller.flow);
     context->clock.logged = {outcome.times, outcome.applied};
     if (!outcome.response) co_return api::to_status(outcome.response.error());
     const auto* refused = std::get_if<kv::ErrorCode>(&*outcome.response);
@@ -98,8 +100,8 @@ net::Awaitable<Answer<pb::LeaseRevokeResponse>> LeaseService::revoke(pb::LeaseRe
     if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
     if (!are_there_leases()) co_return api::to_status(api::Error::lease_not_found);
   }
-  WriteOutcome outcome =
-      co_await host_.replica()->write(context->clock.received, kv::encode_command(command, context->caller.actor));
+  WriteOutcome outcome = co_await host_.replica()->write(
+      context->clock.received, kv::encode_command(command, context->caller.actor), context->caller.flow);
   context->clock.logged = {outcome.times, outcome.applied};
   if (auto refused = refusal_in(outcome)) co_return std::move(*refused);
   co_return reply(host_, outcome, pb::LeaseRevokeResponse{});
@@ -125,7 +127,7 @@ net::Awaitable<Answer<api::Encoded>> LeaseService::time_to_live(pb::LeaseTimeToL
   }
   const kv::LeaseTable::Entry* entry = host_.replica()->store().leases().find(request.id());
   if (!left || entry == nullptr) co_return reply(host_, missing);
-  if (request.keys() && !fit_into(entry->keys, keys_bytes_max_)) {
+  if (request.keys() && answers_ != nullptr && !fit_into(entry->keys, read_answer_bytes_max(*answers_))) {
     co_return api::Status{api::GrpcCode::resource_exhausted,
                           "etcdserver: the answer is too large; ask for this lease without its keys"};
   }

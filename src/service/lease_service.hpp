@@ -6,6 +6,7 @@
 
 #include "api/encoded.hpp"
 #include "base/rng.hpp"
+#include "net/memory_share.hpp"
 #include "service/call/call.hpp"
 #include "service/call/stream.hpp"
 #include "service/host.hpp"
@@ -17,7 +18,7 @@ namespace whitewater::service {
 struct LeaseOptions {
   base::Duration election_timeout = base::seconds(1);  // a lease lasts for half as long again at least
   std::uint64_t seed = 0;                              // of the ids that this member chooses
-  std::size_t keys_bytes_max = 64UL << 20;             // of the keys that LeaseTimeToLive lists
+  const net::MemoryShare* answers = nullptr;  // bounds the keys that LeaseTimeToLive lists; outlives the service
 };
 
 class LeaseService {
@@ -48,7 +49,7 @@ class LeaseService {
   net::Awaitable<void> answer_renewals(Renewing* renewing, Caller* caller);
 
   std::int64_t ttl_seconds_min_;
-  std::size_t keys_bytes_max_;
+  const net::MemoryShare* answers_;
   Host& host_;
   base::Rng rng_;
   LeaseRenewals renewals_;

@@ -9,8 +9,10 @@
 #include "base/json_fields.hpp"
 #include "service/guard.hpp"
 #include "service/maintenance_service.hpp"
+#include "service/quota_pages.hpp"
 #include "status/damage_reports.hpp"
 #include "status/door.hpp"
+#include "status/quotas.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -40,6 +42,8 @@ net::Awaitable<api::HttpAnswer> OperatorService::page(PageRequest request, CallC
   if (std::holds_alternative<status::ViewerLogin>(page))
     co_return co_await log_in_viewer(std::move(request.body), context);
   if (std::holds_alternative<status::OverviewPage>(page)) co_return co_await overview(&request, caller);
+  if (std::holds_alternative<status::TopPage>(page)) co_return co_await top(&request, caller);
+  if (std::holds_alternative<status::QuotaRequest>(page)) co_return co_await quotas(&request, caller);
   if (std::holds_alternative<status::DoorPage>(page))
     co_return private_json(status::encode_door({host_.node(), takes_logins(), request.is_local ? pass_ : ""}));
   if (std::holds_alternative<status::StatusPage>(page)) co_return co_await own_status(&request, caller);
@@ -155,6 +159,31 @@ net::Awaitable<api::HttpAnswer> OperatorService::overview(const PageRequest* req
     }
   }
   co_return private_json(co_await overview_.get(&view_));
+}
+
+net::Awaitable<api::HttpAnswer> OperatorService::top(const PageRequest* request, Caller* caller) {
+  Guard& guard = host_.guard();
+  bool is_root = false;
+  if (const auto viewer = host_.replica() != nullptr ? guard.viewer_rights(*caller) : std::nullopt) {
+    is_root = viewer->is_administrator() && guard.serves_clients();
+  } else if (const auto refused = co_await admit(request, caller)) {
+    co_return api::to_answer(*refused);
+  } else if (host_.replica() != nullptr && guard.serves_clients() &&
+             (is_member(*caller) || guard.rights_of(*caller).is_administrator())) {
+    // This member's store may lag behind a change of the rights.
+    is_root = !co_await guard.admit(caller, administrator("Top"));
+  }
+  status::TopPage page = std::get<status::TopPage>(request->page);
+  page.may_name_keys &= is_root;
+  if (!page.may_name_keys) page.prefix.clear();
+  co_return private_json(co_await view_.top(std::move(page)));
+}
+
+net::Awaitable<api::HttpAnswer> OperatorService::quotas(const PageRequest* request, Caller* caller) {
+  const bool is_change = std::get<status::QuotaRequest>(request->page).is_change;
+  const QuotaList list =
+      co_await (is_change ? change_quota(&host_, request->body, caller) : list_quotas(&host_, caller));
+  co_return list ? private_json(status::encode_quotas(*list) + '\n') : api::to_answer(list.error());
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::log_in_viewer(std::string body, const CallContext* context) {

@@ -1,5 +1,5 @@
-// OperatorService: the operator's pages and who may see them: probes, metrics, members, doctor, overview, check,
-// drain, restore. Also gRPC's own health check, which says what /readyz says. Owned by Services; the replica's thread.
+// OperatorService: the operator's pages and who may see them: probes, metrics, members, doctor, overview, top,
+// quotas, check, drain, restore. Also gRPC's own health check, which says what /readyz says. Owned by Services; the replica's thread.
 #pragma once
 
 #include "api/proto/health.pb.h"
@@ -40,6 +40,8 @@ class OperatorService {
   net::Awaitable<api::HttpAnswer> doctor(status::DoctorPage page);
   net::Awaitable<api::HttpAnswer> check(bool begins, const Caller* caller);
   net::Awaitable<api::HttpAnswer> overview(const PageRequest* request, Caller* caller);
+  net::Awaitable<api::HttpAnswer> top(const PageRequest* request, Caller* caller);
+  net::Awaitable<api::HttpAnswer> quotas(const PageRequest* request, Caller* caller);
   net::Awaitable<api::HttpAnswer> log_in_viewer(std::string body, const CallContext* context);
   net::Awaitable<api::HttpAnswer> drain(status::DrainRequest request, bool is_beside);
   net::Awaitable<api::HttpAnswer> set_peers_closed(bool closes, const Caller* caller);

@@ -10,6 +10,7 @@
 #include "net/reactor.hpp"
 #include "status/doctor.hpp"
 #include "status/member_table.hpp"
+#include "status/router.hpp"
 
 namespace whitewater::service {
 
@@ -27,6 +28,8 @@ class OperatorView {
   [[nodiscard]] virtual std::string own_stats(bool names_clients) = 0;
   // status::Overview, as JSON; asks the other members. One call at a time.
   virtual net::Awaitable<std::string> overview() = 0;
+  // status::Top, as JSON; asks the other members.
+  virtual net::Awaitable<std::string> top(status::TopPage page) = 0;
   // What changed in the membership, as JSON.
   [[nodiscard]] virtual std::string membership_history() = 0;
   // Returns when the cluster is closed to plain text between members, or when every member has opened.

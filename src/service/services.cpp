@@ -28,24 +28,26 @@ struct Services::All {
   All(const ServicesOptions& options, const ServicesContext& context)
       : host(context.host),
         guard(options.guard, context.host, context.sink),
+        clients(context.host, options.watch.clients),
         auth(options.bcrypt_cost, context.host),
         kv(options.kv, context.host, context.answers),
         cluster(context.host),
         maintenance(context.host),
         backup(context.host),
         watch(context.tasks.executor(), options.watch, context.host),
-        lease({options.election_timeout, options.seed, context.answers.bytes_max() / 4 * 3}, context.host),
+        lease({options.election_timeout, options.seed, &context.answers}, context.host),
         turns(context.tasks, kv, lease, watch),
         lock(turns, kv),
         election(turns, kv, watch),
         operators(context.host, context.view, auth, backup, context.registry, context.metrics),
         dispatcher(context.tasks.executor(), rows(), std::bind_front(&OperatorService::page, &operators), context.host,
-                   context.metrics) {}
+                   context.metrics, clients) {}
 
   std::vector<Row> rows();
 
   Host& host;
   Guard guard;
+  ClientMeter clients;
   AuthService auth;
   KvService kv;
   ClusterService cluster;
@@ -135,6 +137,18 @@ net::Awaitable<Guard::Refusal> Services::enable_with_root(std::string password) 
 void Services::set_backup_rate(std::uint64_t bytes_per_s) { all_->backup.set_rate(bytes_per_s); }
 std::int64_t Services::backup_verified_unix_s() const { return all_->backup.counters().verified_unix_s; }
 void Services::keep_house() { all_->backup.keep_house(); }
+
+void Services::end_sample(base::Duration length) {
+  all_->watch.for_each_call(
+      [this](const Caller& caller, std::size_t count) { all_->clients.add_watches(caller, count); });
+  all_->clients.end_sample(length);
+  all_->kv.read_samples().end_sample(length);
+}
+
+std::vector<status::ClientLoad> Services::busiest_clients(std::size_t count) const {
+  return all_->clients.busy().busiest(count);
+}
+
 void Services::end_waits() { all_->turns.end_waits(); }
 
 bool Services::maybe_end_streams_for_damage() {

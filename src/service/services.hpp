@@ -52,6 +52,9 @@ class Services {
   [[nodiscard]] std::int64_t backup_verified_unix_s() const;
   void keep_house();
   void end_waits();
+  // Of what clients do and read. Once in each status::sample_interval.
+  void end_sample(base::Duration length);
+  [[nodiscard]] std::vector<status::ClientLoad> busiest_clients(std::size_t count) const;
   // While the replica is_store_damaged(): ends the watches and keep-alives, and the waits of locks and elections. True if so.
   // Call it several times a second, and before a repaired store takes the damaged one's place.
   bool maybe_end_streams_for_damage();

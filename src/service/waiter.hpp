@@ -2,8 +2,11 @@
 // then told nothing. The replica's thread.
 #pragma once
 
+#include <memory>
 #include <string_view>
 #include <utility>
+
+#include "base/flow.hpp"
 
 namespace whitewater::service {
 
@@ -11,6 +14,12 @@ namespace whitewater::service {
 struct Prefetch {
   std::string_view key;   // empty: none, or many
   bool has_value = true;  // false: another thread reads the value
+};
+
+// A request that waits for its turn. Destroying it takes it out of its queue.
+class QueuedRequest {
+ public:
+  virtual ~QueuedRequest() = default;
 };
 
 template <class Outcome>
@@ -26,6 +35,8 @@ class Waiter {
   virtual void on_outcome(Outcome&& outcome) = 0;
 
   [[nodiscard]] virtual Prefetch prefetch() const { return {}; }
+  // Whose turn the request takes. The member's own requests wait for none.
+  [[nodiscard]] virtual base::Flow flow() const { return {}; }
 
   // For whoever keeps waiters: `place` points to this one until it leaves.
   void wait_in(Waiter*& place) {
@@ -35,9 +46,12 @@ class Waiter {
   void leave() {
     if (place_ != nullptr) *std::exchange(place_, nullptr) = nullptr;
   }
+  // For whoever queues requests: the waiter owns its own, so one that is given up holds no memory.
+  void set_queued(std::unique_ptr<QueuedRequest> request) { queued_ = std::move(request); }
 
  private:
   Waiter** place_ = nullptr;
+  std::unique_ptr<QueuedRequest> queued_;
 };
 
 }  // namespace whitewater::service

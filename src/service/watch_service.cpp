@@ -68,7 +68,7 @@ struct WatchService::Call : Hook {
   Call(net::Executor executor, WatchService& service, Stream& client, Caller& of)
       : stream(client),
         caller(of),
-        news(service.pacer_),
+        news(service.pacer_, of.flow),
         taken(executor),
         memory(service.options_.clients, of.origin, net::ClientShare::Use::watches),
         watches(*service.hub_,
@@ -131,6 +131,10 @@ WatchService::~WatchService() {
 const watch::WatchCounts& WatchService::counts() const { return hub_->counts(); }
 std::size_t WatchService::recent_bytes() const { return hub_->recent_bytes(); }
 std::size_t WatchService::events_bytes() const { return hub_->pool().lent_bytes(); }
+
+void WatchService::for_each_call(const std::function<void(const Caller&, std::size_t watches)>& visit) const {
+  for (const Call& call : calls_) visit(call.caller, call.watches.count());
+}
 
 void WatchService::on_revision(kv::Revision revision) {
   if (maybe_give_up_store()) return;

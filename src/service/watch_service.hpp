@@ -4,6 +4,7 @@
 
 #include <boost/intrusive/list.hpp>
 #include <cstdint>
+#include <functional>
 #include <memory>
 
 #include "api/watch.hpp"
@@ -51,6 +52,7 @@ class WatchService {
   [[nodiscard]] const watch::WatchCounts& counts() const;
   [[nodiscard]] std::size_t recent_bytes() const;
   [[nodiscard]] std::size_t events_bytes() const;
+  void for_each_call(const std::function<void(const Caller&, std::size_t watches)>& visit) const;
 
   // The replica's store has reached this revision (replica::Effects::revision).
   void on_revision(kv::Revision revision);

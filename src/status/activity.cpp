@@ -31,6 +31,11 @@ Percentiles percentiles_since(const Histogram& histogram, std::vector<std::uint6
 
 }  // namespace
 
+std::uint64_t per_minute(std::uint64_t count, base::Duration in) {
+  const auto milliseconds = static_cast<std::uint64_t>(in / base::milliseconds(1));
+  return milliseconds == 0 ? 0 : (count * 60'000 + milliseconds - 1) / milliseconds;
+}
+
 void Activity::take_sample(base::Instant now, std::span<const Histogram* const> stages) {
   Sample sample = std::exchange(open_, {});
   if (!counts_at_opening_.empty()) {

@@ -15,6 +15,9 @@ namespace whitewater::status {
 inline constexpr base::Duration sample_interval = base::seconds(3);
 inline constexpr std::size_t samples_max = 100;
 
+// Rounded up, so that what has happened once is not shown as never.
+[[nodiscard]] std::uint64_t per_minute(std::uint64_t count, base::Duration in);
+
 struct CallCounts {
   std::uint64_t reads = 0;   // ranges
   std::uint64_t writes = 0;  // puts, deletes and transactions

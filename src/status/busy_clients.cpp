@@ -1,49 +1,72 @@
 #include "status/busy_clients.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <set>
 
 namespace whitewater::status {
-namespace {
 
-constexpr auto samples_per_minute = static_cast<std::uint64_t>(base::seconds(60) / sample_interval);
-
-std::uint64_t sum_of(const CallCounts& calls) { return calls.reads + calls.writes + calls.others; }
-
-}  // namespace
-
-void BusyClients::on_call(const std::string& address, CallKind kind) {
-  auto found = clients_.find(address);
-  if (found == clients_.end()) {
-    if (clients_.size() == counted_max) return;
-    found = clients_.try_emplace(address).first;
-  }
-  ++(found->second.since_sample.*kind);
+void ClientCounts::operator+=(const ClientCounts& more) {
+  calls.reads += more.calls.reads;
+  calls.writes += more.calls.writes;
+  calls.others += more.calls.others;
+  refusals += more.refusals;
+  received_bytes += more.received_bytes;
+  sent_bytes += more.sent_bytes;
+  connections += more.connections;
+  watches += more.watches;
 }
 
-void BusyClients::take_sample() {
-  for (auto& [address, client] : clients_) {
-    for (const CallKind kind : {&CallCounts::reads, &CallCounts::writes, &CallCounts::others}) {
-      client.per_minute.*kind = (2 * client.per_minute.*kind + samples_per_minute * client.since_sample.*kind) / 3;
+std::vector<ClientLoad> busiest_of(const std::map<ClientName, ClientCounts>& clients, std::size_t count) {
+  using Client = std::pair<const ClientName, ClientCounts>;
+  std::vector<const Client*> ranked;
+  ranked.reserve(clients.size());
+  for (const Client& client : clients) ranked.push_back(&client);
+  std::vector<ClientLoad> busiest;
+  std::set<const Client*> taken;
+  const auto take_by = [&](auto measure) {
+    const auto of = [measure](const Client* client) -> std::uint64_t { return std::invoke(measure, client->second); };
+    std::ranges::sort(
+        ranked, [&](const Client* a, const Client* b) { return of(a) != of(b) ? of(a) > of(b) : a->first < b->first; });
+    for (std::size_t i = 0; i < std::min(count, ranked.size()) && of(ranked[i]) > 0; ++i) {
+      if (taken.insert(ranked[i]).second) busiest.push_back({ranked[i]->first, ranked[i]->second});
+    }
+  };
+  take_by(&ClientCounts::all_calls);
+  take_by(&ClientCounts::all_bytes);
+  take_by(&ClientCounts::watches);
+  return busiest;
+}
+
+void BusyClients::add(const ClientName& who, const ClientCounts& counts) {
+  open_[who] += counts;
+  if (open_.size() < counted_max) return;
+  std::vector<ClientLoad> kept = busiest_of(open_, kept_max);
+  open_.clear();
+  for (ClientLoad& client : kept) open_.emplace(std::move(client.who), client.counts);
+}
+
+void BusyClients::end_sample(base::Duration length) {
+  samples_.push_back({length, busiest_of(open_, kept_max)});
+  open_.clear();
+  if (samples_.size() > recent_samples) samples_.pop_front();
+}
+
+std::vector<ClientLoad> BusyClients::busiest(std::size_t count) const {
+  std::map<ClientName, ClientCounts> sums;
+  base::Duration length{0};
+  for (const Counted& sample : samples_) {
+    length += sample.length;
+    for (auto& [who, sum] : sums) sum.connections = sum.watches = 0;
+    for (const ClientLoad& client : sample.clients) sums[client.who] += client.counts;
+  }
+  for (auto& [who, sum] : sums) {
+    for (std::uint64_t* rate : {&sum.calls.reads, &sum.calls.writes, &sum.calls.others, &sum.refusals,
+                                &sum.received_bytes, &sum.sent_bytes}) {
+      *rate = per_minute(*rate, length);
     }
   }
-  std::vector<ClientRate> kept = busiest(kept_max);
-  clients_.clear();
-  for (ClientRate& client : kept) clients_[std::move(client.address)].per_minute = client.per_minute;
-}
-
-std::vector<ClientRate> BusyClients::busiest(std::size_t count) const {
-  std::vector<ClientRate> rates;
-  for (const auto& [address, client] : clients_) {
-    if (sum_of(client.per_minute) != 0) rates.push_back({address, client.per_minute});
-  }
-  const auto is_busier = [](const ClientRate& a, const ClientRate& b) {
-    const std::uint64_t calls = sum_of(a.per_minute);
-    return calls != sum_of(b.per_minute) ? calls > sum_of(b.per_minute) : a.address < b.address;
-  };
-  const auto end = rates.begin() + static_cast<std::ptrdiff_t>(std::min(count, rates.size()));
-  std::ranges::partial_sort(rates, end, is_busier);
-  rates.erase(end, rates.end());
-  return rates;
+  return busiest_of(sums, count);
 }
 
 }  // namespace whitewater::status

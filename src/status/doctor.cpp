@@ -27,8 +27,8 @@ constexpr std::string_view addresses_subject = "addresses";
 constexpr std::string_view history_subject = "history";
 constexpr std::string_view clients_subject = "clients";
 constexpr std::string_view crowd_step =
-    "look for watches, streams or connections that this client opens and never closes; if it needs them all, give the "
-    "members more memory";
+    "`whitewater top` shows the clients. Look for watches, streams or connections that this one opens and never closes; if it "
+    "needs them all, give the members more memory";
 
 std::string joined(const std::vector<std::string>& names) {
   std::string text;
@@ -195,6 +195,17 @@ void add_clients(const DoctorInput& in, Findings& findings) {
       {Severity::warning, clients_subject,
        "a call of " + in.clients.evicted + " was cut off: that client took nothing while others needed the memory",
        "look whether that client is paused, short of CPU, or behind a slow network", true});
+}
+
+// Any user may see the findings, so they name no prefix.
+void add_quotas(const DoctorInput& in, Findings& findings) {
+  if (in.quotas.near == 0) return;
+  std::string text = "prefixes that have used 80 % of their quota or more: " + std::to_string(in.quotas.near);
+  if (in.quotas.reached != 0)
+    text += "; of these, those where writes are refused: " + std::to_string(in.quotas.reached);
+  findings.push_back(
+      {Severity::warning, "quotas", std::move(text),
+       "`whitewater top` names them, and shows who writes. Delete keys, or raise the limit with `whitewater quota set`"});
 }
 
 void add_bootstrap(const DoctorInput& in, Findings& findings) {
@@ -519,6 +530,7 @@ std::vector<Finding> diagnose(const DoctorInput& input) {
   add_disk(input, findings);
   add_history(input, findings);
   add_clients(input, findings);
+  add_quotas(input, findings);
   if (!is_first) findings.insert(findings.end(), discovery.begin(), discovery.end());
   add_placement(input, findings);
   add_reactor(input, findings);

@@ -111,6 +111,10 @@ struct DoctorInput {
     std::string largest;      // the client that holds most, and what for
     std::string evicted;      // the last client that was cut off for standing still; empty: none lately
   };
+  struct Quotas {
+    std::size_t near = 0;     // of the limits by prefix, those that are used to 80 % or more
+    std::size_t reached = 0;  // of these, those that refuse writes
+  };
   struct Config {
     std::string path;     // of the options file; empty: there is none
     std::string problem;  // why the next start would fail with it
@@ -136,6 +140,7 @@ struct DoctorInput {
   Reactor reactor;
   Config config;
   Clients clients;
+  Quotas quotas;
   History history;
   EtcdPort etcd_port;
   Certificate certificate;  // that clients see

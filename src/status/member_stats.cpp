@@ -33,13 +33,16 @@ void write_samples(api::JsonWriter& json, const std::deque<Sample>& samples, bas
   json.end_object();
 }
 
-void write_clients(api::JsonWriter& json, const std::vector<ClientRate>& clients) {
+// By address alone.
+void write_clients(api::JsonWriter& json, const std::vector<ClientLoad>& clients) {
+  std::map<ClientName, ClientCounts> addresses;
+  for (const ClientLoad& client : clients) addresses[{.address = client.who.address}] += {client.counts.calls};
   json.begin_array();
-  for (const ClientRate& client : clients) {
-    json.begin_object().key("address").string(client.address);
-    json.key("reads").number(client.per_minute.reads);
-    json.key("writes").number(client.per_minute.writes);
-    json.key("others").number(client.per_minute.others).end_object();
+  for (const ClientLoad& client : busiest_of(addresses, listed_clients_max)) {
+    json.begin_object().key("address").string(client.who.address);
+    json.key("reads").number(client.counts.calls.reads);
+    json.key("writes").number(client.counts.calls.writes);
+    json.key("others").number(client.counts.calls.others).end_object();
   }
   json.end_array();
 }

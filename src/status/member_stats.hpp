@@ -37,7 +37,7 @@ struct MemberStats {
   std::uint64_t log_segments_max = 0;
   std::int64_t certificate_expires_unix_s = 0;  // 0: there is none
   std::int64_t peer_certificate_expires_unix_s = 0;
-  std::optional<std::vector<ClientRate>> clients;  // nothing: the caller may not see them
+  std::optional<std::vector<ClientLoad>> clients;  // nothing: the caller may not see them
 };
 
 // One object. "samples" holds a list for each field, oldest first. Their times are ages, so no clocks need to agree.

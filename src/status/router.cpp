@@ -11,6 +11,7 @@
 #include "api/version.hpp"
 #include "status/damage_reports.hpp"
 #include "status/door.hpp"
+#include "status/quotas.hpp"
 #include "ui/files.hpp"
 
 namespace whitewater::status {
@@ -58,6 +59,21 @@ Route doctor_page(std::string_view query) {
   DoctorPage page;
   if (auto refusal = read_number(query, "members", members_wanted_max, page.members_wanted)) return *refusal;
   return page;
+}
+
+Route top_page(std::string_view method, std::string_view query) {
+  if (method != "GET") return api::method_not_allowed();
+  TopPage page;
+  if (auto refusal = read_number(query, "rows", TopPage::rows_max, page.rows)) return *refusal;
+  for (const auto& [name, value] : api::parse_query(query)) {
+    if (name == "prefix") page.prefix = value;
+  }
+  return page;
+}
+
+Route quota_request(std::string_view method) {
+  if (method != "GET" && method != "POST") return api::method_not_allowed("GET, POST");
+  return QuotaRequest{method == "POST"};
 }
 
 }  // namespace
@@ -114,6 +130,8 @@ Route route(std::string_view method, std::string_view target, std::string_view w
         return ChangesRequest{};
       }
       if (parsed->path == check_path) return check_request(method);
+      if (parsed->path == TopPage::path) return top_page(method, parsed->query);
+      if (parsed->path == quotas_path) return quota_request(method);
       if (parsed->path == api::restore_path) return restore_request(method, parsed->query);
       if (parsed->path == "/whitewater/drain") {
         if (method != "POST") return api::method_not_allowed("POST");

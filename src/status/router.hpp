@@ -48,9 +48,24 @@ struct RestoreRequest {
 struct CheckRequest {
   bool begins = false;
 };
-using Page =
-    std::variant<Probe, MetricsPage, MemberTablePage, DoctorPage, MembershipPage, DrainRequest, ClosureRequest,
-                 ChangesRequest, RestoreRequest, OverviewPage, ViewerLogin, DoorPage, StatusPage, CheckRequest>;
+// Of the query: "prefix=/registry/&rows=20".
+struct TopPage {
+  static constexpr std::string_view path = "/whitewater/top";
+  static constexpr std::uint64_t rows_max = 50;
+
+  std::string prefix{};
+  std::uint64_t rows = 10;
+  // The gateway sets it where it serves the API, and the service clears it for all but root.
+  bool may_name_keys = false;
+  bool operator==(const TopPage&) const = default;
+};
+// See quotas.hpp.
+struct QuotaRequest {
+  bool is_change = false;
+};
+using Page = std::variant<Probe, MetricsPage, MemberTablePage, DoctorPage, MembershipPage, DrainRequest, ClosureRequest,
+                          ChangesRequest, RestoreRequest, OverviewPage, ViewerLogin, DoorPage, StatusPage, CheckRequest,
+                          TopPage, QuotaRequest>;
 using Route = std::variant<const api::Method*, Page, api::HttpAnswer>;
 
 // Whether the route leads to one of these pages.

@@ -351,15 +351,10 @@ void ServerMetrics::on_started(const api::Method& method) {
   activity_.on_call(found.kind);
 }
 
-void ServerMetrics::on_called_by(const api::Method& method, const std::string& address) {
-  clients_.on_call(address, of(method).kind);
-}
-
 void ServerMetrics::take_sample(base::Instant now) {
   std::vector<const Histogram*> latencies(stages_.begin(), stages_.end());
   latencies.push_back(&write_total_);
   activity_.take_sample(now, latencies);
-  clients_.take_sample();
 }
 
 Counter& ServerMetrics::handled(const api::Method& method, api::GrpcCode code) {

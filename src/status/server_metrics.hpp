@@ -14,7 +14,7 @@
 #include "api/errors.hpp"
 #include "base/time.hpp"
 #include "repair/report.hpp"
-#include "status/busy_clients.hpp"
+#include "status/activity.hpp"
 #include "status/metrics.hpp"
 
 namespace whitewater::status {
@@ -132,7 +132,7 @@ class ServerMetrics {
 
   // On every request: started first, handled with its outcome.
   void on_started(const api::Method& method);
-  void on_called_by(const api::Method& method, const std::string& address);
+  [[nodiscard]] CallKind call_kind(const api::Method& method) { return of(method).kind; }
   void on_handled(const api::Method& method, api::GrpcCode code);
   void on_answered(const api::Method& method, base::Duration duration);  // of a unary call, from accept to reply
 
@@ -144,7 +144,6 @@ class ServerMetrics {
   // For the cluster page. Once in each sample_interval.
   void take_sample(base::Instant now);
   [[nodiscard]] const Activity& activity() const { return activity_; }
-  [[nodiscard]] const BusyClients& clients() const { return clients_; }
 
   // Peers, by the id in hexadecimal; the references live as long as the registry.
   Counter& peer_sent_bytes(std::string_view to);
@@ -172,7 +171,6 @@ class ServerMetrics {
   std::array<Histogram*, stage_count> stages_{};
   Histogram write_total_{latency_buckets_seconds()};  // for the cluster page; /metrics has one for each method
   Activity activity_;
-  BusyClients clients_;
 };
 
 }  // namespace whitewater::status

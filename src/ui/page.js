@@ -3,7 +3,7 @@
 import {plot, swatch} from './plot.js';
 
 const POLL_MS = 2000, TIMEOUT_MS = 5000, LOGIN_TIMEOUT_MS = 20000, STALE_MS = 6000;
-const MINUTES = 5, POINTS = 101, CLIENTS_MAX = 10, CERTIFICATE_DAYS_MIN = 21;
+const MINUTES = 5, POINTS = 101, TOP_POLL_MS = 6000, CERTIFICATE_DAYS_MIN = 21;
 const BACKUP_AGE_MAX_S = 300; // as in the alert WhitewaterBackupTooOld
 // These shares are caches. They are full when all is well.
 const CACHES = ['records', 'recent_changes'];
@@ -13,6 +13,8 @@ const main = document.querySelector('main');
 
 let overview = null;     // the newest one; null before the first, and without a login
 let receivedAt = 0;
+let usage = null;        // the newest report of who uses the cluster (src/status/top.hpp); null: there is none
+let topAskedAt = 0;
 let failure = '';        // of the newest request
 let isPaused = false;
 let request = null;      // aborts the request that is under way
@@ -230,15 +232,30 @@ function showResources() {
   }));
 }
 
+const perSecond = perMinute => perMinute === undefined ? '?' : number(perMinute / 60);
+const bytesPerSecond = perMinute => perMinute === undefined ? '?' : `${perMinute < 0 ? '-' : ''}${bytes(Math.ceil(Math.abs(perMinute) / 60))}`;
+
 function showClients() {
-  const callsOf = member => member.stats?.client_calls_per_minute;
-  const total = client => client.writes + client.reads + client.others;
-  const clients = overview.members.flatMap(member => (callsOf(member) ?? []).map(client => ({...client, member})));
-  const rows = clients.sort((a, b) => total(b) - total(a)).slice(0, CLIENTS_MAX).map(({address, member, writes, reads, others}) =>
-    [address || 'a local process', nameOf(member), ...[writes, reads, others].map(calls => number(calls / 60))]);
-  const isPartial = overview.members.some(member => member.stats && !callsOf(member));
-  fill('clients', rows.length ? table(['Address', 'At', 'Writes', 'Reads', 'Other'], rows) : h('p', 'No calls lately.'),
-    isPartial && h('p.note', `Only those of ${overview.doctor.name}. Members name their clients to each other if they have a secret or certificates.`));
+  if (!usage) return fill('clients', h('p.note', 'This member has not told them.'));
+  const from = ({address, port}) => !address ? 'a local process' : !port ? address : `${address.includes(':') ? `[${address}]` : address}:${port}`;
+  const rows = usage.clients.map(client => [[client.name && h('strong', client.name), h(client.name ? 'span.note' : 'span', from(client))],
+    client.members.join(', '), number(client.connections),
+    ...[client.writes_per_minute, client.reads_per_minute, client.other_calls_per_minute, client.refusals_per_minute].map(perSecond),
+    bytesPerSecond(client.received_bytes_per_minute), bytesPerSecond(client.sent_bytes_per_minute), number(client.watches)]);
+  fill('clients', rows.length ? table(['Client', 'At', 'Connections', 'Writes', 'Reads', 'Other', 'Refused', 'In', 'Out', 'Watches'], rows) :
+    h('p', 'No calls lately.'), usage.missing.map(({member, reason}) => h('p.note', `Without those of ${member}, which ${reason}.`)));
+}
+
+function showPrefixes() {
+  if (!usage?.prefixes) return fill('prefixes', h('p.note', 'The names of keys are shown to root, by a member that has caught up and serves the JSON API.'));
+  const {largest, growing, busiest, quotas} = usage.prefixes;
+  const ranking = (title, rows) => rows.length > 0 && table([title, 'Keys', 'Bytes', 'With history', 'New keys', 'New bytes', 'Writes', 'Reads'],
+    rows.map(row => [h('code', row.prefix || '(all keys)'), number(row.keys), bytes(row.bytes), bytes(row.stored_bytes), perSecond(row.new_keys_per_minute),
+      bytesPerSecond(row.new_bytes_per_minute), perSecond(row.writes_per_minute), perSecond(row.reads_per_minute)]));
+  const limits = quotas.map(quota => [[h('code', quota.prefix), quota.warn_only && h('span.note', 'only warns')],
+    gauge('keys', quota.keys, quota.keys_max, {format: number}), gauge('bytes', quota.bytes, quota.bytes_max), number(quota.refusals)]);
+  fill('prefixes', largest.length === 0 && h('p', 'No keys.'), ranking('Largest', largest), ranking('Fastest-growing', growing), ranking('Busiest', busiest),
+    limits.length > 0 && table(['Quota', 'Keys', 'Bytes', 'Refused writes'], limits));
 }
 
 function showHistory() {
@@ -265,7 +282,7 @@ function show() {
   main.hidden = $('pause').hidden = false;
   $('login').hidden = true;
   $('logout').hidden = !token;
-  for (const section of [showSummary, showFacts, showMembers, showFindings, showLoad, showResources, showClients, showHistory]) {
+  for (const section of [showSummary, showFacts, showMembers, showFindings, showLoad, showResources, showClients, showPrefixes, showHistory]) {
     // A member of another version may say what one section cannot read. The other sections go on.
     try { section(); } catch (error) { console.error(error); }
   }
@@ -288,7 +305,8 @@ function stop() {
 function askForLogin(reason) {
   stop();
   setToken('');
-  overview = null;
+  overview = usage = null;
+  topAskedAt = 0;
   failure = '';
   known.clear();
   for (const node of document.querySelectorAll('[data-filled]')) node.replaceChildren();
@@ -299,6 +317,20 @@ function askForLogin(reason) {
   fill('refusal', reason);
   $('login').elements.user.focus();
   showAge();
+}
+
+// It walks over all keys, so it is asked for less often, and the overview does not wait for it.
+async function pollTop() {
+  if (Date.now() - topAskedAt < TOP_POLL_MS) return;
+  const askedAt = topAskedAt = Date.now();
+  let report = null;
+  try {
+    const answer = await fetch('whitewater/top?rows=8', {headers: token ? {Authorization: token} : {}, signal: AbortSignal.timeout(TIMEOUT_MS)});
+    if (answer.ok) report = await answer.json();
+  } catch { /* the sections tell that it is missing */ }
+  if (askedAt !== topAskedAt) return;
+  usage = report;
+  show();
 }
 
 async function poll() {
@@ -318,6 +350,7 @@ async function poll() {
   if (answer?.ok && body?.members) {
     failure = '';
     take(body);
+    pollTop();
   } else {
     failure = `${location.host} ${answer && !answer.ok ? `answers: ${body?.message ?? answer.status}` : 'does not answer'}.`;
   }

@@ -75,6 +75,7 @@ class ClientWatches final : public Follower {
   // take() has more to do, although it may have returned nothing.
   [[nodiscard]] bool has_work() const;
   // Responses that wait to be taken. A client that asks for more than it takes is to be read more slowly.
+  [[nodiscard]] std::size_t count() const { return watches_.size(); }
   [[nodiscard]] std::size_t waiting_count() const { return waiting_.size(); }
 
   void on_change(kv::Revision revision) override;

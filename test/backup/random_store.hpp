@@ -10,6 +10,8 @@
 #include "kv/auth_table.hpp"
 #include "kv/command_codec.hpp"
 #include "kv/leases.hpp"
+#include "kv/quota_record.hpp"
+#include "kv/quota_table.hpp"
 
 namespace whitewater::backup::test {
 
@@ -28,7 +30,7 @@ inline std::string keys_at(const kv::Store& store, kv::Revision revision) {
   return text;
 }
 
-// The keys, leases, users and roles of now.
+// The keys, leases, users, roles and quotas of now.
 inline std::string present_of(const kv::Store& store) {
   std::string text = keys_at(store, 0);
   for (const auto& [id, entry] : store.leases().all())
@@ -36,12 +38,14 @@ inline std::string present_of(const kv::Store& store) {
   for (const auto& [name, entry] : store.auth().users())
     text += fmt::format("user {} {} {}\n", name, entry.user.password_hash, fmt::join(entry.user.roles, ","));
   for (const auto& [name, entry] : store.auth().roles()) text += kv::encode_auth_record(entry.role);
+  for (const kv::QuotaUse& use : store.quotas().all())
+    text += fmt::format("{} {} {}\n", kv::encode_quota(use.quota), use.used.keys, use.used.bytes);
   return text + fmt::format("auth {} {}", store.auth().is_enabled(), store.auth().settings().revision);
 }
 
 class RandomStore {
  public:
-  explicit RandomStore(std::uint64_t seed) : rng(seed) { apply(kv::RaiseLevel{kv::level_leases}); }
+  explicit RandomStore(std::uint64_t seed) : rng(seed) { apply(kv::RaiseLevel{kv::level_quotas}); }
 
   void apply(const kv::Command& command) {
     const kv::Actor actor{.is_member = store.level() != 0};
@@ -57,6 +61,8 @@ class RandomStore {
     if (kind < 12) return apply(kv::GrantLease{lease(), static_cast<std::int64_t>(rng.in_range(1, 999))});
     if (kind < 13) return apply(kv::RevokeLease{lease()});
     if (kind < 14) return apply(kv::MarkLeases{{lease()}});
+    if (kind < 15)
+      return apply(kv::ChangeQuota{{key(), rng.in_range(0, 9), 99'999, rng.chance(1, 2)}, rng.chance(1, 2)});
     if (kind < 17) return change_auth();
     if (kind < 18) return apply(kv::CompactionRequest{store.current_revision() - history});
     persist();

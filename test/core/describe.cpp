@@ -61,6 +61,7 @@ std::string describe(EntryType type) {
     case EntryType::later_command:
       return "later command";
     case EntryType::level_command:
+    case EntryType::quota_command:
       return "level command";
   }
   return "unknown";

@@ -15,7 +15,7 @@ struct Promises {
     for (const core::Entry& entry : body.entries) {
       WW_ASSERT(entry.index == expected);
       WW_ASSERT(entry.payload.size_bytes() <= core::entry_payload_bytes_max);
-      WW_ASSERT(entry.type >= core::EntryType::noop && entry.type <= core::EntryType::level_command);
+      WW_ASSERT(entry.type >= core::EntryType::noop && entry.type <= core::entry_type_max);
       expected = expected.next();
     }
   }

@@ -5,7 +5,7 @@ import socket
 from harness import RAFT_PORT, check
 
 DATA, HEADERS, RESET, SETTINGS, WINDOW_UPDATE = 0, 1, 3, 4, 8
-MEMBERS_STREAM_WINDOW = 1 << 20
+INITIAL_WINDOW_SIZE = b"\0\4"
 
 
 def frame(kind, flags, stream, body):
@@ -28,7 +28,8 @@ class RawGrpc:
         self.input, self.window, self.last = self.socket.makefile("rb"), 65535, -1
         self.received, self.ended, self.resets = collections.Counter(), set(), {}
         self.returned = collections.Counter()  # to the windows of the streams
-        self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(SETTINGS, 0, 0, b"\0\4" + stream_window.to_bytes(4, "big"))
+        self.members_stream_window = 65535
+        self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(SETTINGS, 0, 0, INITIAL_WINDOW_SIZE + stream_window.to_bytes(4, "big"))
                             + frame(WINDOW_UPDATE, 0, 0, b"\x7f\0\0\0"))
 
     def close(self):
@@ -46,6 +47,8 @@ class RawGrpc:
             elif kind == WINDOW_UPDATE:
                 self.returned[stream] += int.from_bytes(body, "big")
             elif kind == SETTINGS and not flags & 1:
+                settings = {body[at:at + 2]: int.from_bytes(body[at + 2:at + 6], "big") for at in range(0, len(body), 6)}
+                self.members_stream_window = settings.get(INITIAL_WINDOW_SIZE, self.members_stream_window)
                 self.socket.sendall(frame(SETTINGS, 1, 0, b""))
             elif kind == HEADERS and flags & 1:
                 self.ended.add(stream)
@@ -64,7 +67,7 @@ class RawGrpc:
             part = data[at:at + 16384]
 
             def may_send():
-                return self.window >= len(part) and at + len(part) <= MEMBERS_STREAM_WINDOW + self.returned[self.last]
+                return self.window >= len(part) and at + len(part) <= self.members_stream_window + self.returned[self.last]
             if not may_send():
                 self.socket.sendall(out)
                 out = b""

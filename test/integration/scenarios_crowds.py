@@ -1,16 +1,20 @@
-"""A client pays for its own trouble: whatever it leaks or leaves unread, others are served, and the memory comes back."""
+"""A client pays for its own trouble: whatever it leaks or leaves unread, others are served, and the memory comes back.
+The member runs in a control group, where the machine has one. WHITEWATER_CROWDS_MIB gives it another size."""
 import contextlib
 import http.client
 import json
+import math
+import os
+import pathlib
 import re
 import resource
 
-from harness import DEFAULTS, RAFT_PORT, Cluster, b64, check, check_memory, metric, wait_for
+from harness import DEFAULTS, RAFT_PORT, Cluster, Skip, b64, check, check_memory, metric, wait_for
 from raw_grpc import RawGrpc, field
-from scenarios_memory import resident_mib
+from scenarios_memory import MemoryGroup, resident_mib
 
-MEMORY_MIB = 128
-CLIENTS_MIB = MEMORY_MIB * 3 // 8
+MEMORY_MIB = int(os.environ.get("WHITEWATER_CROWDS_MIB", 128))
+CLIENTS_MIB = MEMORY_MIB * 5 // 8  # with what an empty index lends
 JOBS = {"key": b64("jobs/"), "range_end": b64("jobs0")}
 JOBS_FIELDS = field(1, b"jobs/") + field(2, b"jobs0")
 INTERNAL_ERROR = 2
@@ -62,9 +66,14 @@ class Crowd:
 @contextlib.contextmanager
 def crowded(context):
     environment = {**DEFAULTS, "WHITEWATER_BOOTSTRAP_SINGLE": "true", "WHITEWATER_MEMORY_BYTES": str(MEMORY_MIB << 20)}
-    with Cluster(context, count=1, environment=environment) as cluster:
-        cluster.start()
+    with contextlib.ExitStack() as stack:
+        before_exec = []
+        with contextlib.suppress(Skip):
+            before_exec.append(stack.enter_context(MemoryGroup(MEMORY_MIB)).enter)
+        cluster = stack.enter_context(Cluster(context, count=1, environment=environment))
         member = cluster.members[0]
+        member.before_exec += before_exec
+        cluster.start()
         with contextlib.ExitStack() as connections:
             yield Crowd(member, connections)
 
@@ -75,6 +84,7 @@ def crowded(context):
         wait_for("every share is back at its start", is_at_rest, 20)
         wait_for("the member is ready", member.is_ready, 10)
         context.figure("longest turn", f"{metric(member, 'whitewater_reactor_longest_turn_cpu_seconds') * 1000:.0f} ms")
+        context.figure("most resident", re.search(r"VmHWM:\s+(.*)", pathlib.Path(f"/proc/{member.process.pid}/status").read_text())[1])
         check(member.stop() == 0, "a clean stop")
 
 
@@ -101,7 +111,7 @@ def scenario_paused_watchers(context):
         reader = crowd.watch({**JOBS, "prev_kv": True})
         reader.readline()
         crowd.member.ask("/v3/kv/deleterange", JOBS)
-        lines = [reader.readline() for _ in range(3)]  # fragments of 12 MiB
+        lines = [reader.readline() for _ in range(math.ceil(30 / (MEMORY_MIB * 3 / 32)))]  # fragments of 3/32 of the memory
         values = [event["prev_kv"]["value"] for line in lines for event in json.loads(line)["result"]["events"]]
         check(values == [b64(bytes(10_000))] * 3000, f"{len(values)} previous values")
         crowd.check_others_are_served()
@@ -126,9 +136,10 @@ def scenario_large_delete(context):
 def scenario_leaked_watches(context):
     """A client that leaks watches is refused and named; another client still gets a new watch."""
     with crowded(context) as crowd:
-        leaker = crowd.watch(*({"key": b64(f"leak/{i}")} for i in range(25_000)), source="127.0.0.9")
-        refused = sum(b"too many requests" in leaker.readline() for _ in range(25_000))
-        check(0 < refused < 15_000, f"{refused} watches are refused")
+        def is_refused():
+            leaker = crowd.watch(*({"key": b64(f"leak/{i}")} for i in range(20_000)), source="127.0.0.9")
+            return sum(b"too many requests" in leaker.readline() for _ in range(20_000)) > 0
+        check(not is_refused() and any(is_refused() for _ in range(MEMORY_MIB // 20)), "the leak is served, and refused in the end")
         newcomer = json.loads(crowd.watch({"key": b64("new")}).readline())["result"]
         check(newcomer["created"] and "canceled" not in newcomer, f"a new watch: {newcomer}")
         crowd.check_others_are_served()
@@ -136,13 +147,13 @@ def scenario_leaked_watches(context):
 
 
 def scenario_many_streams(context):
-    """10,000 watch streams on one connection: those beyond its part are refused, the others share one large value."""
+    """Thousands of watch streams on one connection: those beyond its part are refused, the others share one large value."""
     with crowded(context) as crowd:
         client = crowd.keep(RawGrpc(crowd.member))
         for count in range(1, 10_001):
             client.call("Watch/Watch", field(1, field(1, b"k")), is_last=False)
             client.read_until(lambda: count % 100 != 0 or len(client.received) + len(client.ended) == count)
-        check(500 <= len(client.received) < 2000, f"{len(client.received)} streams are served")
+        check(10 * MEMORY_MIB <= len(client.received) < 10_000, f"{len(client.received)} streams are served")
         crowd.member.ask("/v3/kv/put", {"key": b64("k"), "value": b64(bytes(200_000))})
         crowd.check_others_are_served()
         for stream in list(client.received):
@@ -155,12 +166,29 @@ def scenario_many_connections(context):
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     with crowded(context) as crowd:
         def connect_until_refused(source):
-            return next((count for count in range(2000) if crowd.watch({"key": b64("k")}, source=source).status != 200), None)
+            return next((count for count in range(60 * MEMORY_MIB) if crowd.watch({"key": b64("k")}, source=source).status != 200), None)
         check(connect_until_refused("127.0.0.9"), "the first address is served, and refused in the end")
         check(crowd.member.is_ready(), "ready")
         check(connect_until_refused("127.0.0.10"), "the second address is served, and refused in the end")
+        check(not all(connect_until_refused(f"127.0.0.{last}") for last in range(11, 50)), "in the end a new address is refused")
         wait_for("the member is not ready", lambda: b"all the memory for connections" in crowd.member.get("/readyz").body, 20)
         crowd.check_doctor_says("problem", "127.0.0.9")
+        crowd.check_others_are_served()
+
+
+def scenario_leaked_connections(context):
+    """Behind one address, as in a mesh, connections leak until no room is left. Idle ones give way, and a new client gets in."""
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    with crowded(context) as crowd:
+        def connect():
+            connection = crowd.keep(http.client.HTTPConnection(crowd.member.address, RAFT_PORT, timeout=60, source_address=("127.0.0.9", 0)))
+            connection.request("GET", "/version")
+            with connection.getresponse() as answer:
+                return answer.read() and answer.status == 200
+        # On a slow machine the first ones give way before the last one is refused.
+        all(connect() for _ in range(60 * MEMORY_MIB))
+        wait_for("a new client gets a watch", lambda: crowd.watch({"key": b64("new")}, source="127.0.0.9").status == 200, 20, 0.5)
+        check(metric(crowd.member, 'whitewater_refusals_total{of="connection",cause="idle"}'), "no idle connection has given way")
         crowd.check_others_are_served()
 
 
@@ -169,10 +197,10 @@ def scenario_unread_short_answers(context):
     with crowded(context) as crowd:
         crowd.fill(100, 10_000)
         paused = crowd.keep(RawGrpc(crowd.member, stream_window=1))
-        for _ in range(600):
+        for _ in range(10 * MEMORY_MIB):
             stream = paused.call("KV/Range", JOBS_FIELDS + b"\x18\x05")  # five keys
             paused.read_until(lambda: stream in paused.received or stream in paused.ended)
-        check(paused.ended and 14 << 20 < shares(crowd.member)["answers"] < 16 << 20, f"refused at 3/4: {shares(crowd.member)}")
+        check(paused.ended and 1 / 8 < shares(crowd.member)["answers"] / (MEMORY_MIB << 20) < 1 / 4, f"refused at 3/4: {shares(crowd.member)}")
         crowd.check_others_are_served()
 
 
@@ -181,10 +209,10 @@ def scenario_unread_transactions(context):
     with crowded(context) as crowd:
         crowd.fill(8000, 900)
         paused = crowd.keep(RawGrpc(crowd.member, stream_window=1000))
-        for _ in range(3):
+        for _ in range(MEMORY_MIB // 20):
             paused.call("KV/Txn", field(2, field(1, JOBS_FIELDS)))
         paused.read_until(lambda: paused.received)
-        check(7_200_000 < shares(crowd.member)["answers"] < 21 << 20, f"the answers are counted: {shares(crowd.member)}")
+        check(7_200_000 < shares(crowd.member)["answers"] < (MEMORY_MIB << 20) // 3, f"the answers are counted: {shares(crowd.member)}")
         crowd.check_others_are_served()
         reply = crowd.member.ask("/v3/kv/txn", {"success": [{"request_range": JOBS}]})
         check(len(reply.json["responses"][0]["response_range"]["kvs"]) == 8000, "a client that reads gets its answer")

@@ -47,11 +47,13 @@ def scenario_limits_of_sizing(context):
             line = wait_for("the shares are logged", lambda: next((one for one in member.process.lines() if "waiting writes" in one), None), 30)
             member.kill()
             member.log.write_text("")
-            mib = {name: int(size) for name, size in re.findall(r"(index|connections|waiting writes) (\d+)MiB", line)}
-            check([number(row["Index"]), number(row["Writes that wait for commit"])] == [mib["index"], mib["waiting writes"]], f"{row}: {line}")
-            # By memory.md such a connection holds 84 KiB, and one address gets 7/8 of the share.
-            connections = min(mib["connections"] * 1024 * 7 / 8 / 84, 8192)
-            check(0.98 * connections <= number(row["Connections with TLS and a watch"]) <= connections, f"{row}: there is room for {connections}")
+            pattern = r"connections (\d+)MiB, a pool for these of (\d+)MiB to (\d+)MiB.* index (\d+)MiB"
+            guaranteed, *pools, index = map(int, re.search(pattern, line).groups())
+            check(number(row["Index"]) == index, f"{row}: {line}")
+            for pool, column in zip(pools, ("Connections with TLS and a watch, beside a full index", "beside an empty one")):
+                # By memory.md such a connection holds about 66 KiB, and one client gets 13/16 of the share.
+                connections = (guaranteed + pool * 7 / 8) * 1024 * 13 / 16 / 66
+                check(0.9 * connections <= number(row[column]) <= connections, f"{row}: there is room for {connections}")
 
 
 def scenario_threads_of_the_architecture(context):

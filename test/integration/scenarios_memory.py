@@ -9,7 +9,7 @@ import time
 
 from harness import DEFAULTS, RAFT_PORT, Cluster, Skip, b64, check, skip_under_sanitizer, wait_for
 
-LIMIT_MIB = 256  # what the Helm chart asks for
+LIMITS_MIB = (128, 256)  # the least, and what the Helm chart asks for
 CLIENTS = 200
 GROUPS = pathlib.Path("/sys/fs/cgroup/memory")
 
@@ -95,8 +95,13 @@ def put(member, size):
 
 
 def scenario_unfinished_requests_in_a_small_container(context):
-    """With 256 MiB, 200 requests that do not end and 200 answers that nobody reads: refused early, never killed, served afterwards."""
-    with MemoryGroup(LIMIT_MIB) as group, Cluster(context, count=1, environment={**DEFAULTS, "WHITEWATER_BOOTSTRAP_SINGLE": "true"}) as cluster:
+    """With 128 and 256 MiB, 200 requests that do not end and 200 answers that nobody reads: refused early, never killed, served afterwards."""
+    for limit_mib in LIMITS_MIB:
+        check_unfinished_requests(context, limit_mib)
+
+
+def check_unfinished_requests(context, limit_mib):
+    with MemoryGroup(limit_mib) as group, Cluster(context, count=1, environment={**DEFAULTS, "WHITEWATER_BOOTSTRAP_SINGLE": "true"}) as cluster:
         member = cluster.members[0]
         member.before_exec.append(group.enter)
         cluster.start()
@@ -136,5 +141,5 @@ def scenario_unfinished_requests_in_a_small_container(context):
         reply = member.ask("/v3/kv/range", json.loads(question))
         check(len(reply.json.get("kvs", [])) == 12, "a large answer")
         check(member.is_running(), "the member runs")
-        check(any("memory: " in line and str(LIMIT_MIB) in line for line in member.process.lines()), "the log names the memory and its shares")
+        check(any("memory: " in line and str(limit_mib) in line for line in member.process.lines()), "the log names the memory and its shares")
         context.figure("highest of the control group, files included", f"{group.peak_mib()} MiB")

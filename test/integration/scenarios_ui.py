@@ -93,7 +93,7 @@ def scenario_leader_is_killed(context):
 
 
 def scenario_load_text_and_screens(context):
-    """Another member's load and clients are shown, and no key. A zone named <script> stays text. Keyboard, phone and dark work."""
+    """Another member's load and clients are shown. A zone or a prefix named <script> stays text. Keyboard, phone and dark work."""
     with Cluster(context, environment={**DEFAULTS, **with_secret(context)}) as cluster, Browser(context) as browser:
         viewed, loaded = cluster.members[:2]
         loaded.environment = {"WHITEWATER_ZONE": MARKUP, "WHITEWATER_NODE_NAME": "n" * 200}
@@ -110,6 +110,9 @@ def scenario_load_text_and_screens(context):
             cluster.put("private-key", "private-value", via=loaded)
             return loaded.name in browser.text("#clients") and not any(f"{line} –" in browser.text("#latency") for line in ("total", "commit"))
         wait_for("the writes at another member are shown", is_load_shown, 30)
+        cluster.put(f"{MARKUP}/key", "private-value" * 1000)
+        browser.wait_text("#prefixes", MARKUP)
+        check(browser.value("[document.scripts.length, document.images.length]") == [1, 1], "a prefix has become markup")
         check("writes 0\n" not in browser.text("#throughput"), browser.text("#throughput"))
         check(browser.text("#resources").count("log segments") == 3, browser.text("#resources"))
         check("No limit" not in browser.text("#resources > div:first-child"), "a member with a memory limit is said to have none")
@@ -155,7 +158,7 @@ def scenario_damage_is_shown(context):
         browser.open(page_at(cluster.members[0]))
         browser.wait_text("#members", "whole")
         browser.value("(() => { const json = Response.prototype.json; Response.prototype.json = async function () {"
-                      f"const body = await json.call(this); body.damage[0].report = {json.dumps(report)}; return body; }}; return true; }})()")
+                      f"const body = await json.call(this); if (body.damage) body.damage[0].report = {json.dumps(report)}; return body; }}; return true; }})()")
         for text in ("being mended", MARKUP, "copying from ww-1", "1 MiB of 4 MiB copied", "scrubbed 10 min ago"):
             browser.wait_text("#members", text)
         check(browser.value("[document.scripts.length, document.images.length]") == [1, 1], "a report has become markup")
@@ -213,6 +216,10 @@ def scenario_who_is_refused(context):
 
         token = log_in_viewer(first).json["token"]
         check(overview(second, token).status == 200, "another member does not take a viewer's token")
+        command(context, first, "user", "add", "viewer:looks", *ROOT)
+        for name, password in (("root", PASSWORD), ("viewer", "looks")):
+            top = first.client().request("GET", "/whitewater/top", headers={"Authorization": log_in_viewer(first, name, password).json["token"]})
+            check("clients" in top.json and ("prefixes" in top.json) == (name == "root"), f"the page of {name} gets {top}")
         check(put_with(first, token).status == 401, "a viewer's token writes")
         for method, path in (("POST", "/v3/kv/range"), ("POST", "/whitewater/changes"), ("POST", "/whitewater/drain")):
             reply = first.client().request(method, path, json.dumps({"key": b64("a")}), {"Authorization": token})

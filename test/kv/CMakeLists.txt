@@ -11,6 +11,8 @@ ww_test(test_kv
     index_test.cpp
     leases_test.cpp
     persistence_test.cpp
+    prefix_survey_test.cpp
+    quota_test.cpp
     recent_keys_test.cpp
     record_test.cpp
     store_compaction_test.cpp

@@ -134,7 +134,7 @@ TEST_CASE("a put's encoding has a few bytes beside key and value") {
 
 TEST_CASE("another version of the format is told apart from damage") {
   auto bytes = encode_command(put_of("k", "v"));
-  bytes[0] = 5;
+  bytes[0] = command_format_max + 1;
   CHECK(decode_command(bytes).error() == base::Errc::unsupported_version);
   CHECK(decode_command("").error() == base::Errc::malformed);
   bytes[0] = 1;

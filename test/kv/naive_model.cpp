@@ -287,6 +287,7 @@ namespace {
 
 std::string text(const Done&) { return "done"; }
 std::string text(ErrorCode error) { return "error " + std::to_string(static_cast<int>(error)); }
+std::string text(const OverQuota& refusal) { return "over the quota of " + refusal.prefix; }
 std::string text(const KeyValue& kv) {
   return "{" + kv.key + "=" + kv.value + " c" + std::to_string(kv.create_revision) + " m" +
          std::to_string(kv.mod_revision) + " v" + std::to_string(kv.version) + " l" + std::to_string(kv.lease) + "}";

@@ -46,6 +46,44 @@ TEST_CASE("S81: an address with thousands of connections leaves room for other a
   CHECK(share.describe_largest().empty());
 }
 
+TEST_CASE("S106: a share borrows free memory, but leaves the others their guarantees and a part of the pool") {
+  MemoryPool pool(8000);
+  MemoryPool::Account flooded({.guaranteed_bytes = 1000, .pool_eighths = 7}, &pool);
+  MemoryPool::Account other({.guaranteed_bytes = 500, .pool_eighths = 4}, &pool);
+  CHECK(other.bytes_max() == 4500);
+  flooded.held_bytes = flooded.bytes_max();
+  CHECK(pool.lent_bytes() == 7000);
+  CHECK(other.bytes_max() == 1000);
+  pool.set_bytes(2000);
+  CHECK(other.bytes_max() == 500);
+  CHECK(flooded.overdraft_bytes() == 5000);
+}
+
+TEST_CASE("S106: when the index takes its memory back, the largest connections go") {
+  MemoryPool pool(share_bytes);
+  ClientShare share({.guaranteed_bytes = 1000, .pool_eighths = 7}, pool);
+  ClientShare::Part leaker(&share, connection_from("10.0.0.1"), Use::watches);
+  ClientShare::Part modest(&share, connection_from("10.0.0.1"), Use::watches);
+  REQUIRE(leaker.try_hold(share_bytes / 2));
+  REQUIRE(modest.try_hold(50'000));
+  CHECK(share.dismiss_overdraft({}) == 0);
+  pool.set_bytes(share_bytes / 4);
+  CHECK(share.dismiss_overdraft({}) == 1);
+  CHECK(leaker.is_dismissed());
+  CHECK_FALSE(modest.is_dismissed());
+}
+
+TEST_CASE("S81: a certificate with thousands of connections leaves room for others behind the same address") {
+  ClientShare share(share_bytes);
+  std::list<ClientShare::Part> parts;
+  const auto connect = [&](const std::string& name) {
+    const auto origin = std::make_shared<const Origin>(Origin{.address = "127.0.0.6", .common_name = name});
+    return parts.emplace_back(&share, origin, Use::connection).try_hold(10'000);
+  };
+  for (int i = 0; i < 2000; ++i) REQUIRE(connect("leaker") == (i < 1400));
+  CHECK(connect("other"));
+}
+
 TEST_CASE("S81: large answers beyond their bound leave the room of small ones") {
   MemoryShare share(share_bytes);
   MemoryShare::Part large(share);

@@ -44,8 +44,8 @@ class Kernel {
 };
 
 std::uint64_t of_clients(const MemoryBudget& budget) {
-  return budget.bodies_bytes + budget.answers_bytes + budget.recent_changes_bytes + budget.events_bytes +
-         budget.connections_bytes;
+  return budget.bodies.guaranteed_bytes + budget.answers.guaranteed_bytes + budget.connections.guaranteed_bytes +
+         budget.pool_bytes_min + budget.recent_changes_bytes + budget.events_bytes;
 }
 
 std::uint64_t sum(const MemoryBudget& budget) {
@@ -63,8 +63,9 @@ TEST_CASE("all shares and the process itself fit into the memory, with room for 
     const MemoryBudget budget = share_memory(memory);
     CHECK(sum(budget) == memory);
     CHECK(of_clients(budget) == memory / 8 * 3);
-    CHECK(budget.connections_bytes >= memory / 8);
-    CHECK(budget.connections_bytes < memory / 4);
+    CHECK(budget.pool_bytes(budget.index_bytes) == budget.pool_bytes_min);
+    CHECK(budget.pool_bytes(0) < budget.pool_bytes_min + budget.index_bytes);
+    CHECK(budget.connections.limit(budget.pool_bytes(0)) > memory / 3);
     CHECK(budget.index_bytes > memory / 4);
     CHECK(budget.index_bytes < memory / 2);
   }
@@ -73,23 +74,21 @@ TEST_CASE("all shares and the process itself fit into the memory, with room for 
 
 TEST_CASE("the smallest container takes the largest request and an answer that holds it") {
   const MemoryBudget budget = share_memory(memory_bytes_min);
-  CHECK(budget.bodies_bytes >= 2 * request_body_bytes);
+  CHECK(budget.bodies.guaranteed_bytes >= request_body_bytes);
   CHECK(budget.proposals_bytes >= command_bytes);
   CHECK(budget.uncommitted_bytes >= command_bytes);
-  CHECK(budget.answer_pairs_bytes >= 2 * command_bytes);
-  CHECK(budget.answer_pairs_bytes + 2 * command_bytes <= budget.answers_bytes);
-  CHECK(16 * mib + command_bytes <= budget.answers_bytes);
+  CHECK(budget.watch_response_bytes >= 2 * command_bytes);
+  CHECK(16 * mib + command_bytes <= budget.answers.limit(budget.pool_bytes_min));
 }
 
 TEST_CASE("with less memory than is supported the shares stay usable") {
-  CHECK(share_memory(1).bodies_bytes == share_memory(memory_bytes_min).bodies_bytes);
+  CHECK(share_memory(1).pool_bytes_min == share_memory(memory_bytes_min).pool_bytes_min);
 }
 
 TEST_CASE("where there is plenty of memory the shares do not depend on it") {
   for (const std::uint64_t memory : {4096 * mib, 500'000 * mib, 0 * mib}) {
     const MemoryBudget budget = share_memory(memory);
-    CHECK(budget.bodies_bytes == 256 * mib);
-    CHECK(budget.answer_pairs_bytes == 64 * mib);
+    CHECK(budget.watch_response_bytes == 64 * mib);
     CHECK(budget.proposals_bytes == 64 * mib);
     CHECK(budget.uncommitted_bytes == 64 * mib);
     CHECK(budget.entry_cache_bytes == 64 * mib);
@@ -99,6 +98,12 @@ TEST_CASE("where there is plenty of memory the shares do not depend on it") {
     CHECK(budget.block_cache_bytes == 8 * mib);
     CHECK(budget.record_cache_bytes == 128 * mib);
   }
+}
+
+TEST_CASE("the limit on connections follows the memory and the open files") {
+  CHECK(fitting_connections(256 * mib, 1'000'000) == 2 * fitting_connections(128 * mib, 1'000'000));
+  CHECK(fitting_connections(16'384 * mib, 1'000'000) > 100'000);
+  CHECK(fitting_connections(16'384 * mib, 20'000) == 10'000);
 }
 
 TEST_CASE("a quota of CPU time counts as the cores that it fills") {

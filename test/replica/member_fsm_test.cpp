@@ -248,10 +248,11 @@ TEST_CASE("0015: a long entry takes several turns, and what follows it waits wit
   propose(txn);
   for (int i = 0; i < 50; ++i) propose(kv::PutRequest{"later", std::string(1000, 'v')});
   CHECK(answered == 0);
-  CHECK(refused >= 40);
+  CHECK(replica.node().log().last_index().value < 15);
   CHECK(replica.store().current_revision() == 1);
-  for (int i = 0; i < 1000 && replica.has_more(); ++i) turn();
-  CHECK(answered + refused == 51);
+  for (int i = 0; i < 1000 && replica.pending_proposals() > 0; ++i) turn();
+  CHECK(answered == 51);
+  CHECK(refused == 0);
   CHECK(replica.store().size().keys == 101);
 }
 

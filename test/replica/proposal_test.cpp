@@ -74,7 +74,7 @@ TEST_CASE("a write that the leader did not append is proposed again to the next 
 }
 
 TEST_CASE("a refusal for a reason other than leadership is the client's answer") {
-  for (const base::Errc reason : {base::Errc::no_space, base::Errc::too_many_requests, base::Errc::request_too_large}) {
+  for (const base::Errc reason : {base::Errc::no_space, base::Errc::request_too_large}) {
     ReplicaEnv env;
     follow_member_2(env);
     env.put("k", "v");
@@ -84,6 +84,23 @@ TEST_CASE("a refusal for a reason other than leadership is the client's answer")
     CHECK(env.replica->pending_proposals() == 0);
     CHECK(env.replica->proposals_failed() == 1);
   }
+}
+
+TEST_CASE("S105: a write for which the leader has no room is offered again at each tick, until its time is over") {
+  ReplicaEnv env;
+  follow_member_2(env);
+  env.put("k", "v");
+  int offers = 0;
+  std::string effects = env.take();
+  for (; offers < 1000 && effects.find("Forward count=1") != std::string::npos; ++offers) {
+    env.receive(2, 2, core::ForwardRejected{{env.request(1)}, base::Errc::too_many_requests});
+    env.receive(2, 2, core::Heartbeat{core::Index(0), 0, core::Index(0)});
+    CHECK(env.take_without("Heartbeat").empty());
+    env.advance(base::milliseconds(50));
+    effects = env.take();
+  }
+  CHECK(offers > 10);
+  CHECK(effects == "write 1 " + base::make_error_code(base::Errc::too_many_requests).message() + "\n");
 }
 
 TEST_CASE("a refusal of a write that is answered or not known changes nothing") {
@@ -179,16 +196,15 @@ TEST_CASE("proposals are bounded in number, in bytes and in size") {
   }
 }
 
-TEST_CASE("the leader's limit of uncommitted bytes is the client's answer") {
+TEST_CASE("a write beyond the leader's limit of uncommitted bytes waits") {
   EnvOptions options;
   options.tweak = [](whitewater::replica::ReplicaOptions& o) { o.node.uncommitted_bytes_max = 150; };
   ReplicaEnv env(options);
   env.become_leader();
   env.put("k", std::string(100, 'x'));
   env.put("k", "more");
-  CHECK(env.take_without("send") ==
-        "persist 3 2/3\n"
-        "write 2 too many requests\n");
+  CHECK(env.take_without("send") == "persist 3 2/3\n");
+  CHECK(env.replica->pending_proposals() == 2);
 }
 
 TEST_CASE("a leader whose log is full refuses writes and goes on when there is room") {

@@ -85,6 +85,7 @@ net::Awaitable<void> check_peering(net::Executor executor) {
                          row.name = "own";
                          return row;
                        },
+                   .own_usage = {},
                    .on_member = [&] { is_member = true; },
                    .on_revision = [&](kv::Revision revision) { told = revision; },
                    .on_store_gone = [] {},

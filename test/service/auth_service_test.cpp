@@ -108,6 +108,33 @@ TEST_CASE("only an administrator begins a check, or reads its reports") {
   });
 }
 
+TEST_CASE("S107: only root sees the names of keys in top, and sees or changes a quota") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Guarded g(executor);
+    co_await g.begin();
+    test::View view;
+    BackupService backup(g.host);
+    status::Registry registry;
+    status::ServerMetrics metrics(registry, {}, [] { return status::ServerSnapshot(); });
+    OperatorService operators(g.host, view, g.auth, backup, registry, metrics);
+    CallContext stranger;
+    const PageRequest top{status::TopPage{.may_name_keys = true}, "/whitewater/top", "", false};
+    CHECK((co_await operators.page(top, &stranger)).status == 400);
+    CHECK((co_await operators.page(top, &g.app)).body == "without keys");
+    CHECK((co_await operators.page(top, &g.root)).body == "with keys");
+    for (const bool is_change : {true, false}) {
+      const PageRequest quotas{status::QuotaRequest{is_change}, "/whitewater/quotas",
+                               R"({"prefix_base64":"YS8=","keys_max":0})", false};
+      CHECK((co_await operators.page(quotas, &stranger)).status == 400);
+      CHECK((co_await operators.page(quotas, &g.app)).status == 403);
+      CHECK((co_await operators.page(quotas, &g.root)).body.starts_with(R"([{"prefix":"a/")"));
+    }
+    const auto put = co_await g.kv.put({"a/1", ""}, &g.app);
+    CHECK(put.error().code == api::GrpcCode::resource_exhausted);
+    CHECK(put.error().message.find("a/") != std::string::npos);
+  });
+}
+
 TEST_CASE("S71: a damaged member begins no check for a stranger, and tells what it has found") {
   net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     test::SoloServices solo(executor);

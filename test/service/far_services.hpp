@@ -17,7 +17,7 @@ class FarServices {
       : solo_(reactor_.get_executor(), kv),
         to_replica_(std::make_shared<net::Mailbox>(network, reactor_.get_executor())),
         to_network_(std::make_shared<net::Mailbox>(reactor_.get_executor(), network)),
-        boundary_({network, watchdog, *to_replica_}, {solo_.services.boundary(), solo_.tasks, *to_network_},
+        boundary_({network, watchdog, *to_replica_, bodies}, {solo_.services.boundary(), solo_.tasks, *to_network_},
                   solo_.answers) {
     solo_.tasks.spawn(net::sleep_for(base::seconds(3600)));
     boost::asio::co_spawn(reactor_.get_executor(), solo_.tasks.join(), [](const std::exception_ptr& failure) {
@@ -44,6 +44,7 @@ class FarServices {
   }
 
   net::Watchdog watchdog;
+  net::MemoryShare bodies;
 
  private:
   net::IoContext reactor_{1};

@@ -148,6 +148,10 @@ class SoloHost final : public Host {
     (void)co_await solo->write({}, kv::encode_command(kv::RaiseLevel{kv::level_leases}));
     co_return boost::system::result<void, api::Status>();
   }
+  net::Awaitable<std::optional<api::Status>> allow_quotas() override {
+    if (quota_refusal) co_return quota_refusal;
+    co_return refusal_in(co_await solo->write({}, kv::encode_command(kv::RaiseLevel{kv::level_quotas})));
+  }
   net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId) override { co_return remaining; }
   net::Awaitable<bool> drain(base::Duration) override {
     ++drains;
@@ -189,6 +193,7 @@ class SoloHost final : public Host {
   std::optional<base::Duration> removal_limit;
   int drains = 0;
   std::optional<api::Status> lease_refusal;  // while a member does not know leases
+  std::optional<api::Status> quota_refusal;  // the same for quotas
   base::Result<std::int64_t> remaining = std::int64_t{7};
 };
 

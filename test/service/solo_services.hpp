@@ -23,6 +23,9 @@ class View final : public OperatorView {
   net::Awaitable<status::DoctorInput> doctor() override { co_return status::DoctorInput(); }
   std::string own_stats(bool) override { return {}; }
   net::Awaitable<std::string> overview() override { co_return std::string(); }
+  net::Awaitable<std::string> top(status::TopPage page) override {
+    co_return page.may_name_keys ? "with keys" : "without keys";
+  }
   std::string membership_history() override { return {}; }
   bool has_member_credentials() override { return false; }
   api::RestoreState restore_state() override { return {}; }

@@ -20,6 +20,10 @@ constexpr std::size_t status_text_bytes_max = 4096;
 constexpr std::size_t inflated_bytes_min = 4UL << 10;
 constexpr std::size_t inflate_step_bytes = 64UL << 10;  // in one turn of the reactor
 constexpr base::Duration rest_of_message_timeout = base::seconds(60);
+// Longer than stalled clients may hold memory.
+constexpr base::Duration reservation_timeout = base::seconds(5);
+constexpr base::Duration reservation_pause = base::milliseconds(10);
+constexpr std::size_t kept_message_bytes_max = 1UL << 10;
 constexpr std::array<net::Http2Field, 2> head{{{":status", "200"}, {"content-type", "application/grpc"}}};
 
 void set_size(std::string& message, std::size_t size_bytes) {
@@ -69,6 +73,34 @@ void GrpcCall::forget_last() {
   stream_.consume(std::exchange(last_bytes_, 0));
   std::string().swap(long_message_);
   memory_.hold(0);
+}
+
+std::size_t GrpcCall::begin_work(bool is_answered_soon) {
+  const std::size_t size_bytes = last_bytes_ + long_message_.size();
+  if (size_bytes > kept_message_bytes_max) {
+    forget_last();
+    memory_.hold(size_bytes);
+  }
+  if (is_answered_soon) stream_.begin_work(size_bytes);
+  return size_bytes;
+}
+
+// A connection that holds much leaves the last quarter to the others.
+bool GrpcCall::try_to_reserve(std::size_t size_bytes) {
+  const bool must_yield = size_bytes > net::MemoryShare::small_bytes_max && stream_.has_busy_siblings() &&
+                          bodies_.held_bytes() + size_bytes > bodies_.bytes_max() / 4 * 3;
+  return !must_yield && memory_.try_hold(size_bytes);
+}
+
+// Meanwhile the stream's window holds the client back.
+net::Awaitable<bool> GrpcCall::reserve(std::size_t size_bytes) {
+  const base::Instant give_up = net::now() + reservation_timeout;
+  while (size_bytes <= bodies_.bytes_max() && net::now() < give_up) {
+    co_await net::sleep_for(reservation_pause);
+    if (try_to_reserve(size_bytes)) co_return true;
+  }
+  if (stream_.origin()) ++stream_.origin()->traffic.refusals;
+  co_return false;
 }
 
 std::optional<GrpcCall::Message> GrpcCall::take_arrived() {
@@ -147,8 +179,10 @@ net::Awaitable<GrpcCall::Message> GrpcCall::read_as_sent() {
   }
   // The rest is collected apart from the stream, whose window may be smaller than the message.
   const std::size_t size_bytes = size_in(stream_.unread());
-  if (!memory_.try_hold(size_bytes)) co_return api::to_status(api::Error::too_many_requests);
+  if (!try_to_reserve(size_bytes) && !co_await reserve(size_bytes))
+    co_return api::to_status(api::Error::too_many_requests);
   stream_.consume(prefix_bytes);
+  stream_.expect(size_bytes);
   long_message_.reserve(size_bytes);
   net::Deadline stalled(watchdog_, [this] {
     ++net::count_of(net::RefusalKind::request_stalled);
@@ -158,7 +192,10 @@ net::Awaitable<GrpcCall::Message> GrpcCall::read_as_sent() {
     const std::string_view part = stream_.unread().substr(0, size_bytes - long_message_.size());
     long_message_.append(part);
     stream_.consume(part.size());
-    if (long_message_.size() == size_bytes) co_return long_message_;
+    if (long_message_.size() == size_bytes) {
+      stream_.expect(0);
+      co_return long_message_;
+    }
     stalled.arm(rest_of_message_timeout, &bodies_);
     if (!co_await stream_.read_more()) {
       co_return api::Status{GrpcCode::internal, "the request ends within a message"};

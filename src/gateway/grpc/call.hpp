@@ -34,6 +34,9 @@ class GrpcCall {
   [[nodiscard]] static bool has_arrived(const net::Http2Stream& stream);
   // read() without a coroutine; empty when read() has to wait for more of the message, or to inflate it.
   std::optional<Message> read_arrived();
+  // Of a unary call whose message has been decoded: frees its bytes, and counts the request in their place. Returns their size.
+  // A call that `is_answered_soon` makes its connection slow down while memory is short.
+  std::size_t begin_work(bool is_answered_soon);
 
   // Reserves the prefix of a message; what is appended then is the message.
   [[nodiscard]] static std::string begin_message() { return std::string(prefix_bytes, '\0'); }
@@ -56,6 +59,9 @@ class GrpcCall {
   // As read_arrived() and read(), but a compressed message stays so. The last message must be forgotten.
   std::optional<Message> take_arrived();
   net::Awaitable<Message> read_as_sent();
+  // Waits for the memory of a message. False: there was none in time.
+  net::Awaitable<bool> reserve(std::size_t size_bytes);
+  [[nodiscard]] bool try_to_reserve(std::size_t size_bytes);
   net::Awaitable<Message> inflate(std::string compressed);
 
   net::Http2Stream& stream_;

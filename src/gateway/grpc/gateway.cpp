@@ -178,6 +178,7 @@ class GrpcGateway::UnaryTask final : public net::Http2Task, private service::Pen
       return call_.stream().end_task();
     }
     context_.clock.received = call_.stream().received_at();
+    context_.request_bytes = call_.begin_work(!method_.may_wait_long);
     pending_ = gateway_.services_.open(method_, *request_, context_);
     pending_->begin(*this);
   }
@@ -249,6 +250,7 @@ net::Awaitable<void> GrpcGateway::serve_unary(net::Http2Stream* stream, const ap
   auto request = decode(*method, co_await call.read());
   if (!request) co_return call.end(refuse(*method, request.error()));
   context.clock.received = stream->received_at();
+  context.request_bytes = call.begin_work(!method->may_wait_long);
   co_await end_with(&call, co_await service::await_outcome(services_.open(*method, *request, context)));
 }
 

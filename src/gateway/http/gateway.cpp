@@ -75,6 +75,7 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
   } else if (auto* page = std::get_if<status::Page>(&route)) {
     if (auto* table = std::get_if<status::MemberTablePage>(page))
       table->has_stats = request.headers.contains(status::stats_field);
+    if (auto* top = std::get_if<status::TopPage>(page)) top->may_name_keys = serves_keys(request);
     const bool is_probe = std::holds_alternative<status::Probe>(*page);  // its 503 is an answer
     response = to_response(co_await services_.page(
         {std::move(*page), std::string(request.path()), std::move(request.body), request.is_local}, &context));
@@ -85,6 +86,8 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
     services_.note_refusal(*method, decoded.error().code);
     response = to_response(api::to_answer(decoded.error()));
   } else {
+    // Its connection counts the body until the answer, which stands for the request now.
+    context.request_bytes = std::exchange(request.body, {}).size();
     auto running = service::await_outcome(services_.open(*method, *decoded, context));
     auto outcome =
         co_await (method->may_wait_long ? while_connected(request.connection, std::move(running)) : std::move(running));
@@ -101,8 +104,12 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
 bool HttpGateway::serves(const status::Route& route, const net::HttpRequest& request) const {
   if (request.origin && request.origin->is_grpc_only) return false;
   const bool is_api = std::holds_alternative<const api::Method*>(route) ||
-                      status::leads_to<status::ChangesRequest, status::RestoreRequest>(route);
-  return !is_api || (options_.serves_api && !request.is_local);
+                      status::leads_to<status::ChangesRequest, status::RestoreRequest, status::QuotaRequest>(route);
+  return !is_api || serves_keys(request);
+}
+
+bool HttpGateway::serves_keys(const net::HttpRequest& request) const {
+  return options_.serves_api && !request.is_local;
 }
 
 }  // namespace whitewater::gateway

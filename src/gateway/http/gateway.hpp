@@ -27,6 +27,7 @@ class HttpGateway final : public net::HttpHandler {
 
  private:
   [[nodiscard]] bool serves(const status::Route& route, const net::HttpRequest& request) const;
+  [[nodiscard]] bool serves_keys(const net::HttpRequest& request) const;
 
   HttpGatewayOptions options_;
   service::Boundary& services_;

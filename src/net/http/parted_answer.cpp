@@ -133,6 +133,7 @@ Awaitable<void> PartedAnswer::watch_client() {
         co_await place_.stream.async_read_some(asio::buffer(room.data(), room.size()), as_result);
     place_.unread.commit(size);
     place_.received_bytes += size;
+    place_.stream.count(&Traffic::received_bytes, size);
     if (error) co_return;
   }
 }
@@ -182,6 +183,7 @@ Awaitable<bool> PartedAnswer::send(std::string part, bool is_last) {
   is_writing_ = false;
   place_.deadline.disarm();
   place_.sent_bytes += size;
+  place_.stream.count(&Traffic::sent_bytes, size);
   place_.buffers.trim(out_);
   place_.buffers.count(parted_answer_bytes + place_.unread.capacity() + out_.capacity());
   if (!error && !place_.deadline.has_expired()) co_return true;

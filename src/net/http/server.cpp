@@ -47,6 +47,7 @@ class HttpServer::Session : public HttpServer::Hook {
     buffer_.append(head);
     buffers_.count(buffer_.capacity());
     server_.counters_.received_bytes += head.size();
+    stream_.count(&Traffic::received_bytes, head.size());
     ++server_.counters_.connections;
     ++server_.counters_.open_connections;
   }
@@ -63,6 +64,9 @@ class HttpServer::Session : public HttpServer::Hook {
 
   Awaitable<void> run();
   [[nodiscard]] bool is_idle() const { return is_idle_; }
+  [[nodiscard]] bool is_idle_since(base::Instant since) const { return is_idle_ && deadline_.armed_at() <= since; }
+  [[nodiscard]] bool is_one_of_many() const { return buffers_.part().is_one_of_many(); }
+  [[nodiscard]] bool is_dismissed() const { return buffers_.part().is_dismissed(); }
   void end() { abort_connection(stream_.socket()); }
   // Ends an answer that is written in parts. Any other runs to its end.
   void stop_parts() {
@@ -147,6 +151,22 @@ void HttpServer::end_idle() {
   }
 }
 
+void HttpServer::end_dismissed() {
+  for (auto& session : sessions_) {
+    if (session.is_dismissed()) session.end();
+  }
+}
+
+std::size_t HttpServer::end_idle_since(base::Instant since, std::size_t count_max) {
+  std::size_t count = 0;
+  for (auto next = sessions_.begin(); next != sessions_.end() && count < count_max; ++next) {
+    if (!next->is_idle_since(since) || !next->is_one_of_many()) continue;
+    next->end();
+    ++count;
+  }
+  return count;
+}
+
 Awaitable<void> HttpServer::drained(std::size_t staying) {
   WW_ASSERT(is_draining_);
   while (counters_.open_connections > staying) co_await session_ended_.wait();
@@ -210,6 +230,7 @@ Awaitable<bool> HttpServer::Session::read_more() {
   if (error || deadline_.has_expired()) co_return false;
   buffer_.commit(size);
   server_.counters_.received_bytes += size;
+  stream_.count(&Traffic::received_bytes, size);
   co_return true;
 }
 
@@ -316,6 +337,7 @@ Awaitable<bool> HttpServer::Session::respond(HttpResponse response, bool keep_al
     sent_bytes = size;
   }
   server_.counters_.sent_bytes += sent_bytes;
+  stream_.count(&Traffic::sent_bytes, sent_bytes);
   buffers_.trim(out_);
   co_return !failure && !deadline_.has_expired();
 }
@@ -360,6 +382,7 @@ Awaitable<void> HttpServer::Session::refuse(Got got) {
   }
   if (got == Got::bad_header) response = plain_response(431, "431 Request Header Fields Too Large");
   if (got == Got::no_room) {
+    stream_.count(&Traffic::refusals);
     std::string().swap(parser_->body);
     memory_.hold(0);
     response = plain_response(429, "429 Too Many Requests: no memory is left for request bodies, try again");

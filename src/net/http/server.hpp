@@ -82,6 +82,10 @@ class HttpServer final : public StreamHandler {
   // After begin_drain(): closes idle connections, and ends the bodies that are written in parts. A client may be
   // sending a request on an idle one at this very moment.
   void end_idle();
+  // Ends the connections that the share of the clients has dismissed.
+  void end_dismissed();
+  // Ends the oldest connections that have had no request since then, so many at most. Returns how many.
+  std::size_t end_idle_since(base::Instant since, std::size_t count_max);
   // Waits until no more connections than `staying` are left. Call begin_drain() first; bound it with a time-out, or
   // with end_idle() and cancellation of the connections.
   Awaitable<void> drained(std::size_t staying = 0);

@@ -22,8 +22,9 @@ constexpr std::size_t parse_step_bytes = 2UL << 10;
 // A client that does not take its refusals is not read.
 constexpr std::size_t refused_streams_max = 128;
 constexpr base::Duration refused_pause = base::milliseconds(5);
-// A stream without its head and its buffers: nghttp2's state, ours, and the coroutines of a handler.
-constexpr std::size_t stream_bytes = 8UL << 10;
+// Nor is one whose requests fill the memory: TCP holds its flood back. It is still read now and then, for its other frames.
+constexpr base::Duration overfed_pause = base::milliseconds(1);
+constexpr int overfed_pauses_max = 100;
 constexpr base::Duration stall_look_interval = base::milliseconds(200);
 constexpr std::uint64_t resets_burst = 10'000;
 constexpr std::uint64_t resets_per_second = 1'000;
@@ -195,7 +196,8 @@ Http2Connection::Http2Connection(Http2Server& server, Stream stream)
   // etcd's clients send authorities that no URL has, such as "#initially=[...]".
   nghttp2_option_set_no_http_messaging(options, 1);
   nghttp2_session* session = nullptr;
-  WW_ASSERT(nghttp2_session_server_new2(&session, callbacks, this, options) == 0);
+  nghttp2_mem allocator = frames_.allocator();
+  WW_ASSERT(nghttp2_session_server_new3(&session, callbacks, this, options, &allocator) == 0);
   session_.reset(session);
   nghttp2_option_del(options);
   nghttp2_session_callbacks_del(callbacks);
@@ -218,6 +220,7 @@ Awaitable<void> Http2Connection::run(std::string head) {
   is_held_ = server_.is_holding_;
   tasks_.spawn(write_loop());
   server_.counters_.received_bytes += head.size();
+  stream_.count(&Traffic::received_bytes, head.size());
   in_ = std::move(head);
   tasks_.spawn(read_loop());
   co_await tasks_.join();
@@ -273,6 +276,7 @@ Awaitable<void> Http2Connection::read_loop() {
       co_await asio::post(use_awaitable);
       continue;
     }
+    for (int pauses = 0; pauses < overfed_pauses_max && is_overfed(); ++pauses) co_await sleep_for(overfed_pause);
     // More at once for a client that sends much.
     if (size >= in_.size() && (size < read_bytes_min || buffers_.may_grow())) {
       in_.resize(std::clamp(2 * in_.size(), read_bytes_min, read_bytes_max));
@@ -283,10 +287,33 @@ Awaitable<void> Http2Connection::read_loop() {
     const auto [error, read] = co_await stream_.async_read_some(asio::buffer(in_), as_result);
     if (error) break;
     server_.counters_.received_bytes += read;
+    stream_.count(&Traffic::received_bytes, read);
     size = read;
     unparsed = {in_.data(), size};
   }
   stop();
+}
+
+bool Http2Connection::is_overfed() const {
+  if (work_bytes_ <= Http2Stream::modest_work_bytes) return false;
+  const MemoryShare& bodies = server_.bodies_;
+  const ClientShare* clients = server_.options_.clients;
+  return work_bytes_ > bodies.bytes_max() / 2 || bodies.held_bytes() > bodies.bytes_max() / 4 * 3 ||
+         (clients != nullptr && clients->is_crowded());
+}
+
+void Http2Connection::shrink() {
+  if (buffers_.part().is_dismissed()) return abort_connection(stream_.socket());
+  if (is_writer_awake_) return;
+  frames_.release();
+  count_buffers();
+}
+
+bool Http2Connection::end_if_idle(base::Instant since) {
+  if (!streams_.empty() || used_at_ > since || is_stopping_ || is_closing_ || is_held_) return false;
+  if (!buffers_.part().is_one_of_many()) return false;
+  end_streams();
+  return true;
 }
 
 void Http2Connection::stop() {
@@ -399,13 +426,15 @@ Awaitable<void> Http2Connection::write_loop() {
     is_writer_awake_ = false;
     co_await has_output_.wait();
   }
-  while (!is_closing_) {
+  for (bool has_rested = false; !is_closing_;) {
     is_writer_awake_ = true;
     if (!fill_output()) {
       is_over_ = true;
       co_return stop();
     }
     if (out_.empty()) buffers_.trim(out_);
+    // Once after the settings: later frames have shown that the connection needs the pages.
+    if (out_.empty() && !std::exchange(has_rested, true)) frames_.release();
     stream_.expect_write(out_.size());
     count_buffers();
     if (out_.empty()) {
@@ -420,6 +449,7 @@ Awaitable<void> Http2Connection::write_loop() {
     const auto [error, size] = co_await asio::async_write(stream_, asio::buffer(out_), InLargePieces(), as_result);
     deadline_.disarm();
     server_.counters_.sent_bytes += size;
+    stream_.count(&Traffic::sent_bytes, size);
     out_.clear();
     if (!error) continue;
     abort_connection(stream_.socket());
@@ -435,6 +465,7 @@ bool Http2Connection::fill_output() {
     const ssize_t size = nghttp2_session_mem_send(session_.get(), &bytes);
     if (size < 0) return false;
     if (size == 0) break;
+    frames_.on_frame(bytes, static_cast<std::size_t>(size));
     // A full frame is the first of several, and a string that doubles would copy them again.
     if (size >= frame_bytes_max) out_.reserve(std::min(unsent_bytes_, bytes_max) + 2 * frame_bytes_max);
     out_.append(view(bytes, static_cast<std::size_t>(size)));
@@ -451,6 +482,7 @@ void Http2Connection::check_at_rest() const {
                 "every received byte returns to the connection's window");
   if (streams_.empty()) {
     WW_ASSERT(unread_bytes_ == 0);
+    WW_ASSERT(work_bytes_ == 0);
     WW_ASSERT(unsent_bytes_ == 0);
     WW_ASSERT(refused_streams_ == 0);
   }
@@ -468,7 +500,7 @@ void Http2Connection::on_request_head(Http2Stream& stream) {
     const MemoryShare& answers = server_.answers_;
     const bool is_hoarding =
         unsent_bytes_ > answers.bytes_max() / 16 && answers.held_bytes() > answers.bytes_max() / 4 * 3;
-    if (is_hoarding || !stream.memory_.try_hold(stream_bytes + stream.head_bytes_)) stream.refuse();
+    if (is_hoarding || !stream.memory_.try_hold(Http2Stream::own_bytes + stream.head_bytes_)) stream.refuse();
     starting_.push_back(&stream);
   }
 }
@@ -478,7 +510,12 @@ void Http2Connection::on_body(Http2Stream& stream, std::string_view bytes) {
   // The long requests of one connection leave half of the share to other connections.
   const std::size_t body_bytes = stream.body_.size() + bytes.size();
   const bool is_greedy = body_bytes > MemoryShare::small_bytes_max && unread_bytes_ > server_.bodies_.bytes_max() / 2;
-  if (is_greedy || !stream.body_memory_.try_hold(body_bytes)) return reset(stream, NGHTTP2_ENHANCE_YOUR_CALM);
+  if (stream.is_expecting_) {
+    stream.body_memory_.hold(body_bytes);
+  } else if (is_greedy || !stream.body_memory_.try_hold(body_bytes)) {
+    stream_.count(&Traffic::refusals);
+    return reset(stream, NGHTTP2_ENHANCE_YOUR_CALM);
+  }
   unread_bytes_ += bytes.size();
   stream.body_.append(bytes);
   stream.received_at_ = now();
@@ -513,9 +550,11 @@ void Http2Connection::forget_if_over(Http2Stream& stream) {
   if (!stream.is_closed_ || stream.is_running_) return;
   unread_bytes_ -= stream.unread().size();
   stream.free_output();
+  stream.end_work();
   if (stream.is_refused_) --refused_streams_;
   --server_.counters_.open_streams;
   streams_.erase(stream.place_);
+  if (streams_.empty()) used_at_ = now();
 }
 
 void Http2Connection::begin_drain() {

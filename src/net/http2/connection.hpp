@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "net/buffer_account.hpp"
+#include "net/http2/frame_buffer.hpp"
 #include "net/http2/server.hpp"
 #include "net/task_group.hpp"
 
@@ -28,6 +29,10 @@ class Http2Connection : public Http2Server::Hook {
   void end_hold();
   void begin_drain();
   void end_streams();
+  // Memory is short: frees what an idle connection can do without, and ends one that the share has dismissed.
+  void shrink();
+  // Ends the connection in order if it has had no request since then. False: it stays.
+  bool end_if_idle(base::Instant since);
 
  private:
   friend class Http2Stream;
@@ -50,7 +55,9 @@ class Http2Connection : public Http2Server::Hook {
   Awaitable<void> cancel_next_turn(std::int32_t id);
   void look_for_stalls_soon();
   void look_for_stalls();
-  void count_buffers() { buffers_.count(in_.capacity() + out_.capacity()); }
+  void count_buffers() { buffers_.count(in_.capacity() + out_.capacity() + frames_.resident_bytes()); }
+  // Its client has more requests in work than memory should hold for one connection.
+  [[nodiscard]] bool is_overfed() const;
   // Takes as many of the bytes as one turn should. False: the protocol is broken beyond an answer.
   [[nodiscard]] bool take(std::string_view& bytes);
   void start_handlers(bool has_more_input);
@@ -73,16 +80,19 @@ class Http2Connection : public Http2Server::Hook {
   Http2Server& server_;
   Stream stream_;
   Deadline deadline_;
-  Deadline stall_look_;        // armed while a stream may have output
-  Deadline hold_limit_;        // armed once a request waits for the end of the hold
-  base::Instant progress_at_;  // when the client last took bytes of any answer
+  Deadline stall_look_;            // armed while a stream may have output
+  Deadline hold_limit_;            // armed once a request waits for the end of the hold
+  base::Instant progress_at_;      // when the client last took bytes of any answer
+  base::Instant used_at_ = now();  // when its last stream ended
   BufferAccount buffers_;
+  FrameBuffer frames_;
   std::unique_ptr<nghttp2_session, DeleteSession> session_;
   std::list<Http2Stream> streams_;
   std::vector<Http2Stream*> starting_;  // their heads came with the bytes that were read last
   std::size_t stream_changes_ = 0;      // streams that those bytes have opened or closed
   std::size_t refused_streams_ = 0;
   std::size_t unread_bytes_ = 0;
+  std::size_t work_bytes_ = 0;    // of the requests that are in work
   std::size_t unsent_bytes_ = 0;  // in the buffers of the streams
   std::string in_;
   std::string out_;

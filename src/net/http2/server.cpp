@@ -45,6 +45,18 @@ void Http2Server::end_streams() {
   for (Http2Connection& connection : connections_) connection.end_streams();
 }
 
+void Http2Server::shrink() {
+  for (Http2Connection& connection : connections_) connection.shrink();
+}
+
+std::size_t Http2Server::end_idle_since(base::Instant since, std::size_t count_max) {
+  std::size_t count = 0;
+  for (auto next = connections_.begin(); next != connections_.end() && count < count_max; ++next) {
+    if (next->end_if_idle(since)) ++count;
+  }
+  return count;
+}
+
 Awaitable<void> Http2Server::drained(std::size_t staying) {
   while (counters_.open_connections > staying) co_await connection_ended_.wait();
 }

@@ -71,6 +71,10 @@ class Http2Server final : public StreamHandler {
   void end_drain() { is_draining_ = false; }
   // After begin_drain(): cancels the endless streams, takes no new ones, and closes each connection with its last answer.
   void end_streams();
+  // Memory is short: connections free what they can do without, and those that the share has dismissed end.
+  void shrink();
+  // Ends the oldest connections that have had no request since then, so many at most. Returns how many.
+  std::size_t end_idle_since(base::Instant since, std::size_t count_max);
   // Waits until no more connections than `staying` are left.
   Awaitable<void> drained(std::size_t staying = 0);
 

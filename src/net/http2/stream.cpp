@@ -1,5 +1,6 @@
 #include "net/http2/stream.hpp"
 
+#include <algorithm>
 #include "base/assert.hpp"
 #include "net/http2/connection.hpp"
 
@@ -40,8 +41,31 @@ Awaitable<bool> Http2Stream::read_more() {
   co_return true;
 }
 
+void Http2Stream::expect(std::size_t size_bytes) {
+  constexpr std::size_t window_bytes_max = 1UL << 20;
+  is_expecting_ = size_bytes > 0;
+  const std::size_t window_bytes = std::min(size_bytes, window_bytes_max);
+  if (is_closed_ || window_bytes <= connection_.server_.options_.stream_window_bytes) return;
+  nghttp2_session_set_local_window_size(connection_.session_.get(), NGHTTP2_FLAG_NONE, id_,
+                                        static_cast<std::int32_t>(window_bytes));
+  connection_.wake_writer();
+}
+
+void Http2Stream::begin_work(std::size_t request_bytes) {
+  WW_ASSERT(work_bytes_ == 0);
+  work_bytes_ = own_bytes + request_bytes;
+  connection_.work_bytes_ += work_bytes_;
+}
+
+void Http2Stream::end_work() { connection_.work_bytes_ -= std::exchange(work_bytes_, 0); }
+
+bool Http2Stream::has_busy_siblings() const {
+  return connection_.work_bytes_ + connection_.unread_bytes_ - unread().size() > modest_work_bytes;
+}
+
 void Http2Stream::respond(std::span<const Http2Field> head) {
   WW_ASSERT(!has_responded_);
+  end_work();
   has_responded_ = true;
   if (is_closed_) return;
   connection_.submit_head(*this, head, true);
@@ -99,7 +123,9 @@ void Http2Stream::set_endless() {
 }
 
 void Http2Stream::refuse() {
-  if (!std::exchange(is_refused_, true)) ++connection_.refused_streams_;
+  if (std::exchange(is_refused_, true)) return;
+  ++connection_.refused_streams_;
+  connection_.stream_.count(&Traffic::refusals);
 }
 
 void Http2Stream::free_output() {

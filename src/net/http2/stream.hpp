@@ -37,6 +37,11 @@ class Http2Task {
 
 class Http2Stream {
  public:
+  // A stream without its head and its buffers: nghttp2's state, ours, and the coroutines of a handler.
+  static constexpr std::size_t own_bytes = 8UL << 10;
+  // A connection with no more in work is never slowed down.
+  static constexpr std::size_t modest_work_bytes = 1UL << 20;
+
   Http2Stream(Http2Connection& connection, std::int32_t id);
   Http2Stream(const Http2Stream&) = delete;
   Http2Stream& operator=(const Http2Stream&) = delete;
@@ -56,6 +61,12 @@ class Http2Stream {
   void consume(std::size_t size_bytes);
   // Waits until more has arrived. False: the client sends no more.
   Awaitable<bool> read_more();
+  // The handler has memory for so many more bytes, and takes them as they come. Zero: it has them.
+  void expect(std::size_t size_bytes);
+  // Its request has been read, and will be answered soon. A connection with too many of these is read slowly.
+  void begin_work(std::size_t request_bytes);
+  // Other requests of its connection hold much memory.
+  [[nodiscard]] bool has_busy_siblings() const;
 
   // The answer's head; before anything else of it.
   void respond(std::span<const Http2Field> head);
@@ -98,6 +109,7 @@ class Http2Stream {
   void on_output();
   void free_output();
   void refuse();
+  void end_work();
 
   Http2Connection& connection_;
   std::int32_t id_;
@@ -113,6 +125,8 @@ class Http2Stream {
   std::string body_;
   std::size_t body_begin_ = 0;
   MemoryShare::Part body_memory_;
+  std::size_t work_bytes_ = 0;
+  bool is_expecting_ = false;
   bool is_request_complete_ = false;
   Event has_more_;
 

@@ -263,7 +263,7 @@ class Decoder {
       entry.payload = payload();
       if (!reader_.ok() || refusal_) break;
       if (type < static_cast<std::uint8_t>(core::EntryType::noop)) refuse(Errc::malformed);
-      if (type > static_cast<std::uint8_t>(core::EntryType::level_command)) refuse(Errc::malformed);
+      if (type > static_cast<std::uint8_t>(core::entry_type_max)) refuse(Errc::malformed);
       entry.type = static_cast<core::EntryType>(type);
       body.entries.push_back(std::move(entry));
     }

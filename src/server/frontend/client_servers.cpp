@@ -1,7 +1,15 @@
 #include "server/frontend/client_servers.hpp"
 
+#include <algorithm>
+
+#include "net/refusals.hpp"
+
 namespace whitewater::server {
 namespace {
+
+// A connection that is in use has a call more often than this.
+constexpr base::Duration idle_time_min = base::seconds(5);
+constexpr std::size_t idle_ended_at_once_max = 128;
 
 std::size_t message_bytes_max(const Context& context) {
   return api::message_bytes_for(context.options.max_request_bytes);
@@ -15,6 +23,12 @@ net::HttpServerOptions http_options(Context& context) {
   return http;
 }
 
+// What a call may send before there is memory for its message. A larger window saves a large request one round trip.
+std::uint32_t stream_window_bytes(const Context& context) {
+  return static_cast<std::uint32_t>(
+      std::clamp<std::size_t>(context.budget.bodies.guaranteed_bytes / 64, 64UL << 10, 1UL << 20));
+}
+
 }  // namespace
 
 ClientServers::ClientServers(Context& context, const net::Executor& executor, net::Watchdog& watchdog,
@@ -25,6 +39,7 @@ ClientServers::ClientServers(Context& context, const net::Executor& executor, ne
       grpc(services, message_bytes_max(context), watchdog, context.bodies, &bridge),
       http2(executor, grpc, watchdog, context.bodies, context.answers,
             {.streams_max = static_cast<std::uint32_t>(context.options.max_concurrent_streams),
+             .stream_window_bytes = stream_window_bytes(context),
              .hold_timeout = base::milliseconds(context.options.request_timeout_ms),
              .clients = &context.clients}) {}
 
@@ -37,6 +52,15 @@ net::HttpServerCounters ClientServers::traffic() const {
   sum.received_bytes += more.received_bytes;
   sum.sent_bytes += more.sent_bytes;
   return sum;
+}
+
+void ClientServers::make_room(bool ends_idle) {
+  http.end_dismissed();
+  http2.shrink();
+  if (!ends_idle) return;
+  const base::Instant since = net::now() - idle_time_min;
+  net::count_of(net::RefusalKind::connection_idle) +=
+      http.end_idle_since(since, idle_ended_at_once_max) + http2.end_idle_since(since, idle_ended_at_once_max);
 }
 
 void ClientServers::set_draining(bool is_draining) {

@@ -13,6 +13,8 @@ struct ClientServers {
   // Reads `context` only here. `watchdog` is that of `executor`'s thread; all outlive it.
   ClientServers(Context& context, const net::Executor& executor, net::Watchdog& watchdog, service::Boundary& services);
 
+  // While the share of the connections is crowded. With `ends_idle`, some connections that nobody uses make room for new ones.
+  void make_room(bool ends_idle);
   // Answers tell their clients to go elsewhere.
   void set_draining(bool is_draining);
   // Of both protocols, but for the counts of requests. Any thread.

@@ -37,12 +37,12 @@ net::Page page_of(bool accepts_plain_peers, std::string_view method, std::string
   return is_of_members ? net::Page::of_members : net::Page::other;
 }
 
-// An operator needs the metrics, `doctor` and the cluster page most when clients have taken every connection.
+// An operator needs the metrics, `doctor`, `top` and the cluster page most when clients have taken every connection.
 bool is_probe(std::string_view method, std::string_view target) {
   return status::parse_probe(method, target).has_value() || target == status::own_row_target || target == "/ui" ||
          target.starts_with("/ui/") ||
          status::leads_to<status::MetricsPage, status::DoctorPage, status::OverviewPage, status::ViewerLogin,
-                          status::DoorPage>(status::route(method, target, {}));
+                          status::DoorPage, status::TopPage>(status::route(method, target, {}));
 }
 
 std::unique_ptr<WatchedTls> watch_client_tls(const options::Options& options, base::LogSink& sink) {
@@ -191,10 +191,24 @@ std::string Frontend::exhausted_share() {
   return context_.bodies.is_exhausted() ? "request bodies" : "";
 }
 
+void Frontend::make_room() {
+  if (const std::size_t count = context_.clients.dismiss_overdraft(net::now())) {
+    context_.sink.warn(
+        "server", "closing the largest connections: the index of the keys needs the memory that they have borrowed",
+        {{"connections", count}});
+  }
+  const net::ListenerCounters& counters = listener_->counters();
+  const bool ends_idle =
+      !context_.clients.has_spare_room() || counters.client_connections > counters.client_connections_max / 16 * 15;
+  if (!ends_idle && !context_.clients.is_crowded()) return;
+  at_all_servers([ends_idle](ClientServers& servers) { servers.make_room(ends_idle); });
+}
+
 net::Awaitable<void> Frontend::watch_overload() {
   base::Instant had_room_at = net::now();
   while (true) {
     co_await net::sleep_for(overload_look_interval);
+    make_room();
     const std::string share = exhausted_share();
     const base::Instant now = net::now();
     if (share.empty()) had_room_at = now;

@@ -28,7 +28,7 @@ class Frontend {
 
   // Accepts and serves, in the context's tasks.
   void start();
-  // Keeps overload() up to date, until cancelled.
+  // Keeps overload() up to date, and takes memory back from connections, until cancelled.
   net::Awaitable<void> watch_overload();
 
   // Answers tell their clients to go elsewhere.
@@ -60,6 +60,7 @@ class Frontend {
   net::Awaitable<base::Result<void>> wait_answered(std::size_t staying);
   [[nodiscard]] std::size_t connections_of_threads() const;
   [[nodiscard]] std::string exhausted_share();
+  void make_room();
 
   Context& context_;
   service::Services& services_;

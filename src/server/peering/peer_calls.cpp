@@ -1,6 +1,7 @@
 #include "server/peering/peer_calls.hpp"
 
 #include "cluster/member_messages.hpp"
+#include "cluster/usage_message.hpp"
 #include "net/peer/peer_dial.hpp"
 #include "server/peering/introduce.hpp"
 #include "server/peering/peering.hpp"
@@ -86,6 +87,12 @@ net::Awaitable<std::string> PeerCalls::on_bootstrap(net::PeerInfo from, std::str
   }
   if (const auto told = cluster::decode_attributes(payload)) {
     co_return peering_.member ? peering_.member->attributes.answer(from, *told) : std::string();
+  }
+  if (cluster::is_usage_question(payload)) {
+    // The answer names keys, so it is for those who hold them all.
+    const bool is_of_cluster = peering_.member && from.cluster == peering_.disk.identity->cluster() &&
+                               peering_.member->replica.node().configuration().contains(from.node);
+    co_return is_of_cluster ? cluster::encode(peering_.hooks.own_usage()) : std::string();
   }
   if (const auto id = cluster::decode_assignment(payload)) {
     on_assignment(peering_, from, *id);

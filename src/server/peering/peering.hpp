@@ -18,6 +18,7 @@
 #include "server/peering/running_member.hpp"
 #include "server/repair/repairs.hpp"
 #include "status/member_table.hpp"
+#include "status/top.hpp"
 
 namespace whitewater::server {
 
@@ -25,6 +26,7 @@ namespace whitewater::server {
 struct PeeringHooks {
   cluster::OwnRemoval& removal;
   std::function<status::MemberRow()> own_row;
+  std::function<status::MemberUsage()> own_usage;
   std::function<void()> on_member;  // there is a replica from now on
   std::function<void(kv::Revision)> on_revision;
   std::function<void()> on_store_gone;  // just before another one takes its place

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "kv/quota_table.hpp"
 #include "server/parts.hpp"
 #include "server/peering/placement.hpp"
 #include "server/status/own_facts.hpp"
@@ -124,6 +125,10 @@ status::DoctorInput OperatorPages::doctor_facts(std::vector<status::MemberRow> r
   if (parts_.peering->member) {
     const Facts own = facts_of(parts_);
     facts.history = history_of(*own.replica, parts_.peering->member->replica.store().size());
+    for (const kv::QuotaUse& use : parts_.peering->member->replica.store().quotas().all()) {
+      facts.quotas.near += use.is_near() ? 1 : 0;
+      facts.quotas.reached += use.is_near() && use.is_reached() && !use.quota.is_warn_only ? 1 : 0;
+    }
   }
   parts_.frontend->add_facts(facts);
   facts.security = parts_.peering->gate->facts();
@@ -150,7 +155,7 @@ std::string OperatorPages::own_stats(bool names_clients) {
     stats.keys = store.size().keys;
   }
   stats.backup_verified_unix_s = parts_.services->backup_verified_unix_s();
-  if (names_clients) stats.clients = metrics.clients().busiest(status::listed_clients_max);
+  if (names_clients) stats.clients = parts_.services->busiest_clients(status::BusyClients::kept_max);
   return encode_stats(stats, metrics.activity().samples(), net::now());
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "server/status/member_rows.hpp"
+#include "server/status/top_reports.hpp"
 #include "service/operator_view.hpp"
 
 namespace whitewater::server {
@@ -11,7 +12,9 @@ struct Parts;
 
 class OperatorPages final : public service::OperatorView {
  public:
-  explicit OperatorPages(Parts& parts) : parts_(parts) {}
+  explicit OperatorPages(Parts& parts) : parts_(parts), top_(parts) {}
+
+  [[nodiscard]] TopReports& top_reports() { return top_; }
 
   status::HealthInput health() override;
   status::MemberRow own_row() override;
@@ -19,6 +22,7 @@ class OperatorPages final : public service::OperatorView {
   net::Awaitable<status::DoctorInput> doctor() override;
   std::string own_stats(bool names_clients) override;
   net::Awaitable<std::string> overview() override;
+  net::Awaitable<std::string> top(status::TopPage page) override { return top_.get(std::move(page)); }
   std::string membership_history() override;
   net::Awaitable<std::optional<api::Status>> set_peers_closed(bool is_closed) override;
   bool has_member_credentials() override;
@@ -30,6 +34,7 @@ class OperatorPages final : public service::OperatorView {
 
   Parts& parts_;
   KeptBetweenQuestions kept_;
+  TopReports top_;
 };
 
 }  // namespace whitewater::server

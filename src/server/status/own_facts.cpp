@@ -48,7 +48,7 @@ Facts::Replica replica_facts(const Parts& parts) {
   facts.store = store.counters();
   facts.counters = member.replica.fsm().counters();
   facts.stalls = replica.stalls().stalls;
-  facts.proposals_pending = replica.pending_proposals();
+  facts.proposals_pending = replica.pending_proposals() + member.replica.queued_writes();
   facts.proposals_failed = replica.proposals_failed();
   return facts;
 }
@@ -134,11 +134,12 @@ std::vector<status::MemoryShare> memory_shares(const Parts& parts) {
   const service::WatchService& watch = parts.services->watch();
   return {{"index", store != nullptr ? store->index_bytes() : 0, budget.index_bytes},
           {"records", store != nullptr ? store->persisted_records()->cached_bytes() : 0, budget.record_cache_bytes},
-          {"connections", context.clients.held_bytes(), budget.connections_bytes},
-          {"bodies", context.bodies.held_bytes(), budget.bodies_bytes},
-          {"answers", context.answers.held_bytes(), budget.answers_bytes},
+          {"connections", context.clients.held_bytes(), context.clients.bytes_max()},
+          {"bodies", context.bodies.held_bytes(), context.bodies.bytes_max()},
+          {"answers", context.answers.held_bytes(), context.answers.bytes_max()},
           {"events", watch.events_bytes(), budget.events_bytes},
-          {"recent_changes", watch.recent_bytes(), budget.recent_changes_bytes}};
+          {"recent_changes", watch.recent_bytes(), budget.recent_changes_bytes},
+          {"pool", context.pool.lent_bytes(), context.pool.bytes()}};
 }
 
 status::MemberStats stats_of(const Parts& parts) {

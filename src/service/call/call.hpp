@@ -10,6 +10,7 @@
 
 #include "api/errors.hpp"
 #include "api/response_header.hpp"
+#include "base/flow.hpp"
 #include "base/time.hpp"
 #include "net/origin.hpp"
 #include "net/reactor.hpp"
@@ -36,6 +37,7 @@ struct Caller {
   kv::Actor actor{};
   // Another site's page has sent the request over a connection with a certificate. `origin` lacks what that proves.
   bool borrows_certificate = false;
+  base::Flow flow{};  // set by the dispatcher
 };
 
 [[nodiscard]] inline bool is_member(const Caller& caller) { return caller.origin && caller.origin->is_member; }
@@ -47,8 +49,9 @@ struct CallContext {
   bool requires_leader = false;  // metadata "hasleader": a stream ends while there is none
   // The gateway does that itself, which is cheaper than a timer for each call. Otherwise the dispatcher does.
   bool is_cancelled_at_deadline = false;
-  bool needs_size = false;  // of a long answer, before its first byte
-  bool is_remote = false;   // the gateway is on a network thread
+  bool needs_size = false;        // of a long answer, before its first byte
+  std::size_t request_bytes = 0;  // of a unary call, as it was received
+  bool is_remote = false;         // the gateway is on a network thread
 };
 
 // For a call that one service makes to another on behalf of its own caller.

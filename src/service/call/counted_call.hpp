@@ -12,12 +12,15 @@ class CountedCall {
   CountedCall(status::ServerMetrics& metrics, const api::Method& method) : metrics_(metrics), method_(method) {
     metrics_.on_started(method_);
   }
-  // Also counts it for its client.
+  // Also counts a refusal for its client. `caller` outlives it.
   CountedCall(status::ServerMetrics& metrics, const api::Method& method, const Caller& caller)
       : CountedCall(metrics, method) {
-    if (caller.origin) metrics_.on_called_by(method_, caller.origin->address);
+    origin_ = caller.origin.get();
   }
-  ~CountedCall() { metrics_.on_handled(method_, code); }
+  ~CountedCall() {
+    metrics_.on_handled(method_, code);
+    if (code == api::GrpcCode::resource_exhausted && origin_ != nullptr) ++origin_->traffic.refusals;
+  }
   CountedCall(const CountedCall&) = delete;
   CountedCall& operator=(const CountedCall&) = delete;
 
@@ -29,6 +32,7 @@ class CountedCall {
  private:
   status::ServerMetrics& metrics_;
   const api::Method& method_;
+  const net::Origin* origin_ = nullptr;
 };
 
 }  // namespace whitewater::service

@@ -11,12 +11,13 @@
 namespace whitewater::service {
 
 Dispatcher::Dispatcher(net::Executor replica_thread, std::vector<Row> rows, PageHandler pages, Host& host,
-                       status::ServerMetrics& metrics)
+                       status::ServerMetrics& metrics, ClientMeter& clients)
     : replica_thread_(std::move(replica_thread)),
       rows_(api::methods().size()),
       pages_(std::move(pages)),
       host_(host),
-      metrics_(metrics) {
+      metrics_(metrics),
+      clients_(clients) {
   for (Row& row : rows) {
     const api::Method* method = api::find_method(row.method);
     WW_ASSERT(method != nullptr);
@@ -27,6 +28,7 @@ Dispatcher::Dispatcher(net::Executor replica_thread, std::vector<Row> rows, Page
 
 std::unique_ptr<PendingCall> Dispatcher::open(const api::Method& method, api::Request& request, CallContext& context) {
   net::assert_thread(replica_thread_);
+  clients_.on_call(context.caller, metrics_.call_kind(method));
   if (auto refused = refusal_of(method, context)) {
     return std::make_unique<UnaryCall>(metrics_, method, context.caller, nullptr,
                                        std::make_unique<CoroutineCall>(std::move(*refused)));
@@ -42,7 +44,10 @@ std::unique_ptr<PendingCall> Dispatcher::open(const api::Method& method, api::Re
 net::Awaitable<StreamEnd> Dispatcher::stream(const api::Method* method, ClientStream* client, CallContext* context) {
   net::assert_thread(replica_thread_);
   CountedCall counted(metrics_, *method, context->caller);
-  if (auto refused = refusal_of(*method, *context)) {
+  clients_.on_call(context->caller, metrics_.call_kind(*method));
+  const ClientMeter::OpenStream open(clients_, context->caller);
+  if (auto refused =
+          open.is_admitted() ? refusal_of(*method, *context) : api::to_status(api::Error::too_many_requests)) {
     counted.code = refused->code;
     co_return std::move(*refused);
   }

@@ -1,5 +1,5 @@
 // Dispatcher: what holds for every call, whatever its method and protocol: its deadline, "hasleader", a borrowed
-// certificate, and the metrics. Then it calls the method's handler. It knows no method. Owned by Services; the
+// certificate, its client, and the metrics. Then it calls the method's handler. It knows no method. Owned by Services; the
 // replica's thread.
 #pragma once
 
@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "service/call/boundary.hpp"
+#include "service/call/client_meter.hpp"
 #include "service/host.hpp"
 #include "status/server_metrics.hpp"
 
@@ -25,9 +26,9 @@ struct Row {
 
 class Dispatcher final : public Boundary {
  public:
-  // `host` and `metrics` outlive it. A method without a row is refused as unimplemented.
+  // The references outlive it. A method without a row is refused as unimplemented.
   Dispatcher(net::Executor replica_thread, std::vector<Row> rows, PageHandler pages, Host& host,
-             status::ServerMetrics& metrics);
+             status::ServerMetrics& metrics, ClientMeter& clients);
 
   [[nodiscard]] std::unique_ptr<PendingCall> open(const api::Method& method, api::Request& request,
                                                   CallContext& context) override;
@@ -44,6 +45,7 @@ class Dispatcher final : public Boundary {
   PageHandler pages_;
   Host& host_;
   status::ServerMetrics& metrics_;
+  ClientMeter& clients_;
 };
 
 }  // namespace whitewater::service

@@ -32,21 +32,21 @@ net::Awaitable<void> KvCall::finish() {
     if (auto* ask = std::get_if<action::AskGuard>(&action_)) {
       go_on_unless(co_await kv_.host.guard().admit(&context_.caller, std::move(ask->need)));
     } else if (const auto* measure = std::get_if<action::MeasureAnswer>(&action_)) {
-      go_on_unless(co_await kv_.txns.check_write(&replica, measure->write));
+      go_on_unless(co_await kv_.txns.check_write(&replica, measure->write, flow()));
     } else if (const auto* large = std::get_if<action::AllowLargeRequest>(&action_)) {
       go_on_unless(co_await kv_.host.allow_large_request(large->request_bytes));
     } else if (auto* propose = std::get_if<action::Propose>(&action_)) {
-      on_written(co_await replica.write(context_.clock.received, std::move(propose->command)));
+      on_written(co_await replica.write(context_.clock.received, std::move(propose->command), flow()));
     } else if (auto* written = std::get_if<action::ReadAnswer>(&action_)) {
-      answer(co_await kv_.txns.finish_write(&replica, std::move(written->unread), written->revision));
+      answer(co_await kv_.txns.finish_write(&replica, std::move(written->unread), written->revision, flow()));
     } else if (const auto* range = std::get_if<action::ReadRange>(&action_)) {
-      outcome_.emplace(co_await read_range(&kv_, std::move(*range->request), range->form, context_.needs_size));
+      outcome_.emplace(co_await read_range(&kv_, std::move(*range->request), range->form, &context_));
     } else if (const auto* txn = std::get_if<action::ReadTxn>(&action_)) {
-      answer(co_await kv_.txns.read(&replica, std::move(*txn->request)));
+      answer(co_await kv_.txns.read(&replica, std::move(*txn->request), flow()));
     } else {
       // A read asks for its barrier first, and begin() has waited for that.
       WW_ASSERT(std::holds_alternative<action::AwaitSlice>(action_));
-      co_await wait_for_read_slice();
+      co_await wait_for_read_slice(flow());
       advance();
     }
   }

@@ -38,6 +38,7 @@ class KvCall final : public PendingCall, private Waiter<WriteOutcome>, private W
   void try_key(const kv::RangeRequest& request);
 
   [[nodiscard]] Prefetch prefetch() const override;
+  [[nodiscard]] base::Flow flow() const override { return context_.caller.flow; }
   void on_outcome(WriteOutcome&& written) override;
   void on_outcome(base::Result<void>&& barrier) override;
 

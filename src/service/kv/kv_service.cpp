@@ -42,9 +42,18 @@ std::unique_ptr<PendingCall> KvService::make_call(api::Request& request, CallCon
   const auto write = [&](auto& what) {
     return std::make_unique<KvCall>(state_, context, std::in_place_type<WriteFsm>, std::move(what));
   };
-  if (auto* range = std::get_if<kv::RangeRequest>(&request)) return read(*range, form);
+  if (auto* range = std::get_if<kv::RangeRequest>(&request)) {
+    read_samples_.on_read(range->key);
+    return read(*range, form);
+  }
   if (auto* put = std::get_if<kv::PutRequest>(&request)) return write(*put);
-  if (auto* txn = std::get_if<kv::TxnRequest>(&request)) return kv::is_read_only(*txn) ? read(*txn) : write(*txn);
+  if (auto* txn = std::get_if<kv::TxnRequest>(&request)) {
+    if (!kv::is_read_only(*txn)) return write(*txn);
+    for (const kv::RequestOp& operation : txn->success) {
+      if (const auto* range = std::get_if<kv::RangeRequest>(&operation.op)) read_samples_.on_read(range->key);
+    }
+    return read(*txn);
+  }
   if (auto* erase = std::get_if<kv::DeleteRangeRequest>(&request)) return write(*erase);
   return write(std::get<kv::CompactionRequest>(request));
 }
@@ -74,6 +83,7 @@ net::Awaitable<Answer<kv::TxnResponse>> KvService::txn(kv::TxnRequest request, C
 }
 
 net::Awaitable<Answer<kv::CompactionResponse>> KvService::compact(kv::CompactionRequest request, CallContext* context) {
+  context->caller.flow = {};  // it gives space back, so it waits behind no flood
   auto answer = co_await call<kv::CompactionResponse>(request, context);
   if (answer && request.physical) {
     co_await state_.host.replica()->physical_compaction(request.revision, physical_compaction_limit);

@@ -46,8 +46,10 @@ void add_located(api::EncodedPairs& pairs, const kv::Store& store, std::span<con
   }
 }
 
-PairReader::PairReader(ReplicaAccess& replica, net::MemoryShare& answers, kv::RangeRequest request, PairLimits limits)
+PairReader::PairReader(ReplicaAccess& replica, net::MemoryShare& answers, kv::RangeRequest request, PairLimits limits,
+                       base::Flow flow)
     : replica_(replica),
+      flow_(flow),
       answers_(answers),
       memory_(answers),
       request_(std::move(request)),
@@ -68,7 +70,7 @@ net::Awaitable<PairReader::Refusal> PairReader::begin() {
     }
     if (has_begun) co_return std::nullopt;
     // A leader that reads for a second without a break loses its leadership.
-    co_await wait_for_read_slice();
+    co_await wait_for_read_slice(flow_);
   }
 }
 
@@ -95,7 +97,7 @@ net::Awaitable<boost::system::result<std::uint64_t, api::Status>> PairReader::me
   base::Instant turn_end = net::now() + measuring_time_per_turn;
   while (!read_.is_done() && total_bytes <= bytes_max) {
     if (net::now() >= turn_end) {
-      co_await wait_for_read_slice();
+      co_await wait_for_read_slice(flow_);
       turn_end = net::now() + measuring_time_per_turn;
     }
     if (auto refused = step()) co_return std::move(*refused);
@@ -112,7 +114,7 @@ net::Awaitable<boost::system::result<api::EncodedPairs, api::Status>> PairReader
   const bool has_room = taken_bytes_ == 0;  // begin() has taken it
   if (!has_room) memory_.hold(0);
   while (!read_.is_done()) {
-    co_await wait_for_read_slice();
+    co_await wait_for_read_slice(flow_);
     // Clients that do not take what is on its way to them fill the memory.
     while (!has_room && answers_.is_full()) co_await net::sleep_for(memory_pause);
     const bool fits_cache = taken_bytes_ < store_->persisted_records()->cache_bytes_max() / 4 * 3;

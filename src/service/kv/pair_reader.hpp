@@ -3,6 +3,7 @@
 // and its values are read as its client takes them. Owned by whoever writes the answer; the replica's thread.
 #pragma once
 
+#include <algorithm>
 #include <boost/system/result.hpp>
 #include <cstdint>
 #include <optional>
@@ -19,9 +20,16 @@ namespace whitewater::service {
 inline constexpr std::size_t keys_per_turn = 200;
 inline constexpr std::size_t bytes_per_turn = 64UL << 10;
 inline constexpr base::Duration memory_pause = base::milliseconds(20);
+// Of an answer that is in memory as a whole, however much memory there is.
+inline constexpr std::size_t whole_answer_bytes_max = 1UL << 30;
+
+// What a read may answer now, if its answer is in memory as a whole. The rest of the share is for other answers.
+[[nodiscard]] inline std::size_t read_answer_bytes_max(const net::MemoryShare& answers) {
+  return std::min(answers.bytes_max() / 8 * 7, whole_answer_bytes_max);
+}
 
 struct PairLimits {
-  std::size_t sorted_bytes = 64UL << 20;  // as they are in memory, of pairs that have to be sorted
+  std::size_t sorted_bytes = whole_answer_bytes_max;  // as they are in memory, of pairs that have to be sorted
   // How long a read may keep what a compaction or a snapshot has made obsolete.
   base::Duration obsolete_time = base::seconds(600);
   bool is_whole = false;  // begin() reads all pairs, as if they had to be sorted
@@ -33,7 +41,8 @@ void add_located(api::EncodedPairs& pairs, const kv::Store& store, std::span<con
 class PairReader {
  public:
   // `replica` and `answers`, which counts what the reader holds, outlive it. The request has passed check_request.
-  PairReader(ReplicaAccess& replica, net::MemoryShare& answers, kv::RangeRequest request, PairLimits limits);
+  PairReader(ReplicaAccess& replica, net::MemoryShare& answers, kv::RangeRequest request, PairLimits limits,
+             base::Flow flow = {});
   PairReader(const PairReader&) = delete;
   PairReader& operator=(const PairReader&) = delete;
 
@@ -61,6 +70,7 @@ class PairReader {
   [[nodiscard]] bool has_taken_too_long();
 
   ReplicaAccess& replica_;
+  base::Flow flow_;
   net::MemoryShare& answers_;
   net::MemoryShare::QueuedPart memory_;
   kv::RangeRequest request_;

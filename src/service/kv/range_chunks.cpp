@@ -36,17 +36,20 @@ class RangeChunks final : public Chunks {
 
 }  // namespace
 
-net::Awaitable<OutcomeOrRefusal> read_range(KvState* kv, kv::RangeRequest request, RangeForm form, bool needs_size) {
+net::Awaitable<OutcomeOrRefusal> read_range(KvState* kv, kv::RangeRequest request, RangeForm form,
+                                            const CallContext* context) {
   PairLimits limits = kv->options.pairs;
+  limits.sorted_bytes = std::min(limits.sorted_bytes, read_answer_bytes_max(kv->answers));
   limits.is_whole = form == RangeForm::whole;
-  auto pairs = std::make_unique<PairReader>(*kv->host.replica(), kv->answers, std::move(request), limits);
+  auto pairs =
+      std::make_unique<PairReader>(*kv->host.replica(), kv->answers, std::move(request), limits, context->caller.flow);
   if (auto refused = co_await pairs->begin()) co_return std::move(*refused);
   const api::ResponseHeader header = make_header(kv->host, pairs->summary().header_revision);
   if (limits.is_whole || pairs->is_short()) co_return Outcome{{header, pairs->take_response()}};
   std::string encoded_header;
   api::append_header(header, encoded_header);
   std::uint64_t size_bytes = 0;
-  if (needs_size && form == RangeForm::message) {
+  if (context->needs_size && form == RangeForm::message) {
     const auto pairs_bytes = co_await pairs->measure(pairs_bytes_max);
     if (!pairs_bytes) co_return pairs_bytes.error();
     size_bytes = encoded_header.size() + *pairs_bytes + pairs->encoded_end().size();

@@ -7,6 +7,7 @@
 namespace whitewater::service {
 
 // gRPC `needs_size` before a message's first byte, which takes one more walk over the index.
-net::Awaitable<OutcomeOrRefusal> read_range(KvState* kv, kv::RangeRequest request, RangeForm form, bool needs_size);
+net::Awaitable<OutcomeOrRefusal> read_range(KvState* kv, kv::RangeRequest request, RangeForm form,
+                                            const CallContext* context);
 
 }  // namespace whitewater::service

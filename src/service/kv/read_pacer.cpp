@@ -17,9 +17,9 @@ struct ReadPacer final : boost::asio::io_context::service {
 
 }  // namespace
 
-net::Awaitable<void> wait_for_read_slice() {
+net::Awaitable<void> wait_for_read_slice(base::Flow flow) {
   const net::Executor executor = co_await boost::asio::this_coro::executor;
-  net::Pacer::Signal slice(boost::asio::use_service<ReadPacer>(executor.context()).pacer);
+  net::Pacer::Signal slice(boost::asio::use_service<ReadPacer>(executor.context()).pacer, flow);
   slice.notify();
   co_await slice.wait();
 }

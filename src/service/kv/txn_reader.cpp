@@ -14,8 +14,6 @@
 namespace whitewater::service {
 namespace {
 
-constexpr std::size_t read_txn_bytes_max = 16UL << 20;
-constexpr std::size_t write_answer_bytes_max = 1UL << 30;
 constexpr std::size_t waiting_answers_max = 1024;
 // An empty pair takes less than three times as much in memory as its record.
 constexpr std::uint64_t pair_bytes_per_record_byte = 3;
@@ -59,13 +57,13 @@ class TxnReader::Place {
 };
 
 net::Awaitable<TxnReader::Outcome> TxnReader::run(const ReplicaAccess* replica, std::shared_ptr<kv::Txn> txn,
-                                                  std::size_t bytes_max, bool must_finish) {
-  bytes_max = std::min(bytes_max, answers_.bytes_max());
+                                                  Purpose purpose, base::Flow flow) {
+  const bool must_finish = purpose == Purpose::answer_to_write;
   std::optional<net::MemoryShare::QueuedPart> memory(std::in_place, answers_);
   std::optional<Place> place;
   std::size_t reserved_bytes = 0;
   while (true) {
-    if (!try_to_read(*replica, *txn, bytes_max)) co_return refuse_for_damage();
+    if (!try_to_read(*replica, *txn, bytes_max(purpose))) co_return refuse_for_damage();
     const bool is_small = txn->held_bytes() <= net::MemoryShare::small_bytes_max;
     const bool fits = memory->try_hold_in_turn(std::max(txn->held_bytes(), reserved_bytes)) || is_small;
     if (txn->is_refused() || (txn->is_done() && fits)) co_return txn->take_response();
@@ -74,31 +72,35 @@ net::Awaitable<TxnReader::Outcome> TxnReader::run(const ReplicaAccess* replica, 
       place.emplace(queue_, co_await boost::asio::this_coro::executor);
     }
     if (is_small || (fits && place->is_first())) {
-      co_await wait_for_read_slice();
+      co_await wait_for_read_slice(flow);
       continue;
     }
     // Asking for twice as much bounds the work that is done again.
-    reserved_bytes = std::max(txn->held_bytes(), std::min({2 * txn->held_bytes(), bytes_max, write_bytes_max()}));
+    reserved_bytes = std::max(txn->held_bytes(), std::min(2 * txn->held_bytes(), write_bytes_max()));
     txn->rewind();
     memory.reset();
     while (!place->is_first()) co_await place->wait();
     while (!memory.emplace(answers_).try_hold(reserved_bytes)) {
       memory.reset();
+      reserved_bytes = std::min(reserved_bytes, bytes_max(purpose));
       co_await net::sleep_for(memory_pause);
     }
   }
 }
 
-net::Awaitable<TxnReader::Outcome> TxnReader::read(const ReplicaAccess* replica, kv::TxnRequest request) {
-  auto response = co_await run(replica, replica->store().begin_read(std::move(request)), read_txn_bytes_max, false);
+net::Awaitable<TxnReader::Outcome> TxnReader::read(const ReplicaAccess* replica, kv::TxnRequest request,
+                                                   base::Flow flow) {
+  auto response = co_await run(replica, replica->store().begin_read(std::move(request)), Purpose::read, flow);
   if (!response) co_return response;
   if (const auto* refused = std::get_if<kv::ErrorCode>(&*response)) co_return api::to_status(*refused);
   co_return std::move(*response);
 }
 
-// The last quarter of the share is for what other clients write between the check and the apply.
-std::size_t TxnReader::write_bytes_max() const {
-  return std::min(answers_.bytes_max() / 4 * 3, write_answer_bytes_max);
+std::size_t TxnReader::bytes_max(Purpose purpose) const {
+  if (purpose == Purpose::read) return read_answer_bytes_max(answers_);
+  // The last quarter of the share is for what other clients write between the check and the apply.
+  const std::size_t checked_bytes = std::min(answers_.bytes_max() / 4 * 3, whole_answer_bytes_max);
+  return purpose == Purpose::trial_of_write ? checked_bytes : checked_bytes / 3 * 4;
 }
 
 bool TxnReader::may_be_too_large(const kv::ReadExtent& extent, kv::Level level) const {
@@ -106,13 +108,15 @@ bool TxnReader::may_be_too_large(const kv::ReadExtent& extent, kv::Level level) 
          extent.pairs_max > write_bytes_max() / (kv::command_bytes_max_at(level) + sizeof(kv::KeyValue));
 }
 
-net::Awaitable<std::optional<api::Status>> TxnReader::check_write(ReplicaAccess* replica, const kv::Command* write) {
+net::Awaitable<std::optional<api::Status>> TxnReader::check_write(ReplicaAccess* replica, const kv::Command* write,
+                                                                  base::Flow flow) {
   // A member that lags has not seen the keys that the write will meet.
-  if (const auto barrier = co_await replica->read_barrier(); !barrier) co_return api::to_status(barrier.error());
+  if (const auto barrier = co_await replica->read_barrier(flow); !barrier) co_return api::to_status(barrier.error());
   const std::uint64_t all_pairs_bytes = replica->store().record_bytes() * pair_bytes_per_record_byte;
   if (kv::extent_of_reads(*write).reads * all_pairs_bytes <= write_bytes_max()) co_return std::nullopt;
-  co_await wait_for_read_slice();
-  const auto trial = co_await run(replica, replica->store().begin_read(kv::reads_of(*write)), write_bytes_max(), false);
+  co_await wait_for_read_slice(flow);
+  const auto trial =
+      co_await run(replica, replica->store().begin_read(kv::reads_of(*write)), Purpose::trial_of_write, flow);
   if (!trial) co_return trial.error();
   if (!is_too_large(*trial)) co_return std::nullopt;
   co_return api::Status{
@@ -123,9 +127,10 @@ net::Awaitable<std::optional<api::Status>> TxnReader::check_write(ReplicaAccess*
 }
 
 net::Awaitable<TxnReader::Outcome> TxnReader::finish_write(const ReplicaAccess* replica,
-                                                           std::shared_ptr<kv::Txn> unread, kv::Revision revision) {
-  co_await wait_for_read_slice();
-  auto response = co_await run(replica, std::move(unread), write_bytes_max() / 3 * 4, true);
+                                                           std::shared_ptr<kv::Txn> unread, kv::Revision revision,
+                                                           base::Flow flow) {
+  co_await wait_for_read_slice(flow);
+  auto response = co_await run(replica, std::move(unread), Purpose::answer_to_write, flow);
   if (response && !is_too_large(*response)) co_return response;
   // No client library sends a write again after this code.
   co_return api::Status{

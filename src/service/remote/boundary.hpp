@@ -21,6 +21,7 @@ class RemoteBoundary final : public Boundary {
     net::Executor executor;
     net::Watchdog& watchdog;
     net::Mailbox& to_replica;
+    net::MemoryShare& bodies;  // counts the requests that their callers have given up
   };
   struct Replica {
     Boundary& services;
@@ -41,6 +42,8 @@ class RemoteBoundary final : public Boundary {
   void note_refusal(const api::Method& method, api::GrpcCode code) override;
 
  private:
+  [[nodiscard]] bool is_backlogged() const;
+
   std::unique_ptr<Sides> sides_;
   net::MemoryShare& answers_;
 };

@@ -35,6 +35,7 @@ class RemoteCall final : public Question, private PendingCall::Listener {
              CallContext& own)
       : Question(sides), context(std::move(own)), memory(answers), method_(method), request_(std::move(request)) {
     context.is_remote = true;
+    set_request_bytes(context.request_bytes);
   }
 
   void ask_for_chunk() {
@@ -159,7 +160,9 @@ class CrossingCall final : public PendingCall {
 class RemotePage final : public Question {
  public:
   RemotePage(Sides& sides, PageRequest request, CallContext context)
-      : Question(sides), request_(std::move(request)), context_(std::move(context)) {}
+      : Question(sides), request_(std::move(request)), context_(std::move(context)) {
+    set_request_bytes(request_.body.size());
+  }
 
   std::optional<api::HttpAnswer> page;
 

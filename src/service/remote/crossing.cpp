@@ -8,12 +8,18 @@ namespace whitewater::service {
 
 Crossing::Crossing(Sides& sides) : sides_(sides) {}
 
+Crossing::Abandoned::Abandoned(Sides& sides, std::size_t bytes) : counted(sides.unattended), memory(sides.bodies) {
+  constexpr std::size_t crossing_bytes = 2UL << 10;
+  memory.hold(crossing_bytes + bytes);
+}
+
 Crossing::Attendance::Attendance(std::shared_ptr<Crossing> crossing) : crossing_(std::move(crossing)) {
   crossing_->sides_.to_replica.send<&Crossing::arrive>(crossing_);
 }
 
 Crossing::Attendance::~Attendance() {
   if (!crossing_) return;
+  crossing_->abandoned_.emplace(crossing_->sides_, crossing_->request_bytes_);
   net::Mailbox& to_replica = crossing_->sides_.to_replica;
   to_replica.send<&Crossing::leave>(std::move(crossing_));
 }

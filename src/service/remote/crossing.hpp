@@ -5,8 +5,11 @@
 
 #include <boost/intrusive/list.hpp>
 #include <memory>
+#include <optional>
 
+#include "base/shared_count.hpp"
 #include "net/mailbox.hpp"
+#include "net/memory_share.hpp"
 #include "net/task_group.hpp"
 #include "net/watchdog.hpp"
 #include "service/call/boundary.hpp"
@@ -39,6 +42,8 @@ class Crossing : public std::enable_shared_from_this<Crossing>,
 
   // On the replica's thread: cancels what runs for it, and releases it when that has ended.
   void leave();
+  // On the network thread: requests of this size are on their way to the replica's thread.
+  void set_request_bytes(std::size_t bytes) { request_bytes_ = bytes; }
 
  protected:
   // On the replica's thread, as all that follows.
@@ -61,6 +66,15 @@ class Crossing : public std::enable_shared_from_this<Crossing>,
   void arrive();
   net::Awaitable<void> run_task(net::Awaitable<void> task, std::shared_ptr<Crossing> self);
 
+  // While a caller attends, its connection counts the request. Afterwards this does, until the replica's thread has let go of it.
+  struct Abandoned {
+    Abandoned(Sides& sides, std::size_t bytes);
+    base::Counted counted;
+    net::MemoryShare::Part memory;
+  };
+
+  std::size_t request_bytes_ = 0;
+  std::optional<Abandoned> abandoned_;
   std::shared_ptr<Crossing> self_;  // from its arrival until it is released
   bool is_running_ = false;
   bool is_leaving_ = false;
@@ -73,11 +87,14 @@ struct Sides {
   net::Executor network;
   net::Watchdog& watchdog;
   net::Mailbox& to_replica;
+  net::MemoryShare& bodies;
   // Of the replica's thread.
   Boundary& services;
   net::TaskGroup& tasks;
   net::Mailbox& to_network;
   boost::intrusive::list<Crossing, boost::intrusive::constant_time_size<false>> arrived{};
+  // Of both: messages to the replica's thread that no caller waits for.
+  base::SharedCount unattended{};
 };
 
 }  // namespace whitewater::service

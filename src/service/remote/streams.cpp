@@ -1,5 +1,6 @@
 #include "service/remote/streams.hpp"
 
+#include <algorithm>
 #include <list>
 #include <optional>
 #include <utility>
@@ -22,6 +23,7 @@ using Queue = std::list<T>;
 
 std::size_t cost_bytes(const api::Request& request) {
   if (const auto* encoded = std::get_if<api::Encoded>(&request)) return request_overhead_bytes + encoded->bytes.size();
+  if (const auto* range = std::get_if<kv::RangeRequest>(&request)) return range->key.size() + range->range_end.size();
   const auto* watch = std::get_if<api::WatchRequest>(&request);
   if (watch == nullptr) return read_ahead_bytes;
   const auto* create = std::get_if<api::WatchCreateRequest>(watch);
@@ -73,8 +75,10 @@ class RemoteStream final : public Crossing, private ClientStream {
     for (bool has_more = true; has_more;) {
       std::optional<api::Request> request = co_await client_->read();
       has_more = request.has_value();
-      const std::size_t bytes = has_more && method_.takes_stream ? cost_bytes(*request) : read_ahead_bytes;
+      const std::size_t bytes =
+          std::max(has_more ? cost_bytes(*request) : 0, has_more && method_.takes_stream ? 0 : read_ahead_bytes);
       unread_bytes_ += bytes;
+      set_request_bytes(unread_bytes_);
       sides_.to_replica.send([stream = self(), request = std::move(request), bytes]() mutable {
         stream->on_request(std::move(request), bytes);
       });
@@ -141,6 +145,7 @@ class RemoteStream final : public Crossing, private ClientStream {
       if (!std::exchange(is_asking_, true)) {
         at_client([taken = std::exchange(arrived_bytes_, 0)](RemoteStream& stream) {
           stream.unread_bytes_ -= taken;
+          stream.set_request_bytes(stream.unread_bytes_);
           stream.may_read_.notify();
         });
       }

@@ -1,0 +1,14 @@
+// The limits by prefix as a table, for `quota` and `top`. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cli/command.hpp"
+#include "kv/prefix_use.hpp"
+
+namespace whitewater::cli {
+
+[[nodiscard]] std::string format_quotas(Output output, const std::vector<kv::QuotaUse>& quotas);
+
+}  // namespace whitewater::cli

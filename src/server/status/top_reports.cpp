@@ -1,0 +1,122 @@
+#include "server/status/top_reports.hpp"
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <utility>
+
+#include "cluster/usage_message.hpp"
+#include "kv/prefix_survey.hpp"
+#include "net/timeout.hpp"
+#include "server/parts.hpp"
+#include "service/quota_pages.hpp"
+
+namespace whitewater::server {
+namespace {
+
+constexpr base::Duration usage_timeout = base::milliseconds(500);
+constexpr base::Duration report_poll_interval = base::milliseconds(10);
+constexpr base::Duration report_lifetime_min = base::seconds(1);
+// So a survey that is asked for again and again takes a tenth of the thread at most.
+constexpr int report_lifetime_per_survey_time = 10;
+
+net::Awaitable<base::Result<status::MemberUsage>> exchange_usage(Peering* peering, core::Member member) {
+  auto endpoints = co_await peering->peers->resolve(member);
+  if (!endpoints) co_return endpoints.error();
+  const auto payload =
+      co_await peering->peer_calls.exchange_at(std::move(*endpoints), member.id, cluster::encode_usage_question());
+  if (!payload) co_return payload.error();
+  co_return cluster::decode_usage(*payload);
+}
+
+using Usages = std::vector<std::pair<std::string, status::MemberUsage>>;
+
+net::Awaitable<void> ask_usage(Peering* peering, core::Member member, Usages* usages,
+                               std::vector<status::Top::Missing>* missing) {
+  const std::string name = peering->search->name_at(member.name);
+  const std::uint16_t version = peering->peers->version_of(member.id);
+  if (version < net::protocol_version_usage) {
+    co_return missing->push_back({name, version == 0 ? "does not answer" : "is of an earlier version"});
+  }
+  auto usage = co_await net::with_timeout(exchange_usage(peering, std::move(member)), usage_timeout);
+  if (!usage) co_return missing->push_back({name, "does not answer: " + usage.error().message()});
+  usages->emplace_back(name, std::move(*usage));
+}
+
+}  // namespace
+
+bool TopReports::has_store() const { return parts_.peering->member && parts_.services->guard().serves_clients(); }
+
+void TopReports::take_sample(base::Instant now) {
+  if (!moments_.empty()) parts_.services->end_sample(now - moments_.back().time);
+  const bool is_current = has_store() && parts_.peering->member->replica.has_caught_up();
+  moments_.push_back({now, is_current ? parts_.peering->member->replica.store().current_revision() : 0});
+  if (moments_.size() > status::recent_samples + 1) moments_.pop_front();
+}
+
+status::MemberUsage TopReports::own_usage() const {
+  return {parts_.services->busiest_clients(cluster::told_clients_max), parts_.services->kv().read_samples().recent()};
+}
+
+net::Awaitable<std::string> TopReports::get(status::TopPage page) {
+  while (is_being_made_) co_await net::sleep_for(report_poll_interval);
+  Kept& kept = kept_.at(page.may_name_keys ? 1 : 0);
+  if (kept.page == page && net::now() < kept.fresh_until) co_return kept.text;
+  is_being_made_ = true;
+  struct End {
+    bool& is_being_made;
+    ~End() { is_being_made = false; }
+  } const end{is_being_made_};
+
+  status::Top top;
+  top.member = parts_.context.options.name;
+  Usages usages{{top.member, own_usage()}};
+  net::TaskGroup questions(parts_.context.executor);
+  if (parts_.peering->member) {
+    for (const core::Member& member : parts_.peering->member->replica.node().configuration().members()) {
+      if (member.id != parts_.node()) questions.spawn(ask_usage(parts_.peering.get(), member, &usages, &top.missing));
+    }
+  }
+  co_await questions.join();
+  std::ranges::sort(usages, {}, &Usages::value_type::first);
+  top.clients = status::merge_clients(usages, page.rows);
+  const base::Instant survey_began = net::now();
+  if (page.may_name_keys) {
+    std::vector<kv::KeyReads> reads;
+    for (const auto& [member, usage] : usages) reads.insert(reads.end(), usage.reads.begin(), usage.reads.end());
+    top.keys = co_await survey(page, std::move(reads));
+  }
+  const base::Duration lifetime =
+      std::max(report_lifetime_min, report_lifetime_per_survey_time * (net::now() - survey_began));
+  kept = {std::move(page), encode_top(top), net::now() + lifetime};
+  co_return kept.text;
+}
+
+net::Awaitable<std::optional<status::Top::Keys>> TopReports::survey(status::TopPage page,
+                                                                    std::vector<kv::KeyReads> reads) {
+  if (!has_store()) co_return std::nullopt;
+  // A snapshot may bring another store between two slices.
+  const auto store = [this]() -> const kv::Store& { return parts_.peering->member->replica.store(); };
+  // What a key was before a compaction is not known.
+  const auto is_known = [&](const Moment& moment) {
+    return moment.revision != 0 && moment.revision >= store().history_start();
+  };
+  const auto oldest = std::ranges::find_if(moments_, is_known);
+  const Moment since = oldest != moments_.end() ? *oldest : Moment{net::now(), 0};
+  status::Top::Keys keys;
+  keys.prefix = page.prefix;
+  if (is_known(since)) keys.window = net::now() - since.time;
+  kv::PrefixSurvey survey({page.prefix, page.rows, since.revision, keys.window, std::move(reads)});
+  for (kv::WorkBudget budget; !store().survey_some(survey, budget); budget = kv::WorkBudget()) {
+    co_await boost::asio::post(net::use_awaitable);
+    if (!has_store()) co_return std::nullopt;
+  }
+  keys.rankings = survey.take_rankings();
+  if (!is_known(since)) {
+    keys.window = {};
+    keys.rankings.growing.clear();
+  }
+  keys.quotas = service::quotas_of(store());
+  co_return keys;
+}
+
+}  // namespace whitewater::server

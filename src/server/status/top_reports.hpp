@@ -1,0 +1,50 @@
+// TopReports: makes status::Top. The prefixes come from this member's index, and the clients and reads from every member.
+// All who ask the same share one report for a while, so its cost does not grow with them. Owned by the OperatorPages; the
+// replica's thread.
+#pragma once
+
+#include <array>
+#include <deque>
+#include <optional>
+#include <string>
+
+#include "net/reactor.hpp"
+#include "status/router.hpp"
+#include "status/top.hpp"
+
+namespace whitewater::server {
+
+struct Parts;
+
+class TopReports {
+ public:
+  explicit TopReports(Parts& parts) : parts_(parts) {}
+
+  // Once in each status::sample_interval. The first call only begins a sample.
+  void take_sample(base::Instant now);
+  [[nodiscard]] status::MemberUsage own_usage() const;
+  // As JSON.
+  net::Awaitable<std::string> get(status::TopPage page);
+
+ private:
+  struct Moment {
+    base::Instant time;
+    kv::Revision revision = 0;  // 0: there was no store to trust
+  };
+  struct Kept {
+    status::TopPage page;
+    std::string text;
+    base::Instant fresh_until;
+  };
+
+  // Clients may be told of it.
+  [[nodiscard]] bool has_store() const;
+  net::Awaitable<std::optional<status::Top::Keys>> survey(status::TopPage page, std::vector<kv::KeyReads> reads);
+
+  Parts& parts_;
+  std::deque<Moment> moments_;  // at which the recent samples began, the oldest first
+  std::array<Kept, 2> kept_;    // without the names of keys, and with them
+  bool is_being_made_ = false;
+};
+
+}  // namespace whitewater::server
