@@ -42,7 +42,7 @@ def cluster(changes):
                "whitewater_history_unattended": "0", "whitewater_repairs_in_a_day": "0", "whitewater_scrub_age_seconds": "80000+60",
                "process_max_fds": "1024", "whitewater_discovery_stale_seconds": "5", "whitewater_data_volatile": "0", "whitewater_config_invalid": "0",
                "whitewater_certificate_expires_timestamp_seconds": "0", "whitewater_peer_certificate_expires_timestamp_seconds": "0",
-               "whitewater_peer_tls_enabled": "1", "whitewater_peers_closed": "1",
+               "whitewater_peer_tls_enabled": "1", "whitewater_peers_closed": "1", "whitewater_prefix_quota_highest_use_ratio": "0.79",
                "whitewater_backup_verified_timestamp_seconds": "0+60", "process_start_time_seconds": "1700000000"}
     all_series = []
     for pod in PODS:
@@ -98,6 +98,7 @@ FIRING = {  # alert: the changes, and when it fires; not a minute earlier where 
     "WhitewaterDataVolumeFull": ({("whitewater_data_volume_free_bytes", B): "400000000"}, 5),
     "WhitewaterIndexFillsUp": ({("index", B): 85}, 5),
     "WhitewaterQuotaFillsUp": ({("etcd_mvcc_db_total_size_in_use_in_bytes", B): "1900000000"}, 5),
+    "WhitewaterPrefixQuotaFillsUp": ({("whitewater_prefix_quota_highest_use_ratio", None): "0.8"}, 1),
     "WhitewaterHistoryUnattended": ({("whitewater_history_unattended", B): "1"}, 60),
     "WhitewaterFileDescriptorsRunOut": ({("process_open_fds", B): "900"}, 5),
     "WhitewaterDiscoveryStale": ({("whitewater_discovery_stale_seconds", B): "700"}, 5),

@@ -146,6 +146,11 @@
   for: 5m
   labels: {severity: warning}
   summary: The store of {{ $labels.pod }} has used {{ $value | humanizePercentage }} of its quota; at 100% writes are refused
+- alert: WhitewaterPrefixQuotaFillsUp
+  expr: max by (namespace) (whitewater_prefix_quota_highest_use_ratio{SELECTOR}) >= 0.8
+  for: 1m
+  labels: {severity: warning}
+  summary: A prefix has used {{ $value | humanizePercentage }} of its quota; whitewater top names it
 - alert: WhitewaterIndexFillsUp
   expr: whitewater_memory_share_used_bytes{SELECTOR,share="index"} / whitewater_memory_share_limit_bytes{SELECTOR,share="index"} > 0.8
   for: 5m
