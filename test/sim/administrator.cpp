@@ -30,6 +30,34 @@ kv::Actor draw_actor(base::Rng& rng) {
 
 void Administrator::start() {
   if (world_.options.access_interval_ms != 0) act();
+  if (world_.options.quota_interval_ms != 0) change_quota();
+}
+
+// Of all keys, or of those whose number begins with one digit.
+kv::ChangeQuota Administrator::draw_quota() {
+  const SimOptions& o = world_.options;
+  kv::Quota quota{rng_.chance(1, 2) ? "key-" : key_name(static_cast<std::uint32_t>(rng_.in_range(1, 3)))};
+  if (rng_.chance(1, 2)) quota.keys_max = rng_.in_range(0, o.keys);
+  if (rng_.chance(1, 2)) quota.bytes_max = rng_.in_range(0, o.keys * (o.value_bytes_max / 2 + 10));
+  quota.is_warn_only = rng_.chance(1, 5);
+  return {quota, rng_.chance(1, 3)};
+}
+
+void Administrator::change_quota() {
+  if (is_stopped_) return;
+  SimMember& member = *members_[rng_.in_range(0, members_.size() - 1)];
+  if (has_quota_level_) {
+    const kv::ChangeQuota change = draw_quota();
+    const kv::Actor actor = rng_.chance(1, 4) ? draw_actor(rng_) : kv::Actor{.user = "root"};
+    member.propose(base::SharedBytes(kv::encode_command(change, actor)), [](const WriteAnswer&) {});
+  } else {
+    member.propose(base::SharedBytes(kv::encode_command(kv::RaiseLevel{kv::level_quotas})),
+                   [this](const WriteAnswer& answer) {
+                     has_quota_level_ |= answer && *answer && !std::holds_alternative<kv::ErrorCode>(**answer);
+                   });
+  }
+  const base::Duration pause = base::milliseconds(rng_.in_range(1, 2 * world_.options.quota_interval_ms));
+  world_.scheduler.after(pause, [this] { change_quota(); });
 }
 
 kv::Command Administrator::draw_change() {

@@ -1,6 +1,6 @@
 // Administrator: makes users, and then changes who gets in while the faults go on: auth on and off, roles, permissions,
-// and whether members must use TLS. Some changes are asked for by callers that have no right to them. Owned by the
-// cluster. It judges nothing: that is the AccessModel and the SimGate.
+// and whether members must use TLS. It also sets and removes quotas. Some changes are asked for by callers that have no
+// right to them. Owned by the cluster. It judges nothing: that is the AccessModel, the QuotaModel and the SimGate.
 #pragma once
 
 #include <memory>
@@ -24,11 +24,14 @@ class Administrator {
  private:
   void act();
   [[nodiscard]] kv::Command draw_change();
+  void change_quota();
+  [[nodiscard]] kv::ChangeQuota draw_quota();
 
   SimWorld& world_;
   std::vector<std::unique_ptr<SimMember>>& members_;
   base::Rng rng_;
   std::size_t steps_done_ = 0;  // of those that make the users
+  bool has_quota_level_ = false;
   bool is_stopped_ = false;
 };
 

@@ -210,6 +210,10 @@ void SimClient::on_write_answer(std::uint64_t number, const WriteAnswer& answer)
     // It stays out of the history, so the checks fail if it has had an effect, or if the model would have allowed it.
     ++stats_.denied;
     finish();
+  } else if (std::holds_alternative<kv::OverQuota>(**answer)) {
+    ++stats_.over_quota;  // the same
+    if (current_->is_after_heal) ++stats_.writes_after_heal;
+    finish();
   } else {
     if (current_->record) record_write(**answer);
     ++stats_.answered;

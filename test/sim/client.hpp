@@ -18,6 +18,7 @@ struct ClientStats {
   std::uint64_t unknown = 0;
   std::uint64_t refused = 0;  // given up, certainly not applied
   std::uint64_t denied = 0;   // for want of a user or a permission
+  std::uint64_t over_quota = 0;
   std::uint64_t retries = 0;
   std::uint64_t writes_after_heal = 0;  // answered, begun after heal()
 };

@@ -303,6 +303,7 @@ SimResult SimCluster::run() {
     result.clients.unknown += client->stats().unknown;
     result.clients.refused += client->stats().refused;
     result.clients.denied += client->stats().denied;
+    result.clients.over_quota += client->stats().over_quota;
     result.clients.retries += client->stats().retries;
     result.clients.writes_after_heal += client->stats().writes_after_heal;
   }
@@ -313,11 +314,12 @@ std::string describe(const SimResult& r) {
   return fmt::format(
       "hash={:016x} events={} simulated_ms={} committed={} elections={} faults={} snapshots={} lost={} "
       "damages={} repairs={} configurations={} "
-      "answered={} unknown={} refused={} denied={} "
+      "answered={} unknown={} refused={} denied={} over_quota={} "
       "retries={} operations={} watched={} hashes_compared={}{}{}",
       r.hash, r.events, r.simulated_ms, r.committed, r.elections, r.faults, r.snapshots, r.lost, r.damages, r.repairs,
-      r.configurations, r.clients.answered, r.clients.unknown, r.clients.refused, r.clients.denied, r.clients.retries,
-      r.operations, r.watched, r.hashes_compared, r.is_undecided ? " undecided" : "", r.is_stopped ? " stopped" : "");
+      r.configurations, r.clients.answered, r.clients.unknown, r.clients.refused, r.clients.denied,
+      r.clients.over_quota, r.clients.retries, r.operations, r.watched, r.hashes_compared,
+      r.is_undecided ? " undecided" : "", r.is_stopped ? " stopped" : "");
 }
 
 SimResult run_seed(const SimOptions& options, Trace trace) { return SimCluster(options, std::move(trace)).run(); }

@@ -8,6 +8,7 @@
 
 #include "core/describe.hpp"
 #include "kv/command_codec.hpp"
+#include "kv/quota_table.hpp"
 #include "log/describe.hpp"
 #include "sim/failure.hpp"
 #include "sim/quorum_overlap.hpp"
@@ -416,6 +417,16 @@ bool ClusterChecker::can_go_on(const std::function<bool(core::NodeId)>& stays) c
   return true;
 }
 
+// A write that one member refuses and another makes shows in the revision at once.
+void ClusterChecker::check_quotas(std::size_t member, const kv::Store& store) {
+  if (store.level() < kv::level_quotas || store.is_applying()) return;
+  const std::pair state{store.current_revision(), store.quotas().digest()};
+  require(quota_states_.try_emplace(store.applied_index(), state).first->second == state, [&] {
+    return fmt::format("member {} at applied index {} differs from another member in a quota or a refusal (S104)",
+                       member + 1, store.applied_index().value);
+  });
+}
+
 void ClusterChecker::check_store(std::size_t member, const replica::Replica& replica, Content content) {
   const kv::Store& store = replica.store();
   const core::Index handed = replica.node().handed_to_apply();
@@ -430,6 +441,7 @@ void ClusterChecker::check_store(std::size_t member, const replica::Replica& rep
           });
   core::Index& hashed = shadows_[member].hashed;
   if (content == Content::never) return;
+  check_quotas(member, store);
   if (content == Content::sometimes && (hashed == store.applied_index() || !is_hash_point(store.applied_index())))
     return;
   hashed = store.applied_index();

@@ -135,6 +135,7 @@ class ClusterChecker {
   void note_closure(const core::Entry& entry);
   void check_majority_holds(const core::Entry& entry, std::size_t member) const;
   void check_leader(std::size_t member, std::uint64_t incarnation, const core::Node& node);
+  void check_quotas(std::size_t member, const kv::Store& store);
   void check_store(std::size_t member, const replica::Replica& replica, Content content);
 
   std::vector<Shadow> shadows_;
@@ -145,6 +146,7 @@ class ClusterChecker {
   std::map<core::Term, Leader> leaders_;
   std::map<core::Term, std::map<core::NodeId, core::NodeId>> votes_;  // given on a durable promise: voter, candidate
   std::map<core::Index, std::uint64_t> hashes_;                       // of the store's content, by applied index
+  std::map<core::Index, std::pair<kv::Revision, std::uint64_t>> quota_states_;
   std::uint64_t hashes_compared_ = 0;
   EventHash& hash_;
 };

@@ -107,6 +107,7 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(lease_checkpoint_ms);
   WW_OPTION(lease_trial);
   WW_OPTION(access_interval_ms);
+  WW_OPTION(quota_interval_ms);
 #undef WW_OPTION
 }
 
@@ -247,6 +248,7 @@ void draw_later_additions(base::Rng& rng, SimOptions& o) {
   o.pipeline_us = one_of(rng, {0, 500, 5000});
   o.evidence_percent = one_of(rng, {0, 50, 100, 100});
   o.image_slice_units = one_of(rng, {0, 1, 8, 1024});
+  if (o.lease_trial == 0) o.quota_interval_ms = maybe(rng, 25, 20, 300);
 }
 
 }  // namespace

@@ -129,6 +129,7 @@ struct SimOptions {
   std::uint64_t lease_checkpoint_ms = 1000;  // the interval; the server's is too long for a run
   std::uint64_t lease_trial = 0;             // a value of LeaseFaults
   std::uint64_t access_interval_ms = 0;      // between two changes of users, permissions or the need for peer TLS
+  std::uint64_t quota_interval_ms = 0;       // between two changes of the limits by prefix
 };
 
 [[nodiscard]] inline bool has_damage(const SimOptions& o) {

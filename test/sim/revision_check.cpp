@@ -10,6 +10,7 @@
 #include "kv/command_codec.hpp"
 #include "sim/access_model.hpp"
 #include "sim/failure.hpp"
+#include "sim/quota_model.hpp"
 #include "sim/real_time_check.hpp"
 
 namespace whitewater::sim {
@@ -56,10 +57,11 @@ class Replay {
   void run(const kv::PutRequest& request) {
     const Value value = value_of_text(request.value);
     require(written_.insert(value).second, [&] { return fmt::format("value {} was written twice (S53)", value); });
-    change(request.key, value);
+    if (quotas_.try_put(request.key, request.value.size())) change(request.key, value);
   }
   void run(const kv::DeleteRangeRequest& request) {
     if (at(request.key, revision_) != absent) change(request.key, absent);
+    quotas_.remove(request.key);
   }
   void run(const kv::CompactionRequest& request) {
     if (request.revision <= revision_) compacted_ = std::max(compacted_, request.revision);
@@ -76,10 +78,12 @@ class Replay {
   }
 
   void run(const kv::ChangeAuth& change) { access_.apply(change); }
+  void run(const kv::ChangeQuota& change) { quotas_.apply(change); }
   // Leases here hold no keys, so that their commands change no revision.
   void run(const auto& /*lease_command*/) {}
 
   AccessModel access_;
+  QuotaModel quotas_;
   kv::Revision revision_ = 1;
   kv::Revision compacted_ = 0;
   std::map<std::string, std::vector<KeyChange>> changes_;

@@ -49,6 +49,7 @@ constexpr Knob faults[] = {
     &SimOptions::autopilot,
     &SimOptions::lease_trial,
     &SimOptions::access_interval_ms,
+    &SimOptions::quota_interval_ms,
     &SimOptions::rollout_interval_ms,
     &SimOptions::rollout_wipe_percent,
 };

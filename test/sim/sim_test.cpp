@@ -12,7 +12,7 @@ namespace {
 SimOptions options_as_found(std::uint64_t seed) {
   SimOptions options = draw_options(seed);
   options.slice_units = 0;
-  options.access_interval_ms = 0;
+  options.access_interval_ms = options.quota_interval_ms = 0;
   options.damage_interval_ms = options.edit_interval_ms = options.compares = 0;
   return options;
 }
@@ -92,6 +92,22 @@ TEST_CASE("S67, S69, S71: guards hold while members crash and users, permissions
     denied += result.clients.denied;
   }
   CHECK(denied > 100);
+}
+
+TEST_CASE("S104: members agree on every refusal by a quota, with each other and with a model, while they crash") {
+  std::uint64_t refused = 0;
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    SimOptions options = quiet_options(seed);
+    options.duration_ms = 3000;
+    options.quota_interval_ms = 50;
+    options.crash_interval_ms = 400;
+    options.crash_all_interval_ms = 1500;
+    const SimResult result = run_seed(options);
+    INFO("seed " << seed << ": " << result.message);
+    CHECK(result.kind == ExitClass::ok);
+    refused += result.clients.over_quota;
+  }
+  CHECK(refused > 100);
 }
 
 TEST_CASE("S56: in a cluster a lease survives an outage for as long as in etcd") {
