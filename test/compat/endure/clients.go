@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"net"
 	"sync/atomic"
@@ -17,7 +18,8 @@ import (
 )
 
 // The users beside root, and the prefix that each may read and write.
-var prefixOfUser = map[string]string{certificateUser: "/registry/", "application": "/application/", "uploader": "/uploads/"}
+var prefixOfUser = map[string]string{certificateUser: "/registry/", "application": "/application/", "uploader": "/uploads/",
+	"runaway": runawayPrefix}
 
 // This user has no password. The common name of the clients' certificate names it, as with Kubernetes' API server.
 const certificateUser = "apiserver"
@@ -50,15 +52,19 @@ func (c *client) dial(ctx context.Context, address string) (net.Conn, error) {
 	return countedConnection{connection, &c.sentBytes}, nil
 }
 
+func (p *phase) tlsConfig() *tls.Config {
+	config, err := transport.TLSInfo{TrustedCAFile: p.Authority, CertFile: p.Certificate, KeyFile: p.Key}.ClientConfig()
+	must(err)
+	return config
+}
+
 // A client with one connection to each of the members. It lasts until the end of the phase.
 func (p *phase) connect(user string, members ...member) *client {
-	tls, err := transport.TLSInfo{TrustedCAFile: p.Authority, CertFile: p.Certificate, KeyFile: p.Key}.ClientConfig()
-	must(err)
 	made := &client{user: user}
 	// gRPC's pause between connection attempts would grow beyond the time between two faults.
 	pauses := backoff.DefaultConfig
 	pauses.MaxDelay = 2 * time.Second
-	config := clientv3.Config{TLS: tls, Logger: zap.NewNop(), DialTimeout: patience,
+	config := clientv3.Config{TLS: p.tlsConfig(), Logger: zap.NewNop(), DialTimeout: patience,
 		DialKeepAliveTime: 30 * time.Second, DialKeepAliveTimeout: callTimeout,
 		DialOptions: []grpc.DialOption{grpc.WithContextDialer(made.dial), grpc.WithChainUnaryInterceptor(p.onAttempt),
 			grpc.WithConnectParams(grpc.ConnectParams{Backoff: pauses, MinConnectTimeout: callTimeout})}}
@@ -68,6 +74,7 @@ func (p *phase) connect(user string, members ...member) *client {
 	for _, m := range members {
 		config.Endpoints = append(config.Endpoints, "https://"+m.Endpoint)
 	}
+	var err error
 	if made.Client, err = clientv3.New(config); err != nil {
 		fail(fmt.Errorf("connecting as %s: %w", user, err))
 	}

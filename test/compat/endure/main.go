@@ -96,6 +96,7 @@ func (p *phase) endure(wait func()) {
 	uploadMembers := p.Members
 	if p.isCalm {
 		p.addUsers(root)
+		p.limitRunaway(root)
 		p.every(2*time.Second, func() { p.checkNoAlarm(root) })
 		uploadMembers = []member{p.Members[rand.N(len(p.Members))]}
 	}
@@ -110,6 +111,7 @@ func (p *phase) endure(wait func()) {
 	}
 	p.startKubernetes()
 	p.startApplications()
+	p.startRunaway()
 	p.startCompactor(root)
 	uploader := p.connect("uploader", uploadMembers...)
 	p.startSession(uploader)
@@ -155,9 +157,10 @@ func (p *phase) disconnect() {
 }
 
 func (p *phase) summarize() {
-	say("%s: done: %d calls, %d failed, %d given up; %d writes, %d events, %d watches, %d locks, %d compactions", p.name, p.calls.Load(),
-		p.failedCalls.Load(), p.cancelledCalls.Load(), p.writes.Load(), p.events.Load(), p.watches.Load(), p.locks.Load(), p.compactions.Load())
-	if p.isCalm && min(p.cancelledCalls.Load(), p.writes.Load(), p.locks.Load(), p.compactions.Load()) == 0 {
+	say("%s: done: %d calls, %d failed, %d given up; %d writes, %d events, %d watches, %d locks, %d compactions; %d over a quota",
+		p.name, p.calls.Load(), p.failedCalls.Load(), p.cancelledCalls.Load(), p.writes.Load(), p.events.Load(), p.watches.Load(),
+		p.locks.Load(), p.compactions.Load(), p.overQuota.Load())
+	if p.isCalm && min(p.cancelledCalls.Load(), p.writes.Load(), p.locks.Load(), p.compactions.Load(), p.overQuota.Load()) == 0 {
 		p.report(fmt.Errorf("a kind of traffic is missing in the calm phase"))
 	}
 }

@@ -30,7 +30,7 @@ type phase struct {
 	workers   sync.WaitGroup
 	clients   []*client
 
-	calls, failedCalls, cancelledCalls, writes, events, watches, locks, compactions atomic.Int64
+	calls, failedCalls, cancelledCalls, writes, events, watches, locks, compactions, overQuota atomic.Int64
 }
 
 func (r *run) newPhase(name string, isCalm bool, seconds float64) *phase {
