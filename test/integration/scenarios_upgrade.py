@@ -255,6 +255,27 @@ def check_large_requests_wait_for_the_last_member(context):
         check(len(cluster.get("large", via=last)) == 3 << 20, "the value is lost")
 
 
+def scenario_mixed_quotas(context):
+    """`top` works under each mixture. From a version without quotas, the first one waits for the last member."""
+    with Cluster(context, environment=DEFAULTS) as cluster:
+        earlier(cluster)
+        cluster.start()
+        first = cluster.members[0]
+        has_quotas = first.get("/whitewater/quotas").status == 200
+        cluster.binary = context.binary
+
+        def set_quota():
+            return first.call("/whitewater/quotas", {"prefix_base64": b64("a/"), "keys_max": 0})
+        for member in cluster.members[:-1]:
+            restart(cluster, [member])
+            check(first.get("/whitewater/top").status == 200, "top does not answer")
+            reply = set_quota()
+            check(has_quotas or cluster.members[-1].name in reply.json["message"], f"a quota beside an earlier member: {reply}")
+        restart(cluster, cluster.members[-1:])
+        wait_for("the quota is set", lambda: set_quota().status == 200, 20, interval=0.2)
+        check(cluster.members[-1].call("/v3/kv/put", {"key": b64("a/1")}).status == 429, "the quota refuses nothing")
+
+
 def scenario_mixed_snapshots(context):
     """A member of each version installs a snapshot from the other, without leases and with them."""
     has_leases = "leases" in earlier_features(context)
