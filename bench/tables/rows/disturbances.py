@@ -13,8 +13,7 @@ from tables.results import Peer, Row, Run, Topic
 
 PUTS = Load(f"{PUT} --connections 8", length=2, warms_up=False)
 CALM = Peer("calm", PUTS)
-# One put at a time: a faster burst can fill the small log before the store has flushed, and is then refused.
-SNAPSHOT_DATA = "fill --connections 1 --key-prefix big/ --keys 8192 --value-bytes 8192"
+SNAPSHOT_DATA = "fill --key-prefix big/ --keys 8192 --value-bytes 8192"
 SMALL_LOG = {"WHITEWATER_LOG_SEGMENT_BYTES": "4MiB", "WHITEWATER_LOG_BUDGET_BYTES": "32MiB"}  # SNAPSHOT_DATA overruns it
 READ_KEYS = "--key-prefix big/ --keys 10000"
 
