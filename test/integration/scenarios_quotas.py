@@ -21,7 +21,8 @@ def ask(context, member, *words, code=0):
 
 
 def quotas(context, member, *flags):
-    return [(one["prefix"], one.get("keys_max"), one["keys"]) for one in json.loads(ask(context, member, "quota", "list", "--output", "json", *flags))]
+    listed = json.loads(ask(context, member, "quota", "list", "--output", "json", *flags))
+    return [(one["prefix"], one.get("keys_max"), one["keys"]) for one in listed]
 
 
 def scenario_limits_and_restarts(context):

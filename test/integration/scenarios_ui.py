@@ -158,7 +158,8 @@ def scenario_damage_is_shown(context):
         browser.open(page_at(cluster.members[0]))
         browser.wait_text("#members", "whole")
         browser.value("(() => { const json = Response.prototype.json; Response.prototype.json = async function () {"
-                      f"const body = await json.call(this); if (body.damage) body.damage[0].report = {json.dumps(report)}; return body; }}; return true; }})()")
+                      "const body = await json.call(this); if (body.damage) "
+                      f"body.damage[0].report = {json.dumps(report)}; return body; }}; return true; }})()")
         for text in ("being mended", MARKUP, "copying from ww-1", "1 MiB of 4 MiB copied", "scrubbed 10 min ago"):
             browser.wait_text("#members", text)
         check(browser.value("[document.scripts.length, document.images.length]") == [1, 1], "a report has become markup")
