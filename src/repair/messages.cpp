@@ -1,5 +1,6 @@
 #include "repair/messages.hpp"
 
+#include <algorithm>
 #include <type_traits>
 
 #include "base/codec.hpp"

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/messages.hpp"
+
 namespace whitewater::repair {
 
 Salvage::Salvage(NodeId self, log::LogImage& image, const Leftovers& leftovers, std::uint64_t first_view)
