@@ -85,7 +85,7 @@ std::string prefix_tables(const Object& prefixes, std::size_t quotas_max) {
 }
 
 std::string address_cell(const Object& client) {
-  const std::string address = base::text_of(client, "address");
+  std::string address = base::text_of(client, "address");
   if (address.empty()) return "a local process";
   if (!client.contains("port")) return address;
   return (address.find(':') == std::string::npos ? address : "[" + address + "]") + ":" + count_cell(client, "port");
