@@ -64,10 +64,12 @@ TEST_CASE("S105: a client that always has one request cannot starve the others")
   turns.add('b', {0, 1}, 100, 10);
   std::string order;
   for (int i = 0; i < 100; ++i) {
-    if (order.empty() || order.back() == 's') turns.add('s', {0, 2}, 1, 10);
+    // It calls again once the queue has seen it empty.
+    if (order.empty() || order.ends_with("sb")) turns.add('s', {0, 2}, 1, 90);
     order += turns.take(1);
   }
-  CHECK(std::ranges::count(order, 'b') >= 45);
+  CHECK(std::ranges::count(order, 'b') >= 80);
+  CHECK(std::ranges::count(order, 's') >= 8);
 }
 
 TEST_CASE("items that are destroyed leave the queue, and their flows are forgotten") {
