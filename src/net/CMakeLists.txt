@@ -28,6 +28,8 @@ ww_library(ww_net_io ASIO
           peer/snapshot_sender.cpp
   LINK ww_http_parser ww_net_probe ww_tls PkgConfig::NGHTTP2 Threads::Threads)
 
+# The client of gRPC, which only a standby needs.
+ww_library(ww_grpc_channel ASIO COLD SOURCES http2/grpc_channel.cpp LINK ww_net_io)
 # What depends on Asio's backend. The client's connection is here because Asio's ssl::stream holds timers.
 foreach(reactor ${WHITEWATER_REACTORS})
   add_library(ww_reactor_${reactor} OBJECT

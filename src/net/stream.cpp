@@ -10,8 +10,9 @@
 
 namespace whitewater::net {
 
-Awaitable<base::Result<void>> Stream::connect_tls(SharedContext context) {
+Awaitable<base::Result<void>> Stream::connect_tls(SharedContext context, const std::string& server_name) {
   connection_->tls.emplace(std::move(context), false);
+  if (!server_name.empty()) SSL_set_tlsext_host_name(connection_->tls->native(), server_name.c_str());
   return shake_hands();
 }
 

@@ -37,7 +37,8 @@ class Stream {
 
   // The server's half of TLS's handshake. `head`: what was read of the client's already.
   Awaitable<base::Result<void>> accept_tls(SharedContext context, std::string head, bool prefers_http1 = false);
-  Awaitable<base::Result<void>> connect_tls(SharedContext context);
+  // `server_name`, unless it is empty, tells the server which certificate to show.
+  Awaitable<base::Result<void>> connect_tls(SharedContext context, const std::string& server_name = {});
   // Why a handshake of members has ended with this error.
   [[nodiscard]] std::string member_problem(error_code error) const;
   // After the handshake, if there is one. `is_member`: it was that of members.

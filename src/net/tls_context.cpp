@@ -4,6 +4,7 @@
 #include <openssl/x509v3.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "net/keys.hpp"
@@ -87,7 +88,7 @@ std::string use_authorities(X509_STORE* store, const std::vector<Certificate>& a
 
 }  // namespace
 
-TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX*)> verify) {
+TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX*)> verify, bool needs_certificate) {
   const auto owner = std::make_shared<ContextOwner>();
   owner->context.reset(SSL_CTX_new(TLS_method()));
   owner->verify = std::move(verify);
@@ -109,7 +110,8 @@ TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX
   X509_STORE* store = SSL_CTX_get_cert_store(context);
   owner->authorities = certificates_in(texts.authorities);
   std::string problem;
-  if (texts.secrets.empty() || !texts.certificates.empty()) problem = use_certificate(context, texts);
+  if ((needs_certificate && texts.secrets.empty()) || !texts.certificates.empty())
+    problem = use_certificate(context, texts);
   if (problem.empty() && !texts.authorities.empty()) problem = use_authorities(store, owner->authorities);
   if (problem.empty() && !texts.revocations.empty())
     problem = owner->revocations.load(texts.revocations, texts.authorities);
@@ -117,6 +119,17 @@ TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX
   if (!problem.empty()) return {.problem = std::move(problem)};
   return {.context = SharedContext(context, ThreadsPart{owner}),
           .expires_unix_s = first_expiry(texts, owner->authorities)};
+}
+
+TlsContext make_client_context(const TlsTexts& texts, const std::string& host) {
+  WW_ASSERT_MSG(!texts.authorities.empty(), "without authorities no certificate would be checked");
+  const auto verify = [host](X509_STORE_CTX* chain) {
+    return verify_chain(chain, [&](X509* certificate) { return is_valid_for(certificate, {host}); });
+  };
+  TlsContext made = make_context(texts, verify, false);
+  constexpr std::array<unsigned char, 3> http2{2, 'h', '2'};
+  if (made.context) SSL_CTX_set_alpn_protos(made.context.get(), http2.data(), http2.size());
+  return made;
 }
 
 SharedContext for_another_thread(const SharedContext& context) {

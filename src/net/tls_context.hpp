@@ -37,7 +37,10 @@ struct TlsContext {
 
 // With the own certificate and the authorities, as far as the texts have them. `verify` judges the other side's
 // certificate where one is asked for.
-[[nodiscard]] TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX*)> verify);
+[[nodiscard]] TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX*)> verify,
+                                      bool needs_certificate = true);
+// For a client that speaks HTTP/2 with this host. The texts have authorities, and may lack a certificate.
+[[nodiscard]] TlsContext make_client_context(const TlsTexts& texts, const std::string& host);
 // The same context, with a list of connections of its own (see TlsReview). Parses nothing.
 [[nodiscard]] SharedContext for_another_thread(const SharedContext& context);
 // They live as long as the context.
