@@ -46,16 +46,19 @@ MAY_INCLUDE = {
     "gateway/http": {"api/json", "gateway", "net", "net/http", "service/call", "status"},
     "runtime": {"backup", "base", "core", "discovery", "founding", "kv", "kv/rocksdb", "log", "net", "net/peer", "options", "replica", "service"},
     "cluster": {"api", "base", "core", "discovery", "discovery/dns", "founding", "net", "net/peer", "options", "replica", "runtime", "status"},
+    "standby": {"api", "backup", "base", "founding", "kv", "status"},
+    "standby/source": {"api", "base", "kv", "net", "net/http2", "options", "standby"},
+    "standby/loop": {"backup", "base", "kv", "net", "runtime", "service", "standby", "standby/source", "status"},
     "client": {"api", "api/json", "base", "net", "net/http", "options", "status"},
     "cli": {"api", "api/json", "backup", "base", "client", "core", "discovery", "discovery/kubernetes", "kv", "log", "net", "options", "repair",
             "runtime", "status"},
     "etcd": {"api", "backup", "base", "log", "net", "options"},
     "server": {"api", "auth", "backup", "base", "cli", "cluster", "discovery", "kv", "kv/rocksdb", "log", "net", "options", "repair", "replica",
-               "runtime", "server/frontend", "server/peering", "server/status", "service", "status"},
+               "runtime", "server/frontend", "server/peering", "server/status", "service", "standby/loop", "status"},
     "server/frontend": {"base", "discovery/dns", "gateway/grpc", "gateway/http", "net", "net/http", "net/http2", "net/peer", "options", "server",
                         "service", "service/remote", "status"},
     "server/peering": {"api", "backup", "base", "cluster", "core", "discovery", "discovery/kubernetes", "kv", "net", "net/http", "net/peer",
-                       "options", "replica", "runtime", "server", "server/repair", "server/status", "status"},
+                       "options", "replica", "runtime", "server", "server/repair", "server/status", "standby", "status"},
     "server/repair": {"base", "kv", "kv/rocksdb", "log", "net", "net/peer", "repair", "runtime", "server", "server/peering"},
     "server/status": {"base", "cluster", "discovery", "founding", "kv", "log", "net", "net/http", "net/peer", "repair", "replica", "runtime", "server",
                       "server/peering", "service", "status"},
@@ -76,7 +79,7 @@ ONLY_HEADERS = {
     ("cli", "runtime"): re.compile(r"runtime/(new_cluster_files|restored_data|version|whole_file)\.hpp$"),
     ("options", "log"): re.compile(r"log/strategy\.hpp$"),
     ("cli", "core"): re.compile(r"core/types\.hpp$"),
-    ("cli", "kv"): re.compile(r"kv/(command_codec|prefix_use)\.hpp$"),
+    ("cli", "kv"): re.compile(r"kv/(command_codec|prefix_use|standby_steps)\.hpp$"),
     ("status", "kv"): re.compile(r"kv/prefix_use\.hpp$"),
     ("service/kv", "status"): re.compile(r"status/read_samples\.hpp$"),
     ("cli", "log"): re.compile(r"log/log_reader\.hpp$"),
@@ -113,7 +116,7 @@ BACKEND_TYPE = re.compile(r"\b([Tt]cp|stream_protocol)::(socket|acceptor|resolve
 
 # The folders that are pure as a whole, and those that do I/O as a whole.
 PURE_FOLDERS = {"core", "replica", "repair", "api", "status", "ui", "watch"}
-IO_FOLDERS = re.compile(r"(gateway|kv/rocksdb|runtime|server|service)/")
+IO_FOLDERS = re.compile(r"(gateway|kv/rocksdb|runtime|server|service|standby/loop|standby/source)/")
 
 # The I/O half of a folder that has both halves: one line "folder/file  reason" each, patterns allowed. Everything else in
 # such a folder is pure. Kept exact on purpose: a new I/O file is a decision, and that list is where it is taken.

@@ -215,6 +215,18 @@ Status to_status(kv::ErrorCode error) {
     case kv::ErrorCode::too_many_quotas:
       return {resource_exhausted, "there are " + std::to_string(kv::Quota::count_max) +
                                       " quotas already; remove one, or use a shorter prefix for several"};
+    case kv::ErrorCode::standby:
+      return {
+          GrpcCode::failed_precondition,
+          "etcdserver: this cluster is a standby; make this change at its source, or after `whitewater standby promote`"};
+    case kv::ErrorCode::fenced:
+      return {GrpcCode::data_loss, std::string(error_row(Error::corrupt_cluster).message),
+              "a standby has fenced this cluster, and takes the writes in its place"};
+    case kv::ErrorCode::out_of_step:
+      return {GrpcCode::failed_precondition,
+              "this step does not fit what the standby does now; see `whitewater standby status`"};
+    case kv::ErrorCode::contradicts_keys:
+      return {GrpcCode::failed_precondition, "a revision of the source does not follow from the standby's keys"};
     case kv::ErrorCode::response_too_large:
       return {resource_exhausted,
               "etcdserver: the answer is too large; read the range in parts, with limit and range_end"};

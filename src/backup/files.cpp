@@ -45,6 +45,13 @@ bool try_flock(int fd, int kind) { return ::flock(fd, kind | LOCK_NB) == 0 || er
 
 }  // namespace
 
+base::UniqueFd make_spool(const std::string& folder, const std::string& content) {
+  std::string path = folder + "/.whitewater-XXXXXX";
+  base::UniqueFd spool(::mkostemp(path.data(), O_CLOEXEC));
+  if (!spool.is_open() || ::unlink(path.c_str()) != 0) fail_on(("keep " + content + " in").c_str(), folder);
+  return spool;
+}
+
 InputFile::InputFile(std::string name, base::UniqueFd fd) : name_(std::move(name)), fd_(std::move(fd)) {
   const struct stat status = status_of(fd_.get(), name_);
   if (!S_ISREG(status.st_mode)) refuse("is no regular file; a pipe is given as -");
@@ -61,9 +68,7 @@ std::unique_ptr<InputFile> InputFile::of_standard_input(const std::string& spool
   const std::string name = "standard input";
   if (S_ISREG(status_of(STDIN_FILENO, name).st_mode))
     return std::make_unique<InputFile>(name, base::UniqueFd(::dup(STDIN_FILENO)));
-  std::string path = spool_folder + "/.whitewater-XXXXXX";
-  base::UniqueFd spool(::mkostemp(path.data(), O_CLOEXEC));
-  if (!spool.is_open() || ::unlink(path.c_str()) != 0) fail_on("keep standard input in", spool_folder);
+  base::UniqueFd spool = make_spool(spool_folder, name);
   std::string bytes(pipe_read_bytes, '\0');
   for (std::uint64_t done_bytes = 0;;) {
     const ssize_t got = ::read(STDIN_FILENO, bytes.data(), bytes.size());

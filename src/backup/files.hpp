@@ -87,6 +87,8 @@ struct FileStamp {
 // So that the next read shows what the disk holds.
 void drop_from_cache(const std::string& path);
 
+// A file without a name, which is gone when it is closed. `content` is for the message.
+[[nodiscard]] base::UniqueFd make_spool(const std::string& folder, const std::string& content);
 void write_all(int fd, std::string_view bytes, const std::string& name);
 // Durable when it returns.
 void rename_durably(const std::string& from, const std::string& to);

@@ -1,6 +1,7 @@
 #include "backup/history.hpp"
 
 #include "kv/quota_record.hpp"
+#include "kv/standby_record.hpp"
 
 namespace whitewater::backup {
 namespace {
@@ -17,6 +18,7 @@ void set_row(Table& table, const Key& key, const Row& row, bool is_removal) {
 }  // namespace
 
 bool Tables::apply(std::string_view record, bool is_removal) {
+  if (kv::is_standby_record(record)) return true;  // a restored cluster follows no source, and has no fence
   if (kv::is_quota_record(record)) {
     const auto quota = kv::decode_quota(record);
     if (quota) set_row(quotas, quota->prefix, *quota, is_removal);

@@ -47,9 +47,10 @@ std::string body_of(const Line& line, client::Outcome outcome, std::string_view 
   throw Failure{line.is_etcdctl() ? EtcdctlExit::error : exit_of(outcome), problem_of(outcome, if_unknown)};
 }
 
-client::Outcome with_hint_for_earlier(client::Outcome outcome, std::string_view what) {
+client::Outcome with_hint_for_earlier(client::Outcome outcome, std::string_view what, std::string_view version) {
   if (outcome.problem.ends_with("404 page not found")) {
-    outcome.problem = "this member is of an earlier version: " + std::string(what) + " needs 1.3.0 or later";
+    outcome.problem =
+        "this member is of an earlier version: " + std::string(what) + " needs " + std::string(version) + " or later";
     outcome.is_explained = true;
   }
   return outcome;

@@ -27,8 +27,9 @@ inline constexpr const char* safe_to_repeat = "It may or may not have been done;
 // Of a call that is done. Any other ends the command.
 [[nodiscard]] std::string body_of(const Line& line, client::Outcome outcome, std::string_view if_unknown = {});
 
-// Explains the answer of a member that does not know a page yet. `what` is the command.
-[[nodiscard]] client::Outcome with_hint_for_earlier(client::Outcome outcome, std::string_view what);
+// Explains the answer of a member that does not know a page yet. `what` is the command, which came with `version`.
+[[nodiscard]] client::Outcome with_hint_for_earlier(client::Outcome outcome, std::string_view what,
+                                                    std::string_view version = "1.3.0");
 
 template <class Response>
 [[nodiscard]] Response response_in(const std::string& body, int exit = EtcdctlExit::error,

@@ -44,6 +44,7 @@ Backup
   start-empty         let members that wait for a restore found an empty cluster instead
   restore-once NAME   in the chart's Job: a restore, unless its values are left from an earlier one
   force-new-cluster   the majority is gone for good: make a new cluster of the member beside
+  standby COMMAND     follow a live etcd or Whitewater, and take over from it: status, verify, forward, promote
 
 Access
   user COMMAND        add, delete, get, list, passwd, grant-role, revoke-role
@@ -81,7 +82,7 @@ Examples
   curl -s 127.8.90.1:8090/v3/kv/range -d '{"key":"Z3JlZXRpbmc="}'        (the same over HTTP; keys are base64)
 
 Exit codes
-  0 done    1 no such key, not the value; doctor, check: a problem    2 wrong usage    3 no endpoint reachable
+  0 done    1 no such key, not the value; doctor, check, standby: a problem    2 wrong usage    3 no endpoint reachable
   4 refused by the server, nothing changed
   5 a write was sent and its outcome is unknown    6 other failure
   watch, txn, compact, alarm, lease, lock, elect, user, role, auth and peers have the exit codes of etcdctl.
@@ -92,9 +93,10 @@ Exit codes
 const CommandTable& command_table() {
   static const CommandTable table = [] {
     CommandTable made{{}, overview};
-    for (const auto family : {kv_commands, watch_commands, lease_commands, lock_commands, status_commands,
-                              check_commands, top_commands, quota_commands, membership_commands, access_commands,
-                              backup_commands, release_commands, local_commands, log_commands, help_commands}) {
+    for (const auto family :
+         {kv_commands, watch_commands, lease_commands, lock_commands, status_commands, check_commands, top_commands,
+          quota_commands, membership_commands, access_commands, backup_commands, standby_commands, release_commands,
+          local_commands, log_commands, help_commands}) {
       for (Command& command : family()) made.commands.push_back(std::move(command));
     }
     return made;

@@ -5,6 +5,7 @@
 #include "api/json/writer.hpp"
 #include "cli/quoted_text.hpp"
 #include "kv/command_codec.hpp"
+#include "kv/standby_steps.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -219,6 +220,64 @@ struct CommandFields {
     if (change.quota.keys_max != kv::Quota::no_limit) out.word("keys", std::to_string(change.quota.keys_max));
     if (change.quota.bytes_max != kv::Quota::no_limit) out.word("bytes", std::to_string(change.quota.bytes_max));
     out.flag("warn_only", change.quota.is_warn_only);
+    out.end();
+  }
+
+  void operator()(const kv::StandbyCommand& command) const {
+    const auto step = kv::decode_step(command.step);
+    if (step) return std::visit(*this, *step);
+    out.begin("undecodable_standby_step");
+    out.end();
+  }
+
+  void operator()(const kv::MirrorRevision& step) const {
+    out.begin("standby_revision");
+    out.number("revision", step.revision);
+    out.list("changes", step.changes, [this](const kv::Change& change) {
+      out.key("key", change.kv.key);
+      out.flag("deleted", change.is_delete);
+      out.lease("lease", change.kv.lease);
+      out.value(change.kv.value);
+    });
+    out.end();
+  }
+
+  // Their records hold passwords.
+  void operator()(const kv::MirrorTables& step) const {
+    out.begin("standby_tables");
+    out.choice("cause", step.cause, {"load", "poll", "client"});
+    out.counter("set", step.set.size());
+    out.counter("removed", step.removed.size());
+    out.end();
+  }
+
+  void operator()(const kv::LoadRecords& step) const {
+    out.begin("standby_load");
+    out.number("after_revision", step.after.main);
+    out.counter("records", step.records.size());
+    out.end();
+  }
+
+  void operator()(const kv::ChangePhase& step) const {
+    standby_step("standby_" + std::string(describe(step.phase)), step.revision, step.reason);
+  }
+  void operator()(const kv::MirrorCompaction& step) const { standby_step("standby_compaction", step.revision); }
+  void operator()(const kv::BeginLoad& step) const { standby_step("standby_load_begin", step.revision, step.reason); }
+  void operator()(const kv::EndLoad& step) const { standby_step("standby_load_end", step.revision); }
+  void operator()(const kv::AllowForwarding& step) const {
+    standby_step(step.is_allowed ? "standby_forward_on" : "standby_forward_off", 0);
+  }
+
+  void operator()(const kv::ChangeFence& fence) const {
+    out.begin(fence.is_raised ? "fence_raise" : "fence_lift");
+    out.word("id", base::to_hex(fence.id));
+    out.end();
+  }
+
+  void standby_step(std::string_view name, kv::Revision revision, std::string_view reason = {}) const {
+    out.begin(name);
+    out.number("revision", revision);
+    out.text("reason", reason);
     out.end();
   }
 

@@ -14,6 +14,7 @@ namespace whitewater::cli {
 [[nodiscard]] Commands check_commands();       // check
 [[nodiscard]] Commands top_commands();         // top
 [[nodiscard]] Commands quota_commands();       // quota
+[[nodiscard]] Commands standby_commands();     // standby
 [[nodiscard]] Commands membership_commands();  // member, membership, scale, drain
 [[nodiscard]] Commands access_commands();      // auth, user, role, peers
 [[nodiscard]] Commands backup_commands();      // snapshot, backup, force-new-cluster

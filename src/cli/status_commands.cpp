@@ -127,9 +127,9 @@ int run_alarm_disarm(const Line& line) {
     request.set_action(etcdserverpb::AlarmRequest::DEACTIVATE);
     request.set_memberid(alarm.memberid());
     request.set_alarm(alarm.alarm());
-    (void)body_of(line, call(target, request_of(writing("/etcdserverpb.Maintenance/Alarm"), request), deadline),
-                  safe_to_repeat);
-    if (alarm.alarm() == etcdserverpb::CORRUPT) {
+    const auto ended = response_in<etcdserverpb::AlarmResponse>(body_of(
+        line, call(target, request_of(writing("/etcdserverpb.Maintenance/Alarm"), request), deadline), safe_to_repeat));
+    if (alarm.alarm() == etcdserverpb::CORRUPT && ended.alarms().empty()) {
       complain(CliExit::ok, "CORRUPT stays until member " + base::to_hex(alarm.memberid()) +
                                 " is whole again: `whitewater doctor` has the next step");
     }
@@ -161,9 +161,12 @@ Commands status_commands() {
                           run_doctor,
                           {},
                           {{"--members", "N", "a problem unless there are exactly N, all voting, with one leader"}}}),
-          etcdctl_command({"alarm list", "Shows the alarms that hold: NOSPACE, and CORRUPT for each damaged member.",
-                           "Example:\n  whitewater alarm list", run_alarm_list}),
-          etcdctl_command({"alarm disarm", "Ends every alarm but CORRUPT, and shows which ones there were.",
+          etcdctl_command(
+              {"alarm list",
+               "Shows the alarms that hold: NOSPACE, and CORRUPT for each damaged member and for a standby's fence.",
+               "Example:\n  whitewater alarm list", run_alarm_list}),
+          etcdctl_command({"alarm disarm",
+                           "Ends every alarm but that of a damaged member, and shows which ones there were.",
                            "Example:\n  whitewater alarm disarm       (after the cause is gone)", run_alarm_disarm})};
 }
 

@@ -31,11 +31,15 @@ ww_library(ww_kv
     recent_keys.cpp
     record.cpp
     remains.cpp
+    revision_mirror.cpp
     rights.cpp
     snapshot.cpp
     stand_in.cpp
+    standby_record.cpp
+    standby_steps.cpp
     store.cpp
     store_indexes.cpp
+    store_standby.cpp
     table_journal.cpp
     txn.cpp
     write_reads.cpp

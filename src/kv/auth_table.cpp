@@ -185,6 +185,17 @@ void AuthTable::write(const AuthRecord& record, const Replace& replace) {
   digest_ += place.digest;
 }
 
+bool AuthTable::remove(const AuthRecord& record, const Replace& replace) {
+  const auto remove_from = [&](auto& table, const std::string& name) {
+    const auto node = table.extract(name);
+    if (node) erase(node.mapped().place, replace);
+    return !node.empty();
+  };
+  if (const auto* user = std::get_if<User>(&record)) return remove_from(users_, user->name);
+  const auto* role = std::get_if<Role>(&record);
+  return role != nullptr && remove_from(roles_, role->name);
+}
+
 void AuthTable::erase(Place place, const Replace& replace) {
   WW_ASSERT(size_bytes_ >= place.size_bytes);
   size_bytes_ -= place.size_bytes;

@@ -61,6 +61,9 @@ class AuthTable {
 
   // A change that is refused has no effect.
   [[nodiscard]] std::optional<ErrorCode> apply(const ChangeAuth& change, const Replace& replace);
+  // These two apply no rule and raise no revision, which a standby's source has done. False: there is no such user or role.
+  void write(const AuthRecord& record, const Replace& replace);
+  bool remove(const AuthRecord& record, const Replace& replace);
   // A record of a store that is being opened. Returns what is wrong with it; null: nothing.
   [[nodiscard]] const char* restore(const AuthRecord& record, RecordId id);
   [[nodiscard]] std::uint32_t checksum() const;
@@ -75,7 +78,6 @@ class AuthTable {
   void delete_role(const std::string& name, const Replace& replace);
   // Writes a user or a role that may have grown, and raises the revision.
   Refusal grow(const AuthRecord& record, const Replace& replace);
-  void write(const AuthRecord& record, const Replace& replace);
   void erase(Place place, const Replace& replace);
   void raise_revision(const Replace& replace);
   // Takes the record into memory; returns where its predecessor is kept.

@@ -27,21 +27,25 @@ enum class Kind : std::uint8_t {
   change_auth = 11,
   close_peers = 12,
   actor = 13,
-  change_quota = 14
+  change_quota = 14,
+  standby = 15
 };
 // The first format that knows the kind: each command has exactly one encoding.
 std::uint8_t format_of(Kind kind) {
+  if (kind == Kind::standby) return 6;
   if (kind == Kind::change_quota) return 5;
   if (kind == Kind::close_peers) return 3;
   return kind >= Kind::raise_level ? 2 : 1;
 }
 // The variant's order is Kind's, but the actor is no command.
 Kind kind_of(const Command& command) {
-  return std::holds_alternative<ChangeQuota>(command) ? Kind::change_quota : static_cast<Kind>(command.index() + 1);
+  const std::size_t number = command.index() + 1;
+  return static_cast<Kind>(number < static_cast<std::size_t>(Kind::actor) ? number : number + 1);
 }
 std::uint8_t format_of(const Command& command) {
   const auto* raise = std::get_if<RaiseLevel>(&command);
   if (raise == nullptr || raise->level < level_large_entries) return format_of(kind_of(command));
+  if (raise->level >= level_standby) return 6;
   return raise->level < level_quotas ? 4 : 5;
 }
 enum class OpKind : std::uint8_t { range = 1, put = 2, delete_range = 3, txn = 4 };
@@ -272,6 +276,9 @@ class Decoder {
         break;
       case Kind::change_quota:
         command = change_quota();
+        break;
+      case Kind::standby:
+        command = StandbyCommand{std::string(reader_.bytes(reader_.remaining_bytes()))};
         break;
       default:
         fail(Errc::malformed);
@@ -514,6 +521,7 @@ std::string encode_command(const Command& command, const Actor& actor) {
     writer.u8(change->is_removal ? 1 : 0);
     writer.blob(encode_quota(change->quota));
   }
+  if (const auto* standby = std::get_if<StandbyCommand>(&command)) writer.bytes(standby->step);
   return out;
 }
 

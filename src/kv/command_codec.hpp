@@ -11,7 +11,8 @@
 //   u64 login revision, user; then a whole command of any other kind).
 // - Format 3, which earlier versions skip: 12 close peers (u8).
 // - Format 4, whose entry earlier versions refuse: 5 raise level (u16), to level 2.
-// - Format 5, the same: 5 raise level (u16), from level 3 on; 14 change quota (u8 is removal, blob quota_record.hpp).
+// - Format 5, the same: 5 raise level (u16), to level 3; 14 change quota (u8 is removal, blob quota_record.hpp).
+// - Format 6, the same: 5 raise level (u16), from level 4 on; 15 standby (the rest is standby_steps.hpp).
 #pragma once
 
 #include <string>
@@ -22,7 +23,7 @@
 
 namespace whitewater::kv {
 
-inline constexpr std::uint8_t command_format_max = 5;
+inline constexpr std::uint8_t command_format_max = 6;
 // Largest encoded command; the log's entry_payload_bytes_max is the same.
 inline constexpr std::size_t command_bytes_max = 11UL << 20;
 inline constexpr std::size_t ordinary_command_bytes_max = 2UL << 20;

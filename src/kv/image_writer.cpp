@@ -132,6 +132,7 @@ void ImageWriter::write_rest(const StoreIndexes& indexes) {
   for (const auto& [name, user] : auth.users()) write_table_record(user.place.record);
   for (const auto& [name, role] : auth.roles()) write_table_record(role.place.record);
   for (const QuotaTable::Entry& quota : indexes.quotas->all()) write_table_record(quota.record);
+  write_table_record(indexes.standby->record);
   indexes.keys->kept_tombstones().for_each([this](RecordId first, std::uint32_t count, std::uint64_t record_bytes) {
     write_item(ImageItem::kept_tombstones, {number(first.main), first.sub, count, record_bytes});
   });

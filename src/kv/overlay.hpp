@@ -28,6 +28,8 @@ class RecordOverlay {
   void add_tombstone(RecordId id, const IndexEntry& key);
   // A lease's record, here or in the backend, is not needed any more once the present entry is in the backend.
   void erase(RecordId id);
+  // After the last record of an entry that is not one whole revision, which a bulk write needs. Its size is bounded.
+  void forbid_bulk_write() { applying_.changes_keys = false; }
   // The sum of the digests of what was added and erased since the last end_entry().
   [[nodiscard]] std::uint64_t entry_digest() const { return applying_.digest; }
   // The entry `meta.applied` is applied; everything added and erased since the last call is its work.

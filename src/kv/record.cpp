@@ -5,6 +5,7 @@
 #include "base/codec.hpp"
 #include "kv/damage.hpp"
 #include "kv/quota_record.hpp"
+#include "kv/standby_record.hpp"
 
 namespace whitewater::kv {
 namespace {
@@ -125,6 +126,12 @@ CheckedRecord check_record(const StoreMeta& meta, RecordId previous, RecordId id
     if (!quota) return problem("a quota does not decode");
     if (meta.level < level_quotas) return problem("a quota from before there were any");
     return {.record = {}, .lease = {}, .quota = std::make_shared<Quota>(std::move(*quota)), .problem = nullptr};
+  }
+  if (id.sub >= record_sub_lease && is_standby_record(bytes)) {
+    auto standby = decode_standby(bytes);
+    if (!standby) return problem("the state of a standby does not decode");
+    if (meta.level < level_standby) return problem("the state of a standby from before there were any");
+    return {.record = {}, .lease = {}, .standby = std::make_shared<StandbyState>(std::move(*standby))};
   }
   if (id.sub >= record_sub_lease) {
     const auto lease = decode_lease(bytes);

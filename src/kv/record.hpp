@@ -8,8 +8,8 @@
 //
 // A lease is a record too (kind 3), whose name is the revision at which it was granted or changed and record_sub_lease
 // plus the number of lease changes at that revision. So names stay in the order of history, and no earlier record is
-// touched. When a lease changes or ends, its old record is erased. Users, roles (auth_record.hpp) and quotas
-// (quota_record.hpp) are named in the same way, and count as lease changes.
+// touched. When a lease changes or ends, its old record is erased. Users, roles (auth_record.hpp), quotas
+// (quota_record.hpp) and the state of a standby (standby_record.hpp) are named in the same way, and count as lease changes.
 #pragma once
 
 #include <array>
@@ -29,6 +29,8 @@
 namespace whitewater::kv {
 
 using base::Index;
+
+struct StandbyState;
 
 inline constexpr std::size_t record_name_bytes = 12;
 // Subs of one revision end below this value; the name (main, record_sub_meta) belongs to the meta record
@@ -105,6 +107,7 @@ struct CheckedRecord {
   std::optional<Lease> lease;                // of a lease's record
   std::shared_ptr<const AuthRecord> auth{};  // of a user, a role or the settings of auth
   std::shared_ptr<const Quota> quota{};
+  std::shared_ptr<const StandbyState> standby{};
   const char* problem = nullptr;  // what is wrong with it; null: nothing
 };
 [[nodiscard]] CheckedRecord check_record(const StoreMeta& meta, RecordId previous, RecordId id, std::string_view bytes);

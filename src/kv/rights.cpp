@@ -12,7 +12,7 @@ bool is_of_members(const Command& command) {
   if (const auto* revoke = std::get_if<RevokeLease>(&command)) return revoke->mark != 0;
   return std::holds_alternative<RaiseLevel>(command) || std::holds_alternative<MarkLeases>(command) ||
          std::holds_alternative<RenewLeases>(command) || std::holds_alternative<CheckpointLeases>(command) ||
-         std::holds_alternative<ClosePeers>(command);
+         std::holds_alternative<ClosePeers>(command) || std::holds_alternative<StandbyCommand>(command);
 }
 
 }  // namespace

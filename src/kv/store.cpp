@@ -23,6 +23,7 @@
 #include "kv/quota_record.hpp"
 #include "kv/range_read.hpp"
 #include "kv/remains.hpp"
+#include "kv/revision_mirror.hpp"
 #include "kv/rights.hpp"
 #include "kv/snapshot.hpp"
 #include "kv/txn.hpp"
@@ -85,7 +86,8 @@ struct Store::Applying {
     Quota quota;
     UsageCount count;
   };
-  std::unique_ptr<NewQuota> new_quota{};  // instead of both
+  std::unique_ptr<NewQuota> new_quota{};     // instead of both
+  std::unique_ptr<RevisionMirror> mirror{};  // instead of all three
 };
 
 Store::Store(std::unique_ptr<Backend> backend) : Store(backend, load_indexes(*backend)) {}
@@ -112,6 +114,7 @@ Store::Store(std::unique_ptr<Backend>& backend, LoadedIndexes loaded)
   are_peers_closed_ = meta.are_peers_closed;
   lease_records_ = meta.lease_changes;
   indexes_.quotas->count_restored(*indexes_.keys);
+  find_last_loaded();
   begin_digests();
 }
 
@@ -125,7 +128,7 @@ std::uint64_t Store::state_digest() const {
                                   static_cast<std::uint64_t>(compacted_) * 0xc2b2ae3d27d4eb4fULL;
   const std::uint64_t settings = (level_ * 2ULL + (are_peers_closed_ ? 1 : 0)) * 0x165667b19e3779f9ULL;
   return mix(revisions + settings + configuration_digest_ + indexes_.leases->digest() + indexes_.auth->digest() +
-             indexes_.quotas->digest());
+             indexes_.quotas->digest() + indexes_.standby->digest);
 }
 
 void Store::begin_digests() {
@@ -175,7 +178,8 @@ void Store::prefetch_pairs(std::span<const std::string_view> keys) const {
 }
 
 std::optional<Applied> Store::go_on_applying(WorkBudget& budget) {
-  auto& [writer, txn, revoked, new_quota] = *applying_;
+  auto& [writer, txn, revoked, new_quota, mirror] = *applying_;
+  if (mirror) return go_on_mirroring(budget);
   if (new_quota) return go_on_counting(budget);
   Applied applied;
   if (txn) {
@@ -202,6 +206,21 @@ std::optional<Applied> Store::go_on_counting(WorkBudget& budget) {
   write_quota(quota, count.used());
   applying_.reset();
   return Applied{Done{current_}};
+}
+
+void Store::begin_mirror(std::vector<Change> changes) {
+  applying_ = std::make_unique<Applying>(Applying{begin_write(), nullptr});
+  applying_->mirror = std::make_unique<RevisionMirror>(std::move(changes));
+}
+
+std::optional<Applied> Store::go_on_mirroring(WorkBudget& budget) {
+  using enum RevisionMirror::Progress;
+  const RevisionMirror::Progress progress = applying_->mirror->apply_some(applying_->writer, budget);
+  if (progress == unfinished) return std::nullopt;
+  commit(applying_->writer);
+  applying_.reset();
+  if (progress == done) return Applied{Done{current_}};
+  return Applied{progress == lacks_lease ? ErrorCode::lease_not_found : ErrorCode::contradicts_keys};
 }
 
 CommandResponse Store::apply(Index index, std::string_view encoded_command) {
@@ -254,6 +273,9 @@ void Store::rename_configuration(std::string_view encoded, std::optional<Revisio
 std::optional<CommandResponse> Store::execute(Command&& command, std::string_view put_value, const Actor& actor,
                                               WorkBudget& budget) {
   if (const auto refused = Rights(*indexes_.auth, *indexes_.leases, actor).refusal_of(command)) return *refused;
+  if (standby().is_frozen()) [[unlikely]] {
+    if (const auto refused = refusal_while_frozen(command)) return *refused;
+  }
   if (auto* put = std::get_if<PutRequest>(&command)) return execute_put(std::move(*put), put_value, budget);
   if (std::holds_alternative<DeleteRangeRequest>(command) || std::holds_alternative<TxnRequest>(command)) {
     return execute_txn(std::move(command));
@@ -273,9 +295,11 @@ WriteTxn Store::begin_write() {
   return {*indexes_.keys, *indexes_.leases, *indexes_.quotas, *overlay_, counters_, current_};
 }
 
-void Store::commit(const WriteTxn& writer) {
-  if (writer.revision() != current_) lease_records_ = 0;
-  current_ = writer.revision();
+void Store::commit(const WriteTxn& writer) { advance_revision(writer.revision()); }
+
+void Store::advance_revision(Revision revision) {
+  if (revision != current_) lease_records_ = 0;
+  current_ = revision;
 }
 
 // etcd makes these two checks in another order than within a transaction.
@@ -314,6 +338,7 @@ std::optional<CommandResponse> Store::execute_later_command(const Command& comma
     return LeaseResponse{.header_revision = current_, .ttl_seconds = {}};
   }
   if (level_ < level_leases) return ErrorCode::malformed_command;
+  if (const auto* standby = std::get_if<StandbyCommand>(&command)) return execute_standby(*standby);
   // Names for lease records have run out at this revision, after two billion changes without any write. The next
   // revision, which changes no key, has new ones.
   if (lease_records_ > lease_records_max) {
@@ -330,15 +355,16 @@ std::optional<CommandResponse> Store::execute_later_command(const Command& comma
   return LeaseResponse{.header_revision = current_, .ttl_seconds = {}};
 }
 
+RecordId Store::replace_auth_record(RecordId old, std::string bytes) {
+  if (const auto record = decode_auth_record(bytes)) {
+    const auto* settings = std::get_if<AuthSettings>(&*record);
+    note_in_journal(settings ? encode_auth_record(AuthSettings{settings->is_enabled, settings->revision, {}}) : bytes);
+  }
+  return replace_record(old, std::move(bytes));
+}
+
 CommandResponse Store::execute_auth(const ChangeAuth& change) {
-  const auto refused = indexes_.auth->apply(change, [&](RecordId old, std::string bytes) {
-    if (const auto record = decode_auth_record(bytes)) {
-      const auto* settings = std::get_if<AuthSettings>(&*record);
-      note_in_journal(settings ? encode_auth_record(AuthSettings{settings->is_enabled, settings->revision, {}})
-                               : bytes);
-    }
-    return replace_record(old, std::move(bytes));
-  });
+  const auto refused = indexes_.auth->apply(change, std::bind_front(&Store::replace_auth_record, this));
   if (refused) return *refused;
   if (change.kind == ChangeAuth::Kind::delete_user) note_in_journal(encode_auth_record(User{change.user}), true);
   if (change.kind == ChangeAuth::Kind::delete_role) note_in_journal(encode_auth_record(Role{change.role}), true);
@@ -606,8 +632,8 @@ bool Store::compact_step(std::size_t max_records) {
   if (overlay_->is_in_bulk_write()) return has_more();
   if (!walk_) {
     if (!has_more()) return false;
-    history_start_ = removable_upto();
-    walk_ = std::make_unique<CompactionWalk>(history_start_, may_name_erased());
+    history_start_ = std::max(history_start_, removable_upto());
+    walk_ = std::make_unique<CompactionWalk>(removable_upto(), may_name_erased());
     images_->drop_draft();
   }
   const auto step = walk_->step(*indexes_.keys, settled_backend(), max_records);
@@ -631,6 +657,7 @@ std::uint64_t Store::written_units() const {
 ImageStatus Store::image_status() const { return images_->status(written_units(), current_, compacted_); }
 
 bool Store::begin_image() {
+  if (standby().is_loading) return false;  // an image ends with a whole revision
   const Revision finished = backend_->meta().compaction_finished;
   if (walk_ || finished < std::min(compacted_, held_->lowest()) || may_name_erased()) return false;
   if (!images_->begin({current_, lease_records_, finished}, written_units())) return false;
@@ -680,7 +707,7 @@ std::uint64_t Store::hash() const {
   hash = mix(hash ^ indexes_.auth->checksum());
   for (const auto& [id, entry] : indexes_.leases->all()) hash = mix(hash ^ base::crc32c(encode_record(entry.lease)));
   for (const QuotaUse& one : indexes_.quotas->all()) hash = mix(hash ^ base::crc32c(encode_quota(one.quota)));
-  return hash;
+  return standby_version() == RecordId() ? hash : mix(hash ^ base::crc32c(encode_standby(standby())));
 }
 
 std::uint64_t Store::record_bytes() const { return indexes_.keys->record_bytes(); }

@@ -48,6 +48,15 @@ class RecordOverlay;
 class SnapshotReader;
 class Txn;
 class WriteTxn;
+struct AllowForwarding;
+struct BeginLoad;
+struct ChangeFence;
+struct ChangePhase;
+struct EndLoad;
+struct LoadRecords;
+struct MirrorCompaction;
+struct MirrorRevision;
+struct MirrorTables;
 
 // What an entry's client is told.
 struct Applied {
@@ -122,6 +131,13 @@ class Store {
   [[nodiscard]] const LeaseTable& leases() const { return *indexes_.leases; }
   [[nodiscard]] const AuthTable& auth() const { return *indexes_.auth; }
   [[nodiscard]] const QuotaTable& quotas() const { return *indexes_.quotas; }
+  [[nodiscard]] const StandbyState& standby() const { return indexes_.standby->state; }
+  // Another one after each change of standby(); zero before the first.
+  [[nodiscard]] RecordId standby_version() const { return indexes_.standby->record; }
+  // It has never had a key, and has no lease, user or role: it may become a standby.
+  [[nodiscard]] bool is_blank() const;
+  // The next record of a key comes after this. Only a load stops within a revision.
+  [[nodiscard]] RecordId position() const;
   [[nodiscard]] bool are_peers_closed() const { return are_peers_closed_; }
   // The entry of the last ClosePeers since this store was opened; zero: none.
   [[nodiscard]] Index closure_index() const { return closure_index_; }
@@ -254,6 +270,7 @@ class Store {
   [[nodiscard]] WriteTxn begin_write();
   // Makes its changes visible.
   void commit(const WriteTxn& writer);
+  void advance_revision(Revision revision);
   // These return nothing for a command that may be long. They leave it in applying_, for go_on_applying().
   std::optional<CommandResponse> execute(Command&& command, std::string_view put_value, const Actor& actor,
                                          WorkBudget& budget);
@@ -273,6 +290,7 @@ class Store {
   void write_quota(const Quota& quota, KeyUsage used);
   // For the record of a lease, a user, a role or a quota: see AuthTable::Replace.
   RecordId replace_record(RecordId old, std::string bytes);
+  RecordId replace_auth_record(RecordId old, std::string bytes);
   // Keeps the lease under a new record.
   void write_lease(const Lease& lease);
   void note_in_journal(std::string_view record, bool is_removal = false);
@@ -283,6 +301,26 @@ class Store {
   [[nodiscard]] std::uint64_t state_digest() const;
   void begin_digests();
   [[nodiscard]] Revision removable_upto() const;
+  void begin_mirror(std::vector<Change> changes);
+  std::optional<Applied> go_on_mirroring(WorkBudget& budget);
+
+  // In store_standby.cpp.
+  [[nodiscard]] std::optional<ErrorCode> refusal_while_frozen(const Command& command) const;
+  std::optional<CommandResponse> execute_standby(const StandbyCommand& command);
+  std::optional<CommandResponse> take_step(MirrorRevision&& step);
+  CommandResponse take_step(const MirrorTables& step);
+  CommandResponse take_step(const MirrorCompaction& step);
+  CommandResponse take_step(const BeginLoad& step);
+  CommandResponse take_step(const LoadRecords& step);
+  CommandResponse take_step(const EndLoad& step);
+  CommandResponse take_step(const ChangePhase& step);
+  CommandResponse take_step(const AllowForwarding& step);
+  CommandResponse take_step(const ChangeFence& step);
+  void set_mirrored(const std::string& record);
+  void remove_mirrored(const std::string& record);
+  void write_standby(StandbyState state);
+  void skip_history_upto(Revision revision);
+  void find_last_loaded();
 
   std::unique_ptr<Backend> backend_;
   StoreIndexes indexes_;
@@ -304,6 +342,7 @@ class Store {
   bool are_peers_closed_ = false;
   Index closure_index_;
   std::uint32_t lease_records_ = 0;  // StoreMeta::lease_changes
+  RecordId last_loaded_;             // see position()
   std::vector<LeaseChange> lease_changes_;
   mutable StoreCounters counters_;  // reads count, too
   std::unique_ptr<AppliedDigests> digests_;

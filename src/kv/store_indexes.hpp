@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "kv/record.hpp"
+#include "kv/standby_record.hpp"
 
 namespace whitewater::kv {
 
@@ -13,6 +14,14 @@ class LeaseTable;
 class QuotaTable;
 
 struct StoreIndexes {
+  struct Standby {
+    void set(const StandbyState& changed, RecordId id);
+
+    StandbyState state;
+    RecordId record;  // zero: there is none, and the digest is zero too
+    std::uint64_t digest = 0;
+  };
+
   StoreIndexes();  // of an empty store
   StoreIndexes(StoreIndexes&&) noexcept;
   StoreIndexes& operator=(StoreIndexes&&) noexcept;
@@ -25,6 +34,7 @@ struct StoreIndexes {
   std::unique_ptr<LeaseTable> leases;
   std::unique_ptr<AuthTable> auth;
   std::unique_ptr<QuotaTable> quotas;
+  std::unique_ptr<Standby> standby;
 };
 
 }  // namespace whitewater::kv

@@ -146,7 +146,8 @@ inline constexpr Level level_leases = 1;
 inline constexpr Level level_users = 1;
 inline constexpr Level level_large_entries = 2;
 inline constexpr Level level_quotas = 3;
-inline constexpr Level level_max = level_quotas;
+inline constexpr Level level_standby = 4;
+inline constexpr Level level_max = level_standby;
 
 // Of a key that is written. The index keeps each key in memory, and its size in 21 bits.
 inline constexpr std::size_t key_bytes_max = (2UL << 20) - 1;
@@ -264,7 +265,12 @@ struct OverQuota {
   bool operator==(const OverQuota&) const = default;
 };
 
-// The answer to ChangeAuth, ClosePeers and ChangeQuota.
+// A step of a standby, or a fence at its source. It needs level_standby.
+struct StandbyCommand {
+  std::string step;  // standby_steps.hpp decodes it
+};
+
+// The answer to ChangeAuth, ClosePeers, ChangeQuota and StandbyCommand.
 struct Done {
   Revision header_revision = 0;
 };
@@ -272,7 +278,7 @@ struct Done {
 // Everything that goes through the log.
 using Command =
     std::variant<PutRequest, DeleteRangeRequest, TxnRequest, CompactionRequest, RaiseLevel, GrantLease, MarkLeases,
-                 RevokeLease, RenewLeases, CheckpointLeases, ChangeAuth, ClosePeers, ChangeQuota>;
+                 RevokeLease, RenewLeases, CheckpointLeases, ChangeAuth, ClosePeers, ChangeQuota, StandbyCommand>;
 
 // Refusals, each with etcd's gRPC code and exact message (api/errors.hpp holds the table: the strings are API).
 enum class ErrorCode : std::uint8_t {
@@ -308,6 +314,11 @@ enum class ErrorCode : std::uint8_t {
   // Of quotas.
   quota_not_found,
   too_many_quotas,
+  // Of a standby and its source.
+  standby,           // only the source changes keys, leases and users
+  fenced,            // a standby has raised its fence
+  out_of_step,       // a step of a standby does not fit the store's state
+  contradicts_keys,  // a revision of the source does not follow from the keys
 };
 
 using CommandResponse = std::variant<ErrorCode, PutResponse, DeleteRangeResponse, TxnResponse, CompactionResponse,

@@ -59,6 +59,33 @@ void WriteTxn::remove(const IndexEntry& entry, WorkBudget& budget) {
   budget.on_record_written(entry.key().size());
 }
 
+bool WriteTxn::follows_from_keys(const Change& change) const {
+  const IndexEntry* entry = index_.find_alive(change.kv.key);
+  if (change.is_delete) return entry != nullptr;
+  const PutOutcome before = entry != nullptr ? entry->outcome() : PutOutcome{next_.main, 0};
+  return change.kv.create_revision == before.create_revision && change.kv.version == before.version + 1;
+}
+
+void WriteTxn::mirror(const Change& change, WorkBudget& budget) {
+  if (!change.is_delete)
+    return put({.key = change.kv.key, .value = {}, .lease = change.kv.lease}, change.kv.value, budget);
+  if (const IndexEntry* entry = index_.find_alive(change.kv.key)) remove(*entry, budget);
+}
+
+void WriteTxn::restore(RecordId id, const RecordView& record) {
+  if (has_quotas()) {
+    count_for_quotas(record.key,
+                     record.tombstone ? KeyUsage() : KeyUsage::of_pair(record.key.size(), record.value.size()));
+  }
+  const IndexEntry* entry =
+      index_.restore(record.key, id, {record.create_revision, record.version}, record.value.size(), -1);
+  WW_ASSERT(entry != nullptr);
+  leases_.attach(*entry, record.lease);
+  records_.add(id, encode_record(record));
+  ++(record.tombstone ? counters_.deletes : counters_.puts);
+  counters_.put_bytes += record.tombstone ? 0 : record.key.size() + record.value.size();
+}
+
 void WriteTxn::count_for_quotas(std::string_view key, KeyUsage after) {
   QuotaTable::Entry* innermost = quotas_.innermost(key);
   if (innermost == nullptr) return;

@@ -38,6 +38,13 @@ class WriteTxn {
   // The same for the keys of a lease.
   [[nodiscard]] bool delete_some(const LeaseTable::Entry& lease, WorkBudget& budget);
 
+  // For a standby. Whether this is what the same write would make of the key here.
+  [[nodiscard]] bool follows_from_keys(const Change& change) const;
+  // A change that has passed that check, and whose lease is known.
+  void mirror(const Change& change, WorkBudget& budget);
+  // A record as it is, which is newer than every other. It does not count for point().
+  void restore(RecordId id, const RecordView& record);
+
   // Behind the changes so far.
   [[nodiscard]] ReadPoint point() const { return ReadPoint(next_); }
   // The store's revision if it ended now.

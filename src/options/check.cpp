@@ -14,6 +14,7 @@
 #include "options/choices.hpp"
 #include "options/memory_budget.hpp"
 #include "options/retention.hpp"
+#include "options/source.hpp"
 #include "options/value.hpp"
 
 namespace whitewater::options {
@@ -504,6 +505,7 @@ void check_options(LoadedOptions& loaded) {
   check_advertised_urls("advertise_client_urls", options.advertise_client_urls, true, errors);
   check_advertised_urls("advertise_peer_urls", options.advertise_peer_urls, false, errors);
   check_retention(options, errors);
+  check_source(options, errors);
 }
 
 }  // namespace whitewater::options

@@ -117,6 +117,14 @@ struct Options {
   bool import_etcd = false;
   std::uint64_t backup_rate_bytes = 0;
 
+  // The cluster that a standby follows; see source.hpp.
+  std::vector<std::string> source_endpoints;
+  std::string source_ca_file;
+  std::string source_cert_file;
+  std::string source_key_file;
+  std::string source_user;
+  std::string source_password_file;
+
   // How the members change automatically.
   bool manual_membership = false;
   std::uint64_t max_voters = 0;

@@ -180,6 +180,18 @@ std::vector<OptionRow> make_table() {
        "the majority is gone for good: this member becomes a new cluster with its data; for one member only; takes "
        "effect once, however long it stays set"},
 
+      {"source_endpoints", "WHITEWATER_SOURCE_ENDPOINTS", "Standby", &O::source_endpoints, "",
+       "client URLs of the members of an etcd or a Whitewater; an empty cluster becomes its standby"},
+      {"source_ca_file", "WHITEWATER_SOURCE_CA_FILE", "Standby", &O::source_ca_file, "",
+       "authorities of the source's certificates, PEM; this and the files below are read at each new connection"},
+      {"source_cert_file", "WHITEWATER_SOURCE_CERT_FILE", "Standby", &O::source_cert_file, "",
+       "client certificate that the source sees, PEM"},
+      {"source_key_file", "WHITEWATER_SOURCE_KEY_FILE", "Standby", &O::source_key_file, "", "its private key, PEM"},
+      {"source_user", "WHITEWATER_SOURCE_USER", "Standby", &O::source_user, "root",
+       "user at the source, who needs the role root"},
+      {"source_password_file", "WHITEWATER_SOURCE_PASSWORD_FILE", "Standby", &O::source_password_file, "",
+       "file with that user's password; without it the standby does not log in"},
+
       {"manual_membership", "WHITEWATER_MANUAL_MEMBERSHIP", "Membership", &O::manual_membership, "false",
        "as in etcd, only commands add, promote and remove members; the same on every member"},
       {"max_voters", "WHITEWATER_MAX_VOTERS", "Membership", &O::max_voters, "7",

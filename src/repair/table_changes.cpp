@@ -27,6 +27,7 @@ void TableChanges::add(const core::Entry& entry) {
   }
   has_auth_change_ |= std::holds_alternative<kv::ChangeAuth>(*command);
   has_quota_change_ |= std::holds_alternative<kv::ChangeQuota>(*command);
+  has_standby_step_ |= std::holds_alternative<kv::StandbyCommand>(*command);
 }
 
 void TableChanges::add_revoke(const kv::RevokeLease& revoke, const kv::Actor& actor) {
@@ -41,6 +42,8 @@ void TableChanges::add_revoke(const kv::RevokeLease& revoke, const kv::Actor& ac
 // The record stays as it is until a command has an effect on it, so their order does not matter. The conditions are those
 // of kv::Store.
 TableChanges::Fate TableChanges::fate_of(std::string_view record) {
+  if (has_standby_step_) return Fate::unknown;
+  if (kv::is_standby_record(record)) return Fate::kept;
   if (kv::is_quota_record(record)) return has_quota_change_ ? Fate::unknown : Fate::kept;
   const auto lease = kv::decode_lease(record);
   if (!lease) return has_auth_change_ ? Fate::unknown : Fate::kept;
@@ -62,11 +65,12 @@ TableChanges::Fate TableChanges::fate_of(std::string_view record) {
 }
 
 bool TableChanges::fits_later(const kv::Store& store) const {
+  if (store.standby().is_frozen() && !leases_.empty()) return false;  // it may have refused those commands
   return !assumes_no_auth_ || !(store.auth().is_enabled() || has_auth_change_);
 }
 
 bool TableChanges::fits_earlier(const kv::Store& store) const {
-  return !has_auth_change_ && !has_quota_change_ &&
+  return !has_auth_change_ && !has_quota_change_ && !has_standby_step_ &&
          std::ranges::all_of(leases_, [&](const auto& item) { return store.leases().find(item.first) != nullptr; });
 }
 

@@ -41,6 +41,7 @@ class TableChanges {
   std::map<kv::LeaseId, OfLease> leases_;
   bool has_auth_change_ = false;
   bool has_quota_change_ = false;
+  bool has_standby_step_ = false;
   bool assumes_no_auth_ = false;
 };
 

@@ -59,7 +59,9 @@ void MemberFsm::count_leases() {
   kv::Store& store = replica_.store();
   lessor_.on_time(replica_.now(), raft_state_of(replica_.node(), store.applied_index()));
   const std::vector<kv::LeaseChange> changes = store.take_lease_changes();
-  if (std::exchange(counted_store_, &store) == &store) {
+  // The holders have renewed their leases at the source, or could not reach a fenced cluster. So each gets its whole TTL.
+  const bool has_thawed = std::exchange(is_frozen_, store.standby().is_frozen()) && !is_frozen_;
+  if (std::exchange(counted_store_, &store) == &store && !has_thawed) {
     lessor_.on_changes(store.leases(), changes);
   } else {
     lessor_.begin(store.leases());
@@ -106,8 +108,10 @@ void MemberFsm::on_tick(base::Instant now, const LogStatus& log) {
   replica_.on_tick(now);
   count_leases();
   if (replica_.is_store_damaged()) return;
-  propose_for_leases(now);
-  propose_compaction(now);
+  if (!is_frozen_) {
+    propose_for_leases(now);
+    propose_compaction(now);
+  }
   compaction_pace_.on_time(now, replica_.store().counters().puts + replica_.store().counters().deletes);
   const kv::Revision compacted = replica_.store().compact_revision();
   if (compacted != std::exchange(seen_compaction_, compacted)) compacted_at_ = now;

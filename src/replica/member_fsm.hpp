@@ -117,6 +117,7 @@ class MemberFsm {
   CatchUp catch_up_;
   Lessor lessor_;
   const kv::Store* counted_store_ = nullptr;  // a snapshot brings another
+  bool is_frozen_ = false;                    // kv::StandbyState::is_frozen
   std::set<Ticket> lessor_tickets_;           // of the lessor's own proposals, which no client waits for
   AutoCompactor auto_compactor_;
   CompactionPace compaction_pace_;

@@ -32,6 +32,7 @@ struct PendingProposal {
   // The latest term in which a leader may have appended it. If an entry of a later term is applied first, this proposal
   // never will be.
   base::Term proposed_term;
+  base::Term leader_term;  // not zero: only this member may append it, as the leader of this term
 };
 
 class PendingProposals {

@@ -61,7 +61,8 @@ void Replica::look_at_clock(base::Instant now) {
   node_.on_stall(now);
 }
 
-base::Result<Ticket> Replica::on_propose(base::Instant now, base::Instant accepted, base::SharedBytes command) {
+base::Result<Ticket> Replica::on_propose(base::Instant now, base::Instant accepted, base::SharedBytes command,
+                                         core::Term leader_term) {
   look_at_clock(now);
   if (is_store_damaged()) return base::make_error_code(base::Errc::no_leader);
   if (command.size_bytes() > kv::command_bytes_max_at(store_->level())) {
@@ -75,6 +76,7 @@ base::Result<Ticket> Replica::on_propose(base::Instant now, base::Instant accept
   PendingProposal proposal;
   proposal.payload = std::move(command);
   proposal.times.accepted = accepted;
+  proposal.leader_term = leader_term;
   return add_proposal(now, std::move(proposal));
 }
 
@@ -298,6 +300,9 @@ void Replica::end_proposal(const PendingProposal& proposal, base::Errc reason) {
 }
 
 void Replica::try_propose(Ticket ticket, PendingProposal& proposal) {
+  if (!proposal.leader_term.is_zero() && (!is_leader() || node_.term() != proposal.leader_term)) {
+    return fail(ticket, base::Errc::not_leader);
+  }
   if (!has_leader()) {
     held_.push_back(ticket);
     return;
@@ -505,6 +510,7 @@ bool Replica::apply(const core::Entry& entry, kv::WorkBudget& budget) {
     case core::EntryType::later_command:
     case core::EntryType::level_command:
     case core::EntryType::quota_command:
+    case core::EntryType::standby_command:
       auto applied = store_->apply_some(entry.index, entry.payload.view(), budget);
       if (!applied) return false;
       answer_applied(entry, std::move(*applied));
@@ -588,7 +594,9 @@ Effects Replica::take_effects() {
   for (const core::RejectedProposal& rejected : output.rejected) on_rejected(rejected);
   effects_.log_reads = std::move(output.log_reads);
   effects_.snapshots = std::move(output.snapshots);
-  if (store_->current_revision() != told_revision_ && !is_store_damaged()) {
+  const bool has_news = store_->current_revision() != told_revision_ || store_->standby_version() != told_standby_;
+  if (has_news && !is_store_damaged()) {
+    told_standby_ = store_->standby_version();
     told_revision_ = store_->current_revision();
     effects_.revision = told_revision_;
   }

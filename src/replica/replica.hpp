@@ -80,7 +80,7 @@ struct Effects {
   std::vector<core::SnapshotWanted> snapshots;
   std::vector<AppliedConfiguration> configurations;
   // The store has reached this revision: a reader that follows it finds what is new in its records. Also set after an
-  // installed snapshot, which replaces the store and skips revisions.
+  // installed snapshot, which replaces the store and skips revisions, and after a change of kv::Store::standby().
   std::optional<kv::Revision> revision;
 
   [[nodiscard]] bool empty() const {
@@ -101,8 +101,10 @@ class Replica {
  public:
   Replica(ReplicaOptions options, core::NodeStart start, std::unique_ptr<kv::Store> store);
 
-  // A write. On a refusal nothing was proposed; otherwise exactly one ProposalDone follows.
-  base::Result<Ticket> on_propose(base::Instant now, base::Instant accepted, base::SharedBytes command);
+  // A write. On a refusal nothing was proposed; otherwise exactly one ProposalDone follows. With a `leader_term` it is appended
+  // by this member as the leader of that term, or not at all: what one leader has decided never comes after its successor's start.
+  base::Result<Ticket> on_propose(base::Instant now, base::Instant accepted, base::SharedBytes command,
+                                  core::Term leader_term = {});
   // A change of who is a member. Otherwise as on_propose.
   base::Result<Ticket> on_propose_change(base::Instant now, core::ConfigurationChange change);
   // A linearizable read. Otherwise as on_propose; the ReadDone's success lets the caller read the store.
@@ -275,6 +277,7 @@ class Replica {
   base::Instant persisted_at_;
   StallCounters stalls_;
   kv::Revision told_revision_ = 0;  // by the last Effects
+  kv::RecordId told_standby_;
 
   PendingProposals pending_;
   std::vector<Ticket> just_proposed_;       // since the last output: their term is known with the next

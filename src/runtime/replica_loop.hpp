@@ -92,6 +92,8 @@ class ReplicaLoop final : public service::ReplicaAccess {
     return fsm_.lessor().by_expiry(fsm_.replica().store().leases());
   }
 
+  // A write that this member appends as the leader of `term`, or nobody does. It waits for no turn.
+  void begin_write_as_leader(base::Term term, std::string command, service::Waiter<service::WriteOutcome>& waiter);
   // This cluster knows leases: see kv::level_leases.
   [[nodiscard]] bool uses_leases() const { return store().level() >= kv::level_leases; }
   // Lets it use them from now on. The caller has made sure that every member knows them.
@@ -99,6 +101,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   [[nodiscard]] bool has_lease(kv::LeaseId lease) const { return store().leases().find(lease) != nullptr; }
   // The oldest peer protocol that a member of this cluster may speak.
   [[nodiscard]] std::uint16_t protocol_needed() const {
+    if (store().level() >= kv::level_standby) return net::protocol_version_standby;
     if (store().level() >= kv::level_quotas) return net::protocol_version_quotas;
     if (store().level() >= kv::level_large_entries) return net::protocol_version_large_entries;
     return uses_leases() ? net::protocol_version_leases : net::protocol_version_min;
@@ -156,7 +159,8 @@ class ReplicaLoop final : public service::ReplicaAccess {
   void drive_soon();
   void on_request();
   // False: the waiter has been refused.
-  bool propose(base::Instant accepted, std::string command, service::Waiter<service::WriteOutcome>& waiter);
+  bool propose(base::Instant accepted, std::string command, service::Waiter<service::WriteOutcome>& waiter,
+               base::Term leader_term = {});
   bool ask_for_read(service::Waiter<base::Result<void>>& waiter);
   [[nodiscard]] std::size_t writes_under_way() const;
   [[nodiscard]] std::size_t reads_under_way() const;

@@ -27,6 +27,11 @@ void ReplicaLoop::begin_write(base::Instant accepted, std::string command,
   if (propose(accepted, std::move(command), waiter)) on_request();
 }
 
+void ReplicaLoop::begin_write_as_leader(base::Term term, std::string command,
+                                        service::Waiter<service::WriteOutcome>& waiter) {
+  if (propose(net::now(), std::move(command), waiter, term)) on_request();
+}
+
 void ReplicaLoop::begin_read_barrier(service::Waiter<base::Result<void>>& waiter) {
   note_call(waiter.flow());
   const bool has_turn = queued_reads_.is_open(reads_under_way()) && replica().has_room_for_read();
@@ -43,9 +48,10 @@ void ReplicaLoop::note_call(base::Flow flow) {
   if (queued_reads_.is_flooded()) queued_reads_.on_call(flow, net::now());
 }
 
-bool ReplicaLoop::propose(base::Instant accepted, std::string command, service::Waiter<service::WriteOutcome>& waiter) {
+bool ReplicaLoop::propose(base::Instant accepted, std::string command, service::Waiter<service::WriteOutcome>& waiter,
+                          base::Term leader_term) {
   const base::Instant now = net::now();
-  const auto ticket = fsm_.replica().on_propose(now, accepted, base::SharedBytes(std::move(command)));
+  const auto ticket = fsm_.replica().on_propose(now, accepted, base::SharedBytes(std::move(command)), leader_term);
   ticket ? writes_.add(*ticket, waiter) : waiter.on_outcome(refused_write(ticket.error(), accepted, now));
   return ticket.has_value();
 }

@@ -7,12 +7,12 @@ ww_library(ww_server ASIO COLD
           frontend/client_servers.cpp frontend/frontend.cpp frontend/listen_addresses.cpp frontend/network_thread.cpp
           status/facts.cpp status/member_rows.cpp status/operator_pages.cpp status/own_facts.cpp status/top_reports.cpp
           status/usage.cpp
-          peering/introduce.cpp peering/joining.cpp peering/large_requests.cpp peering/log_beginning.cpp
+          peering/introduce.cpp peering/joining.cpp peering/large_requests.cpp peering/levels.cpp peering/log_beginning.cpp
           peering/member_gate.cpp peering/own_attributes.cpp peering/peer_calls.cpp peering/peer_search.cpp
-          peering/peering.cpp peering/placement.cpp peering/quota_level.cpp peering/running_member.cpp
+          peering/peering.cpp peering/placement.cpp peering/running_member.cpp
           repair/damage_book.cpp repair/log_repair.cpp repair/questions.cpp repair/repairs.cpp repair/scrub.cpp
-          damaged_disk.cpp disk.cpp etcd_guard.cpp etcd_import.cpp new_cluster.cpp restore_inbox.cpp stop_order.cpp systemd.cpp
-  LINK ww_cluster_io ww_discovery_setup ww_gateway ww_repair ww_service)
+          damaged_disk.cpp disk.cpp etcd_guard.cpp etcd_import.cpp new_cluster.cpp restore_inbox.cpp standby.cpp stop_order.cpp systemd.cpp
+  LINK ww_cluster_io ww_discovery_setup ww_gateway ww_repair ww_service ww_standby_io)
 ww_library(ww_main ASIO COLD SOURCES main.cpp allocator.cpp LINK ww_cli ww_discover ww_log_sink ww_process ww_server)
 if(NOT WHITEWATER_SANITIZER)  # the sanitizers have an allocator of their own
   target_compile_definitions(ww_main PRIVATE WHITEWATER_JEMALLOC)

@@ -2,6 +2,7 @@
 
 #include "kv/quota_table.hpp"
 #include "server/housekeeping.hpp"
+#include "server/standby.hpp"
 #include "server/status/own_facts.hpp"
 #include "server/users.hpp"
 
@@ -83,6 +84,8 @@ void on_member(Parts& parts, const std::string& root_password) {
   net::TaskGroup& tasks = parts.context.tasks;
   parts.disk.log->on_write_latency(
       [&parts](base::Duration latency) { parts.context.metrics->on_log_written(latency); });
+  parts.standby = make_standby(parts);
+  tasks.spawn(parts.standby->run());
   tasks.spawn(parts.turn_meter.run());
   tasks.spawn(watch_member(&parts));
   if (!root_password.empty()) tasks.spawn(enable_auth(&parts, root_password));
@@ -93,9 +96,17 @@ PeeringHooks peering_hooks(Parts& parts, std::string root_password) {
   return {.removal = parts.ending,
           .own_row = [&parts] { return parts.pages.own_row(); },
           .own_usage = [&parts] { return parts.pages.top_reports().own_usage(); },
+          .answer_for_standby =
+              [&parts](const standby::MemberQuestion& question) {
+                return parts.standby ? parts.standby->answer(question) : std::string();
+              },
           .on_member = [&parts, password = std::move(
                                     root_password)]() mutable { on_member(parts, std::exchange(password, {})); },
-          .on_revision = [&parts](kv::Revision revision) { parts.services->watch().on_revision(revision); },
+          .on_revision =
+              [&parts](kv::Revision revision) {
+                parts.services->watch().on_revision(revision);
+                if (parts.standby) parts.standby->on_revision();
+              },
           .on_store_gone = [&parts] { (void)parts.services->maybe_end_streams_for_damage(); },
           .on_removed = [&parts](const std::string& how) { parts.ending.on_removed(how); }};
 }
@@ -120,6 +131,7 @@ Parts::Parts(net::Executor executor, options::ConfigWatch& watched, About about,
       service::ServicesContext{host, pages, context.registry, *context.metrics, context.answers, context.tasks, sink});
   add_share_metrics(*this);
   add_quota_metrics(*this);
+  add_standby_metrics(*this);
   services->guard().set_waits_for_auth(!root_password.empty());
   services->guard().set_serves_before_catch_up(options.serve_before_catch_up);
   services->set_backup_rate(options.backup_rate_bytes);

@@ -16,6 +16,7 @@
 #include "server/restore_inbox.hpp"
 #include "server/status/operator_pages.hpp"
 #include "service/services.hpp"
+#include "standby/loop/member.hpp"
 
 namespace whitewater::server {
 
@@ -36,6 +37,7 @@ struct Parts {
   RestoreInbox inbox{context, disk};
   Ending ending{*this};
   std::unique_ptr<Peering> peering;
+  std::unique_ptr<standby::Member> standby;  // once there is a replica
   std::unique_ptr<service::Services> services;
   std::unique_ptr<Frontend> frontend;
   net::TurnMeter turn_meter;

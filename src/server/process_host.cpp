@@ -3,8 +3,8 @@
 #include "base/url.hpp"
 #include "server/parts.hpp"
 #include "server/peering/large_requests.hpp"
+#include "server/peering/levels.hpp"
 #include "server/peering/own_attributes.hpp"
-#include "server/peering/quota_level.hpp"
 #include "server/status/own_facts.hpp"
 
 namespace whitewater::server {
@@ -210,6 +210,10 @@ net::Awaitable<std::optional<api::Status>> ProcessHost::allow_large_request(std:
 net::Awaitable<std::optional<api::Status>> ProcessHost::allow_quotas() {
   return server::allow_quotas(parts_.peering.get());
 }
+
+net::Awaitable<std::optional<api::Status>> ProcessHost::allow_fences() { return allow_standby(parts_.peering.get()); }
+
+service::Standby* ProcessHost::standby() { return parts_.standby ? parts_.standby->standby() : nullptr; }
 
 net::Awaitable<bool> ProcessHost::drain(base::Duration limit) { return parts_.ending.drain(limit); }
 

@@ -221,6 +221,7 @@ AuthService::Change AuthService::change_by_administrator(Wish wish, CallContext*
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator(wish.call, Reach::cluster))) {
     co_return std::move(*refused);
   }
+  if (host_.standby() != nullptr) co_return api::to_status(kv::ErrorCode::standby);
   if (wish.lacks_permission) co_return api::to_status(api::Error::permission_not_given);
   co_return co_await change(std::move(wish), &context->caller);
 }

@@ -14,6 +14,7 @@ class Awaited final : public Waiter<Outcome> {
  public:
   explicit Awaited(net::Executor executor, base::Flow flow = {}) : event_(std::move(executor)), flow_(flow) {}
 
+  [[nodiscard]] bool is_there() const { return outcome_.has_value(); }
   net::Awaitable<Outcome> take() {
     if (!outcome_) co_await event_.next();
     co_return std::move(*outcome_);

@@ -106,6 +106,7 @@ net::Awaitable<StreamEnd> BackupService::send_file(SnapshotStream* stream, Save*
   co_await wait_until_persisted();
   const ReplicaAccess& replica = *host_.replica();
   if (replica.is_store_damaged()) co_return refuse_for_damage();
+  if (auto withheld = withholds_keys(host_)) co_return std::move(*withheld);
   save->store = &replica.store();
   save->hold = save->store->hold(std::numeric_limits<kv::Revision>::max());
   backup::SnapshotExport file(save->store->open_view(),
@@ -155,6 +156,7 @@ net::Awaitable<BackupService::Increment> BackupService::increment(std::string qu
   co_await wait_for_read_slice();
   if (host_.replica()->is_store_damaged()) co_return refuse_for_damage();
   if (host_.is_disputed()) co_return refuse_in_dispute();
+  if (auto withheld = withholds_keys(host_)) co_return std::move(*withheld);
   const kv::Store& store = host_.replica()->store();
   std::variant<std::string, backup::Gap> made;
   try {

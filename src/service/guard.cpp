@@ -64,7 +64,8 @@ bool Guard::waits_for_auth() { return waits_for_auth_ && !host_.replica()->store
 
 bool Guard::is_idle_for(const Caller& caller) {
   const bool has_identity = !caller.token.empty() || is_member(caller) || takes_common_names_;
-  return !has_identity && !waits_for_auth_ && trusts_store() && !host_.replica()->store().auth().is_enabled();
+  return !has_identity && !waits_for_auth_ && trusts_store() && !host_.replica()->store().auth().is_enabled() &&
+         host_.standby() == nullptr;
 }
 
 bool Guard::trusts_store() {
@@ -89,7 +90,8 @@ net::Awaitable<Guard::Refusal> Guard::admit_stream() {
   if (!trusts_store()) {
     if (auto refused = co_await catch_up(Reach::member)) co_return refused;
   }
-  co_return std::nullopt;
+  if (Standby* standby = host_.standby()) co_await standby->wait_for_keys();
+  co_return withholds_keys(host_);
 }
 
 // Without auth the certificate alone keeps strangers out, and a caller without a name may do everything.
@@ -114,6 +116,7 @@ net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, Need need) {
   if (catches_up) {
     if (auto refused = co_await catch_up(need.reach)) co_return refused;
   }
+  if (need.is_for_keys && withholds_keys(host_)) co_await host_.standby()->wait_for_keys();
   Refusal refusal = check(*caller, need);
   if (may_be_behind(*caller, refusal) && !catches_up && replica->node().expects_leader()) {
     (void)co_await replica->read_barrier();
@@ -136,6 +139,7 @@ bool Guard::may_be_behind(const Caller& caller, const Refusal& refusal) {
 
 Guard::Refusal Guard::check(Caller& caller, const Need& need) {
   if (waits_for_auth() && !is_member(caller)) return refuse_before_auth();
+  if (auto withheld = need.is_for_keys ? withholds_keys(host_) : std::nullopt) return withheld;
   if (caller.actor == kv::Actor()) {
     if (auto refused = identify(caller, need)) return refused;
   }

@@ -3,7 +3,8 @@
 //
 // It admits nobody until the store has caught up once. The store of a new member is empty, and that of a restarted one
 // is as old as its last flush: either may say that auth is off, or that a key does not exist. It admits nobody while the
-// store is damaged either, whatever the options say: an empty stand-in may be in its place.
+// store is damaged either, whatever the options say: an empty stand-in may be in its place. While a standby loads, it admits
+// nobody to the keys.
 #pragma once
 
 #include <functional>

@@ -49,6 +49,22 @@ api::Status refuse_without_replica(Host& /*host*/) {
   return refusal;
 }
 
+std::optional<api::Status> withholds_keys(Host& host) {
+  const Standby* standby = host.standby();
+  return standby != nullptr ? standby->withholds_keys() : std::nullopt;
+}
+
+net::Awaitable<std::optional<api::Status>> catch_up_with_source(Host* host) {
+  Standby* standby = host->standby();
+  co_return standby != nullptr ? co_await standby->catch_up() : std::nullopt;
+}
+
+net::Awaitable<Standby::FromSource<kv::CommandResponse>> forward_to_source(Host* host, const kv::Command* command,
+                                                                           base::Flow flow) {
+  Standby* standby = host->standby();
+  co_return standby != nullptr ? co_await standby->forward(command, flow) : std::nullopt;
+}
+
 api::Status refuse_without_space(Host& host) {
   host.space_alarm().on_refused_write();
   return api::to_status(api::Error::no_space);

@@ -17,6 +17,7 @@
 #include "repair/report.hpp"
 #include "replica/pending.hpp"
 #include "service/space_alarm.hpp"
+#include "service/standby.hpp"
 #include "service/waiter.hpp"
 
 namespace whitewater::service {
@@ -122,6 +123,10 @@ class Host {
   virtual net::Awaitable<std::optional<api::Status>> allow_large_request(std::size_t request_bytes) = 0;
   // Returns once the cluster may use quotas. Refused as long as a member does not know them.
   virtual net::Awaitable<std::optional<api::Status>> allow_quotas() = 0;
+  // The same for the fence of a standby.
+  virtual net::Awaitable<std::optional<api::Status>> allow_fences() = 0;
+  // Null while this cluster takes its own writes. Ask for it anew after each wait.
+  [[nodiscard]] virtual Standby* standby() = 0;
   // What the leader has counted. not_found: there is no such lease any more.
   virtual net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId lease) = 0;
   // Not ready any more, and not the leader: true when that was done within `limit`.
@@ -147,6 +152,12 @@ class Host {
 [[nodiscard]] api::ResponseHeader make_header(Host& host, kv::Revision applied_at);
 // For a write while ReplicaAccess::is_space_used_up().
 [[nodiscard]] api::Status refuse_without_space(Host& host);
+// Why no client may see the keys of a standby now. Nothing in any other cluster.
+[[nodiscard]] std::optional<api::Status> withholds_keys(Host& host);
+// As in Standby, for any cluster.
+net::Awaitable<std::optional<api::Status>> catch_up_with_source(Host* host);
+net::Awaitable<Standby::FromSource<kv::CommandResponse>> forward_to_source(Host* host, const kv::Command* command,
+                                                                           base::Flow flow);
 // For a call that needs the replica before there is one.
 [[nodiscard]] api::Status refuse_without_replica(Host& host);
 

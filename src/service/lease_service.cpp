@@ -26,9 +26,8 @@ Answer<Response> reply(Host& host, Response response) {
 }
 
 template <class Response>
-Answer<Response> reply(Host& host, const WriteOutcome& outcome, Response response) {
-  const kv::Revision applied_at = std::get<kv::LeaseResponse>(*outcome.response).header_revision;
-  return Reply<Response>{make_header(host, applied_at), std::move(response)};
+Answer<Response> reply(Host& host, const kv::LeaseResponse& applied, Response response) {
+  return Reply<Response>{make_header(host, applied.header_revision), std::move(response)};
 }
 
 template <class Response>
@@ -58,7 +57,20 @@ bool LeaseService::are_there_leases() { return host_.replica()->store().level() 
 net::Awaitable<std::optional<api::Status>> LeaseService::wait_for_store() {
   const auto barrier = co_await host_.replica()->read_barrier();
   if (host_.replica()->is_store_damaged()) co_return refuse_for_damage();
-  co_return barrier ? std::nullopt : std::optional(api::to_status(barrier.error()));
+  if (!barrier) co_return api::to_status(barrier.error());
+  co_return co_await catch_up_with_source(&host_);
+}
+
+net::Awaitable<LeaseService::Renewed> LeaseService::write(const kv::Command* command, CallContext* context) {
+  if (auto forwarded = co_await forward_to_source(&host_, command, context->caller.flow)) {
+    if (!*forwarded) co_return forwarded->error();
+    co_return std::get<kv::LeaseResponse>(std::move(**forwarded));
+  }
+  WriteOutcome outcome = co_await host_.replica()->write(
+      context->clock.received, kv::encode_command(*command, context->caller.actor), context->caller.flow);
+  context->clock.logged = {outcome.times, outcome.applied};
+  if (auto refused = refusal_in(outcome)) co_return std::move(*refused);
+  co_return std::get<kv::LeaseResponse>(std::move(*outcome.response));
 }
 
 net::Awaitable<Answer<pb::LeaseGrantResponse>> LeaseService::grant(pb::LeaseGrantRequest request,
@@ -68,23 +80,20 @@ net::Awaitable<Answer<pb::LeaseGrantResponse>> LeaseService::grant(pb::LeaseGran
   }
   if (request.ttl() > kv::ttl_seconds_max) co_return api::to_status(api::Error::lease_ttl_too_large);
   if (host_.is_disputed()) co_return refuse_in_dispute();
+  if (auto withheld = are_there_leases() ? std::nullopt : withholds_keys(host_)) co_return std::move(*withheld);
   if (host_.replica()->is_space_used_up()) co_return refuse_without_space(host_);
   if (!are_there_leases()) {
     if (const auto enabled = co_await host_.raise_level("leases"); !enabled) co_return enabled.error();
   }
   const bool is_chosen_here = request.id() == 0;
-  const std::int64_t ttl_seconds = std::max(request.ttl(), ttl_seconds_min_);
   while (true) {
     while (request.id() == 0) request.set_id(static_cast<kv::LeaseId>(rng_.next() >> 1U));  // never negative
-    WriteOutcome outcome = co_await host_.replica()->write(
-        context->clock.received, kv::encode_command(kv::GrantLease{request.id(), ttl_seconds}, context->caller.actor),
-        context->caller.flow);
-    context->clock.logged = {outcome.times, outcome.applied};
-    if (!outcome.response) co_return api::to_status(outcome.response.error());
-    const auto* refused = std::get_if<kv::ErrorCode>(&*outcome.response);
-    if (refused == nullptr)
-      co_return reply(host_, outcome, lease_message<pb::LeaseGrantResponse>(request.id(), ttl_seconds));
-    if (*refused != kv::ErrorCode::lease_exists || !is_chosen_here) co_return api::to_status(*refused);
+    const kv::Command command = kv::GrantLease{request.id(), std::max(request.ttl(), ttl_seconds_min_)};
+    const Renewed granted = co_await write(&command, context);
+    if (granted) {
+      co_return reply(host_, *granted, lease_message<pb::LeaseGrantResponse>(request.id(), granted->ttl_seconds.at(0)));
+    }
+    if (!is_chosen_here || granted.error() != api::to_status(api::Error::lease_exists)) co_return granted.error();
     request.set_id(0);
   }
 }
@@ -100,11 +109,20 @@ net::Awaitable<Answer<pb::LeaseRevokeResponse>> LeaseService::revoke(pb::LeaseRe
     if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
     if (!are_there_leases()) co_return api::to_status(api::Error::lease_not_found);
   }
-  WriteOutcome outcome = co_await host_.replica()->write(
-      context->clock.received, kv::encode_command(command, context->caller.actor), context->caller.flow);
-  context->clock.logged = {outcome.times, outcome.applied};
-  if (auto refused = refusal_in(outcome)) co_return std::move(*refused);
-  co_return reply(host_, outcome, pb::LeaseRevokeResponse{});
+  const Renewed revoked = co_await write(&command, context);
+  if (!revoked) co_return revoked.error();
+  co_return reply(host_, *revoked, pb::LeaseRevokeResponse{});
+}
+
+net::Awaitable<LeaseService::Timed> LeaseService::time_of(kv::LeaseId id) {
+  if (Standby* standby = host_.standby()) {
+    if (auto told = co_await standby->lease_time(id)) co_return std::move(*told);
+  }
+  if (host_.replica()->store().leases().find(id) == nullptr) co_return kv::Lease();
+  const auto left = co_await host_.remaining_seconds(id);
+  if (!left && left.error() != base::Errc::not_found) co_return api::to_status(left.error());
+  const kv::LeaseTable::Entry* entry = host_.replica()->store().leases().find(id);
+  co_return left&& entry != nullptr ? kv::Lease{id, entry->lease.ttl_seconds, *left} : kv::Lease();
 }
 
 net::Awaitable<Answer<api::Encoded>> LeaseService::time_to_live(pb::LeaseTimeToLiveRequest request,
@@ -114,9 +132,9 @@ net::Awaitable<Answer<api::Encoded>> LeaseService::time_to_live(pb::LeaseTimeToL
   }
   if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
   const api::Encoded missing{lease_message<pb::LeaseTimeToLiveResponse>(request.id(), -1).SerializeAsString()};
-  if (host_.replica()->store().leases().find(request.id()) == nullptr) co_return reply(host_, missing);
-  const auto left = co_await host_.remaining_seconds(request.id());
-  if (!left && left.error() != base::Errc::not_found) co_return api::to_status(left.error());
+  const Timed time = co_await time_of(request.id());
+  if (!time) co_return time.error();
+  if (time->ttl_seconds == 0) co_return reply(host_, missing);
   // An entry that is applied in part has changed the keys of its leases already.
   while (request.keys() && host_.replica()->store().is_applying()) co_await boost::asio::post(net::use_awaitable);
   const auto may_read = [&](const kv::Rights& rights) {
@@ -126,15 +144,17 @@ net::Awaitable<Answer<api::Encoded>> LeaseService::time_to_live(pb::LeaseTimeToL
     co_return std::move(*refused);
   }
   const kv::LeaseTable::Entry* entry = host_.replica()->store().leases().find(request.id());
-  if (!left || entry == nullptr) co_return reply(host_, missing);
-  if (request.keys() && answers_ != nullptr && !fit_into(entry->keys, read_answer_bytes_max(*answers_))) {
+  // A standby learns of a lease without keys only with its next poll.
+  if (entry == nullptr && host_.standby() == nullptr) co_return reply(host_, missing);
+  const bool lists_keys = request.keys() && entry != nullptr;
+  if (lists_keys && answers_ != nullptr && !fit_into(entry->keys, read_answer_bytes_max(*answers_))) {
     co_return api::Status{api::GrpcCode::resource_exhausted,
                           "etcdserver: the answer is too large; ask for this lease without its keys"};
   }
-  auto times = lease_message<pb::LeaseTimeToLiveResponse>(request.id(), *left);
-  times.set_grantedttl(entry->lease.ttl_seconds);
+  auto times = lease_message<pb::LeaseTimeToLiveResponse>(request.id(), time->remaining_seconds);
+  times.set_grantedttl(time->ttl_seconds);
   api::Encoded response{times.SerializeAsString()};
-  if (!request.keys()) co_return reply(host_, std::move(response));
+  if (!lists_keys) co_return reply(host_, std::move(response));
   for (const std::string_view key : entry->keys) {
     base::append_field(response.bytes, pb::LeaseTimeToLiveResponse::kKeysFieldNumber, key);
   }
@@ -152,8 +172,12 @@ net::Awaitable<Answer<pb::LeaseLeasesResponse>> LeaseService::leases(pb::LeaseLe
   if (auto refused = co_await host_.guard().admit(&context->caller, {"LeaseLeases", may_read, false})) {
     co_return std::move(*refused);
   }
+  Standby* standby = host_.standby();
+  const auto of_source = standby != nullptr ? co_await standby->leases() : std::nullopt;
+  if (of_source && !*of_source) co_return of_source->error();
   pb::LeaseLeasesResponse response;
-  for (const kv::LeaseId id : host_.replica()->leases_by_expiry()) response.add_leases()->set_id(id);
+  for (const kv::LeaseId id : of_source ? **of_source : host_.replica()->leases_by_expiry())
+    response.add_leases()->set_id(id);
   co_return reply(host_, std::move(response));
 }
 
@@ -249,6 +273,13 @@ net::Awaitable<LeaseService::Renewed> LeaseService::renew(std::vector<kv::LeaseI
     return std::ranges::all_of(ids, [&](kv::LeaseId id) { return rights.allows_lease(kv::Access::write, id); });
   };
   if (auto refused = co_await host_.guard().admit(caller, {"LeaseKeepAlive", may_renew})) co_return std::move(*refused);
+  if (host_.standby() != nullptr) {
+    const kv::Command command = kv::RenewLeases{ids};
+    if (auto forwarded = co_await forward_to_source(&host_, &command, {})) {
+      if (!*forwarded) co_return forwarded->error();
+      co_return std::get<kv::LeaseResponse>(std::move(**forwarded));
+    }
+  }
   if (std::ranges::none_of(ids, is_known)) {
     co_return kv::LeaseResponse{host_.replica()->store().current_revision(), std::vector<std::int64_t>(ids.size())};
   }

@@ -40,10 +40,15 @@ class LeaseService {
  private:
   struct Renewing;  // one stream
   using Renewed = boost::system::result<kv::LeaseResponse, api::Status>;
+  using Timed = boost::system::result<kv::Lease, api::Status>;
 
   [[nodiscard]] bool are_there_leases();
   // Reads the store linearizably.
   net::Awaitable<std::optional<api::Status>> wait_for_store();
+  // A grant or a revocation: through the log, or at the source of a standby.
+  net::Awaitable<Renewed> write(const kv::Command* command, CallContext* context);
+  // After wait_for_store(). The TTL is zero if there is no such lease.
+  net::Awaitable<Timed> time_of(kv::LeaseId id);
   net::Awaitable<Renewed> renew(std::vector<kv::LeaseId> ids, Caller* caller);
   net::Awaitable<void> read_renewals(Renewing* renewing);
   net::Awaitable<void> answer_renewals(Renewing* renewing, Caller* caller);

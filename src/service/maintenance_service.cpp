@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/version.hpp"
+#include "kv/standby_steps.hpp"
 #include "service/guard.hpp"
 #include "service/store_hash.hpp"
 
@@ -17,6 +18,7 @@ constexpr base::Duration disarm_poll_interval = base::milliseconds(20);
 struct Alarm {
   base::NodeId member;
   pb::AlarmType type = pb::NONE;
+  bool is_fence = false;  // of a standby, which has chosen the member's id
 };
 
 std::vector<base::NodeId> damaged_members(Host& host) {
@@ -37,11 +39,32 @@ std::vector<Alarm> alarms_of(Host& host, pb::AlarmType wanted) {
       host.space_alarm().list(host.replica()->is_space_used_up(), host.replica()->store().current_revision()))
     alarms.push_back({host.node(), pb::NOSPACE});
   for (const base::NodeId member : damaged_members(host)) alarms.push_back({member, pb::CORRUPT});
+  if (!is_out_for_damage(host)) {
+    for (const std::uint64_t id : host.replica()->store().standby().fences)
+      alarms.push_back({base::NodeId(id), pb::CORRUPT, true});
+  }
   std::erase_if(alarms, [&](const Alarm& alarm) { return wanted != pb::NONE && alarm.type != wanted; });
   return alarms;
 }
 
 api::ResponseHeader header_of(Host& host) { return is_out_for_damage(host) ? make_header(host, 0) : make_header(host); }
+
+// As etcd's alarm CORRUPT, but for an id that no member has: that of a member means damage.
+net::Awaitable<Answer<pb::AlarmResponse>> change_fence(Host* host, kv::ChangeFence fence, const Caller* caller) {
+  if (host->standby() != nullptr) co_return api::to_status(kv::ErrorCode::standby);
+  if (host->replica()->store().level() < kv::level_standby) {
+    if (auto refused = co_await host->allow_fences()) co_return std::move(*refused);
+  }
+  Audit audit(host->guard(), *caller, fence.is_raised ? "Fence" : "FenceLift", {{"id", base::to_hex(fence.id)}});
+  const Guard::Refusal refusal = refusal_in(co_await host->replica()->write(net::now(), kv::encode_step(fence)));
+  audit.set_outcome(refusal);
+  if (refusal) co_return *refusal;
+  Reply<pb::AlarmResponse> reply{make_header(*host), {}};
+  pb::AlarmMember& row = *reply.response.add_alarms();
+  row.set_memberid(fence.id);
+  row.set_alarm(pb::CORRUPT);
+  co_return reply;
+}
 
 bool is_freeing_space(const kv::Store& store) {
   return store.physically_compacted_revision() < store.compact_revision();
@@ -83,9 +106,9 @@ Reply<pb::StatusResponse> status_of(Host& host) {
   }
   status.mutable_downgradeinfo();  // etcd sends it even when it is empty
   for (const Alarm& alarm : alarms_of(host, pb::NONE)) {
-    if (alarm.member != host.node()) continue;
+    if (alarm.member != host.node() && !alarm.is_fence) continue;
     // As etcd's servers print it.
-    status.add_errors("memberID:" + std::to_string(host.node().value) + " alarm:" + pb::AlarmType_Name(alarm.type) +
+    status.add_errors("memberID:" + std::to_string(alarm.member.value) + " alarm:" + pb::AlarmType_Name(alarm.type) +
                       " ");
   }
   if (status.leader() == 0) status.add_errors(api::to_status(api::Error::no_leader).message);
@@ -108,7 +131,14 @@ net::Awaitable<Answer<pb::AlarmResponse>> MaintenanceService::alarm(pb::AlarmReq
     if (auto refused = co_await host_.guard().admit(&context->caller, need)) co_return std::move(*refused);
   }
   const ReplicaAccess* replica = host_.replica();
-  if (request.action() == pb::AlarmRequest::ACTIVATE) {
+  const bool raises = request.action() == pb::AlarmRequest::ACTIVATE;
+  if (!is_list && request.alarm() == pb::CORRUPT) {
+    const std::uint64_t id = request.memberid();
+    const bool is_fence = raises ? id != 0 && !replica->node().configuration().contains(base::NodeId(id))
+                                 : replica->store().standby().fences.contains(id);
+    if (is_fence) co_return co_await change_fence(&host_, {id, raises}, &context->caller);
+  }
+  if (raises) {
     co_return api::Status{
         api::GrpcCode::unimplemented,
         "an alarm follows the state of a member's volume and store: it cannot be raised by a request"};

@@ -27,6 +27,10 @@ api::HttpAnswer private_json(std::string text) {
   return answer;
 }
 
+api::HttpAnswer private_json(boost::system::result<std::string, api::Status>&& text) {
+  return text ? private_json(*text + '\n') : api::to_answer(text.error());
+}
+
 }  // namespace
 
 net::Awaitable<api::HttpAnswer> OperatorService::page(PageRequest request, CallContext* context) {
@@ -44,6 +48,7 @@ net::Awaitable<api::HttpAnswer> OperatorService::page(PageRequest request, CallC
   if (std::holds_alternative<status::OverviewPage>(page)) co_return co_await overview(&request, caller);
   if (std::holds_alternative<status::TopPage>(page)) co_return co_await top(&request, caller);
   if (std::holds_alternative<status::QuotaRequest>(page)) co_return co_await quotas(&request, caller);
+  if (std::holds_alternative<status::StandbyRequest>(page)) co_return co_await order_standby(&request, caller);
   if (std::holds_alternative<status::DoorPage>(page))
     co_return private_json(status::encode_door({host_.node(), takes_logins(), request.is_local ? pass_ : ""}));
   if (std::holds_alternative<status::StatusPage>(page)) co_return co_await own_status(&request, caller);
@@ -51,6 +56,7 @@ net::Awaitable<api::HttpAnswer> OperatorService::page(PageRequest request, CallC
   if (const auto* wanted = std::get_if<status::MemberTablePage>(&page))
     co_return co_await member_table(*wanted, caller);
   if (std::holds_alternative<status::MembershipPage>(page)) co_return status::answer_json(view_.membership_history());
+  if (std::holds_alternative<status::StandbyPage>(page)) co_return private_json(co_await view_.standby({}));
   if (const auto* wanted = std::get_if<status::DoctorPage>(&page)) co_return co_await doctor(*wanted);
   if (const auto* wanted = std::get_if<status::CheckRequest>(&page)) co_return co_await check(wanted->begins, caller);
   if (const auto* wanted = std::get_if<status::DrainRequest>(&page)) {
@@ -184,6 +190,21 @@ net::Awaitable<api::HttpAnswer> OperatorService::quotas(const PageRequest* reque
   const QuotaList list =
       co_await (is_change ? change_quota(&host_, request->body, caller) : list_quotas(&host_, caller));
   co_return list ? private_json(status::encode_quotas(*list) + '\n') : api::to_answer(list.error());
+}
+
+net::Awaitable<api::HttpAnswer> OperatorService::order_standby(const PageRequest* request, Caller* caller) {
+  using Action = status::StandbyOrder::Action;
+  if (const auto refused = co_await host_.guard().admit(caller, administrator("Standby", Reach::cluster)))
+    co_return api::to_answer(*refused);
+  auto order = status::parse_order(request->body);
+  if (!order) co_return api::to_answer(order.error());
+  std::optional<Audit> audit;
+  if (const auto action = order->action; action == Action::forward || action == Action::stop_forwarding ||
+                                         action == Action::promote || action == Action::force)
+    audit.emplace(host_.guard(), *caller, "Standby", std::vector<base::LogField>{{"order", describe(action)}});
+  auto answer = co_await view_.standby(std::move(*order));
+  if (audit) audit->set_outcome(answer ? Guard::Refusal() : answer.error());
+  co_return private_json(std::move(answer));
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::log_in_viewer(std::string body, const CallContext* context) {

@@ -42,6 +42,7 @@ class OperatorService {
   net::Awaitable<api::HttpAnswer> overview(const PageRequest* request, Caller* caller);
   net::Awaitable<api::HttpAnswer> top(const PageRequest* request, Caller* caller);
   net::Awaitable<api::HttpAnswer> quotas(const PageRequest* request, Caller* caller);
+  net::Awaitable<api::HttpAnswer> order_standby(const PageRequest* request, Caller* caller);
   net::Awaitable<api::HttpAnswer> log_in_viewer(std::string body, const CallContext* context);
   net::Awaitable<api::HttpAnswer> drain(status::DrainRequest request, bool is_beside);
   net::Awaitable<api::HttpAnswer> set_peers_closed(bool closes, const Caller* caller);

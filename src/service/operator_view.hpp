@@ -11,6 +11,7 @@
 #include "status/doctor.hpp"
 #include "status/member_table.hpp"
 #include "status/router.hpp"
+#include "status/standby.hpp"
 
 namespace whitewater::service {
 
@@ -30,6 +31,8 @@ class OperatorView {
   virtual net::Awaitable<std::string> overview() = 0;
   // status::Top, as JSON; asks the other members.
   virtual net::Awaitable<std::string> top(status::TopPage page) = 0;
+  // The answer that status/standby.hpp names, as JSON.
+  virtual net::Awaitable<boost::system::result<std::string, api::Status>> standby(status::StandbyOrder order) = 0;
   // What changed in the membership, as JSON.
   [[nodiscard]] virtual std::string membership_history() = 0;
   // Returns when the cluster is closed to plain text between members, or when every member has opened.

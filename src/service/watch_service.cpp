@@ -86,10 +86,11 @@ struct WatchService::Call : Hook {
     tasks.cancel();
     stream.abort();
   }
-  void end_for_damage() {
+  void end_for_damage() { end_for(refuse_for_damage()); }
+  void end_for(api::Status refusal) {
     unlink();
     if (tasks.is_cancelled()) return;
-    end = to_be_repeated(refuse_for_damage());
+    end = to_be_repeated(std::move(refusal));
     is_within_message |= is_writing;
     tasks.cancel();
   }
@@ -144,8 +145,11 @@ void WatchService::on_revision(kv::Revision revision) {
 
 bool WatchService::maybe_give_up_store() {
   const ReplicaAccess& replica = *host_.replica();
-  if (!replica.is_store_damaged() && replica.store().current_revision() >= hub_->revision()) return false;
-  while (!calls_.empty()) calls_.front().end_for_damage();
+  // What a standby loads is no history until the load has ended.
+  const bool is_loading = replica.store().standby().is_loading;
+  if (!replica.is_store_damaged() && !is_loading && replica.store().current_revision() >= hub_->revision())
+    return false;
+  while (!calls_.empty()) calls_.front().end_for(withholds_keys(host_).value_or(refuse_for_damage()));
   hub_->forget_store();
   return true;
 }

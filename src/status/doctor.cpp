@@ -9,6 +9,7 @@
 #include "status/absent_members.hpp"
 #include "status/damage_findings.hpp"
 #include "status/security.hpp"
+#include "status/standby_findings.hpp"
 
 namespace whitewater::status {
 namespace {
@@ -154,7 +155,11 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
     if (std::find(told.begin(), told.end(), result.error) != told.end()) continue;
     told.push_back(result.error);
     Finding finding{Severity::problem, "process", result.error, {}};
-    if (result.name == "data_corruption") {
+    if (result.error == in.health.withheld) continue;  // add_standby() says it
+    if (result.name == "data_corruption" && in.health.damage.empty()) {
+      finding.about = standby_subject;
+      finding.next_step = fence_step;
+    } else if (result.name == "data_corruption") {
       finding.about = damage_subject;
       finding.next_step = damage_step(in.damage.own.condition);
     } else if (const CheckRow* row = row_of(result.name)) {
@@ -511,7 +516,7 @@ std::vector<Finding> diagnose(const DoctorInput& input) {
   const AbsentMembers absent = judge_absent_members(input);
   if (absent.explains_no_leader) findings.push_back(*absent.finding);
   add_failed_checks(input, absent, findings);
-  if (findings.empty()) {
+  if (findings.empty() && input.health.withheld.empty()) {
     findings.push_back({Severity::ok,
                         members_subject,
                         "ready: " + role_text(input) + " a cluster of " + std::to_string(input.bootstrap.members),
@@ -531,6 +536,7 @@ std::vector<Finding> diagnose(const DoctorInput& input) {
   add_history(input, findings);
   add_clients(input, findings);
   add_quotas(input, findings);
+  add_standby(input, findings);
   if (!is_first) findings.insert(findings.end(), discovery.begin(), discovery.end());
   add_placement(input, findings);
   add_reactor(input, findings);

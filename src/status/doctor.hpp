@@ -15,6 +15,7 @@
 #include "status/health.hpp"
 #include "status/history.hpp"
 #include "status/placement.hpp"
+#include "status/standby.hpp"
 
 namespace whitewater::status {
 
@@ -141,6 +142,7 @@ struct DoctorInput {
   Config config;
   Clients clients;
   Quotas quotas;
+  StandbyReport standby;
   History history;
   EtcdPort etcd_port;
   Certificate certificate;  // that clients see

@@ -49,7 +49,8 @@ Text check_started(const HealthInput& in) {
 }
 
 Text check_data_corruption(const HealthInput& in) {
-  return in.damage.empty() ? Text() : "alarm activated: CORRUPT: " + in.damage;
+  if (in.damage.empty() && !in.is_fenced) return {};
+  return "alarm activated: CORRUPT: " + (in.damage.empty() ? "a standby has fenced this cluster" : in.damage);
 }
 
 Text check_initial_check(const HealthInput& in) {
@@ -59,7 +60,8 @@ Text check_initial_check(const HealthInput& in) {
 // When two clusters are behind one service only one of them may serve clients.
 Text check_serving(const HealthInput& in) {
   if (in.phase != StartupPhase::serving) return starting(in);
-  return in.outranked.empty() ? in.overload : in.outranked;
+  if (!in.outranked.empty()) return in.outranked;
+  return in.withheld.empty() ? in.overload : in.withheld;
 }
 
 Text check_member(const HealthInput& in) {
@@ -267,7 +269,8 @@ api::HttpAnswer healthz_answer(const std::vector<CheckResult>& results, const He
 // etcd's order: alarms, then the leader, then the read.
 Text health_reason(const Probe& probe, const HealthInput& input) {
   if (!input.space_error.empty() && !contains(probe.excluded, "NOSPACE")) return "ALARM NOSPACE";
-  if (!input.damage.empty() && !contains(probe.excluded, "CORRUPT")) return "ALARM CORRUPT";
+  if (!check_data_corruption(input).empty() && !contains(probe.excluded, "CORRUPT")) return "ALARM CORRUPT";
+  if (!input.withheld.empty()) return "RANGE ERROR:" + input.withheld;
   if (!probe.is_serializable && !input.is_leader_known) return "RAFT NO LEADER";
   const Text error = probe.is_serializable ? check_serializable_read(input) : check_proof(input);
   return error.empty() ? Text() : "RANGE ERROR:" + error;

@@ -58,6 +58,8 @@ struct HealthInput {
   // What is damaged and where (etcd's alarm CORRUPT); empty: nothing. Everybody may read it, so it names no key. Damage
   // never fails liveness: a restart would only interrupt the repair.
   std::string damage;
+  bool is_fenced = false;             // by a standby, which has raised the alarm CORRUPT
+  std::string withheld;               // why a standby shows its keys to no client; empty: it does, or this is none
   bool is_store_damaged = false;      // it serves no read
   bool awaits_initial_check = false;  // the option of that name is set, and the first comparison has not ended
   // The outcome of what ProbeNeed asked for; not set: it was not done. Empty text: it worked.

@@ -33,6 +33,7 @@ std::string encode_overview(const Overview& overview) {
   json.key("members").raw(encode_member_table(overview.members));
   json.key("damage").raw(encode_reports(overview.reports));
   json.key("doctor").raw(encode_doctor(overview.doctor, diagnose(overview.doctor)));
+  json.key("standby").raw(encode_standby(overview.doctor.standby));
   json.key("membership").begin_array();
   for (const std::string& event : overview.events) json.raw(event);
   json.end_array();

@@ -12,6 +12,7 @@
 #include "status/damage_reports.hpp"
 #include "status/door.hpp"
 #include "status/quotas.hpp"
+#include "status/standby.hpp"
 #include "ui/files.hpp"
 
 namespace whitewater::status {
@@ -76,6 +77,11 @@ Route quota_request(std::string_view method) {
   return QuotaRequest{method == "POST"};
 }
 
+Route standby_request(std::string_view method) {
+  if (method != "GET" && method != "POST") return api::method_not_allowed("GET, POST");
+  return method == "GET" ? Page(StandbyPage{}) : Page(StandbyRequest{});
+}
+
 }  // namespace
 
 Route route(std::string_view method, std::string_view target, std::string_view whitewater_version) {
@@ -132,6 +138,7 @@ Route route(std::string_view method, std::string_view target, std::string_view w
       if (parsed->path == check_path) return check_request(method);
       if (parsed->path == TopPage::path) return top_page(method, parsed->query);
       if (parsed->path == quotas_path) return quota_request(method);
+      if (parsed->path == standby_path) return standby_request(method);
       if (parsed->path == api::restore_path) return restore_request(method, parsed->query);
       if (parsed->path == "/whitewater/drain") {
         if (method != "POST") return api::method_not_allowed("POST");

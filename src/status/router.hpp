@@ -63,9 +63,12 @@ struct TopPage {
 struct QuotaRequest {
   bool is_change = false;
 };
+// Both in standby.hpp: GET, and POST.
+struct StandbyPage {};
+struct StandbyRequest {};
 using Page = std::variant<Probe, MetricsPage, MemberTablePage, DoctorPage, MembershipPage, DrainRequest, ClosureRequest,
                           ChangesRequest, RestoreRequest, OverviewPage, ViewerLogin, DoorPage, StatusPage, CheckRequest,
-                          TopPage, QuotaRequest>;
+                          TopPage, QuotaRequest, StandbyPage, StandbyRequest>;
 using Route = std::variant<const api::Method*, Page, api::HttpAnswer>;
 
 // Whether the route leads to one of these pages.

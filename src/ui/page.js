@@ -84,6 +84,8 @@ function showSummary() {
   const found = severity => doctor.findings.filter(finding => finding.severity === severity).length;
   const ready = members.filter(member => member.healthy).length;
   const headline = leader ? `${nameOf(leader)} leads` : voters ? 'No leader' : 'No cluster yet';
+  const {standby} = overview, hasStandby = standby && (standby.endpoints !== '' || standby.is_fenced);
+  const standbyState = doctor.findings.find(finding => finding.about === 'standby')?.severity ?? 'ok';
   document.title = `${headline} · Whitewater`;
   fill('summary',
     tile(leader ? 'ok' : 'problem', headline, leader ? `term ${leader.term}` : 'as far as this member can see'),
@@ -91,7 +93,9 @@ function showSummary() {
       tile(tolerance ? 'ok' : 'warning', `${tolerance ? count(tolerance, 'member') : 'No member'} may fail`, reach)),
     tile(ready === members.length ? 'ok' : ready ? 'warning' : 'problem', `${ready} of ${members.length} ready`, 'to serve clients'),
     tile(found('problem') ? 'problem' : found('warning') ? 'warning' : 'ok',
-      found('problem') ? count(found('problem'), 'problem') : 'No problem', count(found('warning'), 'warning')));
+      found('problem') ? count(found('problem'), 'problem') : 'No problem', count(found('warning'), 'warning')),
+    hasStandby && tile(standbyState, standby.is_fenced ? 'Fenced' : standby.promoted_revision ? 'Promoted' : 'Standby',
+      standby.problem || standby.summary));
 }
 
 function showFacts() {

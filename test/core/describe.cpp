@@ -62,6 +62,7 @@ std::string describe(EntryType type) {
       return "later command";
     case EntryType::level_command:
     case EntryType::quota_command:
+    case EntryType::standby_command:
       return "level command";
   }
   return "unknown";

@@ -23,7 +23,7 @@ set(sources
   net/keys net/member_tls net/revocations net/server_tls net/sniff net/tls_context
   net/peer/frame net/peer/handshake net/peer/handshake_codec net/peer/message_codec net/peer/run_table
   net/peer/snapshot_message
-  repair/messages)
+  repair/messages standby/member_messages)
 list(TRANSFORM sources PREPEND "${CMAKE_SOURCE_DIR}/src/")
 list(TRANSFORM sources APPEND ".cpp")
 
@@ -56,7 +56,7 @@ target_link_libraries(fuzz_main PRIVATE fuzz_code)
 target_precompile_headers(fuzz_main REUSE_FROM fuzz_code)
 
 add_custom_target(fuzz)
-foreach(name backup configuration discovery frames handshake image log messages repair requests snapshot_messages snapshot_store)
+foreach(name backup configuration discovery frames handshake image log messages repair requests snapshot_messages snapshot_store standby)
   add_executable(fuzz_${name} ${name}_fuzz.cpp)
   target_precompile_headers(fuzz_${name} REUSE_FROM fuzz_code)
   target_link_libraries(fuzz_${name} PRIVATE fuzz_main fuzz_code)

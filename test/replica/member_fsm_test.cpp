@@ -4,6 +4,7 @@
 
 #include "catch.hpp"
 #include "kv/command_codec.hpp"
+#include "kv/standby_steps.hpp"
 #include "replica/log_start.hpp"
 #include "replica/replica_env.hpp"
 
@@ -58,8 +59,9 @@ struct Solo {
     put.value = std::move(value);
     propose(put);
   }
-  void propose(const kv::Command& command) {
-    REQUIRE(fsm.replica().on_propose(now, now, base::SharedBytes(kv::encode_command(command))).has_value());
+  void propose(const kv::Command& command) { propose_bytes(kv::encode_command(command)); }
+  void propose_bytes(std::string command) {
+    REQUIRE(fsm.replica().on_propose(now, now, base::SharedBytes(std::move(command))).has_value());
     settle();
   }
   std::string take_told() { return std::exchange(told, {}); }
@@ -309,6 +311,23 @@ TEST_CASE("S56: a leader ends what is not renewed by proposals of its own, which
   CHECK(solo.revision == 3);
   CHECK(solo.answered == answered);
   CHECK(solo.fsm.lessor().by_expiry(solo.fsm.replica().store().leases()).empty());
+}
+
+TEST_CASE("S114: a frozen cluster proposes nothing for its leases, and each has its whole TTL afterwards") {
+  Solo solo;
+  const kv::Store& store = solo.fsm.replica().store();
+  solo.propose(kv::RaiseLevel{kv::level_standby});
+  solo.pass(base::milliseconds(100));
+  solo.propose(kv::GrantLease{7, 2});
+  solo.propose_bytes(kv::encode_step(kv::ChangeFence{1}));
+  const base::Index applied = store.applied_index();
+  for (int i = 0; i < 50; ++i) solo.pass(base::milliseconds(100));
+  CHECK(store.applied_index() == applied);
+  solo.propose_bytes(kv::encode_step(kv::ChangeFence{1, false}));
+  for (int i = 0; i < 19; ++i) solo.pass(base::milliseconds(100));
+  CHECK(store.leases().all().size() == 1);
+  for (int i = 0; i < 8; ++i) solo.pass(base::milliseconds(100));
+  CHECK(store.leases().all().empty());
 }
 
 TEST_CASE("a log that does not hold the end of an installed snapshot begins anew behind it") {

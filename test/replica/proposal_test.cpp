@@ -1,5 +1,6 @@
 // Clients' writes: forwarded, held, refused, proposed again, timed out, ended by a stop.
 #include "catch.hpp"
+#include "kv/command_codec.hpp"
 #include "replica/replica_env.hpp"
 
 using namespace whitewater;
@@ -58,6 +59,24 @@ TEST_CASE("a held write becomes this member's own when it is elected") {
   env.become_leader();
   CHECK(env.replica->node().log().last_index() == core::Index(3));
   CHECK(env.replica->pending_proposals() == 1);
+}
+
+TEST_CASE("S109: what a leader has decided for its term is neither forwarded nor appended in another") {
+  ReplicaEnv env;
+  const auto propose = [&](std::uint64_t term) {
+    const base::SharedBytes command(kv::encode_command(kv::PutRequest{"k", "v"}));
+    REQUIRE(env.replica->on_propose(env.now, env.now, command, core::Term(term)).has_value());
+    return env.take();
+  };
+  env.become_leader();
+  (void)propose(1);
+  CHECK(env.replica->node().log().last_index() == core::Index(2));
+  (void)propose(2);
+  CHECK(env.replica->node().log().last_index() == core::Index(3));
+  env.follow(3);
+  env.drop();
+  CHECK(propose(3).find("Forward") == std::string::npos);
+  CHECK(env.proposals.size() == 2);
 }
 
 TEST_CASE("a write that the leader did not append is proposed again to the next leader, once (S53)") {

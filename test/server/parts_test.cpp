@@ -86,6 +86,7 @@ net::Awaitable<void> check_peering(net::Executor executor) {
                          return row;
                        },
                    .own_usage = {},
+                   .answer_for_standby = {},
                    .on_member = [&] { is_member = true; },
                    .on_revision = [&](kv::Revision revision) { told = revision; },
                    .on_store_gone = [] {},

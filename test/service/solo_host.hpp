@@ -152,6 +152,10 @@ class SoloHost final : public Host {
     if (quota_refusal) co_return quota_refusal;
     co_return refusal_in(co_await solo->write({}, kv::encode_command(kv::RaiseLevel{kv::level_quotas})));
   }
+  net::Awaitable<std::optional<api::Status>> allow_fences() override {
+    co_return refusal_in(co_await solo->write({}, kv::encode_command(kv::RaiseLevel{kv::level_standby})));
+  }
+  Standby* standby() override { return nullptr; }
   net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId) override { co_return remaining; }
   net::Awaitable<bool> drain(base::Duration) override {
     ++drains;

@@ -26,6 +26,9 @@ class View final : public OperatorView {
   net::Awaitable<std::string> top(status::TopPage page) override {
     co_return page.may_name_keys ? "with keys" : "without keys";
   }
+  net::Awaitable<boost::system::result<std::string, api::Status>> standby(status::StandbyOrder order) override {
+    co_return std::string(describe(order.action));
+  }
   std::string membership_history() override { return {}; }
   bool has_member_credentials() override { return false; }
   api::RestoreState restore_state() override { return {}; }

@@ -34,6 +34,7 @@ set_target_properties(ww_sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY
 ww_test(test_sim_unit TIMEOUT 600
   SOURCES bit_rot_test.cpp json_history_test.cpp linearizability_test.cpp quorum_overlap_test.cpp revision_check_test.cpp shrink_test.cpp sim_test.cpp
   LINK ww_sim_lib)
+ww_test(test_sim_standby TIMEOUT 600 SOURCES standby/leader.cpp standby/standby_test.cpp standby/world.cpp LINK ww_standby HOT ww_kv)
 add_test(NAME test_sim COMMAND ww_sim --seeds 2000 --jobs 1)
 set_tests_properties(test_sim PROPERTIES TIMEOUT 1800)
 # Empty members that found their cluster, told how many they are or not, and the same checks of every write.

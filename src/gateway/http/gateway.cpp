@@ -103,8 +103,10 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
 
 bool HttpGateway::serves(const status::Route& route, const net::HttpRequest& request) const {
   if (request.origin && request.origin->is_grpc_only) return false;
-  const bool is_api = std::holds_alternative<const api::Method*>(route) ||
-                      status::leads_to<status::ChangesRequest, status::RestoreRequest, status::QuotaRequest>(route);
+  const bool is_api =
+      std::holds_alternative<const api::Method*>(route) ||
+      status::leads_to<status::ChangesRequest, status::RestoreRequest, status::QuotaRequest, status::StandbyRequest>(
+          route);
   return !is_api || serves_keys(request);
 }
 

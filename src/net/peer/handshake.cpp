@@ -89,6 +89,7 @@ std::uint16_t version_needed(const core::Message& message) {
   const auto note = [&](core::EntryType type, const base::SharedBytes& payload) {
     if (type == core::EntryType::later_command) needed = std::max(needed, protocol_version_leases);
     if (type == core::EntryType::quota_command) needed = std::max(needed, protocol_version_quotas);
+    if (type == core::EntryType::standby_command) needed = std::max(needed, protocol_version_standby);
     if (type == core::EntryType::level_command || payload.size_bytes() > core::ordinary_payload_bytes_max) {
       needed = std::max(needed, protocol_version_large_entries);
     }

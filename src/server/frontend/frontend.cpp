@@ -42,7 +42,7 @@ bool is_probe(std::string_view method, std::string_view target) {
   return status::parse_probe(method, target).has_value() || target == status::own_row_target || target == "/ui" ||
          target.starts_with("/ui/") ||
          status::leads_to<status::MetricsPage, status::DoctorPage, status::OverviewPage, status::ViewerLogin,
-                          status::DoorPage, status::TopPage>(status::route(method, target, {}));
+                          status::DoorPage, status::TopPage, status::StandbyPage>(status::route(method, target, {}));
 }
 
 std::unique_ptr<WatchedTls> watch_client_tls(const options::Options& options, base::LogSink& sink) {

@@ -88,12 +88,13 @@ net::Awaitable<std::string> PeerCalls::on_bootstrap(net::PeerInfo from, std::str
   if (const auto told = cluster::decode_attributes(payload)) {
     co_return peering_.member ? peering_.member->attributes.answer(from, *told) : std::string();
   }
-  if (cluster::is_usage_question(payload)) {
-    // The answer names keys, so it is for those who hold them all.
-    const bool is_of_cluster = peering_.member && from.cluster == peering_.disk.identity->cluster() &&
-                               peering_.member->replica.node().configuration().contains(from.node);
+  // These two answers name keys, so they are for those who hold them all.
+  const bool is_of_cluster = peering_.member && from.cluster == peering_.disk.identity->cluster() &&
+                             peering_.member->replica.node().configuration().contains(from.node);
+  if (cluster::is_usage_question(payload))
     co_return is_of_cluster ? cluster::encode(peering_.hooks.own_usage()) : std::string();
-  }
+  if (const auto question = standby::decode_question(payload))
+    co_return is_of_cluster ? peering_.hooks.answer_for_standby(*question) : std::string();
   if (const auto id = cluster::decode_assignment(payload)) {
     on_assignment(peering_, from, *id);
     co_return std::string();

@@ -17,6 +17,7 @@
 #include "server/peering/peer_search.hpp"
 #include "server/peering/running_member.hpp"
 #include "server/repair/repairs.hpp"
+#include "standby/member_messages.hpp"
 #include "status/member_table.hpp"
 #include "status/top.hpp"
 
@@ -27,6 +28,7 @@ struct PeeringHooks {
   cluster::OwnRemoval& removal;
   std::function<status::MemberRow()> own_row;
   std::function<status::MemberUsage()> own_usage;
+  std::function<std::string(const standby::MemberQuestion&)> answer_for_standby;
   std::function<void()> on_member;  // there is a replica from now on
   std::function<void(kv::Revision)> on_revision;
   std::function<void()> on_store_gone;  // just before another one takes its place

@@ -70,6 +70,9 @@ status::HealthInput health_of(const Facts& facts) {
   input.is_learner_by_intent = input.member == status::Standing::learner && !replica.waits_for_vote;
   if (replica.failure && !replica.failure->is_damage) input.fatal = input.store_error = replica.failure->text;
   input.is_store_damaged = replica.is_store_damaged;
+  input.is_fenced = replica.is_fenced;
+  if (replica.withholds_keys)
+    input.withheld = "this standby has not loaded its source yet; see `whitewater standby status`";
   if (facts.bootstrap.is_outranked) input.outranked = facts.bootstrap.reason;
   input.is_leader = replica.role == core::Role::leader;
   input.is_leader_known = !replica.leader.is_zero();

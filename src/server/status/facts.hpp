@@ -84,7 +84,9 @@ struct Facts {
     base::Duration uncompacted_time{0};  // since the last compaction, or since this member began
     bool compacts_automatically = false;
     std::optional<kv::BackendFailure> failure;  // unless it is damage, it ends this process with its next write
-    bool is_store_damaged = false;              // service::ReplicaAccess
+    bool is_fenced = false;
+    bool withholds_keys = false;    // as a standby that loads
+    bool is_store_damaged = false;  // service::ReplicaAccess
     kv::Revision revision = 0;
     kv::Revision compact_revision = 0;
     kv::StoreCounters store;

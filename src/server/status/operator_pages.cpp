@@ -7,6 +7,7 @@
 #include "kv/quota_table.hpp"
 #include "server/parts.hpp"
 #include "server/peering/placement.hpp"
+#include "server/standby.hpp"
 #include "server/status/own_facts.hpp"
 #include "status/overview.hpp"
 
@@ -130,6 +131,7 @@ status::DoctorInput OperatorPages::doctor_facts(std::vector<status::MemberRow> r
       facts.quotas.reached += use.is_near() && use.is_reached() && !use.quota.is_warn_only ? 1 : 0;
     }
   }
+  facts.standby = standby_report(parts_);
   parts_.frontend->add_facts(facts);
   facts.security = parts_.peering->gate->facts();
   facts.security.shares_authority = parts_.peering->gate->shares_authority_with(parts_.frontend->client_tls());
@@ -175,6 +177,11 @@ net::Awaitable<std::string> OperatorPages::overview() {
     }
   }
   co_return encode_overview(overview);
+}
+
+net::Awaitable<boost::system::result<std::string, api::Status>> OperatorPages::standby(status::StandbyOrder order) {
+  if (!parts_.standby) co_return encode_standby(standby_report(parts_));
+  co_return co_await parts_.standby->obey(std::move(order));
 }
 
 std::string OperatorPages::membership_history() {

@@ -23,6 +23,7 @@ class OperatorPages final : public service::OperatorView {
   std::string own_stats(bool names_clients) override;
   net::Awaitable<std::string> overview() override;
   net::Awaitable<std::string> top(status::TopPage page) override { return top_.get(std::move(page)); }
+  net::Awaitable<boost::system::result<std::string, api::Status>> standby(status::StandbyOrder order) override;
   std::string membership_history() override;
   net::Awaitable<std::optional<api::Status>> set_peers_closed(bool is_closed) override;
   bool has_member_credentials() override;

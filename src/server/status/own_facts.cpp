@@ -43,6 +43,10 @@ Facts::Replica replica_facts(const Parts& parts) {
   facts.compacts_automatically = member.replica.fsm().compacts_automatically();
   facts.failure = store.failure();
   facts.is_store_damaged = member.replica.is_store_damaged();
+  facts.is_fenced = !store.standby().fences.empty();
+  // A member that has not caught up cannot tell whether its cluster is a standby.
+  facts.withholds_keys = facts.has_caught_up && parts.standby && parts.standby->standby() != nullptr &&
+                         parts.standby->standby()->withholds_keys();
   facts.revision = store.current_revision();
   facts.compact_revision = store.compact_revision();
   facts.store = store.counters();

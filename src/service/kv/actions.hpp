@@ -48,12 +48,18 @@ struct AskGuard {
   Need need;
 };
 struct AwaitBarrier {};
+struct AwaitSource {};  // of a standby
 struct AwaitSlice {};
 struct MeasureAnswer {
   const kv::Command* write;
 };
 struct AllowLargeRequest {
   std::size_t request_bytes;
+};
+
+// Ends the call, unless the standby has been promoted meanwhile.
+struct Forward {
+  const kv::Command* write;
 };
 
 // These end the call.
@@ -82,6 +88,6 @@ struct TryKey {
 
 using Action = std::variant<action::AwaitBarrier, action::Refuse, action::AskGuard, action::AwaitSlice,
                             action::MeasureAnswer, action::AllowLargeRequest, action::Propose, action::ReadRange,
-                            action::ReadTxn, action::ReadAnswer, action::TryKey>;
+                            action::ReadTxn, action::ReadAnswer, action::TryKey, action::AwaitSource, action::Forward>;
 
 }  // namespace whitewater::service

@@ -43,6 +43,11 @@ net::Awaitable<void> KvCall::finish() {
       outcome_.emplace(co_await read_range(&kv_, std::move(*range->request), range->form, &context_));
     } else if (const auto* txn = std::get_if<action::ReadTxn>(&action_)) {
       answer(co_await kv_.txns.read(&replica, std::move(*txn->request), flow()));
+    } else if (std::holds_alternative<action::AwaitSource>(action_)) {
+      go_on_unless(co_await catch_up_with_source(&kv_.host));
+    } else if (const auto* forward = std::get_if<action::Forward>(&action_)) {
+      auto forwarded = co_await forward_to_source(&kv_.host, forward->write, flow());
+      forwarded ? answer(std::move(*forwarded)) : advance();
     } else {
       // A read asks for its barrier first, and begin() has waited for that.
       WW_ASSERT(std::holds_alternative<action::AwaitSlice>(action_));

@@ -9,6 +9,7 @@ namespace whitewater::service {
 
 Action ReadFsm::next() {
   if (stage_ == Stage::arrived) return check_request();
+  if (stage_ == Stage::confirmed) return await_source();
   if (stage_ == Stage::current) return pace();
   if (stage_ == Stage::paced) return admit();
   return read();
@@ -27,10 +28,15 @@ Action ReadFsm::check_request() {
   if (txn_ != nullptr && kv_.answers.is_exhausted()) {
     return action::Refuse{api::to_status(api::Error::too_many_requests)};
   }
-  stage_ = Stage::current;
+  stage_ = Stage::confirmed;
   const bool is_serializable = txn_ != nullptr ? kv::is_serializable(*txn_) : range_->serializable;
   if (!is_serializable) return action::AwaitBarrier{};
   return pace();
+}
+
+Action ReadFsm::await_source() {
+  stage_ = Stage::current;
+  return kv_.host.standby() != nullptr ? action::AwaitSource{} : pace();
 }
 
 Action ReadFsm::pace() {

@@ -25,9 +25,10 @@ class ReadFsm {
   [[nodiscard]] std::string_view single_key() const;
 
  private:
-  enum class Stage : std::uint8_t { arrived, current, paced, admitted };
+  enum class Stage : std::uint8_t { arrived, confirmed, current, paced, admitted };
 
   [[nodiscard]] Action check_request();
+  [[nodiscard]] Action await_source();
   [[nodiscard]] Action pace();
   [[nodiscard]] Action admit();
   [[nodiscard]] Action read();

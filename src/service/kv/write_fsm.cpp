@@ -48,6 +48,7 @@ Action WriteFsm::check_request() {
 Action WriteFsm::check_room() {
   ++kv_.calls;
   if (kv_.host.is_disputed()) return action::Refuse{refuse_in_dispute()};
+  if (kv_.host.standby() != nullptr) return action::Forward{&command_};
   const ReplicaAccess& replica = *kv_.host.replica();
   if (needs_space(command_) && replica.is_space_used_up()) return action::Refuse{refuse_without_space(kv_.host)};
   const kv::ReadExtent extent = kv::extent_of_reads(command_);

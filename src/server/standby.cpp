@@ -1,0 +1,78 @@
+#include "server/standby.hpp"
+
+#include "server/parts.hpp"
+#include "server/peering/levels.hpp"
+
+namespace whitewater::server {
+namespace {
+
+net::Awaitable<base::Result<std::string>> ask_standby_member(Peering* peering, core::Member member,
+                                                             std::string question) {
+  if (peering->peers->last_version_of(member.id) < net::protocol_version_standby)
+    co_return base::Errc::unsupported_version;
+  auto endpoints = co_await peering->peers->resolve(member);
+  if (!endpoints) co_return endpoints.error();
+  co_return co_await peering->peer_calls.exchange_at(std::move(*endpoints), member.id, std::move(question));
+}
+
+// WriteFsm compares a client's request with this member's own limit, and allow_large_request() with that of the others.
+net::Awaitable<std::optional<api::Status>> allow_large_step(Parts* parts, std::size_t request_bytes) {
+  if (request_bytes > parts->context.options.max_request_bytes) co_return api::to_status(api::Error::request_too_large);
+  co_return co_await parts->host.allow_large_request(request_bytes);
+}
+
+}  // namespace
+
+std::unique_ptr<standby::Member> make_standby(Parts& parts) {
+  Peering* peering = parts.peering.get();
+  const options::Options& options = parts.context.options;
+  runtime::ReplicaLoop& replica = peering->member->replica;
+  const base::ClusterId cluster = parts.disk.identity->cluster();
+  const auto resolve = [peering](base::HostPort address) {
+    return peering->search->source().resolve(std::move(address.host), address.port);
+  };
+  return std::make_unique<standby::Member>(standby::MemberContext{
+      .replica = replica,
+      .cluster = cluster,
+      .link = {options::source_of(options), parts.context.tasks, resolve,
+               [&replica, cluster] { return standby::expectation_of(cluster, replica.store()); }},
+      .data_dir = parts.disk.identity->directory().path(),
+      .request_timeout = base::milliseconds(options.request_timeout_ms),
+      .sink = parts.context.sink,
+      .allow_standby = std::bind_front(allow_standby, peering),
+      .allow_large_request = std::bind_front(allow_large_step, &parts),
+      .ask_member = std::bind_front(ask_standby_member, peering)});
+}
+
+status::StandbyReport standby_report(const Parts& parts) {
+  if (parts.standby) return parts.standby->report();
+  const std::string endpoints = describe(options::source_of(parts.context.options));
+  return {.phase = endpoints.empty() ? "none" : "starting", .endpoints = endpoints};
+}
+
+void add_standby_metrics(Parts& parts) {
+  using Report = const status::StandbyReport&;
+  const auto of = [&parts](auto read) {
+    return [&parts, read] { return static_cast<double>(read(standby_report(parts))); };
+  };
+  status::Registry& registry = parts.context.registry;
+  registry.gauge_callback("whitewater_standby", "1 while this cluster follows a source, or is about to.",
+                          of([](Report report) { return report.is_standby(); }));
+  registry.gauge_callback("whitewater_standby_lag_seconds",
+                          "From a question for the source's revision until this member had that revision.",
+                          of([](Report report) { return static_cast<double>(report.lag_ms.value_or(0)) / 1000; }));
+  registry.gauge_callback("whitewater_standby_source_silence_seconds",
+                          "Since the source last told this member its revision.",
+                          of([](Report report) { return static_cast<double>(report.silence_ms) / 1000; }));
+  registry.gauge_callback(
+      "whitewater_standby_problem",
+      "1 while something keeps this cluster from following its source; `whitewater standby status` names it.",
+      of([](Report report) { return !report.problem().empty(); }));
+  registry.counter_callback("whitewater_standby_restarts_total",
+                            "Times that the standby has loaded a snapshot again, because its watch had lost something.",
+                            of([](Report report) { return report.restarts; }));
+  registry.gauge_callback("whitewater_fenced", "1 while a standby's fence keeps this cluster from taking writes.",
+                          of([](Report report) { return report.is_fenced; }));
+}
+
+}  // namespace whitewater::server

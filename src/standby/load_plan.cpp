@@ -1,0 +1,217 @@
+#include "standby/load_plan.hpp"
+
+#include <array>
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <cstring>
+#include <set>
+
+#include "base/crc32c.hpp"
+#include "base/sha256.hpp"
+#include "kv/quota_record.hpp"
+
+namespace whitewater::standby {
+namespace {
+
+// Deletions that a compaction of the source has hidden get numbers from here on. No revision has that many changes.
+constexpr std::uint32_t hidden_sub_first = 1U << 30;
+
+// Stands for a key, which may be long.
+using KeyDigest = std::array<std::uint64_t, 2>;
+KeyDigest digest_of_key(std::string_view key) {
+  KeyDigest digest{};
+  std::memcpy(digest.data(), base::sha256(key).data(), sizeof digest);
+  return digest;
+}
+
+// The newest record of a key, up to some point. The number within a revision is left out of a comparison: a source may
+// number a change of its own that no watch shows.
+struct Newest {
+  kv::RecordId id;  // zero: there is none
+  std::uint32_t checksum = 0;
+  bool is_alive = false;
+
+  static Newest of(kv::RecordId id, const kv::RecordView& record) {
+    return {id, base::crc32c(kv::encode_record(record)), !record.tombstone};
+  }
+  [[nodiscard]] bool is_same_pair(const Newest& other) const {
+    return is_alive && other.is_alive && id.main == other.id.main && checksum == other.checksum;
+  }
+};
+
+class LoadPlan {
+ public:
+  LoadPlan(const backup::History& snapshot, const kv::BackendView& own, const LoadOrder& order,
+           const backup::Progress& progress, const TakeCommand& take)
+      : snapshot_(snapshot),
+        own_(own),
+        order_(order),
+        progress_(progress),
+        take_(take),
+        compacted_(snapshot.compacted()),
+        steps_(order.position, take) {}
+
+  Answer<void> run() {
+    survey_snapshot();
+    survey_own();
+    if (auto failure = compare()) return std::move(*failure);
+    if (auto changed = compare_tables(); !changed) return changed;
+    if (!order_.has_begun) {
+      take_(kv::encode_step(
+          kv::BeginLoad{{order_.mark.cluster, order_.mark.index, revision_}, revision_, order_.reason}));
+    }
+    copy_records();
+    take_(kv::encode_step(kv::EndLoad{steps_.flush(), revision_, compacted_}));
+    return {};
+  }
+
+ private:
+  struct Key {
+    Newest source;  // up to the store's position, or to the source's compaction if that is later
+    Newest own;
+  };
+
+  void read_snapshot(const char* step, const backup::History::Visit& visit) {
+    std::uint64_t done_bytes = 0;
+    revision_ = snapshot_.read([&](kv::RecordId id, const kv::RecordView& record) {
+      done_bytes += kv::record_size_bytes(record.tombstone, record.key.size(), record.value.size());
+      progress_(step, done_bytes, snapshot_.size_bytes());
+      visit(id, record);
+    });
+  }
+
+  void read_own(const std::function<void(kv::RecordId, std::string_view)>& visit) const {
+    std::uint64_t done_bytes = 0;
+    own_.for_each_after({}, [&](kv::RecordId id, std::string_view bytes) {
+      progress_("reading the own keys", done_bytes += bytes.size(), 0);
+      visit(id, bytes);
+      return true;
+    });
+  }
+
+  void survey_snapshot() {
+    read_snapshot("reading the snapshot", [&](kv::RecordId id, const kv::RecordView& record) {
+      if (id > order_.position && record.lease != 0) used_leases_.insert(record.lease);
+      if (id <= order_.position || id.main <= compacted_)
+        keys_[digest_of_key(record.key)].source = Newest::of(id, record);
+    });
+  }
+
+  void survey_own() {
+    read_own([&](kv::RecordId id, std::string_view bytes) {
+      if (id.sub >= kv::record_sub_lease) return (void)own_tables_.apply(bytes);
+      const kv::RecordView record = kv::decode_own_record(bytes);
+      keys_[digest_of_key(record.key)].own = Newest::of(id, record);
+    });
+  }
+
+  // The snapshot shows nothing of this key between the store's position and the compaction.
+  [[nodiscard]] bool has_hidden_deletion(const Key& key) const {
+    const bool is_loaded = key.source.id > order_.position && (key.source.is_alive || key.source.id.main == compacted_);
+    return key.own.is_alive && !key.source.is_alive && !is_loaded;
+  }
+
+  // As late as it can be without showing in a watch that begins at the compaction.
+  [[nodiscard]] kv::RecordId first_hidden_id() const {
+    const kv::RecordId at = order_.position;
+    const kv::RecordId earliest = at.sub >= kv::record_sub_lease
+                                      ? kv::RecordId{at.main + 1, hidden_sub_first}
+                                      : kv::RecordId{at.main, std::max(at.sub + 1, hidden_sub_first)};
+    return std::max(earliest, {compacted_ - 1, hidden_sub_first});
+  }
+
+  std::optional<Failure> compare() {
+    const std::string own_revision = std::to_string(order_.position.main);
+    if (revision_ < order_.position.main) {
+      return restored_source("its snapshot ends at revision " + std::to_string(revision_) + ", before " + own_revision);
+    }
+    std::size_t differences = 0;
+    for (const auto& [digest, key] : keys_) {
+      const bool is_old = key.source.is_alive && key.source.id <= order_.position;
+      if (is_old && !key.source.is_same_pair(key.own)) ++differences;
+      if (has_hidden_deletion(key)) ++(first_hidden_id().main <= compacted_ ? hidden_count_ : differences);
+    }
+    if (differences == 0) return std::nullopt;
+    return restored_source("keys that differ up to revision " + own_revision + ": " + std::to_string(differences));
+  }
+
+  // The next poll removes the leases that have ended.
+  Answer<void> compare_tables() {
+    backup::Tables tables = snapshot_.tables();
+    if (auto changed = add_user_changes(own_tables_, tables, order_.token_key, table_changes_); !changed)
+      return changed;
+    for (const auto& [id, lease] : tables.leases) {
+      table_changes_.set.push_back(kv::encode_record(kv::Lease{.id = lease.id, .ttl_seconds = lease.ttl_seconds}));
+      used_leases_.erase(lease.id);
+    }
+    for (const kv::LeaseId id : used_leases_)
+      table_changes_.set.push_back(kv::encode_record(kv::lease_without_ttl(id)));
+    if (order_.position.main > 1) return {};
+    for (const auto& [prefix, quota] : tables.quotas) table_changes_.set.push_back(kv::encode_quota(quota));
+    return {};
+  }
+
+  void copy_records() {
+    read_snapshot("loading the snapshot", [&](kv::RecordId id, const kv::RecordView& record) {
+      if (id <= order_.position) return;
+      // A watch may begin at the compacted revision, so the deletions of that revision stay.
+      const bool is_obsolete =
+          id.main < compacted_ && (record.tombstone || keys_.at(digest_of_key(record.key)).source.id != id);
+      if (is_obsolete) return;
+      if (id > first_hidden_id()) add_hidden_deletions();
+      add({id.sub, {record.tombstone, kv::to_key_value(id, record)}});
+    });
+    add_hidden_deletions();
+    add_tables();
+  }
+
+  void add_hidden_deletions() {
+    if (std::exchange(hidden_count_, 0) == 0) return;
+    kv::RecordId next = first_hidden_id();
+    read_own([&](kv::RecordId id, std::string_view bytes) {
+      if (id.sub >= kv::record_sub_lease) return;
+      const std::string_view name = kv::decode_own_record(bytes).key;
+      const Key& key = keys_.at(digest_of_key(name));
+      if (key.own.id != id || !has_hidden_deletion(key)) return;
+      add({next.sub++, {true, {.key = std::string(name), .mod_revision = next.main, .value = {}}}});
+    });
+  }
+
+  // The tables come as early as they can, because keys need their leases and their protection. But a record of the tables
+  // ends its revision, so the rest of a revision that is loaded in part comes before.
+  void add(kv::LoadedRecord record) {
+    if (record.id().main > order_.position.main) add_tables();
+    steps_.add(std::move(record));
+  }
+
+  void add_tables() {
+    if (std::exchange(has_added_tables_, true)) return;
+    steps_.flush();
+    if (table_changes_.set.empty() && table_changes_.removed.empty()) return;
+    add_table_steps(table_changes_, take_);
+    steps_.end_revision();
+  }
+
+  const backup::History& snapshot_;
+  const kv::BackendView& own_;
+  const LoadOrder& order_;
+  const backup::Progress& progress_;
+  const TakeCommand& take_;
+  kv::Revision compacted_;
+  kv::Revision revision_ = 1;
+  boost::unordered_flat_map<KeyDigest, Key> keys_;  // its order reaches no output
+  std::size_t hidden_count_ = 0;
+  std::set<kv::LeaseId> used_leases_;
+  backup::Tables own_tables_;
+  kv::MirrorTables table_changes_{kv::MirrorTables::Cause::load};
+  bool has_added_tables_ = false;
+  RecordSteps steps_;
+};
+
+}  // namespace
+
+Answer<void> plan_load(const backup::History& snapshot, const kv::BackendView& own, const LoadOrder& order,
+                       const backup::Progress& progress, const TakeCommand& take) {
+  return LoadPlan(snapshot, own, order, progress, take).run();
+}
+
+}  // namespace whitewater::standby

@@ -1,0 +1,31 @@
+// What the loops of a standby's member are given. All of it outlives them; the replica's thread.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "base/log_line.hpp"
+#include "runtime/replica_loop.hpp"
+#include "standby/source/link.hpp"
+
+namespace whitewater::standby {
+
+struct MemberContext {
+  runtime::ReplicaLoop& replica;
+  base::ClusterId cluster;
+  LinkContext link;
+  std::string data_dir;  // holds a snapshot while it is read
+  base::Duration request_timeout;
+  base::LogSink& sink;
+  // As in service::Host.
+  std::function<net::Awaitable<std::optional<api::Status>>()> allow_standby;
+  std::function<net::Awaitable<std::optional<api::Status>>(std::size_t)> allow_large_request;
+  // A question of member_messages.hpp, and its answer.
+  std::function<net::Awaitable<base::Result<std::string>>(core::Member, std::string)> ask_member;
+
+  // Another object after a snapshot was installed: ask for it anew after each wait.
+  [[nodiscard]] const kv::Store& store() const { return replica.store(); }
+};
+
+}  // namespace whitewater::standby

@@ -1,0 +1,57 @@
+// LeaderLoop: carries out the errands of a LeaderFsm, and runs the watch beside them. One for each term in which this member leads
+// a standby; the replica's thread. Decides nothing.
+#pragma once
+
+#include "standby/leader_fsm.hpp"
+#include "standby/loop/source_snapshot.hpp"
+#include "status/standby.hpp"
+
+namespace whitewater::standby {
+
+class LeaderLoop {
+ public:
+  // The references outlive it. `forwarded` is this member's own.
+  LeaderLoop(const MemberContext& context, base::Term term, const ForwardedCalls& forwarded);
+
+  // Until it is cancelled.
+  net::Awaitable<void> run();
+  // The store has a new revision, or another state as a standby.
+  void on_store_changed(bool is_state_new);
+  [[nodiscard]] status::StandbyLeader obey(const status::StandbyOrder& order);
+
+ private:
+  net::Awaitable<void> run_errands();
+  net::Awaitable<void> run_watches();
+  net::Awaitable<LeaderFsm::WatchEnd> watch();
+  net::Awaitable<void> until_watch_unwanted();
+  net::Awaitable<void> ask_member(core::Member member, const ForwardedQuestion* question,
+                                  std::vector<ForwardedAnswer>* answers) const;
+
+  net::Awaitable<ErrandResult> perform(errand::Wait wait);
+  net::Awaitable<ErrandResult> perform(errand::Settle);
+  net::Awaitable<ErrandResult> perform(errand::Propose propose);
+  net::Awaitable<ErrandResult> perform(errand::StartWatch);
+  net::Awaitable<ErrandResult> perform(errand::StopWatch);
+  net::Awaitable<ErrandResult> perform(errand::Look look);
+  net::Awaitable<ErrandResult> perform(errand::AskLeases ask);
+  net::Awaitable<ErrandResult> perform(errand::Load load);
+  net::Awaitable<ErrandResult> perform(errand::FetchUsers);
+  net::Awaitable<ErrandResult> perform(errand::Fence fence);
+  net::Awaitable<ErrandResult> perform(errand::LiftFence lift);
+  net::Awaitable<ErrandResult> perform(errand::AskMembers ask);
+
+  const MemberContext& context_;
+  base::Term term_;
+  const ForwardedCalls& forwarded_;
+  LeaderFsm fsm_;
+  Link link_;
+  SnapshotWork work_;
+  net::Event wake_;  // ends a Wait
+  kv::Revision awaited_revision_ = INT64_MAX;
+  std::optional<FollowFsm> follow_;  // while a watch runs
+  bool is_watch_wanted_ = false;
+  net::Event watch_order_;
+  net::Event watch_ended_;
+};
+
+}  // namespace whitewater::standby

@@ -1,0 +1,221 @@
+#include "standby/loop/member.hpp"
+
+#include "kv/damage.hpp"
+#include "net/race.hpp"
+#include "service/damage.hpp"
+#include "standby/comparison.hpp"
+#include "standby/source/requests.hpp"
+
+namespace whitewater::standby {
+namespace {
+
+using Action = status::StandbyOrder::Action;
+
+constexpr base::Duration leadership_look_interval = base::milliseconds(10);
+constexpr base::Duration listen_interval = base::seconds(2);
+// Without a change of the state there is nothing to do. It only bounds a wait.
+constexpr base::Duration state_patience = base::seconds(3600);
+
+api::Status refuse_order(std::string why) { return {api::GrpcCode::failed_precondition, std::move(why)}; }
+
+api::Status refuse_compacted_page(kv::Revision revision) {
+  return {api::GrpcCode::out_of_range,
+          "a compaction has passed revision " + std::to_string(revision) + " during the comparison; run it again"};
+}
+
+std::uint64_t whole_ms(base::Duration time) { return static_cast<std::uint64_t>(time / base::milliseconds(1)); }
+
+}  // namespace
+
+Member::Member(MemberContext context)
+    : context_(std::move(context)), forwarder_(context_), logged_phase_(context_.store().standby().phase) {}
+
+net::Awaitable<void> Member::run() {
+  net::TaskGroup tasks(context_.link.tasks.executor());
+  tasks.spawn(lead());
+  tasks.spawn(measure());
+  tasks.spawn(listen_to_leader());
+  co_await tasks.join();
+}
+
+void Member::on_revision() {
+  const kv::Store& store = context_.store();
+  const bool is_state_new = std::exchange(seen_state_, store.standby_version()) != seen_state_;
+  if (!is_state_new && !store.standby().is_standby()) return;
+  if (is_state_new) {
+    for_state_.wake_all();
+    log_state();
+  }
+  forwarder_.on_store_changed(is_state_new);
+  if (leader_ != nullptr) leader_->on_store_changed(is_state_new);
+}
+
+void Member::log_state() {
+  const kv::StandbyState& state = context_.store().standby();
+  if (std::exchange(was_fenced_, !state.fences.empty()) != was_fenced_) {
+    context_.sink.warn("standby", was_fenced_ ? "a standby has fenced this cluster: it takes no write any more"
+                                              : "the fence is lifted: this cluster takes writes again");
+  }
+  if (state.is_loading || std::exchange(logged_phase_, state.phase) == state.phase) return;
+  std::vector<base::LogField> fields{{"revision", static_cast<std::uint64_t>(context_.store().current_revision())}};
+  if (state.phase != kv::StandbyPhase::following && !state.reason.empty()) fields.emplace_back("reason", state.reason);
+  context_.sink.info("standby", "the phase is " + std::string(describe(state.phase)), std::move(fields));
+}
+
+// After a forced promotion the source is still to be fenced.
+bool Member::has_work_for_leader() const {
+  return is_standby() || (has_source() && context_.store().standby().phase == kv::StandbyPhase::forced);
+}
+
+net::Awaitable<void> Member::lead() {
+  for (bool has_refused = false;;) {
+    if (!has_work_for_leader()) {
+      if (const status::StandbyReport own = report(); own.phase == "refused" && !std::exchange(has_refused, true)) {
+        context_.sink.error("standby", own.problem());
+      }
+      co_await for_state_.wait(Waiters::any_change, net::now() + state_patience);
+      continue;
+    }
+    const base::Term term = context_.replica.node().term();
+    if (context_.replica.replica().is_leader()) (void)co_await net::race(lead_term(term), until_deposed(term));
+    co_await net::sleep_for(leadership_look_interval);
+  }
+}
+
+// The replica finds damage by itself, and hands the leadership over.
+net::Awaitable<bool> Member::lead_term(base::Term term) {
+  LeaderLoop loop(context_, term, forwarder_.forwarded());
+  struct Leading {
+    LeaderLoop*& leader;
+    ~Leading() { leader = nullptr; }
+  } const leading{leader_ = &loop};
+  try {
+    co_await loop.run();
+  } catch (const kv::StoreDamage&) {
+    co_return false;
+  }
+  co_return true;
+}
+
+net::Awaitable<void> Member::until_deposed(base::Term term) {
+  const runtime::ReplicaLoop& replica = context_.replica;
+  while (replica.replica().is_leader() && replica.node().term() == term && !replica.is_store_damaged() &&
+         has_work_for_leader()) {
+    co_await net::sleep_for(leadership_look_interval);
+  }
+}
+
+net::Awaitable<void> Member::measure() {
+  while (true) {
+    if (is_standby()) (void)co_await net::race(until_no_standby(), forwarder_.measure());
+    forwarder_.link().disconnect();
+    co_await for_state_.wait(Waiters::any_change, net::now() + state_patience);
+  }
+}
+
+net::Awaitable<bool> Member::until_no_standby() {
+  while (is_standby()) co_await for_state_.wait(Waiters::any_change, net::now() + listen_interval);
+  co_return true;
+}
+
+net::Awaitable<void> Member::listen_to_leader() {
+  while (true) {
+    leader_says_ = has_work_for_leader() ? co_await ask_leader({}) : std::nullopt;
+    co_await for_state_.wait(Waiters::any_change,
+                             net::now() + (has_work_for_leader() ? listen_interval : state_patience));
+  }
+}
+
+net::Awaitable<std::optional<status::StandbyLeader>> Member::ask_leader(status::StandbyOrder order) {
+  if (leader_ != nullptr) co_return leader_->obey(order);
+  const core::Node& node = context_.replica.node();
+  const core::Member* leader = node.configuration().find(node.leader());
+  if (leader == nullptr || leader->id == node.id()) co_return std::nullopt;
+  const auto bytes = co_await context_.ask_member(*leader, encode(MemberQuestion(std::move(order))));
+  auto answer = bytes ? decode_leader(*bytes) : bytes.error();
+  co_return answer ? std::optional(std::move(*answer)) : std::nullopt;
+}
+
+std::string Member::answer(const MemberQuestion& question) {
+  if (const auto* asked = std::get_if<ForwardedQuestion>(&question))
+    return encode(forwarder_.forwarded().answer(net::now(), *asked));
+  return leader_ != nullptr ? encode(leader_->obey(std::get<status::StandbyOrder>(question))) : std::string();
+}
+
+status::StandbyReport Member::report() const {
+  const kv::Store& store = context_.store();
+  const kv::StandbyState& state = store.standby();
+  status::StandbyReport report{.phase = std::string(describe(state.phase)), .is_fenced = !state.fences.empty()};
+  if (state.phase == kv::StandbyPhase::none && has_source()) report.phase = store.is_blank() ? "starting" : "refused";
+  if (state.is_loading && state.phase != kv::StandbyPhase::diverged) report.phase = "loading";
+  report.endpoints = describe(context_.link.source);
+  report.revision = static_cast<std::uint64_t>(store.current_revision());
+  if (state.source.cluster != 0) report.source_cluster = base::to_hex(state.source.cluster);
+  report.restarts = state.restarts;
+  report.restart_reason = state.load_reason;
+  report.attempts = state.attempts;
+  report.promoted_revision = static_cast<std::uint64_t>(state.revision);
+  report.reason = state.reason;
+  report.was_forced = state.phase >= kv::StandbyPhase::forced && !state.reason.empty();
+  if (has_work_for_leader()) report.leader = leader_ != nullptr ? leader_->obey({}) : leader_says_;
+  if (!is_standby()) return report;
+  const LagMeter& meter = forwarder_.meter();
+  report.forwards = state.forwards;
+  report.source_revision = static_cast<std::uint64_t>(meter.source_revision());
+  if (const auto lag = meter.lag(net::now())) report.lag_ms = whole_ms(*lag);
+  report.silence_ms = whole_ms(net::now() - meter.answered_at().value_or(started_));
+  report.link_problem = forwarder_.link_problem();
+  return report;
+}
+
+net::Awaitable<Member::Json> Member::obey(status::StandbyOrder order) {
+  const Action action = order.action;
+  if (action != Action::status && !is_standby()) {
+    const status::StandbyReport own = report();
+    co_return refuse_order(own.phase == "refused" ? own.problem() : summary_of(own));
+  }
+  if (action == Action::verify) co_return co_await verify(std::move(order));
+  if (action == Action::forward || action == Action::stop_forwarding) {
+    if (auto refused = forwarder_.withholds_keys()) co_return refuse_order(std::move(refused->reason));
+    const std::string step = kv::encode_step(kv::AllowForwarding{action == Action::forward});
+    if (auto refused = service::refusal_in(co_await context_.replica.write(net::now(), step)))
+      co_return std::move(*refused);
+    order = {};
+  }
+  const auto leader = has_work_for_leader() ? co_await ask_leader(order) : std::nullopt;
+  if (!leader && order.action != Action::status) co_return api::to_status(api::Error::leader_changed);
+  if (leader && !leader->refusal.empty()) co_return refuse_order(leader->refusal);
+  status::StandbyReport own = report();
+  own.leader = leader;
+  co_return status::encode_standby(own);
+}
+
+net::Awaitable<Member::Json> Member::verify(status::StandbyOrder order) {
+  if (order.revision == 0) {
+    if (auto refused = co_await forwarder_.catch_up()) {
+      const std::string problem = report().problem();
+      co_return refuse_order(!problem.empty() ? problem : refused->reason.empty() ? refused->message : refused->reason);
+    }
+  }
+  co_await forwarder_.wait_for_keys();
+  if (auto refused = forwarder_.withholds_keys()) co_return refuse_order(std::move(refused->reason));
+  const kv::Store& store = context_.store();
+  const kv::Revision revision =
+      order.revision == 0 ? store.current_revision() : static_cast<kv::Revision>(order.revision);
+  std::variant<kv::ErrorCode, OwnPage> own;
+  try {
+    own = read_own_page(store, revision, order.key);
+  } catch (const kv::StoreDamage&) {
+    co_return service::refuse_for_damage();
+  }
+  if (const auto* refused = std::get_if<kv::ErrorCode>(&own)) {
+    co_return *refused == kv::ErrorCode::compacted ? refuse_compacted_page(revision) : api::to_status(*refused);
+  }
+  const OwnPage& page = std::get<OwnPage>(own);
+  const auto source = co_await read_at_source(&forwarder_.link(), &page.request, net::now() + context_.request_timeout);
+  if (source) co_return status::encode_page(compare_page(page, *source));
+  if (source.error().status.code == api::GrpcCode::out_of_range) co_return refuse_compacted_page(revision);
+  co_return refuse_order(source.error().text);
+}
+
+}  // namespace whitewater::standby

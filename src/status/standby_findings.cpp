@@ -1,0 +1,32 @@
+#include "status/standby_findings.hpp"
+
+namespace whitewater::status {
+namespace {
+
+// Linearizable reads and forwarded writes wait as long.
+constexpr std::uint64_t standby_lag_ms_max = 1000;
+
+}  // namespace
+
+void add_standby(const DoctorInput& in, std::vector<Finding>& findings) {
+  const StandbyReport& report = in.standby;
+  const auto add = [&](Severity severity, std::string text, std::string step) {
+    findings.push_back({severity, standby_subject, std::move(text), std::move(step)});
+  };
+  if (const std::string problem = report.problem(); !problem.empty()) {
+    add(Severity::problem, problem, "`whitewater standby status` tells more");
+  } else if (report.phase == "forced") {
+    add(Severity::warning, summary_of(report),
+        "make sure that the source stays stopped. It is fenced if it comes back while source_endpoints is set");
+  } else if (report.phase == "promoted" && !report.endpoints.empty()) {
+    add(Severity::ok, summary_of(report), "stop the source, and remove source_endpoints");
+  } else if (report.phase == "following" && report.lag_ms > standby_lag_ms_max) {
+    add(Severity::warning, summary_of(report), "look at the network to the source, and at the members' disks and CPU");
+  } else if (report.is_standby()) {
+    const Severity unless_following = in.health.withheld.empty() ? Severity::warning : Severity::problem;
+    add(report.phase == "following" ? Severity::ok : unless_following, summary_of(report),
+        report.phase == "following" ? "" : "wait: `whitewater standby status` shows the progress");
+  }
+}
+
+}  // namespace whitewater::status

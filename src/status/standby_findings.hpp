@@ -1,0 +1,18 @@
+// What `doctor` says of a standby. Pure.
+#pragma once
+
+#include <vector>
+
+#include "status/doctor.hpp"
+
+namespace whitewater::status {
+
+inline constexpr std::string_view standby_subject = "standby";
+// For the cluster that a standby has fenced.
+inline constexpr std::string_view fence_step =
+    "`whitewater standby status` at the standby tells whether it has taken over. If so, stop this cluster. Only if "
+    "not, `whitewater alarm disarm` lifts the fence";
+
+void add_standby(const DoctorInput& in, std::vector<Finding>& findings);
+
+}  // namespace whitewater::status

@@ -1,0 +1,218 @@
+#include "sim/standby/leader.hpp"
+
+#include "backup/memory_files.hpp"
+#include "backup/snapshot_file.hpp"
+#include "kv/leases.hpp"
+#include "standby/load_plan.hpp"
+
+namespace whitewater::sim::standby_world {
+namespace {
+
+namespace errand = standby::errand;
+using standby::ErrandResult;
+using standby::Failure;
+
+backup::SnapshotFile snapshot_file(std::string bytes) {
+  return {std::make_unique<backup::test::MemoryFile>(std::move(bytes)), backup::Digest::required,
+          backup::test::no_progress};
+}
+
+}  // namespace
+
+Leader::Leader(Clock& clock, Source& source, Members& members, std::size_t of)
+    : member(of),
+      fsm({.cluster = standby_cluster, .check_time = milliseconds(300)}),
+      clock_(clock),
+      source_(source),
+      members_(members) {}
+
+template <class... Arguments>
+std::function<void(Arguments...)> Leader::while_running(std::function<void(Arguments...)> work) {
+  return [self = shared_from_this(), work = std::move(work)](Arguments... arguments) {
+    if (!self->has_ended) work(std::move(arguments)...);
+  };
+}
+
+void Leader::later(base::Duration time, std::function<void()> work) {
+  clock_.after(time, while_running(std::move(work)));
+}
+
+void Leader::go_on() {
+  std::visit([this](const auto& errand) { perform(errand); }, fsm.next(clock_.now, store(), true));
+  (void)fsm.take_notices();
+}
+
+// A process may stand still at any point.
+void Leader::finish(ErrandResult result) {
+  const bool stalls = !source_.is_calm && clock_.rng.chance(1, 60);
+  later(clock_.upto(stalls ? base::Duration(seconds(6)) : base::microseconds(100)), [this, result = std::move(result)] {
+    fsm.on_done(clock_.now, store(), result);
+    go_on();
+  });
+}
+
+void Leader::wake() {
+  if (std::exchange(is_waiting_, false)) finish({});
+}
+
+void Leader::ask(std::function<ErrandResult()> serve) {
+  source_.call(std::move(serve), while_running(Done([this](ErrandResult result) { finish(std::move(result)); })));
+}
+
+// In order. The log takes nothing from a deposed leader, and a full one refuses a command and takes the next.
+void Leader::propose(std::string command, const std::function<void(std::optional<Failure>, bool)>& done) {
+  appended_until_ = std::max(appended_until_, clock_.now) + clock_.upto(milliseconds(2));
+  clock_.after(appended_until_ - clock_.now,
+               [self = shared_from_this(), command = std::move(command), done = while_running(done)] {
+                 if (self->is_deposed || (!self->source_.is_calm && self->clock_.rng.chance(1, 200)))
+                   return done(Failure{Failure::Kind::local, "not appended"}, false);
+                 self->members_.append(command, self->member, [done](const kv::CommandResponse& response) {
+                   const auto* refused = std::get_if<kv::ErrorCode>(&response);
+                   require(refused == nullptr || *refused != kv::ErrorCode::malformed_command, "a malformed step");
+                   done(refused != nullptr ? std::optional(Failure{Failure::Kind::out_of_step, {}}) : std::nullopt,
+                        refused != nullptr && *refused == kv::ErrorCode::contradicts_keys);
+                 });
+               });
+}
+
+void Leader::propose_in_turn(std::deque<std::string> commands) {
+  if (commands.empty()) return finish({});
+  std::string first = std::move(commands.front());
+  commands.pop_front();
+  propose(std::move(first), [this, commands](const std::optional<Failure>& failure, bool) {
+    failure ? finish(*failure) : propose_in_turn(commands);
+  });
+}
+
+void Leader::perform(const errand::Wait& wait) {
+  is_waiting_ = true;
+  later(std::max(wait.until - clock_.now, base::Duration(0)), [this, number = ++wait_number_] {
+    if (number == wait_number_) wake();
+  });
+}
+
+void Leader::perform(const errand::Settle&) {
+  propose(kv::encode_command(kv::TxnRequest{}), [this](const std::optional<Failure>& failure, bool) {
+    finish(failure && failure->kind == Failure::Kind::local ? ErrandResult(*failure) : ErrandResult());
+  });
+}
+
+void Leader::perform(const errand::Propose& propose) {
+  propose_in_turn({propose.commands.begin(), propose.commands.end()});
+}
+
+void Leader::perform(const errand::StartWatch&) {
+  follow_.emplace(store(), clock_.rng.chance(1, 3) ? 100 : 1'000'000);
+  watch(++watch_number_, follow_->watch_from());
+  finish({});
+}
+
+void Leader::perform(const errand::StopWatch&) {
+  ++watch_number_;
+  finish({});
+}
+
+void Leader::end_watch(std::uint64_t number, const standby::LeaderFsm::WatchEnd& end) {
+  if (number != watch_number_) return;
+  ++watch_number_;
+  fsm.on_watch_end(clock_.now, end);
+  wake();
+}
+
+// Some watches lose a revision, and some come in fragments.
+void Leader::watch(std::uint64_t number, kv::Revision next) {
+  const bool is_idle = next > source_.store().current_revision();
+  later(clock_.upto(milliseconds(is_idle ? 60 : 4)), [this, number, next] {
+    const kv::Store& theirs = source_.store();
+    if (number != watch_number_) return;
+    if (source_.is_cut_off) return end_watch(number, Failure{Failure::Kind::unknown, "cut off"});
+    if (next < theirs.compact_revision())
+      return end_watch(number, standby::overtaken_by_compaction(theirs.compact_revision(), next));
+    if (next > theirs.current_revision()) return watch(number, next);
+    std::vector<kv::Change> changes = source_.changes_at(next);
+    if (!source_.is_calm && clock_.rng.chance(1, 150)) changes.clear();
+    if (changes.size() > 1 && clock_.rng.chance(1, 2)) {
+      on_changes(number, {changes.front()}, true);
+      changes.erase(changes.begin());
+    }
+    on_changes(number, std::move(changes), false);
+    watch(number, next + 1);
+  });
+}
+
+void Leader::on_changes(std::uint64_t number, std::vector<kv::Change> changes, bool is_fragment) {
+  auto commands = follow_->on_changes(store(), std::move(changes), is_fragment);
+  if (!commands) return end_watch(number, commands.error());
+  for (std::string& command : *commands) {
+    propose(std::move(command), [this, number](const std::optional<Failure>& failure, bool contradicts) {
+      if (contradicts) end_watch(number, standby::contradiction_after(store().current_revision()));
+      if (failure) end_watch(number, *failure);
+    });
+  }
+}
+
+void Leader::perform(const errand::Look& look) {
+  ask([&source = source_, look, expected = standby::expectation_of(standby_cluster, store())]() -> ErrandResult {
+    standby::SourceView view = source.view(look);
+    if (auto refused = standby::judge_source(view.sighting, expected)) return *refused;
+    return ErrandResult::value_type(std::move(view));
+  });
+}
+
+void Leader::perform(const errand::AskLeases& asked) {
+  ask([&source = source_, &clock = clock_, asked] {
+    std::vector<standby::LeaseTime> times;
+    for (const kv::LeaseId id : asked.ids) {
+      const auto* entry = source.store().leases().find(id);
+      times.push_back({id, entry != nullptr ? entry->lease.ttl_seconds : 0, 1, clock.now});
+    }
+    return ErrandResult::value_type(std::move(times));
+  });
+}
+
+void Leader::perform(const errand::Load& load) {
+  const auto bytes = std::make_shared<std::string>();
+  const Done plan = [this, bytes, load](const ErrandResult& saved) {
+    if (!saved) return finish(saved);
+    kv::Store& own = members_.store(member);
+    own.persist_upto(own.applied_index());
+    std::deque<std::string> commands{kv::encode_command(kv::RaiseLevel{kv::level_standby})};
+    const auto planned =
+        standby::plan_load(snapshot_file(*bytes), *own.open_view(),
+                           {load.mark, load.reason, own.position(), own.standby().is_loading, "key"},
+                           backup::test::no_progress, [&](std::string step) { commands.push_back(std::move(step)); });
+    planned ? propose_in_turn(std::move(commands)) : finish(planned.error());
+  };
+  const auto save = [&source = source_, bytes] {
+    *bytes = source.snapshot();
+    return ErrandResult();
+  };
+  source_.call(save, while_running(plan));
+}
+
+void Leader::perform(const errand::FetchUsers&) {
+  ask([&source = source_] {
+    return ErrandResult::value_type(standby::FetchedUsers{snapshot_file(source.snapshot()).tables(), "key"});
+  });
+}
+
+void Leader::perform(const errand::Fence& fence) {
+  ask([&source = source_, fence] {
+    source.apply(kv::encode_step(kv::ChangeFence{fence.id, true}));
+    return ErrandResult();
+  });
+}
+
+void Leader::perform(const errand::LiftFence& lift) {
+  ask([&source = source_, lift] {
+    source.apply(kv::encode_step(kv::ChangeFence{lift.id, false}));
+    return ErrandResult();
+  });
+}
+
+// No member remembers a call here, and the operator accepts other clients.
+void Leader::perform(const errand::AskMembers& asked) {
+  finish(ErrandResult::value_type(std::vector{standby::ForwardedCalls().answer(clock_.now, asked.question)}));
+}
+
+}  // namespace whitewater::sim::standby_world

@@ -1,0 +1,65 @@
+// One term of a standby's leader in the simulator: it carries out the errands of the real LeaderFsm, as the server's LeaderLoop
+// does. Once deposed it gets nothing into the log, but may go on with the source until it notices.
+#pragma once
+
+#include <deque>
+#include <memory>
+
+#include "sim/standby/world.hpp"
+#include "standby/leader_fsm.hpp"
+
+namespace whitewater::sim::standby_world {
+
+class Leader : public std::enable_shared_from_this<Leader> {
+ public:
+  Leader(Clock& clock, Source& source, Members& members, std::size_t member);
+
+  void go_on();
+  // Ends a Wait.
+  void wake();
+  [[nodiscard]] const kv::Store& store() const { return members_.store(member); }
+
+  std::size_t member;
+  standby::LeaderFsm fsm;
+  bool is_deposed = false;
+  bool has_ended = false;
+
+ private:
+  using Done = std::function<void(standby::ErrandResult)>;
+
+  // Nothing happens once this term has ended.
+  template <class... Arguments>
+  std::function<void(Arguments...)> while_running(std::function<void(Arguments...)> work);
+  void later(base::Duration time, std::function<void()> work);
+  void finish(standby::ErrandResult result);
+  void ask(std::function<standby::ErrandResult()> serve);
+  void propose(std::string command, const std::function<void(std::optional<standby::Failure>, bool contradicts)>& done);
+  void propose_in_turn(std::deque<std::string> commands);
+  void watch(std::uint64_t number, kv::Revision next);
+  void on_changes(std::uint64_t number, std::vector<kv::Change> changes, bool is_fragment);
+  void end_watch(std::uint64_t number, const standby::LeaderFsm::WatchEnd& end);
+
+  void perform(const standby::errand::Wait& wait);
+  void perform(const standby::errand::Settle&);
+  void perform(const standby::errand::Propose& propose);
+  void perform(const standby::errand::StartWatch&);
+  void perform(const standby::errand::StopWatch&);
+  void perform(const standby::errand::Look& look);
+  void perform(const standby::errand::AskLeases& ask);
+  void perform(const standby::errand::Load& load);
+  void perform(const standby::errand::FetchUsers&);
+  void perform(const standby::errand::Fence& fence);
+  void perform(const standby::errand::LiftFence& lift);
+  void perform(const standby::errand::AskMembers& ask);
+
+  Clock& clock_;
+  Source& source_;
+  Members& members_;
+  std::uint64_t wait_number_ = 0;
+  bool is_waiting_ = false;
+  std::uint64_t watch_number_ = 0;
+  std::optional<standby::FollowFsm> follow_;
+  base::Instant appended_until_;
+};
+
+}  // namespace whitewater::sim::standby_world
