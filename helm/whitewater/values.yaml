@@ -227,6 +227,21 @@ restore:
   resources:
     requests: {cpu: 100m, memory: 256Mi}
 
+standby:
+  # -- Client URLs of the members of an etcd or a Whitewater, which this release then follows ([more](#a-standby))
+  endpoints: []
+  # -- Secret whose `ca.crt` has the authorities of the source's certificates
+  caSecret: ""
+  # -- Secret with `tls.crt` and `tls.key`, if the source asks for a client certificate
+  certificateSecret: ""
+  # -- User at the source, who needs the role root
+  user: root
+  password:
+    # -- Secret with that user's password. Empty: the standby does not log in
+    existingSecret: ""
+    # -- Its key
+    key: password
+
 # -- If a removed member's pod comes back with its old volume, it joins as a new member and keeps the old data in `removed-<node id>`. With `false` it
 # stays not ready
 rejoinRemoved: true

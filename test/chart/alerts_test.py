@@ -43,6 +43,7 @@ def cluster(changes):
                "process_max_fds": "1024", "whitewater_discovery_stale_seconds": "5", "whitewater_data_volatile": "0", "whitewater_config_invalid": "0",
                "whitewater_certificate_expires_timestamp_seconds": "0", "whitewater_peer_certificate_expires_timestamp_seconds": "0",
                "whitewater_peer_tls_enabled": "1", "whitewater_peers_closed": "1", "whitewater_prefix_quota_highest_use_ratio": "0.79",
+               "whitewater_standby_lag_seconds": "0.9", "whitewater_standby_problem": "0", "whitewater_fenced": "0",
                "whitewater_backup_verified_timestamp_seconds": "0+60", "process_start_time_seconds": "1700000000"}
     all_series = []
     for pod in PODS:
@@ -108,6 +109,8 @@ FIRING = {  # alert: the changes, and when it fires; not a minute earlier where 
     "WhitewaterPeerCertificateExpires": ({("whitewater_peer_certificate_expires_timestamp_seconds", B): "1000000"}, 60),
     "WhitewaterPeersOpen": ({("whitewater_peers_closed", None): "0"}, 90),
     "WhitewaterBackupTooOld": ({("whitewater_backup_verified_timestamp_seconds", None): "1"}, 21),
+    "WhitewaterStandbyBehind": ({("whitewater_standby_lag_seconds", B): "1.5"}, 5),
+    "WhitewaterFenced": ({("whitewater_fenced", None): "1"}, 1),
     "WhitewaterRestarts": ({("process_start_time_seconds", B): "1 1 2 2 3 3 4 4 4 4"}, 9),
     "WhitewaterVersionsDiffer": ({("version", B): "0.2.0"}, 60),
 }
@@ -134,6 +137,8 @@ def promtool_tests(group):
                                   ("mending", "1x20 0x40", {20: 0, 30: 0})):
         tests.append({"interval": "1m", "name": f"{state} {values}", "input_series": cluster({(state, C): values}),
                       "promql_expr_test": [firing_at(minute, damaged, count) for minute, count in counts.items()]})
+    tests.append({"interval": "1m", "name": "a standby's problem", "input_series": cluster({("whitewater_standby_problem", A): "1"}),
+                  "promql_expr_test": [firing_at(5, 'alertname="WhitewaterStandbyBehind",', 1)]})
     # One alert as a person gets it.
     tests[1]["alert_rule_test"] = [{"eval_time": "3m", "alertname": "WhitewaterMemberDown", "exp_alerts": [{
         "exp_labels": {"namespace": helm.NAMESPACE, "pod": C, "release": helm.RELEASE, "severity": "warning"},

@@ -40,6 +40,10 @@ GUARDS = [
     ({"auth.enabled": True, "tls.members.enabled": False}, "need the members' secret or certificate"),
     ({"auth.enabled": True}, "root needs a first password"),
     ({"tls.clients.certificates": [{"generated": "a"}], "config.cert_file": "/a"}, "already set cert_file"),
+    ({"standby.endpoints": ["https://etcd:2379"]}, "needs the authority of the source's certificates"),
+    ({"standby.endpoints": ["http://etcd:2379"], "standby.certificateSecret": "a"}, "shown only to an endpoint with https://"),
+    ({"standby.endpoints": ["http://etcd:2379"], "restore.from": "/backup"}, "a standby begins empty"),
+    ({"standby.endpoints": ["http://etcd:2379"], "auth.enabled": True, "auth.rootPassword.existingSecret": "a"}, "has the users of its source"),
 ]
 
 # Five reasons are given in two ways: a budget, the grace period, a label of the selectors, two times.
@@ -52,6 +56,7 @@ SCHEMA = [
     ({"replicaCount": "three"}, "replicaCount"),
     ({"replicaCount": 65}, "replicaCount"),
     ({"discovery.mode": "consul"}, "mode"),
+    ({"standby.endpoints": ["etcd:2379,other:2379"]}, "endpoints"),
     ({"config.no_such_option": 1}, "no_such_option"),
     ({"config.moved_from": "a.b"}, "moved_from"),
     ({"config.copy_as": "a" * 64}, "copy_as"),

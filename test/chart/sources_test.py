@@ -14,7 +14,8 @@ SET_BY_CHART = {"name", "pod_ip", "pod_uid", "zone", "node_name", "data_dir", "l
                 "kubernetes_folder", "service_name", "service_port_name", "namespace", "bootstrap_expect", "bootstrap_first", "bootstrap_token",
                 "bootstrap_single", "drain_delay_ms", "rejoin_removed", "listen_metrics", "refuse_plain_text", "root_password_file",
                 "peer_secret_file", "peer_cert_file", "peer_key_file", "peer_trusted_ca_file", "peer_crl_file", "peer_cert_allowed_hostname",
-                "peer_refuse_plain_text", "separate_ports", "trust_loopback", "await_restore"}
+                "peer_refuse_plain_text", "separate_ports", "trust_loopback", "await_restore", "source_endpoints", "source_ca_file",
+                "source_cert_file", "source_key_file", "source_user", "source_password_file"}
 # The chart has one port and one certificate for members, lets them join by themselves, and its hooks are administrators by the members' secret.
 # They need the JSON API, and Kubernetes keeps the log. An option of the chart reaches all members, and only one may be forced to a new cluster.
 # A member with `dev` listens on loopback, where no probe reaches it.
@@ -161,7 +162,8 @@ class Sources(unittest.TestCase):
         verbs = set(re.findall(r"^  ([a-z][a-z-]+) ", overview, re.MULTILINE))
         lines = [container["args"] for container in self.containers() if "args" in container and "command" not in container]
         lines += [container["lifecycle"]["preStop"]["exec"]["command"][1:] for container in self.containers() if "lifecycle" in container]
-        self.assertEqual({"serve", "discover", "scale", "drain", "put", "get", "del", "doctor", "create-secret", "backup", "restore-once", "start-empty"},
+        self.assertEqual({"serve", "discover", "scale", "drain", "put", "get", "del", "doctor", "create-secret", "backup", "restore-once", "start-empty",
+                          "standby"},
                          {line[0] for line in lines})
         self.assertLessEqual({line[0] for line in lines}, verbs)
         texts = "".join(path.read_text() for path in (SOURCES / "cli").glob("*.cpp"))

@@ -201,6 +201,16 @@
   for: 15m
   labels: {severity: warning}
   summary: The continuous backup stands still; newer writes would be lost with the volumes
+- alert: WhitewaterStandbyBehind
+  expr: max by (namespace) (whitewater_standby_lag_seconds{SELECTOR} > 1 or whitewater_standby_problem{SELECTOR} == 1)
+  for: 5m
+  labels: {severity: warning}
+  summary: The standby does not keep up with its source, or does not follow it
+- alert: WhitewaterFenced
+  expr: max by (namespace) (whitewater_fenced{SELECTOR}) == 1
+  for: 1m
+  labels: {severity: critical}
+  summary: A standby has fenced this cluster, which takes no writes and serves old data
 - alert: WhitewaterRestarts
   expr: changes(process_start_time_seconds{SELECTOR}[30m]) > 2
   labels: {severity: warning}

@@ -48,6 +48,10 @@
 {{- with $all.clients.crlSecret }}{{ $files = list "client_crl_file" . "ca.crl" | append $files }}{{ end -}}
 {{- with ($all.auth.rootPassword).existingSecret }}{{ $files = list "root_password_file" . (default "password" $all.auth.rootPassword.key) | append $files }}{{ end -}}
 {{- with ($all.auth.jwt).existingSecret }}{{ $files = list "auth_token" . (default "jwt.key" $all.auth.jwt.key) | append $files }}{{ end -}}
+{{- $source := include "whitewater.standby" (index . 0) | fromJson -}}
+{{- with $source.caSecret }}{{ $files = list "source_ca_file" . "ca.crt" | append $files }}{{ end -}}
+{{- with $source.certificateSecret }}{{ $files = list (list "source_cert_file" . "tls.crt") (list "source_key_file" . "tls.key") | concat $files }}{{ end -}}
+{{- with ($source.password).existingSecret }}{{ $files = list "source_password_file" . (default "password" $source.password.key) | append $files }}{{ end -}}
 {{- end -}}
 {{- toJson $files -}}
 {{- end -}}
@@ -65,6 +69,10 @@
 {{- if $all.clients.refusePlainText }}{{ $_ := set $options "refuse_plain_text" "true" }}{{ end -}}
 {{- if not $all.clients.trustLoopback }}{{ $_ := set $options "trust_loopback" "false" }}{{ end -}}
 {{- if (index . 0).Values.separatePorts }}{{ $_ := set $options "separate_ports" "true" }}{{ end -}}
+{{- with include "whitewater.standby" (index . 0) | fromJson -}}
+{{- $_ := join "," .endpoints | set $options "source_endpoints" -}}
+{{- $_ := default "root" .user | replace "$(" "$$(" | set $options "source_user" -}}
+{{- end -}}
 {{- with $options.auth_token -}}
 {{- $_ := printf "jwt,priv-key=%s,sign-method=%s,ttl=%s" . (default "RS256" $all.auth.jwt.signMethod) (default "5m" $all.auth.jwt.ttl) | set $options "auth_token" -}}
 {{- end -}}

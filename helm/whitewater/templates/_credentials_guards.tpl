@@ -24,7 +24,7 @@
 {{- if not (or $all.clients.trustLoopback $all.clients.refusePlainText) -}}
 {{- fail "tls.clients.trustLoopback: false has no effect while every client may use plain text. Set tls.clients.refusePlainText: true" -}}
 {{- end -}}
-{{- if and $all.auth (not ($all.auth.rootPassword).existingSecret) -}}
+{{- if and $all.auth (not ($all.auth.rootPassword).existingSecret) (not (.Values.standby).endpoints) -}}
 {{- fail "auth.enabled: root needs a first password. Run `kubectl create secret generic NAME --from-file=password=FILE`, and set auth.rootPassword.existingSecret: NAME" -}}
 {{- end -}}
 {{- $stated := list -}}
@@ -32,7 +32,7 @@
 {{- range $option, $_ := $config }}{{ $stated = upper $option | print "WHITEWATER_" | append $stated }}{{ end -}}
 {{- range include "whitewater.credentialsEnv" (list . "member") | fromJsonArray -}}
 {{- if has .name $stated -}}
-{{- fail (printf "config, extraEnv: the values tls and auth already set %s. Remove it from config and extraEnv" (trimPrefix "WHITEWATER_" .name | lower)) -}}
+{{- fail (printf "config, extraEnv: the values tls, auth and standby already set %s. Remove it from config and extraEnv" (trimPrefix "WHITEWATER_" .name | lower)) -}}
 {{- end -}}
 {{- end -}}
 {{- if ne (int ((.Values.tls).members).confirmRevision) (int .Release.Revision) }}{{ include "whitewater.lockOutGuards" . }}{{ end -}}

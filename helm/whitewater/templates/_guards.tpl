@@ -5,6 +5,7 @@
 {{- include "whitewater.scalingGuards" . -}}
 {{- include "whitewater.credentialsGuards" . -}}
 {{- include "whitewater.backupGuards" . -}}
+{{- include "whitewater.standbyGuards" . -}}
 {{- $n := int .Values.replicaCount -}}
 {{- $expect := int (include "whitewater.expect" .) -}}
 {{- $stated := int .Values.bootstrap.expect -}}

@@ -65,6 +65,12 @@ spec:
         - {port: {{ . }}, protocol: TCP}
         {{- end }}
     {{- end }}
+    {{- if (.Values.standby).endpoints }}
+    - ports:
+        {{- range include "whitewater.sourcePorts" . | fromJsonArray }}
+        - {port: {{ int . }}, protocol: TCP}
+        {{- end }}
+    {{- end }}
     {{- with $policy.extraEgress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

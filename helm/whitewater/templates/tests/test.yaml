@@ -59,8 +59,14 @@ spec:
 {{- $discover := include "whitewater.testContainer" (list . "discover" (list "discover" "--method=dns" (printf "--min=%d" (int .Values.replicaCount)) "--timeout=30s")
       (list (dict "name" "SERVICE_NAME" "value" (include "whitewater.headless" .)) (dict "name" "SERVICE_PORT_NAME" "value" "raft")
             (dict "name" "NAMESPACE" "value" (include "whitewater.namespace" .)))) -}}
+{{- if (.Values.standby).endpoints -}}
+{{- $status := include "whitewater.testContainer" (list . "status" (list "standby" "status") $through) -}}
+# A write would go to the source, so a standby only tells whether it follows.
+{{ include "whitewater.patched" (list . "testPods" (include "whitewater.testPod" (list . "standby" "1" $status))) }}
+{{- else -}}
 # A write through the service, then a linearizable read that has to return just that, and the deletion.
 {{ include "whitewater.patched" (list . "testPods" (include "whitewater.testPod" (list . "write-read" "1" $delete (printf "%s\n%s" $write $read)))) }}
+{{- end }}
 ---
 # Every ordinal answers and has no problem, and the cluster has exactly these members: one leads, and no learner is left over.
 {{ include "whitewater.patched" (list . "testPods" (include "whitewater.testPod" (list . "members" "2" $doctor))) }}
