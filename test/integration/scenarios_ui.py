@@ -13,6 +13,7 @@ from harness import DEFAULTS, RAFT_PORT, Client, Cluster, b64, check, metric, wa
 from kubernetes_api import KubernetesCluster
 from scenarios_auth import PASSWORD, ROOT, log_in, put_with, with_root
 from scenarios_members_tls import command, make_secret, wait_closed
+from standbys import Source, Standby
 
 MARKUP = "<script>document.title='ran'</script><img src=x>"
 PAGE_BYTES_MAX = 80_000
@@ -163,6 +164,19 @@ def scenario_damage_is_shown(context):
         for text in ("being mended", MARKUP, "copying from ww-1", "1 MiB of 4 MiB copied", "scrubbed 10 min ago"):
             browser.wait_text("#members", text)
         check(browser.value("[document.scripts.length, document.images.length]") == [1, 1], "a report has become markup")
+        check_no_errors(browser)
+
+
+def scenario_standby_is_shown(context):
+    """The page shows a standby's lag, its lost source, and its promotion."""
+    with Source(context, "whitewater") as source, Standby(context, source.urls(), count=1) as standby, Browser(context) as browser:
+        standby.start()
+        browser.open(page_at(standby.members[0]))
+        browser.wait_text("#summary > .ok:last-child", "ms behind")
+        source.kill()
+        browser.wait_text("#summary > .problem:last-child", "cannot be reached")
+        wait_for("the promotion", lambda: standby.attempt("promote", "--force").returncode == 0, 30)
+        browser.wait_text("#summary > .warning:last-child", "Promoted")
         check_no_errors(browser)
 
 

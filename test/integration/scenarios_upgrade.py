@@ -276,6 +276,26 @@ def scenario_mixed_quotas(context):
         check(cluster.members[-1].call("/v3/kv/put", {"key": b64("a/1")}).status == 429, "the quota refuses nothing")
 
 
+def scenario_mixed_fence(context):
+    """A standby's fence waits for the last member of a version that does not know it."""
+    with Cluster(context, environment=DEFAULTS) as cluster:
+        earlier(cluster)
+        cluster.start()
+        first = cluster.members[0]
+        has_fences = first.get("/whitewater/standby").status == 200
+        cluster.binary = context.binary
+
+        def fence():
+            return first.call("/v3/maintenance/alarm", {"action": "ACTIVATE", "alarm": "CORRUPT", "memberID": 99})
+        restart(cluster, cluster.members[:-1])
+        if not has_fences:
+            check(cluster.members[-1].name in fence().json["message"], "a fence beside an earlier member")
+            cluster.put("still", "written")
+        restart(cluster, cluster.members[-1:])
+        wait_for("the fence is raised", lambda: fence().status == 200, 20, interval=0.2)
+        check(b"corrupt cluster" in cluster.members[-1].call("/v3/kv/put", {"key": b64("a")}).body, "the fence refuses nothing")
+
+
 def scenario_mixed_snapshots(context):
     """A member of each version installs a snapshot from the other, without leases and with them."""
     has_leases = "leases" in earlier_features(context)

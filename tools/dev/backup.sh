@@ -8,15 +8,15 @@ fetch_etcd_3_4() {
   [ -x "$folder/etcd" ] && return 0
   step "Fetching Debian's etcd into $folder"
   mkdir -p "$folder"
-  (cd "$folder" && apt-get download -qq etcd-server etcd-client) || die "backup-test: Debian's etcd could not be fetched. Try: apt-get update"
+  (cd "$folder" && apt-get download -qq etcd-server etcd-client) || die "Debian's etcd could not be fetched. Try: apt-get update"
   for package in "$folder"/*.deb; do dpkg-deb --extract "$package" "$folder/unpacked"; done
   mv "$folder"/unpacked/usr/bin/etcd* "$folder"
   rm -r "$folder"/*.deb "$folder/unpacked"
 }
 
 fetch_etcd_3_7() {
-  tools/fetch_etcd "$1/etcd" || die "backup-test: etcd 3.7 could not be built"
-  [ -x "$1/etcdutl" ] || go build -C bench/etcd -o "$1/etcdutl" go.etcd.io/etcd/etcdutl/v3 || die "backup-test: etcdutl could not be built"
+  tools/fetch_etcd "$1/etcd" || die "etcd 3.7 could not be built"
+  [ -x "$1/etcdutl" ] || go build -C bench/etcd -o "$1/etcdutl" go.etcd.io/etcd/etcdutl/v3 || die "etcdutl could not be built"
 }
 
 fetch_s3_programs() {

@@ -26,6 +26,7 @@ DEBIAN = Need("Debian", "grep -qx ID=debian /etc/os-release")
 EMULATION = Need("x86-64 with Linux 6.7 or later",
                  '[ "$(uname -m)" = x86_64 ] && unshare --map-root-user --mount mount -t binfmt_misc binfmt_misc /proc/sys/fs/binfmt_misc')
 S3 = Need("micromamba, for rclone and SeaweedFS", "command -v micromamba || [ -x .deps/s3/bin/weed ]")
+KUBE_APISERVER = Need("micromamba, for kube-apiserver", "command -v micromamba || [ -x .deps/kubernetes/bin/kube-apiserver ]")
 
 IMAGES = "./dev build release product && ./dev image --from-build build/release"
 # A cluster that was there before stays.
@@ -49,6 +50,7 @@ def all_rows(root: pathlib.Path) -> list[Row]:
         Row("upgrade", "./dev upgrade-test", 10),
         Row("upgrade-688f752d", "./dev upgrade-test --from 688f752d", 10),
         Row("backup", "./dev backup-test", 20, (S3,)),
+        Row("standby", "./dev standby-test", 60, (NAMESPACES, KUBE_APISERVER)),
         Row("compat", "./dev compat --jobs 3", 45, (NAMESPACES,)),
         Row("endure", "./dev endure", 25),
         Row("faults-matrix", "./dev faults matrix --jobs 3", 20),
