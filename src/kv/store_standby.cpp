@@ -83,6 +83,7 @@ std::optional<CommandResponse> Store::execute_standby(const StandbyCommand& comm
   return std::visit([this](auto& one) -> std::optional<CommandResponse> { return take_step(std::move(one)); }, *step);
 }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): a caller may pass the state that this replaces
 void Store::write_standby(StandbyState state) {
   StoreIndexes::Standby& entry = *indexes_.standby;
   entry.set(state, replace_record(entry.record, encode_standby(state)));

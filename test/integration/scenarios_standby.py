@@ -25,7 +25,7 @@ def password_file(context, name="root"):
 
 
 def everything_of(context, kind):
-    with (Source(context, kind, flags=["--bcrypt-cost", "4"]) as source,
+    with (Source(context, kind, 3, ["--bcrypt-cost", "4"]) as source,
           Standby(context, source.urls(), source_password_file=password_file(context)) as standby):
         theirs = source.store.fill()
         standby.flags = AS_ROOT

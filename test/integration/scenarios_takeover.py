@@ -36,7 +36,8 @@ def check_taken_over(source, standby):
 
 
 def take_over(context, kind):
-    with (Source(context, kind, 3, SOURCE_FLAGS if kind != "whitewater" else []) as source,
+    # On two cores, three members of etcd leave too little for the full rate. The scenarios `standby` and `faults` have three.
+    with (Source(context, kind, 1, SOURCE_FLAGS if kind != "whitewater" else []) as source,
           Standby(context, source.urls(), environment=DEFAULTS) as standby):
         standby.start()
         standby.wait_following()

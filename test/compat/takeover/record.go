@@ -145,6 +145,7 @@ func (r *record) onWrite(began time.Time, call registerCall, answer registerAnsw
 			r.addViolation("two writers: revision %d was acknowledged twice", answer.revision)
 		}
 		r.acknowledged[answer.revision] = changeText(call.key, call.value)
+		r.found.WritesPerSecond = float64(len(r.acknowledged)) / ended.Sub(r.began).Seconds()
 		if r.phase == "promote" {
 			r.found.LongestWriteMs = max(r.found.LongestWriteMs, milliseconds(ended.Sub(began)))
 		}
@@ -203,7 +204,6 @@ func (r *record) effectiveHistory() []porcupine.Operation {
 func (r *record) verdict() (found verdict) {
 	r.locked(func() {
 		r.found.Writes, r.found.Locks, r.found.LagP99Ms = len(r.acknowledged), r.locks.Load(), r.lagP99()
-		r.found.WritesPerSecond = float64(r.found.Writes) / time.Since(r.began).Seconds()
 		for number, change := range r.acknowledged {
 			if shown := r.revisions[number]; shown != "PUT"+change {
 				r.addViolation("lost write: %s was acknowledged at revision %d, which is %q", change, number, shown)
