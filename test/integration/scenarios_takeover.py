@@ -1,5 +1,6 @@
 """Clients move from a live source to its standby, which then takes over. ./dev standby-test runs every version at the full rate,
 and more rounds of faults."""
+import contextlib
 import datetime
 import json
 import os
@@ -7,10 +8,11 @@ import random
 import subprocess
 import time
 
-from etcd_programs import ENVIRONMENT, Etcdctl, run_program
-from harness import DEFAULTS, NET, RAFT_PORT, b64, check, wait_for
+from etcd_programs import ENVIRONMENT, Etcdctl, endpoints, run_program, start_program
+from harness import FAST, NET, RAFT_PORT, b64, check, wait_for
 from kube_apiservers import ApiServer, Controller
 from relay import Relays
+from scenarios_etcd_clients import APPLICATIONS
 from standbys import CLIENT_PORT, Clients, Source, Standby, put_many
 
 RATE = int(os.environ.get("WHITEWATER_TAKEOVER_RATE", 300))
@@ -38,7 +40,7 @@ def check_taken_over(source, standby):
 def take_over(context, kind):
     # On two cores, three members of etcd leave too little for the full rate. The scenarios `standby` and `faults` have three.
     with (Source(context, kind, 1, SOURCE_FLAGS if kind != "whitewater" else []) as source,
-          Standby(context, source.urls(), environment=DEFAULTS) as standby):
+          Standby(context, source.urls()) as standby):
         standby.start()
         standby.wait_following()
         with Clients(source, standby, rate=RATE) as clients:
@@ -93,10 +95,26 @@ def scenario_whitewater(context):
     take_over(context, "whitewater")
 
 
+def scenario_applications(context):
+    """A lock, a leader election, configuration by watch and a lease keep their promises at a standby, and across its promotion."""
+    with Source(context) as source, Standby(context, source.urls()) as standby, contextlib.ExitStack() as stack:
+        standby.start()
+        standby.ask("forward", "on")
+        running = [start_program(context.folder / f"{name}.log", "applications", "-run", name, "-endpoints", endpoints(standby.members),
+                                 "-seconds", "12") for name in APPLICATIONS]
+        for program in running:
+            stack.callback(program.kill)
+        time.sleep(3)
+        standby.ask("promote")
+        source.kill()
+        for program in running:
+            check(program.child.wait(140) == 0, "\n".join(program.lines()[-5:]))
+
+
 def scenario_kube_apiservers(context):
     """Two kube-apiservers move from etcd one after the other, and the standby takes over: no create fails, and nobody lists again."""
     with (ApiServer(context.folder, f"{NET}.220") as first, ApiServer(context.folder, f"{NET}.221") as second,
-          Source(context) as source, Standby(context, source.urls(), environment=DEFAULTS) as standby):
+          Source(context) as source, Standby(context, source.urls()) as standby):
         servers = [first, second]
         for server in servers:
             server.start(source.urls())
@@ -125,7 +143,7 @@ def scenario_kube_apiservers(context):
 
 def scenario_there_and_back(context):
     """A larger store is loaded, compared and promoted. Then it goes back to etcd by a snapshot."""
-    with Source(context, flags=SOURCE_FLAGS) as source, Standby(context, source.urls(), environment=DEFAULTS) as standby:
+    with Source(context, flags=SOURCE_FLAGS) as source, Standby(context, source.urls()) as standby:
         def timed(name, work):
             began = time.monotonic()
             work()
@@ -248,7 +266,7 @@ def scenario_faults(context):
         with Source(context, count=3, flags=SOURCE_FLAGS) as source:
             near = [f"{NET}.{210 + i}" for i in range(3)]
             routes = {(relay, CLIENT_PORT): (host, CLIENT_PORT) for relay, host in zip(near, source.hosts)}
-            with Relays(routes, 0.02) as relays, Standby(context, source.urls(near)) as standby:
+            with Relays(routes, 0.02) as relays, Standby(context, source.urls(near), environment=FAST) as standby:
                 one = Round(random.Random(seed), source, relays, standby)
                 print(f"    seed {seed}: {one.fault.__name__} at {one.step!r}", end="", flush=True)
                 print(f": {one.run()}")

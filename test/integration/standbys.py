@@ -8,7 +8,7 @@ import tempfile
 
 from backups import Store, run
 from etcd_programs import ENVIRONMENT, endpoints, fetch
-from harness import FAST, NET, Client, Cluster, Process, Skip, b64, check, wait_for
+from harness import DEFAULTS, NET, Client, Cluster, Process, Skip, b64, check, wait_for
 
 CLIENT_PORT = 2379
 
@@ -97,7 +97,7 @@ class Source:
 class Standby(Cluster):
     """A cluster that follows these URLs. `flags` are those of its commands."""
 
-    def __init__(self, context, urls, count=3, environment=FAST, **options):
+    def __init__(self, context, urls, count=3, environment=DEFAULTS, **options):
         more = {f"WHITEWATER_{name.upper()}": str(value) for name, value in options.items()}
         single = {"WHITEWATER_BOOTSTRAP_SINGLE": "true"} if count == 1 else {}
         super().__init__(context, count, environment={**environment, "WHITEWATER_SOURCE_ENDPOINTS": urls, **single, **more})

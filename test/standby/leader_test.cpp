@@ -1,0 +1,65 @@
+// The leader's fences, one situation at a time. test/sim/standby runs the same state machine under random faults.
+#include "standby/leader_fsm.hpp"
+#include "standby/pair.hpp"
+
+namespace whitewater::standby::test {
+namespace {
+
+using enum kv::StandbyPhase;
+using Alarms = std::set<std::uint64_t>;
+
+constexpr base::ClusterId own{0x5700000000000000};
+
+// A new leader beside a source whose keys stay as they are.
+struct Led : Pair {
+  void go_through(std::initializer_list<kv::StandbyPhase> phases) {
+    for (const kv::StandbyPhase phase : phases) standby.take(kv::ChangePhase{phase});
+  }
+  [[nodiscard]] kv::StandbyPhase phase_after_a_while() {
+    LeaderFsm fsm({own});
+    for (int errands = 0; errands < 50; ++errands) {
+      ErrandResult result = perform(fsm.next(now, standby.store(), true));
+      fsm.on_done(now, standby.store(), std::move(result));
+    }
+    return standby.store().standby().phase;
+  }
+  ErrandResult perform(const Errand& errand) {
+    if (const auto* wait = std::get_if<errand::Wait>(&errand)) now = std::max(now, wait->until);
+    if (const auto* propose = std::get_if<errand::Propose>(&errand)) standby.apply(propose->commands);
+    if (const auto* fence = std::get_if<errand::Fence>(&errand)) alarms.insert(fence->id);
+    if (const auto* lift = std::get_if<errand::LiftFence>(&errand)) alarms.erase(lift->id);
+    if (!std::holds_alternative<errand::Look>(errand)) return {};
+    SourceView view{.sighting = {source_cluster, 3}, .corrupt_alarms = {alarms.begin(), alarms.end()}, .revision = 3};
+    return ErrandResult::value_type(std::move(view));
+  }
+
+  base::Instant now{base::seconds(1)};
+  Alarms alarms;
+};
+
+TEST_CASE("S109: a new leader raises the fence itself before it finishes a promotion") {
+  Led s;
+  s.go_through({holding});
+  if (GENERATE(false, true)) s.go_through({fenced});
+  CHECK(s.phase_after_a_while() == promoted);
+  CHECK(s.alarms == Alarms{fence_id(own, 1)});
+}
+
+TEST_CASE("S108: a leader lifts the late fence of an attempt that was undone, and none of a later attempt") {
+  Led s;
+  s.go_through({holding, undoing, following});
+  s.alarms = {fence_id(own, 1), fence_id(own, 2), 99};
+  CHECK(s.phase_after_a_while() == following);
+  CHECK(s.alarms == Alarms{fence_id(own, 2), 99});
+}
+
+TEST_CASE("S110: a promotion is undone if another standby has fenced the source too") {
+  Led s;
+  s.go_through({holding});
+  s.alarms = {99};
+  CHECK(s.phase_after_a_while() == following);
+  CHECK(s.alarms == Alarms{99});
+}
+
+}  // namespace
+}  // namespace whitewater::standby::test
