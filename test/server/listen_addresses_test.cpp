@@ -72,6 +72,12 @@ TEST_CASE("a member that shares its network with others does not listen on the l
   }
 }
 
+TEST_CASE("a standby leaves etcd's port on the loopback to its source") {
+  Options options = with_pod_ip("127.8.90.1");
+  options.source_endpoints = {"http://127.8.90.1:2379"};
+  CHECK(places(options, "") == Texts{"127.8.90.1:8090"});
+}
+
 TEST_CASE("localhost is one place with an address in each family") {
   CHECK(places(with_pod_ip("::1"), "") == Texts{"[::1]:8090", "[::1]:2379?c", "127.0.0.1:8090?"});
   CHECK(places(with_pod_ip("127.0.0.1"), "") == Texts{"127.0.0.1:8090", "127.0.0.1:2379?c", "[::1]:8090?"});

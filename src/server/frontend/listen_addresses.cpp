@@ -109,7 +109,9 @@ std::vector<net::ListenAddress> listen_addresses(const options::Options& options
   if (!has_etcd_port && !is_strict) {
     // Not on a node's own network: there it may be open to more than the clients, and others may want it.
     for (const address& place : of_pod) add_endpoint({place, etcd_port}, policy_of(options, Named::client));
-    if (own.address().is_loopback()) add_endpoint({own.address(), etcd_port}, policy_of(options, Named::client));
+    // A standby's source may have that port, and needs it back when it restarts.
+    if (own.address().is_loopback() && options.source_endpoints.empty())
+      add_endpoint({own.address(), etcd_port}, policy_of(options, Named::client));
   }
   const bool is_localhost = own.address() == address_v4::loopback() || own.address() == address_v6::loopback();
   if (of_pod.empty() && !is_localhost) return addresses;
