@@ -13,7 +13,7 @@ Failure restored_source(const std::string& evidence) {
   return {Failure::Kind::restored,
           "the source was restored, or has lost writes: " + evidence +
               ". The standby keeps its data, which may be the only copy of those writes. `whitewater standby promote "
-              "--force` serves it. To follow again, start a standby with empty volumes"};
+              "--force` serves it. To follow again, start a new standby beside this one"};
 }
 
 Failure own_cluster_as_source() {

@@ -155,7 +155,7 @@ std::string StandbyReport::problem() const {
   if (phase == "diverged") return reason;
   if (phase == "refused") {
     return "this cluster already holds data, so it follows no source and serves its own. Remove source_endpoints, or "
-           "start the standby with empty volumes";
+           "let a new cluster be the standby";
   }
   if (!is_standby()) return {};
   if (leader && !leader->problem.empty()) return leader->problem;

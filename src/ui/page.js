@@ -95,7 +95,7 @@ function showSummary() {
     tile(found('problem') ? 'problem' : found('warning') ? 'warning' : 'ok',
       found('problem') ? count(found('problem'), 'problem') : 'No problem', count(found('warning'), 'warning')),
     hasStandby && tile(standbyState, standby.is_fenced ? 'Fenced' : standby.promoted_revision ? 'Promoted' : 'Standby',
-      standby.problem || standby.summary));
+      standby.problem ? 'has a problem: see the findings' : standby.summary));
 }
 
 function showFacts() {

@@ -174,7 +174,7 @@ def scenario_standby_is_shown(context):
         browser.open(page_at(standby.members[0]))
         browser.wait_text("#summary > .ok:last-child", "ms behind")
         source.kill()
-        browser.wait_text("#summary > .problem:last-child", "cannot be reached")
+        browser.wait_text("#summary > .problem:last-child", "see the findings")
         wait_for("the promotion", lambda: standby.attempt("promote", "--force").returncode == 0, 30)
         browser.wait_text("#summary > .warning:last-child", "Promoted")
         check_no_errors(browser)

@@ -1,6 +1,6 @@
 // The simulator's world for a standby: one seed, one clock, and a queue of what happens when. The source is a real store behind
 // a link that delays, loses and delivers late. The standby's members have real stores. Their Raft log is a list here, which
-// takes what the present leader proposes; the simulator of a cluster (../cluster.hpp) runs the real one.
+// takes what the present leader proposes; the simulator of a cluster (test/sim/cluster.hpp) runs the real one.
 #pragma once
 
 #include <array>
