@@ -53,7 +53,7 @@ api::Status refusal_of(const kv::StandbyState& state, ClientCall call) {
 // The fence refuses a write when the source applies it, so the write has had no effect.
 bool is_worth_repeating(const Failure& failure) {
   if (failure.kind != Failure::Kind::refused) return failure.kind == Failure::Kind::unreachable;
-  return failure.status.message == api::error_row(api::Error::corrupt_cluster).message;
+  return says(failure.status, api::Error::corrupt_cluster);
 }
 
 // After a forced promotion the store goes on without the source's last revisions (hazard S112).

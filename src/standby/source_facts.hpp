@@ -31,6 +31,11 @@ struct Failure {
   std::string text;  // for the operator: the cause, and the next step. It names no key
   api::Status status{};
 };
+// Several of etcd's errors share a code, so only the text tells them apart.
+[[nodiscard]] inline bool says(const api::Status& status, api::Error error) {
+  return status.message == api::error_row(error).message;
+}
+
 template <class T>
 using Answer = boost::system::result<T, Failure>;
 

@@ -18,8 +18,8 @@ constexpr std::size_t forwarding_max = 8192;
 api::Status status_for_client(const Failure& failure) {
   const api::GrpcCode code = failure.status.code;
   const bool is_of_login = code == api::GrpcCode::unauthenticated || code == api::GrpcCode::permission_denied ||
-                           failure.status.message == api::error_row(api::Error::user_name_empty).message ||
-                           failure.status.message == api::error_row(api::Error::old_auth_revision).message;
+                           says(failure.status, api::Error::user_name_empty) ||
+                           says(failure.status, api::Error::old_auth_revision);
   if (code != api::GrpcCode::ok && !is_of_login) return failure.status;
   return {api::GrpcCode::failed_precondition,
           "etcdserver: this standby cannot use its source; see `whitewater standby status`"};

@@ -16,8 +16,6 @@ using Kind = Failure::Kind;
 // The source checks a password with bcrypt.
 constexpr base::Duration login_patience = base::seconds(5);
 
-bool says(const api::Status& status, api::Error error) { return status.message == api::error_row(error).message; }
-
 bool asks_for_login(const api::Status& status) {
   return says(status, api::Error::invalid_auth_token) || says(status, api::Error::old_auth_revision) ||
          says(status, api::Error::user_name_empty);

@@ -16,10 +16,6 @@ constexpr std::size_t lease_questions_at_once = 32;
 
 base::Instant soon() { return net::now() + source_patience; }
 
-bool is_error(const Failure& failure, api::Error error) {
-  return failure.status.message == api::error_row(error).message;
-}
-
 template <class Response>
 net::Awaitable<Answer<Response>> ask_for(Connection* connection, std::string_view method, const Message* request) {
   Response response;
@@ -68,7 +64,7 @@ net::Awaitable<Answer<void>> add_compaction(Connection* connection, kv::Revision
   range.set_revision(std::max<kv::Revision>(own, 1));
   const auto read = co_await ask_for<pb::RangeResponse>(connection, "/etcdserverpb.KV/Range", &range);
   if (read) co_return Answer<void>();
-  if (!is_error(read.error(), api::Error::compacted)) co_return read.error();
+  if (!says(read.error().status, api::Error::compacted)) co_return read.error();
   pb::WatchRequest watch;
   watch.mutable_create_request()->set_key(range.key());
   watch.mutable_create_request()->set_start_revision(1);
@@ -100,7 +96,7 @@ net::Awaitable<Answer<void>> list_users(Connection* connection, SourceUsers* use
     request.set_name(name);
     const auto user = co_await ask_for<pb::AuthUserGetResponse>(connection, "/etcdserverpb.Auth/UserGet", &request);
     if (user) users->roles_of_users[name].insert(user->roles().begin(), user->roles().end());
-    if (!user && !is_error(user.error(), api::Error::user_not_found)) co_return user.error();
+    if (!user && !says(user.error().status, api::Error::user_not_found)) co_return user.error();
   }
   co_return Answer<void>();
 }
@@ -113,7 +109,7 @@ net::Awaitable<Answer<void>> list_roles(Connection* connection, SourceUsers* use
     pb::AuthRoleGetRequest request;
     request.set_role(name);
     const auto role = co_await ask_for<pb::AuthRoleGetResponse>(connection, "/etcdserverpb.Auth/RoleGet", &request);
-    if (!role && is_error(role.error(), api::Error::role_not_found)) continue;
+    if (!role && says(role.error().status, api::Error::role_not_found)) continue;
     if (!role) co_return role.error();
     std::vector<kv::Permission>& permissions = users->permissions_of_roles[name];
     for (const pb::Permission& one : role->perm()) {
@@ -132,7 +128,7 @@ net::Awaitable<Answer<void>> add_users(Link* link, Connection* connection, bool 
     view->users = {status->enabled(), status->authrevision()};
   } else if (is_thorough) {
     const auto token = co_await log_in(connection, &link->context().source);
-    if (!token && !is_error(token.error(), api::Error::authentication_failed)) co_return token.error();
+    if (!token && !says(token.error().status, api::Error::authentication_failed)) co_return token.error();
     SourceUsers& users = view->users.emplace(SourceUsers{!token || token->has_value()});
     if (auto listed = co_await list_users(connection, &users); !listed) co_return listed;
     co_return co_await list_roles(connection, &users);
@@ -189,7 +185,7 @@ net::Awaitable<Answer<std::vector<LeaseTime>>> ask_lease_times(Link* link, std::
     }
     pb::LeaseTimeToLiveResponse response;
     const auto told = co_await (*connection)->read_last(calls.front().get(), &response, soon());
-    if (!told && !is_error(told.error(), api::Error::lease_not_found)) co_return told.error();
+    if (!told && !says(told.error().status, api::Error::lease_not_found)) co_return told.error();
     calls.pop_front();
     times.push_back({ids[times.size()], std::clamp<std::int64_t>(response.grantedttl(), 0, kv::ttl_seconds_max),
                      std::max<std::int64_t>(response.ttl(), 0), net::now()});
@@ -216,7 +212,7 @@ net::Awaitable<Answer<void>> raise_fence(Link* link, std::uint64_t id) {
     co_return Failure{Failure::Kind::refused,
                       "the source takes writes in spite of the alarm CORRUPT; run `etcdctl alarm disarm` there"};
   }
-  if (!is_error(written.error(), api::Error::corrupt_cluster)) co_return written;
+  if (!says(written.error().status, api::Error::corrupt_cluster)) co_return written;
   co_return Answer<void>();
 }
 
