@@ -9,11 +9,12 @@
 #include "base/text.hpp"
 
 namespace whitewater::cli {
-namespace {
 
-std::string shown(std::string_view text) {
+std::string escape_controls(std::string_view text) {
   return base::hex_escaped(text, [](unsigned char byte) { return byte >= 0x20 && byte != 0x7F; });
 }
+
+namespace {
 
 std::size_t width_of(std::string_view text) {
   return static_cast<std::size_t>(
@@ -32,7 +33,7 @@ void append_row(std::string& out, const std::vector<std::string>& cells, const s
 
 std::string joined(const std::vector<std::string>& cells) {
   std::string line;
-  for (const auto& cell : cells) line.append(line.empty() ? "" : ", ").append(shown(cell));
+  for (const auto& cell : cells) line.append(line.empty() ? "" : ", ").append(escape_controls(cell));
   return line + "\n";
 }
 
@@ -55,7 +56,7 @@ std::string format_table(const std::vector<std::string>& header, const std::vect
   for (const auto& row : rows) {
     auto& cells = printable.emplace_back();
     for (std::size_t i = 0; i < header.size(); ++i) {
-      cells.push_back(i < row.size() ? shown(row[i]) : std::string{});
+      cells.push_back(i < row.size() ? escape_controls(row[i]) : std::string{});
       widths[i] = std::max(widths[i], width_of(cells.back()));
     }
   }

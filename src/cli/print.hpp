@@ -10,6 +10,9 @@
 
 namespace whitewater::cli {
 
+// Control characters become \xNN, so that a terminal obeys none.
+[[nodiscard]] std::string escape_controls(std::string_view text);
+
 // Columns as wide as their widest cell, two blanks between them; control characters are shown as \xNN. Widths count
 // code points, which is right for everything but wide scripts.
 [[nodiscard]] std::string format_table(const std::vector<std::string>& header,

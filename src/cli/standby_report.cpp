@@ -2,22 +2,14 @@
 
 #include <fmt/format.h>
 
-#include "base/text.hpp"
+#include "cli/print.hpp"
 
 namespace whitewater::cli {
-namespace {
-
-// The server has escaped what it has from the source. This is for a server that has not.
-std::string standby_text(std::string_view text) {
-  return base::hex_escaped(text, [](unsigned char c) { return c >= ' ' && c != 0x7f; });
-}
-
-}  // namespace
 
 std::string format_standby(const status::StandbyReport& report) {
   std::string text;
   const auto add = [&](std::string_view name, const std::string& value) {
-    if (!value.empty()) text += fmt::format("{:<10}{}\n", name, standby_text(value));
+    if (!value.empty()) text += fmt::format("{:<10}{}\n", name, escape_controls(value));
   };
   add("state", summary_of(report));
   add("problem", report.problem());
@@ -44,7 +36,7 @@ std::string format_comparison(const status::ComparedPage& all) {
   if (all.difference_count == 0)
     return fmt::format("All {} keys are the same at revision {}.\n", all.keys, all.revision);
   std::string text;
-  for (const std::string& difference : all.differences) text += standby_text(difference) + '\n';
+  for (const std::string& difference : all.differences) text += escape_controls(difference) + '\n';
   return text +
          fmt::format(
              "Keys that differ at revision {}: {}, beside {} here. Do not promote this standby. `etcdctl endpoint "
@@ -54,15 +46,15 @@ std::string format_comparison(const status::ComparedPage& all) {
 
 std::string format_dry_run(const status::StandbyReport& report, bool is_forced) {
   if (!is_forced || !report.leader) return "The check has passed. Nothing was changed.\n";
-  return "A forced promotion may lack " + standby_text(report.leader->may_be_missing) + ".\nNothing was changed.\n";
+  return "A forced promotion may lack " + escape_controls(report.leader->may_be_missing) + ".\nNothing was changed.\n";
 }
 
 std::string format_failed_check(const status::StandbyLeader& check, bool accepts_clients) {
   std::string text;
-  for (const std::string& obstacle : check.obstacles) text += "\n  " + standby_text(obstacle);
+  for (const std::string& obstacle : check.obstacles) text += "\n  " + escape_controls(obstacle);
   if (!accepts_clients && !check.other_clients.empty()) {
     text += "\n  the source still has clients of its own:";
-    for (const std::string& clients : check.other_clients) text += "\n    " + standby_text(clients);
+    for (const std::string& clients : check.other_clients) text += "\n    " + escape_controls(clients);
     text +=
         "\n  Move or stop them, and run the command again. A client that has just moved counts until it renews its "
         "lease here.\n  --despite-clients promotes anyway; their writes then fail.";
@@ -75,7 +67,7 @@ std::string format_promotion(const status::StandbyReport& report, const std::str
                                  report.was_forced ? " by force" : "", report.promoted_revision);
   if (report.was_forced) {
     text += fmt::format("It may lack {}.\nIts revision has moved to {}, so clients that watch must list again.\n",
-                        standby_text(report.reason), report.revision);
+                        escape_controls(report.reason), report.revision);
     if (report.phase == "forced") text += "If the source comes back while source_endpoints is set, it is fenced.\n";
     return text + "Make sure now that the source stays stopped. Then remove source_endpoints.\n";
   }
