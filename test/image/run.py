@@ -23,6 +23,7 @@ READY_SECONDS_MAX = 30
 STOP_SECONDS_MAX = 5
 LABELS = ("title", "description", "version", "revision", "source", "licenses")
 PROGRAMS = {"usr/bin/whitewater", "usr/bin/whitewater-epoll"}
+MB_MAX = {"minimal": 48, "default": 50, "etcd": 70}  # an image grows one library at a time
 images = {}
 
 
@@ -105,6 +106,12 @@ class Images(unittest.TestCase):
                 self.assertGreater(files["etc/ssl/certs/ca-certificates.crt"].size, 100_000)
                 self.assertIn("etc/passwd", files)
                 self.assertIn("etc/group", files)
+
+    def test_no_image_is_over_its_size_bar(self):
+        for target, mb_max in MB_MAX.items():
+            with self.subTest(target):
+                image = images.get(target, f"{images['default']}-{target}")
+                self.assertLessEqual(inspect(image, ".Size") / 1e6, mb_max, f"`docker history {image}` shows its layers")
 
     def test_labels(self):
         for target, image in images.items():

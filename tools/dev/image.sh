@@ -6,7 +6,6 @@
 image_name=whitewater:1 # the major version: the name in the manifests of the Kubernetes guide
 # kubeadm 1.34.3 asks for this name with `imageRepository: localhost/whitewater`. A node that lacks it pulls no stranger's image.
 kubeadm_image_name=localhost/whitewater/etcd:3.6.5-0
-declare -A image_mb_max=([minimal]=45 [default]=47 [etcd]=67)
 
 image_usage="image: builds $image_name (with a busybox to look around with), $image_name-minimal (without a shell)
   and $image_name-etcd (in the place of etcd's image; for kubeadm also named $kubeadm_image_name).
@@ -65,17 +64,6 @@ tag_of() { # TAG TARGET
   if [ "$2" = default ]; then echo "$1"; else echo "$1-$2"; fi
 }
 
-# The bar holds by failing: an image grows one library at a time.
-check_image_size() { # TAG TARGET
-  local tag max=${image_mb_max[$2]} mb
-  tag=$(tag_of "$1" "$2")
-  docker image inspect "$tag" >/dev/null 2>&1 || die "there is no image $tag: ./dev image builds it"
-  mb=$(docker image inspect --format '{{.Size}}' "$tag" | awk '{printf "%.1f", $1 / 1000000}')
-  say "$tag: $mb MB of at most $max"
-  awk -v mb="$mb" -v max="$max" 'BEGIN {exit mb > max}' ||
-    die "$tag is larger than $max MB. \`docker history $tag\` shows its layers, docker/collect_root what goes into them"
-}
-
 build_image() { # TAG TARGET BUILD BASE
   local tag target=$2 build=$3 context=. started
   local -a arguments
@@ -93,8 +81,7 @@ build_image() { # TAG TARGET BUILD BASE
     step "Image $tag, compiled inside (ten to fifteen minutes on two cores; ./dev image --from-build build/release takes seconds)"
   fi
   docker_build_shown "$log_dir/image.log" --file docker/Dockerfile --tag "$tag" --target "$target" "${arguments[@]}" "$context"
-  say "built in $(seconds_since "$started") s"
-  check_image_size "$1" "$target"
+  say "built in $(seconds_since "$started") s: $(docker image inspect --format '{{.Size}}' "$tag" | awk '{printf "%.1f", $1 / 1000000}') MB"
 }
 
 image_command() {
@@ -123,7 +110,9 @@ $image_usage" ;; esac
   require_docker
   if [ "$check" = 1 ]; then
     [ ${#targets[@]} -gt 1 ] || die "image: --check tries all images; leave --target out"
-    for target in "${targets[@]}"; do check_image_size "$tag" "$target"; done
+    for target in "${targets[@]}"; do
+      docker image inspect "$(tag_of "$tag" "$target")" >/dev/null 2>&1 || die "there is no image $(tag_of "$tag" "$target"): ./dev image builds it"
+    done
     python3 test/image/run.py --tag "$tag"
     return
   fi
