@@ -44,7 +44,8 @@ source_url() {
     sed -nE 's#^git@([^:/]+):(.+)$#https://\1/\2#; s#\.git$##; \#^https://#p' | grep . || echo unknown
 }
 
-product_version() { sed -n 's/^project(whitewater VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt; }
+version_in() { sed -n 's/^project(whitewater VERSION \([0-9.]*\).*/\1/p'; } # of the CMakeLists.txt on standard input
+product_version() { version_in <CMakeLists.txt; }
 
 image_arguments() {
   echo "--build-arg=VERSION=$(product_version)"

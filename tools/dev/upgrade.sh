@@ -5,6 +5,20 @@
 : "${log_dir:?this file is sourced by ./dev}"
 
 upgrade_from_default=cf8a4a8
+last_unrecorded_version=8f6e1e2d # 1.4.0, the last version of which test/nightly.txt has no row `release`
+
+# The newest commit of another version than this one at which the row `release` has passed, by the history of its record.
+last_version_commit() {
+  local commit version
+  for commit in $(git log --patch --no-color --format= -- test/nightly.txt | sed -nE 's/^\+release +([0-9a-f]+) .*/\1/p'); do
+    version=$(git show "$commit:CMakeLists.txt" 2>/dev/null | version_in) || continue # a rebase has replaced that commit
+    if [ "$version" != "$(product_version)" ]; then
+      echo "$commit"
+      return
+    fi
+  done
+  echo "$last_unrecorded_version"
+}
 
 # build_earlier COMMIT FILE, with the commit's own CMake files. Only the executable for epoll, which runs on every machine, and without
 # optimisation, which takes most of a build's time. A build that was interrupted goes on.
@@ -23,28 +37,38 @@ build_earlier() {
 }
 
 run_upgrade_test() {
-  local from="" binary="" build_dir="" commit
+  local from="" binary="" build_dir="" jobs=1 build_only=0 commit
   while [ $# -gt 0 ]; do
     case "$1" in
       --from) from=${2:-} ;;
       --binary) binary=${2:-} ;;
       --build-dir) build_dir=${2:-} ;;
-      *) die "upgrade-test: unknown argument \"$1\" (--from COMMIT, --binary FILE, --build-dir DIR)" ;;
+      --jobs) jobs=${2:-} ;;
+      --build-only)
+        build_only=1
+        shift
+        continue
+        ;;
+      *) die "upgrade-test: unknown argument \"$1\" (--from COMMIT|last, --binary FILE, --build-dir DIR, --jobs N, --build-only)" ;;
     esac
     [ -n "${2:-}" ] || die "upgrade-test: $1 needs a value"
     shift 2
   done
+  require_number "upgrade-test --jobs" "$jobs" 1 12
   if [ -n "$binary" ]; then
     [ -z "$from" ] || die "upgrade-test: give --from or --binary, not both"
     { [ -f "$binary" ] && [ -x "$binary" ]; } || die "upgrade-test: $binary is no executable; name the earlier version's whitewater"
   else
     from=${from:-$upgrade_from_default}
+    [ "$from" != last ] || from=$(last_version_commit)
     commit=$(git rev-parse --quiet --verify --end-of-options "$from^{commit}") ||
       die "upgrade-test: this clone has no commit \"$from\". A shallow clone needs: git fetch --unshallow"
     binary=.deps/earlier/whitewater-$commit
+    say "The earlier version is $(git show "$commit:CMakeLists.txt" | version_in), at ${commit:0:12}."
   fi
   install_packages
   [ -x "$binary" ] || build_earlier "$commit" "$binary"
+  [ "$build_only" = 0 ] || return 0
   [ -n "$build_dir" ] || build_targets release whitewater whitewater-epoll ww_linearizability
-  WHITEWATER_EARLIER_BINARY=$(realpath "$binary") python3 test/integration/run.py --build-dir "${build_dir:-build/release}" --only upgrade.
+  WHITEWATER_EARLIER_BINARY=$(realpath "$binary") python3 test/integration/run.py --build-dir "${build_dir:-build/release}" --jobs "$jobs" --only upgrade.
 }
