@@ -37,9 +37,11 @@ class Writer:
         wait_for("writes go on", lambda: len(self.lines("written")) > before + 5, seconds)
 
     def check_nothing_lost(self):
-        written = len(self.lines("written"))
-        stored = int(self.chart.exec(0, "get", "--prefix", self.prefix, "--count-only").stdout.split()[-1])
-        check(stored >= written, f"{written} writes were acknowledged, and {stored} are there")
+        """Key by key: a write that failed may be there all the same, and must not make up for a lost one."""
+        written = [self.prefix + line.split()[1] for line in self.lines("written")]
+        stored = set(self.chart.exec(0, "get", "--prefix", self.prefix, "--keys-only").stdout.split())
+        lost = [key for key in written if key not in stored]
+        check(not lost, f"{len(lost)} of {len(written)} acknowledged writes are lost: {lost[:3]}")
 
 
 @contextlib.contextmanager
