@@ -11,6 +11,7 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parent / "suites"))
+import docker_images  # noqa: E402
 import examples  # noqa: E402
 from kube import OURS, Failure, Kube  # noqa: E402
 
@@ -19,7 +20,7 @@ SUITES = ("discovery", "chart", "tls", "backup", "control-plane", "move", "bench
 
 def main(name):
     if name == "prepare":
-        return examples.prepare(Kube(examples.NAMESPACE), examples.OPTIONS.values())
+        return docker_images.load_product(Kube(examples.NAMESPACE))
     if name == "clean":
         examples.clear()
         return print(Kube(examples.NAMESPACE).kubectl("delete", "namespace", "-l", OURS, seconds=240).stdout, end="")

@@ -2,7 +2,7 @@
 # ./dev kind: the guide's manifests, failures and the benchmark on a real Kubernetes cluster. It works on the cluster that KUBECONFIG names, or on one
 # of its own, made by kind. It never takes the cluster of ~/.kube/config. Sourced by ./dev.
 
-: "${run_dir:?this file is sourced by ./dev}"
+: "${run_dir:?this file is sourced by ./dev}" "${image_name:?}"
 
 kind_name=whitewater
 kind_config=$run_dir/kind/kubeconfig # of the cluster that is ours; its presence says that there is one
@@ -13,9 +13,13 @@ require_tool() { # NAME WHERE
   command -v "$1" >/dev/null || die "$1 is missing: $2"
 }
 
+require_kubectl() { require_tool kubectl "https://kubernetes.io/docs/tasks/tools/"; }
+
+has_other_cluster() { [ "${KUBECONFIG:-$kind_config}" != "$kind_config" ]; }
+
 use_cluster() {
-  require_tool kubectl "https://kubernetes.io/docs/tasks/tools/"
-  if [ -z "${KUBECONFIG:-}" ]; then
+  require_kubectl
+  if ! has_other_cluster; then
     [ -f "$kind_config" ] || die "no cluster: \`./dev kind up\` makes one with kind, or set KUBECONFIG to one that exists"
     export KUBECONFIG=$kind_config
   fi
@@ -28,8 +32,11 @@ build_judge() { build_preset release ww_linearizability; }
 
 kind_up() {
   [ $# -eq 0 ] || die "kind up: takes no arguments"
-  if [ -z "${KUBECONFIG:-}" ] && [ ! -f "$kind_config" ]; then
-    require_docker
+  # What the last step needs is looked for first: a cluster takes a minute to make.
+  require_docker
+  require_kubectl
+  docker image inspect "$image_name" >/dev/null 2>&1 || die "there is no image $image_name: ./dev image builds it"
+  if ! has_other_cluster && [ ! -f "$kind_config" ]; then
     require_tool kind "https://kind.sigs.k8s.io/docs/user/quick-start/#installation"
     kind get clusters 2>/dev/null | grep -qx "$kind_name" &&
       die "there is a kind cluster \"$kind_name\" that ./dev did not make; set KUBECONFIG to use it"
@@ -44,7 +51,6 @@ kind_up() {
     }
   fi
   use_cluster
-  build_judge
   python3 test/kind/run.py prepare
   say "use it with: export KUBECONFIG=$KUBECONFIG"
 }
@@ -71,7 +77,7 @@ kind_test() {
 # Removes what the tests left in the cluster, and the cluster itself if `kind up` made it.
 kind_down() {
   [ $# -eq 0 ] || die "kind down: takes no arguments"
-  if [ -n "${KUBECONFIG:-}" ] && [ "$KUBECONFIG" != "$kind_config" ]; then
+  if has_other_cluster; then
     use_cluster
     python3 test/kind/run.py clean
   elif [ -f "$kind_config" ]; then
