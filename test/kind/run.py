@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Runs a suite of the folder suites on the cluster that KUBECONFIG names. `./dev kind` calls it.
 
-usage: test/kind/run.py SUITE [ARGUMENT...]    discovery, chart, tls, backup, control-plane, move or bench; each has --help
-       test/kind/run.py prepare | clean        loads the images into the nodes; removes what suites have left in the cluster"""
+usage: test/kind/run.py SUITE [ARGUMENT...]    readme, discovery, chart, tls, backup, control-plane, move or bench; each has --help
+       test/kind/run.py prepare | clean        loads the image into the nodes; removes what suites have left in the cluster"""
 import argparse
 import importlib
 import pathlib
@@ -15,7 +15,12 @@ import docker_images  # noqa: E402
 import examples  # noqa: E402
 from kube import OURS, Failure, Kube  # noqa: E402
 
-SUITES = ("discovery", "chart", "tls", "backup", "control-plane", "move", "bench")
+SUITES = ("readme", "discovery", "chart", "tls", "backup", "control-plane", "move", "bench")
+
+
+def on_sigterm(*_):
+    signal.signal(signal.SIGTERM, signal.SIG_IGN)  # a second one must not end the removal of what the suite made
+    sys.exit(143)
 
 
 def main(name):
@@ -36,7 +41,7 @@ if __name__ == "__main__":
     if len(sys.argv) < 2 or sys.argv[1] not in (*SUITES, "prepare", "clean"):
         print(__doc__, file=sys.stderr)
         sys.exit(2)
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    signal.signal(signal.SIGTERM, on_sigterm)
     try:
         sys.exit(main(sys.argv.pop(1)))
     except Failure as failure:

@@ -20,6 +20,7 @@ import examples  # noqa: E402
 import guide  # noqa: E402
 import loads  # noqa: E402
 import members  # noqa: E402
+import readme  # noqa: E402
 import report  # noqa: E402
 import steps  # noqa: E402
 from bars import Bar, Scenario  # noqa: E402
@@ -28,6 +29,7 @@ from bench_setups import first_notice, reason_in  # noqa: E402
 from bench_speed import ratios  # noqa: E402
 from kube import Failure, Kube, Skip  # noqa: E402
 from release import CHART  # noqa: E402
+from writer import Writer  # noqa: E402
 
 TEXT = """# Guide
 ## Option 1: DNS
@@ -281,6 +283,29 @@ class AcknowledgedWrites(unittest.TestCase):
         for objects in ([], [stored("a", "7", "y")], [stored("a", "8", "x")], [written, stored("b", "7", "y")]):
             with self.subTest(objects), self.assertRaises(Failure):
                 apiserver_load.check_stored(acknowledged, objects)
+
+    def test_a_failed_write_that_is_there_makes_up_for_no_lost_one(self):
+        chart = mock.Mock()
+        writer = Writer(chart)
+        chart.kubectl().stdout = "written 1\nfailed 2: no answer\nwritten 3\n"
+        chart.exec().stdout = f"{writer.prefix}1\n{writer.prefix}3\n"
+        writer.check_nothing_lost()
+        chart.exec().stdout = f"{writer.prefix}1\n{writer.prefix}2\n"
+        self.assertRaises(Failure, writer.check_nothing_lost)
+
+
+class Readme(unittest.TestCase):
+    EXPORT = "export KUBECONFIG=$PWD/.run/kind/kubeconfig"
+
+    def test_the_first_commands_change_only_for_a_build_and_for_another_cluster(self):
+        self.assertEqual(readme.preparation(None, False), ["./dev image", self.EXPORT, "./dev kind up"])
+        self.assertEqual(readme.preparation("a b", True), ["./dev image --from-build 'a b'", "./dev kind up"])
+
+    def test_the_sections_have_the_commands_that_the_steps_take(self):
+        self.assertRegex(readme.blocks_of("Install")[0][-1], "^helm install ww ")
+        self.assertRegex(readme.blocks_of("Use")[0][-1], r"^kubectl port-forward \S+ \d+:\d+$")
+        self.assertRegex(readme.blocks_of("Change the number of members")[0][0], "^helm upgrade .* values.yaml$")
+        self.assertEqual(readme.blocks_of("Uninstall")[0], ["helm uninstall ww"])
 
 
 if __name__ == "__main__":

@@ -2,13 +2,11 @@
 
 Each step builds on the ones before it. The step with a bucket needs the rclone that `./dev backup-test` fetches."""
 import json
-import os
-import pathlib
-import tempfile
 import time
 
 import docker_images
-from kube import Skip, check, run, say, wait_for
+from kube import Skip, check, say, wait_for
+from pages import shell_of
 from release import CHART, MEMBERS, RELEASE
 from steps import run_on_chart
 
@@ -26,20 +24,9 @@ def commands_of(section):
 
 def run_commands(chart, lines):
     """In the namespace of the test, and beside a file with the release's values."""
-    with tempfile.TemporaryDirectory() as folder:
-        config = json.loads(chart.kubectl("config", "view", "--minify", "--flatten", "--output=json").stdout)
-        config["contexts"][0]["context"]["namespace"] = chart.kube.namespace
-        pathlib.Path(folder, "config").write_text(json.dumps(config))
-        pathlib.Path(folder, "values.yaml").write_text(chart.helm("get", "values", RELEASE, "--output", "yaml"))
-        pathlib.Path(folder, "bin").mkdir()
-        os.symlink(chart.helm_path, f"{folder}/bin/helm")
-        os.symlink(docker_images.ROOT / "helm", f"{folder}/helm")
-        environment = {"KUBECONFIG": f"{folder}/config", "PATH": f"{folder}/bin:{os.environ['PATH']}"}
-        for line in lines:
-            say(f"  $ {line}")
-            done = run(["bash", "-c", f'cd "$0" && {line}', folder], 400, environment=environment)
-            if not line.startswith("helm"):
-                say("".join(f"    {one}\n" for one in done.stdout.splitlines()[:5]).rstrip())
+    with shell_of(chart) as shell:
+        (shell.folder / "values.yaml").write_text(chart.helm("get", "values", RELEASE, "--output", "yaml"))
+        shell.run(lines)
 
 
 def follow_runbook(chart, flags=""):
