@@ -28,6 +28,7 @@ EMULATION = Need("x86-64 with Linux 6.7 or later",
 S3 = Need("micromamba, for rclone and SeaweedFS", "command -v micromamba || [ -x .deps/s3/bin/weed ]")
 KUBE_APISERVER = Need("micromamba, for kube-apiserver", "command -v micromamba || [ -x .deps/kubernetes/bin/kube-apiserver ]")
 
+RELEASE_MINUTES = 40
 IMAGES = "./dev build release product && ./dev image --from-build build/release"
 # A cluster that was there before stays.
 ON_CLUSTER = f"""[ -n "${{KUBECONFIG:-}}" ] || [ -f .run/kind/kubeconfig ] || trap './dev kind down' EXIT; {IMAGES} && ./dev kind up"""
@@ -40,6 +41,7 @@ def unit_tests(preset: str, options: str = "") -> str:
 
 def all_rows(root: pathlib.Path) -> list[Row]:
     return [
+        Row("release", "./dev release-test", RELEASE_MINUTES, (NAMESPACES, DOCKER, CLUSTER)),
         # ./dev test checks only the files that have changed since this row passed.
         Row("lint", "./dev build dev generated_sources && tools/check_headers && tools/check_tidy", 15),
         Row("profile", "./dev install && tools/record_profile --check", 8),
@@ -53,6 +55,9 @@ def all_rows(root: pathlib.Path) -> list[Row]:
         Row("standby", "./dev standby-test", 60, (NAMESPACES, KUBE_APISERVER)),
         Row("compat", "./dev compat --jobs 3", 45, (NAMESPACES,)),
         Row("endure", "./dev endure", 25),
+        Row("nemesis", "./dev nemesis --minutes 30 --network-threads 0; first=$?; ./dev nemesis --minutes 30 --network-threads 2 && exit $first",
+            70, (NAMESPACES,)),
+        Row("model", "./dev model", 10),
         Row("faults-matrix", "./dev faults matrix --jobs 3", 20),
         Row("faults-power", "./dev faults power --cuts 20 && ./dev faults power --cuts 20 -- --network-threads 2", 10, (NAMESPACES, DEVICES)),
         Row("faults-errors", "./dev faults power --errors", 10, (NAMESPACES, DEVICES)),
