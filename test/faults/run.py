@@ -14,7 +14,6 @@ import random
 import re
 import shutil
 import signal
-import subprocess
 import sys
 import tempfile
 
@@ -22,18 +21,8 @@ sys.dont_write_bytecode = True
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "integration"))
 import matrix  # noqa: E402
 import power  # noqa: E402
-from harness import ROOT, Failure, Skip  # noqa: E402
-from trial import Trial, say  # noqa: E402
-
-CANNOT_RUN = 3
-
-
-def count_up_to(limit: int):
-    def count(text: str) -> int:
-        if not text.isdecimal() or not 1 <= int(text) <= limit:
-            raise argparse.ArgumentTypeError(f'"{text}" is not a whole number from 1 to {limit}')
-        return int(text)
-    return count
+from harness import Failure, Skip  # noqa: E402
+from trial import CANNOT_RUN, Trial, build, count_up_to, say  # noqa: E402
 
 
 def read_arguments(words: list[str]) -> argparse.Namespace:
@@ -67,12 +56,6 @@ def read_arguments(words: list[str]) -> argparse.Namespace:
             parser.error("--only: no case matches; --list prints them")
         arguments.cases = random.Random(arguments.seed).sample(cases, min(arguments.sample, len(cases))) if arguments.sample else cases
     return arguments
-
-
-def build() -> pathlib.Path:
-    if code := subprocess.run([ROOT / "dev", "build", "release", "whitewater", "whitewater-epoll"]).returncode:
-        sys.exit(code)
-    return ROOT / "build/release"
 
 
 def main() -> int:

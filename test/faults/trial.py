@@ -1,16 +1,34 @@
-"""One run of ./dev faults: its executable, folder and seed, and the clusters that it starts."""
+"""One run of ./dev faults or ./dev nemesis: its executable, folder and seed, and the clusters that it starts."""
+import argparse
 import dataclasses
 import json
 import pathlib
+import subprocess
+import sys
 
-from harness import DEFAULTS, Cluster, Member
+from harness import DEFAULTS, ROOT, Cluster, Member
 
 # Small segments and write buffers, so that tens of megabytes make several of each. The memory is what the chart requests.
 ENVIRONMENT = {**DEFAULTS, "WHITEWATER_LOG_SEGMENT_BYTES": "4MiB", "WHITEWATER_MEMORY_BYTES": "256MiB"}
+CANNOT_RUN = 3  # the exit code
 
 
 def say(text: str) -> None:
     print(text, flush=True)
+
+
+def count_up_to(limit: int):
+    def count(text: str) -> int:
+        if not text.isdecimal() or not 1 <= int(text) <= limit:
+            raise argparse.ArgumentTypeError(f'"{text}" is not a whole number from 1 to {limit}')
+        return int(text)
+    return count
+
+
+def build() -> pathlib.Path:
+    if code := subprocess.run([ROOT / "dev", "build", "release", "whitewater", "whitewater-epoll"]).returncode:
+        sys.exit(code)
+    return ROOT / "build/release"
 
 
 class FlaggedMember(Member):
