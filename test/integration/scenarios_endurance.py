@@ -9,7 +9,8 @@ from harness import ROOT, check
 def scenario_verdicts(_):
     """Planted losses and leaks are found, and caches that fill up are not taken for leaks."""
     fetch()
-    done = subprocess.run(["go", "test", "-vet=off", "./endure", "./mirror"], cwd=ROOT / "test/compat", capture_output=True, text=True)
+    done = subprocess.run(["go", "test", "-vet=off", "./endure", "./mirror", "./nemesis"], cwd=ROOT / "test/compat",
+                          capture_output=True, text=True)
     check(done.returncode == 0, done.stdout + done.stderr)
 
 
