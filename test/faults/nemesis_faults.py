@@ -1,0 +1,398 @@
+"""The faults of ./dev nemesis. Each is a row of FAULTS and a generator: it strikes, notes in stage.now what it has done, and yields.
+Other faults follow meanwhile. When it is resumed, it ends the fault. If it finds no victim, it returns without yielding."""
+import contextlib
+import http.client
+import os
+import pathlib
+import random
+import shutil
+import signal
+from collections.abc import Callable, Iterable, Iterator
+from typing import NamedTuple
+
+import damage
+import netns
+from damage import Place
+from etcd_programs import endpoints
+from harness import Failure, Member, Process, b64
+from mending import id_of
+from stage import FOUNDERS, LOG_MEGABYTES, MEMBERS_MAX, PROGRESS_SECONDS, Stage, names
+
+Steps = Iterator[None]
+NO_ANSWER = (OSError, http.client.HTTPException)
+BALLAST_BYTES = 256 << 10
+UNSETTLED_BATCHES = 4  # the last ones of a running member may still be on their way to the disk
+
+
+def shuffled(stage: Stage, rng: random.Random, members: Iterable[Member]) -> list[Member]:
+    """Often with the leader first. The draws do not depend on the members' state."""
+    order, wants_leader, members = rng.sample(stage.cluster.members, MEMBERS_MAX), rng.random() < 0.4, set(members)
+    leader = stage.leader() if wants_leader else None
+    return sorted((member for member in order if member in members), key=lambda member: member is not leader)
+
+
+def some(stage: Stage, rng: random.Random, members: Iterable[Member]) -> list[Member]:
+    """Mostly a minority, else any number."""
+    size = len(stage.members)
+    count = rng.randint(1, size // 2) if rng.random() < 0.6 else rng.randint(size // 2 + 1, size)
+    return shuffled(stage, rng, members)[:count]
+
+
+def both_ways(these: Iterable[Member], those: Iterable[Member]) -> list[tuple[Member, Member]]:
+    return [way for one in these for other in those for way in ((one, other), (other, one))]
+
+
+def lagging(stage: Stage, members: list[Member]) -> contextlib.AbstractContextManager:
+    """For a moment these members hear nothing, so that the logs end in different places."""
+    ways = [(other, one) for one in members for other in stage.members if other not in members and stage.now.are_linked((one, other))]
+    return stage.network.dropped(*ways) if ways else contextlib.nullcontext()
+
+
+def write_ballast(stage: Stage, member: Member, megabytes: int, rng: random.Random) -> None:
+    """Deletes of long keys that do not exist: they fill the log, pass a full volume, and leave the history alone. It ends if they fail."""
+    now = stage.now
+    now.behind |= set(stage.members) - now.promise()[0] | now.full | (set() if now.are_linked(now.in_touch()) else set(stage.members))
+    now.jammed |= now.bad_store  # such a member releases nothing
+    for _ in range((megabytes << 20) // BALLAST_BYTES):
+        message = {"key": b64(b"~" + rng.randbytes(BALLAST_BYTES))}
+        for _ in range(6):
+            with contextlib.suppress(*NO_ANSWER):
+                if member.call("/v3/kv/deleterange", message, timeout=1).status == 200:
+                    break
+            stage.sleep(0.3)  # a log is released once a second
+        else:
+            return
+
+
+def kill(stage: Stage, rng: random.Random) -> Steps:
+    victims, stays_down, lag_seconds = some(stage, rng, stage.present()), rng.random() < 0.7, rng.choice((0, rng.uniform(0.05, 0.4)))
+    if not victims:
+        return
+    with lagging(stage, rng.sample(stage.members, 1) if lag_seconds else []):
+        stage.sleep(lag_seconds)
+        stage.end(*victims)
+    # Of a majority often enough return at once that the cluster must serve without the rest.
+    down = victims[:rng.choice((len(victims), len(stage.members) // 2))] if stays_down else []
+    stage.note(f"kill: {names(victims)}; down: {names(down) or 'none'}")
+    stage.start(*(member for member in victims if member not in down))
+    yield
+    for member in down:
+        stage.start(member)
+        stage.expect_progress()
+
+
+def stop(stage: Stage, rng: random.Random) -> Steps:
+    for member in shuffled(stage, rng, filter(Member.is_ready, stage.present()))[:1]:
+        stage.note(f"stop: {member.name}")
+        stage.end(member, by=signal.SIGTERM)
+        yield
+        stage.start(member)
+
+
+def pause(stage: Stage, rng: random.Random) -> Steps:
+    if victims := some(stage, rng, stage.present()):
+        stage.note(f"pause: {names(victims)}")
+        stage.send(signal.SIGSTOP, *victims)
+        stage.now.away |= set(victims)
+        yield
+        stage.send(signal.SIGCONT, *victims)
+        stage.now.away -= set(victims)
+
+
+def partition(stage: Stage, rng: random.Random) -> Steps:
+    order = shuffled(stage, rng, stage.members)
+    count = rng.randint(1, len(order) // 2)
+    few, rest = order[:count], order[count:]
+    text, ways = rng.choice([
+        (f"{names(few)} cut off", both_ways(few, rest)),
+        (f"nothing reaches {names(few)}", [(other, one) for one in few for other in rest]),
+        (f"nothing leaves {names(few)}", [(one, other) for one in few for other in rest]),
+        (f"only {rest[0].name} reaches {names(few)}", both_ways(few, rest[1:])),
+        ("each member alone", [(one, other) for one in order for other in order if one is not other]),
+    ])
+    stage.note(f"partition: {text}")
+    with stage.network.dropped(*ways):
+        stage.now.cuts = set(map(frozenset, ways))
+        yield
+    stage.now.cuts = set()
+
+
+def reset(stage: Stage, rng: random.Random) -> Steps:
+    victims, times = some(stage, rng, stage.members), rng.randint(1, 8)
+    stage.note(f"reset: all connections of {names(victims)}, {times} times")
+    for _ in range(times):
+        for member in victims:
+            netns.ip("netns", "exec", stage.network.names[member.ordinal], "ss", "--kill", "--tcp", "state", "established")
+        stage.sleep(rng.uniform(0, 0.4))
+    yield
+
+
+def transfer(stage: Stage, rng: random.Random) -> Steps:
+    targets = [rng.choice(stage.members) for _ in range(rng.randint(1, 4))]
+    stage.note(f"transfer: to {', '.join(target.name for target in targets)}")
+    for target in targets:
+        with contextlib.suppress(*NO_ANSWER, Failure, StopIteration):  # also to a member that cannot lead
+            if leader := stage.leader():
+                row = next(row for row in leader.table() if row["name"] == target.name)
+                leader.call("/v3/maintenance/transfer-leadership", {"targetID": str(int(row["id"], 16))}, timeout=2)
+        stage.sleep(rng.uniform(0, 0.3))
+    yield
+
+
+def compact(stage: Stage, rng: random.Random) -> Steps:
+    defragmented = some(stage, rng, stage.present()) if rng.random() < 0.5 else []
+    failure = stage.clients.order("compact", stage.now.promise()[0] or stage.members)
+    stage.note(f"compact: {failure or 'done'}; defragment: {names(defragmented) or 'none'}")
+    for member in defragmented:
+        with contextlib.suppress(*NO_ANSWER):
+            member.call("/v3/maintenance/defragment", {}, timeout=1)
+    yield
+
+
+def snapshot(stage: Stage, rng: random.Random) -> Steps:
+    """The member gets its snapshot while the next faults strike."""
+    for member in shuffled(stage, rng, stage.present())[:1]:
+        stage.note(f"snapshot: {member.name} is down while the log passes it")
+        stage.end(member)
+        stage.expect_progress()
+        if serving := shuffled(stage, rng, stage.now.promise()[0]):
+            write_ballast(stage, serving[0], LOG_MEGABYTES + 4, rng)
+        stage.start(member)
+        yield
+
+
+def full_volume(stage: Stage, rng: random.Random) -> Steps:
+    victims, left_bytes, fills_logs = some(stage, rng, stage.members), rng.choice((0, 2 << 20)), rng.random() < 0.6
+    stage.note(f"full-volume: {names(victims)}, {left_bytes} bytes left{', and the logs fill' if fills_logs else ''}")
+    for member in victims:
+        free = os.statvfs(stage.volumes[member])
+        with open(stage.volumes[member] / "filler", "wb") as filler, contextlib.suppress(OSError):  # the member takes space meanwhile
+            os.posix_fallocate(filler.fileno(), 0, free.f_bavail * free.f_frsize - left_bytes)
+    stage.now.full |= set(victims)
+    if fills_logs and (serving := shuffled(stage, rng, stage.now.promise()[0] | set(victims) & stage.now.in_touch())):
+        stage.expect_progress()
+        promise = stage.now.promise()
+        write_ballast(stage, serving[0], LOG_MEGABYTES, rng)
+        if promise[0]:
+            stage.expect("read", *promise)
+        stage.now.jammed |= set(victims)
+    yield
+    for member in victims:
+        (stage.volumes[member] / "filler").unlink()
+    stage.now.full -= set(victims)
+
+
+def flip(stage: Stage, rng: random.Random, member: Member, place: Place) -> str:
+    damage.flip(place, rng.randrange(8))
+    return f"byte {place.offset} of {place.path.relative_to(stage.data(member))} of {member.name}"
+
+
+def batches_of(stage: Stage, member: Member) -> list[tuple[damage.Segment, damage.Batch]]:
+    return [(segment, batch) for segment in damage.needed_segments(stage.data(member)) for batch in segment.batches]
+
+
+def in_batch(rng: random.Random, segment: damage.Segment, batch: damage.Batch) -> Place:
+    return Place(segment.path, batch.offset + int(rng.random() * batch.used_bytes))
+
+
+def flip_store(stage: Stage, rng: random.Random) -> Steps:
+    """Half of the time the member may not mend itself until the fault ends, as if its store were large."""
+    is_left_alone, is_running, where = rng.random() < 0.5, rng.random() < 0.3, rng.random()
+    for member in shuffled(stage, rng, filter(Member.is_ready, set(stage.present()) - stage.now.joining))[:1]:
+        stage.options[member].replace(auto_repair=not is_left_alone)
+        is_running = is_running and bool(damage.tables(stage.data(member)))
+        if not is_running:
+            stage.end(member, by=signal.SIGTERM)  # which writes a table
+        with contextlib.suppress(FileNotFoundError, ValueError):  # the table has gone, or a full volume has taken none
+            table = max(damage.tables(stage.data(member)), key=lambda path: path.stat().st_size)
+            place = flip(stage, rng, member, Place(table, int(where * table.stat().st_size)))
+            stage.now.bad_store.add(member)
+            stage.note(f"flip-store: {place}, which {'runs' if is_running else 'restarts'}{', without repair' if is_left_alone else ''}")
+        if not is_running:
+            stage.start(member)
+        yield
+        stage.options[member].replace()
+
+
+def flip_log(stage: Stage, rng: random.Random) -> Steps:
+    """Later batches vouch for the damaged one, so the member notices by itself."""
+    restarts, where = rng.random() < 0.6, rng.random()
+    for member in shuffled(stage, rng, set(stage.members) - stage.now.joining)[:1]:
+        with contextlib.suppress(FileNotFoundError, IndexError):  # a segment is being made anew, or the log is too short
+            batches = batches_of(stage, member)[:-UNSETTLED_BATCHES]
+            place = flip(stage, rng, member, in_batch(rng, *batches[int(where * len(batches))]))
+            stage.now.bad_log.add(member)
+            restarts = restarts and member in stage.present()
+            stage.note(f"flip-log: {place}{', which restarts' if restarts else ''}")
+        if restarts and member in stage.now.bad_log:
+            stage.end(member)
+            stage.start(member)
+        yield
+
+
+def keep_copy(stage: Stage, member: Member) -> list[pathlib.Path]:
+    """As a snapshot of its volume. Returns all copies under its present id, oldest first: those of an earlier id are a removed member's."""
+    identity = id_of(member)
+    copies = stage.copies.setdefault(identity, [])
+    copy = stage.cluster.folder / f"copy-{len(copies)}-of-{int(identity):x}"
+    stage.send(signal.SIGSTOP, member)
+    stage.sleep(0.1)  # the kernel ends the writes that are under way
+    stage.copy_data(member, copy)
+    stage.send(signal.SIGCONT, member)
+    copies.append(copy)
+    return copies
+
+
+def restore(stage: Stage, member: Member, copy: pathlib.Path) -> None:
+    stage.wipe(member)
+    shutil.copytree(copy, stage.data(member))
+
+
+def forgetting(stage: Stage, rng: random.Random, prepare: Callable[[Member], None], harm: Callable[[Member], str]) -> Steps:
+    """A member loses writes that it has acknowledged, and its log does not show that. Mostly all members crash with it, and some lag.
+    The guarantees hold if a member with these writes answers it, so the holders start first and no later fault takes them away."""
+    now = stage.now
+    touching, crashes_all, lag_seconds = now.in_touch(), rng.random() < 0.7, rng.uniform(0, 0.3)
+    if not touching or not now.are_linked(touching) or len(now.configurations) > 1 or now.full or now.jammed:
+        return
+    victim, *others = sorted(shuffled(stage, rng, touching), key=lambda member: member in now.bad_store)
+    if others[0] in now.bad_store:
+        return
+    needed = len(stage.members) // 2  # with the victim a majority
+    holders, laggards = (others[:needed], others[needed:]) if crashes_all else (others, [])
+    prepare(victim)
+    with lagging(stage, laggards):
+        stage.expect("write", [member for member in (victim, *holders) if member not in now.bad_store])  # so they have all earlier ones
+        stage.sleep(lag_seconds)
+        stage.end(*(touching if crashes_all else [victim]))
+    now.bad_log.add(victim)
+    stage.note(f"{harm(victim)}, after a crash of {names(touching) if crashes_all else 'it'}; behind: {names(laggards) or 'none'}")
+    if crashes_all:
+        stage.start(*holders)
+        for holder in holders:
+            stage.wait(f"{holder.name} has opened its log", lambda: has_opened_its_log(holder), PROGRESS_SECONDS)
+    stage.start(victim, *laggards)
+    yield
+
+
+def has_opened_its_log(member: Member) -> bool:
+    reply = member.get("/whitewater/members", timeout=1)
+    return reply is not None and reply.status == 200 and len(reply.json) > 1
+
+
+def old_disk(stage: Stage, rng: random.Random) -> Steps:
+    """The copy is a moment old, or from an earlier fault of the round."""
+    is_fresh, age_seconds = rng.random() < 0.6, rng.choice((0, rng.uniform(0, 3)))
+    copies: list[pathlib.Path] = []
+
+    def prepare(member: Member) -> None:
+        copies.extend(keep_copy(stage, member))
+        stage.sleep(age_seconds)
+
+    def harm(member: Member) -> str:
+        copy = copies[-1 if is_fresh else 0]
+        restore(stage, member, copy)
+        return f"old-disk: {member.name} gets {copy.name}"
+    return forgetting(stage, rng, prepare, harm)
+
+
+def flip_last(stage: Stage, rng: random.Random) -> Steps:
+    def harm(member: Member) -> str:
+        with_entries = [(segment, batch) for segment, batch in batches_of(stage, member) if batch.entry_count]
+        return f"flip-last: {flip(stage, rng, member, in_batch(rng, *with_entries[-1]))}"
+    return forgetting(stage, rng, lambda _: None, harm)
+
+
+def empty_disk(stage: Stage, rng: random.Random) -> Steps:
+    """As the runbook asks, a majority is ready without the member."""
+    now = stage.now
+    for member in shuffled(stage, rng, set(stage.present()) - now.full)[:1]:
+        if len(now.configurations) == 1 and any(member not in group and not group & now.bad_store for group in now.majorities()):
+            stage.note(f"empty-disk: {member.name}")
+            stage.end(member)
+            stage.wipe(member)
+            now.bad_log.add(member)
+            stage.start(member)
+            yield
+
+
+def scale(stage: Stage, rng: random.Random) -> Steps:
+    """The members change while the next faults strike."""
+    founders, extra = stage.cluster.members[:FOUNDERS], stage.cluster.members[FOUNDERS:]
+    stage.now.configurations = [{*founders, *more} for more in ([], extra[:1], extra[1:], extra)]
+    yield from (grow if len(stage.members) == FOUNDERS else shrink)(stage, founders, extra)
+
+
+def grow(stage: Stage, founders: list[Member], extra: list[Member]) -> Steps:
+    stage.note(f"scale: {names(extra)} join")
+    stage.members = founders + extra
+    stage.now.joining |= set(extra)
+    stage.cluster.dns.serve(range(MEMBERS_MAX))
+    stage.start(*extra)
+    yield
+
+
+def shrink(stage: Stage, founders: list[Member], extra: list[Member]) -> Steps:
+    """It is the first fault of its episode, and so ends last."""
+    stage.note(f"scale: {names(extra)} are removed")
+    stage.now.leaving |= set(extra)
+    words = ("scale", "--to", str(FOUNDERS))
+    command = Process([str(stage.trial.binary), *words, "--endpoints", endpoints(founders)], stage.trial.folder / "scale.log", {})
+    try:
+        yield
+    finally:
+        command.kill()
+    stage.wait("`whitewater scale` succeeds", lambda: stage.command(*words, at=founders).returncode == 0)
+    stage.end(*extra)  # one that was away may not have heard of its removal
+    for member in extra:
+        stage.wipe(member)
+    stage.members = founders
+    stage.cluster.dns.serve(range(FOUNDERS))
+
+
+def all_old_disks(stage: Stage, rng: random.Random) -> Steps:
+    stage.end(*stage.members)
+    copies = {member: stage.cluster.folder / f"{member.name}-before" for member in stage.members}
+    for member, copy in copies.items():
+        shutil.rmtree(copy, ignore_errors=True)
+        stage.copy_data(member, copy)
+    stage.start(*stage.members)
+    stage.expect_progress()
+    stage.note("all-old-disks: every member goes back")
+    stage.end(*stage.members)
+    for member, copy in copies.items():
+        restore(stage, member, copy)
+    stage.start(*stage.members)
+    yield
+
+
+FIRST, ANY, LAST = range(3)
+
+
+class Fault(NamedTuple):
+    name: str
+    weight: int  # how often it is drawn; 0: only if --only names it
+    steps: Callable[[Stage, random.Random], Steps]
+    what: str
+    turn: int = ANY  # in its episode. A FIRST one ends last, the others in any order
+    harms_log: bool = False  # an episode has only one of these: two could destroy all copies of an entry
+
+
+FAULTS = [
+    Fault("kill", 6, kill, "SIGKILL for any number of members, at times while one lags. They return at once or later"),
+    Fault("stop", 1, stop, "SIGTERM for one member"),
+    Fault("pause", 3, pause, "SIGSTOP for any number of members"),
+    Fault("partition", 4, partition, "packets are dropped: of a minority, in one direction, on some links, or on all"),
+    Fault("reset", 2, reset, "the connections of some members are reset, those of their clients too"),
+    Fault("transfer", 2, transfer, "the leader is told to hand over, to any member"),
+    Fault("compact", 3, compact, "a compaction, and defragmentations"),
+    Fault("snapshot", 2, snapshot, "a member is down until it needs a snapshot"),
+    Fault("scale", 2, scale, "three members become five, or five become three", FIRST),
+    Fault("full-volume", 2, full_volume, "the volumes of any number of members are full, and often their logs too"),
+    Fault("flip-store", 3, flip_store, "a bit flips in a table. Half of the time the repair has to wait"),
+    Fault("flip-log", 2, flip_log, "a bit flips within the log", harms_log=True),
+    Fault("flip-last", 2, flip_last, "a bit flips in the last batch of the log, mostly after a crash of all", LAST, harms_log=True),
+    Fault("old-disk", 2, old_disk, "a member gets an earlier copy of its disk, mostly after a crash of all", LAST, harms_log=True),
+    Fault("empty-disk", 1, empty_disk, "a member loses its disk", LAST, harms_log=True),
+    Fault("all-old-disks", 0, all_old_disks, "the control, which must fail: all members get earlier copies of their disks", FIRST),
+]
