@@ -91,7 +91,7 @@ def play_episode(stage: Stage, seed: str, faults: list[Fault], struck: collectio
         stage.note(f"  end of {name}", is_shown=False)
         next(steps, None)
     stage.settle()
-    stage.note("  settled", is_shown=False)
+    stage.note(f"  settled at revision {stage.members[0].status()['header']['revision']}", is_shown=False)
 
 
 def judge(stage: Stage) -> tuple[bool, str]:

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	objectionsMax = 10
+	objectionsMax = 5
 	leaseNotFound = "requested lease not found"
 )
 
