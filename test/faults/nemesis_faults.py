@@ -50,10 +50,10 @@ def lagging(stage: Stage, members: list[Member]) -> contextlib.AbstractContextMa
 
 def write_ballast(stage: Stage, member: Member, megabytes: int, rng: random.Random) -> None:
     """Deletes of long keys that do not exist: they fill the log, pass a full volume, and leave the history alone. It ends if they fail."""
-    now = stage.now
-    now.behind |= set(stage.members) - now.promise()[0] | now.full | (set() if now.are_linked(now.in_touch()) else set(stage.members))
-    now.jammed |= now.bad_store  # such a member releases nothing
-    for _ in range((megabytes << 20) // BALLAST_BYTES):
+    now, (serving, of_each) = stage.now, stage.now.promise()
+    now.behind |= set(stage.members) - (serving if of_each else set())
+    now.jammed |= now.full | now.bad_store  # a member without a store releases nothing
+    for number in range((megabytes << 20) // BALLAST_BYTES):
         message = {"key": b64(b"~" + rng.randbytes(BALLAST_BYTES))}
         for _ in range(6):
             with contextlib.suppress(*NO_ANSWER):
@@ -61,7 +61,7 @@ def write_ballast(stage: Stage, member: Member, megabytes: int, rng: random.Rand
                     break
             stage.sleep(0.3)  # a log is released once a second
         else:
-            return
+            return stage.note(f"  {member.name} takes no more than {number * BALLAST_BYTES >> 10} KiB")
 
 
 def kill(stage: Stage, rng: random.Random) -> Steps:
@@ -163,6 +163,9 @@ def snapshot(stage: Stage, rng: random.Random) -> Steps:
 
 def full_volume(stage: Stage, rng: random.Random) -> Steps:
     victims, left_bytes, fills_logs = some(stage, rng, stage.members), rng.choice((0, 2 << 20)), rng.random() < 0.6
+    if rng.random() < 0.3:  # the leader has room, and so goes on taking writes
+        leader = stage.leader()
+        victims = [member for member in stage.members if member is not leader]
     stage.note(f"full-volume: {names(victims)}, {left_bytes} bytes left{', and the logs fill' if fills_logs else ''}")
     for member in victims:
         free = os.statvfs(stage.volumes[member])
@@ -171,11 +174,10 @@ def full_volume(stage: Stage, rng: random.Random) -> Steps:
     stage.now.full |= set(victims)
     if fills_logs and (serving := shuffled(stage, rng, stage.now.promise()[0] | set(victims) & stage.now.in_touch())):
         stage.expect_progress()
-        promise = stage.now.promise()
+        promise = stage.now.promise()  # it holds on while the leader stays
         write_ballast(stage, serving[0], LOG_MEGABYTES, rng)
         if promise[0]:
             stage.expect("read", *promise)
-        stage.now.jammed |= set(victims)
     yield
     for member in victims:
         (stage.volumes[member] / "filler").unlink()

@@ -55,11 +55,12 @@ class Condition:
 
     def majorities(self) -> Iterator[set[Member]]:
         """Those that must serve: they run, reach each other and have whole logs, and one of them has a store for the others."""
-        able = set.union(*self.configurations) - self.away - self.bad_log - self.jammed - self.joining
+        able = set.union(*self.configurations) - self.away - self.bad_log - self.jammed - self.joining - (self.behind & self.full)
         for size in range(1, len(able) + 1):
             for group in map(set, itertools.combinations(able, size)):
                 is_majority = all(2 * len(group & voting) > len(voting) for voting in self.configurations)
-                if is_majority and self.are_linked(group) and group - self.bad_store - self.behind - self.leaving:
+                has_store = not group & self.bad_store or group - self.bad_store - self.behind - self.leaving
+                if is_majority and has_store and self.are_linked(group):
                     yield group
 
     def in_touch(self) -> set[Member]:
