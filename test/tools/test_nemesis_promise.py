@@ -1,0 +1,38 @@
+"""What ./dev nemesis demands of a cluster. If it demanded too little, its runs would pass in silence."""
+import pathlib
+import sys
+import unittest
+
+TESTS = pathlib.Path(__file__).resolve().parent.parent
+sys.path += [str(TESTS / "faults"), str(TESTS / "integration")]
+from stage import Condition  # noqa: E402
+
+GROWING = [set("abc"), set("abcd"), set("abce"), set("abcde")]
+
+
+def promise(voters=(set("abc"),), cuts=(), **members):
+    serving, of_each = Condition(list(voters), cuts=set(map(frozenset, cuts)), **{name: set(some) for name, some in members.items()}).promise()
+    return f"{'each' if of_each else 'one'} of {''.join(sorted(serving))}" if serving else "nothing"
+
+
+class PromiseTest(unittest.TestCase):
+    def test_a_majority_serves_whatever_the_minority_does(self):
+        self.assertEqual(promise(), "each of abc")
+        for state in ({"away": "c"}, {"cuts": ["ac", "bc"]}, {"bad_log": "c"}, {"bad_store": "c"}, {"full": "c"}):
+            self.assertEqual(promise(**state), "each of ab", state)
+
+    def test_a_damaged_store_and_a_full_volume_cost_no_vote(self):
+        self.assertEqual(promise(away="c", bad_store="b"), "each of a")
+        self.assertEqual(promise(full="bc"), "each of a")
+        self.assertEqual(promise(full="abc"), "one of abc")
+
+    def test_some_member_serves_where_one_link_is_cut(self):
+        self.assertEqual(promise(cuts=["ab"]), "one of abc")
+
+    def test_a_majority_must_be_one_in_each_configuration(self):
+        self.assertEqual(promise(GROWING, joining="de"), "each of abc")
+        self.assertEqual(promise(GROWING, joining="de", away="a"), "nothing")
+
+    def test_nothing_without_a_majority_or_a_source_of_snapshots(self):
+        for state in ({"away": "bc"}, {"away": "c", "bad_log": "b"}, {"away": "c", "bad_store": "b", "behind": "a"}):
+            self.assertEqual(promise(**state), "nothing", state)
