@@ -107,7 +107,8 @@ class Clients:
             output = self.child.communicate(f"finish {endpoints(members)}\n", VERDICT_SECONDS)[0]
         except subprocess.TimeoutExpired:
             return False, f"no verdict within {VERDICT_SECONDS} s"
-        return self.child.returncode == 0, output.removesuffix("PASS\n").strip()
+        # An order that a failure has interrupted is answered first.
+        return self.child.returncode == 0, output.removeprefix("ok\n").removesuffix("PASS\n").strip()
 
 
 class Stage:
@@ -206,13 +207,16 @@ class Stage:
         self.now.away |= set(members)
         for member in members:
             code = member.wait_exit(PROGRESS_SECONDS)
-            is_expected = code == (-by if by == signal.SIGKILL else 0) or (code == REMOVED and member in self.now.leaving)
-            check(is_expected, f"after {signal.Signals(by).name}, {last_words(member)}")
+            check(code == (-by if by == signal.SIGKILL else 0) or self._was_removed(member), f"after {signal.Signals(by).name}, {last_words(member)}")
+
+    def _was_removed(self, member: Member) -> bool:
+        """A member that takes itself for a copy ends with the same code."""
+        return member in self.now.leaving and member.process.child.returncode == REMOVED and "removed" in member.last_lines()
 
     def watch(self) -> None:
         for member in self.started:
             if not member.is_running():
-                check(member in self.now.leaving and member.process.child.returncode == REMOVED, last_words(member))
+                check(self._was_removed(member), last_words(member))
                 self.now.away.add(member)
 
     def sleep(self, seconds: float) -> None:
