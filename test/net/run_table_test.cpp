@@ -46,6 +46,16 @@ TEST_CASE("S63: a copy is refused while its original is heard, however often it 
   CHECK(table.runs.current(the_member) == original_run);
 }
 
+TEST_CASE("S63: the late frames of a run that has ended do not make its successor a copy") {
+  // Intent: a partition heals, and the kernel delivers what the killed process had left unsent on each connection.
+  RunTableUnderTest table;
+  CHECK(table.call(0, original_run) == RunVerdict::accepted);
+  CHECK(table.keep_calling(4000, 6000, later_run, 900) == RunVerdict::undecided);
+  CHECK(table.call(6200, later_run, 6190) == RunVerdict::undecided);
+  CHECK(table.call(6700, later_run, 800) == RunVerdict::undecided);
+  CHECK(table.call(7200, later_run) == RunVerdict::accepted);
+}
+
 TEST_CASE("a new run speaks for the member as soon as the run before it has no connection") {
   RunTableUnderTest table;
   CHECK(table.call(0, original_run) == RunVerdict::accepted);

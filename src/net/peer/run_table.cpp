@@ -10,6 +10,8 @@ namespace {
 
 constexpr std::size_t past_runs_max = 8;
 constexpr base::Duration step_max = base::seconds(1);
+// After a partition the kernel delivers what an ended process had left unsent. That comes at once, and proves no life.
+constexpr base::Duration late_frames_time = base::milliseconds(400);
 
 }  // namespace
 
@@ -51,9 +53,16 @@ RunVerdict RunTable::judge_known(Runs& runs, base::Instant now, const RunClaim& 
       runs.challenged_at = now;
       runs.heard = *heard;
       runs.heard_at = now;
+      runs.heard_again.reset();
     }
-    if (*heard != std::exchange(runs.heard, *heard)) runs.heard_at = now;
-    if (runs.heard_at >= runs.challenged_at + run_proof_time) return RunVerdict::copied;
+    // `heard` goes back when one of two connections closes.
+    if (*heard > runs.heard) {
+      runs.heard = *heard;
+      runs.heard_at = now;
+      if (!runs.heard_again) runs.heard_again = *heard;
+    }
+    const bool is_heard_twice = runs.heard_again && runs.heard >= *runs.heard_again + late_frames_time;
+    if (is_heard_twice && runs.heard_at >= runs.challenged_at + run_proof_time) return RunVerdict::copied;
     if (now < std::max(runs.heard_at, runs.challenged_at) + run_silence_max) return RunVerdict::undecided;
   }
   take_over(runs, now, claim.run);

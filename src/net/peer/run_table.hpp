@@ -17,8 +17,8 @@ namespace whitewater::net {
 
 // Members whose runs are remembered: far more than a cluster has within minutes.
 inline constexpr std::size_t run_senders_max = 1024;
-// A run that is heard this long after another one has called for the same member is alive: by then all frames have
-// arrived that were under way when it ended. Members ping each second.
+// A run that is heard this long after another one has called for the same member is alive, if it was heard in between
+// too. Members ping each second.
 inline constexpr base::Duration run_proof_time = base::milliseconds(1200);
 // Silence after which a run counts as gone although its connection stands.
 inline constexpr base::Duration run_silence_max = base::seconds(5);
@@ -63,8 +63,9 @@ class RunTable {
     std::vector<base::RunId> past;
     base::RunId challenger;
     base::Instant challenged_at;
-    base::Instant heard;     // the newest that was told of `current`
-    base::Instant heard_at;  // and when it was told, by time()
+    base::Instant heard;                       // the newest that was told of `current`
+    base::Instant heard_at;                    // and when it was told, by time()
+    std::optional<base::Instant> heard_again;  // first after the challenge
     std::uint64_t order = 0;
   };
   // Counts at most a second between two calls. While this process was suspended no time has passed for the run that it
