@@ -60,6 +60,9 @@ class Category final : public boost::system::error_category {
         return "the change would leave no voting member";
       case Errc::quorum_at_risk:
         return "the change would leave no majority of members that answer; bring the silent ones back first";
+      case Errc::last_whole_store:
+        return "the change would take out the last voter whose store is whole; wait until another one is mended, which "
+               "`whitewater doctor` shows";
       case Errc::out_of_order:
         return "part of a transfer out of order";
       case Errc::not_found:

@@ -49,6 +49,7 @@ enum class Errc {
   dns_failed,           // a DNS server cannot answer the question (SERVFAIL)
   dns_unreachable,      // nothing listens at the DNS server's address
   not_trusted,          // two processes have not proved to each other that they are members
+  last_whole_store,     // the change would leave no voter whose store is whole
 };
 // The highest number that a message may carry. Messages take all up to here, also those that only a later version
 // knows.

@@ -403,8 +403,8 @@ bool AutopilotFsm::waits_for_vote(base::NodeId id, const Configuration& configur
   return takes_place || (has_room && configuration.learners.size() >= wanted);
 }
 
-// True when the voters that are there now are no majority without `leaver`, but will be one when others are back. If no
-// other member stays, none needs this one.
+// True when the voters that are there now are no majority with a whole store without `leaver`, but will be one when others
+// are back or mended. If no other member stays, none needs this one.
 bool AutopilotFsm::is_needed(base::Instant now, base::NodeId leaver, const core::Node& node) const {
   const Configuration& configuration = node.configuration();
   const std::vector<Member> members = configuration.members();
@@ -414,8 +414,12 @@ bool AutopilotFsm::is_needed(base::Instant now, base::NodeId leaver, const core:
   const auto is_there = [&](base::NodeId id) {
     return node.is_there(id) && (!departures_.contains(id) || held_back_.contains(id));
   };
+  const auto can_serve = [&](const Member& voter) {
+    return voter.id != leaver && is_there(voter.id) && node.has_whole_store(voter.id);
+  };
   const bool is_majority_there =
-      core::is_quorum(configuration, [&](base::NodeId id) { return id != leaver && is_there(id); });
+      core::is_quorum(configuration, [&](base::NodeId id) { return id != leaver && is_there(id); }) &&
+      std::ranges::any_of(configuration.voters, can_serve);
   const bool may_be_majority = core::is_quorum(configuration, [&](base::NodeId id) { return id != leaver; });
   return does_somebody_stay && may_be_majority && !is_majority_there;
 }

@@ -42,13 +42,17 @@ net::Awaitable<void> Introduction::ask(core::Member member) {
     const auto answer = co_await dial_(member, [this](const net::Refusal& refusal) {
       if (refusal.reason == net::RefusalReason::undecided) undecided_until_ = net::now() + undecided_time;
     });
-    if (answer) on_met(*answer);
+    if (answer) {
+      on_met(*answer);
+      fsm_.on_testimony(member.id, answer->testimony);  // the first version of the protocol has none
+    }
     co_await net::sleep_for(ask_pause);
   }
 }
 
 void Introduction::on_met(const net::PeerInfo& peer) {
-  fsm_.on_testimony(peer.node, peer.testimony);
+  // A member that dials for a question of its own tells nothing.
+  if (peer.testimony != core::Testimony{}) fsm_.on_testimony(peer.node, peer.testimony);
   known_incarnation_ = std::max(known_incarnation_, peer.known_incarnation);
 }
 

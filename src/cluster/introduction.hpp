@@ -25,13 +25,12 @@ class Introduction {
   // Ends when all have answered, or when the limit has passed and no peer is still finding out which of two processes
   // is this member.
   net::Awaitable<void> run();
-  // Any handshake meanwhile, in either direction, counts as an answer.
+  // Any handshake meanwhile, in either direction, counts as an answer if it has a testimony.
   void on_met(const net::PeerInfo& peer);
 
-  [[nodiscard]] const core::Testimony& testimony() const { return fsm_.testimony(); }
+  [[nodiscard]] const IntroductionFsm& fsm() const { return fsm_; }
   // The newest incarnation that anybody has heard of an earlier run of this member.
   [[nodiscard]] base::Incarnation known_incarnation() const { return known_incarnation_; }
-  [[nodiscard]] std::size_t silent_count() const { return fsm_.silent().size(); }
 
  private:
   net::Awaitable<void> ask(core::Member member);

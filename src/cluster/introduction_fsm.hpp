@@ -5,6 +5,7 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <vector>
 
@@ -20,21 +21,27 @@ class IntroductionFsm {
 
   void on_testimony(core::NodeId from, const core::Testimony& testimony) {
     silent_.erase(from);
-    merged_.term = std::max(merged_.term, testimony.term);
-    if (testimony.committed.index > merged_.committed.index) merged_.committed = testimony.committed;
-    if (testimony.acknowledged.index > merged_.acknowledged.index) merged_.acknowledged = testimony.acknowledged;
-    if (core::is_older(merged_.promised, testimony.promised)) merged_.promised = testimony.promised;
+    known_term_ = std::max(known_term_, testimony.term);
+    if (told_.size() >= core::configuration_members_max && !told_.contains(from)) return;
+    // The member may have restarted since it last spoke, and know less now.
+    core::Testimony& told = told_[from];
+    if (testimony.committed.index > told.committed.index) told.committed = testimony.committed;
+    if (testimony.acknowledged.index > told.acknowledged.index) told.acknowledged = testimony.acknowledged;
+    told.last = testimony.last;
   }
 
   [[nodiscard]] bool is_over(base::Instant now) const { return silent_.empty() || now >= give_up_; }
   [[nodiscard]] const std::set<core::NodeId>& silent() const { return silent_; }
-  // The newest of what was told.
-  [[nodiscard]] const core::Testimony& testimony() const { return merged_; }
+  // For core::NodeStart.
+  [[nodiscard]] core::Term known_term() const { return known_term_; }
+  // The rest of what each member has told, for core::Node::on_told.
+  [[nodiscard]] const std::map<core::NodeId, core::Testimony>& told() const { return told_; }
 
  private:
   base::Instant give_up_;
   std::set<core::NodeId> silent_;
-  core::Testimony merged_;
+  core::Term known_term_;
+  std::map<core::NodeId, core::Testimony> told_;
 };
 
 }  // namespace whitewater::cluster

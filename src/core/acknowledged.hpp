@@ -35,18 +35,14 @@ struct Testimony {
   Term term;             // the newest that it knows
   EntryId committed;     // the newest committed entry that the sender's log holds
   EntryId acknowledged;  // by the receiver, as far as the sender knows; index 0: nothing is known
-  // To the receiver, while the sender does not know whether it is committed. The receiver may have answered it.
-  EntryId promised{};
+  EntryId last{};        // the end of the sender's log; index 0: not told
   bool operator==(const Testimony&) const = default;
 };
 
-// What a member's log lacks, as others or its own notes tell. One of the two entries may have index 0.
+// A committed entry that a member's log lacks, as others or its own notes tell.
 struct MissingEntry {
-  EntryId entry;                  // a committed one
+  EntryId entry;
   bool was_acknowledged = false;  // by this member itself, so its disk is older than it was
-  EntryId promised{};             // to an earlier run of this member; it may never be committed
-
-  [[nodiscard]] EntryId newest() const { return is_older(entry, promised) ? promised : entry; }
   bool operator==(const MissingEntry&) const = default;
 };
 

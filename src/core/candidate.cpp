@@ -15,6 +15,7 @@ void Node::campaign(bool pre_vote, bool transfer) {
     return;
   }
   votes_.clear();
+  statuses_.clear();
   own_vote_pending_ = false;
   leader_ = NodeId{};
   heard_leader_ = false;

@@ -1,8 +1,6 @@
 // A member whose store is damaged goes on with its log alone (docs/decisions/0022). It votes and acknowledges, applies
 // nothing, and does not lead. A repair brings a store from anywhere in its log, and the entries behind that are applied
-// again, from the disk if memory has dropped them. Without a leader, the repair also tells it what is committed.
-#include <algorithm>
-
+// again, from the disk if memory has dropped them.
 #include "base/assert.hpp"
 #include "core/node.hpp"
 
@@ -83,27 +81,6 @@ void Node::fill_read_back(Output& output) {
     }
     output.committed.push_back(std::move(entry));
   }
-}
-
-// Committed entries are in every later leader's log. So what they replace here could never have been committed.
-void Node::on_committed(base::Instant now, EntryId prev, std::vector<Entry> entries) {
-  WW_ASSERT(now >= now_);
-  now_ = now;
-  if (role_ == Role::leader || !log_.matches(prev.index, prev.term)) return;
-  const Index last = prev.index + entries.size();
-  if (has_unreadable_entry_ && prev.index == applied_ && !entries.empty()) {
-    has_unreadable_entry_ = false;
-    read_back_ = entries;
-  }
-  std::erase_if(entries, [&](const Entry& entry) { return holds({entry.index, entry.term}); });
-  if (!entries.empty()) {
-    if (refusal_ || is_memory_full()) return;
-    const Term term = std::max(hard_state_.term, entries.back().term);
-    if (role_ != Role::follower || term > hard_state_.term) become_follower(term, NodeId{});
-    if (entries.front().index <= log_.last_index()) truncate_log(entries.front().index);
-    for (Entry& entry : entries) append_to_log(std::move(entry));
-  }
-  set_committed(last);
 }
 
 }  // namespace whitewater::core

@@ -16,6 +16,7 @@ constexpr int election_timeouts_per_failover = 2;
 void Node::on_peer_gone(base::Instant now, NodeId peer) {
   WW_ASSERT(now >= now_);
   now_ = now;
+  log_ends_.on_gone(peer);
   if (role_ != Role::follower || peer != leader_ || options_.lease_reads || now_ < next_failover_) return;
   next_failover_ = now_ + election_timeouts_per_failover * options_.election_timeout;
   failover_end_ = leader_contact_ + options_.election_timeout;

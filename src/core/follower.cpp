@@ -36,17 +36,6 @@ bool Node::is_memory_full() const {
          log_.cached_bytes() >= options_.cache_bytes_max + options_.uncommitted_bytes_max;
 }
 
-// The last room of a full log is for terms, votes and no-ops: without them nothing commits, and no space is freed. The
-// entries of the request that the log holds already are kept and acknowledged for the same reason; the leader sends the
-// others again.
-void Node::drop_new_commands(AppendRequest& request) const {
-  const auto end = request.entries.end();
-  const auto first_new = std::find_if(request.entries.begin(), end,
-                                      [&](const Entry& entry) { return !log_.matches(entry.index, entry.term); });
-  const bool has_commands = std::any_of(first_new, end, [](const Entry& entry) { return is_command(entry.type); });
-  if (has_commands) request.entries.erase(first_new, end);
-}
-
 // Thesis §3.5, receiver of AppendEntries.
 void Node::on_append(const Message& message, AppendRequest request) {
   WW_ASSERT_MSG(role_ != Role::leader, "two leaders in one term");
@@ -70,10 +59,11 @@ void Node::on_append(const Message& message, AppendRequest request) {
     return;
   }
   matched_term_ = hard_state_.term;
-  if (refusal_ || is_memory_full()) drop_new_commands(request);
+  drop_what_does_not_fit(request.entries);
   const Index last_new = request.prev_index + request.entries.size();
   for (Entry& entry : request.entries) {
     if (log_.matches(entry.index, entry.term)) continue;
+    if (entry.index <= fetched_commit_) return;  // this leader was deposed, and has not heard of that yet
     if (entry.index <= log_.last_index()) truncate_log(entry.index);
     append_to_log(std::move(entry));
   }
@@ -107,11 +97,9 @@ void Node::on_vote_request(const Message& message, const VoteRequest& request) {
   const bool is_future_pre_vote = request.pre_vote && message.term > hard_state_.term;
   const bool is_free =
       hard_state_.vote == message.from || (hard_state_.vote.is_zero() && leader_.is_zero()) || is_future_pre_vote;
-  // This includes the candidate that the own disk names: on an old copy that vote may be one that a crash took from the
-  // original, which then voted for another candidate.
-  const bool may_have_voted = !request.pre_vote && message.term <= known_term_;
-  bool granted = is_free && !may_have_voted && log_.is_up_to_date(request.last_index, request.last_term) &&
-                 request.last_index >= known_committed_ && may_hold_missing_entry(request);
+  bool granted = is_free && log_.is_up_to_date(request.last_index, request.last_term) &&
+                 request.last_index >= known_committed_ &&
+                 may_hold_forgotten_entries({request.last_index, request.last_term});
   if (is_future_pre_vote) granted = settle_turn(message.from, request, granted);
   if (!granted) {
     send_after_persist(message.from, hard_state_.term, VoteResponse{request.pre_vote, false});

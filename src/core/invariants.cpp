@@ -44,7 +44,8 @@ void Invariants::check_delta(const Snapshot& earlier, const Snapshot& later) {
   WW_ASSERT(later.last_term <= later.hard_state.term);
   if (later.hard_state.term == earlier.hard_state.term) {
     // One vote per term (thesis §3.4).
-    WW_ASSERT(earlier.hard_state.vote.is_zero() || later.hard_state.vote == earlier.hard_state.vote);
+    WW_ASSERT(earlier.hard_state.vote.is_zero() || later.hard_state.vote == earlier.hard_state.vote ||
+              later.hard_state.vote == abstention);
     // Leader append-only (thesis figure 3.2).
     if (earlier.role == Role::leader && later.role == Role::leader) WW_ASSERT(later.last >= earlier.last);
   }

@@ -47,6 +47,7 @@ void Node::refresh_progress() {
     if (member.id != options_.id) progress_.try_emplace(member.id, log_.last_index().next(), now_);
   }
   std::erase_if(progress_, [&](const auto& item) { return !configuration().contains(item.first); });
+  std::erase_if(statuses_, [&](const auto& item) { return !configuration().contains(item.first); });
 }
 
 void Node::tick_leader() {
@@ -85,6 +86,12 @@ bool Node::is_heard(NodeId id) const {
 }
 
 bool Node::is_there(NodeId id) const { return id == options_.id || (is_heard(id) && progress_.at(id).has_answered()); }
+
+bool Node::has_whole_store(NodeId id) const {
+  if (id == options_.id) return is_store_whole();
+  const auto status = statuses_.find(id);
+  return is_there(id) && status != statuses_.end() && !status->second.is_store_damaged;
+}
 
 bool Node::has_recent_quorum(const Configuration& of) const {
   return is_quorum(of, [&](NodeId id) { return is_heard(id); });
@@ -136,7 +143,8 @@ bool Node::holds_lease(base::Instant now) const {
 base::Result<void> Node::append_proposal(Proposal proposal) {
   if (transfer_target_) return base::make_error_code(base::Errc::no_leader);
   if (refusal_) return base::make_error_code(*refusal_);
-  if (uncommitted_bytes_ >= options_.uncommitted_bytes_max || is_memory_full()) {
+  if (uncommitted_bytes_ >= options_.uncommitted_bytes_max || is_memory_full() ||
+      !has_majority_with_room(uncommitted_bytes_)) {
     return base::make_error_code(base::Errc::too_many_requests);
   }
   const EntryType type = type_of_command(proposal.payload.view());
@@ -152,6 +160,7 @@ base::Result<void> Node::append_proposal(Proposal proposal) {
 //      S34).
 //   2. A vote for a learner that does not keep up with the log.
 //   3. A configuration whose majority does not answer now: nothing could commit under it.
+//   4. A configuration in which no voter has a whole store: the last whole copy would leave the cluster.
 base::Result<Configuration> Node::check_change(const ConfigurationChange& change) const {
   if (role_ != Role::leader) return base::make_error_code(base::Errc::not_leader);
   if (transfer_target_) return base::make_error_code(base::Errc::no_leader);
@@ -166,6 +175,9 @@ base::Result<Configuration> Node::check_change(const ConfigurationChange& change
   }
   if (!is_quorum(*next, [&](NodeId id) { return is_there(id); })) {
     return base::make_error_code(base::Errc::quorum_at_risk);
+  }
+  if (std::ranges::none_of(next->voters, [&](const Member& voter) { return has_whole_store(voter.id); })) {
+    return base::make_error_code(base::Errc::last_whole_store);
   }
   return next;
 }
@@ -487,7 +499,7 @@ bool Node::begin_transfer(const std::pair<const NodeId, Progress>* successor) {
 }
 
 // The most complete voter that answers and is not about to end. Voters of the outgoing configuration alone do not
-// count. A member that has just let a transfer time out comes last: its store may be damaged.
+// count, nor does a member whose store is damaged. A member that has just let a transfer time out comes last.
 const std::pair<const NodeId, Progress>* Node::best_successor(const std::set<NodeId>* among) const {
   const std::pair<const NodeId, Progress>* best = nullptr;
   const auto& voters = configuration().voters;
@@ -498,6 +510,8 @@ const std::pair<const NodeId, Progress>* Node::best_successor(const std::set<Nod
     const bool is_voter =
         std::any_of(voters.begin(), voters.end(), [&](const Member& member) { return member.id == item.first; });
     if (!is_voter || !is_heard(item.first) || leaving_.contains(item.first)) continue;
+    if (const auto status = statuses_.find(item.first); status != statuses_.end() && status->second.is_store_damaged)
+      continue;
     if (among != nullptr && !among->contains(item.first)) continue;
     if (best == nullptr || rank(item) > rank(*best)) best = &item;
   }

@@ -99,11 +99,27 @@ using MessageBody =
     std::variant<AppendRequest, AppendResponse, Heartbeat, HeartbeatResponse, VoteRequest, VoteResponse, TimeoutNow,
                  ForwardedProposals, ForwardedChange, ForwardRejected, ReadIndexRequest, ReadIndexResponse>;
 
+// More room than a leader ever leaves uncommitted.
+inline constexpr std::uint32_t ample_room_bytes = 128U << 20;
+
+// What a member says of itself in each answer to an append, a heartbeat or a request for its vote.
+struct MemberStatus {
+  std::uint32_t room_bytes = ample_room_bytes;  // in its log, for commands
+  bool is_store_damaged = false;                // until a mended one has caught up
+  bool operator==(const MemberStatus&) const = default;
+};
+
+[[nodiscard]] inline bool carries_status(const MessageBody& body) {
+  return std::holds_alternative<AppendResponse>(body) || std::holds_alternative<HeartbeatResponse>(body) ||
+         std::holds_alternative<VoteResponse>(body);
+}
+
 struct Message {
   NodeId from;
   NodeId to;
   Term term;  // the sender's; for a pre-vote request the term it would campaign in
   MessageBody body;
+  MemberStatus status{};  // only where carries_status()
 };
 
 }  // namespace whitewater::core

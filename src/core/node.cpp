@@ -11,7 +11,8 @@
 namespace whitewater::core {
 namespace {
 
-std::size_t payload_cost_bytes(const Entry& entry) { return entry.payload.size_bytes() + 64; }
+// A member that starts answers no question while it waits for the others, which takes one of these.
+constexpr int election_timeouts_until_silent = 2;
 
 template <class T>
 bool is_body(const Message& m) {
@@ -50,9 +51,9 @@ Node::Node(NodeOptions options, NodeStart start)
       known_committed_(start.applied),
       applied_(start.applied),
       is_store_damaged_(start.damaged_at.has_value()),
-      known_term_(start.known_term),
       missing_(start.missing),
       acknowledged_(start.acknowledged),
+      log_ends_(election_timeouts_until_silent * options.election_timeout),
       persist_from_(log_.last_index().next()) {
   WW_ASSERT(!options_.id.is_zero());
   WW_ASSERT(options_.heartbeat_interval < options_.election_timeout);
@@ -61,12 +62,12 @@ Node::Node(NodeOptions options, NodeStart start)
   configurations_.push_back({start.damaged_at.value_or(start.applied), normalized(std::move(start.configuration))});
   for (Index i = start.applied.next(); i <= log_.last_index(); i = i.next()) {
     const Entry& entry = log_.at(i);
-    uncommitted_bytes_ += payload_cost_bytes(entry);
+    uncommitted_bytes_ += cost_bytes(entry);
     if (entry.type == EntryType::configuration) push_configuration(i, entry.payload.view());
   }
   note_recovered_entries();
   note_lost_entries();
-  set_term(std::max(hard_state_.term, known_term_));
+  abstain(start.known_term);
   if (options_.lease_reads) {
     // Before the restart this member may have promised a leader to vote for nobody else for as long.
     heard_leader_ = true;
@@ -102,6 +103,7 @@ void Node::on_message(base::Instant now, Message message) {
   if (message.to != options_.id || message.from == options_.id || message.from.is_zero()) return;
   if (message.term > term_max) return;
   if (!is_message_of_current_term(message)) return;
+  if (carries_status(message.body) && configuration().contains(message.from)) statuses_[message.from] = message.status;
   std::visit(
       [&](auto& body) {
         using Body = std::decay_t<decltype(body)>;
@@ -260,13 +262,13 @@ void Node::push_configuration(Index index, std::string_view encoded) {
 
 void Node::append_to_log(Entry entry) {
   if (entry.type == EntryType::configuration) push_configuration(entry.index, entry.payload.view());
-  uncommitted_bytes_ += payload_cost_bytes(entry);
+  uncommitted_bytes_ += cost_bytes(entry);
   log_.append(std::move(entry));
 }
 
 void Node::truncate_log(Index from) {
   WW_ASSERT_MSG(from > committed_, "a committed entry would be truncated");
-  for (Index i = from; i <= log_.last_index(); i = i.next()) uncommitted_bytes_ -= payload_cost_bytes(log_.at(i));
+  for (Index i = from; i <= log_.last_index(); i = i.next()) uncommitted_bytes_ -= cost_bytes(log_.at(i));
   log_.truncate_from(from);
   replace_pending_writes(from);
   persist_from_ = std::min(persist_from_, from);
@@ -287,7 +289,7 @@ void Node::replace_pending_writes(Index from) {
 void Node::set_committed(Index index) {
   WW_ASSERT(index <= log_.last_index());
   if (index <= committed_) return;
-  for (Index i = committed_.next(); i <= index; i = i.next()) uncommitted_bytes_ -= payload_cost_bytes(log_.at(i));
+  for (Index i = committed_.next(); i <= index; i = i.next()) uncommitted_bytes_ -= cost_bytes(log_.at(i));
   committed_ = index;
   known_committed_ = std::max(known_committed_, index);
   while (configurations_.size() > 1 && configurations_[1].index <= committed_) {
@@ -341,17 +343,25 @@ void Node::restart_election_timer() {
 // True also for a member that an uncommitted entry takes the vote from: it may be the only one that has the entry, and
 // then nobody else can win (thesis §4.2.2). Its own vote does not count in that case.
 bool Node::can_campaign() const {
-  if (missing_ || is_store_damaged_ || applied_ < whole_at_) return false;
+  if (missing_ || !is_store_whole() || awaits_newer_log()) return false;
   return std::any_of(configurations_.begin(), configurations_.end(),
                      [&](const ConfigurationAt& at) { return at.configuration.is_voter(options_.id); });
 }
 
+Message Node::message_to(NodeId to, Term term, MessageBody body) const {
+  MemberStatus status;
+  if (carries_status(body)) {
+    status = {static_cast<std::uint32_t>(std::min<std::uint64_t>(room_.bytes, ample_room_bytes)), !is_store_whole()};
+  }
+  return {options_.id, to, term, std::move(body), status};
+}
+
 void Node::send(NodeId to, MessageBody body) {
-  output_.messages.push_back({options_.id, to, hard_state_.term, std::move(body)});
+  output_.messages.push_back(message_to(to, hard_state_.term, std::move(body)));
 }
 
 void Node::send_after_persist(NodeId to, Term term, MessageBody body) {
-  output_.after_persist.push_back({options_.id, to, term, std::move(body)});
+  output_.after_persist.push_back(message_to(to, term, std::move(body)));
 }
 
 void Node::fill_persist(Output& output) {

@@ -21,6 +21,7 @@
 #include "base/rng.hpp"
 #include "base/time.hpp"
 #include "core/acknowledged.hpp"
+#include "core/log_ends.hpp"
 #include "core/log_view.hpp"
 #include "core/messages.hpp"
 #include "core/progress.hpp"
@@ -65,6 +66,9 @@ struct NodeOptions {
   base::Duration pipeline_interval{0};
 };
 
+// In HardState::vote: the member may have forgotten a vote in this term, and gives none.
+inline constexpr NodeId abstention{UINT64_MAX};
+
 // Appends to one follower, or rounds of reads, that pipeline_interval lets be under way.
 inline constexpr std::size_t pipelined_max = 512;
 
@@ -86,6 +90,20 @@ struct NodeStart {
   // Set if the store is damaged. `applied` is then any entry that is known to be committed, and `configuration` is the one
   // at this earlier index; it may be empty.
   std::optional<Index> damaged_at{};
+};
+
+// What the own log still takes.
+struct LogRoom {
+  std::uint64_t bytes = ample_room_bytes;  // until it is full
+  std::uint64_t reserve_bytes = 0;         // of a leader's commands, once it is full
+};
+
+// Entries that a member without a leader has fetched from another one.
+struct Fetched {
+  EntryId prev;
+  std::vector<Entry> entries;
+  // The end of the log that they belong to, unless they are known to be committed.
+  std::optional<EntryId> uncommitted_end{};
 };
 
 // The last entry that a snapshot covers, and the configuration in force there.
@@ -155,8 +173,8 @@ class Node {
   // is known, or leadership is being transferred), too_many_requests (too much is uncommitted), request_too_large.
   base::Result<void> on_propose(base::Instant now, Proposal proposal);
   // The same for a change of the configuration. `request` is on its entry; for a change through a joint configuration,
-  // on the entry that leaves it. A leader also refuses with change_in_progress, learner_not_ready, quorum_at_risk, and
-  // with the errors of next_configuration.
+  // on the entry that leaves it. A leader also refuses with change_in_progress, learner_not_ready, quorum_at_risk,
+  // last_whole_store, and with the errors of next_configuration.
   base::Result<void> on_propose_change(base::Instant now, RequestId request, ConfigurationChange change);
   // A linearizable read. Its answer comes in Output::reads with `tag`, unless a message was lost.
   base::Result<void> on_read(base::Instant now, std::uint64_t tag);
@@ -177,8 +195,8 @@ class Node {
   [[nodiscard]] bool can_apply_behind(Index index, Term term) const;
   // As install_snapshot(), for a store from any member. Call it only when can_apply_behind() or needs_snapshot() says so.
   void on_store_mended(base::Instant now, SnapshotPoint point);
-  // From any member: `prev` is committed, and so are the `entries` that follow it. Ignored unless the log holds `prev`.
-  void on_committed(base::Instant now, EntryId prev, std::vector<Entry> entries);
+  // Ignored unless the log holds `prev`. Uncommitted entries are taken only from a log that is newer than the own one.
+  void on_fetched(base::Instant now, Fetched fetched);
   // This process was suspended, or its clock jumped, so nothing that it believed about time still holds. The lease
   // ends, and an election timer that has run out starts again. With lease_reads a follower's promise to vote for nobody
   // starts again too.
@@ -187,16 +205,19 @@ class Node {
   void on_peer_connected(NodeId peer);
   // All connections with `peer` have ended, and a handshake has failed since. If it is the leader, an election begins now.
   void on_peer_gone(base::Instant now, NodeId peer);
-  // Every member has said that it knows AppendRequest::promised.
+  // Every member has said that it knows promises, and that it tells where its log ends.
   void set_all_know_promises(bool do_all_know) { do_all_know_promises_ = do_all_know; }
   // What another member told this one when they connected. May change missing(), which must be durable before anything
   // of the next output leaves.
-  void on_told(base::Instant now, const Testimony& testimony);
+  void on_told(base::Instant now, NodeId member, const Testimony& testimony);
+  // Where the logs of the members end that have answered a round of questions. Call it after every round.
+  void on_log_ends(base::Instant now, const std::map<NodeId, EntryId>& ends);
   // Entries up to `upto` will not be read again: see releasable().
   void on_released(Index upto) { log_.release(upto); }
-  // While a reason is set, this leader refuses proposals with it (no_space), and this follower takes no commands from
-  // its leader. Empty: both append again.
+  // While a reason is set, this leader refuses proposals with it (no_space), and this follower takes commands from its
+  // leader only into its reserve. Empty: both append again.
   void set_refusal(std::optional<base::Errc> reason) { refusal_ = reason; }
+  void set_room(LogRoom room) { room_ = room; }
   // While the own disk is stalled: a leader hands over to a member that answers, or else stops leading, neither of
   // which needs the disk. A follower does not campaign: its own vote could not become durable.
   void set_disk_stalled(bool is_stalled) { is_disk_stalled_ = is_stalled; }
@@ -233,9 +254,16 @@ class Node {
   [[nodiscard]] Index whole_at() const { return whole_at_; }
   // The next entries to be applied are being read from the disk.
   [[nodiscard]] bool waits_for_own_log() const { return is_reading_back_ || has_unreadable_entry_; }
-  // An entry that a mended store needs is damaged on the disk. on_committed() can make up for it.
+  // An entry that a mended store needs is damaged on the disk. on_fetched() can make up for it.
   [[nodiscard]] bool has_unreadable_entry() const { return has_unreadable_entry_; }
   [[nodiscard]] const LogView& log() const { return log_; }
+  [[nodiscard]] EntryId last_entry() const { return {log_.last_index(), log_.last_term()}; }
+  // A member that answers has a newer log. This one does not campaign until it has those entries.
+  [[nodiscard]] bool awaits_newer_log() const { return is_older(last_entry(), log_ends_.newest()); }
+  // Leader: the voters whose logs have room are no majority.
+  [[nodiscard]] bool are_followers_full() const;
+  // Leader: the member is there, and has not said that its store is damaged.
+  [[nodiscard]] bool has_whole_store(NodeId id) const;
   [[nodiscard]] const Configuration& configuration() const { return configurations_.back().configuration; }
   [[nodiscard]] bool is_transferring() const { return transfer_target_.has_value(); }
   // The index of the entry, or of the snapshot, that brought configuration().
@@ -303,6 +331,14 @@ class Node {
   void fill_committed(Output& output);
   void evict();
   [[nodiscard]] bool can_campaign() const;
+  [[nodiscard]] bool is_store_whole() const { return !is_store_damaged_ && applied_ >= whole_at_; }
+  [[nodiscard]] Message message_to(NodeId to, Term term, MessageBody body) const;
+  [[nodiscard]] static std::size_t cost_bytes(const Entry& entry) { return entry.payload.size_bytes() + 64; }
+
+  // room.cpp
+  [[nodiscard]] bool do_all_voters_have_room() const;  // for what is uncommitted
+  [[nodiscard]] bool has_majority_with_room(std::size_t bytes) const;
+  void drop_what_does_not_fit(std::vector<Entry>& entries);
 
   // damaged_store.cpp
   void leave_damaged_store();
@@ -324,12 +360,13 @@ class Node {
   [[nodiscard]] bool settle_turn(NodeId asker, const VoteRequest& request, bool would_grant);
 
   // missing_entries.cpp
-  [[nodiscard]] bool is_decided(const EntryId& entry) const;
   void note_missing(const EntryId& entry, bool was_acknowledged);
-  [[nodiscard]] MissingEntry& begin_missing();
+  void abstain(Term term);
+  void note_known_term(Term term);
+  void give_way_to_newer_log();
   void note_lost_entries();
   void note_recovered_entries();
-  [[nodiscard]] bool may_hold_missing_entry(const VoteRequest& request) const;
+  [[nodiscard]] bool may_hold_forgotten_entries(EntryId last) const;
   void note_acknowledged();
 
   // follower.cpp
@@ -340,7 +377,6 @@ class Node {
   void on_forward_rejected(const ForwardRejected& rejected);
   void on_read_index_response(const Message& message, const ReadIndexResponse& response);
   [[nodiscard]] bool is_leader_recent() const;
-  void drop_new_commands(AppendRequest& request) const;
 
   // candidate.cpp
   void campaign(bool pre_vote, bool transfer);
@@ -416,14 +452,14 @@ class Node {
   bool heard_leader_ = false;
   // The newest term whose leader has sent this run of the member an append that matched.
   Term matched_term_;
-  Term known_term_;  // NodeStart's
+  Index fetched_commit_;  // committed by what another member said, not by a leader
   std::optional<MissingEntry> missing_;
   AcknowledgedEntries acknowledged_;
+  LogEnds log_ends_;
 
   bool do_all_know_promises_ = false;
   Index promised_;   // the highest promise of this term: a leader's own, or its leader's to a follower
   NodeId promiser_;  // that leader; a follower forgets `leader_` after evidence or a time-out
-  std::map<NodeId, EntryId> promises_;  // the last to each follower; they outlast the leadership
 
   base::Instant failover_end_;
   base::Instant next_failover_;
@@ -442,6 +478,8 @@ class Node {
   std::size_t uncommitted_bytes_ = 0;
   Index releasable_;
   std::optional<base::Errc> refusal_;
+  LogRoom room_;
+  std::map<NodeId, MemberStatus> statuses_;  // of the members that have answered since the last campaign began
   std::optional<NodeId> transfer_target_;
   base::Instant transfer_deadline_;
   bool transfer_sent_ = false;

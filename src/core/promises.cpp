@@ -21,7 +21,8 @@ Index Node::due_promise(NodeId follower, const Progress& progress) const {
   const Index index = std::min({log_.durable_index(), progress.awaited(), progress.next().prev()});
   if (index <= std::max(committed_, progress.promised())) return {};
   if (options_.lease_reads || progress.state() != Progress::State::replicate) return {};
-  return is_majority_with(follower) ? index : Index();
+  // Should the follower fail, another voter has to take the entry before any read goes on.
+  return is_majority_with(follower) && do_all_voters_have_room() ? index : Index();
 }
 
 Index Node::make_promise(NodeId follower, Progress& progress) {
@@ -30,10 +31,6 @@ Index Node::make_promise(NodeId follower, Progress& progress) {
   WW_ASSERT(log_.matches(index, hard_state_.term));
   progress.on_promised(index);
   promised_ = std::max(promised_, index);
-  std::erase_if(promises_,
-                [&](const auto& promise) { return promise.first != follower && is_decided(promise.second); });
-  EntryId& last = promises_[follower];
-  last = std::max(last, EntryId{index, hard_state_.term}, is_older);
   return index;
 }
 

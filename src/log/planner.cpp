@@ -238,6 +238,17 @@ std::uint64_t LogPlanner::available_bytes() const {
   return bytes > queued ? bytes - queued : 0;
 }
 
+std::uint64_t LogPlanner::reserve_bytes() const {
+  constexpr std::uint64_t upkeep_blocks_min = 12;  // for the terms, votes and no-ops of a few elections
+  if (stalled_) return 0;
+  const std::uint64_t usable = limits_.segment_bytes - 2 * block_bytes;
+  // An entry that does not fit into the end of the segment in use leaves that end empty.
+  std::uint64_t bytes = usable;
+  if (free_.empty() && !roll_ && segments_to_come() == 0) bytes = live_.empty() ? 0 : tail_room_bytes();
+  const std::uint64_t kept = std::max<std::uint64_t>(usable / 8, upkeep_blocks_min * block_bytes);
+  return bytes - std::min(bytes, kept + queued_bytes_ + queued_bytes_ / 8);
+}
+
 bool LogPlanner::is_full(std::size_t bytes) const {
   if (stalled_ && segments_to_come() == 0) return true;
   return available_bytes() < round_up_to_block(bytes + empty_batch_bytes + entry_record_bytes);

@@ -94,9 +94,11 @@ class LogPlanner {
   [[nodiscard]] bool is_damaged(Slot slot) const { return damaged_.contains(slot); }
   [[nodiscard]] std::size_t damaged_segments() const { return damaged_.size(); }  // not made anew yet
 
-  // True when `bytes` more of payload must not be proposed (or accepted from a leader) now. The reserve stays free.
+  // True when `bytes` more of payload must not be proposed now. The reserve stays free.
   [[nodiscard]] bool is_full(std::size_t bytes = 0) const;
   [[nodiscard]] std::uint64_t available_bytes() const;
+  // What a full log still takes of the entries that a leader has sent already. An eighth of a segment stays free.
+  [[nodiscard]] std::uint64_t reserve_bytes() const;
   // Appends wait for a released or an added segment.
   [[nodiscard]] bool stalled_for_space() const { return stalled_; }
   [[nodiscard]] bool is_growing() const { return growing_; }  // a segment is being made

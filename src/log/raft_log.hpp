@@ -132,6 +132,9 @@ class RaftLog {
 
   // Ask before proposing, and before accepting entries from a leader.
   [[nodiscard]] bool is_full(std::size_t bytes = 0) const { return is_volume_short_ || planner_.is_full(bytes); }
+  // What the leader is told. Writes that are under way when this has run out still fit, or go into reserve_bytes().
+  [[nodiscard]] std::uint64_t room_bytes() const { return std::min(volume_room_bytes_, planner_.available_bytes()); }
+  [[nodiscard]] std::uint64_t reserve_bytes() const { return is_volume_short_ ? 0 : planner_.reserve_bytes(); }
   [[nodiscard]] const LogPlanner& planner() const { return planner_; }
   [[nodiscard]] LogStats stats() const;
   // Called with the duration of every write, submit to completion.
@@ -203,7 +206,8 @@ class RaftLog {
   base::Duration appended_at_{0};
   base::Duration growth_retry_interval_;
   base::Duration growth_retry_at_{0};
-  bool needs_space_ = false;      // to overwrite a block: a copy-on-write file system
+  bool needs_space_ = false;  // to overwrite a block: a copy-on-write file system
+  std::uint64_t volume_room_bytes_ = UINT64_MAX;
   bool is_volume_short_ = false;  // then the room that is left is for terms, votes and no-ops
   std::string failure_;
   LogStats stats_;

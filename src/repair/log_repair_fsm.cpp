@@ -112,6 +112,8 @@ std::vector<EntryId> LogRepairFsm::ends() const {
   for (const auto& [member, survey] : surveys_.of) {
     if (survey.store == StoreState::whole || survey.store == StoreState::holed) others.push_back(survey.stored);
     if (survey.knows_vote) others.push_back(survey.last);
+    // The majority may have lost entries too, so every whole one is kept.
+    for (const log::EntrySpan& span : survey.spans) others.push_back({span.last, span.term});
   }
   std::erase_if(others, [&](const EntryId& end) { return is_older(end, oldest) || end.term.is_zero(); });
   // First the nearest of the newer ones, then the nearest of the older ones.
@@ -119,6 +121,7 @@ std::vector<EntryId> LogRepairFsm::ends() const {
     if (is_older(a, own) != is_older(b, own)) return is_older(b, own);
     return is_older(a, own) ? is_older(b, a) : is_older(a, b);
   });
+  others.erase(std::unique(others.begin(), others.end()), others.end());
   others.insert(others.begin(), own);
   return others;
 }

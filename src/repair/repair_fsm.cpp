@@ -92,10 +92,10 @@ Survey RepairFsm::survey(base::Instant now, bool with_spans) const {
   own.knows_vote = true;
   own.is_ready = !damaged_ && member_.catch_up().has_caught_up() && !node().leader().is_zero();
   own.is_leader = replica.is_leader() && node().has_committed_in_term();
-  own.last = {node().log().last_index(), node().log().last_term()};
+  own.last = node().last_entry();
   own.committed = id_at(node().committed());
   if (const auto& missing = node().missing()) {
-    own.last = std::max(own.last, missing->newest(), is_older);
+    own.last = std::max(own.last, missing->entry, is_older);
     if (missing->entry.index > own.committed.index) own.committed = missing->entry;
   }
   if (with_spans) {
@@ -143,11 +143,33 @@ void RepairFsm::describe(base::Instant now, Report& report) const {
   report.remedy = std::move(standing.remedy);
 }
 
-// Among whole members Raft needs no help.
 bool RepairFsm::is_leaderless(base::Instant now) const {
+  return leaderless_since_ && now - *leaderless_since_ >= options_.leaderless_limit;
+}
+
+// The member with the newest log may be damaged, or out of the others' reach.
+bool RepairFsm::is_election_stuck(base::Instant now) const {
   const auto is_damaged = [](const auto& item) { return item.second.report.condition != Condition::whole; };
-  return leaderless_since_ && now - *leaderless_since_ >= options_.leaderless_limit &&
-         std::ranges::any_of(surveys_.of, is_damaged);
+  const auto has_leader = [](const auto& item) { return item.second.is_ready; };
+  const bool is_behind = node().awaits_newer_log() || node().missing();
+  return is_leaderless(now) &&
+         (std::ranges::any_of(surveys_.of, is_damaged) || (is_behind && std::ranges::none_of(surveys_.of, has_leader)));
+}
+
+bool RepairFsm::asks_beyond_configuration() const {
+  return member_.replica().is_store_damaged() ||
+         (node().leader().is_zero() && (node().awaits_newer_log() || node().missing()));
+}
+
+// An entry that is whole nowhere holds no election up.
+std::map<NodeId, EntryId> RepairFsm::log_ends() const {
+  const Index committed = surveys_.newest_committed().index;
+  std::map<NodeId, EntryId> ends;
+  for (const auto& [member, survey] : surveys_.of) {
+    if (member != surveys_.self)
+      ends.emplace(member, have_surveys_spans_ ? surveys_.whole_end(member, committed) : survey.last);
+  }
+  return ends;
 }
 
 bool RepairFsm::lacks_something(base::Instant now) const {
@@ -166,50 +188,56 @@ void RepairFsm::on_surveys(base::Instant now, std::map<NodeId, Survey> others) {
 }
 
 base::Duration RepairFsm::survey_pause() const {
-  const bool is_awaited =
-      comparison_.pass().is_hurried() || (damaged_ && surveys_.own().report.condition == Condition::mending);
+  const bool is_awaited = is_election_stuck(member_.replica().now()) || comparison_.pass().is_hurried() ||
+                          (damaged_ && surveys_.own().report.condition == Condition::mending);
   return options_.comparison.interval / (is_awaited ? hurried_surveys_per_interval : 1);
 }
 
-EntryId RepairFsm::newest_committed() const {
-  EntryId newest;
-  for (const auto& [member, survey] : surveys_.of) {
-    if (survey.committed.index > newest.index && !survey.committed.term.is_zero()) newest = survey.committed;
-  }
-  return newest;
-}
-
+// First what is committed, then the newest log.
 std::optional<RepairFsm::Gap> RepairFsm::gap(base::Instant now) const {
-  if (node().has_unreadable_entry() && !node().is_store_damaged()) {
-    return Gap{id_at(node().handed_to_apply()), id_at(node().committed())};
+  const EntryId committed = id_at(node().committed());
+  if (node().has_unreadable_entry() && !node().is_store_damaged() && !hindrance_of(policy_)) {
+    return Gap{id_at(node().handed_to_apply()), committed};
   }
-  const EntryId newest = newest_committed();
   // A member without entries waits to be added, and a leader takes in only such members.
-  if (!is_leaderless(now) || newest.index <= node().committed() || node().log().last_index().is_zero())
-    return std::nullopt;
-  return Gap{node().holds(newest) ? newest : id_at(node().committed()), newest};
+  if (!is_election_stuck(now) || node().log().last_index().is_zero()) return std::nullopt;
+  if (const EntryId newest = surveys_.newest_committed(); newest.index > committed.index) {
+    return Gap{node().holds(newest) ? newest : committed, newest};
+  }
+  EntryId newest = node().last_entry();
+  for (const auto& [member, end] : log_ends()) newest = std::max(newest, end, is_older);
+  if (newest == node().last_entry()) return std::nullopt;
+  const bool goes_on = surveys_.term_at(newest, node().log().last_index()) == node().log().last_term();
+  return Gap{goes_on ? node().last_entry() : committed, newest, false};
 }
 
-// One plan for each round of surveys. Where the entries are whole nowhere, `need` asks for a store behind them.
+// One plan for each round of surveys. Where committed entries are whole nowhere, `need` asks for a store behind them.
 std::optional<RepairAction> RepairFsm::fetch_entries(base::Instant now, std::optional<StoreNeed>& need) {
   if (fetched_) return *std::exchange(fetched_, std::nullopt);
   if (fetch_) return fetch_->next();
   const auto lacking = gap(now);
   if (!lacking) return std::nullopt;
   auto plan = surveys_.plan(lacking->after.index, lacking->upto);
-  if (!plan && !need) need = {plan.error(), id_at(node().committed())};
+  if (!plan && !need && lacking->is_committed) need = {plan.error(), id_at(node().committed())};
   if (!plan || std::exchange(fetched_in_round_, surveys_.round) == surveys_.round) return std::nullopt;
-  if (plan->empty()) return action::Commit{lacking->upto, {}};
+  if (!lacking->is_committed) {
+    // A log that does not go on from the committed entries was replaced by a later leader's.
+    if (plan->empty() || surveys_.term_at(lacking->upto, lacking->after.index) != lacking->after.term)
+      return std::nullopt;
+  } else if (plan->empty()) {
+    return core::Fetched{lacking->upto, {}};
+  }
   // The replica takes one answer at a time from its own log's place.
   if (node().has_unreadable_entry()) plan->resize(1);
-  fetched_upto_ = lacking->after;
+  unfetched_ = *lacking;
   return fetch_.emplace(std::move(*plan)).next();
 }
 
+// Entries that an election needs are fetched under any policy: they are what a leader would send.
 RepairAction RepairFsm::next_repair(base::Instant now) {
   look(now);
   std::optional<StoreNeed> need;
-  if (hindrance_of(policy_) || !have_surveys_spans_) {
+  if (!have_surveys_spans_) {
     fetch_.reset();
     return store_.next(now, surveys_, need);
   }
@@ -220,6 +248,7 @@ RepairAction RepairFsm::next_repair(base::Instant now) {
             free_bytes_};
   }
   if (auto action = fetch_entries(now, need)) return std::move(*action);
+  if (hindrance_of(policy_)) need.reset();
   return store_.next(now, surveys_, need);
 }
 
@@ -229,7 +258,8 @@ void RepairFsm::on_repair_answer(MaybeAnswer answer) {
   if (entries.empty() || fetch_->is_done() || node().has_unreadable_entry()) fetch_.reset();
   if (entries.empty()) return;
   const EntryId last{entries.back().index, entries.back().term};
-  fetched_ = {std::exchange(fetched_upto_, last), std::move(entries)};
+  fetched_ = {std::exchange(unfetched_.after, last), std::move(entries),
+              unfetched_.is_committed ? std::nullopt : std::optional(unfetched_.upto)};
 }
 
 ComparisonFsm::Action RepairFsm::next_comparison(base::Instant now) {

@@ -22,8 +22,8 @@ namespace whitewater::repair {
 
 struct RepairOptions {
   ComparisonOptions comparison;
-  // Without a leader for so long, and beside a damaged member, a member gets committed entries from any other.
-  base::Duration leaderless_limit = base::seconds(3);
+  // Without a leader for so long, a member gets the entries that stand in the way of an election from any other.
+  base::Duration leaderless_limit = base::seconds(1);
   std::size_t piece_bytes = piece_bytes_max;
 };
 
@@ -64,12 +64,19 @@ class RepairFsm {
 
   [[nodiscard]] SurveyQuestion question_for(NodeId member) const;
   void on_surveys(base::Instant now, std::map<NodeId, Survey> others);
+  // For Replica::on_log_ends, after each round.
+  [[nodiscard]] std::map<NodeId, EntryId> log_ends() const;
   [[nodiscard]] base::Duration survey_pause() const;
+  // Its configuration may be out of date, so the next round also goes to the members that others name.
+  [[nodiscard]] bool asks_beyond_configuration() const;
 
   [[nodiscard]] RepairAction next_repair(base::Instant now);
   [[nodiscard]] bool is_copying() const { return store_.is_busy(); }
   void on_repair_answer(MaybeAnswer answer);
   void on_backend(std::unique_ptr<kv::Backend> backend) { store_.on_backend(std::move(backend)); }
+
+  // In place of on_backend().
+  void on_no_room(base::Instant now) { store_.on_no_room(now, surveys_); }
 
   // After Differs the owner makes that durable, and tells the replica of the damage.
   [[nodiscard]] ComparisonFsm::Action next_comparison(base::Instant now);
@@ -92,10 +99,11 @@ class RepairFsm {
   [[nodiscard]] const ComparisonFsm& comparison() const { return comparison_; }
 
  private:
-  // Committed entries that the replica cannot get from a leader.
+  // Entries that the replica cannot get from a leader.
   struct Gap {
     EntryId after;
     EntryId upto;
+    bool is_committed = true;
   };
 
   [[nodiscard]] const core::Node& node() const { return member_.replica().node(); }
@@ -105,7 +113,7 @@ class RepairFsm {
   [[nodiscard]] StoreState store_state() const;
   [[nodiscard]] bool is_leaderless(base::Instant now) const;
   [[nodiscard]] bool lacks_something(base::Instant now) const;
-  [[nodiscard]] EntryId newest_committed() const;
+  [[nodiscard]] bool is_election_stuck(base::Instant now) const;
   [[nodiscard]] std::optional<Gap> gap(base::Instant now) const;
   [[nodiscard]] std::optional<RepairAction> fetch_entries(base::Instant now, std::optional<StoreNeed>& need);
   [[nodiscard]] Reply entries(const EntriesQuestion& question) const;
@@ -126,8 +134,8 @@ class RepairFsm {
   bool has_index_ = true;                // the replica's store has opened: it is no stand-in
   StoreRepairFsm store_;
   std::optional<EntryFetch> fetch_;
-  EntryId fetched_upto_;
-  std::optional<action::Commit> fetched_;
+  Gap unfetched_;  // what is left of the gap that is being fetched
+  std::optional<core::Fetched> fetched_;
   std::uint64_t fetched_in_round_ = 0;
   ComparisonFsm comparison_;
   bool wants_proof_ = false;  // and has not had it since

@@ -19,7 +19,7 @@ Salvage::Salvage(NodeId self, log::LogImage& image, const Leftovers& leftovers, 
   judge_vote(leftovers);
   if (const auto& missing = leftovers.missing) {
     if (missing->entry.index > survey_.committed.index) survey_.committed = missing->entry;
-    survey_.last = std::max(survey_.last, missing->newest(), is_older);
+    survey_.last = std::max(survey_.last, missing->entry, is_older);
   }
 }
 

@@ -195,6 +195,11 @@ void StoreRepairFsm::on_answer(MaybeAnswer answer) {
   }
 }
 
+// The copy has no backend yet, so nothing is left to drop.
+void StoreRepairFsm::on_no_room(base::Instant now, const Surveys& surveys) {
+  (void)fail(now, surveys, {"the volume has no room for a new store: free space on it, or enlarge it"});
+}
+
 RepairAction StoreRepairFsm::fail(base::Instant now, const Surveys& surveys, StoreCopy::Failed failed) {
   failures_.insert_or_assign(attempt_->base,
                              Failure{std::move(failed.why), failed.is_lasting ? offers_of(surveys) : Offers(),

@@ -38,16 +38,11 @@ struct Install {
   core::SnapshotPoint point;
   std::unique_ptr<kv::Store> store;
 };
-// For Replica::on_committed.
-struct Commit {
-  EntryId prev;
-  std::vector<core::Entry> entries;
-};
 
 }  // namespace action
 
 using RepairAction = std::variant<Ask, action::Wait, action::Pause, action::OpenBackend, action::DropCopy,
-                                  action::DiscardStore, action::Install, action::Commit>;
+                                  action::DiscardStore, action::Install, core::Fetched>;
 
 class StoreRepairFsm {
  public:
@@ -55,6 +50,7 @@ class StoreRepairFsm {
   [[nodiscard]] RepairAction next(base::Instant now, const Surveys& surveys, const std::optional<StoreNeed>& need);
   void on_answer(MaybeAnswer answer);
   void on_backend(std::unique_ptr<kv::Backend> backend) { attempt_->copy->on_backend(std::move(backend)); }
+  void on_no_room(base::Instant now, const Surveys& surveys);
 
   [[nodiscard]] bool is_busy() const { return attempt_.has_value(); }
   [[nodiscard]] bool wants_proof_of(NodeId member) const;

@@ -1,6 +1,7 @@
 #include "repair/surveys.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "base/assert.hpp"
@@ -109,6 +110,23 @@ boost::system::result<std::vector<Fetch>, Index> Surveys::plan(Index after, Entr
   }
   std::ranges::reverse(fetches);
   return fetches;
+}
+
+EntryId Surveys::newest_committed() const {
+  EntryId newest;
+  for (const auto& [member, survey] : of) {
+    if (survey.committed.index > newest.index && !survey.committed.term.is_zero()) newest = survey.committed;
+  }
+  return newest;
+}
+
+EntryId Surveys::whole_end(NodeId member, Index after) const {
+  EntryId newest = of.at(member).committed;
+  for (const log::EntrySpan& span : std::views::reverse(of.at(member).spans)) {
+    const EntryId end{span.last, span.term};
+    if (is_older(newest, end) && plan(after, end)) newest = end;
+  }
+  return newest;
 }
 
 // The members may be in different configurations, and any of these may be the one that has committed an entry.

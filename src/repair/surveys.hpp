@@ -40,6 +40,10 @@ struct Surveys {
   // Where to get the entries behind `after` of the log that ends with `end`: ascending, and from this member where it has
   // them. The error is the last entry that no member has whole.
   [[nodiscard]] boost::system::result<std::vector<Fetch>, Index> plan(Index after, EntryId end) const;
+  // The newest entry that some member knows to be committed.
+  [[nodiscard]] EntryId newest_committed() const;
+  // The end of the newest log that this member offers a part of, and that is whole from `after` on. Needs the spans.
+  [[nodiscard]] EntryId whole_end(NodeId member, Index after) const;
 
   // A log that is not older than this holds every committed entry: a majority, `without` this member, has no newer one.
   [[nodiscard]] std::optional<EntryId> end_of_majority(NodeId without = {}) const;

@@ -229,10 +229,26 @@ std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const Vol
   return upto;
 }
 
-MemberEffects MemberFsm::take_effects(bool is_log_full) {
-  if (!is_log_full) log_had_room_at_ = replica_.now();
-  replica_.set_log_full(is_log_full, !is_volume_full_ && replica_.now() - log_had_room_at_ < log_freeing_time_max);
-  lessor_.set_log_full(is_log_full);
+// A leader whose followers have no room treats its clients as if its own log were full.
+void MemberFsm::watch_log_room(bool is_log_full, core::LogRoom room) {
+  if (is_log_full) room.bytes = 0;
+  replica_.set_log_room(room);
+  const bool are_followers_full = replica_.node().are_followers_full();
+  const bool is_full = is_log_full || are_followers_full;
+  if (!is_full) log_had_room_at_ = replica_.now();
+  const bool is_being_freed = !is_volume_full_ && replica_.now() - log_had_room_at_ < log_freeing_time_max;
+  replica_.set_log_full(is_full, is_being_freed);
+  lessor_.set_log_full(is_full);
+  const bool is_lasting = are_followers_full && !is_being_freed;
+  if (is_lasting && !are_full_followers_told_) {
+    tell(base::LogLevel::warn, "log",
+         "the logs of the followers are full: writes are refused until a majority has room, and reads go on");
+  }
+  are_full_followers_told_ = is_lasting;
+}
+
+MemberEffects MemberFsm::take_effects(bool is_log_full, core::LogRoom room) {
+  watch_log_room(is_log_full, room);
   MemberEffects effects{replica_.take_effects(), {}, {}};
   if (replica_.is_store_damaged()) catch_up_ = {};
   count_leases();

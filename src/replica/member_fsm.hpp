@@ -77,7 +77,7 @@ class MemberFsm {
   [[nodiscard]] base::Duration keep_image(base::Instant now);
 
   // What follows from all inputs since the last call, in the order of its fields. Call it again while has_more().
-  [[nodiscard]] MemberEffects take_effects(bool is_log_full);
+  [[nodiscard]] MemberEffects take_effects(bool is_log_full, core::LogRoom room = {});
   [[nodiscard]] bool has_more() const { return replica_.has_more(); }
 
   [[nodiscard]] const CatchUp& catch_up() const { return catch_up_; }
@@ -105,6 +105,7 @@ class MemberFsm {
   void on_compaction_done(const ProposalDone& done);
   void watch_disk(base::Duration write_age);
   void watch_volume(const VolumeStatus& volume);
+  void watch_log_room(bool is_log_full, core::LogRoom room);
   void watch_quota();
   void watch_index();
   void note_role(MemberEffects& effects);
@@ -131,6 +132,7 @@ class MemberFsm {
   std::uint64_t told_stalls_ = 0;
   bool is_disk_stalled_ = false;
   bool is_volume_full_ = false;
+  bool are_full_followers_told_ = false;
   std::uint64_t volume_bytes_ = 0;
   std::uint64_t quota_bytes_;
   bool is_quota_told_ = false;  // that it is used up

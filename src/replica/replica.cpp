@@ -236,9 +236,9 @@ std::unique_ptr<kv::Store> Replica::take_damaged_store() {
   return std::exchange(store_, std::move(stand_in));
 }
 
-void Replica::on_committed(base::Instant now, core::EntryId prev, std::vector<core::Entry> entries) {
+void Replica::on_fetched(base::Instant now, core::Fetched fetched) {
   look_at_clock(now);
-  node_.on_committed(now, prev, std::move(entries));
+  node_.on_fetched(now, std::move(fetched));
 }
 
 std::unique_ptr<kv::Store> Replica::install_snapshot(base::Instant now, core::SnapshotPoint point,
@@ -257,9 +257,14 @@ std::unique_ptr<kv::Store> Replica::install_snapshot(base::Instant now, core::Sn
   return std::exchange(store_, std::move(store));
 }
 
-void Replica::on_told(base::Instant now, const core::Testimony& testimony) {
+void Replica::on_told(base::Instant now, core::NodeId member, const core::Testimony& testimony) {
   look_at_clock(now);
-  node_.on_told(now, testimony);
+  node_.on_told(now, member, testimony);
+}
+
+void Replica::on_log_ends(base::Instant now, const std::map<core::NodeId, core::EntryId>& ends) {
+  look_at_clock(now);
+  node_.on_log_ends(now, ends);
 }
 
 void Replica::set_log_full(bool full, bool is_being_freed) {

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <set>
 #include <string_view>
@@ -120,7 +121,8 @@ class Replica {
   void on_peer_gone(base::Instant now, core::NodeId peer);
   void set_all_know_promises(bool do_all_know) { node_.set_all_know_promises(do_all_know); }
   // What another member tells when the two connect; see Node::on_told and Node::missing.
-  void on_told(base::Instant now, const core::Testimony& testimony);
+  void on_told(base::Instant now, core::NodeId member, const core::Testimony& testimony);
+  void on_log_ends(base::Instant now, const std::map<core::NodeId, core::EntryId>& ends);
   [[nodiscard]] core::Testimony testimony_for(core::NodeId member) { return node_.testimony_for(member); }
   [[nodiscard]] std::vector<core::Acknowledged> acknowledged_by_all() { return node_.acknowledged_by_all(); }
   // Requests in a message of Effects::send to the leader that certainly never left: they are proposed again.
@@ -137,7 +139,7 @@ class Replica {
   void on_damage_found(base::Instant now, const std::string& sentence);
   // Gives up the damaged store, to make room for a whole one.
   std::unique_ptr<kv::Store> take_damaged_store();
-  void on_committed(base::Instant now, core::EntryId prev, std::vector<core::Entry> entries);
+  void on_fetched(base::Instant now, core::Fetched fetched);
   // Runs work on a store that is not known to be damaged. Damage that it meets stops the store's use, and not the member.
   // Only a member that is alone passes it on, because nobody could mend its store.
   template <class Work>
@@ -153,6 +155,7 @@ class Replica {
   // The log's space: while full, this leader takes no writes. They wait while it `is_being_freed`, and are refused
   // otherwise (no_space).
   void set_log_full(bool full, bool is_being_freed = false);
+  void set_log_room(core::LogRoom room) { node_.set_room(room); }
   void set_pending_max(std::size_t proposals, std::size_t bytes) {
     options_.pending_proposals_max = proposals;
     options_.pending_bytes_max = bytes;

@@ -43,11 +43,8 @@ std::vector<core::Acknowledged> decode_acknowledged(std::string_view text) {
 }
 
 std::string encode(const core::MissingEntry& missing) {
-  std::string text = fmt::format("{} {} {}\n", missing.entry.index.value, missing.entry.term.value,
-                                 missing.was_acknowledged ? "acknowledged" : "committed");
-  const core::EntryId& promised = missing.promised;
-  if (!promised.index.is_zero()) text += fmt::format("{} {} promised\n", promised.index.value, promised.term.value);
-  return sealed(text);
+  return sealed(fmt::format("{} {} {}\n", missing.entry.index.value, missing.entry.term.value,
+                            missing.was_acknowledged ? "acknowledged" : "committed"));
 }
 
 std::optional<core::MissingEntry> decode_missing(std::string_view text) {
@@ -57,10 +54,9 @@ std::optional<core::MissingEntry> decode_missing(std::string_view text) {
   std::uint64_t index = 0;
   std::uint64_t term = 0;
   std::string kind;
-  if (!(in >> index >> term >> kind)) return std::nullopt;
-  core::MissingEntry missing{{core::Index(index), core::Term(term)}, kind == "acknowledged"};
-  if (in >> index >> term) missing.promised = {core::Index(index), core::Term(term)};
-  return missing;
+  // Versions 1.2 to 1.4 wrote a promised entry in a second line, and index 0 in the first if nothing else was missing.
+  if (!(in >> index >> term >> kind) || index == 0) return std::nullopt;
+  return core::MissingEntry{{core::Index(index), core::Term(term)}, kind == "acknowledged"};
 }
 
 std::string encode(const Place& place) { return sealed(place.name_space + "\n" + place.host + "\n"); }

@@ -61,7 +61,8 @@ class Peers final : public MessageSender, public net::PeerLinkOwner {
 
   bool send(core::Message message) override;
   [[nodiscard]] bool knows_promises(base::NodeId peer) const override {
-    return last_version_of(peer) >= net::protocol_version_promises;
+    // An earlier version relies on being told of each promise after its start.
+    return last_version_of(peer) >= net::protocol_version_log_ends;
   }
   // Both links are down, and the last dial has got no answer from the member.
   [[nodiscard]] bool is_out_of_reach(base::NodeId peer) const;

@@ -292,8 +292,8 @@ void ReplicaLoop::on_damage_found(const std::string& sentence) {
   drive_soon();
 }
 
-void ReplicaLoop::on_committed(core::EntryId prev, std::vector<core::Entry> entries) {
-  fsm_.replica().on_committed(net::now(), prev, std::move(entries));
+void ReplicaLoop::on_fetched(core::Fetched fetched) {
+  fsm_.replica().on_fetched(net::now(), std::move(fetched));
   drive_soon();
 }
 
@@ -367,9 +367,13 @@ void ReplicaLoop::on_peer_gone(base::NodeId peer) {
   drive_soon();
 }
 
-void ReplicaLoop::on_told(const core::Testimony& testimony) {
+void ReplicaLoop::on_log_ends(const std::map<base::NodeId, core::EntryId>& ends) {
+  fsm_.replica().on_log_ends(net::now(), ends);
+}
+
+void ReplicaLoop::on_told(base::NodeId member, const core::Testimony& testimony) {
   base::or_terminate([&] {
-    fsm_.replica().on_told(net::now(), testimony);
+    fsm_.replica().on_told(net::now(), member, testimony);
     if (observers_.on_missing) observers_.on_missing(node().missing());
   });
   drive_soon();
@@ -403,7 +407,7 @@ net::Awaitable<bool> ReplicaLoop::move_leadership(base::NodeId target, base::Dur
 void ReplicaLoop::stop() {
   fsm_.replica().stop();
   refuse_queued(net::now(), base::Errc::stopped);
-  base::or_terminate([this] { perform(fsm_.take_effects(log_.is_full())); });
+  base::or_terminate([this] { perform(fsm_.take_effects(log_.is_full(), {log_.room_bytes(), log_.reserve_bytes()})); });
 }
 
 }  // namespace whitewater::runtime

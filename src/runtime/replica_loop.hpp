@@ -115,7 +115,8 @@ class ReplicaLoop final : public service::ReplicaAccess {
   void on_link_up(base::NodeId peer);
   void on_peer_gone(base::NodeId peer);
   // What another member has told of this one's log.
-  void on_told(const core::Testimony& testimony);
+  void on_told(base::NodeId member, const core::Testimony& testimony);
+  void on_log_ends(const std::map<base::NodeId, core::EntryId>& ends);
   [[nodiscard]] core::Testimony testimony_for(base::NodeId peer) { return fsm_.replica().testimony_for(peer); }
   [[nodiscard]] std::vector<core::Acknowledged> acknowledged_by_all() { return fsm_.replica().acknowledged_by_all(); }
   void on_snapshot_started(base::NodeId peer, base::Index index) { fsm_.replica().on_snapshot_started(peer, index); }
@@ -125,7 +126,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
                                                             std::unique_ptr<kv::Store> store);
   [[nodiscard]] std::unique_ptr<kv::Store> take_damaged_store();
   void on_damage_found(const std::string& sentence);
-  void on_committed(core::EntryId prev, std::vector<core::Entry> entries);
+  void on_fetched(core::Fetched fetched);
   // From the disk; none if the first is not there, or is damaged.
   net::Awaitable<std::vector<core::Entry>> read_log(core::Index first, std::size_t bytes_max);
   // While set, this member counts as not caught up.

@@ -98,7 +98,7 @@ replica::MemberEffects ReplicaLoop::take_effects() {
   const std::size_t writes_before = writes_under_way();
   const std::size_t reads_before = reads_under_way();
   const std::uint64_t of_others_before = replica().applied_cost_of_others();
-  replica::MemberEffects effects = fsm_.take_effects(log_.is_full());
+  replica::MemberEffects effects = fsm_.take_effects(log_.is_full(), {log_.room_bytes(), log_.reserve_bytes()});
   const base::Instant now = replica().now();
   const std::size_t written = writes_before - std::min(writes_before, writes_under_way());
   if (written > 0 && !effects.proposals.empty() && effects.proposals.back().outcome) {

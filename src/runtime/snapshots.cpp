@@ -251,15 +251,20 @@ net::Awaitable<base::Result<void>> SnapshotInstaller::begin(net::PeerInfo from, 
   auto configuration = core::decode_configuration(header->meta.configuration.view());
   if (!configuration) co_return configuration.error();
   if (header->meta.applied != offer.index) co_return base::make_error_code(base::Errc::malformed);
+  std::optional<StoreExchange::Empty> empty = co_await exchange_.open_empty();
+  if (!empty) {
+    sink_.warn("snapshot",
+               "the volume has no room for the snapshot that this member needs: free space on it, or enlarge it");
+    co_return base::make_error_code(base::Errc::no_space);
+  }
   sink_.info(
       "snapshot", "receiving, because the entries that this member lacks are in no log any more",
       {{"peer_id", base::to_hex(from.node)}, {"index", offer.index.value}, {"about_mib", as_mib(offer.total_bytes)}});
   auto incoming = std::make_unique<Incoming>();
   incoming->offer = std::move(offer);
   incoming->configuration = std::move(*configuration);
-  StoreExchange::Empty empty = co_await exchange_.open_empty();
-  incoming->folder = std::move(empty.folder);
-  incoming->writer = std::make_unique<kv::SnapshotWriter>(std::move(empty.backend), *header);
+  incoming->folder = std::move(empty->folder);
+  incoming->writer = std::make_unique<kv::SnapshotWriter>(std::move(empty->backend), *header);
   incoming_ = std::move(incoming);
   co_return base::Result<void>{};
 }

@@ -1,7 +1,9 @@
 #include "runtime/store_exchange.hpp"
 
+#include <filesystem>
 #include <utility>
 
+#include "log/volume.hpp"
 #include "net/timer.hpp"
 
 namespace whitewater::runtime {
@@ -18,11 +20,24 @@ StoreExchange::StoreExchange(StoreSlots& slots, kv::RocksdbOptions store_options
       member_(std::move(member)),
       is_reading_(std::move(is_reading)) {}
 
-net::Awaitable<StoreExchange::Empty> StoreExchange::open_empty() {
+net::Awaitable<std::optional<StoreExchange::Empty>> StoreExchange::open_empty() {
   const auto backend = std::make_shared<std::unique_ptr<kv::Backend>>();
   kv::RocksdbOptions options = store_options_;
   options.directory = slots_.fresh();
-  co_await opener_.run([backend, options] { *backend = std::make_unique<kv::RocksdbBackend>(options); });
+  co_await opener_.run([backend, options] {
+    const auto is_full = [&] {
+      return log::volume_space(std::filesystem::path(options.directory).parent_path()).is_for_upkeep_only();
+    };
+    try {
+      if (!is_full()) *backend = std::make_unique<kv::RocksdbBackend>(options);
+    } catch (const base::FatalError&) {
+      if (!is_full()) throw;
+    }
+  });
+  if (*backend == nullptr) {
+    drop(nullptr, options.directory);
+    co_return std::nullopt;
+  }
   co_return Empty{options.directory, std::move(*backend)};
 }
 

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,7 +29,8 @@ class StoreExchange {
                 std::function<bool()> is_reading);
 
   [[nodiscard]] ReplicaLoop* member() const { return member_(); }
-  net::Awaitable<Empty> open_empty();
+  // Nothing if the volume has no room for it.
+  net::Awaitable<std::optional<Empty>> open_empty();
   // Closes whatever holds the backend of this folder, and removes the folder.
   void drop(std::shared_ptr<void> holder, std::string folder);
   // `store` is durable in `folder`, and the replica can_install() it.

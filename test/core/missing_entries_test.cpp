@@ -39,7 +39,7 @@ Testimony told(std::uint64_t index, std::uint64_t term) {
 
 TEST_CASE("S61: a member that lacks what it has acknowledged votes only for logs that may hold it") {
   SoloEnv env(returned_disk());
-  env.node.on_told(env.now, told(9, 4));
+  env.node.on_told(env.now, NodeId(2), told(9, 4));
   REQUIRE(env.node.missing());
   CHECK(env.node.missing()->was_acknowledged);
   CHECK_FALSE(grants(env, 2, 5, 8, 4));  // longer than its own, and shorter than what it had
@@ -49,7 +49,7 @@ TEST_CASE("S61: a member that lacks what it has acknowledged votes only for logs
 
 TEST_CASE("S61: a member that lacks committed entries does not campaign, and does again when it holds them") {
   SoloEnv env(returned_disk());
-  env.node.on_told(env.now, told(5, 4));
+  env.node.on_told(env.now, NodeId(2), told(5, 4));
   CHECK(env.campaign().messages.empty());
   env.receive(
       2, 4,
@@ -65,8 +65,8 @@ TEST_CASE("S61: an entry that the log holds, or that is committed here, is not m
   SoloStart start = returned_disk();
   start.applied = 2;
   SoloEnv env(start);
-  env.node.on_told(env.now, told(3, 2));
-  env.node.on_told(env.now, {Term(2), {Index(2), Term(1)}, {}});
+  env.node.on_told(env.now, NodeId(2), told(3, 2));
+  env.node.on_told(env.now, NodeId(2), {Term(2), {Index(2), Term(1)}, {}});
   CHECK_FALSE(env.node.missing());
 }
 

@@ -123,35 +123,21 @@ TEST_CASE("S98: a leader whose reads trust its lease promises nothing") {
   CHECK(env.promise_for(2) == 0);
 }
 
-TEST_CASE("S99: a follower's new run is told what was promised to it, also by a leader that has stepped down") {
+TEST_CASE("S99: a follower's new run votes for no log without a promised entry, for as long as the leader answers") {
   Leader env;
   REQUIRE(env.promise_for(2) == 2);
   env.node.on_peer_connected(NodeId(2));
   env.tick(base::seconds(5));
-  const Testimony told = env.node.testimony_for(NodeId(2));
-  CHECK(told.promised == EntryId{Index(2), Term(1)});
-  CHECK(env.node.testimony_for(NodeId(3)).promised == EntryId{});
 
   SoloEnv returned({.id = 2, .hard_state = {}, .log = make_log({1})});
-  returned.node.on_told(returned.now, told);
-  CHECK(returned.node.missing() == MissingEntry{.entry = {}, .promised = told.promised});
-  const Output vote = returned.receive(3, 2, VoteRequest{false, false, Index(1), Term(1)});
-  CHECK_FALSE(find_body<VoteResponse>(vote.after_persist)->granted);
-}
-
-TEST_CASE(
-    "S99: a promised entry is not missing in a run that has followed that leader, nor after a commit of a later term") {
-  const Testimony told{Term(1), {}, {}, {Index(5), Term(1)}};
-  SoloEnv running({.id = 2, .hard_state = {}, .log = {}});
-  running.receive(1, 1, append_of(1, 1, 0, 0));
-  running.node.on_told(running.now, told);
-  CHECK_FALSE(running.node.missing());
-
-  SoloEnv restarted({.id = 2, .hard_state = {}, .log = make_log({1})});
-  restarted.node.on_told(restarted.now, told);
-  REQUIRE(restarted.node.missing());
-  restarted.receive(3, 2, AppendRequest{Index(1), Term(1), Index(2), {make_noop(2, 2)}});
-  CHECK_FALSE(restarted.node.missing());
+  returned.node.on_told(returned.now, NodeId(1), env.node.testimony_for(NodeId(2)));
+  const auto grants = [&](std::uint64_t term) {
+    const Output vote = returned.receive(3, term, VoteRequest{false, false, Index(1), Term(1)});
+    return find_body<VoteResponse>(vote.after_persist)->granted;
+  };
+  CHECK_FALSE(grants(2));
+  returned.node.on_peer_gone(returned.now, NodeId(1));
+  CHECK(grants(3));
 }
 
 TEST_CASE("S99: a follower that has committed a promise tells the leader that it had that entry") {

@@ -46,8 +46,8 @@ Output SoloEnv::settle() {
 
 Output SoloEnv::take() { return settle(); }
 
-Output SoloEnv::receive(std::uint64_t from, std::uint64_t term, MessageBody body) {
-  node.on_message(now, {NodeId(from), node.id(), Term(term), std::move(body)});
+Output SoloEnv::receive(std::uint64_t from, std::uint64_t term, MessageBody body, MemberStatus status) {
+  node.on_message(now, {NodeId(from), node.id(), Term(term), std::move(body), status});
   return settle();
 }
 

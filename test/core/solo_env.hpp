@@ -27,7 +27,7 @@ class SoloEnv {
   SoloEnv(NodeOptions options, SoloStart start);
 
   // Each input checks the invariants and returns what the node wants done.
-  Output receive(std::uint64_t from, std::uint64_t term, MessageBody body);
+  Output receive(std::uint64_t from, std::uint64_t term, MessageBody body, MemberStatus status = {});
   Output tick(base::Duration elapsed);
   Output campaign();  // the election timer runs out
   Output propose(std::string text = "x");

@@ -57,8 +57,12 @@ TEST_CASE("hello, reply and refusal survive encoding") {
   told.takes_part = true;
   told.testimony = {core::Term(4), {core::Index(9), core::Term(3)}, {core::Index(8), core::Term(2)}};
   CHECK(decode_hello(encode(told)).value() == told);
-  told.testimony.promised = {core::Index(10), core::Term(4)};
+  told.testimony.last = {core::Index(10), core::Term(4)};
   CHECK(decode_hello(encode(told)).value() == told);
+  // The versions 6 to 8 tell a promised entry there, under the tag 2.
+  std::string earlier = encode(told);
+  earlier[earlier.size() - 17] = 2;
+  CHECK(decode_hello(earlier).value() == told);
   told.closure = {true, base::Index(5)};
   CHECK(decode_hello(encode(told)).value() == told);
   const Refusal refusal{.reason = RefusalReason::wrong_receiver,

@@ -65,6 +65,21 @@ TEST_CASE("a promise follows the bytes that an append has in every version, and 
   CHECK(decode(with.substr(0, with.size() - 1)).has_error());
 }
 
+TEST_CASE(
+    "a member's status follows the bytes that an answer has in every version, and is left out for a healthy one") {
+  core::Message sent = samples::message(
+      GENERATE(as<core::MessageBody>(), core::AppendResponse{}, core::HeartbeatResponse{}, core::VoteResponse{}));
+  const std::string without = encode_message(sent);
+  CHECK(decode(without).value().status == core::MemberStatus{});
+  sent.status = {.room_bytes = 42, .is_store_damaged = true};
+  const std::string with = encode_message(sent);
+  CHECK(with == without + std::string("\x01\x2a\0\0\0", 5));
+  CHECK(with.size() == encoded_size_bytes(sent));
+  CHECK(decode(with).value().status == sent.status);
+  CHECK(decode(with.substr(0, with.size() - 1)).has_error());
+  CHECK(decode(without + std::string("\x02\x2a\0\0\0", 5)).has_error());
+}
+
 TEST_CASE("every prefix of a message is refused as malformed") {
   for (const auto& message : samples::every_message()) {
     const auto bytes = encode_message(message);

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "catch.hpp"
+#include "runtime/sealed_text.hpp"
 
 using namespace whitewater;
 using namespace whitewater::runtime;
@@ -23,9 +24,15 @@ const std::vector<core::Acknowledged> known{{core::NodeId(7), {core::Index(42), 
 
 }  // namespace
 
+TEST_CASE("the note of a missing entry opens as the versions 1.2 to 1.4 wrote it, without its promise") {
+  CHECK(decode_missing(sealed("9 2 acknowledged\n11 3 promised\n")) ==
+        core::MissingEntry{{core::Index(9), core::Term(2)}, true});
+  CHECK_FALSE(decode_missing(sealed("0 0 committed\n11 3 promised\n")));
+}
+
 TEST_CASE("notes come back after a restart") {
   const Folder folder;
-  const core::MissingEntry missing{{core::Index(9), core::Term(2)}, true, {core::Index(11), core::Term(3)}};
+  const core::MissingEntry missing{{core::Index(9), core::Term(2)}, true};
   {
     MemberNotes notes(folder.path);
     CHECK(notes.acknowledged().empty());

@@ -23,7 +23,7 @@
 namespace whitewater::net {
 
 inline constexpr std::uint16_t protocol_version_min = 1;
-inline constexpr std::uint16_t protocol_version_max = 8;
+inline constexpr std::uint16_t protocol_version_max = 9;
 // From this version on heartbeats tell what each member has acknowledged, and the copy of a member is told that it is
 // one.
 inline constexpr std::uint16_t protocol_version_testimony = 2;
@@ -47,6 +47,8 @@ inline constexpr std::uint16_t protocol_version_quotas = 7;
 inline constexpr std::uint16_t protocol_version_usage = 7;
 // From this version on a member knows standbys and fences, and with them the entries of type standby_command.
 inline constexpr std::uint16_t protocol_version_standby = 8;
+// From this version on a member tells where its log ends, and its answers carry a core::MemberStatus.
+inline constexpr std::uint16_t protocol_version_log_ends = 9;
 // host:port, as the configuration will hold it.
 inline constexpr std::size_t advertised_address_bytes_max = core::member_name_bytes_max;
 inline constexpr std::size_t refusal_text_bytes_max = 512;

@@ -42,6 +42,7 @@ constexpr std::size_t entry_head_bytes = 8 + 1 + 16 + 4;
 constexpr std::size_t proposal_head_bytes = 16 + 4;
 constexpr std::size_t request_id_bytes = 16;
 constexpr std::size_t acknowledged_bytes = 3 * 8;
+constexpr std::size_t status_bytes = 1 + 4;
 // Each change: kind, id and a name.
 constexpr std::size_t change_bytes_max =
     3 + core::configuration_members_max * (1 + 8 + 4 + core::member_name_bytes_max);
@@ -78,6 +79,11 @@ struct BodySize {
 
 std::uint8_t flags(bool first, bool second = false) {
   return static_cast<std::uint8_t>((first ? 1U : 0U) | (second ? 2U : 0U));
+}
+
+// A healthy member's status is left out.
+bool has_status(const core::Message& message) {
+  return message.status != core::MemberStatus{} && core::carries_status(message.body);
 }
 
 class Encoder {
@@ -207,8 +213,13 @@ class Decoder {
     message.term = Term(reader_.u64());
     if (!reader_.ok()) return Errc::malformed;
     if (!decode_body(static_cast<Kind>(kind), message.body)) return Errc::unsupported_version;
+    if (core::carries_status(message.body) && reader_.ok() && !reader_.at_end()) {
+      message.status.is_store_damaged = (flag_bits(1) & 1U) != 0;
+      message.status.room_bytes = reader_.u32();
+      if (!has_status(message)) refuse(Errc::malformed);
+    }
     if (refusal_) return *refusal_;
-    if (!reader_.at_end()) return Errc::malformed;
+    if (!reader_.ok() || !reader_.at_end()) return Errc::malformed;
     return message;
   }
 
@@ -397,10 +408,14 @@ class Decoder {
 
 void encode_message(const core::Message& message, MessageSink& sink) {
   std::visit(Encoder(message, sink), message.body);
+  if (!has_status(message)) return;
+  ByteWriter writer(sink.inline_bytes());
+  writer.u8(flags(message.status.is_store_damaged));
+  writer.u32(message.status.room_bytes);
 }
 
 std::size_t encoded_size_bytes(const core::Message& message) {
-  return head_bytes + std::visit(BodySize{}, message.body);
+  return head_bytes + std::visit(BodySize{}, message.body) + (has_status(message) ? status_bytes : 0);
 }
 
 SharedBytes SliceSource::slice(std::string_view part) {

@@ -219,6 +219,7 @@ void PeerLink::fill_batch() {
     if (heartbeat != nullptr && version_ < protocol_version_testimony) heartbeat->acknowledged.clear();
     auto* append = std::get_if<core::AppendRequest>(&message.body);
     if (append != nullptr && version_ < protocol_version_promises) append->promised = {};
+    if (version_ < protocol_version_log_ends) message.status = {};
     batch_.add_message(message);
   }
   counters_.sent_messages += taken_.size();

@@ -4,6 +4,7 @@
 #include "cluster/data_place.hpp"
 #include "net/peer/peer_dial.hpp"
 #include "options/discovery_setup.hpp"
+#include "replica/member_start.hpp"
 #include "server/peering/peering.hpp"
 
 namespace whitewater::server {
@@ -13,15 +14,6 @@ constexpr base::Duration hello_poll_interval = base::milliseconds(10);
 constexpr base::Duration dial_timeout = base::milliseconds(1500);
 constexpr base::Duration ask_names_min = base::milliseconds(500);
 constexpr base::Duration ask_names_max = base::seconds(5);
-
-// The configuration at the end of the log, committed or not.
-core::Configuration last_configuration(const core::NodeStart& start) {
-  for (auto entry = start.log.entries.rbegin(); entry != start.log.entries.rend(); ++entry) {
-    if (entry->type != core::EntryType::configuration) continue;
-    if (auto configuration = core::decode_configuration(entry->payload.view())) return std::move(*configuration);
-  }
-  return start.configuration;
-}
 
 // A disk without a configuration is that of a member that was never taken in, or a copy from before it was. Only the
 // other members know which, and they answer HELLO with their names.
@@ -82,7 +74,7 @@ net::Awaitable<void> wait_until_at_home(Peering* peering) {
 }
 
 net::Awaitable<void> introduce(Peering* peering, const core::NodeStart* start) {
-  std::vector<core::Member> others = last_configuration(*start).members();
+  std::vector<core::Member> others = replica::members_to_ask(*start);
   if (others.empty()) others = co_await members_by_hello(peering);
   std::erase_if(others, [&](const core::Member& member) { return member.id == peering->node(); });
   peering->introduction = std::make_unique<cluster::Introduction>(
@@ -91,10 +83,10 @@ net::Awaitable<void> introduce(Peering* peering, const core::NodeStart* start) {
         return dial_for_introduction(peering, std::move(member), std::move(on_refused));
       });
   co_await peering->introduction->run();
-  if (peering->introduction->silent_count() > 0) {
+  if (peering->introduction->fsm().silent().size() > 0) {
     peering->context.sink.info(
         "server", "not all members said in time what they know of this one; it starts without their answers",
-        {{"silent", peering->introduction->silent_count()}});
+        {{"silent", peering->introduction->fsm().silent().size()}});
   }
   peering->disk.identity->outgrow(peering->introduction->known_incarnation());
   peering->disk.notes->store_is_copy(false);  // no member says any more that the original runs
@@ -103,21 +95,22 @@ net::Awaitable<void> introduce(Peering* peering, const core::NodeStart* start) {
 void on_met(Peering& peering, const net::PeerInfo& peer) {
   if (peer.cluster != peering.disk.identity->cluster() || peer.cluster.is_zero()) return;
   if (peering.introduction) peering.introduction->on_met(peer);
-  if (peering.member) peering.member->replica.on_told(peer.testimony);
+  if (peering.member) peering.member->replica.on_told(peer.node, peer.testimony);
 }
 
 core::Testimony testimony_for(Peering& peering, base::NodeId peer) {
   if (peering.member) return peering.member->replica.testimony_for(peer);
-  const core::AcknowledgedEntries known(peering.disk.notes->acknowledged());
-  return {peering.disk.recovered.hard_state.term, {}, known.of(peer).value_or(core::EntryId{})};
+  const Disk& disk = peering.disk;
+  const repair::Salvage* salvage = disk.damaged_log ? &disk.damaged_log->salvage : nullptr;
+  return replica::testimony_at_start(salvage != nullptr ? salvage->hard_state().term : disk.recovered.hard_state.term,
+                                     salvage != nullptr ? salvage->survey().last : replica::end_of(disk.recovered),
+                                     disk.notes->acknowledged(), peer);
 }
 
 void note_missing(Peering& peering, const std::optional<core::MissingEntry>& missing) {
   runtime::MemberNotes& notes = *peering.disk.notes;
   const bool was_back = notes.missing() && notes.missing()->was_acknowledged;
-  // After the introduction, a member that lacks entries that it never acknowledged is only behind: do not record that.
-  const bool is_only_behind = missing && !missing->was_acknowledged && !peering.introduction;
-  if (!is_only_behind) notes.store(missing);
+  if (replica::is_worth_noting(missing, !peering.introduction)) notes.store(missing);
   std::string& returned_disk = peering.context.condition.returned_disk;
   if (missing && missing->was_acknowledged && (!was_back || returned_disk.empty())) {
     returned_disk = "this member's disk is an older copy, or has lost the end of its log: it lacks entries up to " +

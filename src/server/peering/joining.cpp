@@ -3,7 +3,7 @@
 #include "backup/restore.hpp"
 #include "base/advice.hpp"
 #include "base/backoff.hpp"
-#include "replica/log_start.hpp"
+#include "replica/member_start.hpp"
 #include "server/peering/introduce.hpp"
 #include "server/peering/log_beginning.hpp"
 #include "server/peering/peering.hpp"
@@ -66,24 +66,18 @@ void log_outcome(const Peering& peering, const cluster::BootstrapOutcome& outcom
 
 core::NodeStart node_start(Peering& peering) {
   Disk& disk = peering.disk;
-  core::NodeStart start;
-  start.hard_state = disk.recovered.hard_state;
-  start.log = replica::take_log_start(disk.recovered);
-  start.applied = disk.store->applied_index();
+  replica::StoredState stored{disk.store->applied_index(),
+                              {},
+                              disk.damaged_store ? std::optional(disk.stored) : std::nullopt,
+                              disk.notes->acknowledged(),
+                              disk.notes->missing()};
   if (const std::string_view bytes = disk.store->configuration(); !bytes.empty()) {
     auto configuration = core::decode_configuration(bytes);
     if (!configuration) throw FatalError(ExitCode::corrupt, "the store holds a configuration that does not decode");
-    start.configuration = std::move(*configuration);
+    stored.configuration = std::move(*configuration);
   }
-  start.now = net::now();
-  start.rng_seed = peering.context.rng.next();
-  // After a start the first campaign may begin before an election time-out: its pre-vote disturbs no live leader.
-  const auto half_timeout_us = peering.context.options.election_timeout_ms * 1000 / 2;
-  start.first_election_delay = base::microseconds(peering.context.rng.in_range(half_timeout_us / 3, half_timeout_us));
-  start.acknowledged = disk.notes->acknowledged();
-  start.missing = disk.notes->missing();
-  if (disk.damaged_store) start.damaged_at = disk.stored;
-  return start;
+  return replica::node_start(disk.recovered, std::move(stored),
+                             base::milliseconds(peering.context.options.election_timeout_ms), peering.context.rng);
 }
 
 // The restored store stands for the founding entry, and gets its configuration. True when the time of the founding has
@@ -134,16 +128,16 @@ net::Awaitable<void> serve_member(Peering* peering) {
   if (peering->disk.damaged_log) co_await mend_log(peering);
   co_await find_cluster(peering);
   core::NodeStart start = node_start(*peering);
-  core::Testimony told;
+  std::map<base::NodeId, core::Testimony> told;
   if (was_member) {
     co_await introduce(peering, &start);
-    told = peering->introduction->testimony();
-    start.now = net::now();
-    start.known_term = told.term;
+    told = peering->introduction->fsm().told();
+    start.known_term = peering->introduction->fsm().known_term();
   }
+  start.now = net::now();
   peering->member = std::make_unique<RunningMember>(*peering, std::move(start));
   RunningMember& member = *peering->member;
-  member.replica.on_told(told);
+  for (const auto& [other, testimony] : told) member.replica.on_told(other, testimony);
   peering->introduction.reset();
   peering->peer_calls.repeat_early_hellos();
   peering->search->refresher().set_formed(true);

@@ -24,7 +24,7 @@ net::Awaitable<base::Result<repair::Answer>> exchange_on(net::FrameStream* strea
 
 }  // namespace
 
-void Questions::learn_members(const repair::Surveys& surveys, bool is_damaged) {
+void Questions::learn_members(const repair::Surveys& surveys, bool asks_beyond_configuration) {
   members_.clear();
   const auto add = [this](const std::vector<core::Member>& members) {
     for (const core::Member& member : members) {
@@ -33,7 +33,7 @@ void Questions::learn_members(const repair::Surveys& surveys, bool is_damaged) {
     }
   };
   add(surveys.own().configuration.members());
-  if (is_damaged) {
+  if (asks_beyond_configuration) {
     for (const auto& [member, survey] : surveys.of) add(survey.configuration.members());
     add(peering_.bootstrap->known_members());
   }

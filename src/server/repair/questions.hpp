@@ -39,7 +39,7 @@ class Questions {
   explicit Questions(Peering& peering) : peering_(peering) {}
 
   // Whom to ask from now on. A damaged member may have lost its configuration, so it also asks whom the others name.
-  void learn_members(const repair::Surveys& surveys, bool is_damaged);
+  void learn_members(const repair::Surveys& surveys, bool asks_beyond_configuration);
 
   // Of any member, this one too. Has a time-out of its own.
   net::Awaitable<repair::MaybeAnswer> ask(repair::Ask ask);

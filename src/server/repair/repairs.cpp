@@ -15,7 +15,6 @@ constexpr base::Duration repair_look_interval = base::milliseconds(100);
 constexpr base::Duration note_passes_interval = base::seconds(10);
 constexpr base::Duration busy_store_pause = base::milliseconds(5);
 constexpr base::Duration unanswered_pause = base::milliseconds(100);
-constexpr std::uint64_t leaderless_election_timeouts = 3;
 
 }  // namespace
 
@@ -52,7 +51,7 @@ void Repairs::begin() {
   const runtime::PassNotes noted = disk.repairs->passes().value_or(runtime::PassNotes{});
   repair::RepairOptions options;
   options.comparison.pace = pace_of(context.options);
-  options.leaderless_limit = base::milliseconds(leaderless_election_timeouts * context.options.election_timeout_ms);
+  options.leaderless_limit = base::milliseconds(context.options.election_timeout_ms);
   repair::RepairStart start{
       std::exchange(disk.damaged_store, std::nullopt),
       context.rng.next(),
@@ -171,9 +170,10 @@ void Repairs::note_passes() {
 
 net::Awaitable<void> Repairs::survey_loop() {
   while (true) {
-    questions_.learn_members(fsm_->surveys(), replica().is_store_damaged());
+    questions_.learn_members(fsm_->surveys(), fsm_->asks_beyond_configuration());
     auto surveys = co_await questions_.survey([this](base::NodeId member) { return fsm_->question_for(member); });
     fsm_->on_surveys(net::now(), std::move(surveys));
+    replica().on_log_ends(fsm_->log_ends());
     surveyed_.notify();
     comparison_wanted_.notify();
     co_await survey_wanted_.wait_for(fsm_->survey_pause());
@@ -201,9 +201,10 @@ net::Awaitable<void> Repairs::carry_out(repair::RepairAction action) {
   } else if (std::holds_alternative<repair::action::Pause>(action)) {
     co_await net::sleep_for(busy_store_pause);
   } else if (std::holds_alternative<repair::action::OpenBackend>(action)) {
-    runtime::StoreExchange::Empty empty = co_await exchange.open_empty();
-    copy_folder_ = std::move(empty.folder);
-    fsm_->on_backend(std::move(empty.backend));
+    std::optional<runtime::StoreExchange::Empty> empty = co_await exchange.open_empty();
+    if (!empty) co_return fsm_->on_no_room(net::now());
+    copy_folder_ = std::move(empty->folder);
+    fsm_->on_backend(std::move(empty->backend));
     copy_pace_.reset();
     if (const std::uint64_t rate = peering_.context.options.snapshot_rate_bytes)
       copy_pace_.emplace(rate, repair::piece_bytes_max);
@@ -213,8 +214,8 @@ net::Awaitable<void> Repairs::carry_out(repair::RepairAction action) {
     peering_.context.sink.warn("repair", "the volume has no room for two stores, so the old one is deleted first");
     exchange.discard_damaged();
     while (!exchange.is_settled()) co_await net::sleep_for(repair_look_interval);
-  } else if (auto* commit = std::get_if<repair::action::Commit>(&action)) {
-    replica().on_committed(commit->prev, std::move(commit->entries));
+  } else if (auto* fetched = std::get_if<core::Fetched>(&action)) {
+    replica().on_fetched(std::move(*fetched));
   } else {
     install(std::get<repair::action::Install>(std::move(action)));
   }

@@ -1,0 +1,104 @@
+// What a leader makes of its followers' full logs and damaged stores. test/mutations names the mutation that each of these
+// catches.
+#include "catch.hpp"
+#include "core/solo_env.hpp"
+
+namespace whitewater::core::test {
+namespace {
+
+constexpr MemberStatus full{.room_bytes = 0};
+constexpr MemberStatus damaged{.is_store_damaged = true};
+
+// Member 1 leads term 1, and all hold its no-op, entry 1.
+struct Leading : SoloEnv {
+  Leading() {
+    node.set_all_know_promises(true);
+    become_leader();
+    acknowledge(2);
+    acknowledge(3);
+  }
+
+  void hear(std::uint64_t member, MemberStatus status) { receive(member, 1, HeartbeatResponse{}, status); }
+  bool takes(std::size_t bytes) {
+    return node.on_propose(now, {{}, make_payload(std::string(bytes, 'x'))}).has_value();
+  }
+  base::Result<Configuration> check(ChangeKind kind, const Ids& ids) const {
+    ConfigurationChange change;
+    for (const Member& member : make_members(ids)) change.changes.push_back({kind, member});
+    return node.check_change(change);
+  }
+};
+
+}  // namespace
+
+TEST_CASE("S117: a leader appends no more than a majority has room for") {
+  Leading env;
+  env.hear(2, full);
+  env.hear(3, {.room_bytes = 1000});
+  CHECK(env.takes(2000));
+  CHECK_FALSE(env.takes(1));
+  CHECK_FALSE(env.node.are_followers_full());
+  env.hear(3, full);
+  CHECK(env.node.are_followers_full());
+  env.hear(2, {});
+  CHECK(env.takes(1));
+}
+
+TEST_CASE("S117: beside a full follower, a silent one counts as having no room") {
+  Leading env;
+  for (int i = 0; i < 3; ++i) {
+    env.tick(base::milliseconds(500));
+    env.hear(2, full);
+  }
+  REQUIRE(env.node.role() == Role::leader);
+  CHECK_FALSE(env.takes(1));
+}
+
+TEST_CASE("S117: a leader promises nothing that some voter has no room for") {
+  Leading env;
+  env.hear(3, full);
+  env.receive(2, 1, ForwardedProposals{{{{NodeId(2), 1}, make_payload("x")}}});
+  REQUIRE(env.node.log().last_index() == Index(2));
+  env.persist_all();
+  CHECK(find_body<ReadIndexResponse>(env.receive(2, 1, ReadIndexRequest{7}).messages)->index == Index(1));
+}
+
+TEST_CASE("S117: a full follower says so, and takes the commands that fit into its reserve") {
+  SoloEnv env({.id = 2, .hard_state = {}, .log = {}});
+  env.node.set_refusal(base::Errc::no_space);
+  env.node.set_room({.bytes = 0, .reserve_bytes = 10'000});
+  const std::string large(4000, 'x');
+  const Output output = env.receive(
+      1, 1,
+      AppendRequest{
+          Index(0), Term(0), Index(0), {make_command(1, 1, large), make_noop(1, 2), make_command(1, 3, large)}});
+  CHECK(env.node.log().last_index() == Index(2));
+  CHECK(output.after_persist.at(0).status == full);
+}
+
+TEST_CASE("S118: a leader refuses a change that leaves no voter with a whole store") {
+  const ChangeKind kind = GENERATE(ChangeKind::remove, ChangeKind::demote);
+  Leading env;
+  env.hear(2, damaged);
+  CHECK(env.check(kind, {1}).has_value());
+  CHECK(env.check(kind, {3}).has_value());
+  CHECK(env.check(kind, {1, 3}).error() == base::Errc::last_whole_store);
+  env.hear(3, damaged);
+  CHECK(env.check(kind, {1}).error() == base::Errc::last_whole_store);
+  CHECK(env.check(kind, {2, 3}).has_value());
+  env.hear(2, {});
+  CHECK(env.check(kind, {1, 3}).has_value());
+}
+
+TEST_CASE("S118: a member says that its store is damaged, and is not handed the leadership") {
+  SoloEnv follower({.id = 2, .hard_state = {}, .log = {}});
+  follower.node.on_store_damaged(follower.now);
+  CHECK(follower.receive(1, 1, Heartbeat{}).messages.at(0).status == damaged);
+
+  Leading env;
+  env.hear(2, damaged);
+  CHECK_FALSE(env.node.transfer_leadership_to(env.now, {NodeId(2)}));
+  CHECK(env.node.transfer_leadership(env.now));
+}
+
+}  // namespace whitewater::core::test
