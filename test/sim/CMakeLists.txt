@@ -12,8 +12,8 @@ if(NOT WHITEWATER_SANITIZER)
 endif()
 
 ww_test_library(ww_sim_lib
-  SOURCES access_model.cpp administrator.cpp bit_rot.cpp bootstrap_phase.cpp client.cpp cluster.cpp cluster_checker.cpp gate.cpp
-          lease_holders.cpp lease_trial.cpp member.cpp member_damage.cpp member_log.cpp member_repair.cpp nemesis.cpp network.cpp
+  SOURCES access_model.cpp administrator.cpp amnesia.cpp bit_rot.cpp bootstrap_phase.cpp client.cpp cluster.cpp cluster_checker.cpp gate.cpp
+          lease_holders.cpp lease_trial.cpp majority_trial.cpp member.cpp member_damage.cpp member_log.cpp member_repair.cpp nemesis.cpp network.cpp
           options.cpp promise.cpp quorum_overlap.cpp quota_model.cpp revision_check.cpp shrink.cpp snapshot_transfers.cpp watchers.cpp
   LINK ww_history ww_test_support ww_cluster ww_log ww_net ww_repair ww_watch fmt::fmt)
 

@@ -46,11 +46,10 @@ std::string damage(log::CrashDisk& disk, const VouchedRegion& region, base::Rng&
   }
 }
 
-}  // namespace
-
-std::vector<VouchedRegion> vouched_regions(log::CrashDisk& disk, const log::RecoveredLog& recovered) {
+// `vouched` becomes the sequence of the last batch that a later one vouches for.
+std::vector<VouchedRegion> all_regions(log::CrashDisk& disk, const log::RecoveredLog& recovered,
+                                       std::uint64_t& vouched) {
   std::vector<VouchedRegion> regions;
-  std::uint64_t vouched = 0;
   for (const log::RecoveredSegment& segment : recovered.live) {
     log::SegmentHeader header;
     const auto check = log::check_segment_header(*disk.read(segment.slot, 0, log::block_bytes), header);
@@ -69,6 +68,14 @@ std::vector<VouchedRegion> vouched_regions(log::CrashDisk& disk, const log::Reco
       offset += batch.length_bytes;
     }
   }
+  return regions;
+}
+
+}  // namespace
+
+std::vector<VouchedRegion> vouched_regions(log::CrashDisk& disk, const log::RecoveredLog& recovered) {
+  std::uint64_t vouched = 0;
+  std::vector<VouchedRegion> regions = all_regions(disk, recovered, vouched);
   std::erase_if(regions, [&](const VouchedRegion& region) { return region.sequence > vouched; });
   return regions;
 }
@@ -100,9 +107,9 @@ void RottingDisk::crash_random(base::Rng& rng) {
   if (intended_) intended_->crash_random(same);
 }
 
-std::optional<log::RecoveredLog> RottingDisk::intended_log() {
+std::optional<log::RecoveredLog> RottingDisk::intended_log(core::Index keep_from) {
   if (!intended_) intended_ = actual_;
-  auto result = log::recover(*intended_, {node_, {}, core::Index(UINT64_MAX), 0});
+  auto result = log::recover(*intended_, {node_, {}, keep_from, SIZE_MAX});
   auto& recovered = std::get<log::RecoveredLog>(result);
   return recovered.last_index.is_zero() ? std::nullopt : std::optional(std::move(recovered));
 }
@@ -126,6 +133,24 @@ std::optional<std::string> RottingDisk::rot_in_use(std::uint64_t per_mille, base
   if (region.offset_bytes != log::block_bytes || rng.chance(1, 2)) return rot(actual_, region, rng);
   actual_.zero(region.slot, 0, region.offset_bytes + region.size_bytes);
   return fmt::format("zeros in the header and the first batch of segment file {}", region.slot);
+}
+
+// The log goes on where the batch was, so the intended one loses it too.
+std::optional<std::string> RottingDisk::rot_last_batch(base::Rng& rng) {
+  const auto log = intended_log();
+  if (!log) return std::nullopt;
+  std::uint64_t vouched = 0;
+  const VouchedRegion last = all_regions(*intended_, *log, vouched).back();
+  if (last.sequence <= std::max<std::uint64_t>(vouched, 1) || last.offset_bytes == 0) return std::nullopt;
+  if (damaged_.contains(last.slot)) return std::nullopt;
+  const auto offset = static_cast<std::uint32_t>(last.offset_bytes + rng.in_range(0, last.size_bytes - 1));
+  intended_->flip_bit(last.slot, offset, 0);
+  // What is left of a torn write behind it may vouch for it.
+  const bool is_noticed =
+      !std::holds_alternative<log::RecoveredLog>(log::recover(*intended_, {node_, {}, core::Index(UINT64_MAX), 0}));
+  (is_noticed ? *intended_ : actual_).flip_bit(last.slot, offset, 0);
+  if (is_noticed) return std::nullopt;
+  return fmt::format("a flipped bit in the last batch, in segment file {} at offset {}", last.slot, offset);
 }
 
 // A write that is under way may be about to take the file into use.

@@ -1,6 +1,6 @@
-// Bit rot in the log: what was synced and acknowledged comes back with other bits, or not at all. Wrong bytes go only
-// where the log's format promises to notice them (docs/internals/log-format.md, "What cannot be noticed"): into the
-// header blocks and batches that some later batch or header vouches for, and into files that are not in use. Pure.
+// Bit rot in the log: what was synced and acknowledged comes back with other bits, or not at all. The log notices that in
+// the header blocks and batches that some later batch or header vouches for, and in files that are not in use. In the last
+// batch it does not (docs/internals/log-format.md, "What cannot be noticed"). Pure.
 #pragma once
 
 #include <optional>
@@ -41,15 +41,18 @@ class RottingDisk {
 
   // Each says what it has done; nothing if the log is too young for it. `per_mille` is the place within the log.
   [[nodiscard]] std::optional<std::string> rot_in_use(std::uint64_t per_mille, base::Rng& rng);
+  // Only while nothing writes.
+  [[nodiscard]] std::optional<std::string> rot_last_batch(base::Rng& rng);
   [[nodiscard]] std::optional<std::string> rot_unused(base::Rng& rng);
   // Anywhere, also at the end of the log.
   [[nodiscard]] std::optional<std::string> make_bad_sectors(base::Rng& rng);
   // Only while nothing writes.
   [[nodiscard]] std::optional<std::string> erase();
 
- private:
   // Nothing if the log has no entry yet.
-  [[nodiscard]] std::optional<log::RecoveredLog> intended_log();
+  [[nodiscard]] std::optional<log::RecoveredLog> intended_log(core::Index keep_from = core::Index(UINT64_MAX));
+
+ private:
   // Notes the fault, unless it would be the second one at the end of the log. One of those could hide the other.
   [[nodiscard]] bool may_damage(const log::RecoveredLog& log, log::Slot slot);
 

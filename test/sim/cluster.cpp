@@ -40,9 +40,7 @@ SimCluster::SimCluster(const SimOptions& options, Trace trace)
              },
              [this](std::size_t to, const Hello& hello) { members_[to]->hear(hello); },
              [this](std::size_t to, std::size_t from) { members_[to]->on_introduced(from); },
-             [this](std::size_t to, std::size_t from, const core::Testimony& testimony) {
-               members_[to]->on_told(from, testimony);
-             },
+             [this](std::size_t to, std::size_t from, const Telling& telling) { members_[to]->on_told(from, telling); },
              [this](std::size_t member) { nemesis_.on_up(member); },
              [this](std::size_t member) { nemesis_.end_removed(member); },
              [this](std::size_t member) { return base::RunId(members_[member]->incarnation()); },
@@ -55,12 +53,15 @@ SimCluster::SimCluster(const SimOptions& options, Trace trace)
              },
              [this](std::size_t member) { return members_[member]->is_up() || members_[member]->is_mending_log(); },
              [this](std::size_t member) { nemesis_.rejoin(member); },
-             promise_},
+             [this](std::size_t member) { return may_be_counted(member); },
+             promise_,
+             options.is_left_alone == 0},
       nemesis_(world_, members_, base::Rng(rng_.next())),
       transfers_(world_, members_, base::Rng(rng_.next())),
       lease_holders_(world_, members_, base::Rng(options.seed ^ 0x6c6561736573ULL)),
       administrator_(world_, members_, base::Rng(options.seed ^ 0x616363657373ULL)),
-      watchers_(world_, members_, base::Rng(~options.seed), options.watchers) {
+      watchers_(world_, members_, base::Rng(~options.seed), options.watchers),
+      majority_trial_(world_, members_, nemesis_, liveness_limit(), [this] { return describe_members(); }) {
   for (std::size_t i = 0; i < member_count(options_); ++i) {
     members_.push_back(std::make_unique<SimMember>(world_, i, base::Rng(rng_.next())));
   }
@@ -116,7 +117,8 @@ void SimCluster::run_until(base::Duration limit, const std::function<bool()>& do
   const base::Duration end = scheduler_.now() + limit;
   base::Duration next_look = scheduler_.now();
   while (!done()) {
-    if (has_damage(options_) && scheduler_.now() >= next_look + stopped_after) {
+    if ((has_damage(options_) || options_.disk_return_interval_ms != 0) &&
+        scheduler_.now() >= next_look + stopped_after) {
       next_look = scheduler_.now();
       promise_.end_if_rightly_stopped();
     }
@@ -130,6 +132,11 @@ void SimCluster::run_until_live() {
   nemesis_.heal();
   administrator_.stop();
   if (bootstrap_) bootstrap_->heal();
+  if (options_.minority_trial != 0 && !bootstrap_) {
+    majority_trial_.serve_beside_minority();
+    if (!world_.mends_stores) majority_trial_.keep_last_whole_store();
+  }
+  world_.mends_stores = true;
   for (const auto& client : clients_) client->heal();
   if (bootstrap_) {
     run_until(liveness_limit(), [&] { return bootstrap_->is_formed(); }, "everybody belongs to the cluster");
@@ -165,6 +172,13 @@ std::vector<core::NodeId> SimCluster::members_beside(std::size_t position) const
     if (i != position && has_begun && !members_[i]->is_lost()) others.push_back(SimMember::id_of(i));
   }
   return others;
+}
+
+bool SimCluster::may_be_counted(std::size_t position) const {
+  for (std::size_t i = 0; i < members_.size(); ++i) {
+    if (i != position && members_[i]->is_up() && !checker_.has_met(i, position)) return true;
+  }
+  return false;
 }
 
 std::vector<std::size_t> SimCluster::current_members() const {
@@ -259,6 +273,10 @@ std::string SimCluster::describe_members() const {
 void SimCluster::heal_and_converge() {
   run_until_live();
   run_until_converged();
+  if (options_.volume_trial != 0) {
+    majority_trial_.read_on_full_volumes();
+    run_until_converged();
+  }
   nemesis_.crash_all();
   run_until_converged();
 }

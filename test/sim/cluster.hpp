@@ -1,8 +1,9 @@
 // SimCluster: one simulated run from founding to verdict. Phase 1, safety: clients work under faults, and every step is
-// checked. Phase 2, liveness: all is healed; a leader must come, every client must write, and every member must reach
-// the same state in bounded simulated time. Then the power fails for all at once, and what was committed must be there
-// again. After damage it may stop instead (sim/promise.hpp). At the end the clients' history is judged. Single-threaded and deterministic: the same options give the same
-// result. Pure: no clock, no thread, no file.
+// checked. Phase 2, liveness: a majority must serve while the others stay sick (sim/majority_trial.hpp). Then all is healed;
+// every client must write, and every member must reach the same state in bounded simulated time. Then the power fails for
+// all at once, and what was committed must be there again. After damage it may stop instead (sim/promise.hpp,
+// sim/amnesia.hpp). At the end the clients' history is judged. Single-threaded and deterministic: the same options give the
+// same result. Pure: no clock, no thread, no file.
 #pragma once
 
 #include <memory>
@@ -15,6 +16,7 @@
 #include "sim/cluster_checker.hpp"
 #include "sim/failure.hpp"
 #include "sim/lease_holders.hpp"
+#include "sim/majority_trial.hpp"
 #include "sim/nemesis.hpp"
 #include "sim/snapshot_transfers.hpp"
 #include "sim/watchers.hpp"
@@ -66,6 +68,7 @@ class SimCluster {
   // autopilot has put no successor in its place. None while there is no leader.
   [[nodiscard]] std::vector<std::size_t> current_members() const;
   [[nodiscard]] std::vector<core::NodeId> members_beside(std::size_t position) const;
+  [[nodiscard]] bool may_be_counted(std::size_t position) const;
   // Runs until `done` or throws a liveness failure that says what was awaited.
   void run_until(base::Duration limit, const std::function<bool()>& done, std::string_view awaited);
   [[nodiscard]] std::string describe_members() const;
@@ -89,6 +92,7 @@ class SimCluster {
   LeaseHolders lease_holders_;
   Administrator administrator_;
   Watchers watchers_;
+  MajorityTrial majority_trial_;
 };
 
 // draw, run, report: what the driver and the tests call.

@@ -157,7 +157,8 @@ void ClusterChecker::on_send(std::size_t member, const core::Message& message) {
   if (response == nullptr || !response->granted || response->pre_vote) return;
   // A later term on disk is a promise as well: this member never votes in the earlier one again.
   const core::HardState& durable = shadows_[member].durable.hard_state;
-  require(durable.term > message.term || (durable.term == message.term && durable.vote == message.to), [&] {
+  const bool is_bound = durable.vote == message.to || durable.vote == core::abstention;
+  require(durable.term > message.term || (durable.term == message.term && is_bound), [&] {
     return fmt::format("member {} votes in term {} for {} with {} on its disk", member + 1, message.term.value,
                        message.to.value, core::describe(durable));
   });
@@ -165,7 +166,7 @@ void ClusterChecker::on_send(std::size_t member, const core::Message& message) {
 }
 
 void ClusterChecker::note_vote(std::size_t member, const core::HardState& state) {
-  if (state.vote.is_zero()) return;
+  if (state.vote.is_zero() || state.vote == core::abstention) return;
   const auto [vote, is_new] = votes_[state.term].try_emplace(id_of(member), state.vote);
   require(vote->second == state.vote, [&] {
     return fmt::format("member {} votes in term {} for {} and for {}", member + 1, state.term.value, vote->second.value,
@@ -211,7 +212,7 @@ void ClusterChecker::on_start(std::size_t member, const log::RecoveredLog& recov
   });
   // A copy may hold a vote whose write was under way when it was made. If a crash took that write from the original, the
   // original was free to vote for another candidate in the same term. on_send() judges the vote if the member repeats it.
-  if (shadow.is_disk_returned) shadow.returned_vote = state.hard_state;
+  if (std::exchange(shadow.is_disk_returned, false)) shadow.returned_vote = state.hard_state;
   if (shadow.returned_vote != state.hard_state) note_vote(member, state.hard_state);
   shadow.appended = state;
   shadow.durable = std::move(state);
@@ -229,7 +230,8 @@ void ClusterChecker::on_log_rewritten(std::size_t member, const core::HardState&
   Shadow& shadow = shadows_[member];
   const core::HardState& before = shadow.durable.hard_state;
   require(hard_state.term > before.term ||
-              (hard_state.term == before.term && (before.vote.is_zero() || hard_state.vote == before.vote)),
+              (hard_state.term == before.term &&
+               (before.vote.is_zero() || hard_state.vote == before.vote || hard_state.vote == core::abstention)),
           [&] {
             return fmt::format("member {} mends its log with {}, and had {}", member + 1, core::describe(hard_state),
                                core::describe(before));
@@ -260,26 +262,35 @@ ClusterChecker::DiskState ClusterChecker::disk_state(std::size_t member) const {
   return state;
 }
 
-void ClusterChecker::on_disk_returned(std::size_t member, const DiskState& state) {
+core::EntryId ClusterChecker::last_of(std::size_t member) const {
+  const std::vector<core::Entry>& log = shadows_[member].appended.entries;
+  return log.empty() ? core::EntryId{} : core::EntryId{log.back().index, log.back().term};
+}
+
+void ClusterChecker::go_back(std::size_t member) {
   Shadow& shadow = shadows_[member];
-  if (shadow.durable.entries.size() > shadow.held_before.size()) shadow.held_before = shadow.durable.entries;
+  shadow.held_before.insert(shadow.held_before.end(), shadow.durable.entries.begin(), shadow.durable.entries.end());
+  shadow.met_by.clear();
+  shadow.is_disk_returned = true;
+}
+
+void ClusterChecker::on_disk_returned(std::size_t member, const DiskState& state) {
+  go_back(member);
+  Shadow& shadow = shadows_[member];
   shadow.durable = state.durable;
   shadow.appended = state.appended;
   shadow.pending = state.pending;
   shadow.installed = state.installed;
-  shadow.is_disk_returned = true;
-  forget_lonely_votes(id_of(member));
 }
 
-// A member's vote for itself counted only in the run that has ended. If no other member has voted for it in that term,
-// none has to remember the term, and another vote in it is harmless.
-void ClusterChecker::forget_lonely_votes(core::NodeId member) {
-  for (auto& [term, votes] : votes_) {
-    const auto for_member =
-        std::count_if(votes.begin(), votes.end(), [&](const auto& v) { return v.second == member; });
-    const auto own = votes.find(member);
-    if (for_member == 1 && own != votes.end() && own->second == member) votes.erase(own);
-  }
+void ClusterChecker::on_log_cut(std::size_t member, const log::RecoveredLog& rest) {
+  go_back(member);
+  const auto released = static_cast<std::ptrdiff_t>(rest.last_index.value - rest.entries.size());
+  LogState state{rest.hard_state, {committed_.begin(), committed_.begin() + released}};
+  state.entries.insert(state.entries.end(), rest.entries.begin(), rest.entries.end());
+  Shadow& shadow = shadows_[member];
+  shadow.durable = shadow.appended = std::move(state);
+  shadow.pending.clear();
 }
 
 void ClusterChecker::on_step(std::size_t member, std::uint64_t incarnation, const replica::Replica& replica,
@@ -375,10 +386,9 @@ void ClusterChecker::note_closure(const core::Entry& entry) {
 void ClusterChecker::check_majority_holds(const core::Entry& entry, std::size_t member) const {
   const auto holds = [&](core::NodeId id) {
     const Shadow& shadow = shadows_[id.value - 1];
-    const auto is_in = [&](const std::vector<core::Entry>& entries) {
-      return entries.size() >= entry.index.value && entries[entry.index.value - 1] == entry;
-    };
-    return is_in(shadow.durable.entries) || is_in(shadow.held_before);
+    const std::vector<core::Entry>& log = shadow.durable.entries;
+    return (log.size() >= entry.index.value && log[entry.index.value - 1] == entry) ||
+           (!shadow.met_by.contains(member) && std::ranges::count(shadow.held_before, entry) > 0);
   };
   bool is_held = can_decide(configuration_, holds);
   const auto& log = shadows_[member].appended.entries;

@@ -15,6 +15,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <variant>
 #include <vector>
 
@@ -80,11 +81,16 @@ class ClusterChecker {
   class DiskState;
   [[nodiscard]] DiskState disk_state(std::size_t member) const;
   void on_disk_returned(std::size_t member, const DiskState& state);
-  // The member counts only what its disk holds from now on.
-  void on_disk_accepted(std::size_t member) {
-    shadows_[member].held_before.clear();
-    shadows_[member].is_disk_returned = false;
+  // Damage has cut the member's log. `rest` has all of its entries.
+  void on_log_cut(std::size_t member, const log::RecoveredLog& rest);
+  // `other` has had a handshake with the member, and counts only what the member's disk holds now.
+  void on_met(std::size_t other, std::size_t member) { shadows_[member].met_by.insert(other); }
+  [[nodiscard]] bool has_met(std::size_t other, std::size_t member) const {
+    return shadows_[member].met_by.contains(other);
   }
+  // Of what the member has handed to its log.
+  [[nodiscard]] core::Term term_of(std::size_t member) const { return shadows_[member].appended.hard_state.term; }
+  [[nodiscard]] core::EntryId last_of(std::size_t member) const;
 
  private:
   struct Truncation {
@@ -114,7 +120,8 @@ class ClusterChecker {
     std::optional<core::Invariants::Snapshot> last_step;
     bool has_new_configuration = false;    // since the last step
     std::vector<core::Entry> held_before;  // acknowledged by a disk that went back
-    bool is_disk_returned = false;         // and the member has not been accepted on it yet
+    std::set<std::size_t> met_by;          // since then
+    bool is_disk_returned = false;         // and the member has not started on it yet
     // What a disk that went back says of a vote. It counts only if the member gives that vote now.
     std::optional<core::HardState> returned_vote;
   };
@@ -126,7 +133,7 @@ class ClusterChecker {
   [[nodiscard]] bool is_committed(core::EntryId entry) const;
   void note_change(Shadow& shadow, std::uint64_t token, Change change);
   void note_vote(std::size_t member, const core::HardState& state);
-  void forget_lonely_votes(core::NodeId member);
+  void go_back(std::size_t member);
   void check_entry_read(std::size_t member, const core::Entry& entry, core::Index applied) const;
   void check_configuration(std::size_t member, const core::Entry& entry) const;
   void check_uncommitted_changes(std::size_t member);

@@ -71,7 +71,7 @@ void LeaseTrial::survive_outage() {
   // A sole voter goes on by itself.
   const bool was_outage = std::ranges::none_of(
       members_, [](const auto& member) { return member->is_up() && member->replica().is_leader(); });
-  world_.network.end_partitions();
+  world_.network.heal();
   for (SimMember* member : crashed) {
     if (!member->is_up() && !member->is_lost()) member->start();
   }
@@ -98,7 +98,7 @@ void LeaseTrial::expire_under_elections() {
     } else {
       partition_all();
       pass(outage_timeouts * election_timeout_);
-      world_.network.end_partitions();
+      world_.network.heal();
     }
   }
   throw Failure(ExitClass::liveness, fmt::format("an abandoned lease has outlived {} leaders (S56)", leaders_max));

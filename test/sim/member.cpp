@@ -9,6 +9,7 @@
 #include "log/describe.hpp"
 #include "net/peer/handshake.hpp"
 #include "replica/log_start.hpp"
+#include "replica/member_start.hpp"
 #include "sim/failure.hpp"
 
 namespace whitewater::sim {
@@ -18,6 +19,7 @@ constexpr std::uint64_t log_id_base = 0x10c0000;
 constexpr base::ClusterId cluster_id{0xc1};
 constexpr std::uint32_t first_slots = 2;
 constexpr replica::VolumeStatus roomy_volume{1UL << 40, 0};
+constexpr replica::VolumeStatus full_volume{0, 1};
 constexpr int disk_stall_election_timeouts = 5;  // as the server has it
 constexpr int hellos_per_stabilization = 10;     // as the server has it
 constexpr base::Duration redial_time = base::milliseconds(100);
@@ -49,7 +51,8 @@ SimMember::SimMember(SimWorld& world, std::size_t position, base::Rng rng)
       disk_(id_of(position), first_slots, static_cast<std::uint32_t>(world.options.segment_kib << 10)),
       log_id_(log_id_base + position),
       store_disk_(std::make_shared<kv::MemoryDisk>()),
-      gate_(cluster_id) {
+      gate_(cluster_id),
+      amnesia_(position, world.checker) {
   const auto drift = static_cast<std::int64_t>(world.options.clock_drift_ppm);
   if (drift != 0) {
     clock_drift_ppm_ = static_cast<std::int64_t>(rng_.in_range(0, static_cast<std::uint64_t>(2 * drift))) - drift;
@@ -143,6 +146,7 @@ void SimMember::start() {
   ++incarnation_;
   starting_.reset();
   mending_.reset();
+  amnesia_.on_start();
   OpenedStore opened = open_store();
   std::optional<log::RecoveredLog> whole_log = open_log(opened);
   if (!whole_log) return begin_mending(std::move(opened));
@@ -161,15 +165,20 @@ void SimMember::start() {
   world_.hash.mix_all(position_, incarnation_, recovered.last_index.value);
   gate_.start(!recovered.last_index.is_zero());
   if (!opened.damaged) gate_.follow(*store, {});
+  const base::Duration election_timeout = base::milliseconds(world_.options.election_timeout_ms);
+  const bool lacks_configuration = opened.damaged && store->configuration().empty();
+  core::NodeStart start = replica::node_start(
+      recovered,
+      {store->applied_index(), lacks_configuration ? core::Configuration{} : configuration_of(*store),
+       opened.damaged ? std::optional(opened.stored) : std::nullopt, acknowledged_, missing_},
+      election_timeout, rng_);
   std::vector<core::NodeId> others;
-  // A member that starts for the first time has told nobody anything.
-  if (!recovered.last_index.is_zero() || incarnation_ > 1) others = world_.members_beside(position_);
-  // After an older copy of its disk has returned, the member waits for all others without a limit. One of them may be
-  // the only one that knows what this member has acknowledged, and has to be heard before this member votes.
-  const base::Duration limit =
-      is_disk_returned_ ? base::Duration::max() / 2 : base::milliseconds(world_.options.election_timeout_ms);
-  starting_ = std::make_unique<Starting>(
-      Starting{std::move(opened), std::move(recovered), cluster::IntroductionFsm(local_now(), limit, others)});
+  for (const core::Member& member : replica::members_to_ask(start)) others.push_back(member.id);
+  // A member that starts for the first time has told nobody anything. A later one finds the others by HELLO.
+  if (others.empty() && incarnation_ > 1) others = world_.members_beside(position_);
+  std::erase(others, id_of(position_));
+  starting_ = std::make_unique<Starting>(Starting{std::move(opened), std::move(recovered), std::move(start),
+                                                  cluster::IntroductionFsm(local_now(), election_timeout, others)});
   call_roll();
 }
 
@@ -189,15 +198,30 @@ void SimMember::call_roll() {
 
 core::Testimony SimMember::testimony_for(std::size_t member) {
   if (process_) return process_->replica->testimony_for(id_of(member));
-  const core::Index applied = starting_->opened.store->applied_index();
-  const core::EntryId committed{applied, starting_->recovered.terms.term_at(applied)};
-  const core::AcknowledgedEntries known(acknowledged_);
-  return {starting_->recovered.hard_state.term, committed, known.of(id_of(member)).value_or(core::EntryId{})};
+  if (mending_) {
+    const repair::Salvage& salvage = *mending_->salvage;
+    return replica::testimony_at_start(salvage.hard_state().term, salvage.survey().last, acknowledged_, id_of(member));
+  }
+  const log::RecoveredLog& log = starting_->recovered;
+  return replica::testimony_at_start(log.hard_state.term, replica::end_of(log), acknowledged_, id_of(member));
 }
 
+// A member that mends its log need not hold whole what it has written.
 void SimMember::tell(std::size_t member) {
-  world_.network.call(position_, member,
-                      [this, member, testimony = testimony_for(member)] { world_.tell(member, position_, testimony); });
+  Telling telling{testimony_for(member), {}};
+  if (!mending_) telling.truth = {world_.checker.term_of(position_), world_.checker.last_of(position_)};
+  world_.network.call(position_, member, [this, member, telling] { world_.tell(member, position_, telling); });
+}
+
+void SimMember::watch_word(const core::Message* message, const std::function<void()>& input) {
+  amnesia_.before(replica().node(), message);
+  input();
+  amnesia_.after(replica().node(), message, has_forgotten_entries() && world_.may_be_counted(position_));
+}
+
+void SimMember::note_missing(bool is_introduced) {
+  const std::optional<core::MissingEntry>& missing = replica().node().missing();
+  if (replica::is_worth_noting(missing, is_introduced)) missing_ = missing;
 }
 
 // Copies have run ids of their own, above those of the members' starts.
@@ -234,21 +258,29 @@ void SimMember::take_run(std::size_t member) {
 }
 
 void SimMember::on_introduced(std::size_t from) {
-  if (starting_) return tell(from);
+  if (starting_ || mending_) return tell(from);
   give([this, from] {
     take_run(from);
     world_.network.begin_connection(from, position_);
     process_->replica->on_peer_connected(id_of(from));
+    process_->met.push_back(from);
     tell(from);
   });
 }
 
-void SimMember::on_told(std::size_t by, const core::Testimony& testimony) {
+void SimMember::on_told(std::size_t by, const Telling& telling) {
+  const core::Testimony& testimony = telling.testimony;
   trace([&] {
     return fmt::format("is told by {}: term {}, committed {}, acknowledged {}", by + 1, testimony.term.value,
                        testimony.committed.index.value, testimony.acknowledged.index.value);
   });
-  if (!starting_) return give([this, testimony] { process_->replica->on_told(local_now(), testimony); });
+  if (!starting_) {
+    return give([this, by, telling] {
+      amnesia_.on_handshake(by, telling.truth);
+      process_->replica->on_told(local_now(), id_of(by), telling.testimony);
+    });
+  }
+  amnesia_.on_handshake(by, telling.truth);
   starting_->introduction.on_testimony(id_of(by), testimony);
   if (starting_->introduction.is_over(local_now())) run(std::move(*std::exchange(starting_, nullptr)));
 }
@@ -256,8 +288,6 @@ void SimMember::on_told(std::size_t by, const core::Testimony& testimony) {
 void SimMember::run(Starting starting) {
   log::RecoveredLog& recovered = starting.recovered;
   std::unique_ptr<kv::Store>& store = starting.opened.store;
-  is_disk_returned_ = false;
-  world_.checker.on_disk_accepted(position_);
   process_ = std::make_unique<Process>(identity(), base::Incarnation(incarnation_), limits(), recovered,
                                        disk_.actual().slot_count());
   process_->backend = starting.opened.backend;
@@ -287,32 +317,24 @@ void SimMember::run(Starting starting) {
     options.slice_units = o.slice_units;
     options.store_group.records = o.group_records;
   }
-  core::NodeStart node_start;
-  node_start.hard_state = recovered.hard_state;
-  node_start.log = replica::take_log_start(recovered);
-  node_start.applied = store->applied_index();
-  node_start.configuration =
-      starting.opened.damaged && store->configuration().empty() ? core::Configuration{} : configuration_of(*store);
-  if (starting.opened.damaged) node_start.damaged_at = starting.opened.stored;
-  node_start.now = local_now();
-  node_start.rng_seed = rng_.next();
-  node_start.known_term = starting.introduction.testimony().term;
-  node_start.acknowledged = acknowledged_;
-  node_start.missing = missing_;
+  starting.start.now = local_now();
+  starting.start.known_term = starting.introduction.known_term();
   process_->fsm = std::make_unique<replica::MemberFsm>(
       replica::MemberOptions{options, disk_stall_election_timeouts * options.node.election_timeout,
                              base::milliseconds(world_.options.lease_checkpoint_ms)},
-      std::move(node_start), std::move(store));
+      std::move(starting.start), std::move(store));
   process_->replica = &process_->fsm->replica();
   process_->replica->set_all_know_promises(o.promises != 0);
-  process_->replica->on_told(local_now(), starting.introduction.testimony());
+  for (const auto& [other, testimony] : starting.introduction.told())
+    process_->replica->on_told(local_now(), other, testimony);
+  note_missing(false);
   process_->membership = std::make_unique<cluster::MembershipFsm>(autopilot_options(o), slot_of, process_->attributes);
   const core::Node& node = process_->replica->node();
   process_->membership->removal().on_base(node, node.committed_configuration());
   give_after(base::microseconds(rng_.in_range(0, o.tick_us)), [this] { tick(); });
   if (o.autopilot != 0) give_after(base::Duration(0), [this] { look_after_members(); });
   give_after(base::milliseconds(rng_.in_range(1, o.flush_interval_ms)), [this] { keep_house(); });
-  if (has_repair(o)) begin_repair(std::move(starting.opened.damaged));
+  begin_repair(std::move(starting.opened.damaged));
   move_log_output();
   request_step();
   world_.on_up(position_);
@@ -321,7 +343,8 @@ void SimMember::run(Starting starting) {
 void SimMember::copy_disk() {
   WW_ASSERT(is_up());
   copy_ = std::make_unique<DiskCopy>(DiskCopy{disk_, *store_disk_, installed_, missing_, acknowledged_,
-                                              world_.checker.disk_state(position_), gate_.disk});
+                                              world_.checker.disk_state(position_), gate_.disk, log_id_, difference_,
+                                              is_edited_});
 }
 
 void SimMember::restore_copy() {
@@ -335,9 +358,14 @@ void SimMember::restore_copy() {
   missing_ = copy_->missing;
   acknowledged_ = copy_->acknowledged;
   gate_.disk = copy_->gate;
+  log_id_ = copy_->log_id;
+  difference_ = copy_->difference;
+  is_edited_ = copy_->is_edited;
+  earlier_store_.reset();
+  damage_news_at_ = world_.scheduler.now();
   served_ = {};  // it has forgotten the terms, and may follow a deposed leader for a moment
+  amnesia_.forget({world_.checker.term_of(position_), world_.checker.last_of(position_)});
   world_.checker.on_disk_returned(position_, copy_->known);
-  is_disk_returned_ = true;
 }
 
 void SimMember::crash() {
@@ -429,8 +457,10 @@ void SimMember::request_step() {
 
 void SimMember::step() {
   do {
-    replica::MemberEffects effects = process_->fsm->take_effects(process_->planner.is_full());
-    missing_ = process_->replica->node().missing();
+    const log::LogPlanner& log = process_->planner;
+    replica::MemberEffects effects =
+        process_->fsm->take_effects(log.is_full(), {log.available_bytes(), log.reserve_bytes()});
+    note_missing(true);
     perform(std::move(effects));
   } while (process_->fsm->has_more() && world_.options.slice_units == 0);
   if (process_->fsm->has_more() && !std::exchange(process_->is_slice_due, true)) {
@@ -439,7 +469,7 @@ void SimMember::step() {
       step();
     });
   }
-  if (process_->repair) look_at_damage();
+  look_at_damage();
   const bool is_damaged = process_->replica->is_store_damaged();
   require(is_damaged || process_->revision == process_->replica->store().current_revision(),
           [&] { return fmt::format("member {}: whoever follows the store misses its last revision", position_ + 1); });
@@ -447,6 +477,7 @@ void SimMember::step() {
   const bool is_readable = !is_edited_ && store_disk_->holes.empty();
   world_.checker.on_step(position_, incarnation_, *process_->replica,
                          is_readable ? content : ClusterChecker::Content::never);
+  for (const std::size_t member : std::exchange(process_->met, {})) world_.checker.on_met(position_, member);
   gate_.check(position_, world_.checker.closed_since());
   check_catch_up();
   // Without an autopilot nobody would take the new member in.
@@ -542,7 +573,7 @@ void SimMember::receive(core::Message message) {
     const std::size_t from = message.from.value - 1;
     // The transport takes messages only from the run that counts.
     if (process_->runs.current(message.from) == world_.run_of(from)) process_->heard[from] = local_now();
-    process_->replica->on_message(local_now(), message);
+    watch_word(&message, [&] { process_->replica->on_message(local_now(), message); });
   });
 }
 
@@ -553,6 +584,7 @@ void SimMember::on_peer_connected(std::size_t peer) {
     world_.network.begin_connection(position_, peer);
     process_->replica->on_link_up(local_now(), id_of(peer));
     process_->replica->on_peer_connected(id_of(peer));
+    if (world_.is_up(peer)) process_->met.push_back(peer);
     tell(peer);
   });
 }
@@ -560,7 +592,8 @@ void SimMember::on_peer_connected(std::size_t peer) {
 void SimMember::on_peer_gone(std::size_t peer) {
   give([this, peer] {
     trace([&] { return fmt::format("has no handshake with {}", peer + 1); });
-    process_->replica->on_peer_gone(local_now(), id_of(peer));
+    amnesia_.on_gone(peer);
+    watch_word(nullptr, [&] { process_->replica->on_peer_gone(local_now(), id_of(peer)); });
   });
 }
 
@@ -655,7 +688,7 @@ void SimMember::install_snapshot(core::SnapshotPoint point, std::unique_ptr<kv::
   trace([&] { return fmt::format("installs a snapshot at {}", point.index.value); });
   world_.hash.mix_all(position_, 0x5a, point.index.value);
   world_.promise.on_new_store(position_, *store);
-  if (process_->repair) process_->repair->on_store_gone();
+  process_->repair->on_store_gone();
   if (!store_disk_->holes.empty() || is_edited_) damage_news_at_ = world_.scheduler.now();
   is_edited_ = false;
   difference_.clear();
@@ -698,7 +731,7 @@ bool SimMember::read(std::function<void(ReadAnswer)> done) {
 }
 
 void SimMember::tick() {
-  process_->fsm->on_tick(local_now(), log_status());
+  watch_word(nullptr, [&] { process_->fsm->on_tick(local_now(), log_status()); });
   if (!process_->replica->is_store_damaged()) gate_.follow(process_->replica->store(), world_.scheduler.now());
   if (world_.options.image_slice_units != 0) keep_image();
   give_after(base::microseconds(world_.options.tick_us), [this] { tick(); });
@@ -735,10 +768,10 @@ void SimMember::keep_house() {
   if (!is_healed_ && process_->backend != nullptr) process_->backend->set_busy(is_busy);
   // A real backend also flushes by itself, and a compaction may pause after any record.
   replica.use_store([&] {
-    if (rng_.chance(3, 4)) replica.store().flush_async();
+    if (rng_.chance(3, 4) && !is_volume_full_) replica.store().flush_async();
     (void)replica.store().compact_step(rng_.in_range(1, 100));
   });
-  if (process_->repair) process_->planner.seal();
+  if (has_repair(world_.options)) process_->planner.seal();
   acknowledged_ = replica.acknowledged_by_all();
   replica::LogStatus log = log_status();
   // In some runs the log says that it has no room, so that it is released without waiting for any member.
@@ -746,7 +779,8 @@ void SimMember::keep_house() {
     log.segments = log.segments_max = 4;
     log.segments_free = rng_.chance(1, 2) ? 0 : 2;
   }
-  if (const auto upto = process_->fsm->keep_house(log, roomy_volume)) process_->planner.on_release(*upto);
+  if (const auto upto = process_->fsm->keep_house(log, is_volume_full_ ? full_volume : roomy_volume))
+    process_->planner.on_release(*upto);
   if (std::exchange(process_->has_growth_failed, false)) process_->planner.on_growth_retry();
   move_log_output();
   give_after(base::milliseconds(rng_.in_range(1, world_.options.flush_interval_ms)), [this] { keep_house(); });

@@ -19,6 +19,7 @@
 #include "repair/repair_fsm.hpp"
 #include "repair/salvage.hpp"
 #include "replica/member_fsm.hpp"
+#include "sim/amnesia.hpp"
 #include "sim/bit_rot.hpp"
 #include "sim/cluster_checker.hpp"
 #include "sim/gate.hpp"
@@ -37,6 +38,12 @@ struct Hello {
   std::vector<core::Departure> departures;
 };
 
+// What a handshake says of its sender's log, beside the truth.
+struct Telling {
+  core::Testimony testimony;
+  Amnesia::Witness truth;
+};
+
 // Takes the bytes of an answer back to the member that has asked.
 using ReplyTo = std::function<void(std::string)>;
 
@@ -53,7 +60,7 @@ struct SimWorld {
   std::function<void(std::size_t member)> on_store_gone;
   std::function<void(std::size_t to, const Hello& hello)> hear;
   std::function<void(std::size_t to, std::size_t from)> introduce;  // a new run `from` asks what `to` knows of it
-  std::function<void(std::size_t to, std::size_t from, const core::Testimony&)> tell;
+  std::function<void(std::size_t to, std::size_t from, const Telling&)> tell;
   std::function<void(std::size_t member)> on_up;
   std::function<void(std::size_t member)> on_removed;  // its process is to end for good
   std::function<base::RunId(std::size_t member)> run_of;
@@ -65,7 +72,10 @@ struct SimWorld {
   std::function<void(std::size_t to, std::size_t from, const std::string& question, ReplyTo)> ask;
   std::function<bool(std::size_t member)> is_running;  // also while it mends its log
   std::function<void(std::size_t member)> on_rejoin;   // it gives its disk up, and comes back as a new member
+  // A running member may still count on what this one has said before its disk went back.
+  std::function<bool(std::size_t member)> may_be_counted;
   Promise& promise;
+  bool mends_stores = true;
   bool has_users = false;  // commands may carry an actor
 };
 
@@ -105,11 +115,20 @@ class SimMember {
   bool rot_log(std::uint64_t per_mille);
   bool rot_store(std::uint64_t per_mille);
   // While down.
+  bool rot_last_batch();
   bool edit_value();
   // What its disk and its memory really hold, whatever it believes.
   [[nodiscard]] Copies copies();
   // No damage is left, known or not.
   [[nodiscard]] bool is_whole() const;
+  // Nor has it lost entries that it has acknowledged.
+  [[nodiscard]] bool has_whole_log() const;
+  [[nodiscard]] bool has_whole_store() const;
+  [[nodiscard]] bool holds_all_released_by(const SimMember& other) const;
+  // Its disk went back, and its log is not as new yet as it was.
+  [[nodiscard]] bool has_forgotten_entries() const {
+    return amnesia_.has_forgotten_more_than(world_.checker.last_of(position_));
+  }
   // It would answer clients from a wrong value, which no member can prevent before the comparison has found it.
   [[nodiscard]] bool is_edited() const { return is_edited_; }
   [[nodiscard]] bool has_usable_store() const { return is_up() && !replica().is_store_damaged() && !is_edited_; }
@@ -124,7 +143,9 @@ class SimMember {
   void copy_disk();
   [[nodiscard]] bool has_copy() const { return copy_ != nullptr; }
   // Others have told it of committed entries that its disk lacks, so it does not count as a copy of them.
-  [[nodiscard]] bool lacks_entries() const { return missing_.has_value(); }
+  [[nodiscard]] bool lacks_entries() const {
+    return missing_ || has_forgotten_entries() || (is_up() && replica().node().missing());
+  }
   // Its process runs and holds nothing of the cluster yet.
   [[nodiscard]] bool waits_to_join() const { return is_up() && replica().node().log().last_index().is_zero(); }
   // While down: the copy takes the place of the disk.
@@ -132,14 +153,15 @@ class SimMember {
   // For good: nothing of it is left, and it never starts again.
   void lose_disk();
   void slow_disk_down(base::Duration duration) { disk_slow_until_ = world_.scheduler.now() + duration; }
+  // The log cannot grow, and the store is not flushed.
+  void set_volume_full(bool is_full) { is_volume_full_ = is_full; }
   // Faults of its own end: pauses, slow disk, refused growth.
   void heal();
 
   void on_introduced(std::size_t from);
-  [[nodiscard]] core::Testimony testimony_for(std::size_t member);
   // A process with a copy of that member's disk calls.
   void on_copy_calls(std::size_t member, base::RunId run);
-  void on_told(std::size_t by, const core::Testimony& testimony);
+  void on_told(std::size_t by, const Telling& telling);
   void receive(core::Message message);
   void on_peer_connected(std::size_t peer);
   void on_peer_gone(std::size_t peer);
@@ -212,7 +234,11 @@ class SimMember {
   [[nodiscard]] net::RunVerdict judge(std::size_t member, base::RunId run, bool takes_part);
   // That member's process connects anew.
   void take_run(std::size_t member);
+  [[nodiscard]] core::Testimony testimony_for(std::size_t member);
   void tell(std::size_t member);
+  // Runs an input of the replica that may make it vote or follow. `message` is that input, if it is one.
+  void watch_word(const core::Message* message, const std::function<void()>& input);
+  void note_missing(bool is_introduced);
   void call_roll();
   void run(Starting starting);
   // Starts with the log's beginning behind a snapshot, when a crash came between the two.
@@ -275,7 +301,7 @@ class SimMember {
   bool is_lost_ = false;
 
   std::unique_ptr<DiskCopy> copy_;
-  bool is_disk_returned_ = false;  // and it has not taken part since
+  Amnesia amnesia_;
   std::unique_ptr<Mending> mending_;
   std::unique_ptr<Starting> starting_;  // waits for the others' answers
   std::unique_ptr<Process> process_;
@@ -284,6 +310,7 @@ class SimMember {
   std::deque<std::function<void()>> waiting_inputs_;
   bool is_step_requested_ = false;
   base::Duration disk_slow_until_{0};
+  bool is_volume_full_ = false;
   bool is_healed_ = false;
 };
 

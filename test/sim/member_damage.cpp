@@ -47,6 +47,19 @@ bool SimMember::rot_log(std::uint64_t per_mille) {
   return done.has_value();
 }
 
+bool SimMember::rot_last_batch() {
+  WW_ASSERT(!is_up());
+  const Amnesia::Witness before{world_.checker.term_of(position_), world_.checker.last_of(position_)};
+  const std::optional<std::string> done = disk_.rot_last_batch(repair_rng_);
+  if (!done) return false;
+  note_damage(*done);
+  amnesia_.forget(before);
+  world_.checker.on_log_cut(position_, disk_.intended_log(core::Index(1)).value_or(log::RecoveredLog{}));
+  served_ = {};
+  must_have_log_ = true;
+  return true;
+}
+
 bool SimMember::rot_store(std::uint64_t per_mille) {
   const auto& records = store_disk_->records;
   const auto revision = static_cast<kv::Revision>(per_mille) * store_disk_->meta.current / 1000;
@@ -92,6 +105,22 @@ bool SimMember::edit_value() {
 bool SimMember::is_whole() const {
   if (mending_ || is_log_suspect_ || !store_disk_->holes.empty() || !difference_.empty()) return false;
   return !is_up() || (!replica().is_store_damaged() && process_->planner.damaged_segments() == 0);
+}
+
+bool SimMember::has_whole_log() const {
+  if (mending_ || is_log_suspect_ || has_forgotten_entries()) return false;
+  return !is_up() || process_->planner.damaged_segments() == 0;
+}
+
+bool SimMember::has_whole_store() const {
+  if (!store_disk_->holes.empty() || !difference_.empty() || is_edited_) return false;
+  return is_up() ? !replica().node().is_store_damaged() : !starting_ || !starting_->opened.damaged;
+}
+
+bool SimMember::holds_all_released_by(const SimMember& other) const {
+  const std::size_t released = other.is_up() ? other.replica().node().log().first_index().prev().value : 0;
+  const std::vector<core::Entry>& log = world_.checker.durable_log(position_);
+  return released == 0 || (log.size() >= released && log[released - 1] == world_.checker.committed()[released - 1]);
 }
 
 Copies SimMember::copies() {
@@ -231,6 +260,7 @@ void SimMember::mend_log() {
       mend_log();
     });
   } else if (const auto* log = std::get_if<repair::NewLog>(&action)) {
+    world_.promise.end_if_lost_unnoticed();
     world_.promise.on_deleting(position_, mending_->surveyed_at, "rewrites its log", [&] { take_new_log(*log); });
     start();
   } else if (std::holds_alternative<repair::LogRepairFsm::Rejoin>(action)) {

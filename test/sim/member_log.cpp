@@ -54,7 +54,7 @@ void SimMember::grow(log::Slot slot) {
   constexpr base::Duration zero_fill_time = base::milliseconds(2);
   world_.scheduler.after(zero_fill_time, [this, slot, run = incarnation_] {
     if (run != incarnation_ || !is_up()) return;
-    const bool is_refused = !is_healed_ && rng_.chance(world_.options.growth_failure_percent, 100);
+    const bool is_refused = is_volume_full_ || (!is_healed_ && rng_.chance(world_.options.growth_failure_percent, 100));
     if (!is_refused) disk_.make_slot(slot);
     give([this, slot, is_refused] {
       if (is_refused) {

@@ -43,6 +43,7 @@ struct SimMember::Process {
   bool is_slice_due = false;
   bool has_applied_removal = false;  // its log has told it, not another member
   bool is_leaving = false;
+  std::vector<std::size_t> met;  // since the last step
   net::RunTable runs;
   std::map<std::size_t, base::Instant> heard;  // over connections that stand
   std::map<replica::Ticket, std::function<void(WriteAnswer)>> writes;
@@ -68,6 +69,7 @@ struct SimMember::Mending {
 struct SimMember::Starting {
   OpenedStore opened;
   log::RecoveredLog recovered;
+  core::NodeStart start;
   cluster::IntroductionFsm introduction;
 };
 
@@ -80,6 +82,9 @@ struct SimMember::DiskCopy {
   std::vector<core::Acknowledged> acknowledged;
   ClusterChecker::DiskState known;
   SimGate::Disk gate;
+  std::uint64_t log_id;
+  std::string difference;
+  bool is_edited;
 };
 
 }  // namespace whitewater::sim

@@ -23,7 +23,7 @@ repair::RepairOptions repair_options(const SimOptions& o) {
   options.comparison.patience = base::milliseconds(1500);
   options.comparison.proof_age_max = base::seconds(5);
   options.comparison.range_bytes = static_cast<std::uint32_t>(1024 + 8 * o.value_bytes_max);
-  options.leaderless_limit = base::milliseconds(3 * o.election_timeout_ms);
+  options.leaderless_limit = base::milliseconds(o.election_timeout_ms);
   options.piece_bytes = options.comparison.range_bytes;
   return options;
 }
@@ -75,6 +75,7 @@ void SimMember::begin_repair(std::optional<repair::DamagedStore> damaged) {
   process_->awaits_surveys = true;
   give_after(base::Duration(0), [this] {
     survey_loop();
+    if (!has_repair(world_.options)) return;
     comparison_loop();
     scrub();
   });
@@ -98,16 +99,16 @@ void SimMember::look_at_damage() {
 repair::Standing SimMember::standing() const {
   if (mending_) return mending_->fsm->standing();
   repair::Report report;
-  if (is_up() && process_->repair) process_->repair->describe(local_now(), report);
+  if (is_up()) process_->repair->describe(local_now(), report);
   return {report.condition, report.remedy};
 }
 
 void SimMember::want_proof() {
-  if (process_->repair) process_->repair->want_proof(local_now());
+  if (has_repair(world_.options)) process_->repair->want_proof(local_now());
 }
 
 std::optional<bool> SimMember::is_proven() {
-  if (!process_->repair) return true;
+  if (!has_repair(world_.options)) return true;
   const std::optional<bool> is_proven = process_->repair->is_proven(local_now());
   if (is_edited_ && is_proven == true && process_->repair->comparison().was_last_pass_partial())
     world_.promise.on_unproven_store();
@@ -149,12 +150,12 @@ void SimMember::ask(const repair::Ask& ask, OnAnswer on_answer) {
   });
 }
 
-// A damaged member also asks whom the others name, and whom its discovery has found.
+// A member that lacks something also asks whom the others name, and whom its discovery has found.
 void SimMember::survey(const repair::Surveys& known,
                        const std::function<repair::SurveyQuestion(core::NodeId)>& question_for, OnSurveys on_surveys) {
   std::set<core::NodeId> asked;
   for (const core::Member& member : known.own().configuration.members()) asked.insert(member.id);
-  if (mending_ || replica().is_store_damaged()) {
+  if (mending_ || process_->repair->asks_beyond_configuration()) {
     for (const core::NodeId other : world_.members_beside(position_)) asked.insert(other);
   }
   asked.erase(id_of(position_));
@@ -220,7 +221,18 @@ void SimMember::survey_loop() {
   survey(
       process_->repair->surveys(), [this](core::NodeId member) { return process_->repair->question_for(member); },
       [this, began = world_.scheduler.now()](std::map<core::NodeId, repair::Survey> surveys) {
+        for (std::size_t member = 0; member < world_.member_count(); ++member) {
+          const auto found = surveys.find(id_of(member));
+          if (found == surveys.end()) {
+            amnesia_.on_silent(member);
+          } else {
+            // A member that mends its log has no store in use.
+            amnesia_.on_survey(member, found->second.applied.is_zero() ? core::EntryId{} : found->second.last);
+          }
+        }
+        process_->repair->set_policy({.is_on = world_.mends_stores});
         process_->repair->on_surveys(local_now(), std::move(surveys));
+        process_->replica->on_log_ends(local_now(), process_->repair->log_ends());
         process_->surveyed_at = began;
         if (std::exchange(process_->awaits_surveys, false)) repair_loop();
         give_after(process_->repair->survey_pause(), [this] { survey_loop(); });
@@ -253,11 +265,12 @@ void SimMember::repair_loop() {
       process_->replaced_stores.push_back(process_->replica->take_damaged_store());
       store_disk_->holes.push_back({{}, kv::end_of_records});
     });
-  } else if (auto* commit = std::get_if<action::Commit>(&next)) {
+  } else if (auto* fetched = std::get_if<core::Fetched>(&next)) {
     trace([&] {
-      return fmt::format("is given {} committed entries behind {}", commit->entries.size(), commit->prev.index.value);
+      return fmt::format("is given {} {} entries behind {}", fetched->entries.size(),
+                         fetched->uncommitted_end ? "uncommitted" : "committed", fetched->prev.index.value);
     });
-    process_->replica->on_committed(local_now(), commit->prev, std::move(commit->entries));
+    process_->replica->on_fetched(local_now(), std::move(*fetched));
   } else if (auto* install = std::get_if<action::Install>(&next)) {
     install_mended(std::move(*install));
   }

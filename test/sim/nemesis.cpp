@@ -30,10 +30,10 @@ void Nemesis::start() {
   repeat(o.transfer_interval_ms, &Nemesis::transfer);
   repeat(o.change_interval_ms, &Nemesis::change_members);
   if (o.autopilot != 0) repeat(o.rollout_interval_ms, &Nemesis::roll_out);
-  // An old disk needs a member that knows all, and the comparison a majority that is right.
-  if (!has_damage(o)) repeat(o.disk_return_interval_ms, &Nemesis::return_disk);
+  repeat(o.disk_return_interval_ms, &Nemesis::return_disk);
   repeat(o.damage_interval_ms, &Nemesis::damage);
-  if (o.damage_interval_ms == 0) repeat(o.edit_interval_ms, &Nemesis::edit_value);
+  repeat(o.cut_interval_ms, &Nemesis::cut_log);
+  repeat(o.edit_interval_ms, &Nemesis::edit_value);
   repeat(o.copy_call_interval_ms, &Nemesis::call_as_copy);
 }
 
@@ -41,10 +41,8 @@ void Nemesis::repeat(std::uint64_t interval_ms, void (Nemesis::*fault)()) {
   if (interval_ms == 0) return;
   world_.scheduler.after(base::microseconds(rng_.in_range(1, 2000 * interval_ms)), [this, interval_ms, fault] {
     if (is_healed_) return;
-    if (!returned_) {
-      ++faults_;
-      (this->*fault)();
-    }
+    ++faults_;
+    (this->*fault)();
     repeat(interval_ms, fault);
   });
 }
@@ -59,7 +57,7 @@ std::optional<std::size_t> Nemesis::leader() const {
 }
 
 void Nemesis::crash(std::size_t member) {
-  if ((!members_[member]->is_up() && !members_[member]->is_mending_log()) || returned_) return;
+  if (!members_[member]->is_up() && !members_[member]->is_mending_log()) return;
   members_[member]->crash();
   for (std::size_t peer = 0; peer < members_.size(); ++peer) maybe_give_evidence(peer, member);
   restart_later(member);
@@ -83,33 +81,21 @@ void Nemesis::call_as_copy() {
   members_[called]->on_copy_calls(original, base::RunId(first_run + copies_started_));
 }
 
-// Gives a member an older copy of its disk. Another member must hold every committed entry on its own disk, and be up to
-// tell this one what it has acknowledged: without such a member no protocol can help. Entries in its memory do not
-// count, because its next crash may take them. There are no other faults until the returned member has asked. From then
-// on there are, also while it catches up.
+// Gives a member an older copy of its disk, at any moment. Often all others crash too, and forget the newest commits.
 void Nemesis::return_disk() {
   const std::size_t member = draw_member();
   if (!members_[member]->is_up()) return;
   if (!members_[member]->has_copy() || rng_.chance(1, 3)) return members_[member]->copy_disk();
-  const auto found = leader();
-  // It must be a voter: if only a learner held all committed entries, no member could be elected.
-  const auto knows = [&](std::size_t other) {
-    if (other == member || !members_[other]->is_up() || members_[other]->is_paused()) return false;
-    const core::Node& node = members_[other]->replica().node();
-    const std::size_t committed = world_.checker.committed().size();
-    const core::EntryId promised = members_[other]->testimony_for(member).promised;
-    return std::max(node.committed(), promised.index).value >= committed &&
-           node.log().durable_index().value >= committed && !node.configuration().is_joint() &&
-           node.configuration().is_voter(node.id());
-  };
-  bool is_known = found && *found != member && knows(*found);
-  for (std::size_t i = 0; found == member && i < members_.size(); ++i) is_known = is_known || knows(i);
-  if (!is_known) return;
-  world_.network.end_partitions();
-  members_[member]->crash();
+  rng_.chance(1, 3) ? crash_all() : crash(member);
   members_[member]->restore_copy();
-  returned_ = member;
-  restart_later(member);
+}
+
+// No later batch vouches for the last one, so the log takes its damage for a torn write.
+void Nemesis::cut_log() {
+  const std::size_t member = draw_member();
+  if (!members_[member]->is_up() || world_.checker.configuration().members().size() < 2) return;
+  rng_.chance(2, 3) ? crash_all() : crash(member);
+  damages_ += members_[member]->rot_last_batch() ? 1 : 0;
 }
 
 // One member, or several at once and then often at the same place. A member that is alone has nobody to mend it.
@@ -154,7 +140,6 @@ void Nemesis::restart_later(std::size_t member) {
 }
 
 void Nemesis::on_up(std::size_t member) {
-  if (returned_ == member) returned_.reset();
   for (std::size_t peer = 0; peer < members_.size(); ++peer) {
     if (peer == member) continue;
     const base::Duration delay =
@@ -341,7 +326,7 @@ void Nemesis::stop_for_rollout(std::size_t member, Rollout how) {
   wait_until(base::milliseconds(2 * world_.options.election_timeout_ms), has_handed_over, [this, member, wipes, how] {
     leaving_.reset();
     ++faults_;
-    if (wipes && members_[member]->is_up() && !returned_ && has_new_disk() && can_lose(member)) {
+    if (wipes && members_[member]->is_up() && has_new_disk() && can_lose(member)) {
       members_[member]->lose_disk();
       replace_disk(member);
     } else {
@@ -402,7 +387,7 @@ void Nemesis::join_anew(std::size_t lost) {
 
 void Nemesis::heal() {
   is_healed_ = true;
-  if (leaving_) crash(*leaving_);
+  if (leaving_) crash(*std::exchange(leaving_, std::nullopt));
   world_.network.heal();
   for (std::size_t i = 0; i < members_.size(); ++i) {
     members_[i]->heal();

@@ -49,6 +49,7 @@ class Nemesis {
   void maybe_give_evidence(std::size_t member, std::size_t about);
   void restart_later(std::size_t member);
   void damage();
+  void cut_log();
   void edit_value();
   void join_anew(std::size_t lost);
   void partition();
@@ -84,7 +85,6 @@ class Nemesis {
   std::optional<std::size_t> leaving_;  // it has said good-bye, and must not go on without a restart
   std::size_t disks_replaced_ = 0;
   std::uint64_t copies_started_ = 0;
-  std::optional<std::size_t> returned_;  // its disk went back, and it has not been told yet
   std::uint64_t faults_ = 0;
   std::uint64_t damages_ = 0;
 };

@@ -23,13 +23,12 @@ void Network::schedule(std::size_t from, std::size_t to, Arrival on_arrival) {
   if (options_.is_reordering == 0) arrival = l.last_arrival = std::max(arrival, l.last_arrival + base::Duration(1));
   scheduler_.after(arrival - scheduler_.now(),
                    [this, from, to, on_arrival = std::move(on_arrival), connection = l.connection] {
-                     const Link& now = link(from, to);
-                     if (now.connection == connection && !now.is_blocked) on_arrival();
+                     if (link(from, to).connection == connection && !is_blocked(from, to)) on_arrival();
                    });
 }
 
 bool Network::draw_drop(std::size_t from, std::size_t to) {
-  return link(from, to).is_blocked || (!is_healed_ && rng_.chance(options_.loss_per_mille, 1000));
+  return is_blocked(from, to) || (!is_healed_ && rng_.chance(options_.loss_per_mille, 1000));
 }
 
 void Network::call(std::size_t from, std::size_t to, std::function<void()> on_arrival) {
@@ -56,13 +55,9 @@ void Network::on_member_down(std::size_t member) {
   for (std::size_t from = 0; from < members_max; ++from) ++link(from, member).connection;
 }
 
-void Network::end_partitions() {
-  for (Link& l : links_) l.is_blocked = false;
-}
-
 void Network::heal() {
   is_healed_ = true;
-  end_partitions();
+  for (Link& l : links_) l.is_blocked = l.is_severed = false;
 }
 
 }  // namespace whitewater::sim

@@ -24,22 +24,25 @@ class Network {
   // What is no Raft message: written once, and otherwise under the same faults.
   void call(std::size_t from, std::size_t to, std::function<void()> on_arrival);
   void set_blocked(std::size_t from, std::size_t to, bool blocked) { link(from, to).is_blocked = blocked; }
+  // Until heal(), also beyond the end of a partition.
+  void sever(std::size_t from, std::size_t to) { link(from, to).is_severed = true; }
   // Everything under way between the two is lost.
   void break_connection(std::size_t a, std::size_t b);
   // `from` has introduced itself to `to` over a new connection: what it sent before does not count any more.
   void begin_connection(std::size_t from, std::size_t to) { ++link(from, to).connection; }
   // The receiver ended. What is under way to it is lost, unless messages outlive restarts in this run.
   void on_member_down(std::size_t member);
-  void end_partitions();
   // No partition, no loss, no duplication from now on.
   void heal();
   [[nodiscard]] bool is_blocked(std::size_t from, std::size_t to) const {
-    return links_[from * members_max + to].is_blocked;
+    const Link& one = links_[from * members_max + to];
+    return one.is_blocked || one.is_severed;
   }
 
  private:
   struct Link {
     bool is_blocked = false;
+    bool is_severed = false;
     std::uint64_t connection = 0;    // grows when it breaks
     base::Duration last_arrival{0};  // for links that keep their order
   };

@@ -89,9 +89,13 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(disk_return_interval_ms);
   WW_OPTION(copy_call_interval_ms);
   WW_OPTION(damage_interval_ms);
+  WW_OPTION(cut_interval_ms);
   WW_OPTION(edit_interval_ms);
   WW_OPTION(compares);
   WW_OPTION(lacks_room);
+  WW_OPTION(is_left_alone);
+  WW_OPTION(minority_trial);
+  WW_OPTION(volume_trial);
   WW_OPTION(clients);
   WW_OPTION(keys);
   WW_OPTION(think_ms_max);
@@ -249,6 +253,29 @@ void draw_later_additions(base::Rng& rng, SimOptions& o) {
   o.evidence_percent = one_of(rng, {0, 50, 100, 100});
   o.image_slice_units = one_of(rng, {0, 1, 8, 1024});
   if (o.lease_trial == 0) o.quota_interval_ms = maybe(rng, 25, 20, 300);
+  o.cut_interval_ms = maybe(rng, 12, 300, 3000);
+  o.is_left_alone = maybe(rng, 40, 1, 1);
+  o.minority_trial = maybe(rng, 70, 1, 1);
+  o.volume_trial = maybe(rng, 10, 1, 1);
+  // The reserve of one segment has to hold the terms and no-ops of some elections, a block each.
+  if (o.volume_trial != 0 && o.segment_kib < 128) {
+    o.segment_kib = 128;
+    o.segments_max = rng.in_range(4, 32);
+  }
+}
+
+// Some runs have every kind of fault, each of them seldom enough that the cluster gets something done.
+void draw_storm(base::Rng& rng, SimOptions& o) {
+  if (!rng.chance(5, 100)) return;
+  for (std::uint64_t* interval_ms :
+       {&o.crash_interval_ms, &o.crash_leader_interval_ms, &o.crash_all_interval_ms, &o.partition_interval_ms,
+        &o.pause_interval_ms, &o.slow_disk_interval_ms, &o.clock_jump_interval_ms, &o.disconnect_interval_ms,
+        &o.transfer_interval_ms, &o.disk_return_interval_ms, &o.copy_call_interval_ms, &o.damage_interval_ms,
+        &o.cut_interval_ms, &o.edit_interval_ms}) {
+    *interval_ms = rng.in_range(1000, 5000);
+  }
+  if (o.autopilot == 0) o.change_interval_ms = rng.in_range(1000, 5000);
+  o.minority_trial = 1;
 }
 
 }  // namespace
@@ -267,6 +294,7 @@ SimOptions draw_options(std::uint64_t seed, std::uint64_t members) {
   draw_clients(rng, o);
   draw_membership(rng, o);
   draw_later_additions(rng, o);
+  draw_storm(rng, o);
   return o;
 }
 

@@ -107,11 +107,17 @@ struct SimOptions {
   std::uint64_t disk_return_interval_ms = 0;  // a member starts from an earlier copy of its disk
   std::uint64_t copy_call_interval_ms = 0;    // a process with a copy of a disk calls one of the members
   std::uint64_t damage_interval_ms = 0;       // logs and stores rot, of one member or of several at once
+  std::uint64_t cut_interval_ms = 0;          // all members crash, and the last batch of one log is damaged
   std::uint64_t edit_interval_ms = 0;         // a stopped member gets a wrong value with right checksums
 
   // Repair
-  std::uint64_t compares = 0;    // 1: the members scrub and compare also in a run without damage
-  std::uint64_t lacks_room = 0;  // 1: no volume has room for two stores
+  std::uint64_t compares = 0;       // 1: the members scrub and compare also in a run without damage
+  std::uint64_t lacks_room = 0;     // 1: no volume has room for two stores
+  std::uint64_t is_left_alone = 0;  // 1: no store is mended until all members are healed
+
+  // After the faults (sim/majority_trial.hpp). 1: on
+  std::uint64_t minority_trial = 0;
+  std::uint64_t volume_trial = 0;
 
   // Clients
   std::uint64_t clients = 5;
@@ -133,9 +139,11 @@ struct SimOptions {
 };
 
 [[nodiscard]] inline bool has_damage(const SimOptions& o) {
-  return o.damage_interval_ms != 0 || o.edit_interval_ms != 0;
+  return o.damage_interval_ms != 0 || o.edit_interval_ms != 0 || o.cut_interval_ms != 0;
 }
-[[nodiscard]] inline bool has_repair(const SimOptions& o) { return has_damage(o) || o.compares != 0; }
+[[nodiscard]] inline bool has_repair(const SimOptions& o) {
+  return has_damage(o) || o.disk_return_interval_ms != 0 || o.compares != 0;
+}
 
 // The number of places. A member has a place as a pod of a StatefulSet has its ordinal.
 [[nodiscard]] inline std::size_t place_count(const SimOptions& o) { return o.members + o.spares; }

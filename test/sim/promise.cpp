@@ -118,7 +118,13 @@ void Promise::end_if_rightly_stopped() const {
   if (members.empty()) return;
   const SimMember& first = *members_[members.front().id.value - 1];
   if (members.size() == 1 && (first.is_edited() || !first.is_whole())) throw Stopped{};
-  if ((lacks_members || says({repair::Condition::stuck, repair::Condition::disputed})) && !must_recover())
+  const bool lacks_entries = std::ranges::any_of(members_, &SimMember::lacks_entries);
+  const bool is_said = lacks_entries || says({repair::Condition::stuck, repair::Condition::disputed});
+  if ((lacks_members || is_said) && !must_recover()) throw Stopped{};
+}
+
+void Promise::end_if_lost_unnoticed() const {
+  if (std::ranges::any_of(members_, &SimMember::has_forgotten_entries) && !is_all_whole_somewhere(all_copies()))
     throw Stopped{};
 }
 

@@ -45,6 +45,8 @@ class Promise {
   void on_unproven_store() { has_unproven_store_ = true; }
   // After all faults have ended. Throws Stopped if the cluster need not recover, and its members say that they do not.
   void end_if_rightly_stopped() const;
+  // Throws Stopped if a committed entry is whole nowhere, and a member whose disk went back denies that it had it.
+  void end_if_lost_unnoticed() const;
 
   // It has the content that the committed entries make.
   [[nodiscard]] bool is_right(const kv::Store& store) const;

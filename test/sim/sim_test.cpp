@@ -13,7 +13,7 @@ SimOptions options_as_found(std::uint64_t seed) {
   SimOptions options = draw_options(seed);
   options.slice_units = 0;
   options.access_interval_ms = options.quota_interval_ms = 0;
-  options.damage_interval_ms = options.edit_interval_ms = options.compares = 0;
+  options.damage_interval_ms = options.edit_interval_ms = options.compares = options.cut_interval_ms = 0;
   return options;
 }
 
@@ -380,7 +380,6 @@ TEST_CASE("the checker refuses the vote of an old copy only if the member gives 
   checker.on_disk_returned(0, copy);
   const log::RecoveredLog old_disk = recovered({core::Term(4), core::NodeId(2)}, {});
   CHECK_NOTHROW(checker.on_start(0, old_disk, core::Index(0)));
-  checker.on_disk_accepted(0);
   CHECK_NOTHROW(checker.on_start(0, old_disk, core::Index(0)));  // after another restart
   const core::Message vote{core::NodeId(1), core::NodeId(2), core::Term(4), core::VoteResponse{false, true}};
   CHECK_THROWS_AS(checker.on_send(0, vote), Failure);
