@@ -1,6 +1,7 @@
 // StoreDamage: what was written to a store cannot be read back, or makes no sense. Thrown on any thread by whoever finds
-// it, after Store::failure() has been told. A member that has peers catches it and mends the store. Uncaught, it ends
-// the process with exit code `corrupt`. An error of a write and a lack of memory or descriptors are no damage.
+// it, after Store::failure() has been told. A member that has peers catches it and mends the store; one that is alone
+// goes on with what it can read. Uncaught, it ends the process with exit code `corrupt`. An error of a write and a lack of
+// memory or descriptors are no damage.
 #pragma once
 
 #include <string>

@@ -64,7 +64,7 @@ void Replica::look_at_clock(base::Instant now) {
 base::Result<Ticket> Replica::on_propose(base::Instant now, base::Instant accepted, base::SharedBytes command,
                                          core::Term leader_term) {
   look_at_clock(now);
-  if (is_store_damaged()) return base::make_error_code(base::Errc::no_leader);
+  if (is_store_damaged() || is_read_only_) return base::make_error_code(base::Errc::no_leader);
   if (command.size_bytes() > kv::command_bytes_max_at(store_->level())) {
     return base::make_error_code(base::Errc::request_too_large);
   }
@@ -81,7 +81,7 @@ base::Result<Ticket> Replica::on_propose(base::Instant now, base::Instant accept
 }
 
 bool Replica::has_room_for_client(std::size_t command_bytes) const {
-  if (is_store_damaged()) return true;  // it is refused at once
+  if (is_store_damaged() || is_read_only_) return true;  // it is refused at once
   if (node_.committed() - store_->applied_index() > options_.apply_backlog_entries_max / 2) return false;
   return pending_.count() == 0 || (pending_.count() < options_.pending_proposals_max / 8 * 7 &&
                                    pending_.payload_bytes() + command_bytes <= options_.pending_bytes_max / 8 * 7);
@@ -89,7 +89,7 @@ bool Replica::has_room_for_client(std::size_t command_bytes) const {
 
 base::Result<Ticket> Replica::on_propose_change(base::Instant now, core::ConfigurationChange change) {
   look_at_clock(now);
-  if (is_store_damaged()) return base::make_error_code(base::Errc::no_leader);
+  if (is_store_damaged() || is_read_only_) return base::make_error_code(base::Errc::no_leader);
   if (pending_.count() >= options_.pending_proposals_max) {
     return base::make_error_code(base::Errc::too_many_requests);
   }
@@ -222,6 +222,15 @@ void Replica::on_damage_found(base::Instant now, const std::string& sentence) {
   told_revision_ = 0;
 }
 
+// Entries that stay unapplied have an unknown outcome, so a read need not see them. That holds only if this run has applied
+// all entries of earlier terms, and all from the time when other members answered clients too.
+void Replica::become_read_only(const std::string& damage) {
+  store_->note_damage(damage);
+  is_read_only_ = true;
+  holds_all_answered_ = applied_term_ == node_.term() && store_->applied_index() >= node_.configuration_index();
+  end_requests(base::Errc::no_leader, base::Errc::dropped);
+}
+
 bool Replica::can_install(core::Index index, core::Term term) const {
   if (is_leader()) return false;
   const bool is_stuck = node_.has_unreadable_entry() && index > node_.handed_to_apply();
@@ -253,6 +262,7 @@ std::unique_ptr<kv::Store> Replica::install_snapshot(base::Instant now, core::Sn
   pending_.for_each([](Ticket, PendingProposal& proposal) { proposal.proposed_term = core::term_max; });
   just_proposed_.clear();
   unapplied_.clear();
+  is_read_only_ = holds_all_answered_ = false;
   node_.on_store_mended(now, std::move(point));
   return std::exchange(store_, std::move(store));
 }
@@ -447,7 +457,7 @@ void Replica::on_read_result(const core::ReadResult& result) {
 }
 
 void Replica::finish_reads() {
-  const core::Index applied = store_->applied_index();
+  const core::Index applied = holds_all_answered_ ? node_.committed() : store_->applied_index();
   std::erase_if(confirmed_, [&](ConfirmedReads& confirmed) {
     if (confirmed.index > applied && confirmed.term >= applied_term_) return false;
     for (const WaitingRead& read : confirmed.reads) {
@@ -468,7 +478,7 @@ void Replica::fail_reads(std::vector<WaitingRead>& reads, base::Errc reason) {
 }
 
 bool Replica::has_store_work() const {
-  if (node_.is_store_damaged()) return false;
+  if (node_.is_store_damaged() || is_read_only_) return false;
   if (is_persisting_) return true;
   if (unapplied_.empty() && node_.waits_for_own_log()) return false;
   return store_->applied_index() < node_.committed() && !store_->is_backlogged(options_.overlay_bytes_max);

@@ -141,15 +141,15 @@ class Replica {
   std::unique_ptr<kv::Store> take_damaged_store();
   void on_fetched(base::Instant now, core::Fetched fetched);
   // Runs work on a store that is not known to be damaged. Damage that it meets stops the store's use, and not the member.
-  // Only a member that is alone passes it on, because nobody could mend its store.
+  // A member that is alone has no other store, so it goes on reading this one: is_read_only().
   template <class Work>
   void use_store(Work&& work) {
-    if (node_.is_store_damaged()) return;
+    if (node_.is_store_damaged() || is_read_only_) return;
     try {
       std::forward<Work>(work)();
     } catch (const kv::StoreDamage& damage) {
-      if (is_alone()) throw;
       on_damage_found(now_, damage.sentence());
+      if (is_alone()) become_read_only(damage.sentence());
     }
   }
   // The log's space: while full, this leader takes no writes. They wait while it `is_being_freed`, and are refused
@@ -194,6 +194,9 @@ class Replica {
     return node_.is_store_damaged() || store_->applied_index() < node_.whole_at();
   }
   [[nodiscard]] bool is_alone() const { return node_.configuration().members().size() == 1; }
+  // This member is alone, and damage keeps it from applying or storing entries. It refuses writes, and answers reads from what
+  // it has applied. The log keeps the rest for the next start.
+  [[nodiscard]] bool is_read_only() const { return is_read_only_; }
   [[nodiscard]] base::Instant next_deadline() const;
   [[nodiscard]] std::size_t pending_proposals() const { return pending_.count(); }
   [[nodiscard]] std::size_t pending_bytes() const { return pending_.payload_bytes(); }
@@ -238,6 +241,7 @@ class Replica {
   using StageTime = std::optional<base::Instant> StageTimes::*;
 
   void look_at_clock(base::Instant now);
+  void become_read_only(const std::string& damage);
   // Ends every request that waits: writes that may have been appended with `unknown`, all others with `refusal`.
   void end_requests(base::Errc refusal, base::Errc unknown);
   [[nodiscard]] bool has_leader() const { return !node_.leader().is_zero() && !node_.is_transferring(); }
@@ -277,6 +281,8 @@ class Replica {
   bool is_apply_put_off_ = false;
   bool is_persisting_ = false;     // the store has another group for its backend
   bool are_requests_due_ = false;  // reads or lost proposals became free to leave after the last output was taken
+  bool is_read_only_ = false;
+  bool holds_all_answered_ = false;  // read-only, and no client was answered from a later entry than the applied one
   base::Instant persisted_at_;
   StallCounters stalls_;
   kv::Revision told_revision_ = 0;  // by the last Effects
