@@ -114,7 +114,7 @@ void CheckFsm::on_report(const repair::Report& report, Course& course, CheckedMe
     member.text = status::damage_text(report);
   } else if (!is_whole) {
     member.result = CheckResult::damaged;
-    member.text = status::damage_text(report) + ". Next: " + status::damage_step(report.condition);
+    member.text = status::damage_text(report) + ". Next: " + status::damage_step(report);
   } else if (course.was_damaged && !course.was_mended) {
     // A dispute has ended in its favour, or it has restarted. Its passes did not get to their end.
     member.result = CheckResult::unchecked;

@@ -1,9 +1,26 @@
 #include "status/damage_findings.hpp"
 
+#include <utility>
+
 #include "base/advice.hpp"
+#include "base/remedies.hpp"
 
 namespace whitewater::status {
 namespace {
+
+constexpr std::pair<std::string_view, std::string_view> steps_by_remedy[] = {
+    {base::remedy_volume_full,
+     "free space on the damaged member's volume, or enlarge it. The repair then goes on by itself, without a restart"},
+    {base::remedy_reads_again, "wait, and do not restart it: it is ready again if all data reads back whole"},
+    {base::remedy_alone,
+     "do not restart it: it serves what it can read, and would not start with lasting damage. Once its disk works, "
+     "`whitewater check` reads all data again. Only if that still finds damage: keep the disk, and restore the backup "
+     "elsewhere. The runbook WhitewaterMemberDamaged has the steps"},
+    {base::remedy_needs_restart, "look at its disk and the kernel's log (`dmesg`), then restart it. No data is lost"}};
+
+bool says(const repair::Report& report, std::string_view remedy) {
+  return report.remedy.find(remedy) != std::string::npos;
+}
 
 std::string period_text(std::uint64_t seconds) {
   if (seconds < 120) return std::to_string(seconds) + " s";
@@ -74,8 +91,11 @@ std::string damage_text(const repair::Report& report) {
   return text;
 }
 
-std::string damage_step(repair::Condition condition) {
-  switch (condition) {
+std::string damage_step(const repair::Report& report) {
+  for (const auto& [remedy, step] : steps_by_remedy) {
+    if (says(report, remedy)) return std::string(step);
+  }
+  switch (report.condition) {
     case repair::Condition::whole:
     case repair::Condition::mending:
       return "wait, and keep the other members running: it mends itself from them";
@@ -93,8 +113,7 @@ std::string damage_step(repair::Condition condition) {
     case repair::Condition::left_alone:
       break;
   }
-  return "in a cluster, turn --auto-repair on, which needs no restart. A single member has no other copy: keep its disk, "
-         "and restore the backup elsewhere. The runbook WhitewaterMemberDamaged has the steps";
+  return "turn --auto-repair on, which needs no restart: the runbook WhitewaterMemberDamaged";
 }
 
 void add_damage(const DoctorInput& input, std::vector<Finding>& findings) {
@@ -105,8 +124,9 @@ void add_damage(const DoctorInput& input, std::vector<Finding>& findings) {
       add_repairs(other.name, *other.report, findings);
       continue;
     }
-    findings.push_back({condition == repair::Condition::mending ? Severity::warning : Severity::problem, damage_subject,
-                        other.name + ": " + damage_text(*other.report), damage_step(condition)});
+    const bool needs_nobody = condition == repair::Condition::mending && !says(*other.report, base::remedy_volume_full);
+    findings.push_back({needs_nobody ? Severity::warning : Severity::problem, damage_subject,
+                        other.name + ": " + damage_text(*other.report), damage_step(*other.report)});
   }
   if (!input.health.damage.empty()) return;
   add_repairs("this member", input.damage.own, findings);

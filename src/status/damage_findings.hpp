@@ -15,7 +15,7 @@ inline constexpr std::string_view damage_subject = "damage";
 
 // Of a member that is not whole: what is damaged, and what the repair does or lacks.
 [[nodiscard]] std::string damage_text(const repair::Report& report);
-[[nodiscard]] std::string damage_step(repair::Condition condition);
+[[nodiscard]] std::string damage_step(const repair::Report& report);
 
 // All but this member's own damage, which is a health check that fails.
 void add_damage(const DoctorInput& input, std::vector<Finding>& findings);

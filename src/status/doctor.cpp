@@ -161,7 +161,7 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
       finding.next_step = fence_step;
     } else if (result.name == "data_corruption") {
       finding.about = damage_subject;
-      finding.next_step = damage_step(in.damage.own.condition);
+      finding.next_step = damage_step(in.damage.own);
     } else if (const CheckRow* row = row_of(result.name)) {
       finding.about = row->about;
       finding.next_step = row->next_step;

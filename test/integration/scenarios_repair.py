@@ -360,7 +360,12 @@ def scenario_kills_during_a_repair(context: "Context") -> None:
 
 def scenario_nearly_full_volume(context: "Context") -> None:
     """Without room for a second store the member stays up, and says so if it deletes the damaged one first. With little room it heals."""
-    with Disk(context.folder, "volume", 192) as disk, Cluster(context, environment={**QUICK, **SMALL_LOG}) as cluster:
+    def advice() -> bytes:
+        reply = cluster.members[1].get("/whitewater/doctor")
+        return reply.body if reply else b""
+
+    environment = {**QUICK, **SMALL_LOG, "WHITEWATER_SNAPSHOT_RATE_BYTES": "3MiB"}  # so that the others hear of the repair
+    with Disk(context.folder, "volume", 192) as disk, Cluster(context, environment=environment) as cluster:
         member = cluster.members[0]
         disk.attach(member)
         ledger, values = fill_tables(cluster, 3000)
@@ -373,6 +378,7 @@ def scenario_nearly_full_volume(context: "Context") -> None:
             flip(place)
             start_all(cluster.members)
             cluster.wait_ready(cluster.members[1:])
+            wait_for("doctor at another member says to make room", lambda: b"free space on the damaged" in advice(), 10, interval=0.1)
             ledger.write(cluster.members[1], "meanwhile", 10)
             time.sleep(PATIENCE_SECONDS)
             check_runs(member)

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "base/advice.hpp"
+#include "base/remedies.hpp"
 #include "catch.hpp"
 #include "status/damage_findings.hpp"
 #include "status/damage_reports.hpp"
@@ -113,6 +114,25 @@ TEST_CASE("each condition has its next step, at the member itself and at the oth
     CHECK(finding.text.starts_with("ww-2: " + report.damage));
     CHECK(finding.text.ends_with(report.remedy + " (3 of 8 MiB are copied)"));
     CHECK_THAT(finding.next_step, contains_text(step));
+  }
+}
+
+TEST_CASE("a repair on a full volume is a problem at the other members too, and its step is to make room") {
+  repair::Report report = full_report();
+  report.condition = Condition::mending;
+  report.remedy = "copying the store of ww-3; " + std::string(base::remedy_volume_full);
+  DoctorInput other = scrubbed_member();
+  other.damage.others = {{base::NodeId(2), "ww-2", report}};
+  CHECK(about_damage(other)[0].severity == Severity::problem);
+  CHECK_THAT(about_damage(other)[0].next_step, contains_text("free space"));
+}
+
+TEST_CASE("a single member's steps name no other member, and a restore only for damage that lasts") {
+  for (const std::string_view remedy : {base::remedy_reads_again, base::remedy_alone, base::remedy_needs_restart}) {
+    INFO(remedy);
+    const std::string step = damage_step({.condition = Condition::left_alone, .remedy = std::string(remedy)});
+    CHECK(step.find(" member") == std::string::npos);
+    CHECK((step.find("restore") != std::string::npos) == (remedy == base::remedy_alone));
   }
 }
 

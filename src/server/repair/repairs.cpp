@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/remedies.hpp"
 #include "kv/auth_table.hpp"
 #include "log/volume.hpp"
 #include "net/timeout.hpp"
@@ -119,6 +120,9 @@ void Repairs::look() {
   fsm_->describe(now, report);
   report.scrub = scrub_->pass().report(now);
   repair::Standing standing = with_hindrance({report.condition, report.remedy}, questions_);
+  if (standing.condition == repair::Condition::mending && replica().fsm().is_volume_full()) {
+    standing.remedy.append("; ").append(base::remedy_volume_full);
+  }
   if (const auto failure = replica().replica().is_alone() ? replica().store().failure() : std::nullopt) {
     if (failure->is_damage) on_scrub_finding(repair::Part::store, failure->text);
   }
