@@ -58,10 +58,11 @@ enum class WriteMode : std::uint8_t {
   must_accept,  // waits; returns false only while the disk has no room, where waiting would not help
 };
 
-// Damage was found, which stays so. Or background work has failed otherwise, and the next write ends the process.
+// Damage was found. Or background work has failed otherwise, and the next write ends the process.
 struct BackendFailure {
   std::string text;  // of damage: the StoreDamage::sentence() of the first finding
   bool is_damage = false;
+  bool is_of_files = false;  // a read or a checksum has failed, which a check of the files finds too while it lasts
 };
 
 // One file of a backend's records, for the scrub (rocksdb/table_check.hpp). It never changes.
@@ -195,6 +196,9 @@ class Backend {
   [[nodiscard]] virtual std::optional<BackendFailure> failure() const = 0;
   // For those who find damage in what the backend has given them: failure() says so from now on. Any thread.
   virtual void note_damage(const std::string& sentence) const = 0;
+  // After all files have read back whole: forgets damage that is_of_files. False: a failure stays, for example because the
+  // backend has given up its writes. It then has to be opened anew.
+  [[nodiscard]] virtual bool forget_damage() { return !failure(); }
   // By their numbers. Does not wait for the disk.
   [[nodiscard]] virtual std::vector<TableFile> tables() const { return {}; }
   // A check of the other files, to be called on any thread and as often as needed. It waits for the disk. Once the backend

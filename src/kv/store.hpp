@@ -247,6 +247,8 @@ class Store {
   [[nodiscard]] std::optional<BackendFailure> failure() const { return backend_->failure(); }
   // See Backend.
   void note_damage(const std::string& sentence) const { backend_->note_damage(sentence); }
+  // See Backend.
+  [[nodiscard]] bool forget_damage() const { return backend_->forget_damage(); }
   [[nodiscard]] std::vector<TableFile> tables() const { return backend_->tables(); }
   [[nodiscard]] std::function<FilesCheck()> files_check() const { return backend_->files_check(); }
   // False: a compaction has replaced it, so its file may be gone.

@@ -17,7 +17,8 @@ namespace {
 
 constexpr std::size_t command_framing_bytes = 1UL << 20;  // more than the longest transaction adds to its request
 constexpr const char* restore_advice =
-    "There is no other member to mend it from. Keep this disk, and restore the newest backup: see the runbook `restore`";
+    "There is no other member to mend it from. If the disk has only failed for a while, start this member again. If the "
+    "damage stays, keep this disk, and restore the newest backup: see the runbook `restore`";
 
 std::uint64_t folder_bytes(const std::string& folder) {
   std::uint64_t bytes = 0;

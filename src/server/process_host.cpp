@@ -6,6 +6,7 @@
 #include "server/peering/levels.hpp"
 #include "server/peering/own_attributes.hpp"
 #include "server/status/own_facts.hpp"
+#include "service/damage.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -225,8 +226,11 @@ net::Awaitable<std::vector<repair::MemberReport>> ProcessHost::check(bool begins
 
 bool ProcessHost::was_guarded() const { return parts_.disk.repairs->is_guarded(); }
 
-bool ProcessHost::is_disputed() const {
-  return parts_.context.condition.damage.condition == repair::Condition::disputed;
+std::optional<api::Status> ProcessHost::refusal_of_writes() const {
+  if (parts_.context.condition.damage.condition == repair::Condition::disputed) return service::refuse_in_dispute();
+  const auto& member = parts_.peering->member;
+  if (member && member->replica.replica().is_read_only()) return service::refuse_as_read_only();
+  return std::nullopt;
 }
 
 void ProcessHost::begin_proof() { parts_.peering->repairs->begin_proof(); }

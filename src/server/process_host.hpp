@@ -37,7 +37,7 @@ class ProcessHost final : public service::Host {
   std::vector<repair::MemberReport> damage_reports() override;
   net::Awaitable<std::vector<repair::MemberReport>> check(bool begins) override;
   bool was_guarded() const override;
-  bool is_disputed() const override;
+  std::optional<api::Status> refusal_of_writes() const override;
   void begin_proof() override;
   net::Awaitable<bool> await_proof() override;
 

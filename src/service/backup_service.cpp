@@ -78,7 +78,7 @@ net::Awaitable<StreamEnd> BackupService::snapshot(SnapshotStream* stream, CallCo
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Snapshot"))) {
     co_return std::move(*refused);
   }
-  if (host_.is_disputed()) co_return refuse_in_dispute();
+  if (auto refused = host_.refusal_of_writes()) co_return std::move(*refused);
   if (saves_ == saves_max) co_return api::to_status(api::Error::too_many_requests);
   Audit audit(host_.guard(), context->caller, "Snapshot");
   Save save(*this);
@@ -125,7 +125,7 @@ net::Awaitable<StreamEnd> BackupService::send_file(SnapshotStream* stream, Save*
   while (!save->is_whole) {
     const bool is_last = file.remaining_bytes() == 0;
     if (is_last && (!co_await host_.await_proof() || is_given_up(*save->store, replica))) {
-      co_return host_.is_disputed() ? refuse_in_dispute() : refuse_for_damage();
+      co_return host_.refusal_of_writes().value_or(refuse_for_damage());
     }
     co_await reader.run(
         [&file, &blob, is_last] { blob = is_last ? file.take_digest() : file.take(snapshot_blob_bytes); });
@@ -155,7 +155,7 @@ net::Awaitable<BackupService::Increment> BackupService::increment(std::string qu
                           "this is no question of `whitewater backup` that this version knows"};
   co_await wait_for_read_slice();
   if (host_.replica()->is_store_damaged()) co_return refuse_for_damage();
-  if (host_.is_disputed()) co_return refuse_in_dispute();
+  if (auto refused = host_.refusal_of_writes()) co_return std::move(*refused);
   if (auto withheld = withholds_keys(host_)) co_return std::move(*withheld);
   const kv::Store& store = host_.replica()->store();
   std::variant<std::string, backup::Gap> made;

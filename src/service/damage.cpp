@@ -4,13 +4,20 @@ namespace whitewater::service {
 
 api::Status refuse_for_damage() {
   api::Status refusal = api::to_status(api::Error::no_leader);
-  refusal.reason = "this member's store is damaged; ask another one. `whitewater doctor` tells its operator more";
+  refusal.reason =
+      "this member's store is damaged; ask another member, if there is one. `whitewater doctor` tells its operator more";
   return refusal;
 }
 
 api::Status refuse_in_dispute() {
   api::Status refusal = api::to_status(api::Error::corrupt_cluster);
   refusal.reason = "the members' data differ, and no majority agrees. `whitewater doctor` tells their operator more";
+  return refusal;
+}
+
+api::Status refuse_as_read_only() {
+  api::Status refusal = api::to_status(api::Error::corrupt_cluster);
+  refusal.reason = "this member's store is damaged, and can only be read. `whitewater doctor` tells its operator more";
   return refusal;
 }
 

@@ -137,8 +137,8 @@ class Host {
   virtual net::Awaitable<std::vector<repair::MemberReport>> check(bool begins) = 0;
   // Auth was on when the store was last whole. A damaged store cannot tell.
   [[nodiscard]] virtual bool was_guarded() const = 0;
-  // This member differs from another one, and no majority says which is right.
-  [[nodiscard]] virtual bool is_disputed() const = 0;
+  // Why this member takes no write and gives no backup, while it goes on reading: see service/damage.hpp.
+  [[nodiscard]] virtual std::optional<api::Status> refusal_of_writes() const = 0;
   // Before the store is given to a backup: begins to compare it with other members, unless that has just been done.
   virtual void begin_proof() = 0;
   // When that has ended. False: this store is damaged, differs or is disputed. True also if no other member could answer.

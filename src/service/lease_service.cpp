@@ -79,7 +79,7 @@ net::Awaitable<Answer<pb::LeaseGrantResponse>> LeaseService::grant(pb::LeaseGran
     co_return std::move(*refused);
   }
   if (request.ttl() > kv::ttl_seconds_max) co_return api::to_status(api::Error::lease_ttl_too_large);
-  if (host_.is_disputed()) co_return refuse_in_dispute();
+  if (auto refused = host_.refusal_of_writes()) co_return std::move(*refused);
   if (auto withheld = are_there_leases() ? std::nullopt : withholds_keys(host_)) co_return std::move(*withheld);
   if (host_.replica()->is_space_used_up()) co_return refuse_without_space(host_);
   if (!are_there_leases()) {
@@ -104,7 +104,7 @@ net::Awaitable<Answer<pb::LeaseRevokeResponse>> LeaseService::revoke(pb::LeaseRe
   if (auto refused = co_await host_.guard().admit(&context->caller, may_write("LeaseRevoke", &command))) {
     co_return std::move(*refused);
   }
-  if (host_.is_disputed()) co_return refuse_in_dispute();
+  if (auto refused = host_.refusal_of_writes()) co_return std::move(*refused);
   if (!are_there_leases()) {
     if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
     if (!are_there_leases()) co_return api::to_status(api::Error::lease_not_found);

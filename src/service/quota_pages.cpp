@@ -39,7 +39,7 @@ net::Awaitable<QuotaList> change_quota(Host* host, std::string body, Caller* cal
   }
   const auto change = status::parse_quota_change(body);
   if (!change) co_return change.error();
-  if (host->is_disputed()) co_return refuse_in_dispute();
+  if (auto refused = host->refusal_of_writes()) co_return std::move(*refused);
   if (host->replica()->store().level() < kv::level_quotas) {
     // The level ends the way back to earlier versions, which a removal is not worth.
     if (change->is_removal) co_return api::to_status(kv::ErrorCode::quota_not_found);

@@ -503,12 +503,13 @@ def scenario_scrub_goes_on_after_a_restart(context: "Context") -> None:
 
 
 def scenario_single_member(context: "Context") -> None:
-    """The scrub finds a damaged table where no other member exists: not ready, the alarm, and the advice to restore a backup."""
+    """Where no other member exists: not ready, the alarm, and reads go on, also when a compaction stops the writes. Data that reads back
+    whole ends that state."""
     with Cluster(context, count=1, environment={**SCRUBBING, **SINGLE}) as cluster:
         member, = cluster.members
-        _, values = fill_tables(cluster)
+        ledger, values = fill_tables(cluster)
         cluster.start()
-        flip(in_table(member.data_dir, values[50]))
+        flip(place := in_table(member.data_dir, values[50]))
         check_is_damaged(member, "left_alone")
         check("[-]data_corruption failed: alarm activated: CORRUPT" in member.readiness(), member.readiness())
         reply = member.get("/health")
@@ -517,4 +518,26 @@ def scenario_single_member(context: "Context") -> None:
         check("backup" in run(context, "doctor", "--endpoints", endpoints([member]), code=1), "doctor does not name the backup")
         check(value_at(member, "key/00001") == values[1], "a whole record is not served")
         check(not is_served(member, "kv/range", key=b64("key/00050")), "the damaged record is served")
-        check_runs(member)
+        flip(place)
+        check("restore" not in run(context, "check", "--endpoints", endpoints([member])), "a restore is advised for whole data")
+        check(member.is_ready() and not alarms(member) and mended_count(member) == 1, f"whole data stays damaged: {member.readiness()}")
+
+        # A defragmentation has to rewrite the table, and RocksDB then gives up its writes.
+        ledger.write(member, "other", 1)
+        answer(member, "kv/compaction", revision=answer(member, "kv/deleterange", key=b64("key/00099"))["header"]["revision"], physical=True)
+        del ledger.values["key/00099"]
+        flip(place := in_table(member.data_dir, values[20]))
+        check(not is_served(member, "maintenance/defragment"), "the damaged table was rewritten")
+
+        def is_refused() -> bool:
+            check_runs(member)
+            reply = member.call("/v3/kv/put", {"key": b64("last"), "value": ""})
+            return b"corrupt cluster" in reply.body
+        wait_for("writes are refused", is_refused, 10)
+        check(value_at(member, "other/00000") == ledger.values["other/00000"], "a whole record is not served")
+        wait_state(member, "left_alone")
+        check("another member" not in run(context, "doctor", "--endpoints", endpoints([member]), code=1), "the advice is for a cluster")
+        flip(place)
+        cluster.wait_ready()
+        ledger.write(member, "after", 1)
+        ledger.check(member)

@@ -508,4 +508,17 @@ TEST_CASE("the scrub finds nothing in a store that flushes, compacts and takes b
 }
 
 }  // namespace
+TEST_CASE("a failed read can be forgotten, but no missing record, and no failure after which RocksDB takes no writes") {
+  const rocksdb::Status bad_block = rocksdb::Status::Corruption("block checksum mismatch");
+  Failures failures;
+  CHECK_THROWS_AS(failures.fail_read("cannot read", bad_block), StoreDamage);
+  CHECK(failures.forget_damage());
+  CHECK_FALSE(failures.failure());
+  SECTION("a missing record") { CHECK_THROWS_AS(failures.fail_damaged("a record is missing"), StoreDamage); }
+  SECTION("a compaction") { failures.on_background_error(bad_block); }
+  SECTION("a write") { CHECK_THROWS_AS(failures.fail_write("cannot write", bad_block), StoreDamage); }
+  CHECK_FALSE(failures.forget_damage());
+  CHECK(failures.failure());
+}
+
 }  // namespace whitewater::kv::test

@@ -11,6 +11,7 @@
 #include "kv/command_codec.hpp"
 #include "kv/leases.hpp"
 #include "replica/replica_env.hpp"
+#include "service/damage.hpp"
 #include "service/guard.hpp"
 #include "service/host.hpp"
 
@@ -167,7 +168,9 @@ class SoloHost final : public Host {
     co_return reports;
   }
   bool was_guarded() const override { return has_guarded_note; }
-  bool is_disputed() const override { return has_dispute; }
+  std::optional<api::Status> refusal_of_writes() const override {
+    return has_dispute ? std::optional(refuse_in_dispute()) : std::nullopt;
+  }
   void begin_proof() override { ++proofs_begun; }
   net::Awaitable<bool> await_proof() override { co_return is_proven; }
 

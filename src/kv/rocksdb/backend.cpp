@@ -614,6 +614,8 @@ std::optional<BackendFailure> RocksdbBackend::failure() const { return state_->f
 
 void RocksdbBackend::note_damage(const std::string& sentence) const { state_->failures->note_damage(sentence); }
 
+bool RocksdbBackend::forget_damage() { return state_->failures->forget_damage(); }
+
 std::vector<TableFile> RocksdbBackend::tables() const {
   std::vector<rocksdb::LiveFileMetaData> listed;
   state_->db->GetLiveFilesMetaData(&listed);

@@ -74,6 +74,7 @@ class RocksdbBackend final : public Backend {
   [[nodiscard]] BackgroundWork defragmentation() override;
   [[nodiscard]] std::optional<BackendFailure> failure() const override;
   void note_damage(const std::string& sentence) const override;
+  [[nodiscard]] bool forget_damage() override;
   [[nodiscard]] std::vector<TableFile> tables() const override;
   [[nodiscard]] std::function<FilesCheck()> files_check() const override;
 

@@ -52,24 +52,33 @@ void tell_damage(const rocksdb::Status& status) {
   throw Damage(status.ToString());
 }
 
-void Failures::note_damage(const std::string& sentence) {
+void Failures::note_damage(const std::string& sentence, bool is_of_files) {
   const std::lock_guard lock(mutex_);
   if (failure_ && failure_->is_damage) return;
-  failure_ = {sentence, true};
+  failure_ = {sentence, true, is_of_files};
   has_failure_ = true;
+}
+
+bool Failures::forget_damage() {
+  const std::lock_guard lock(mutex_);
+  if (has_given_up_ || are_writes_stopped_ || (failure_ && !failure_->is_of_files)) return false;
+  failure_.reset();
+  has_failure_ = false;
+  return true;
 }
 
 void Failures::on_background_error(const rocksdb::Status& status) {
   const std::string sentence = "background work failed: " + status.ToString();
-  if (is_damage(status)) return note_damage(sentence);
   const std::lock_guard lock(mutex_);
+  has_given_up_ = true;
   if (failure_ && failure_->is_damage) return;
-  failure_ = {"store: " + sentence, false};
+  failure_ = is_damage(status) ? BackendFailure{sentence, true, true} : BackendFailure{"store: " + sentence, false};
   has_failure_ = true;
 }
 
 void Failures::on_recovered() {
   const std::lock_guard lock(mutex_);
+  has_given_up_ = false;
   if (failure_ && failure_->is_damage) return;
   failure_.reset();
   has_failure_ = false;
@@ -87,12 +96,12 @@ void Failures::fail_damaged(const std::string& sentence) {
 }
 
 void Failures::fail_read(const std::string& doing, const rocksdb::Status& status) {
-  if (is_damage(status)) fail_damaged(doing + ": " + status.ToString());
+  if (is_damage(status)) note_damage(doing + ": " + status.ToString(), /*is_of_files=*/true);
   fail(doing, status);
 }
 
 void Failures::fail_write(const std::string& doing, const rocksdb::Status& status) {
-  if (is_damage(status)) note_damage(doing + ": " + status.ToString());
+  if (is_damage(status)) note_damage(doing + ": " + status.ToString(), /*is_of_files=*/true);
   if (const auto found = failure(); found && found->is_damage) stop_writes();
   check_writable();
   fail(doing, status);

@@ -1,5 +1,5 @@
 // What becomes of a status of RocksDB that is not ok: it is tried again, it is damage (kv/damage.hpp), or it ends the
-// process with one line. Failures remembers for one store what has failed for good. Any thread.
+// process with one line. Failures remembers for one store what has failed. Any thread.
 #pragma once
 
 #include <rocksdb/status.h>
@@ -39,7 +39,9 @@ struct Damage : std::runtime_error {
 class Failures {
  public:
   // The first one stays, and hides every other failure.
-  void note_damage(const std::string& sentence);
+  void note_damage(const std::string& sentence, bool is_of_files = false);
+  // See Backend.
+  [[nodiscard]] bool forget_damage();
   // RocksDB has given its background work up.
   void on_background_error(const rocksdb::Status& status);
   void on_recovered();
@@ -61,6 +63,7 @@ class Failures {
  private:
   mutable std::mutex mutex_;
   std::optional<BackendFailure> failure_;
+  bool has_given_up_ = false;  // RocksDB takes no write after a failure of its background work
   std::atomic<bool> has_failure_ = false;
   std::atomic<bool> are_writes_stopped_ = false;
 };

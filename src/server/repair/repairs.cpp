@@ -83,6 +83,7 @@ net::Awaitable<void> Repairs::look_loop() {
   base::Instant noted_at = net::now();
   while (true) {
     look();
+    look_at_lone_damage();
     look_at_start();
     if (replica().has_caught_up()) peering_.disk.repairs->note_guarded(replica().store().auth().is_enabled());
     // A disk that does not answer would block the reactor.
@@ -123,13 +124,46 @@ void Repairs::look() {
   if (standing.condition == repair::Condition::mending && replica().fsm().is_volume_full()) {
     standing.remedy.append("; ").append(base::remedy_volume_full);
   }
-  if (const auto failure = replica().replica().is_alone() ? replica().store().failure() : std::nullopt) {
+  if (const auto failure =
+          replica().replica().is_alone() && !lone_damage_ ? replica().store().failure() : std::nullopt) {
     if (failure->is_damage) on_scrub_finding(repair::Part::store, failure->text);
   }
-  if (!damage_alone_.empty() && standing.condition == repair::Condition::whole) {
-    standing = {repair::Condition::left_alone, "there is no other member to mend it from: restore the newest backup"};
-  }
+  if (lone_damage_ && standing.condition == repair::Condition::whole) standing = lone_standing();
   book_.on_standing(standing);
+}
+
+repair::Standing Repairs::lone_standing() const {
+  if (lone_damage_->is_in_doubt() && !needs_restart_) {
+    return {repair::Condition::mending, std::string(base::remedy_reads_again)};
+  }
+  std::string remedy = replica().replica().is_read_only() ? "it refuses writes; " : "";
+  if (needs_restart_) return {repair::Condition::left_alone, remedy.append(base::remedy_needs_restart)};
+  remedy.append(base::remedy_alone).append(": if `whitewater check` finds it again, restore the newest backup");
+  return {repair::Condition::left_alone, std::move(remedy)};
+}
+
+// Throws DiskChanged if the store is whole and has given up its writes: only a new opening brings those back.
+void Repairs::look_at_lone_damage() {
+  // Other members have joined, and mend it.
+  if (replica().is_store_damaged()) lone_damage_.reset();
+  if (!lone_damage_) return;
+  const repair::PassReport pass = scrub_->pass().report(net::now());
+  const LoneDamage::Step step = lone_damage_->next(net::now(), pass);
+  if (step == LoneDamage::Step::read_again) scrub_->hurry();
+  if (step != LoneDamage::Step::refuted) return;
+  // Right checksums say nothing about a record that is missing or makes no sense.
+  if (const auto failure = replica().store().failure(); failure && failure->is_damage && !failure->is_of_files) {
+    return lone_damage_->on_found(pass.number);
+  }
+  const bool goes_on = !replica().replica().is_read_only() && replica().store().forget_damage();
+  const repair::Policy policy = book_.policy();
+  needs_restart_ = !goes_on && policy.repairs_in_a_day >= policy.repairs_per_day_max;
+  if (needs_restart_ || (!goes_on && peering_.context.condition.is_stopping)) return;
+  book_.on_mended(repair::Part::store, std::exchange(lone_damage_, std::nullopt)->sentence());
+  if (goes_on) return look();
+  peering_.context.sink.warn("repair", "opening the data anew, so that the store takes writes again");
+  replica().stop();
+  throw DiskChanged{};
 }
 
 // The log makes a damaged segment anew by itself, once the replica has released it.
@@ -158,10 +192,12 @@ void Repairs::on_scrub_finding(repair::Part part, const std::string& sentence) {
     return;
   }
   replica().on_damage_found(sentence);
-  if (replica().replica().is_alone() && damage_alone_.empty()) {
-    damage_alone_ = sentence;
-    book_.on_found(part, sentence);
-  }
+  if (!replica().replica().is_alone()) return;
+  const std::uint64_t pass = scrub_->pass().report(net::now()).number;
+  needs_restart_ = false;
+  if (lone_damage_) return lone_damage_->on_found(pass);
+  lone_damage_.emplace(sentence, pass);
+  book_.on_found(part, sentence);
 }
 
 void Repairs::note_passes() {
@@ -262,7 +298,10 @@ net::Awaitable<void> Repairs::comparison_loop() {
 
 net::Awaitable<repair::Answer> Repairs::answer(base::NodeId asker, repair::Question question) {
   const auto* survey = std::get_if<repair::SurveyQuestion>(&question);
-  if (survey != nullptr && survey->begins_check) scrub_->hurry();
+  if (survey != nullptr && survey->begins_check) {
+    scrub_->hurry();
+    if (lone_damage_) lone_damage_->on_check();
+  }
   repair::RepairFsm::Reply reply = fsm_->on_question(net::now(), asker, question);
   if (survey != nullptr) {
     if (survey->begins_check || survey->wants_proof) hurry_loops();

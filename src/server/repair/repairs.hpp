@@ -10,6 +10,7 @@
 #include "repair/repair_fsm.hpp"
 #include "runtime/snapshots.hpp"
 #include "server/repair/damage_book.hpp"
+#include "server/repair/lone_damage.hpp"
 #include "server/repair/questions.hpp"
 #include "server/repair/readers.hpp"
 #include "server/repair/scrub.hpp"
@@ -53,6 +54,8 @@ class Repairs final : public runtime::StoreProof {
   void look();
   void look_at_log();
   void look_at_start();
+  void look_at_lone_damage();
+  [[nodiscard]] repair::Standing lone_standing() const;
   void on_scrub_finding(repair::Part part, const std::string& sentence);
   void note_passes();
   [[nodiscard]] std::vector<repair::MemberReport> reports_of(const std::map<base::NodeId, repair::Survey>& surveys);
@@ -70,7 +73,8 @@ class Repairs final : public runtime::StoreProof {
   std::optional<base::TokenBucket> copy_pace_;
   std::uint64_t log_findings_ = 0;
   bool is_log_damaged_ = false;
-  std::string damage_alone_;       // what a member without others has found in its store
+  std::optional<LoneDamage> lone_damage_;
+  bool needs_restart_ = false;     // lone_damage_ is refuted, but the disk is too worn to be opened anew unasked
   std::string old_member_damage_;  // while this member takes the place of a damaged one
   bool has_begun_initial_check_ = false;
 };

@@ -175,7 +175,11 @@ net::Awaitable<std::uint64_t> Scrub::check_records() {
   const kv::Store* store = &peering_.member->replica.store();
   if (last_revision_ == 0) last_revision_ = store->current_revision();
   const kv::RecordId after = compared_upto_;
-  if (store->opening().image) reading_ = kv::remains_of(store->open_brief_view());
+  try {
+    if (store->opening().image) reading_ = kv::remains_of(store->open_brief_view());
+  } catch (const kv::StoreDamage& damage) {
+    on_finding_(repair::Part::store, damage.sentence());  // of a write that the view has waited for
+  }
   const kv::StoreMeta meta = reading_ ? reading_->meta() : kv::StoreMeta{};
   const kv::RecordId end{std::min(last_revision_, meta.current), kv::record_sub_meta};
   if (!reading_ || after >= end) {
@@ -197,7 +201,10 @@ net::Awaitable<std::uint64_t> Scrub::check_records() {
   reading_.reset();
   if (!is_same_store || pass_number != pass_.report(net::now()).number) co_return 0;
   compared_upto_ = piece ? piece->upto : end;
-  if (!piece) co_return 0;
+  if (!piece) {
+    if (const auto failure = store->failure()) on_finding_(repair::Part::store, failure->text);
+    co_return 0;
+  }
   if (const auto finding = store->check_index(meta, piece->records)) on_finding_(repair::Part::store, *finding);
   co_return piece->records.size();
 }

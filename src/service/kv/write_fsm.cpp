@@ -3,7 +3,6 @@
 #include "api/message_size.hpp"
 #include "kv/check.hpp"
 #include "kv/command_codec.hpp"
-#include "service/damage.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -47,7 +46,7 @@ Action WriteFsm::check_request() {
 
 Action WriteFsm::check_room() {
   ++kv_.calls;
-  if (kv_.host.is_disputed()) return action::Refuse{refuse_in_dispute()};
+  if (auto refused = kv_.host.refusal_of_writes()) return action::Refuse{std::move(*refused)};
   if (kv_.host.standby() != nullptr) return action::Forward{&command_};
   const ReplicaAccess& replica = *kv_.host.replica();
   if (needs_space(command_) && replica.is_space_used_up()) return action::Refuse{refuse_without_space(kv_.host)};
