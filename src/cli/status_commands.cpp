@@ -163,7 +163,7 @@ Commands status_commands() {
                           {{"--members", "N", "a problem unless there are exactly N, all voting, with one leader"}}}),
           etcdctl_command(
               {"alarm list",
-               "Shows the alarms that hold: NOSPACE, and CORRUPT for each damaged member and for a standby's fence.",
+               "Shows the alarms of the member that answers: NOSPACE, and CORRUPT for its damage or a standby's fence.",
                "Example:\n  whitewater alarm list", run_alarm_list}),
           etcdctl_command({"alarm disarm",
                            "Ends every alarm but that of a damaged member, and shows which ones there were.",

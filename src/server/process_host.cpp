@@ -233,6 +233,8 @@ std::optional<api::Status> ProcessHost::refusal_of_writes() const {
   return std::nullopt;
 }
 
+bool ProcessHost::sends_clients_away() const { return status::sends_clients_away(health_of(facts_of(parts_))); }
+
 void ProcessHost::begin_proof() { parts_.peering->repairs->begin_proof(); }
 
 net::Awaitable<bool> ProcessHost::await_proof() {

@@ -38,6 +38,7 @@ class ProcessHost final : public service::Host {
   net::Awaitable<std::vector<repair::MemberReport>> check(bool begins) override;
   bool was_guarded() const override;
   std::optional<api::Status> refusal_of_writes() const override;
+  bool sends_clients_away() const override;
   void begin_proof() override;
   net::Awaitable<bool> await_proof() override;
 

@@ -139,6 +139,8 @@ class Host {
   [[nodiscard]] virtual bool was_guarded() const = 0;
   // Why this member takes no write and gives no backup, while it goes on reading: see service/damage.hpp.
   [[nodiscard]] virtual std::optional<api::Status> refusal_of_writes() const = 0;
+  // This member still answers the calls that reach it, and relies on its probes to keep clients away.
+  [[nodiscard]] virtual bool sends_clients_away() const = 0;
   // Before the store is given to a backup: begins to compare it with other members, unless that has just been done.
   virtual void begin_proof() = 0;
   // When that has ended. False: this store is damaged, differs or is disputed. True also if no other member could answer.

@@ -16,20 +16,16 @@ constexpr base::Duration disarm_limit = base::seconds(3);
 constexpr base::Duration disarm_poll_interval = base::milliseconds(20);
 
 struct Alarm {
-  base::NodeId member;
+  base::NodeId member;  // of a fence: the id that its standby has chosen
   pb::AlarmType type = pb::NONE;
-  bool is_fence = false;  // of a standby, which has chosen the member's id
 };
 
-std::vector<base::NodeId> damaged_members(Host& host) {
-  std::vector<base::NodeId> members;
-  for (const repair::MemberReport& member : host.damage_reports()) {
-    if (member.report && member.report->condition != repair::Condition::whole) members.push_back(member.id);
-  }
+bool is_damaged(Host& host) {
   // The store knows of its damage a moment before the report does.
-  const bool is_store_damaged = host.replica() != nullptr && host.replica()->is_store_damaged();
-  if (is_store_damaged && std::ranges::count(members, host.node()) == 0) members.push_back(host.node());
-  return members;
+  if (host.replica() != nullptr && host.replica()->is_store_damaged()) return true;
+  return std::ranges::any_of(host.damage_reports(), [&](const repair::MemberReport& member) {
+    return member.id == host.node() && member.report && member.report->condition != repair::Condition::whole;
+  });
 }
 
 // NONE asks for all.
@@ -38,10 +34,10 @@ std::vector<Alarm> alarms_of(Host& host, pb::AlarmType wanted) {
   if (!is_out_for_damage(host) &&
       host.space_alarm().list(host.replica()->is_space_used_up(), host.replica()->store().current_revision()))
     alarms.push_back({host.node(), pb::NOSPACE});
-  for (const base::NodeId member : damaged_members(host)) alarms.push_back({member, pb::CORRUPT});
+  if (is_damaged(host)) alarms.push_back({host.node(), pb::CORRUPT});
   if (!is_out_for_damage(host)) {
     for (const std::uint64_t id : host.replica()->store().standby().fences)
-      alarms.push_back({base::NodeId(id), pb::CORRUPT, true});
+      alarms.push_back({base::NodeId(id), pb::CORRUPT});
   }
   std::erase_if(alarms, [&](const Alarm& alarm) { return wanted != pb::NONE && alarm.type != wanted; });
   return alarms;
@@ -82,7 +78,7 @@ bool is_version(std::string_view text) {
 
 bool is_out_for_damage(Host& host) {
   if (const ReplicaAccess* replica = host.replica()) return replica->is_store_damaged();
-  return std::ranges::count(damaged_members(host), host.node()) != 0;
+  return is_damaged(host);
 }
 
 Reply<pb::StatusResponse> status_of(Host& host) {
@@ -106,7 +102,6 @@ Reply<pb::StatusResponse> status_of(Host& host) {
   }
   status.mutable_downgradeinfo();  // etcd sends it even when it is empty
   for (const Alarm& alarm : alarms_of(host, pb::NONE)) {
-    if (alarm.member != host.node() && !alarm.is_fence) continue;
     // As etcd's servers print it.
     status.add_errors("memberID:" + std::to_string(alarm.member.value) + " alarm:" + pb::AlarmType_Name(alarm.type) +
                       " ");
@@ -144,6 +139,10 @@ net::Awaitable<Answer<pb::AlarmResponse>> MaintenanceService::alarm(pb::AlarmReq
         "an alarm follows the state of a member's volume and store: it cannot be raised by a request"};
   }
   std::vector<Alarm> alarms = alarms_of(host_, request.alarm());
+  if (is_list && alarms.empty() && host_.sends_clients_away()) {
+    co_return api::Status{api::GrpcCode::unavailable,
+                          "etcdserver: this member has no alarm, but takes no clients; `whitewater doctor` tells why"};
+  }
   if (request.action() == pb::AlarmRequest::DEACTIVATE) {
     std::erase_if(alarms, [](const Alarm& alarm) { return alarm.type == pb::CORRUPT; });
     const base::Instant give_up = net::now() + disarm_limit;

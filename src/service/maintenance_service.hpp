@@ -7,7 +7,7 @@
 
 namespace whitewater::service {
 
-// Damage keeps this member from judging a caller. It then tells everybody its status and who is damaged, as the members'
+// Damage keeps this member from judging a caller. It then tells everybody its status and its alarm, as its
 // metrics do, and nothing of its store.
 [[nodiscard]] bool is_out_for_damage(Host& host);
 // For a caller that was admitted, or while is_out_for_damage().
@@ -18,8 +18,8 @@ class MaintenanceService {
   explicit MaintenanceService(Host& host) : host_(host) {}
 
   net::Awaitable<Answer<pb::StatusResponse>> status(pb::StatusRequest request, CallContext* context);
-  // NOSPACE of the answering member, and CORRUPT of every member that is not whole. An alarm ends with its cause: nobody
-  // can raise one by hand.
+  // Only the alarms that stop the answering member, because `etcdctl endpoint health` fails on any alarm. For the same
+  // reason a member that sends its clients away gives no empty list. An alarm ends with its cause: nobody can raise one by hand.
   // To disarm one is to wait for the space that a compaction is freeing; damage cannot be disarmed.
   net::Awaitable<Answer<pb::AlarmResponse>> alarm(pb::AlarmRequest request, CallContext* context);
   // Of what a read sees now.

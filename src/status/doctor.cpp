@@ -168,6 +168,8 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
     } else if (in.health.phase == StartupPhase::serving && !in.health.outranked.empty()) {
       finding.about = bootstrap_subject;
       finding.next_step = "`whitewater members` at both shows who belongs to which";
+    } else if (result.error == waits_for_auth_text) {
+      finding.next_step = "wait. If it stays so, the line `auth is not enabled yet` in this member's log has the cause";
     } else if (result.error == in.health.overload) {
       finding.about = clients_subject;
       finding.text += "; the largest client is " + in.clients.largest;

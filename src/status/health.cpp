@@ -61,7 +61,9 @@ Text check_initial_check(const HealthInput& in) {
 Text check_serving(const HealthInput& in) {
   if (in.phase != StartupPhase::serving) return starting(in);
   if (!in.outranked.empty()) return in.outranked;
-  return in.withheld.empty() ? in.overload : in.withheld;
+  if (!in.withheld.empty()) return in.withheld;
+  // A store that has not caught up cannot tell whether auth is on.
+  return in.waits_for_auth && in.has_caught_up ? Text(waits_for_auth_text) : in.overload;
 }
 
 Text check_member(const HealthInput& in) {
@@ -272,7 +274,8 @@ Text health_reason(const Probe& probe, const HealthInput& input) {
   if (!check_data_corruption(input).empty() && !contains(probe.excluded, "CORRUPT")) return "ALARM CORRUPT";
   if (!input.withheld.empty()) return "RANGE ERROR:" + input.withheld;
   if (!probe.is_serializable && !input.is_leader_known) return "RAFT NO LEADER";
-  const Text error = probe.is_serializable ? check_serializable_read(input) : check_proof(input);
+  Text error = refusal_of_clients(input);
+  if (error.empty() && !probe.is_serializable) error = check_proof(input);
   return error.empty() ? Text() : "RANGE ERROR:" + error;
 }
 
@@ -353,6 +356,20 @@ std::vector<CheckResult> run_checks(ProbeKind kind, const HealthInput& input) {
     return {{"health", health_reason(probe, input)}};
   }
   return run_probe(probe, input);
+}
+
+// Made of the checks of /readyz, so that the two cannot disagree.
+std::string refusal_of_clients(const HealthInput& input) {
+  for (const CheckFunction check : {check_serializable_read, check_serving, check_not_draining}) {
+    if (Text error = check(input); !error.empty()) return error;
+  }
+  if (input.has_caught_up) return {};
+  if (input.serves_before_catch_up) return input.waits_for_auth ? Text(waits_for_auth_text) : Text();
+  return input.awaits_initial_check ? check_initial_check(input) : check_applied(input);
+}
+
+bool sends_clients_away(const HealthInput& input) {
+  return input.is_draining || !input.outranked.empty() || !input.overload.empty();
 }
 
 bool is_ready(const HealthInput& input) { return have_passed(run_checks(ProbeKind::readyz, input)); }

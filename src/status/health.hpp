@@ -18,6 +18,7 @@ namespace whitewater::status {
 inline constexpr std::int64_t event_loop_gap_ms_max = 10'000;  // a loop that did not turn for longer is dead
 inline constexpr std::int64_t disk_stall_ms_max = 60'000;      // then a follower is better off restarted
 inline constexpr std::int64_t applied_lag_ms_max = 5'000;      // a member that is further behind is not ready
+inline constexpr std::string_view waits_for_auth_text = "authentication is being enabled";
 
 enum class StartupPhase : std::uint8_t {
   reading_metadata,  // the data directory's identity
@@ -42,9 +43,11 @@ struct HealthInput {
   bool is_leader = false;
   bool is_leader_known = false;
   bool is_draining = false;
-  bool has_caught_up = true;        // with what was committed when this run first heard a leader
-  std::int64_t applied_lag_ms = 0;  // age of the oldest entry that is known to be committed and is not applied
-  std::uint64_t applied_index = 0;  // for the text
+  bool has_caught_up = true;            // with what was committed when this run first heard a leader
+  bool serves_before_catch_up = false;  // the option of that name
+  bool waits_for_auth = false;          // root_password_file is set, and auth is not enabled yet
+  std::int64_t applied_lag_ms = 0;      // age of the oldest entry that is known to be committed and is not applied
+  std::uint64_t applied_index = 0;      // for the text
   std::uint64_t committed_index = 0;
   std::int64_t event_loop_gap_ms = 0;  // since the loop's previous turn, measured before this probe woke it
   std::int64_t disk_stalled_ms = 0;    // age of the oldest log write that has not returned; 0: none is late
@@ -99,6 +102,10 @@ struct CheckResult {
 // The checks behind a probe in the order of its output; without exclusions. For log lines ("why not ready") and
 // metrics.
 [[nodiscard]] std::vector<CheckResult> run_checks(ProbeKind kind, const HealthInput& input);
+// Why this member takes no clients, whatever they ask; empty: it takes them. No check of readiness passes then.
+[[nodiscard]] std::string refusal_of_clients(const HealthInput& input);
+// The reason is one for which calls that still arrive are answered.
+[[nodiscard]] bool sends_clients_away(const HealthInput& input);
 // Whether /readyz passes.
 [[nodiscard]] bool is_ready(const HealthInput& input);
 

@@ -123,7 +123,9 @@ def scenario_table_of_one_member(context: "Context") -> None:
         flip(in_table(stopped.data_dir, values[80]))
         stopped.start()
         check_is_damaged(stopped, "worn")
-        wait_for("the others hear of it", lambda: alarms(third), 10)
+        wait_for("the others hear of it", lambda: b'"worn"' in third.get("/whitewater/check").body, 10)
+        check(not alarms(third) and third.get("/health").status == 200, "a whole member fails etcd's health checks")
+        check("CORRUPT" in run(context, "status", "--output", "json", "--endpoints", endpoints([stopped])), "its status lacks the alarm")
         check(stopped.name in run(context, "doctor", "--endpoints", endpoints([third]), code=1), "doctor does not name the worn disk")
         check(mended_count(stopped) == 1, "the worn disk was mended")
 

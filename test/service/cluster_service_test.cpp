@@ -230,7 +230,7 @@ TEST_CASE("an alarm tells of a full volume again after it was disarmed, and cann
   });
 }
 
-TEST_CASE("every damaged member has the alarm CORRUPT, which cannot be disarmed; a status has only its own") {
+TEST_CASE("only the damaged member lists the alarm CORRUPT, which cannot be disarmed") {
   run_on_reactor([](net::Executor) -> net::Awaitable<void> {
     Cluster cluster;
     MaintenanceService maintenance(cluster.host);
@@ -239,20 +239,35 @@ TEST_CASE("every damaged member has the alarm CORRUPT, which cannot be disarmed;
     cluster.host.reports = {{base::NodeId(1), "m1", repair::Report(), false},
                             {base::NodeId(2), "m2", damaged, false},
                             {base::NodeId(3), "m3", std::nullopt, true}};
-    const std::string of_second = api::test::response_fields(fields(2, pb::CORRUPT)).bytes;
+    CHECK((co_await maintenance.alarm({}, &cluster.context))->response.alarms().empty());
+    CHECK((co_await maintenance.status({}, &cluster.context))->response.errors().empty());
+
+    cluster.host.reports[0].report = damaged;
+    const std::string own = api::test::response_fields(fields(1, pb::CORRUPT)).bytes;
     CHECK((co_await maintenance.alarm(fields(pb::AlarmRequest::DEACTIVATE), &cluster.context))
               ->response.alarms()
               .empty());
-    CHECK((co_await maintenance.alarm({}, &cluster.context))->response.SerializeAsString() == of_second);
-    CHECK((co_await maintenance.status({}, &cluster.context))->response.errors().empty());
+    CHECK((co_await maintenance.alarm({}, &cluster.context))->response.SerializeAsString() == own);
+    cluster.host.reports[0].report = repair::Report();
 
     co_await cluster.host.solo->write(net::now(), kv::encode_command(kv::PutRequest{"k", "v"}));
     cluster.host.solo->is_damaged = true;
-    CHECK((co_await maintenance.alarm({}, &cluster.context))->response.alarms().size() == 2);
+    CHECK((co_await maintenance.alarm({}, &cluster.context))->response.SerializeAsString() == own);
     const auto status = co_await maintenance.status({}, &cluster.context);
     CHECK(texts_of(status->response.errors()) == std::vector<std::string>{"memberID:1 alarm:CORRUPT "});
     CHECK(status->header.revision == 0);
     CHECK(status->response.raftappliedindex() == 0);
+  });
+}
+
+TEST_CASE("a member that sends its clients away gives no empty list of alarms, which etcdctl would take for health") {
+  run_on_reactor([](net::Executor) -> net::Awaitable<void> {
+    Cluster cluster;
+    MaintenanceService maintenance(cluster.host);
+    cluster.host.is_sending_away = true;
+    const auto list = co_await maintenance.alarm({}, &cluster.context);
+    CHECK((!list && list.error().code == api::GrpcCode::unavailable));
+    CHECK((co_await maintenance.status({}, &cluster.context)).has_value());
   });
 }
 

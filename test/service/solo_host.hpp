@@ -171,12 +171,14 @@ class SoloHost final : public Host {
   std::optional<api::Status> refusal_of_writes() const override {
     return has_dispute ? std::optional(refuse_in_dispute()) : std::nullopt;
   }
+  bool sends_clients_away() const override { return is_sending_away; }
   void begin_proof() override { ++proofs_begun; }
   net::Awaitable<bool> await_proof() override { co_return is_proven; }
 
   std::vector<repair::MemberReport> reports;
   int checks_begun = 0;
   bool has_dispute = false;
+  bool is_sending_away = false;
   bool has_guarded_note = false;
   int proofs_begun = 0;
   bool is_proven = true;

@@ -51,6 +51,7 @@ const std::vector<Fault>& faults() {
        },
        "rsz", "replaying the log: 12 of 90 MiB"},
       {"serving", [](auto& in) { in.phase = StartupPhase::waiting_for_peers; }, "rz", "waiting for peers"},
+      {"serving", [](auto& in) { in.waits_for_auth = true; }, "rz", "authentication is being enabled"},
       {"data_corruption", [](auto& in) { in.damage = "000012.sst at 4096"; }, "rz",
        "alarm activated: CORRUPT: 000012.sst at 4096"},
       {"serializable_read", [](auto& in) { in.is_store_damaged = true; }, "rz", "the store is damaged"},
@@ -102,6 +103,46 @@ TEST_CASE("each fault fails the probes that it concerns, and no other") {
       if (must_fail) CHECK(answer.body.find(fault.line) != std::string::npos);
     }
   }
+}
+
+TEST_CASE("a member that refuses clients fails every check of readiness, whatever its reason") {
+  const std::pair<std::string_view, std::function<void(HealthInput&)>> reasons[] = {
+      {"it starts", [](auto& in) { in.phase = StartupPhase::opening_store; }},
+      {"no cluster yet, foreign data, removed", [](auto& in) { in.phase = StartupPhase::waiting_for_peers; }},
+      {"damage that the report lacks yet", [](auto& in) { in.is_store_damaged = true; }},
+      {"damage, a dispute", [](auto& in) { in.damage = "a table"; }},
+      {"a failed store", [](auto& in) { in.store_error = "closed"; }},
+      {"not caught up", [](auto& in) { in.has_caught_up = false; }},
+      {"initial_check",
+       [](auto& in) {
+         in.awaits_initial_check = true;
+         in.has_caught_up = false;
+       }},
+      {"auth is being enabled", [](auto& in) { in.waits_for_auth = true; }},
+      {"an outranked cluster", [](auto& in) { in.outranked = "another one stays"; }},
+      {"drained or stopping", [](auto& in) { in.is_draining = true; }},
+      {"no memory for clients", [](auto& in) { in.overload = "clients hold all the memory"; }},
+      {"a fence", [](auto& in) { in.is_fenced = true; }},
+      {"a standby that loads", [](auto& in) { in.withheld = "not loaded"; }}};
+  for (const auto& [reason, apply] : reasons) {
+    HealthInput input = healthy();
+    apply(input);
+    INFO(reason);
+    CHECK_FALSE(is_ready(input));  // gRPC's health check, and the table of members
+    for (const std::string_view target : {"/readyz", "/", "/healthz", "/health", "/health?serializable=true"}) {
+      INFO(target);
+      CHECK(ask(target, input).status == 503);
+    }
+  }
+}
+
+TEST_CASE("a member that may serve before it has caught up passes the local check of /health") {
+  HealthInput input = healthy();
+  input.has_caught_up = input.is_leader_known = false;
+  input.serves_before_catch_up = true;
+  CHECK(ask("/health?serializable=true", input).status == 200);
+  input.waits_for_auth = true;
+  CHECK(ask("/health?serializable=true", input).status == 503);
 }
 
 TEST_CASE("values at their bounds still pass") {
@@ -308,5 +349,5 @@ TEST_CASE("the checks behind readiness can be read one by one") {
   int failed = 0;
   for (const auto& result : run_checks(ProbeKind::readyz, input)) failed += result.error.empty() ? 0 : 1;
   CHECK(failed == 1);
-  CHECK(run_checks(ProbeKind::health, input)[0].error.empty());
+  CHECK(run_checks(ProbeKind::health, input)[0].error == "RANGE ERROR:draining");
 }

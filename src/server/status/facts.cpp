@@ -78,6 +78,8 @@ status::HealthInput health_of(const Facts& facts) {
   input.is_leader_known = !replica.leader.is_zero();
   input.disk_stall_limit_ms = milliseconds_of(facts.disk_stall_limit);
   input.has_caught_up = replica.has_caught_up;
+  input.serves_before_catch_up = replica.serves_before_catch_up;
+  input.waits_for_auth = replica.waits_for_auth;
   input.applied_lag_ms = milliseconds_of(replica.applied_lag);
   input.applied_index = replica.applied.value;
   input.committed_index = replica.known_committed.value;

@@ -75,6 +75,8 @@ struct Facts {
     std::vector<status::FutureRemoval> removals;
     bool waits_for_vote = true;  // false: a learner that is meant to stay one
     bool has_caught_up = false;
+    bool serves_before_catch_up = false;
+    bool waits_for_auth = false;  // service::Guard
     base::Duration applied_lag{0};
     base::Duration event_loop_gap{0};
     bool is_volume_full = false;

@@ -5,6 +5,7 @@
 #include "net/refusals.hpp"
 #include "server/parts.hpp"
 #include "server/status/usage.hpp"
+#include "service/guard.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -33,6 +34,8 @@ Facts::Replica replica_facts(const Parts& parts) {
   }
   facts.waits_for_vote = member.membership.waits_for_vote();
   facts.has_caught_up = member.replica.has_caught_up();
+  facts.serves_before_catch_up = parts.context.options.serve_before_catch_up;
+  facts.waits_for_auth = parts.services->guard().waits_for_auth();
   facts.applied_lag = member.replica.fsm().catch_up().lag(net::now());
   facts.event_loop_gap = net::now() - replica.last_tick();
   facts.is_volume_full = member.replica.fsm().is_volume_full();
