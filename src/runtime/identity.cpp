@@ -14,6 +14,7 @@
 #include "base/assert.hpp"
 #include "base/codec.hpp"
 #include "base/error.hpp"
+#include "runtime/new_cluster_files.hpp"
 #include "runtime/store_slots.hpp"
 
 namespace whitewater::runtime {
@@ -62,6 +63,14 @@ constexpr const char* rejoining_name = "rejoining";
 constexpr const char* old_member_name = "damaged";
 constexpr std::string_view keep_word = "keep ";
 
+constexpr std::string_view archive_prefix = "removed-";
+// Of a member that held no data. It never takes the place of an archive that does.
+constexpr const char* empty_archive = "removed-empty";
+// The next step, and the archive that comes back. Exists until that member is to become a new cluster.
+constexpr const char* returning_name = "returning";
+constexpr std::string_view clear_word = "clear ";  // the empty member's files go out of the way
+constexpr std::string_view move_word = "move ";    // those of the archive take their place
+
 std::string founders_name(std::uint64_t set_hash) { return "founders-" + base::to_hex(set_hash); }
 
 // When the cluster was founded, in seconds since 1970, behind the cluster's id: the folder may have belonged to another
@@ -87,11 +96,12 @@ void read_founded_at(const std::string& directory, founding::BootstrapMeta& meta
 }
 
 bool may_rejoin(const log::DataDir& directory, const Rejoin& rejoin) {
-  if (!rejoin.is_allowed) return false;
+  if (!rejoin.is_allowed || is_returning(directory.path())) return false;
   return rejoin.pod_uid.empty() || read_bounded(directory.path(), removed_in_name) != rejoin.pod_uid;
 }
 
-bool is_anything(std::string_view /*name*/) { return true; }
+// The note of force_new_cluster stays, or an option that is still set would take effect a second time.
+bool is_left_by_member(std::string_view name) { return name != forced_name && name != returning_name; }
 
 // What belongs to one member. It is deleted later, so nothing of an operator's is among it.
 bool is_of_member(std::string_view name) {
@@ -108,7 +118,7 @@ bool is_of_member(std::string_view name) {
 void set_aside(const std::filesystem::path& folder, const std::string& archive, bool (*is_moved)(std::string_view)) {
   namespace fs = std::filesystem;
   const auto is_archive = [](const fs::path& path) {
-    return path.filename().string().starts_with("removed-") || path.filename() == old_member_name;
+    return path.filename().string().starts_with(archive_prefix) || path.filename() == old_member_name;
   };
   const fs::path target = folder / archive;
   std::error_code error;
@@ -131,10 +141,60 @@ void set_aside(const std::filesystem::path& folder, const std::string& archive, 
     }
   }
   sync_directory(folder);
+  if (archive == empty_archive) return;
   // Keep only the newest archive, because each holds a whole store.
   for (const fs::path& path : entries) {
     if (path != target && is_archive(path)) fs::remove_all(path, error);
   }
+}
+
+void set_empty_aside(const std::string& data_dir, bool (*is_moved)(std::string_view)) {
+  std::error_code ignored;  // the move fails if something is in its way
+  std::filesystem::remove_all(data_dir + "/log/" + empty_archive, ignored);
+  std::filesystem::remove_all(data_dir + "/" + empty_archive, ignored);
+  set_aside(data_dir, empty_archive, is_moved);
+}
+
+bool is_made_by_each_start(const std::filesystem::path& path) {
+  std::error_code error;
+  // A folder named `member` is etcd's data.
+  if (path.filename() == "member") return std::filesystem::is_regular_file(path, error);
+  return path.filename() == "reserve" || path.filename() == "without_etcd";
+}
+
+// Undoes set_aside() in one folder. Where that has a file of the same name which is no member's, the newer one stays.
+void take_back(const std::filesystem::path& folder, const std::string& archive) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  std::vector<fs::path> entries;
+  for (const auto& entry : fs::directory_iterator(folder / archive, error)) entries.push_back(entry.path());
+  if (error == std::errc::no_such_file_or_directory) return;
+  for (const fs::path& path : entries) {
+    const fs::path target = folder / path.filename();
+    if (!is_of_member(path.filename().string()) && fs::exists(target, error)) {
+      if (is_made_by_each_start(path)) fs::remove_all(path, error);
+      continue;
+    }
+    if (path.filename() == "log") fs::remove_all(target, error);  // each opening makes an empty one
+    fs::rename(path, target, error);
+    if (error) {
+      throw FatalError(ExitCode::disk,
+                       "cannot move " + path.string() + " to " + folder.string() + ": " + error.message());
+    }
+  }
+  sync_directory(folder);
+  fs::remove(folder / archive, error);  // if it is empty
+}
+
+// Each step may be repeated. The plan names the second one before the archive's first file moves.
+void finish_return(const std::string& data_dir, const std::string& plan) {
+  const std::string archive = plan.substr(plan.find(' ') + 1);
+  if (plan.starts_with(clear_word)) {
+    set_empty_aside(data_dir, is_of_member);
+    write_whole(data_dir, returning_name, std::string(move_word) + archive);
+  }
+  take_back(data_dir, archive);
+  take_back(data_dir + "/log", archive);
 }
 
 void finish_giving_up(const std::string& data_dir, bool keeps_old_data) {
@@ -149,6 +209,25 @@ void finish_giving_up(const std::string& data_dir, bool keeps_old_data) {
 }
 
 }  // namespace
+
+std::string archive_of_removed(const std::string& data_dir) {
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(data_dir, error)) {
+    std::string name = entry.path().filename().string();
+    if (name.starts_with(archive_prefix) && name != empty_archive &&
+        std::filesystem::exists(entry.path() / "identity", error))
+      return name;
+  }
+  return {};
+}
+
+void plan_return(const std::string& data_dir, const std::string& archive) {
+  write_whole(data_dir, returning_name, std::string(clear_word) + archive);
+}
+
+bool is_returning(const std::string& data_dir) { return !read_bounded(data_dir, returning_name).empty(); }
+
+void end_return(const std::string& data_dir) { remove_whole(data_dir, returning_name); }
 
 void give_up_identity(const std::string& data_dir, const std::string& damage, bool keeps_old_data) {
   forget_old_member(data_dir);
@@ -179,6 +258,11 @@ log::DataDir open_data_dir(log::DataDirOptions options, const Rejoin& rejoin, ba
     finish_giving_up(locked.path(), plan.starts_with(keep_word));
     options.holds_store = false;
   }
+  if (const std::string plan = read_bounded(options.path, returning_name); !plan.empty()) {
+    options.may_lack_identity = true;
+    const log::DataDir locked = log::DataDir::open(options);
+    finish_return(locked.path(), plan);
+  }
   {
     log::DataDir directory = log::DataDir::open(options);
     // Removed and without a cluster id: its cluster was gone before it added this member. It holds no data, so it may
@@ -186,13 +270,18 @@ log::DataDir open_data_dir(log::DataDirOptions options, const Rejoin& rejoin, ba
     const bool is_orphan = directory.meta().cluster.is_zero();
     if (directory.meta().state != log::MetaState::removed || !(is_orphan || may_rejoin(directory, rejoin)))
       return directory;
-    const std::string archive = "removed-" + base::to_hex(directory.meta().node);
+    const std::string archive =
+        is_orphan ? empty_archive : std::string(archive_prefix) + base::to_hex(directory.meta().node);
     sink.warn("server",
               is_orphan
                   ? "the cluster that this member waited for is gone, so it begins anew"
                   : "this member was removed from its cluster and begins anew (rejoin_removed); what it held is kept",
               {{"folder", directory.path() + "/" + archive}});
-    set_aside(directory.path(), archive, is_anything);
+    if (is_orphan) {
+      set_empty_aside(directory.path(), is_left_by_member);
+    } else {
+      set_aside(directory.path(), archive, is_left_by_member);
+    }
     options.holds_store = false;
   }
   return log::DataDir::open(options);

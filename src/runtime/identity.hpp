@@ -23,9 +23,17 @@ struct Rejoin {
 
 // Opens the data directory. One whose member was removed from its cluster is set aside when it may rejoin, and in any
 // case one whose cluster ended before it was taken in (removed, of no cluster): what it holds goes to
-// removed-<node id>/ in it, and the member begins anew. So it does after give_up_identity(). Throws FatalError as
-// DataDir::open.
+// removed-<node id>/ or removed-empty/ in it, and the member begins anew. So it does after give_up_identity(). After
+// plan_return() it is that of the removed member again. Throws FatalError as DataDir::open.
 [[nodiscard]] log::DataDir open_data_dir(log::DataDirOptions options, const Rejoin& rejoin, base::LogSink& sink);
+
+// The folder in the data directory that holds the data of a removed member; empty: there is none.
+[[nodiscard]] std::string archive_of_removed(const std::string& data_dir);
+// For a member that holds no data: from the next opening on, the directory is that of the member in this archive again. That
+// member does not rejoin until end_return().
+void plan_return(const std::string& data_dir, const std::string& archive);
+[[nodiscard]] bool is_returning(const std::string& data_dir);
+void end_return(const std::string& data_dir);
 
 // For a member that has lost its vote or its identity: from the next opening on, the directory is that of a new member. The
 // old data is set aside in it, or deleted.

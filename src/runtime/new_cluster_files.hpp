@@ -12,5 +12,7 @@ inline constexpr const char* new_cluster_request_name = "force-new-cluster.reque
 inline constexpr const char* new_cluster_answer_name = "force-new-cluster.answer";
 inline constexpr const char* new_cluster_done = "done: ";
 inline constexpr std::size_t new_cluster_answer_bytes_max = 2048;
+// The member's own note. Exists while the option force_new_cluster stays set, so that it takes effect once.
+inline constexpr const char* forced_name = "forced";
 
 }  // namespace whitewater::runtime

@@ -179,7 +179,9 @@ void open_log(Disk& disk, const options::Options& options, const kv::RocksdbOpti
 
 void mend_or_refuse(Disk& disk, Parting parting, const options::Options& options,
                     const kv::RocksdbOptions& store_options, base::LogSink& sink) {
-  const bool is_member = disk.identity->bootstrap().state == founding::MemberState::member && disk.origin.empty();
+  const founding::MemberState state = disk.identity->bootstrap().state;
+  const bool goes_on_removed = state == founding::MemberState::removed && parting.is_forced && !disk.damaged_store;
+  const bool is_member = (state == founding::MemberState::member || goes_on_removed) && disk.origin.empty();
   if (disk.damaged_log && !disk.damaged_store && is_member) {
     const std::string sentence = disk.damaged_log->sentence;
     std::optional<repair::NewLog> log = disk.damaged_log->salvage.mend_alone();

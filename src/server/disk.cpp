@@ -28,7 +28,8 @@ log::DataDirOptions data_dir_options(const options::Options& options) {
 Disk open_identity(const options::Options& options, base::LogSink& sink) {
   log::DataDirOptions tolerant = data_dir_options(options);
   tolerant.may_lack_identity = true;
-  log::DataDir directory = runtime::open_data_dir(tolerant, {options.rejoin_removed, options.pod_uid}, sink);
+  const runtime::Rejoin rejoin{options.rejoin_removed && !may_be_forced(options), options.pod_uid};
+  log::DataDir directory = runtime::open_data_dir(tolerant, rejoin, sink);
   (void)runtime::finish_log_rewrite(directory);
   if (!directory.identity_damage().empty()) assume_identity(directory, options);
   const bool was_renamed = directory.identity_damage().empty() && runtime::finish_renaming(directory);
@@ -129,6 +130,7 @@ Disk open_disk(const options::Options& options, const kv::RocksdbOptions& store_
       mend_or_refuse(disk, {is_forced, is_copy_to_be_renamed(disk, options)}, options, store_options, sink);
       if (disk.damaged_log || disk.damaged_store) return disk;
     }
+    if (maybe_return_to_removed(disk, options, sink)) continue;
     auto own_cluster = plan_new_cluster(disk, options, sink);
     if (!own_cluster && is_copy_to_be_renamed(disk, options)) own_cluster = plan_copy(disk, options, sink);
     if (!own_cluster) return disk;

@@ -223,7 +223,7 @@ void Ending::on_removed(std::string how) {
   parts_.context.tasks.spawn(leave(2 * last_answers_time));
 }
 
-// The log and the store stay on the disk for people to look at; the cluster does not need them any more. If this run
+// The log and the store stay on the disk, because they may turn out to be the last whole copy. If this run
 // only learned of an earlier removal, its pod is wanted: no pod is recorded, so that the next start may join.
 void end_removed(Parts& parts) {
   const auto& [how, is_of_this_pod] = *parts.context.condition.removed;

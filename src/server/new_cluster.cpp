@@ -4,6 +4,7 @@
 
 #include <filesystem>
 #include <random>
+#include <set>
 #include <sstream>
 
 #include "options/discovery_setup.hpp"
@@ -17,8 +18,6 @@ namespace {
 
 // The old cluster's id, the member's id and a random number; then the report. Exists until the member is renamed.
 constexpr const char* forcing_name = "forcing";
-// Exists while the option stays set, so that it takes effect once.
-constexpr const char* forced_name = "forced";
 constexpr base::Duration look_for_request_interval = base::milliseconds(250);
 constexpr const char* has_majority =
     "this member has a leader, so its cluster has a majority. `whitewater member remove` takes lost members out";
@@ -27,8 +26,8 @@ constexpr std::uint64_t leaderless_timeouts = 3;
 
 std::string data_dir_of(const Disk& disk) { return disk.identity->directory().path(); }
 
-std::string read_note(const Disk& disk, const char* name) {
-  return runtime::read_whole(data_dir_of(disk) + "/" + name, runtime::new_cluster_answer_bytes_max);
+std::string read_note(const std::string& data_dir, const char* name) {
+  return runtime::read_whole(data_dir + "/" + name, runtime::new_cluster_answer_bytes_max);
 }
 
 bool is_new_cluster_requested(const Disk& disk) {
@@ -62,31 +61,136 @@ core::Index last_kept(const Disk& disk) {
   return disk.damaged_log ? disk.damaged_log->salvage.rest_upto() : disk.recovered.last_index;
 }
 
+bool is_removed(const Disk& disk) { return disk.identity->bootstrap().state == founding::MemberState::removed; }
+
+bool holds_a_cluster(const Disk& disk) {
+  return (disk.identity->bootstrap().state == founding::MemberState::member || is_removed(disk)) && holds_entries(disk);
+}
+
+bool is_option_new(const options::Options& options) {
+  return options.force_new_cluster && read_note(options.data_dir, runtime::forced_name).empty();
+}
+
+void begin_return(const Disk& disk, const std::string& archive, base::LogSink& sink) {
+  sink.warn("server", "this member holds no data, so the removed member before it becomes the new cluster",
+            {{"folder", data_dir_of(disk) + "/" + archive}});
+  runtime::plan_return(data_dir_of(disk), archive);
+}
+
+// The removed member's data is back in its place.
+void follow_return(const Disk& disk) {
+  if (!runtime::is_returning(data_dir_of(disk))) return;
+  if (disk.damaged_store || !holds_a_cluster(disk)) {
+    runtime::write_whole(data_dir_of(disk), runtime::new_cluster_answer_name,
+                         "the removed member's folder holds no whole store. Run the command beside another member");
+  } else {
+    write_forcing(disk, *disk.store, last_kept(disk));
+  }
+  runtime::end_return(data_dir_of(disk));
+}
+
 // A start without the option lets it take effect again.
 void follow_option(Disk& disk, const options::Options& options, base::LogSink& sink) {
-  if (!options.force_new_cluster) return runtime::remove_whole(data_dir_of(disk), forced_name);
-  const bool is_forcing = !read_note(disk, forcing_name).empty();
-  if (!read_note(disk, forced_name).empty()) {
+  if (!options.force_new_cluster) return runtime::remove_whole(data_dir_of(disk), runtime::forced_name);
+  const bool is_forcing = !read_note(data_dir_of(disk), forcing_name).empty();
+  if (!is_option_new(options)) {
     if (!is_forcing) sink.warn("server", "force_new_cluster is still set and has no effect a second time: remove it");
     return;
   }
-  const bool is_member = disk.identity->bootstrap().state == founding::MemberState::member;
-  if (is_member && holds_entries(disk) && !is_forcing) write_forcing(disk, *disk.store, last_kept(disk));
-  runtime::write_whole(data_dir_of(disk), forced_name, "set\n");
+  if (holds_a_cluster(disk) && !is_forcing) write_forcing(disk, *disk.store, last_kept(disk));
+  runtime::write_whole(data_dir_of(disk), runtime::forced_name, "set\n");
+}
+
+// Whom discovery names, and who was a member when this one heard last.
+std::set<base::HostPort> addresses_of_others(const Peering& peering) {
+  std::set<base::HostPort> addresses;
+  for (const discovery::Candidate& peer : peering.search->source().last_known().peers) addresses.insert(peer.address);
+  const auto add = [&](const std::vector<core::Member>& members) {
+    for (const core::Member& member : members) {
+      if (const auto address = base::parse_host_port(member.name, base::raft_port_default)) addresses.insert(*address);
+    }
+  };
+  const auto add_encoded = [&](std::string_view bytes) {
+    if (const auto configuration = core::decode_configuration(bytes)) add(configuration->members());
+  };
+  add(peering.bootstrap->known_members());
+  if (peering.member || !is_removed(peering.disk)) return addresses;
+  add_encoded(peering.disk.store->configuration());
+  for (const core::Entry& entry : peering.disk.recovered.entries) {
+    if (entry.type == core::EntryType::configuration) add_encoded(entry.payload.view());
+  }
+  return addresses;
+}
+
+// A member outside the configuration hears of no leader, so it asks. A member with a damaged store names no members.
+net::Awaitable<void> ask_for_leader(Peering* peering, base::HostPort address, std::string* witness) {
+  const runtime::Identity& identity = *peering->disk.identity;
+  founding::PeerInfo self;
+  self.name = peering->context.options.name;
+  self.node_id = identity.node();
+  self.incarnation = identity.incarnation();
+  self.cluster_id = identity.cluster();
+  self.state = identity.bootstrap().state;
+  self.token = peering->context.options.bootstrap_token;
+  self.commit = base::Index(is_removed(peering->disk) ? 1 : 0);  // or the leader would take it for a joiner
+  self.advertise = peering->advertise;
+  const auto payload = co_await peering->peer_calls.exchange(
+      address, founding::encode(founding::BootstrapRequest(founding::Hello{self})));
+  if (!payload) co_return;
+  const auto reply = founding::decode_bootstrap_reply(*payload);
+  const auto* hello = reply ? std::get_if<founding::HelloReply>(&*reply) : nullptr;
+  if (hello == nullptr || hello->info.token != self.token) co_return;
+  const founding::PeerInfo& other = hello->info;
+  const bool counts = other.cluster_id == self.cluster_id || other.cluster.has_data;
+  if (counts && other.cluster.has_leader && !other.members.empty()) *witness = other.name;
+}
+
+// The forced cluster would take the clients away from one that works.
+net::Awaitable<std::string> refusal_for_outsider(Peering* peering, base::Instant until) {
+  std::string witness;
+  while (true) {
+    const bool is_last = net::now() >= until;
+    net::TaskGroup tasks(peering->context.executor);
+    for (const base::HostPort& address : addresses_of_others(*peering)) {
+      tasks.spawn(ask_for_leader(peering, address, &witness));
+    }
+    co_await tasks.join();
+    if (!witness.empty()) break;
+    if (is_last) co_return "";
+    co_await net::sleep_for(look_for_request_interval);
+  }
+  co_return "this member was removed, and " + witness +
+      " has a whole store and a leader, so a cluster goes on without it. With --rejoin-removed it joins that one";
+}
+
+bool holds_data(const Peering& peering) {
+  if (peering.member) return !peering.member->replica.node().log().last_index().is_zero();
+  return peering.disk.damaged_log || (is_removed(peering.disk) && holds_entries(peering.disk));
+}
+
+// Empty: this member's own data counts.
+std::string archive_to_force(const Peering& peering) {
+  const bool is_empty = peering.member ? !holds_data(peering) : !holds_entries(peering.disk);
+  return is_empty ? runtime::archive_of_removed(data_dir_of(peering.disk)) : "";
 }
 
 // Empty: none.
 net::Awaitable<std::string> refusal_of_new_cluster(Peering* peering) {
   const Disk& disk = peering->disk;
   if (disk.damaged_store || (peering->member && peering->member->replica.is_store_damaged())) {
-    co_return "this member's store is damaged. Run the command beside one whose store is whole, or restore the backup";
+    co_return "this member's store is damaged. Run the command beside one whose store is whole, also a removed one, "
+              "or restore the backup";
   }
   if (disk.damaged_log) co_return disk.damaged_log->has_leader ? has_majority : "";
-  if (!peering->member || peering->member->replica.node().log().last_index().is_zero()) {
+  if (!holds_data(*peering) && archive_to_force(*peering).empty()) {
     co_return "this member holds no data of a cluster. Run the command beside one that does";
   }
   const base::Instant until =
       net::now() + base::milliseconds(leaderless_timeouts * peering->context.options.election_timeout_ms);
+  if (!peering->member || !holds_data(*peering)) {
+    std::string refusal = co_await refusal_for_outsider(peering, until);
+    if (!refusal.empty() || !peering->member) co_return refusal;
+  }
   while (peering->member->replica.node().leader().is_zero()) {
     if (net::now() >= until) co_return "";
     co_await net::sleep_for(look_for_request_interval);
@@ -96,19 +200,32 @@ net::Awaitable<std::string> refusal_of_new_cluster(Peering* peering) {
 
 }  // namespace
 
+bool may_be_forced(const options::Options& options) {
+  return is_option_new(options) || !read_note(options.data_dir, forcing_name).empty();
+}
+
+bool maybe_return_to_removed(const Disk& disk, const options::Options& options, base::LogSink& sink) {
+  if (!is_option_new(options) || holds_entries(disk) || runtime::is_returning(data_dir_of(disk))) return false;
+  const std::string archive = runtime::archive_of_removed(data_dir_of(disk));
+  if (!archive.empty()) begin_return(disk, archive, sink);
+  return !archive.empty();
+}
+
 bool is_to_be_forced(Disk& disk, const options::Options& options, base::LogSink& sink) {
-  if (disk.damaged_store) return options.force_new_cluster && read_note(disk, forced_name).empty();
+  follow_return(disk);
+  if (disk.damaged_store) return is_option_new(options);
   runtime::remove_whole(data_dir_of(disk), runtime::new_cluster_request_name);
   follow_option(disk, options, sink);
-  return !read_note(disk, forcing_name).empty();
+  return !read_note(data_dir_of(disk), forcing_name).empty();
 }
 
 std::optional<runtime::CopiedCluster> plan_new_cluster(Disk& disk, const options::Options& options,
                                                        base::LogSink& sink) {
   // Its command has waited for a member that was not running, and may have been given long ago.
   runtime::remove_whole(data_dir_of(disk), runtime::new_cluster_request_name);
+  follow_return(disk);
   follow_option(disk, options, sink);
-  std::istringstream plan(read_note(disk, forcing_name));
+  std::istringstream plan(read_note(data_dir_of(disk), forcing_name));
   base::ClusterId cluster;
   base::NodeId node;
   std::string seed;
@@ -123,7 +240,9 @@ std::optional<runtime::CopiedCluster> plan_new_cluster(Disk& disk, const options
     meta.founded_at =
         static_cast<std::uint32_t>(std::chrono::system_clock::to_time_t(std::chrono::system_clock::now()));
     meta.is_rebuilt = true;
+    meta.state = founding::MemberState::member;  // it may have been removed
     disk.identity->store(meta);
+    disk.identity->store_leaving("");
     report = "This member is now cluster " + base::to_hex(alone.cluster()) + ", alone. " + report;
     sink.warn("server", report);
     runtime::write_whole(data_dir_of(disk), runtime::new_cluster_answer_name, runtime::new_cluster_done + report);
@@ -142,6 +261,11 @@ net::Awaitable<void> watch_for_new_cluster(Peering* peering) {
     runtime::remove_whole(data_dir_of(disk), runtime::new_cluster_request_name);
     if (refusal.empty()) break;
     runtime::write_whole(data_dir_of(disk), runtime::new_cluster_answer_name, refusal);
+  }
+  if (const std::string archive = archive_to_force(*peering); !archive.empty()) {
+    begin_return(disk, archive, peering->context.sink);
+    if (peering->member) peering->member->replica.stop();
+    throw DiskChanged{};
   }
   if (!peering->member) {
     write_forcing(disk, *disk.store, last_kept(disk));

@@ -101,7 +101,7 @@ std::string damage_step(const repair::Report& report) {
       return "wait, and keep the other members running: it mends itself from them";
     case repair::Condition::stuck:
       return "keep every disk, and start the members that are absent: the repair then goes on by itself. If none has "
-             "what is missing, the runbook WhitewaterMemberDamaged leads to a member with a whole store, or to the backup";
+             "what is missing, the runbook WhitewaterMemberDamaged leads to a member with a whole store, also a removed one, or to the backup";
     case repair::Condition::disputed:
       return "keep every disk, and start the members that are absent: they break the tie. If all differ, you choose "
              "the right one: the runbook WhitewaterMembersDiffer";

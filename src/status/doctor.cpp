@@ -57,7 +57,8 @@ std::string bootstrap_step(const DoctorInput& in) {
   }
   if (in.bootstrap.is_removed) {
     return "to bring it back, delete its pod where rejoin_removed is set (the chart sets it); else start it once "
-           "with --rejoin-removed, which sets its data aside. If it is not to come back, stop it";
+           "with --rejoin-removed, which sets its data aside. If it is not to come back, stop it. Keep its disk until its "
+           "cluster is ready without it: if no member there is whole, `whitewater force-new-cluster` here goes on with this data";
   }
   if (in.bootstrap.is_refused) {
     return "this does not pass by itself. All members need the same --bootstrap-expect and --bootstrap-token, a name "

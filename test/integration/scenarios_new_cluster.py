@@ -92,3 +92,56 @@ def scenario_by_the_flag(context):
         survivor.restart("--force-new-cluster")
         survivor.wait_ready()
         check(len(survivor.members()) == 1, "after a start without the flag it does not take effect again")
+
+
+def scenario_of_removed_members(context):
+    """A removed member may hold the last copy. The command and the flag force it, also after rejoin_removed has set its data aside."""
+    with Cluster(context, 5, environment={**QUICK, "WHITEWATER_DRAIN_DELAY_MS": "0"}) as cluster:
+        last, *removed = cluster.members
+        cluster.start()
+        cluster.put("key", "value")
+        ids = [last.cluster_id()]
+        for member in removed:
+            wait_for(f"{member.name} holds the key", lambda: cluster.get("key", via=member) == "value", 10)
+            run(context, "member", "remove", member.name, "--endpoints", last.address)
+            check(member.wait_exit(20) == 8, member.last_lines())
+
+        def start_removed(member):
+            member.start()
+            wait_for("it says that it was removed", lambda: "removed from" in member.readiness(), 20)
+
+        def start_anew(member):
+            member.environment["WHITEWATER_REJOIN_REMOVED"] = "true"
+            member.start()
+            wait_for("it is empty", lambda: any(member.data_dir.glob("removed-*/identity")) and "waiting for peers" in member.readiness(), 20)
+
+        def force(member, code=0):
+            return run(context, "force-new-cluster", "--data-dir", member.data_dir, code=code)
+
+        def check_forced(member):
+            cluster.wait_ready([member])
+            check(cluster.get("key", via=member) == "value", f"{member.name} lacks the key")
+            check(member.cluster_id() not in ids, f"{member.name} has the id of another cluster")
+            ids.append(member.cluster_id())
+            member.kill()
+
+        start_removed(removed[0])
+        check("goes on without it" in force(removed[0], code=4), "a removed member is forced beside its working cluster")
+        last.kill()
+        force(removed[0])
+        check_forced(removed[0])
+
+        removed[1].environment["WHITEWATER_REJOIN_REMOVED"] = "true"
+        removed[1].start("--force-new-cluster")
+        check_forced(removed[1])
+
+        start_anew(removed[2])
+        force(removed[2])
+        check_forced(removed[2])
+
+        start_anew(removed[3])
+        removed[3].kill()
+        removed[3].start("--force-new-cluster")
+        check_forced(removed[3])
+        cluster.start(removed[3:])
+        check(removed[3].cluster_id() == ids[-1], "the forced member does not stay one")

@@ -128,5 +128,66 @@ TEST_CASE("a member of a cluster whose log is gone does not start as if it were 
   CHECK_FALSE(disk.damaged_log->salvage.survey().knows_vote);
 }
 
+// The folder's member becomes one of cluster 7 that holds an entry, and is then removed.
+net::Awaitable<void> make_removed(net::Executor executor, const Folder* folder) {
+  Disk disk = folder->open();
+  co_await begin_log(executor, &disk);
+  founding::BootstrapMeta meta;
+  meta.state = founding::MemberState::member;
+  meta.cluster_id = base::ClusterId(7);
+  disk.identity->store(meta);
+  disk.log->set_cluster(meta.cluster_id);
+  co_await write_founding_entry(executor, &disk, founding_entry());
+  disk.identity->store_removed("");
+}
+
+options::Options rejoining(bool is_forced = false) {
+  options::Options options;
+  options.rejoin_removed = true;
+  options.force_new_cluster = is_forced;
+  return options;
+}
+
+TEST_CASE("a removed member's data becomes a cluster of its own, also after it was set aside") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    for (int taken = 0; taken <= 3; ++taken) {
+      INFO("steps since the removal: " << taken);
+      const Folder folder;
+      co_await make_removed(executor, &folder);
+      if (taken >= 1) CHECK_FALSE(holds_entries(folder.open(rejoining())));
+      if (taken >= 2) {
+        // The cluster that the new member waited for is gone.
+        founding::BootstrapMeta orphan;
+        orphan.state = founding::MemberState::removed;
+        folder.open(rejoining()).identity->store(orphan);
+        CHECK_FALSE(holds_entries(folder.open(rejoining())));
+      }
+      if (taken >= 3) {
+        // A return that was cut short in the middle of its moves.
+        const std::string archive = runtime::archive_of_removed(folder.path());
+        runtime::write_whole(folder.path(), "returning", "move " + archive);
+        fs::remove_all(folder.path() + "/log");
+        fs::remove_all(folder.path() + "/store");
+        fs::remove(folder.path() + "/identity");
+        fs::rename(folder.path() + "/" + archive + "/log", folder.path() + "/log");
+      }
+      const Disk disk = folder.open(rejoining(true));
+      CHECK(disk.recovered.last_index == base::Index(1));
+      CHECK(disk.identity->bootstrap().state == founding::MemberState::member);
+      CHECK(disk.identity->bootstrap().is_rebuilt);
+      CHECK(disk.identity->cluster() != base::ClusterId(7));
+    }
+  });
+}
+
+TEST_CASE("a force_new_cluster that has stayed set does not force a member that is removed later") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    const Folder folder;
+    co_await make_removed(executor, &folder);
+    folder.open(rejoining(true)).identity->store_removed("");
+    CHECK_FALSE(holds_entries(folder.open(rejoining(true))));
+  });
+}
+
 }  // namespace
 }  // namespace whitewater::server
