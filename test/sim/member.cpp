@@ -460,6 +460,8 @@ void SimMember::step() {
     const log::LogPlanner& log = process_->planner;
     replica::MemberEffects effects =
         process_->fsm->take_effects(log.is_full(), {log.available_bytes(), log.reserve_bytes()});
+    // A member that has become the only one has nobody to mend its store.
+    if (process_->replica->is_read_only()) throw Promise::Stopped{};
     note_missing(true);
     perform(std::move(effects));
   } while (process_->fsm->has_more() && world_.options.slice_units == 0);
