@@ -85,7 +85,8 @@ def kill_the_leader(user):
 def resize(user, count):
     values = user.shell.folder / "values.yaml"
     user.shell.run([re.search(r"`(helm get values [^`]*)`", README.read_text())[1]])
-    others = [line for line in values.read_text().splitlines() if not line.startswith("replicaCount:")]
+    say(f"    values.yaml: {values.read_text()!r}")
+    others = [line for line in values.read_text().splitlines() if line != "null" and not line.startswith("replicaCount:")]
     values.write_text("\n".join([*others, f"replicaCount: {count}\n"]))
     with writing(user, user.statefulset, pause_seconds=PAUSE_SECONDS) as writer:
         user.shell.run(blocks_of("Change the number of members")[0])
