@@ -8,6 +8,7 @@ import dataclasses
 import pathlib
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -28,10 +29,17 @@ class Row:
 ROWS = [
     Row("entries", "TERMS=3 ENTRIES=3"),
     Row("promises", "TERMS=4 SLOW_DISKS PROMISES"),
+    Row("promises-elect", "TERMS=2 SLOW_DISKS PROMISES RESTARTS=1 ELECTS"),
+    Row("reads", "TERMS=3 SLOW_DISKS PROMISES READS"),
     Row("late", "TERMS=3 LATE"),
     Row("loss", "TERMS=3 LOSS"),
     Row("loss-restart", "TERMS=2 LOSS RESTARTS=1"),
+    Row("loss-promises", "TERMS=2 ENTRIES=1 LOSS SLOW_DISKS PROMISES READS"),
+    Row("old-copy", "TERMS=3 OLD_COPY"),
+    Row("old-copy-promises", "TERMS=2 ENTRIES=1 OLD_COPY SLOW_DISKS PROMISES"),
     Row("damage", "TERMS=3 DAMAGE ELECTS"),
+    Row("damage-loss", "TERMS=2 DAMAGE LOSS"),
+    Row("damage-loss-elect", "TERMS=2 ENTRIES=1 DAMAGE LOSS ELECTS"),
 
     Row("ends_not_told", "TERMS=2 ENTRIES=1 LOSS", "no_write_is_lost"),
     Row("ends_never_lapse", "TERMS=2 ENTRIES=1 ELECTS", "two_members_elect"),
@@ -111,6 +119,7 @@ def main() -> int:
     if not rows:
         parser.error(f'no row matches "{arguments.only}"; --list shows them')
     if arguments.list:
+        signal.signal(signal.SIGPIPE, signal.SIG_DFL)
         for row in rows:
             print(f"{row.name:<24}{row.switches:<56}{f'must break {row.breaks}' if row.breaks else 'must hold'}")
         return 0
