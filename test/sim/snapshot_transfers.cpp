@@ -1,5 +1,7 @@
 #include "sim/snapshot_transfers.hpp"
 
+#include <algorithm>
+
 #include "sim/failure.hpp"
 
 namespace whitewater::sim {
@@ -7,6 +9,7 @@ namespace {
 
 constexpr std::size_t chunk_bytes = 2048;
 constexpr std::uint64_t retry_us_max = 50'000;
+constexpr std::uint64_t healed_us_max = 500;
 
 }  // namespace
 
@@ -41,7 +44,11 @@ void SnapshotTransfers::on_store_gone(std::size_t member) {
 }
 
 void SnapshotTransfers::step_later(Key key, const Transfer& transfer) {
-  const std::uint64_t us_max = transfer.is_interrupted ? retry_us_max : world_.options.snapshot_chunk_us_max;
+  // After the faults a transfer is quick, as the disks are. Otherwise a large store would outlast the wait for progress.
+  const bool is_healed = world_.scheduler.now() > base::milliseconds(world_.options.duration_ms);
+  const std::uint64_t chunk_us_max =
+      std::min(world_.options.snapshot_chunk_us_max, is_healed ? healed_us_max : UINT64_MAX);
+  const std::uint64_t us_max = transfer.is_interrupted ? retry_us_max : chunk_us_max;
   world_.scheduler.after(base::microseconds(rng_.in_range(1, us_max)),
                          [this, key, number = transfer.number] { step(key, number); });
 }
