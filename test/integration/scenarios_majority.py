@@ -13,7 +13,7 @@ from damage import flip, in_log, in_table
 from disk import Disk
 from etcd_programs import ENVIRONMENT
 from harness import Cluster, Member, b64, check, wait_for
-from mending import Ledger, LiveOptions, answer, id_of, make_leader, mended, start_all, wait_state
+from mending import Ledger, LiveOptions, answer, id_of, make_leader, start_all, wait_state
 from scenarios_repair import NOT_SCRUBBING, fill_tables, is_served
 from scenarios_snapshot import SMALL_LOG, fill
 from scenarios_volume import NO_SPACE
@@ -100,8 +100,8 @@ def scenario_last_whole_store_stays(context: "Context") -> None:
                               text=True, timeout=60, env=ENVIRONMENT)
         check(done.returncode != 0 and "store is whole" in done.stderr, f"member remove: {done.returncode}: {done.stdout}{done.stderr}")
         ledger.check(last)
-        with mended(damaged):
-            options.replace(auto_repair=True)
+        options.replace(auto_repair=True)
+        cluster.wait_ready([damaged])
         answer(last, "cluster/member/remove", ID=id_of(last))
         ledger.check(damaged)
 
