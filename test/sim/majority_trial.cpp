@@ -167,7 +167,10 @@ void MajorityTrial::keep_last_whole_store() {
 void MajorityTrial::fill_logs(std::size_t writer) {
   const std::size_t segment_bytes = world_.options.segment_kib << 10;
   const auto is_answered = std::make_shared<bool>(true);
-  for (const base::Duration end = world_.scheduler.now() + limit_; *is_answered && world_.scheduler.now() < end;) {
+  // Enough for twice the budget. The logs never fill where the leader alone is a majority.
+  const std::uint64_t rounds_max = 8 * world_.options.segments_max;
+  const base::Duration end = world_.scheduler.now() + limit_;
+  for (std::uint64_t round = 0; round < rounds_max && *is_answered && world_.scheduler.now() < end; ++round) {
     const auto waiting = std::make_shared<std::uint64_t>(rng_.in_range(1, 8));
     *is_answered = false;
     for (std::uint64_t i = *waiting; i > 0; --i) {
