@@ -130,7 +130,7 @@ void MajorityTrial::serve_beside_minority() {
     if (std::ranges::count(majority_, member) == 0 && !members_[member]->is_lost()) minority.push_back(member);
   }
   for (const std::size_t member : minority) afflict(member);
-  if (demand(Request::write, "beside a minority (S116)")) demand(Request::read, "beside a minority (S112)");
+  if (demand(Request::write, "beside a minority (S116)")) demand(Request::read, "beside a minority (S116)");
   is_minority_sick_ = false;
   fates_.clear();
   // Only a restart ends a write that takes for ever.
