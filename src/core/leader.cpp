@@ -201,6 +201,7 @@ void Node::append_configuration(RequestId request, const Configuration& configur
                  SharedBytes(encode(configuration))});
   awaited_by_all_ = log_.last_index();
   refresh_progress();
+  maybe_finish_read_round();  // it may wait only for members that are asked no more
 }
 
 // Leaves a joint configuration as soon as it is committed, also one that an earlier leader began (thesis §4.3). During
