@@ -116,7 +116,9 @@ bool MajorityTrial::demand(Request request, const char* beside) {
                     fmt::format("the members {} serve no {} {}{}\n{}", fmt::join(numbers, ", "),
                                 request == Request::write ? "write" : "read", beside, fates_, describe_members_()));
     }
-    SimMember& member = *members_[majority_[rng_.in_range(0, majority_.size() - 1)]];
+    // A member that reaches only a part of the majority may lead with that part, and then serves in its place.
+    const std::size_t drawn = majority_[rng_.in_range(0, majority_.size() - 1)];
+    SimMember& member = *members_[rng_.chance(1, 4) ? nemesis_.leader().value_or(drawn) : drawn];
     (void)(request == Request::write ? member.propose(idle_command(0), note) : member.read(note));
   }
   return true;
