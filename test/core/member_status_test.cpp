@@ -76,6 +76,18 @@ TEST_CASE("S117: a full follower says so, and takes the commands that fit into i
   CHECK(output.after_persist.at(0).status == full);
 }
 
+TEST_CASE("S116: a leader that removes the only other member answers the reads that waited for it") {
+  SoloEnv env({.configuration = make_configuration({1, 2}), .hard_state = {}, .log = {}});
+  env.become_leader();
+  env.acknowledge(2);
+  REQUIRE(env.read(7).reads.empty());
+  const ConfigurationChange removal{{{ChangeKind::remove, make_members({2}).front()}}};
+  REQUIRE(env.node.on_propose_change(env.now, {}, removal).has_value());
+  const Output output = env.take();
+  REQUIRE(output.reads.size() == 1);
+  CHECK(output.reads.front().index == Index(1));
+}
+
 TEST_CASE("S118: a leader refuses a change that leaves no voter with a whole store") {
   const ChangeKind kind = GENERATE(ChangeKind::remove, ChangeKind::demote);
   Leading env;
