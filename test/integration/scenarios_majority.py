@@ -129,9 +129,6 @@ def scenario_full_followers(context: "Context") -> None:
         check(refusal is not None and refusal.status == NO_SPACE, f"the delete that does not fit: {refusal}")
         ledger.check(*cluster.members)
         crash(*cluster.members)
-        # The store needs room to open, and a volume as small as this one sets too little aside. The logs cannot grow into it.
-        for ballast in (seen_from_outside(disk) / "other" for disk in (one, two)):
-            os.truncate(ballast, ballast.stat().st_size - (16 << 20))
         cluster.start()
         ledger.check(*cluster.members)
         for disk in (one, two):

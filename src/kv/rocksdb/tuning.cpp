@@ -61,6 +61,8 @@ rocksdb::Options common_options(const RocksdbOptions& options) {
   rocksdb::Options out;
   out.env = quota_env();
   out.max_manifest_file_size = 4UL << 20;
+  // On a full volume, a file that takes space ahead would use up what a start has set aside (log/volume.hpp).
+  out.allow_fallocate = false;
   out.stats_dump_period_sec = 0;  // no timer thread of its own
   out.stats_persist_period_sec = 0;
   out.skip_stats_update_on_db_open = true;
