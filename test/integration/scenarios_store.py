@@ -78,7 +78,7 @@ def under_writes(member):
 
 
 def scenario_damage_under_a_request(context):
-    """A value is damaged under a single member. A read or a watch that meets it fails, and a write ends the member with exit code 4."""
+    """A value is damaged under a single member. A request that meets it fails. After such a write the member only reads."""
     key, value = b64("key/20"), random.Random(20).randbytes(20_000)
     # The write comes last, because every later start would apply it again.
     requests = (("/v3/kv/range", {"key": key}),
@@ -99,9 +99,10 @@ def scenario_damage_under_a_request(context):
                 file.write(b"damage")
             if path.endswith("txn"):
                 with under_writes(member):
-                    with contextlib.suppress(OSError, http.client.HTTPException):
-                        member.call(path, message)
-                    check_ends(member, 4, "checksum mismatch")
+                    check(member.call(path, message).status != 200, "a write that meets the damage is acknowledged")
+                    wait_for("writes are refused", lambda: b"corrupt cluster" in member.call("/v3/kv/put", {"key": b64("late")}).body, 10)
+                    reply = member.call("/v3/kv/range", {"key": b64("key/00")})
+                    check(b64(random.Random(0).randbytes(300)).encode() in reply.body, f"a whole value is not served: {reply.status}")
             else:
                 told = len(repair_lines(member, table.name))
                 reply = member.call(path, message)
