@@ -114,6 +114,7 @@ void RaftLog::look_for_space() {
 // The log refuses commands earlier, while there is still room for terms, votes and no-ops.
 void RaftLog::watch_volume() {
   const VolumeSpace volume = volume_space(files_.dir());
+  // The leader is told a little before is_for_upkeep_only(), so that the entries under way still fit.
   volume_room_bytes_ = volume.free_bytes - std::min(volume.free_bytes, volume.reserve_bytes / 16 * 5);
   const bool is_short = volume.is_for_upkeep_only();
   if (std::exchange(is_volume_short_, is_short) == is_short) return;
