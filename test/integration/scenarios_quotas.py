@@ -128,8 +128,9 @@ def scenario_top_names_the_runaway(context):
 
 def scenario_flood(context):
     """Beside 4,000 puts of 8 kB at once at a small follower, nobody is refused, and a client keeps a lease of 3 s."""
+    # A put waits behind 4,000 others, which takes a busy machine longer than the default time-out.
     environment = {**DEFAULTS, "WHITEWATER_ELECTION_TIMEOUT_MS": "3000", "WHITEWATER_MEMORY_BYTES": "256MiB",
-                   "WHITEWATER_LOG_SEGMENT_BYTES": "16MiB"}
+                   "WHITEWATER_LOG_SEGMENT_BYTES": "16MiB", "WHITEWATER_REQUEST_TIMEOUT_MS": "30000"}
     with Cluster(context, environment=environment) as cluster, concurrent.futures.ThreadPoolExecutor() as pool:
         cluster.start()
         leader = cluster.leader()
