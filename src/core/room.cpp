@@ -18,11 +18,14 @@ bool Node::do_all_voters_have_room() const {
   });
 }
 
-// Only where some voter is short of room do the silent ones count as having none.
+// Only where some voter is short of room do the silent ones count as having none. So does a voter that lacks committed
+// entries, because those come first.
 bool Node::has_majority_with_room(std::size_t bytes) const {
   return do_all_voters_have_room() || is_quorum(configuration(), [&](NodeId id) {
+           if (id == options_.id) return true;
            const auto status = statuses_.find(id);
-           return id == options_.id || (status != statuses_.end() && status->second.room_bytes > bytes && is_heard(id));
+           return status != statuses_.end() && status->second.room_bytes > bytes && is_heard(id) &&
+                  progress_.at(id).match() >= committed_;
          });
 }
 

@@ -224,13 +224,20 @@ std::size_t LogPlanner::entry_payload_bytes_max() const {
   return std::min(core::entry_payload_bytes_max, room - entry_record_bytes);
 }
 
+std::uint64_t LogPlanner::available_bytes() const { return available_bytes_with(segments_to_come()); }
+
+// One byte lets the leader go on entry by entry while a segment is being made.
+std::uint64_t LogPlanner::certain_bytes() const {
+  return std::max<std::uint64_t>(available_bytes_with(0), available_bytes() > 0 ? 1 : 0);
+}
+
 // A careful estimate. A batch that does not fit leaves the end of its segment unused, so each free segment counts
 // without the largest ordinary batch (or without its half where segments are small). A larger one may have to wait for a segment.
-std::uint64_t LogPlanner::available_bytes() const {
+std::uint64_t LogPlanner::available_bytes_with(std::uint32_t new_segments) const {
   const std::uint64_t usable = limits_.segment_bytes - 2 * block_bytes;
   const std::uint64_t packing = usable - std::min<std::uint64_t>(ordinary_batch_bytes_max, usable / 2);
   const std::uint64_t reserve = limits_.reserve_segments;
-  const std::uint64_t whole = free_.size() + (roll_ ? 1U : 0U) + segments_to_come();
+  const std::uint64_t whole = free_.size() + (roll_ ? 1U : 0U) + new_segments;
   std::uint64_t bytes = whole > reserve ? (whole - reserve) * packing : 0;
   // The end of the segment in use counts only while the reserve is whole.
   if (whole >= reserve && !live_.empty() && !roll_) bytes += tail_room_bytes();

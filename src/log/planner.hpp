@@ -97,6 +97,8 @@ class LogPlanner {
   // True when `bytes` more of payload must not be proposed now. The reserve stays free.
   [[nodiscard]] bool is_full(std::size_t bytes = 0) const;
   [[nodiscard]] std::uint64_t available_bytes() const;
+  // The same without the segments to come, which a volume that fills up may refuse. 0 only if nothing is available.
+  [[nodiscard]] std::uint64_t certain_bytes() const;
   // What a full log still takes of the entries that a leader has sent already. An eighth of a segment stays free.
   [[nodiscard]] std::uint64_t reserve_bytes() const;
   // Appends wait for a released or an added segment.
@@ -172,6 +174,7 @@ class LogPlanner {
   void maybe_grow();
   [[nodiscard]] std::uint32_t tail_room_bytes() const;
   [[nodiscard]] std::uint32_t segments_to_come() const;
+  [[nodiscard]] std::uint64_t available_bytes_with(std::uint32_t new_segments) const;
   [[nodiscard]] bool is_tail_damaged() const;
   [[nodiscard]] bool is_batch_damaged(const BatchRef& ref) const;
   [[nodiscard]] bool is_damage_unannounced() const;

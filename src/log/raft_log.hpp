@@ -133,7 +133,7 @@ class RaftLog {
   // Ask before proposing, and before accepting entries from a leader.
   [[nodiscard]] bool is_full(std::size_t bytes = 0) const { return is_volume_short_ || planner_.is_full(bytes); }
   // What the leader is told. Writes that are under way when this has run out still fit, or go into reserve_bytes().
-  [[nodiscard]] std::uint64_t room_bytes() const { return std::min(volume_room_bytes_, planner_.available_bytes()); }
+  [[nodiscard]] std::uint64_t room_bytes() const { return std::min(volume_room_bytes_, planner_.certain_bytes()); }
   [[nodiscard]] std::uint64_t reserve_bytes() const { return is_volume_short_ ? 0 : planner_.reserve_bytes(); }
   [[nodiscard]] const LogPlanner& planner() const { return planner_; }
   [[nodiscard]] LogStats stats() const;

@@ -54,6 +54,17 @@ TEST_CASE("S117: beside a full follower, a silent one counts as having no room")
   CHECK_FALSE(env.takes(1));
 }
 
+TEST_CASE("S117: beside a full follower, one that is behind has no room until it has caught up") {
+  Leading env;
+  env.propose();
+  env.persist_all();
+  env.acknowledge(2);
+  env.hear(2, full);
+  CHECK_FALSE(env.takes(1));
+  env.acknowledge(3);
+  CHECK(env.takes(1));
+}
+
 TEST_CASE("S117: a leader promises nothing that some voter has no room for") {
   Leading env;
   env.hear(3, full);

@@ -182,6 +182,17 @@ TEST_CASE("a full log refuses before it stalls, keeps a reserve for votes, and g
   CHECK(rig.recover_and_check().empty());
 }
 
+TEST_CASE("S117: the room that a log reports does not count on segments to come") {
+  auto limits = LogRig::small_limits();
+  limits.segments_max = 10;
+  LogRig rig(limits, 3);
+  rig.complete_all();
+  rig.allow_growth(false);
+  const std::uint64_t present_bytes = rig.planner().available_bytes();
+  rig.planner().on_room_to_grow(5);
+  CHECK(rig.planner().certain_bytes() == present_bytes);
+}
+
 TEST_CASE("S11 a log counts on segments to come until the disk refuses one") {
   auto limits = LogRig::small_limits();
   limits.segments_max = 10;

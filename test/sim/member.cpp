@@ -459,7 +459,7 @@ void SimMember::step() {
   do {
     const log::LogPlanner& log = process_->planner;
     replica::MemberEffects effects =
-        process_->fsm->take_effects(log.is_full(), {log.available_bytes(), log.reserve_bytes()});
+        process_->fsm->take_effects(log.is_full(), {log.certain_bytes(), log.reserve_bytes()});
     // A member that has become the only one has nobody to mend its store.
     if (process_->replica->is_read_only()) throw Promise::Stopped{};
     note_missing(true);

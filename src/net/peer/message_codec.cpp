@@ -81,7 +81,7 @@ std::uint8_t flags(bool first, bool second = false) {
   return static_cast<std::uint8_t>((first ? 1U : 0U) | (second ? 2U : 0U));
 }
 
-// A healthy member's status is left out.
+// The default is left out, so that a link can drop the status for an earlier version.
 bool has_status(const core::Message& message) {
   return message.status != core::MemberStatus{} && core::carries_status(message.body);
 }
