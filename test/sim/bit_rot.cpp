@@ -107,10 +107,13 @@ void RottingDisk::crash_random(base::Rng& rng) {
   if (intended_) intended_->crash_random(same);
 }
 
-std::optional<log::RecoveredLog> RottingDisk::intended_log(core::Index keep_from) {
+log::RecoveredLog RottingDisk::recover_intended(core::Index keep_from) {
   if (!intended_) intended_ = actual_;
-  auto result = log::recover(*intended_, {node_, {}, keep_from, SIZE_MAX});
-  auto& recovered = std::get<log::RecoveredLog>(result);
+  return std::get<log::RecoveredLog>(log::recover(*intended_, {node_, {}, keep_from, SIZE_MAX}));
+}
+
+std::optional<log::RecoveredLog> RottingDisk::intended_log() {
+  log::RecoveredLog recovered = recover_intended(core::Index(UINT64_MAX));
   return recovered.last_index.is_zero() ? std::nullopt : std::optional(std::move(recovered));
 }
 

@@ -49,8 +49,10 @@ class RottingDisk {
   // Only while nothing writes.
   [[nodiscard]] std::optional<std::string> erase();
 
-  // Nothing if the log has no entry yet.
-  [[nodiscard]] std::optional<log::RecoveredLog> intended_log(core::Index keep_from = core::Index(UINT64_MAX));
+  // What a start would find without the damage that it can notice.
+  [[nodiscard]] log::RecoveredLog recover_intended(core::Index keep_from);
+  // The same without its entries. Nothing if the log has no entry yet.
+  [[nodiscard]] std::optional<log::RecoveredLog> intended_log();
 
  private:
   // Notes the fault, unless it would be the second one at the end of the log. One of those could hide the other.

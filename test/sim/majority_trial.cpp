@@ -107,8 +107,10 @@ void MajorityTrial::crash_again_and_again(std::size_t member) {
 bool MajorityTrial::demand(Request request, const char* beside) {
   const auto is_answered = std::make_shared<bool>(false);
   const auto note = [is_answered](const auto& answer) { *is_answered |= answer && answer->has_value(); };
+  const auto is_full = [&](std::size_t member) { return members_[member]->is_full_for_lack_of_repair(); };
   for (const base::Duration end = world_.scheduler.now() + limit_; !*is_answered; pass(ask_interval)) {
     if (!must_serve()) return false;
+    if (request == Request::write && std::ranges::any_of(majority_, is_full)) return true;
     if (world_.scheduler.now() >= end) {
       std::vector<std::size_t> numbers = majority_;
       for (std::size_t& number : numbers) ++number;

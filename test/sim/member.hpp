@@ -124,6 +124,8 @@ class SimMember {
   // Nor has it lost entries that it has acknowledged.
   [[nodiscard]] bool has_whole_log() const;
   [[nodiscard]] bool has_whole_store() const;
+  // Its store is damaged and may not be mended, so nothing has released its log until that was full.
+  [[nodiscard]] bool is_full_for_lack_of_repair() const;
   [[nodiscard]] bool holds_all_released_by(const SimMember& other) const;
   // Its disk went back, and its log is not as new yet as it was.
   [[nodiscard]] bool has_forgotten_entries() const {

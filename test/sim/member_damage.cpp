@@ -54,7 +54,7 @@ bool SimMember::rot_last_batch() {
   if (!done) return false;
   note_damage(*done);
   amnesia_.forget(before);
-  world_.checker.on_log_cut(position_, disk_.intended_log(core::Index(1)).value_or(log::RecoveredLog{}));
+  world_.checker.on_log_cut(position_, disk_.recover_intended(core::Index(1)));
   served_ = {};
   must_have_log_ = true;
   return true;
@@ -115,6 +115,10 @@ bool SimMember::has_whole_log() const {
 bool SimMember::has_whole_store() const {
   if (!store_disk_->holes.empty() || !difference_.empty() || is_edited_) return false;
   return is_up() ? !replica().node().is_store_damaged() : !starting_ || !starting_->opened.damaged;
+}
+
+bool SimMember::is_full_for_lack_of_repair() const {
+  return !world_.mends_stores && is_up() && replica().node().is_store_damaged() && process_->planner.is_full();
 }
 
 bool SimMember::holds_all_released_by(const SimMember& other) const {

@@ -178,6 +178,8 @@ void Promise::on_new_store(std::size_t member, const kv::Store& store) const {
                             store.applied_index().value));
 }
 
+void Promise::on_combining() { has_unproven_store_ |= std::ranges::any_of(members_, &SimMember::is_edited); }
+
 bool Promise::is_a_member_alone() const {
   return std::ranges::any_of(members_,
                              [](const auto& member) { return member->is_up() && member->replica().is_alone(); });
