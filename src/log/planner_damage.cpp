@@ -51,9 +51,10 @@ bool LogPlanner::is_damage_unannounced() const {
 
 // Until there is a free slot, appends go on in a damaged segment: a full volume must not stop the member's votes.
 bool LogPlanner::must_leave_segment() const {
-  if (damaged_.empty() || roll_) return false;
+  if (roll_) return false;
   const bool has_marker_block = tail_offset_ + block_bytes <= limits_.segment_bytes;
-  return is_tail_damaged() || (!has_marker_block && is_damage_unannounced());
+  // A full log gets no append, so a second marker has to begin the next segment itself.
+  return is_tail_damaged() || (!has_marker_block && wants_marker());
 }
 
 // A segment may hold superseded entries beyond the last index, which no release reaches in an idle log. Damage must not

@@ -250,6 +250,25 @@ TEST_CASE("a log that is full to the last block of a segment goes on after a rel
   CHECK(rig.recover_and_check().empty());
 }
 
+TEST_CASE("S116: a full log whose last block holds a marker is freed by a further release") {
+  PlannerLimits limits = LogRig::small_limits();
+  limits.segment_bytes = segment_bytes_min;  // two batches and the reserved block
+  limits.segments_max = 4;
+  LogRig rig(limits, 4);
+  for (std::uint64_t index = 1; index <= 8; ++index) {
+    rig.append_entry(index, 1);
+    rig.complete_all();
+  }
+  rig.release(2);
+  rig.complete_all();
+  REQUIRE(rig.planner().free_slots() == 1);
+  REQUIRE(rig.planner().is_full());
+  rig.release(7);
+  rig.complete_all();
+  CHECK_FALSE(rig.planner().is_full());
+  CHECK(rig.recover_and_check().empty());
+}
+
 TEST_CASE("a full log whose oldest segment has held a longer end takes entries until that segment is released") {
   auto limits = LogRig::small_limits();
   limits.segments_max = 3;
