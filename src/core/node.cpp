@@ -263,6 +263,8 @@ void Node::push_configuration(Index index, std::string_view encoded) {
 void Node::append_to_log(Entry entry) {
   if (entry.type == EntryType::configuration) push_configuration(entry.index, entry.payload.view());
   uncommitted_bytes_ += cost_bytes(entry);
+  // The answer to this append is made before the log has seen the entry.
+  room_.bytes -= std::min<std::uint64_t>(room_.bytes, cost_bytes(entry));
   log_.append(std::move(entry));
 }
 

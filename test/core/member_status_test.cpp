@@ -74,6 +74,14 @@ TEST_CASE("S117: a leader promises nothing that some voter has no room for") {
   CHECK(find_body<ReadIndexResponse>(env.receive(2, 1, ReadIndexRequest{7}).messages)->index == Index(1));
 }
 
+TEST_CASE("S117: an answer tells the room that is left behind the entries which it acknowledges") {
+  SoloEnv env({.id = 2, .hard_state = {}, .log = {}});
+  env.node.set_room({.bytes = 10'000});
+  const Output output =
+      env.receive(1, 1, AppendRequest{Index(0), Term(0), Index(0), {make_command(1, 1, std::string(4000, 'x'))}});
+  CHECK(output.after_persist.at(0).status.room_bytes <= 6000);
+}
+
 TEST_CASE("S117: a full follower says so, and takes the commands that fit into its reserve") {
   SoloEnv env({.id = 2, .hard_state = {}, .log = {}});
   env.node.set_refusal(base::Errc::no_space);
