@@ -51,12 +51,13 @@ bool MajorityTrial::has_whole_log(std::size_t member) const {
   return members_[member]->incarnation() != 0 && !members_[member]->is_lost() && members_[member]->has_whole_log();
 }
 
-// One of them needs a store that it can use, and a log that the others' logs go on from.
+// One of them needs a store that it can use and give away, and a log that the others' logs go on from.
 bool MajorityTrial::must_serve() const {
   const auto is_in_majority = [&](core::NodeId id) { return std::ranges::count(majority_, id.value - 1) > 0; };
   const auto can_lead = [&](std::size_t one) {
     const SimMember& member = *members_[one];
-    return member.has_whole_store() && world_.checker.configuration().is_voter(SimMember::id_of(one)) &&
+    return member.has_whole_store() && member.standing().condition != repair::Condition::disputed &&
+           world_.checker.configuration().is_voter(SimMember::id_of(one)) &&
            std::ranges::all_of(majority_, [&](std::size_t other) {
              return members_[other]->has_whole_store() || member.holds_all_released_by(*members_[other]);
            });

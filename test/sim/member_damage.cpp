@@ -291,6 +291,12 @@ void SimMember::take_new_log(const repair::NewLog& log) {
   trace([&] {
     return fmt::format("writes a new log of {} entries behind {}", log.entries.size(), log.base.index.value);
   });
+  const core::Index end = log.base.index + log.entries.size();
+  const auto& committed = world_.checker.committed();
+  if (end.value < std::min(committed.size(), world_.checker.durable_log(position_).size()) &&
+      !mending_->fsm->surveys().plan(end, {end.next(), committed[end.value].term})) {
+    world_.promise.end_if_a_disk_forgot();
+  }
   world_.checker.on_log_rewritten(position_, log.hard_state, log.base, log.entries);
   mending_.reset();
   disk_ = RottingDisk(id_of(position_), 2, disk_.actual().segment_bytes());

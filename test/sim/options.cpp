@@ -204,7 +204,8 @@ void draw_clients(base::Rng& rng, SimOptions& o) {
   o.clients = rng.in_range(2, 8);
   o.keys = rng.in_range(1, 6);
   o.think_ms_max = one_of(rng, {4, 20, 60});
-  o.client_timeout_ms = rng.in_range(100, 3000);
+  // Clients that give up sooner would send more than the narrowest window carries.
+  o.client_timeout_ms = std::max(rng.in_range(100, 3000), o.delay_us_max / 50);
   // A transaction holds two values, and must fit into a small segment.
   o.value_bytes_max = std::min<std::uint64_t>(one_of(rng, {0, 64, 1024, 6000}), (o.segment_kib << 10) / 8);
   o.get_weight = rng.in_range(5, 60);

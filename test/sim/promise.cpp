@@ -88,6 +88,16 @@ bool Promise::can_mend_log(const AllCopies& all, std::size_t member) const {
   return true;
 }
 
+// Its disk went back behind the last change of the members, so it may not know whom to ask.
+bool Promise::has_forgotten_the_members(std::size_t member) const {
+  const std::vector<core::Entry>& log = checker_.durable_log(member);
+  return members_[member]->has_forgotten_entries() &&
+         std::ranges::any_of(checker_.committed(), [&](const core::Entry& entry) {
+           return entry.type == core::EntryType::configuration &&
+                  (entry.index.value > log.size() || !(log[entry.index.value - 1] == entry));
+         });
+}
+
 bool Promise::must_recover() const {
   const AllCopies all = all_copies();
   // Against a wrong value it takes two witnesses, and only a member that has caught up is one.
@@ -100,7 +110,8 @@ bool Promise::must_recover() const {
     return false;
   return is_all_whole_somewhere(all) && checker_.can_go_on([&](core::NodeId id) {
     const std::size_t member = id.value - 1;
-    return all[member].knows_vote && (!all[member].is_mending_log || can_mend_log(all, member));
+    return all[member].knows_vote && !has_forgotten_the_members(member) &&
+           (!all[member].is_mending_log || can_mend_log(all, member));
   });
 }
 
@@ -126,6 +137,10 @@ void Promise::end_if_rightly_stopped() const {
 void Promise::end_if_lost_unnoticed() const {
   if (std::ranges::any_of(members_, &SimMember::has_forgotten_entries) && !is_all_whole_somewhere(all_copies()))
     throw Stopped{};
+}
+
+void Promise::end_if_a_disk_forgot() const {
+  if (std::ranges::any_of(members_, &SimMember::has_forgotten_entries)) throw Stopped{};
 }
 
 void Promise::on_deleting(std::size_t member, base::Duration surveyed_at, const char* what,

@@ -49,6 +49,8 @@ class Promise {
   void end_if_rightly_stopped() const;
   // Throws Stopped if a committed entry is whole nowhere, and a member whose disk went back denies that it had it.
   void end_if_lost_unnoticed() const;
+  // Throws Stopped if a disk went back. For a committed entry that no member which answers has offered.
+  void end_if_a_disk_forgot() const;
 
   // It has the content that the committed entries make.
   [[nodiscard]] bool is_right(const kv::Store& store) const;
@@ -61,6 +63,7 @@ class Promise {
   [[nodiscard]] AllCopies all_copies() const;
   [[nodiscard]] bool is_all_whole_somewhere(const AllCopies& all) const;
   [[nodiscard]] bool can_fill_holes(const AllCopies& all, const Copies& base, core::Index lacking) const;
+  [[nodiscard]] bool has_forgotten_the_members(std::size_t member) const;
   [[nodiscard]] bool can_mend_log(const AllCopies& all, std::size_t member) const;
   [[nodiscard]] bool must_recover() const;
   [[nodiscard]] std::uint64_t right_hash(core::Index applied) const;
