@@ -54,12 +54,13 @@ bool MajorityTrial::has_whole_log(std::size_t member) const {
 // One of them needs a store that it can use and give away, and a log that the others' logs go on from.
 bool MajorityTrial::must_serve() const {
   const auto is_in_majority = [&](core::NodeId id) { return std::ranges::count(majority_, id.value - 1) > 0; };
+  const auto can_give_store = [&](std::size_t one) {
+    return members_[one]->has_whole_store() && members_[one]->standing().condition != repair::Condition::disputed;
+  };
   const auto can_lead = [&](std::size_t one) {
-    const SimMember& member = *members_[one];
-    return member.has_whole_store() && member.standing().condition != repair::Condition::disputed &&
-           world_.checker.configuration().is_voter(SimMember::id_of(one)) &&
+    return can_give_store(one) && world_.checker.configuration().is_voter(SimMember::id_of(one)) &&
            std::ranges::all_of(majority_, [&](std::size_t other) {
-             return members_[other]->has_whole_store() || member.holds_all_released_by(*members_[other]);
+             return can_give_store(other) || members_[one]->holds_all_released_by(*members_[other]);
            });
   };
   return std::ranges::all_of(majority_, [&](std::size_t member) { return has_whole_log(member); }) &&
@@ -108,10 +109,14 @@ void MajorityTrial::crash_again_and_again(std::size_t member) {
 bool MajorityTrial::demand(Request request, const char* beside) {
   const auto is_answered = std::make_shared<bool>(false);
   const auto note = [is_answered](const auto& answer) { *is_answered |= answer && answer->has_value(); };
-  const auto is_full = [&](std::size_t member) { return members_[member]->is_full_for_lack_of_repair(); };
+  // A new leader reads only after its first commit, which a full member takes only if it is not behind.
+  const auto is_in_the_way = [&](std::size_t member) {
+    const bool is_behind = world_.checker.last_of(member).index.value < world_.checker.committed().size();
+    return members_[member]->is_full_for_lack_of_repair() && (request == Request::write || is_behind);
+  };
   for (const base::Duration end = world_.scheduler.now() + limit_; !*is_answered; pass(ask_interval)) {
     if (!must_serve()) return false;
-    if (request == Request::write && std::ranges::any_of(majority_, is_full)) return true;
+    if (std::ranges::any_of(majority_, is_in_the_way)) return true;
     if (world_.scheduler.now() >= end) {
       std::vector<std::size_t> numbers = majority_;
       for (std::size_t& number : numbers) ++number;

@@ -35,7 +35,7 @@ class MajorityTrial {
   void afflict(std::size_t member);
   void crash_again_and_again(std::size_t member);
   void pass(base::Duration duration);
-  // Asks the majority until one of them has answered, or a full log rightly stops the write. False: it need not answer any more.
+  // Asks the majority until one of them has answered, or a full log rightly stops the request. False: it need not answer any more.
   bool demand(Request request, const char* beside);
   void fill_logs(std::size_t writer);
 

@@ -183,6 +183,8 @@ void SimMember::on_question(std::size_t from, const std::string& bytes, ReplyTo 
   if (mending_) {
     repair::Answer answer = mending_->salvage->answer(local_now(), id_of(from), *question);
     if (auto* survey = std::get_if<repair::Survey>(&answer)) survey->report.condition = standing().condition;
+    // Without a log it compares nothing.
+    if (is_edited_ && std::holds_alternative<repair::RecordsQuestion>(*question)) world_.promise.on_unproven_store();
     return reply_to(repair::encode(answer));
   }
   give([this, from, question = *question, reply_to = std::move(reply_to)] {
