@@ -20,15 +20,6 @@ bool is_denial(const kv::CommandResponse& response) {
   return code != nullptr && (*code == kv::ErrorCode::permission_denied || *code == kv::ErrorCode::user_name_empty);
 }
 
-// A compaction may have removed its wrong value.
-bool has_right_store(const Promise& promise, const SimMember& member) {
-  try {
-    return !member.replica().is_store_damaged() && promise.is_right(member.replica().store());
-  } catch (const kv::StoreDamage&) {
-    return false;
-  }
-}
-
 }  // namespace
 
 SimClient::SimClient(SimWorld& world, std::vector<std::unique_ptr<SimMember>>& members, std::uint32_t number,
@@ -162,7 +153,7 @@ void SimClient::attempt() {
   SimMember& member = draw_member();
   world_.scheduler.after(draw_hop(), [this, &member, number = current_->number] {
     if (!is_current(number)) return;
-    if (!member.is_up() || (member.is_edited() && !(is_healed_ && has_right_store(world_.promise, member)))) {
+    if (!member.is_up() || (member.is_edited() && !member.has_usable_store())) {
       attempt_later();  // the connection is refused
     } else if (current_->command.empty()) {
       send_read(member);

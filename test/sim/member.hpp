@@ -133,7 +133,7 @@ class SimMember {
   }
   // It would answer clients from a wrong value, which no member can prevent before the comparison has found it.
   [[nodiscard]] bool is_edited() const { return is_edited_; }
-  [[nodiscard]] bool has_usable_store() const { return is_up() && !replica().is_store_damaged() && !is_edited_; }
+  [[nodiscard]] bool has_usable_store() const;
   // Its process runs, and has no replica because its log is damaged.
   [[nodiscard]] bool is_mending_log() const { return mending_ != nullptr; }
   [[nodiscard]] repair::Standing standing() const;

@@ -112,6 +112,12 @@ bool SimMember::has_whole_log() const {
   return !is_up() || process_->planner.damaged_segments() == 0;
 }
 
+// A compaction may have removed a wrong value, and then nothing mends the store.
+bool SimMember::has_usable_store() const {
+  if (!is_up() || replica().is_store_damaged()) return false;
+  return !is_edited_ || (is_healed_ && store_disk_->holes.empty() && world_.promise.is_right(replica().store()));
+}
+
 bool SimMember::has_whole_store() const {
   if (!store_disk_->holes.empty() || !difference_.empty() || is_edited_) return false;
   return is_up() ? !replica().node().is_store_damaged() : !starting_ || !starting_->opened.damaged;

@@ -257,7 +257,7 @@ void SimMember::repair_loop() {
   if (process_->awaits_surveys) return;
   if (std::holds_alternative<action::OpenBackend>(next)) {
     trace([&] { return standing().remedy; });
-    if (standing().remedy.starts_with("combining")) world_.promise.on_combining();
+    world_.promise.on_copy_begins(standing().remedy.starts_with("combining"), process_->copy_began_at);
     process_->new_store_disk = std::make_shared<kv::MemoryDisk>();
     fsm.on_backend(std::make_unique<kv::MemoryBackend>(process_->new_store_disk));
   } else if (std::holds_alternative<action::DiscardStore>(next)) {

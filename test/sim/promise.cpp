@@ -193,7 +193,11 @@ void Promise::on_new_store(std::size_t member, const kv::Store& store) const {
                             store.applied_index().value));
 }
 
-void Promise::on_combining() { has_unproven_store_ |= std::ranges::any_of(members_, &SimMember::is_edited); }
+void Promise::on_copy_begins(bool is_combining, base::Duration surveyed_at) {
+  has_unproven_store_ |= std::ranges::any_of(members_, [&](const auto& member) {
+    return member->is_edited() && !member->is_lost() && (is_combining || member->copies().news_at >= surveyed_at);
+  });
+}
 
 bool Promise::is_a_member_alone() const {
   return std::ranges::any_of(members_,

@@ -43,8 +43,8 @@ class Promise {
   void on_new_store(std::size_t member, const kv::Store& store) const;
   // A member with a wrong value has vouched for its store, because no other member could compare it.
   void on_unproven_store() { has_unproven_store_ = true; }
-  // A repair begins that no whole store can prove, so it takes a wrong value as it comes.
-  void on_combining();
+  // A repair begins to copy. No proof covers a combined store, nor a value that has gone wrong since `surveyed_at`.
+  void on_copy_begins(bool is_combining, base::Duration surveyed_at);
   // After all faults have ended. Throws Stopped if the cluster need not recover, and its members say that they do not.
   void end_if_rightly_stopped() const;
   // Throws Stopped if a committed entry is whole nowhere, and a member whose disk went back denies that it had it.
