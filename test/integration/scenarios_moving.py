@@ -144,6 +144,9 @@ def scenario_during_an_import(context):
     run_rows("during", Site(context, fetch()))
 
 
+scenario_during_an_import.limit_seconds = 600
+
+
 def scenario_after_an_import(context):
     """Nothing old passes for current data, whatever is started, copied, deleted or moved in. One step takes the import back."""
     run_rows("after", Site(context, fetch()))
