@@ -381,8 +381,8 @@ void ClusterChecker::note_closure(const core::Entry& entry) {
   if (close->is_closed && closed_since_.is_zero()) closed_since_ = entry.index;
 }
 
-// A committed entry must be held by a quorum of the configuration before it, or of a later one in the member's log:
-// each was in force from when it was appended, and one step may have seen several.
+// A committed entry must be held by a quorum of the configuration before it, or of a later one in a log with that entry:
+// each was in force from when it was appended. A member may hear of the commit before its leader's step has been judged.
 void ClusterChecker::check_majority_holds(const core::Entry& entry, std::size_t member) const {
   const auto holds = [&](core::NodeId id) {
     const Shadow& shadow = shadows_[id.value - 1];
@@ -391,10 +391,13 @@ void ClusterChecker::check_majority_holds(const core::Entry& entry, std::size_t 
            (!shadow.met_by.contains(member) && std::ranges::count(shadow.held_before, entry) > 0);
   };
   bool is_held = can_decide(configuration_, holds);
-  const auto& log = shadows_[member].appended.entries;
-  for (std::size_t i = entry.index.value - 1; !is_held && i < log.size(); ++i) {
-    if (log[i].type != core::EntryType::configuration) continue;
-    is_held = can_decide(*core::decode_configuration(log[i].payload.view()), holds);
+  for (const Shadow& shadow : shadows_) {
+    const auto& log = shadow.appended.entries;
+    if (is_held || log.size() < entry.index.value || !(log[entry.index.value - 1] == entry)) continue;
+    for (std::size_t i = entry.index.value - 1; !is_held && i < log.size(); ++i) {
+      if (log[i].type != core::EntryType::configuration) continue;
+      is_held = can_decide(*core::decode_configuration(log[i].payload.view()), holds);
+    }
   }
   require(is_held, [&] {
     return fmt::format("member {} commits {} which no majority holds durably", member + 1, core::describe(entry));
