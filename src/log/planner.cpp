@@ -193,8 +193,10 @@ void LogPlanner::maybe_grow() {
     output_.grow = to_remake_.front();
     return;
   }
-  // A damaged segment is released only after the log has left it, so the budget must not stand in the way.
-  if (must_leave_segment() && free_.empty() && slots_ < segment_files_max) {
+  // The budget must not stand in the way of a release. A damaged segment is released only after the log has left it.
+  // Entries may be released only after the new leader's first entry, and older ones can precede that.
+  const bool awaits_first_entry = terms_.term_at(last_index_) < placed_hard_state_.term && released_slots_.empty();
+  if ((must_leave_segment() || awaits_first_entry) && free_.empty() && slots_ < segment_files_max) {
     limits_.segments_max = std::max(limits_.segments_max, slots_ + 1);
   } else if (free_.size() + released_slots_.size() >= limits_.free_segments_min) {
     return;

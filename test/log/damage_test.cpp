@@ -170,7 +170,7 @@ TEST_CASE("a log whose files are all damaged moves into new ones without an appe
   rig.retry_growth();
   rig.complete_all();
   CHECK(rig.planner().damaged_segments() == 0);
-  CHECK(rig.planner().slots() <= 3);
+  CHECK(rig.planner().slots() <= 4);  // one to move into, and a reserve for the first entry of term 3
   CHECK(rig.recover_and_check().empty());
   CHECK(rig.last_recovered().terms.term_at(Index(last)) != Term(0));
 }

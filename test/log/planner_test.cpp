@@ -182,6 +182,22 @@ TEST_CASE("a full log refuses before it stalls, keeps a reserve for votes, and g
   CHECK(rig.recover_and_check().empty());
 }
 
+TEST_CASE("S117: a log passes its budget for the entries before a new leader's first one, and for no others") {
+  auto limits = LogRig::small_limits();
+  limits.segments_max = 3;
+  LogRig rig(limits, 3);
+  const std::uint64_t entry_term = GENERATE(1U, 2U);
+  rig.append_vote(2, 7);
+  rig.complete_all();
+  constexpr std::uint64_t entries = 100;  // twice the budget
+  for (std::uint64_t index = 1; index <= entries && !rig.planner().stalled_for_space(); ++index) {
+    rig.append_entry(index, entry_term, std::string(3000, 'v'));
+    rig.complete_all();
+  }
+  CHECK(rig.planner().stalled_for_space() == (entry_term == 2));
+  CHECK((rig.planner().slots() == 3) == (entry_term == 2));
+}
+
 TEST_CASE("S117: the room that a log reports does not count on segments to come") {
   auto limits = LogRig::small_limits();
   limits.segments_max = 10;
