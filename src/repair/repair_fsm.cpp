@@ -199,8 +199,10 @@ std::optional<RepairFsm::Gap> RepairFsm::gap(base::Instant now) const {
   if (node().has_unreadable_entry() && !node().is_store_damaged() && !hindrance_of(policy_)) {
     return Gap{id_at(node().handed_to_apply()), committed};
   }
-  // A member without entries waits to be added, and a leader takes in only such members.
-  if (!is_election_stuck(now) || node().log().last_index().is_zero()) return std::nullopt;
+  // A new member stays without entries, because a leader takes in only such members.
+  const auto counts_on_it = [&](const auto& item) { return item.second.configuration.is_voter(surveys_.self); };
+  const bool is_new = node().log().last_index().is_zero() && std::ranges::none_of(surveys_.of, counts_on_it);
+  if (!is_election_stuck(now) || is_new) return std::nullopt;
   if (const EntryId newest = surveys_.newest_committed(); newest.index > committed.index) {
     return Gap{node().holds(newest) ? newest : committed, newest};
   }

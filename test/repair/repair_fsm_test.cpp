@@ -8,9 +8,10 @@
 namespace whitewater::repair {
 namespace {
 
-// Member 1 holds entry 1 and has no leader. It asks member 2, which holds entry 2 as well.
+// Member 1 holds entry 1, or nothing, and has no leader. It asks member 2, which holds the entries 1 and 2.
 struct Leaderless {
-  Leaderless() : member(options(), start(), std::make_unique<kv::Store>(std::make_unique<kv::MemoryBackend>())) {
+  explicit Leaderless(core::NodeStart disk = start())
+      : member(options(), std::move(disk), std::make_unique<kv::Store>(std::make_unique<kv::MemoryBackend>())) {
     other.last = entry_at(2, 1);
     other.spans = {span_of(1, 2, 1, 0)};
   }
@@ -68,6 +69,14 @@ TEST_CASE("S116: a member without a leader takes the newer log of a member that 
   const core::Node& node = env.run();
   CHECK(node.last_entry() == entry_at(2, 1));
   CHECK(node.committed() == Index(0));
+}
+
+TEST_CASE("S116: a member with an empty log takes a newer one only if it is a voter") {
+  Leaderless env({});
+  const bool is_voter = GENERATE(false, true);
+  env.other.configuration = voters_upto(3);
+  if (!is_voter) env.other.configuration.voters.erase(env.other.configuration.voters.begin());
+  CHECK(env.run().log().last_index() == Index(is_voter ? 2 : 0));
 }
 
 TEST_CASE("S116: an entry that is whole nowhere holds no election up, and those before it are kept") {
