@@ -690,6 +690,7 @@ void SimMember::install_snapshot(core::SnapshotPoint point, std::unique_ptr<kv::
   trace([&] { return fmt::format("installs a snapshot at {}", point.index.value); });
   world_.hash.mix_all(position_, 0x5a, point.index.value);
   world_.promise.on_new_store(position_, *store);
+  process_->was_damaged |= process_->replica->is_store_damaged();  // also if no step has seen that yet
   process_->repair->on_store_gone();
   if (!store_disk_->holes.empty() || is_edited_) damage_news_at_ = world_.scheduler.now();
   is_edited_ = false;

@@ -35,9 +35,10 @@ struct SimMember::Process {
   std::optional<repair::RepairFsm> repair;
   std::shared_ptr<kv::MemoryDisk> new_store_disk;  // of the copy that is under way
   bool was_damaged = false;                        // since the replica last told a revision
-  bool awaits_surveys = false;                     // the loop of the repair does
-  base::Duration surveyed_at{0};                   // when the last whole round began
-  base::Duration copy_began_at{0};                 // when the round began that the copy has started from
+  bool is_comparing = false;
+  bool awaits_surveys = false;      // the loop of the repair does
+  base::Duration surveyed_at{0};    // when the last whole round began
+  base::Duration copy_began_at{0};  // when the round began that the copy has started from
   std::vector<log::SegmentUse> unscrubbed;
   base::Duration scrub_began_at{0};
   bool is_slice_due = false;

@@ -76,7 +76,7 @@ void SimMember::begin_repair(std::optional<repair::DamagedStore> damaged) {
   give_after(base::Duration(0), [this] {
     survey_loop();
     if (!has_repair(world_.options)) return;
-    comparison_loop();
+    if (!process_->is_comparing) comparison_loop();
     scrub();
   });
 }
@@ -196,6 +196,9 @@ void SimMember::on_question(std::size_t from, const std::string& bytes, ReplyTo 
 void SimMember::answer(core::NodeId asker, const repair::Question& question, std::function<void(repair::Answer)> done) {
   const auto draw_time = [this] { return base::microseconds(repair_rng_.in_range(1, 2000)); };
   repair::RepairFsm::Reply reply = process_->repair->on_question(local_now(), asker, question);
+  // A run without damage compares its stores only once a copy needs that, which makes it much faster.
+  const auto* wanted = std::get_if<repair::SurveyQuestion>(&question);
+  if (wanted != nullptr && wanted->wants_proof && !process_->is_comparing) comparison_loop();
   if (auto* answer = std::get_if<repair::Answer>(&reply)) {
     const auto* survey = std::get_if<repair::Survey>(answer);
     if (survey != nullptr && is_edited_ && survey->proof == repair::Proof::partial) world_.promise.on_unproven_store();
@@ -289,6 +292,7 @@ void SimMember::install_mended(repair::action::Install install) {
 }
 
 void SimMember::comparison_loop() {
+  process_->is_comparing = true;
   const repair::ComparisonFsm::Action next = process_->repair->next_comparison(local_now());
   if (const auto* question = std::get_if<repair::Ask>(&next)) {
     return ask(*question, [this](repair::MaybeAnswer answer) {
