@@ -166,8 +166,7 @@ def full_volume(stage: Stage, rng: random.Random) -> Steps:
     if rng.random() < 0.3:  # the leader has room, and so goes on taking writes
         leader = stage.leader()
         victims = [member for member in stage.members if member is not leader]
-    # A new member that cannot make its first files rightly ends. `place` is the last of them.
-    victims = [member for member in victims if (stage.data(member) / "place").exists()]
+    victims = [member for member in victims if member not in stage.now.joining]  # one that cannot make its first files rightly ends
     if not victims:
         return
     stage.note(f"full-volume: {names(victims)}, {left_bytes} bytes left{', and the logs fill' if fills_logs else ''}")
