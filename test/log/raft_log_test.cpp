@@ -10,6 +10,8 @@
 
 #include <chrono>
 #include <cstring>
+#include <fstream>
+#include <iterator>
 
 #include "base/error.hpp"
 #include "catch.hpp"
@@ -185,9 +187,17 @@ TEST_CASE("S7 starts whose probe finds only a released segment leave what a late
     opened.log->append({count + 1, {}, {entry(count + 1, 1, "last")}, {}});
     wait_durable(*opened.log, count + 1);
   }
+  // A start makes a changed spare file anew, so only the bytes show what the probe has done.
+  const auto released_segment = [&] {
+    std::ifstream file(options.dir + "/segment-000000.wwlog", std::ios::binary);
+    return std::string(std::istreambuf_iterator<char>(file), {});
+  };
+  const std::string before = released_segment();
+  REQUIRE(before.size() == log_segment_bytes_min);
   for (std::uint64_t start = 2; start < 6; ++start) {
     options.incarnation = Incarnation(start);
     auto opened = RaftLog::open(options, no_sink);
+    CHECK((released_segment() == before));
     if (has_uring()) CHECK(opened.log->stats().reason.find("probe: uring") == 0);
     CHECK(opened.recovered.last_index == Index(count + 1));
   }
