@@ -173,6 +173,23 @@ TEST_CASE("S93: the records of damaged stores make the store of the history, or 
   CHECK(combined > seeds * 2 / 3);
 }
 
+TEST_CASE("S93: a store that has erased a record by a later compaction fills no hole around it") {
+  kv::PutRequest put;
+  put.key = "a";
+  kv::CompactionRequest compaction;
+  compaction.revision = 3;
+  StoreRig rig;
+  for (const kv::Command& command : std::vector<kv::Command>{put, put, compaction}) {
+    const std::string bytes = kv::encode_command(command);
+    rig.history.push_back(
+        {Term(1), Index(rig.history.size() + 1), core::type_of_command(bytes), {}, base::SharedBytes(bytes)});
+  }
+  // Member 1 has lost its only put. Member 2 has erased that put, and lost the second one.
+  rig.members.emplace_back(rig.history, 1).damage({{}, {2, kv::record_sub_meta - 1}}, false);
+  rig.members.emplace_back(rig.history, 3, 100).damage({{2, kv::record_sub_meta}, {3, kv::record_sub_meta - 1}}, false);
+  CHECK_FALSE(rig.mend().store);
+}
+
 TEST_CASE("S93: a record that no store can read is named, and no store is made") {
   StoreRig rig = beside_whole_stores();
   const kv::Revision last = rig.members[0].store->current_revision();

@@ -74,6 +74,30 @@ struct Solo {
   MemberFsm fsm;
 };
 
+TEST_CASE("S71: a follower has not caught up before it has applied an entry of its leader's term") {
+  const base::Instant now{base::seconds(100)};
+  MemberFsm fsm({.replica = Solo::options()}, test::founded(3, now),
+                std::make_unique<kv::Store>(std::make_unique<kv::MemoryBackend>()));
+  const core::Term term(5);
+  const auto take = [&](std::vector<core::Entry> entries) {
+    const core::EntryId last = fsm.replica().node().last_entry();
+    core::AppendRequest append;
+    append.prev_index = last.index;
+    append.prev_term = last.term;
+    append.commit = last.index + entries.size();
+    append.entries = std::move(entries);
+    fsm.replica().on_message(now, {core::NodeId(2), core::NodeId(1), term, std::move(append)});
+    for (int step = 0; step < 5; ++step) {
+      if (const auto persist = fsm.take_effects(false).persist) fsm.replica().on_persisted(now, persist->token);
+      fsm.on_tick(now, roomy_log);
+    }
+  };
+  take({});
+  CHECK_FALSE(fsm.catch_up().has_caught_up());
+  take({{term, fsm.replica().node().last_entry().index.next(), core::EntryType::noop, {}, {}}});
+  CHECK(fsm.catch_up().has_caught_up());
+}
+
 TEST_CASE("followers are waited for until half of the log's budget is in use, and nobody at three quarters") {
   CHECK(pressure_of({40, 9, 64, false, {}}) == LogPressure::low);
   CHECK(pressure_of({40, 8, 64, false, {}}) == LogPressure::high);
