@@ -217,7 +217,8 @@ class Node {
   // While a reason is set, this leader refuses proposals with it (no_space), and this follower takes commands from its
   // leader only into its reserve. Empty: both append again.
   void set_refusal(std::optional<base::Errc> reason) { refusal_ = reason; }
-  void set_room(LogRoom room) { room_ = room; }
+  // What the log says, which has not seen the entries of the next Persist.
+  void set_room(LogRoom room);
   // While the own disk is stalled: a leader hands over to a member that answers, or else stops leading, neither of
   // which needs the disk. A follower does not campaign: its own vote could not become durable.
   void set_disk_stalled(bool is_stalled) { is_disk_stalled_ = is_stalled; }

@@ -12,6 +12,13 @@ constexpr std::size_t append_overhead_bytes = 4096;
 
 }  // namespace
 
+void Node::set_room(LogRoom room) {
+  std::uint64_t unseen_bytes = 0;
+  for (Index i = persist_from_; i <= log_.last_index(); i = i.next()) unseen_bytes += cost_bytes(log_.at(i));
+  room_ = {room.bytes - std::min(room.bytes, unseen_bytes),
+           room.reserve_bytes - std::min(room.reserve_bytes, unseen_bytes)};
+}
+
 bool Node::do_all_voters_have_room() const {
   return std::ranges::all_of(statuses_, [this](const auto& item) {
     return item.second.room_bytes > uncommitted_bytes_ || !configuration().is_voter(item.first);

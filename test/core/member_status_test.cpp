@@ -82,6 +82,19 @@ TEST_CASE("S117: an answer tells the room that is left behind the entries which 
   CHECK(output.after_persist.at(0).status.room_bytes <= 6000);
 }
 
+TEST_CASE("S117: entries that the log has not seen yet count against the room that it reports") {
+  SoloEnv env({.id = 2, .hard_state = {}, .log = {}});
+  const std::string large(4000, 'x');
+  const AppendRequest first{Index(0), Term(0), Index(0), {make_command(1, 1, large)}};
+  env.node.on_message(env.now, {NodeId(1), NodeId(2), Term(1), first, {}});
+  env.node.set_room({.bytes = 10'000, .reserve_bytes = 10'000});
+  REQUIRE(env.node.take_output().persist);
+  env.node.set_refusal(base::Errc::no_space);
+  const Output output = env.receive(1, 1, AppendRequest{Index(1), Term(1), Index(0), {make_command(1, 2, large)}});
+  CHECK(output.after_persist.at(0).status.room_bytes <= 6000);
+  CHECK(env.node.log().last_index() == Index(1));
+}
+
 TEST_CASE("S117: a full follower says so, and takes the commands that fit into its reserve") {
   SoloEnv env({.id = 2, .hard_state = {}, .log = {}});
   env.node.set_refusal(base::Errc::no_space);
