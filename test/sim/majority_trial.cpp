@@ -109,10 +109,8 @@ void MajorityTrial::crash_again_and_again(std::size_t member) {
 bool MajorityTrial::demand(Request request, const char* beside) {
   const auto is_answered = std::make_shared<bool>(false);
   const auto note = [is_answered](const auto& answer) { *is_answered |= answer && answer->has_value(); };
-  // A new leader reads only after its first commit, which a full member takes only if it is not behind.
   const auto is_in_the_way = [&](std::size_t member) {
-    const bool is_behind = world_.checker.last_of(member).index.value < world_.checker.committed().size();
-    return members_[member]->is_full_for_lack_of_repair() && (request == Request::write || is_behind);
+    return request == Request::write && members_[member]->is_full_for_lack_of_repair();
   };
   for (const base::Duration end = world_.scheduler.now() + limit_; !*is_answered; pass(ask_interval)) {
     if (!must_serve()) return false;
