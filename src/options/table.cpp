@@ -249,8 +249,8 @@ std::vector<OptionRow> make_table() {
       {"log_segment_bytes", "WHITEWATER_LOG_SEGMENT_BYTES", "Log", &O::log_segment_bytes, "16MiB",
        "size of one file of the log; fixed when the data directory is created", 4 * mib, gib, bytes},
       {"log_budget_bytes", "WHITEWATER_LOG_BUDGET_BYTES", "Log", &O::log_budget_bytes, "4GiB",
-       "largest size of the whole log, and never more than half of the volume; at the limit writes are refused until "
-       "space is free",
+       "size of the log at which writes are refused until space is free, and at most half of the volume; a full log "
+       "grows further only to commit what it holds",
        8 * mib, 1024 * gib, bytes},
       {"allow_unsafe_fs", "WHITEWATER_ALLOW_UNSAFE_FS", "Log", &O::allow_unsafe_fs, "false",
        "accept a data directory on a network file system or an unknown one of FUSE, which may lose acknowledged "
