@@ -222,11 +222,12 @@ std::optional<RepairAction> RepairFsm::fetch_entries(base::Instant now, std::opt
   auto plan = surveys_.plan(lacking->after.index, lacking->upto);
   if (!plan && !need && lacking->is_committed) need = {plan.error(), id_at(node().committed())};
   if (!plan || std::exchange(fetched_in_round_, surveys_.round) == surveys_.round) return std::nullopt;
-  if (!lacking->is_committed) {
-    // A log that does not go on from the committed entries was replaced by a later leader's.
-    if (plan->empty() || surveys_.term_at(lacking->upto, lacking->after.index) != lacking->after.term)
-      return std::nullopt;
-  } else if (plan->empty()) {
+  // A log that does not go on from the committed entries was replaced by a later leader's. If it is committed too, it
+  // is a second history, which a majority on restored disks has begun.
+  const std::optional<Term> term_before = surveys_.term_at(lacking->upto, lacking->after.index);
+  if (term_before ? *term_before != lacking->after.term : !lacking->is_committed) return std::nullopt;
+  if (plan->empty()) {
+    if (!lacking->is_committed) return std::nullopt;
     return core::Fetched{lacking->upto, {}};
   }
   // The replica takes one answer at a time from its own log's place.

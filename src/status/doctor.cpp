@@ -96,7 +96,7 @@ constexpr CheckRow check_rows[] = {
      "another member tell what it does instead; `whitewater member add ADDRESS` asks it to"},
     {"leader", members_subject,
      "an election takes seconds. If it stays so, the members do not reach each other: a "
-     "firewall or network policy must allow their port between them"},
+     "firewall or network policy must allow their port between them. The runbook WhitewaterNoLeader has rarer causes"},
     {"applied", members_subject,
      "wait while the numbers grow; when they stand still, look at the disk here and at the network to the leader"},
     {"disk", disk_subject, "look at the volume and its node (`iostat`)"},

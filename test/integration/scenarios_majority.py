@@ -9,11 +9,12 @@ import subprocess
 import time
 from typing import TYPE_CHECKING
 
+from backups import run
 from damage import flip, in_log, in_table
 from disk import Disk
 from etcd_programs import ENVIRONMENT
 from harness import Cluster, Member, b64, check, wait_for
-from mending import Ledger, LiveOptions, answer, id_of, make_leader, start_all, wait_state
+from mending import Ledger, LiveOptions, answer, check_runs, id_of, make_leader, start_all, wait_state
 from scenarios_repair import NOT_SCRUBBING, fill_tables, is_served
 from scenarios_snapshot import SMALL_LOG, fill
 from scenarios_volume import NO_SPACE
@@ -63,6 +64,37 @@ def scenario_crash_and_a_lost_end(context: "Context") -> None:
             start_all([forgetful, behind])
             cluster.wait_ready()
             ledger.check(*cluster.members)
+
+
+def scenario_two_histories(context: "Context") -> None:
+    """Two restored disks go on while the third member is away. When it returns, no member ends or mixes the histories, and it can be forced."""
+    with Cluster(context, environment=NOT_SCRUBBING) as cluster:
+        holder, *restored = cluster.members
+        ledger = Ledger()
+        cluster.start()
+        for member in restored:
+            member.stop()
+            shutil.copytree(member.data_dir, context.folder / member.name)
+            cluster.start([member])
+        ledger.write(holder, "first history", 40, size_bytes=10, per_entry=1)
+        ledger.check(holder)
+        crash(*restored)
+        holder.stop()  # so it knows at its next start what is committed
+        for member in restored:
+            shutil.rmtree(member.data_dir)
+            (context.folder / member.name).rename(member.data_dir)
+        cluster.start(restored)
+        for _ in range(3):  # the second history gets a higher term than the first
+            crash(*restored)
+            cluster.start(restored)
+        cluster.put("second history", "1", via=restored[0])
+        holder.start()
+        wait_for("the leader steps down", lambda: not any(member.is_ready() for member in restored), 20)
+        time.sleep(3)  # members without a leader fetch what they lack after an election time-out
+        check_runs(*cluster.members)
+        run(context, "force-new-cluster", "--data-dir", holder.data_dir)
+        cluster.wait_ready([holder])
+        ledger.check(holder)
 
 
 def scenario_damaged_voter_has_the_longer_log(context: "Context") -> None:

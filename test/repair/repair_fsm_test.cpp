@@ -62,6 +62,15 @@ TEST_CASE("S96: a member without a leader takes committed entries from another, 
   CHECK(env.run().committed() == Index(env.other.is_ready ? 0 : 2));
 }
 
+TEST_CASE("S115: a member takes no committed entries that belong to another history") {
+  core::NodeStart start = Leaderless::start();
+  start.hard_state.term = start.log.terms.front().term = start.log.entries.front().term = Term(2);
+  Leaderless env(std::move(start));
+  env.member.replica().on_fetched({}, {entry_at(1, 2), {}});
+  env.other.committed = entry_at(2, 1);
+  CHECK(env.run().last_entry() == entry_at(1, 2));
+}
+
 TEST_CASE("S116: a member without a leader takes the newer log of a member that is not elected, under any policy") {
   Leaderless env;
   env.other.report.condition = GENERATE(Condition::whole, Condition::left_alone);
