@@ -68,6 +68,8 @@ TEST_CASE("S115: a member takes no committed entries that belong to another hist
   Leaderless env(std::move(start));
   env.member.replica().on_fetched({}, {entry_at(1, 2), {}});
   env.other.committed = entry_at(2, 1);
+  env.member.replica().on_told({}, NodeId(2), {Term(1), env.other.committed, {}, env.other.last});
+  REQUIRE(env.member.replica().node().missing());
   CHECK(env.run().last_entry() == entry_at(1, 2));
 }
 
