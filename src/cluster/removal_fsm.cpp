@@ -17,11 +17,13 @@ void RemovalFsm::on_base(const core::Node& node, const core::Configuration& conf
 }
 
 // Only a leader that removes itself applies its own removal: nobody sends that entry to a follower that it removes. A
-// follower that applies it was added again since, and its leader sends it the whole log.
+// follower that applies it was added again since, and gets the whole log. It may fetch that without a leader, so only
+// its vote for itself tells a former leader. A candidate has that too, but its log names it.
 void RemovalFsm::on_applied(const core::Node& node, const core::Configuration& configuration) {
   const bool is_member = configuration.contains(node.id());
   const bool is_removed = was_member_ && !is_member && !configuration.is_joint();
-  if (is_removed && node.leader().is_zero()) how_ = "it is in the log";
+  const bool has_led = node.vote() == node.id() && !node.configuration().contains(node.id());
+  if (is_removed && has_led) how_ = "it is in the log";
   was_member_ = is_member;
 }
 

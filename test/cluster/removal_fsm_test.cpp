@@ -43,16 +43,26 @@ struct Unnamed {
 
 TEST_CASE(
     "0009: a member that was removed, and added again before it held an entry, applies the old removal and stays") {
-  SoloEnv env;
+  SoloEnv env({.configuration = make_configuration({2, 3}), .hard_state = {}, .log = {}});
   RemovalFsm fsm;
   fsm.on_base(env.node, make_configuration({1, 2, 3}));
-  env.receive(2, 1, core::Heartbeat{core::Index(0), 1, core::Index(0), core::Index(9), {}});
+  const bool has_leader = GENERATE(false, true);
+  if (has_leader) env.receive(2, 1, core::Heartbeat{core::Index(0), 1, core::Index(0), core::Index(9), {}});
+  fsm.on_applied(env.node, make_configuration({2, 3}));
+  CHECK(fsm.how().empty());
+}
+
+TEST_CASE("0009: a candidate whose log adds it again applies the old removal and stays") {
+  SoloEnv env({.hard_state = {core::Term(1), core::NodeId(1)}, .log = {}});
+  RemovalFsm fsm;
+  fsm.on_base(env.node, make_configuration({1, 2, 3}));
   fsm.on_applied(env.node, make_configuration({2, 3}));
   CHECK(fsm.how().empty());
 }
 
 TEST_CASE("0009: a leader that applies its removal knows of it, and a joint configuration removes nobody") {
-  SoloEnv env;
+  SoloEnv env(
+      {.configuration = make_configuration({2, 3, 4}), .hard_state = {core::Term(1), core::NodeId(1)}, .log = {}});
   RemovalFsm fsm;
   fsm.on_base(env.node, make_configuration({1, 2, 3}));
   fsm.on_applied(env.node, make_configuration({2, 3, 4}, {1, 2, 3}));
