@@ -3,7 +3,6 @@ import contextlib
 import os
 import pathlib
 import random
-import shutil
 import signal
 import subprocess
 import time
@@ -15,6 +14,7 @@ from disk import Disk
 from etcd_programs import ENVIRONMENT
 from harness import Cluster, Member, b64, check, wait_for
 from mending import Ledger, LiveOptions, answer, check_runs, id_of, make_leader, start_all, wait_state
+from scenarios_copies import copy_disk, restore
 from scenarios_repair import NOT_SCRUBBING, fill_tables, is_served
 from scenarios_snapshot import SMALL_LOG, fill
 from scenarios_volume import NO_SPACE
@@ -42,12 +42,12 @@ def scenario_crash_and_a_lost_end(context: "Context") -> None:
     """All crash, one member is behind, and another loses its last write to a flipped bit or an old disk. The third one keeps it."""
     with Cluster(context, environment={**NOT_SCRUBBING, "WHITEWATER_REPAIRS_PER_DAY_MAX": "100"}) as cluster:
         holder, forgetful, behind = cluster.members
-        ledger, copy = Ledger(), context.folder / "copy"
+        ledger = Ledger()
         cluster.start()
         for number, is_restored in enumerate((False, True, False, True)):
             if is_restored:
                 forgetful.stop()
-                shutil.copytree(forgetful.data_dir, copy)
+                copy = copy_disk(forgetful, f"copy{number}")
                 cluster.start([forgetful])
             make_leader(cluster, holder)
             ledger.check(*cluster.members)
@@ -55,8 +55,7 @@ def scenario_crash_and_a_lost_end(context: "Context") -> None:
             value, = ledger.write(forgetful, f"last{number}", 1, size_bytes=100)
             crash(holder, forgetful)
             if is_restored:
-                shutil.rmtree(forgetful.data_dir)
-                copy.rename(forgetful.data_dir)
+                restore(forgetful, copy)
             else:
                 flip(in_log(forgetful.data_dir, value))
             start_all([holder])
@@ -70,19 +69,18 @@ def scenario_two_histories(context: "Context") -> None:
     """Two restored disks go on while the third member is away. When it returns, no member ends or mixes the histories, and it can be forced."""
     with Cluster(context, environment=NOT_SCRUBBING) as cluster:
         holder, *restored = cluster.members
-        ledger = Ledger()
+        ledger, copies = Ledger(), {}
         cluster.start()
         for member in restored:
             member.stop()
-            shutil.copytree(member.data_dir, context.folder / member.name)
+            copies[member] = copy_disk(member, f"copy-{member.name}")
             cluster.start([member])
         ledger.write(holder, "first history", 40, size_bytes=10, per_entry=1)
         ledger.check(holder)
         crash(*restored)
         holder.stop()  # so it knows at its next start what is committed
-        for member in restored:
-            shutil.rmtree(member.data_dir)
-            (context.folder / member.name).rename(member.data_dir)
+        for member, copy in copies.items():
+            restore(member, copy)
         cluster.start(restored)
         for _ in range(3):  # the second history gets a higher term than the first
             crash(*restored)
