@@ -11,7 +11,7 @@ ww_test_pch()
 ww_test_library(ww_test_support SOURCES core/describe.cpp kv/memory_backend.cpp)
 target_link_libraries(ww_test_support PRIVATE fmt::fmt ww_kv)
 
-foreach(folder ${WHITEWATER_FOLDERS} sim load)
+foreach(folder ${WHITEWATER_FOLDERS} sim load golden)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})
   endif()

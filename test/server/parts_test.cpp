@@ -4,6 +4,8 @@
 #include <filesystem>
 
 #include "catch.hpp"
+#include "cluster/member_messages.hpp"
+#include "golden/golden.hpp"
 #include "kv/command_codec.hpp"
 #include "net/reactor_fixture.hpp"
 #include "server/frontend/frontend.hpp"
@@ -71,6 +73,31 @@ struct NoRemoval final : cluster::OwnRemoval {
   net::Awaitable<bool> wait_until_removed(base::Instant /*give_up*/) override { co_return false; }
 };
 
+// Empty answers close the connection. Others are cut after their refusal code.
+net::Awaitable<std::string> answers_to(Peering* peering, const char* who, net::PeerInfo from) {
+  const std::vector<std::pair<const char*, std::string>> questions{
+      {"removal", encode(cluster::Removal{cluster::RemovalStep::leave, base::NodeId(7)})},
+      {"lease", encode(cluster::LeaseQuestion{cluster::LeaseStep::remaining, 7})},
+      {"attributes", cluster::encode_attributes({})},
+      {"assign", cluster::encode_assignment(base::NodeId(7))},
+      {"unknown", "\x02\x3f"},
+      {"short", "\x02"}};
+  std::string line = fmt::format("[{}]", who);
+  for (const auto& [name, question] : questions) {
+    const std::string answer = co_await peering->peer_calls.on_bootstrap(from, question);
+    line += fmt::format(" {}={}", name, golden::hex(answer.substr(0, 4)));
+  }
+  const std::string survey = co_await peering->peer_calls.on_repair(from, repair::encode(repair::SurveyQuestion{}));
+  co_return line + " repair=" + golden::hex(survey.substr(0, 1)) + "\n";
+}
+
+net::PeerInfo caller(base::ClusterId cluster, base::NodeId node) {
+  net::PeerInfo peer;
+  peer.cluster = cluster;
+  peer.node = node;
+  return peer;
+}
+
 net::Awaitable<void> check_peering(net::Executor executor) {
   Lone lone(executor);
   Disk disk = lone.open();
@@ -93,14 +120,21 @@ net::Awaitable<void> check_peering(net::Executor executor) {
                    .on_removed = [](const std::string& how) { FAIL(how); }});
   CHECK(peering.gate->state() == "off");
   CHECK_FALSE(peering.peer_calls.identity().takes_part);
+  std::string answers = co_await answers_to(&peering, "before there is a cluster", {});
   lone.context.tasks.spawn(join_the_others(&peering));
   if (co_await eventually([&] { return is_member && peering.member->replica.has_caught_up(); })) {
     const auto written =
         co_await peering.member->replica.write(net::now(), kv::encode_command(kv::PutRequest{"a", "1"}));
     CHECK(written.response.has_value());
     CHECK((co_await ask_all_rows(&peering)).at(0).name == "own");
+    const base::ClusterId own = disk.identity->cluster();
+    answers += co_await answers_to(&peering, "no cluster", caller({}, peering.node()));
+    answers += co_await answers_to(&peering, "another cluster", caller(own.next(), peering.node()));
+    answers += co_await answers_to(&peering, "not in the configuration", caller(own, base::NodeId(7)));
+    answers += co_await answers_to(&peering, "member", caller(own, peering.node()));
     peering.member->replica.stop();
   }
+  golden::check("callers.txt", answers);
   CHECK(told == 2);
   CHECK(peering.peer_calls.identity().takes_part);
   co_await lone.stop();

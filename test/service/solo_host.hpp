@@ -54,6 +54,7 @@ class SoloReplica final : public ReplicaAccess {
   }
   bool is_store_damaged() const override { return is_damaged; }
   bool is_damaged = false;
+  bool has_stopped_writing = false;
   void pass_barrier() {
     holds_barriers = false;
     Waiter<base::Result<void>>* waiter = held_barrier;
@@ -156,7 +157,7 @@ class SoloHost final : public Host {
   net::Awaitable<std::optional<api::Status>> allow_fences() override {
     co_return refusal_in(co_await solo->write({}, kv::encode_command(kv::RaiseLevel{kv::level_standby})));
   }
-  Standby* standby() override { return nullptr; }
+  Standby* standby() override { return as_standby; }
   net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId) override { co_return remaining; }
   net::Awaitable<bool> drain(base::Duration) override {
     ++drains;
@@ -169,7 +170,8 @@ class SoloHost final : public Host {
   }
   bool was_guarded() const override { return has_guarded_note; }
   std::optional<api::Status> refusal_of_writes() const override {
-    return has_dispute ? std::optional(refuse_in_dispute()) : std::nullopt;
+    if (has_dispute) return refuse_in_dispute();
+    return solo->has_stopped_writing ? std::optional(refuse_as_read_only()) : std::nullopt;
   }
   bool sends_clients_away() const override { return is_sending_away; }
   void begin_proof() override { ++proofs_begun; }
@@ -177,6 +179,7 @@ class SoloHost final : public Host {
 
   std::vector<repair::MemberReport> reports;
   int checks_begun = 0;
+  Standby* as_standby = nullptr;
   bool has_dispute = false;
   bool is_sending_away = false;
   bool has_guarded_note = false;
