@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Tests of tools/check_layers.py: small trees with one violation each, and one without."""
+import graphlib
 import pathlib
 import sys
 import tempfile
@@ -36,6 +37,11 @@ class CheckLayers(unittest.TestCase):
             "net/listener.cpp": "#include <boost/asio/ip/tcp.hpp>\n",
             "server/main.cpp": '#include "status/health.hpp"\n#include <unistd.h>\n',
         }, "net/listener.cpp the accept loop\n"))
+
+    def test_the_folders_of_the_server_form_no_cycle(self):
+        rooms = {name: arrows for name, arrows in check_layers.MAY_INCLUDE.items() if name.startswith("server/")}
+        order = list(graphlib.TopologicalSorter(rooms).static_order())  # raises CycleError
+        self.assertLess(order.index("server/repair"), order.index("server/peering"))
 
     def test_a_lower_layer_must_not_include_a_higher_one(self):
         for name, header in (("core/a.cpp", "log/planner.hpp"), ("kv/a.cpp", "core/types.hpp"), ("base/a.cpp", "core/types.hpp"),

@@ -88,6 +88,11 @@ class FatalError : public std::runtime_error {
   ExitCode code_;
 };
 
+// For the wire, which carries only this program's own errors.
+[[nodiscard]] inline Errc errc_of(boost::system::error_code error) {
+  return !error || error.category() == error_category() ? static_cast<Errc>(error.value()) : Errc::connection_lost;
+}
+
 }  // namespace whitewater::base
 
 template <>

@@ -7,4 +7,4 @@ ww_library(ww_cluster COLD
 ww_library(ww_cluster_io ASIO COLD
   SOURCES bootstrap_loop.cpp data_place.cpp farewell.cpp introduction.cpp lease_questions.cpp membership.cpp removals.cpp
           attribute_exchange.cpp kept_places.cpp
-  LINK ww_cluster ww_status ww_runtime)
+  LINK ww_cluster ww_rpc ww_runtime ww_status)

@@ -31,11 +31,11 @@ base::NodeId stored_id(const std::string& data_dir, base::ClusterId cluster, std
 
 AttributeExchange::AttributeExchange(net::Executor executor, const MemberAttributes& own,
                                      const runtime::Identity& identity, runtime::ReplicaLoop& replica,
-                                     runtime::Peers& peers, MemberTransport& transport)
+                                     runtime::Peers& peers, rpc::Client& rpc)
     : identity_(identity),
       replica_(replica),
       peers_(peers),
-      transport_(transport),
+      rpc_(rpc),
       table_(own, stored_attributes(identity)),
       tasks_(executor) {
   merge({});
@@ -62,7 +62,7 @@ net::Awaitable<void> AttributeExchange::look() {
 }
 
 std::optional<AttributeExchange::Stamp> AttributeExchange::due_with(base::NodeId member) const {
-  if (peers_.version_of(member) < net::protocol_version_attributes) return std::nullopt;
+  if (peers_.version_of(member) < rpc::attributes.protocol) return std::nullopt;
   const Stamp stamp{peers_.link_to(member)->connected_at(), generation_};
   const auto partner = partners_.find(member);
   if (partner != partners_.end() && partner->second.swapped == stamp) return std::nullopt;
@@ -70,11 +70,7 @@ std::optional<AttributeExchange::Stamp> AttributeExchange::due_with(base::NodeId
 }
 
 net::Awaitable<void> AttributeExchange::swap_with(core::Member member, Stamp stamp) {
-  base::Result<std::vector<MemberAttributes>> told = base::Errc::connection_lost;
-  if (auto endpoints = co_await peers_.resolve(member)) {
-    const auto payload = co_await transport_.exchange_at(std::move(*endpoints), member.id, message());
-    if (payload) told = decode_attributes(*payload);
-  }
+  const auto told = co_await rpc_.call(rpc::attributes, member, message()) & decode_attributes;
   partners_[member.id].is_silent = !told;
   if (told) {
     merge(*told);
@@ -95,11 +91,12 @@ std::string AttributeExchange::message() const {
   return encode_attributes(rows);
 }
 
-std::string AttributeExchange::answer(const net::PeerInfo& from, const std::vector<MemberAttributes>& told) {
+net::Awaitable<std::string> AttributeExchange::answer(rpc::Request request) {
+  const auto told = decode_attributes(request.bytes);
   // The configuration of a new member does not name the others yet, but it has links to them.
-  if (from.cluster != identity_.cluster() || peers_.last_version_of(from.node) == 0) return {};
-  merge(told);
-  return message();
+  if (!told || peers_.last_version_of(request.from) == 0) co_return std::string();
+  merge(*told);
+  co_return message();
 }
 
 net::Awaitable<void> AttributeExchange::publish(MemberAttributes row) {

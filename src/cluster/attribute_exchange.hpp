@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "cluster/member_attributes.hpp"
-#include "cluster/member_transport.hpp"
+#include "rpc/client.hpp"
 #include "runtime/identity.hpp"
 #include "runtime/peers.hpp"
 #include "runtime/replica_loop.hpp"
@@ -24,12 +24,12 @@ class AttributeExchange {
  public:
   // All references outlive it.
   AttributeExchange(net::Executor executor, const MemberAttributes& own, const runtime::Identity& identity,
-                    runtime::ReplicaLoop& replica, runtime::Peers& peers, MemberTransport& transport);
+                    runtime::ReplicaLoop& replica, runtime::Peers& peers, rpc::Client& rpc);
 
   // Ends only by cancellation.
   net::Awaitable<void> run();
-  // The answer to another process. Empty unless that is a member of this cluster.
-  [[nodiscard]] std::string answer(const net::PeerInfo& from, const std::vector<MemberAttributes>& told);
+  // The handler of rpc::attributes.
+  net::Awaitable<std::string> answer(rpc::Request request);
   // What an operator has said of a member, which need not be in the configuration yet. Returns as settle() does.
   net::Awaitable<void> publish(MemberAttributes row);
   // Returns when is_settled(), or after a second.
@@ -62,7 +62,7 @@ class AttributeExchange {
   const runtime::Identity& identity_;
   runtime::ReplicaLoop& replica_;
   runtime::Peers& peers_;
-  MemberTransport& transport_;
+  rpc::Client& rpc_;
   AttributeTable table_;
   std::uint64_t generation_ = 1;
   std::uint64_t stored_generation_ = 0;

@@ -20,7 +20,7 @@
 
 namespace whitewater::cluster {
 
-// Implemented by the server over net's exchange(): resolve, dial, one bootstrap frame out, one back, close.
+// Implemented by the server over rpc::Client::call_at(): resolve, dial, one bootstrap frame out, one back, close.
 class BootstrapTransport {
  public:
   virtual ~BootstrapTransport() = default;

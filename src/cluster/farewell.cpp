@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "net/timeout.hpp"
-
 namespace whitewater::cluster {
 namespace {
 
@@ -11,16 +9,14 @@ constexpr base::Duration goodbye_pause = base::milliseconds(50);
 
 }  // namespace
 
-Farewell::Farewell(net::Executor executor, std::string pod_uid, runtime::Identity& identity,
-                   runtime::ReplicaLoop& replica, Membership& membership, runtime::Peers& peers,
-                   MemberTransport& transport, base::LogSink& sink)
-    : executor_(executor),
-      pod_uid_(std::move(pod_uid)),
+Farewell::Farewell(std::string pod_uid, runtime::Identity& identity, runtime::ReplicaLoop& replica,
+                   Membership& membership, rpc::Client& rpc, base::LogSink& sink)
+    : pod_uid_(std::move(pod_uid)),
       identity_(identity),
       replica_(replica),
       membership_(membership),
-      peers_(peers),
-      transport_(transport),
+
+      rpc_(rpc),
       sink_(sink) {}
 
 net::Awaitable<void> Farewell::depart(bool is_for_good, base::Instant give_up) {
@@ -59,29 +55,12 @@ net::Awaitable<bool> Farewell::say_goodbye(bool is_for_good, base::Duration limi
     if (one.node != self && has_room) goodbye.departures.push_back(one);
   }
   const std::string payload = founding::encode(founding::BootstrapRequest(goodbye));
-  bool may_go = false;
-  net::TaskGroup goodbyes(executor_);
-  for (const core::Member& member : replica_.node().configuration().members()) {
-    // Skip members that are not connected: waiting for their answer would only take time.
-    if (member.id != self && peers_.is_connected(member.id)) {
-      goodbyes.spawn(say_goodbye_to(member, payload, limit, &may_go));
-    }
+  for (const auto& [member, answer] : co_await rpc_.call_all(rpc::goodbye, &replica_.node(), payload, limit)) {
+    const auto reply = answer & founding::decode_bootstrap_reply;
+    const auto* ack = reply ? std::get_if<founding::Ack>(&*reply) : nullptr;
+    if (ack != nullptr && ack->accepted) co_return true;
   }
-  co_await goodbyes.join();
-  co_return may_go;
-}
-
-net::Awaitable<void> Farewell::say_goodbye_to(core::Member member, std::string payload, base::Duration limit,
-                                              bool* may_go) {
-  // This does not count towards the limit: without DNS the last known address comes only after the resolver's time-out.
-  auto endpoints = co_await peers_.resolve(member);
-  if (!endpoints) co_return;
-  const auto payload_back =
-      co_await net::with_timeout(transport_.exchange_at(std::move(*endpoints), member.id, std::move(payload)), limit);
-  if (!payload_back) co_return;
-  const auto reply = founding::decode_bootstrap_reply(*payload_back);
-  const auto* ack = reply ? std::get_if<founding::Ack>(&*reply) : nullptr;
-  if (ack != nullptr && ack->accepted) *may_go = true;
+  co_return false;
 }
 
 net::Awaitable<founding::Ack> Farewell::answer(founding::Goodbye goodbye) {

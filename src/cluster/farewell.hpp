@@ -5,11 +5,10 @@
 #include <string>
 
 #include "base/log_line.hpp"
-#include "cluster/member_transport.hpp"
 #include "cluster/membership.hpp"
 #include "founding/bootstrap_messages.hpp"
+#include "rpc/client.hpp"
 #include "runtime/identity.hpp"
-#include "runtime/peers.hpp"
 #include "runtime/replica_loop.hpp"
 
 namespace whitewater::cluster {
@@ -22,8 +21,8 @@ inline constexpr base::Duration goodbye_timeout = base::milliseconds(1500);
 class Farewell {
  public:
   // All outlive it. `pod_uid`: of the running pod, or empty.
-  Farewell(net::Executor executor, std::string pod_uid, runtime::Identity& identity, runtime::ReplicaLoop& replica,
-           Membership& membership, runtime::Peers& peers, MemberTransport& transport, base::LogSink& sink);
+  Farewell(std::string pod_uid, runtime::Identity& identity, runtime::ReplicaLoop& replica, Membership& membership,
+           rpc::Client& rpc, base::LogSink& sink);
 
   // Repeats the good-bye until the leader says that nothing is left to be done for it and that the other members are a
   // majority without this one, or until `give_up`. A leader that has to wait hands over to a member that stays.
@@ -36,15 +35,11 @@ class Farewell {
   net::Awaitable<founding::Ack> answer(founding::Goodbye goodbye);
 
  private:
-  net::Awaitable<void> say_goodbye_to(core::Member member, std::string payload, base::Duration limit, bool* may_go);
-
-  net::Executor executor_;
   std::string pod_uid_;
   runtime::Identity& identity_;
   runtime::ReplicaLoop& replica_;
   Membership& membership_;
-  runtime::Peers& peers_;
-  MemberTransport& transport_;
+  rpc::Client& rpc_;
   base::LogSink& sink_;
 };
 

@@ -25,7 +25,7 @@ net::Awaitable<void> KeptPlaces::assign(core::Member joiner) {
   // An empty disk must never get the id of a voter. A deposed leader may not know that the place has become one.
   if (!endpoints || !co_await replica_.read_barrier()) co_return;
   if (!replica_.replica().is_leader() || attributes_.place_kept_at(joiner.name, replica_.node()) != place) co_return;
-  (void)co_await transport_.exchange_at(std::move(*endpoints), joiner.id, encode_assignment(place->id));
+  (void)co_await rpc_.call_at(rpc::assign, std::move(*endpoints), joiner.id, encode_assignment(place->id));
 }
 
 }  // namespace whitewater::cluster

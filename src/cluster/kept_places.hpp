@@ -5,8 +5,8 @@
 #include <map>
 
 #include "cluster/member_attributes.hpp"
-#include "cluster/member_transport.hpp"
 #include "net/event.hpp"
+#include "rpc/client.hpp"
 #include "runtime/peers.hpp"
 #include "runtime/replica_loop.hpp"
 
@@ -16,12 +16,8 @@ class KeptPlaces {
  public:
   // All references outlive it.
   KeptPlaces(net::Executor executor, const AttributeTable& attributes, runtime::ReplicaLoop& replica,
-             runtime::Peers& peers, MemberTransport& transport)
-      : attributes_(attributes),
-        replica_(replica),
-        peers_(peers),
-        transport_(transport),
-        offered_(std::move(executor)) {}
+             runtime::Peers& peers, rpc::Client& rpc)
+      : attributes_(attributes), replica_(replica), peers_(peers), rpc_(rpc), offered_(std::move(executor)) {}
 
   // A process without entries asks to join, at the address of a kept place.
   void offer(const core::Member& joiner);
@@ -34,7 +30,7 @@ class KeptPlaces {
   const AttributeTable& attributes_;
   runtime::ReplicaLoop& replica_;
   runtime::Peers& peers_;
-  MemberTransport& transport_;
+  rpc::Client& rpc_;
   std::map<std::string, base::NodeId> joiners_;  // by address
   net::Event offered_;
 };

@@ -1,19 +1,12 @@
 #include "cluster/lease_message.hpp"
 
 #include "base/codec.hpp"
-#include "founding/bootstrap_messages.hpp"
+#include "rpc/kinds.hpp"
 
 namespace whitewater::cluster {
-namespace {
-
-// Among the kinds of bootstrap_messages.cpp.
-constexpr std::uint8_t question_kind = 7;
-constexpr std::uint8_t answer_kind = 68;
-
-}  // namespace
 
 std::string encode(const LeaseQuestion& question) {
-  std::string out = founding::head_of(question_kind);
+  std::string out = rpc::lease.head();
   base::ByteWriter writer(out);
   writer.u8(static_cast<std::uint8_t>(question.step));
   writer.u64(static_cast<std::uint64_t>(question.lease));
@@ -21,7 +14,7 @@ std::string encode(const LeaseQuestion& question) {
 }
 
 std::string encode(const LeaseAnswer& answer) {
-  std::string out = founding::head_of(answer_kind);
+  std::string out = rpc::lease.answer_head();
   base::ByteWriter writer(out);
   writer.u16(static_cast<std::uint16_t>(answer.refusal));
   writer.u64(static_cast<std::uint64_t>(answer.seconds));
@@ -31,7 +24,7 @@ std::string encode(const LeaseAnswer& answer) {
 
 base::Result<LeaseQuestion> decode_lease_question(std::string_view bytes) {
   base::ByteReader reader(bytes);
-  if (reader.bytes(2) != founding::head_of(question_kind)) return base::Errc::malformed;
+  if (reader.bytes(2) != rpc::lease.head()) return base::Errc::malformed;
   const auto step = reader.u8();
   LeaseQuestion question;
   question.lease = static_cast<std::int64_t>(reader.u64());
@@ -43,7 +36,7 @@ base::Result<LeaseQuestion> decode_lease_question(std::string_view bytes) {
 
 base::Result<LeaseAnswer> decode_lease_answer(std::string_view bytes) {
   base::ByteReader reader(bytes);
-  if (reader.bytes(2) != founding::head_of(answer_kind)) return base::Errc::malformed;
+  if (reader.bytes(2) != rpc::lease.answer_head()) return base::Errc::malformed;
   const auto refusal = reader.u16();
   LeaseAnswer answer;
   answer.seconds = static_cast<std::int64_t>(reader.u64());

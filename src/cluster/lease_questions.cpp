@@ -5,14 +5,15 @@ namespace {
 
 using base::Errc;
 
-constexpr base::Duration lease_question_pause = base::milliseconds(50);
+LeaseAnswer refuse(boost::system::error_code error) { return {.refusal = base::errc_of(error)}; }
 
-LeaseAnswer refuse(boost::system::error_code error) {
-  const bool is_own = error.category() == base::error_category();
-  return {.refusal = is_own ? static_cast<Errc>(error.value()) : Errc::connection_lost};
+LeaseAnswer lease_answer_of(const rpc::Answer& answer) {
+  if (!answer) return refuse(answer.error());
+  return decode_lease_answer(*answer) | refuse(Errc::connection_lost);
 }
 
-bool is_worth_asking_again(Errc refusal) {
+bool is_worth_asking_again(const rpc::Answer& answer) {
+  const Errc refusal = lease_answer_of(answer).refusal;
   return refusal == Errc::no_leader || refusal == Errc::not_leader || refusal == Errc::connection_lost ||
          refusal == Errc::timed_out || refusal == Errc::dropped;
 }
@@ -41,44 +42,17 @@ net::Awaitable<base::Result<std::int64_t>> LeaseQuestions::remaining_seconds(std
 }
 
 net::Awaitable<LeaseAnswer> LeaseQuestions::ask_leader(LeaseQuestion question, base::Duration limit) {
-  const base::Instant give_up = net::now() + limit;
-  while (true) {
-    const base::NodeId leader = replica_.node().leader();
-    LeaseAnswer answer{.refusal = Errc::no_leader};
-    if (leader == self_) {
-      answer = co_await answer_as_leader(question);
-    } else if (!leader.is_zero()) {
-      answer = co_await ask(leader, question);
-    }
-    if (!is_worth_asking_again(answer.refusal) || net::now() >= give_up) co_return answer;
-    co_await net::sleep_for(lease_question_pause);
-  }
-}
-
-net::Awaitable<LeaseAnswer> LeaseQuestions::ask(base::NodeId leader, LeaseQuestion question) {
-  const core::Member* member = replica_.node().configuration().find(leader);
-  if (member == nullptr) co_return LeaseAnswer{.refusal = Errc::no_leader};
-  const std::uint16_t version = peers_.version_of(leader);
-  if (version == 0) co_return LeaseAnswer{.refusal = Errc::connection_lost};
+  LeaseAnswer answer = lease_answer_of(co_await rpc_.call_leader(rpc::lease, &replica_.node(), encode(question),
+                                                                 net::now() + limit, is_worth_asking_again));
   // The leader is among the missing. This member may not have met all the others, but the leader cannot tell.
-  if (version < net::protocol_version_leases) {
-    co_return LeaseAnswer{.refusal = Errc::unsupported_version, .missing = missing_members()};
-  }
-  auto endpoints = co_await peers_.resolve(*member);
-  if (!endpoints) co_return refuse(endpoints.error());
-  const auto payload = co_await transport_.exchange_at(std::move(*endpoints), leader, encode(question));
-  if (!payload) co_return refuse(payload.error());
-  auto answer = decode_lease_answer(*payload);
-  if (!answer) co_return LeaseAnswer{.refusal = Errc::connection_lost};
-  co_return std::move(*answer);
+  if (answer.refusal == Errc::unsupported_version && answer.missing.empty()) answer.missing = missing_members();
+  co_return answer;
 }
 
-net::Awaitable<LeaseAnswer> LeaseQuestions::answer(net::PeerInfo from, base::ClusterId cluster,
-                                                   LeaseQuestion question) {
-  if (from.cluster != cluster || !replica_.node().configuration().contains(from.node)) {
-    co_return LeaseAnswer{.refusal = Errc::wrong_cluster};
-  }
-  co_return co_await answer_as_leader(question);
+net::Awaitable<std::string> LeaseQuestions::answer(rpc::Request request) {
+  const auto question = decode_lease_question(request.bytes);
+  if (!question) co_return std::string();
+  co_return encode(co_await answer_as_leader(*question));
 }
 
 std::string LeaseQuestions::missing_members() const {

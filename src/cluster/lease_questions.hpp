@@ -5,8 +5,7 @@
 
 #include "api/errors.hpp"
 #include "cluster/lease_message.hpp"
-#include "cluster/member_transport.hpp"
-#include "net/peer/handshake.hpp"
+#include "rpc/client.hpp"
 #include "runtime/peers.hpp"
 #include "runtime/replica_loop.hpp"
 
@@ -15,21 +14,20 @@ namespace whitewater::cluster {
 class LeaseQuestions {
  public:
   // All outlive it.
-  LeaseQuestions(base::NodeId self, runtime::ReplicaLoop& replica, runtime::Peers& peers, MemberTransport& transport)
-      : self_(self), replica_(replica), peers_(peers), transport_(transport) {}
+  LeaseQuestions(base::NodeId self, runtime::ReplicaLoop& replica, runtime::Peers& peers, rpc::Client& rpc)
+      : self_(self), replica_(replica), peers_(peers), rpc_(rpc) {}
 
   // Returns once this cluster may use leases and users. Refused with the names of the members that do not know
   // `feature` yet.
   net::Awaitable<boost::system::result<void, api::Status>> enable(std::string_view feature, base::Duration limit);
   // not_found: there is no such lease any more.
   net::Awaitable<base::Result<std::int64_t>> remaining_seconds(std::int64_t lease, base::Duration limit);
-  // To another process. Only members of this cluster get an answer.
-  net::Awaitable<LeaseAnswer> answer(net::PeerInfo from, base::ClusterId cluster, LeaseQuestion question);
+  // The handler of rpc::lease.
+  net::Awaitable<std::string> answer(rpc::Request request);
 
  private:
   // Asks the leader. Repeats the question while there is none.
   net::Awaitable<LeaseAnswer> ask_leader(LeaseQuestion question, base::Duration limit);
-  net::Awaitable<LeaseAnswer> ask(base::NodeId leader, LeaseQuestion question);
   net::Awaitable<LeaseAnswer> answer_as_leader(LeaseQuestion question);
   // Members of the configuration that do not know leases, or that this member has not met since it began.
   [[nodiscard]] std::string missing_members() const;
@@ -37,7 +35,7 @@ class LeaseQuestions {
   base::NodeId self_;
   runtime::ReplicaLoop& replica_;
   runtime::Peers& peers_;
-  MemberTransport& transport_;
+  rpc::Client& rpc_;
 };
 
 }  // namespace whitewater::cluster

@@ -4,14 +4,10 @@
 #include "base/codec.hpp"
 #include "base/crc32c.hpp"
 #include "base/url.hpp"
-#include "founding/bootstrap_messages.hpp"
+#include "rpc/kinds.hpp"
 
 namespace whitewater::cluster {
 namespace {
-
-// Among the kinds of bootstrap_messages.cpp.
-constexpr std::uint8_t attributes_kind = 8;
-constexpr std::uint8_t assignment_kind = 9;
 
 constexpr std::size_t row_bytes_max =
     32 + core::member_name_bytes_max + 2 * (base::urls_bytes_max + 4 * base::urls_max);
@@ -34,7 +30,7 @@ bool read_urls(base::ByteReader& reader, std::vector<std::string>& urls) {
 
 std::string encode_attributes(const std::vector<MemberAttributes>& rows) {
   WW_ASSERT(rows.size() <= attributes_max);
-  std::string out = founding::head_of(attributes_kind);
+  std::string out = rpc::attributes.head();
   base::ByteWriter writer(out);
   writer.u16(static_cast<std::uint16_t>(rows.size()));
   for (const MemberAttributes& row : rows) {
@@ -52,7 +48,7 @@ std::string encode_attributes(const std::vector<MemberAttributes>& rows) {
 
 base::Result<std::vector<MemberAttributes>> decode_attributes(std::string_view bytes) {
   base::ByteReader reader(bytes);
-  if (reader.bytes(2) != founding::head_of(attributes_kind)) return base::Errc::malformed;
+  if (reader.bytes(2) != rpc::attributes.head()) return base::Errc::malformed;
   const std::size_t count = reader.u16();
   if (count > attributes_max) return base::Errc::malformed;
   std::vector<MemberAttributes> rows(count);
@@ -90,14 +86,14 @@ std::vector<MemberAttributes> decode_attributes_file(base::ClusterId cluster, st
 }
 
 std::string encode_assignment(base::NodeId id) {
-  std::string out = founding::head_of(assignment_kind);
+  std::string out = rpc::assign.head();
   base::ByteWriter(out).u64(id.value);
   return out;
 }
 
 base::Result<base::NodeId> decode_assignment(std::string_view bytes) {
   base::ByteReader reader(bytes);
-  if (reader.bytes(2) != founding::head_of(assignment_kind)) return base::Errc::malformed;
+  if (reader.bytes(2) != rpc::assign.head()) return base::Errc::malformed;
   const base::NodeId id(reader.u64());
   if (!reader.at_end() || id.is_zero()) return base::Errc::malformed;
   return id;

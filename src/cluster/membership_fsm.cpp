@@ -32,7 +32,7 @@ PeerAction MembershipFsm::on_peer_seen(base::Instant now, const core::Node& node
 PeerAction MembershipFsm::on_joiner(base::Instant now, const core::Node& node, const core::Member& joiner) {
   const auto protocol = joiner_protocols_.find(joiner.id);
   const bool is_met = protocol != joiner_protocols_.end();  // it says HELLO every second
-  const bool may_take_id = !is_met || protocol->second >= net::protocol_version_attributes;
+  const bool may_take_id = !is_met || protocol->second >= rpc::assign.protocol;
   if (may_take_id && attributes_.place_kept_at(joiner.name, node)) {
     return is_met ? PeerAction::offer_place : PeerAction::none;
   }

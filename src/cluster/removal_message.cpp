@@ -2,21 +2,14 @@
 
 #include "base/assert.hpp"
 #include "base/codec.hpp"
-#include "founding/bootstrap_messages.hpp"
+#include "rpc/kinds.hpp"
 
 namespace whitewater::cluster {
-namespace {
-
-// Among the kinds of bootstrap_messages.cpp.
-constexpr std::uint8_t removal_kind = 6;
-constexpr std::uint8_t removal_reply_kind = 67;
-
-}  // namespace
 
 std::string encode(const Removal& removal) {
   WW_ASSERT(removal.limit >= base::Duration{0});
   WW_ASSERT(removal.limit <= removal_limit_max);
-  std::string out = founding::head_of(removal_kind);
+  std::string out = rpc::removal.head();
   base::ByteWriter writer(out);
   writer.u8(static_cast<std::uint8_t>(removal.step));
   writer.u64(removal.node.value);
@@ -25,7 +18,7 @@ std::string encode(const Removal& removal) {
 }
 
 std::string encode(const RemovalReply& reply) {
-  std::string out = founding::head_of(removal_reply_kind);
+  std::string out = rpc::removal.answer_head();
   base::ByteWriter writer(out);
   writer.u16(static_cast<std::uint16_t>(reply.refusal));
   return out;
@@ -33,7 +26,7 @@ std::string encode(const RemovalReply& reply) {
 
 base::Result<Removal> decode_removal(std::string_view bytes) {
   base::ByteReader reader(bytes);
-  if (reader.bytes(2) != founding::head_of(removal_kind)) return base::Errc::malformed;
+  if (reader.bytes(2) != rpc::removal.head()) return base::Errc::malformed;
   const auto step = reader.u8();
   Removal removal;
   removal.node = base::NodeId(reader.u64());
@@ -47,7 +40,7 @@ base::Result<Removal> decode_removal(std::string_view bytes) {
 
 base::Result<RemovalReply> decode_removal_reply(std::string_view bytes) {
   base::ByteReader reader(bytes);
-  if (reader.bytes(2) != founding::head_of(removal_reply_kind)) return base::Errc::malformed;
+  if (reader.bytes(2) != rpc::removal.answer_head()) return base::Errc::malformed;
   const auto refusal = reader.u16();
   if (!reader.at_end() || refusal > base::errc_wire_max) return base::Errc::malformed;
   return RemovalReply{static_cast<base::Errc>(refusal)};

@@ -18,17 +18,25 @@ core::ConfigurationChange removal_of(base::NodeId leaver) {
   return {{{core::ChangeKind::remove, {leaver, {}}}}, "member remove, by command"};
 }
 
+base::Result<void> outcome_of(const rpc::Answer& answer) {
+  if (!answer) return answer.error();
+  const auto reply = decode_removal_reply(*answer);
+  if (!reply) return Errc::unsupported_version;
+  return reply->refusal == Errc{} ? base::Result<void>() : reply->refusal;
+}
+
 // True for a refusal that may pass by itself: another leader, or the same one a moment later, may accept.
-bool is_passing(boost::system::error_code refusal) {
+bool is_passing(const rpc::Answer& answer) {
+  const boost::system::error_code refusal = outcome_of(answer).error();
   return refusal == Errc::no_leader || refusal == Errc::not_leader || refusal == Errc::change_in_progress ||
          refusal == Errc::too_many_requests || refusal == Errc::dropped;
 }
 
 }  // namespace
 
-Removals::Removals(base::NodeId self, runtime::ReplicaLoop& replica, runtime::Peers& peers, MemberTransport& transport,
+Removals::Removals(base::NodeId self, runtime::ReplicaLoop& replica, runtime::Peers& peers, rpc::Client& rpc,
                    OwnRemoval& own)
-    : self_(self), replica_(replica), peers_(peers), transport_(transport), own_(own) {}
+    : self_(self), replica_(replica), peers_(peers), rpc_(rpc), own_(own) {}
 
 net::Awaitable<base::Result<void>> Removals::remove(base::NodeId leaver, base::Duration limit) {
   limit = std::min(limit, removal_limit_max);
@@ -69,41 +77,19 @@ net::Awaitable<bool> Removals::has_left(base::NodeId leaver, base::Instant give_
 }
 
 net::Awaitable<base::Result<void>> Removals::ask_leader(Removal removal, base::Instant give_up) {
-  while (true) {
-    const base::NodeId leader = replica_.node().leader();
-    base::Result<void> answer = base::make_error_code(Errc::no_leader);
-    if (leader == self_) {
-      answer = co_await on_removal(removal);
-    } else if (!leader.is_zero()) {
-      answer = co_await ask(leader, removal);
-    }
-    if (answer || !is_passing(answer.error()) || net::now() >= give_up) co_return answer;
-    co_await net::sleep_for(ask_again_after);
-  }
+  co_return outcome_of(co_await rpc_.call_leader(rpc::removal, &replica_.node(), encode(removal), give_up, is_passing));
 }
 
 net::Awaitable<base::Result<void>> Removals::ask(base::NodeId peer, Removal removal) {
-  if (peers_.version_of(peer) < net::protocol_version_removal) co_return Errc::unsupported_version;
   const core::Member* member = replica_.node().configuration().find(peer);
   if (member == nullptr) co_return Errc::not_found;
-  auto endpoints = co_await peers_.resolve(*member);
-  if (!endpoints) co_return endpoints.error();
-  const auto payload = co_await transport_.exchange_at(std::move(*endpoints), peer, encode(removal));
-  if (!payload) co_return payload.error();
-  const auto reply = decode_removal_reply(*payload);
-  if (!reply) co_return Errc::unsupported_version;
-  if (reply->refusal != Errc{}) co_return reply->refusal;
-  co_return base::Result<void>{};
+  co_return outcome_of(co_await rpc_.call(rpc::removal, *member, encode(removal)));
 }
 
-net::Awaitable<RemovalReply> Removals::answer(net::PeerInfo from, base::ClusterId cluster, Removal removal) {
-  if (from.cluster != cluster || !replica_.node().configuration().contains(from.node)) {
-    co_return RemovalReply{Errc::wrong_cluster};
-  }
-  const auto done = co_await on_removal(removal);
-  if (done) co_return RemovalReply{};
-  const bool is_own = done.error().category() == base::error_category();
-  co_return RemovalReply{is_own ? static_cast<Errc>(done.error().value()) : Errc::connection_lost};
+net::Awaitable<std::string> Removals::answer(rpc::Request request) {
+  const auto removal = decode_removal(request.bytes);
+  if (!removal) co_return std::string();
+  co_return encode(RemovalReply{base::errc_of((co_await on_removal(*removal)).error())});
 }
 
 net::Awaitable<base::Result<void>> Removals::on_removal(Removal removal) {

@@ -3,9 +3,8 @@
 // time is removed without its help. Owned by the server once this process belongs to a cluster; reactor thread.
 #pragma once
 
-#include "cluster/member_transport.hpp"
 #include "cluster/removal_message.hpp"
-#include "net/peer/handshake.hpp"
+#include "rpc/client.hpp"
 #include "runtime/peers.hpp"
 #include "runtime/replica_loop.hpp"
 
@@ -24,8 +23,7 @@ class OwnRemoval {
 class Removals {
  public:
   // All outlive it.
-  Removals(base::NodeId self, runtime::ReplicaLoop& replica, runtime::Peers& peers, MemberTransport& transport,
-           OwnRemoval& own);
+  Removals(base::NodeId self, runtime::ReplicaLoop& replica, runtime::Peers& peers, rpc::Client& rpc, OwnRemoval& own);
 
   // The order of a removal:
   // 1. The leader says whether it would accept the removal, so that no member stops serving for one that is refused.
@@ -34,8 +32,8 @@ class Removals {
   net::Awaitable<base::Result<void>> remove(base::NodeId leaver, base::Duration limit);
   // Asks the leader. Repeats the question while there is none, or while it may soon answer differently.
   net::Awaitable<base::Result<void>> ask_leader(Removal removal, base::Instant give_up);
-  // To another process. Members of other clusters, and processes that belong to none, can ask too: they are refused.
-  net::Awaitable<RemovalReply> answer(net::PeerInfo from, base::ClusterId cluster, Removal removal);
+  // The handler of rpc::removal.
+  net::Awaitable<std::string> answer(rpc::Request request);
 
  private:
   // False when the member has to be removed without its help.
@@ -47,7 +45,7 @@ class Removals {
   base::NodeId self_;
   runtime::ReplicaLoop& replica_;
   runtime::Peers& peers_;
-  MemberTransport& transport_;
+  rpc::Client& rpc_;
   OwnRemoval& own_;
 };
 

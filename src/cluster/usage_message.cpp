@@ -3,15 +3,12 @@
 #include <array>
 
 #include "base/codec.hpp"
-#include "founding/bootstrap_messages.hpp"
+#include "rpc/kinds.hpp"
 #include "status/read_samples.hpp"
 
 namespace whitewater::cluster {
 namespace {
 
-// Among the kinds of bootstrap_messages.cpp.
-constexpr std::uint8_t usage_question_kind = 10;
-constexpr std::uint8_t usage_answer_kind = 70;
 constexpr std::size_t client_address_bytes_max = 64;
 
 template <class Counts>
@@ -22,10 +19,8 @@ auto numbers_of(Counts& counts) {
 
 }  // namespace
 
-std::string encode_usage_question() { return founding::head_of(usage_question_kind); }
-
 std::string encode(const status::MemberUsage& usage) {
-  std::string out = founding::head_of(usage_answer_kind);
+  std::string out = rpc::usage.answer_head();
   base::ByteWriter writer(out);
   writer.u16(static_cast<std::uint16_t>(usage.clients.size()));
   for (const status::ClientLoad& client : usage.clients) {
@@ -43,7 +38,7 @@ std::string encode(const status::MemberUsage& usage) {
 }
 
 base::Result<status::MemberUsage> decode_usage(std::string_view bytes) {
-  const std::string head = founding::head_of(usage_answer_kind);
+  const std::string head = rpc::usage.answer_head();
   if (!bytes.starts_with(head)) return base::Errc::malformed;
   base::ByteReader reader(bytes.substr(head.size()));
   status::MemberUsage usage;

@@ -1,5 +1,4 @@
-// What a member asks another one for `whitewater top`: one question and its answer on the discovery channel, between members
-// that speak peer protocol 7. Values and a bounded codec. Does not decide anything.
+// The answer to rpc::usage, which `whitewater top` asks of every member. The request is its head alone. A bounded codec.
 #pragma once
 
 #include <string>
@@ -12,9 +11,6 @@ namespace whitewater::cluster {
 
 // Of each measure; see status::busiest_of.
 inline constexpr std::size_t told_clients_max = 50;
-
-[[nodiscard]] std::string encode_usage_question();
-[[nodiscard]] inline bool is_usage_question(std::string_view bytes) { return bytes == encode_usage_question(); }
 
 [[nodiscard]] std::string encode(const status::MemberUsage& usage);
 // Errors: malformed.

@@ -13,13 +13,13 @@ using base::Result;
 namespace {
 
 enum class Kind : std::uint8_t {
-  hello = 1,
-  prepare = 2,
-  commit = 3,
-  abort = 4,
-  goodbye = 5,
-  hello_reply = 65,
-  ack = 66
+  hello = rpc::hello.number,
+  prepare = rpc::prepare.number,
+  commit = rpc::commit.number,
+  abort = rpc::abort.number,
+  goodbye = rpc::goodbye.number,
+  hello_reply = rpc::hello.answer_number,
+  ack = rpc::prepare.answer_number
 };
 
 std::string_view cut(std::string_view text, std::size_t bytes_max) { return text.substr(0, bytes_max); }

@@ -14,17 +14,13 @@
 #include "base/ids.hpp"
 #include "core/types.hpp"
 #include "founding/founders.hpp"
+#include "rpc/kinds.hpp"
 
 namespace whitewater::founding {
 
-inline constexpr std::uint8_t bootstrap_protocol_version = 2;
+inline constexpr std::uint8_t bootstrap_protocol_version = rpc::message_format;
 inline constexpr std::size_t bootstrap_message_bytes_max = 64UL << 10;
 inline constexpr std::size_t reason_bytes_max = 512;
-
-// The two bytes that every message on the discovery channel begins with.
-[[nodiscard]] inline std::string head_of(std::uint8_t kind) {
-  return {static_cast<char>(bootstrap_protocol_version), static_cast<char>(kind)};
-}
 
 enum class MemberState : std::uint8_t {
   fresh = 0,     // an empty disk that promised nothing

@@ -39,12 +39,12 @@ void Event::resume_now() {
   if (waiter_) std::exchange(waiter_, Handler())(error_code());
 }
 
-Awaitable<void> Event::wait_for(base::Duration limit) {
+Awaitable<bool> Event::wait_for(base::Duration limit) {
   const auto notified = [](Event* event) -> Awaitable<base::Result<void>> {
     co_await event->wait();
     co_return base::Result<void>();
   };
-  (void)co_await with_timeout(notified(this), limit);
+  co_return (co_await with_timeout(notified(this), limit)).has_value();
 }
 
 Awaitable<void> Event::wait() {

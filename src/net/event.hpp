@@ -35,8 +35,8 @@ class Event {
   void resume_now();
   // At most one waiter at a time. Throws operation_aborted when the waiting coroutine is cancelled.
   Awaitable<void> wait();
-  // The same, for at most `limit`.
-  Awaitable<void> wait_for(base::Duration limit);
+  // The same, for at most `limit`. False: that time has passed.
+  Awaitable<bool> wait_for(base::Duration limit);
   // Like wait(), but takes no notice of an earlier notification, and so needs no coroutine of its own. To be awaited at once.
   [[nodiscard]] auto next() {
     is_notified_ = false;

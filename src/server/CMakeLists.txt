@@ -5,11 +5,11 @@ ww_library(ww_log_sink SOURCES fail_stop.cpp log_sink.cpp LINK ww_base spdlog::s
 ww_library(ww_server ASIO COLD
   SOURCES ending.cpp housekeeping.cpp parts.cpp process_host.cpp startup.cpp users.cpp watched_tls.cpp context.cpp
           frontend/client_servers.cpp frontend/frontend.cpp frontend/listen_addresses.cpp frontend/network_thread.cpp
-          status/facts.cpp status/member_rows.cpp status/operator_pages.cpp status/own_facts.cpp status/top_reports.cpp
+          status/facts.cpp status/operator_pages.cpp status/own_facts.cpp status/top_reports.cpp
           status/usage.cpp
           peering/introduce.cpp peering/joining.cpp peering/large_requests.cpp peering/levels.cpp peering/log_beginning.cpp
           peering/member_gate.cpp peering/own_attributes.cpp peering/peer_calls.cpp peering/peer_search.cpp
-          peering/peering.cpp peering/placement.cpp peering/running_member.cpp
+          peering/member_rows.cpp peering/peering.cpp peering/placement.cpp peering/running_member.cpp
           repair/damage_book.cpp repair/log_repair.cpp repair/questions.cpp repair/repairs.cpp repair/scrub.cpp
           damaged_disk.cpp disk.cpp etcd_guard.cpp etcd_import.cpp new_cluster.cpp restore_inbox.cpp standby.cpp stop_order.cpp systemd.cpp
   LINK ww_cluster_io ww_discovery_setup ww_gateway ww_repair ww_service ww_standby_io)

@@ -103,7 +103,7 @@ net::Awaitable<void> watch_member(Parts* parts) {
 net::Awaitable<void> watch_activity(Parts* parts) {
   while (true) {
     parts->context.metrics->take_sample(net::now());
-    parts->pages.top_reports().take_sample(net::now());
+    parts->top->take_sample(net::now());
     co_await net::sleep_for(status::sample_interval);
   }
 }

@@ -85,6 +85,9 @@ void on_member(Parts& parts, const std::string& root_password) {
   parts.disk.log->on_write_latency(
       [&parts](base::Duration latency) { parts.context.metrics->on_log_written(latency); });
   parts.standby = make_standby(parts);
+  for (const rpc::Kind kind : {rpc::standby_order, rpc::forwarded}) {
+    parts.peering->dispatcher.serve(kind, std::bind_front(&standby::Member::answer, parts.standby.get()));
+  }
   tasks.spawn(parts.standby->run());
   tasks.spawn(parts.turn_meter.run());
   tasks.spawn(watch_member(&parts));
@@ -95,11 +98,6 @@ void on_member(Parts& parts, const std::string& root_password) {
 PeeringHooks peering_hooks(Parts& parts, std::string root_password) {
   return {.removal = parts.ending,
           .own_row = [&parts] { return parts.pages.own_row(); },
-          .own_usage = [&parts] { return parts.pages.top_reports().own_usage(); },
-          .answer_for_standby =
-              [&parts](const standby::MemberQuestion& question) {
-                return parts.standby ? parts.standby->answer(question) : std::string();
-              },
           .on_member = [&parts, password = std::move(
                                     root_password)]() mutable { on_member(parts, std::exchange(password, {})); },
           .on_revision =
@@ -129,6 +127,9 @@ Parts::Parts(net::Executor executor, options::ConfigWatch& watched, About about,
   services = std::make_unique<service::Services>(
       of_services,
       service::ServicesContext{host, pages, context.registry, *context.metrics, context.answers, context.tasks, sink});
+  top = std::make_unique<TopReports>(options.name, std::bind_front(&PeerSearch::name_at, peering->search.get()), host,
+                                     *services, peering->rpc);
+  peering->dispatcher.serve(rpc::usage, std::bind_front(&TopReports::answer, top.get()));
   add_share_metrics(*this);
   add_quota_metrics(*this);
   add_standby_metrics(*this);

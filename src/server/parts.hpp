@@ -15,6 +15,7 @@
 #include "server/process_host.hpp"
 #include "server/restore_inbox.hpp"
 #include "server/status/operator_pages.hpp"
+#include "server/status/top_reports.hpp"
 #include "service/services.hpp"
 #include "standby/loop/member.hpp"
 
@@ -39,6 +40,7 @@ struct Parts {
   std::unique_ptr<Peering> peering;
   std::unique_ptr<standby::Member> standby;  // once there is a replica
   std::unique_ptr<service::Services> services;
+  std::unique_ptr<TopReports> top;
   std::unique_ptr<Frontend> frontend;
   net::TurnMeter turn_meter;
 };

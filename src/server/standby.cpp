@@ -6,15 +6,6 @@
 namespace whitewater::server {
 namespace {
 
-net::Awaitable<base::Result<std::string>> ask_standby_member(Peering* peering, core::Member member,
-                                                             std::string question) {
-  if (peering->peers->last_version_of(member.id) < net::protocol_version_standby)
-    co_return base::Errc::unsupported_version;
-  auto endpoints = co_await peering->peers->resolve(member);
-  if (!endpoints) co_return endpoints.error();
-  co_return co_await peering->peer_calls.exchange_at(std::move(*endpoints), member.id, std::move(question));
-}
-
 // WriteFsm compares a client's request with this member's own limit, and allow_large_request() with that of the others.
 net::Awaitable<std::optional<api::Status>> allow_large_step(Parts* parts, std::size_t request_bytes) {
   if (request_bytes > parts->context.options.max_request_bytes) co_return api::to_status(api::Error::request_too_large);
@@ -41,7 +32,7 @@ std::unique_ptr<standby::Member> make_standby(Parts& parts) {
       .sink = parts.context.sink,
       .allow_standby = std::bind_front(allow_standby, peering),
       .allow_large_request = std::bind_front(allow_large_step, &parts),
-      .ask_member = std::bind_front(ask_standby_member, peering)});
+      .rpc = peering->rpc});
 }
 
 status::StandbyReport standby_report(const Parts& parts) {

@@ -1,20 +1,14 @@
 #include "standby/member_messages.hpp"
 
 #include "base/codec.hpp"
-#include "founding/bootstrap_messages.hpp"
+#include "rpc/kinds.hpp"
 
 namespace whitewater::standby {
 namespace {
 
-// Among the kinds of bootstrap_messages.cpp.
-constexpr std::uint8_t order_kind = 11;
-constexpr std::uint8_t forwarded_question_kind = 12;
-constexpr std::uint8_t leader_kind = 71;
-constexpr std::uint8_t forwarded_answer_kind = 72;
 constexpr std::uint32_t never_renewed = UINT32_MAX;
 
-bool take_head(std::string_view& bytes, std::uint8_t kind) {
-  const std::string head = founding::head_of(kind);
+bool take_head(std::string_view& bytes, const std::string& head) {
   if (!bytes.starts_with(head)) return false;
   bytes.remove_prefix(head.size());
   return true;
@@ -24,9 +18,9 @@ bool take_head(std::string_view& bytes, std::uint8_t kind) {
 
 std::string encode(const MemberQuestion& question) {
   if (const auto* order = std::get_if<status::StandbyOrder>(&question))
-    return founding::head_of(order_kind) + status::encode_order(*order);
+    return rpc::standby_order.head() + status::encode_order(*order);
   const auto& asked = std::get<ForwardedQuestion>(question);
-  std::string out = founding::head_of(forwarded_question_kind);
+  std::string out = rpc::forwarded.head();
   base::ByteWriter writer(out);
   writer.u64(static_cast<std::uint64_t>(asked.after));
   writer.u32(static_cast<std::uint32_t>(asked.revision_count));
@@ -35,11 +29,11 @@ std::string encode(const MemberQuestion& question) {
 }
 
 std::string encode(const status::StandbyLeader& answer) {
-  return founding::head_of(leader_kind) + status::encode_leader(answer);
+  return rpc::standby_order.answer_head() + status::encode_leader(answer);
 }
 
 std::string encode(const ForwardedAnswer& answer) {
-  std::string out = founding::head_of(forwarded_answer_kind);
+  std::string out = rpc::forwarded.answer_head();
   base::ByteWriter writer(out);
   for (const bool is_own : answer.revisions) writer.u8(is_own ? 1 : 0);
   for (const auto& ago : answer.renewed_ago) {
@@ -50,12 +44,12 @@ std::string encode(const ForwardedAnswer& answer) {
 }
 
 base::Result<MemberQuestion> decode_question(std::string_view bytes) {
-  if (take_head(bytes, order_kind)) {
+  if (take_head(bytes, rpc::standby_order.head())) {
     auto order = status::parse_order(bytes);
     if (!order) return base::Errc::malformed;
     return MemberQuestion(std::move(*order));
   }
-  if (!take_head(bytes, forwarded_question_kind)) return base::Errc::malformed;
+  if (!take_head(bytes, rpc::forwarded.head())) return base::Errc::malformed;
   base::ByteReader reader(bytes);
   ForwardedQuestion question{static_cast<kv::Revision>(reader.u64()), reader.u32()};
   while (reader.ok() && !reader.at_end() && question.leases.size() < ForwardedQuestion::leases_max) {
@@ -67,13 +61,13 @@ base::Result<MemberQuestion> decode_question(std::string_view bytes) {
 }
 
 base::Result<status::StandbyLeader> decode_leader(std::string_view bytes) {
-  auto leader = take_head(bytes, leader_kind) ? status::parse_leader(bytes) : std::nullopt;
+  auto leader = take_head(bytes, rpc::standby_order.answer_head()) ? status::parse_leader(bytes) : std::nullopt;
   if (!leader) return base::Errc::malformed;
   return std::move(*leader);
 }
 
 base::Result<ForwardedAnswer> decode_forwarded(std::string_view bytes, const ForwardedQuestion& question) {
-  if (!take_head(bytes, forwarded_answer_kind)) return base::Errc::malformed;
+  if (!take_head(bytes, rpc::forwarded.answer_head())) return base::Errc::malformed;
   base::ByteReader reader(bytes);
   ForwardedAnswer answer;
   while (answer.revisions.size() < question.revision_count) answer.revisions.push_back(reader.u8() != 0);

@@ -70,7 +70,7 @@ TEST_CASE("a process at the address of a kept place is offered that place, and d
   JoinerEnv env(configuration);
   env.attributes.merge({{.id = base::NodeId(4), .peer_urls = {"http://newcomer:8090"}}}, configuration);
   CHECK(env.hello(net::protocol_version_min) == PeerAction::none);
-  env.shake_hands(net::protocol_version_attributes);
+  env.shake_hands(rpc::assign.protocol);
   CHECK(env.hello(net::protocol_version_min) == PeerAction::offer_place);
   CHECK_FALSE(env.proposes_join());
 }

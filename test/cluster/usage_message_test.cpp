@@ -2,6 +2,7 @@
 #include "cluster/usage_message.hpp"
 
 #include "catch.hpp"
+#include "rpc/kinds.hpp"
 
 namespace whitewater::cluster {
 namespace {
@@ -16,7 +17,7 @@ TEST_CASE("a member's usage survives the wire, and nothing that is cut or too lo
   CHECK(encode(*decoded) == bytes);
   for (std::size_t size = 0; size < bytes.size(); ++size) CHECK(!decode_usage(bytes.substr(0, size)));
   CHECK(!decode_usage(bytes + 'x'));
-  CHECK(!decode_usage(encode_usage_question()));
+  CHECK(!decode_usage(rpc::usage.head()));
   usage.clients[0].who.name.resize(status::ClientName::text_bytes_max + 1);
   CHECK(!decode_usage(encode(usage)));
 }

@@ -39,7 +39,7 @@ TEST_CASE("the calls between members have their recorded bytes") {
   add("lease-answer", encode(cluster::LeaseAnswer{base::Errc::unsupported_version, 9, "m2"}));
   add("attributes", cluster::encode_attributes({{one, run, 4, "m1", {"http://m1:1"}, {"m1:2"}, true, 5}}));
   add("assign", cluster::encode_assignment(two));
-  add("usage", cluster::encode_usage_question());
+  add("usage", rpc::usage.head());
   add("usage-answer",
       cluster::encode(status::MemberUsage{{{{"app", "::1", 9}, {{1, 2, 3}, 4, 5, 6, 7, 8}}}, {{"/a", 60}}}));
   add("standby-order", standby::encode(status::StandbyOrder{status::StandbyOrder::Action::promote, 7, true}));

@@ -6,8 +6,9 @@ ww_test(test_net
 # On the reactor, once per backend.
 ww_test(test_net_io EACH_REACTOR
   SOURCES http2_test.cpp http_test.cpp http_limits_test.cpp http_parts_test.cpp listener_test.cpp peer_acceptor_test.cpp peer_link_test.cpp server_tls_test.cpp snapshot_transfer_test.cpp storm_test.cpp
-          task_group_test.cpp tls_engine_test.cpp turn_test.cpp watchdog_test.cpp worker_thread_test.cpp peer_tls_test.cpp ../discovery/test_certificates.cpp
-  LINK ww_net_io)
+          task_group_test.cpp tls_engine_test.cpp turn_test.cpp watchdog_test.cpp worker_thread_test.cpp peer_tls_test.cpp rpc_test.cpp
+          ../discovery/test_certificates.cpp
+  LINK ww_net_io ww_rpc)
 
 if(NOT CMAKE_CROSSCOMPILING)
   list(TRANSFORM WHITEWATER_uring_DEFINITIONS PREPEND -D OUTPUT_VARIABLE uring_flags)

@@ -162,7 +162,7 @@ TEST_CASE("a member without a cluster takes discovery but no Raft messages") {
     CHECK(receiver.handler.refused.at(1).address == "127.0.0.1:8011");
     CHECK(reason(co_await dial(receiver.endpoint(), identity(11, 1, 0))) == RefusalReason::no_cluster);
     CHECK(receiver.handler.refused.size() == 2);  // a dialler without a cluster is no news
-    const auto answer = co_await exchange(
+    const auto answer = co_await fixture::exchange(
         receiver.endpoint(), make_hello(identity(11, 1, 0), Channel::raft, base::NodeId()), "who?", base::seconds(5));
     CHECK(answer.value() == "answer to member-11: who?");
     CHECK(receiver.handler.hellos.at(0).address == "127.0.0.1:8011");
@@ -175,20 +175,22 @@ TEST_CASE("an exchange carries payloads up to its bound, and fails in its own wa
     Receiver receiver(executor, identity(22));
     const auto hello = make_hello(identity(11), Channel::discovery, base::NodeId());
     const std::string large(bootstrap_payload_bytes_max - 100, 'p');
-    const auto answer = co_await exchange(receiver.endpoint(), hello, large, base::seconds(5));
+    const auto answer = co_await fixture::exchange(receiver.endpoint(), hello, large, base::seconds(5));
     CHECK(answer.value() == "answer to member-11: " + large);
-    const auto too_large = co_await exchange(receiver.endpoint(), hello, large + large, base::seconds(5));
+    const auto too_large = co_await fixture::exchange(receiver.endpoint(), hello, large + large, base::seconds(5));
     CHECK(too_large.error() == base::Errc::limit_exceeded);
-    CHECK((co_await exchange(receiver.endpoint(), hello, "slow", base::milliseconds(50))).error() ==
+    CHECK((co_await fixture::exchange(receiver.endpoint(), hello, "slow", base::milliseconds(50))).error() ==
           base::Errc::timed_out);
-    CHECK((co_await exchange(receiver.endpoint(), hello, "silent", base::seconds(5))).error() ==
+    CHECK((co_await fixture::exchange(receiver.endpoint(), hello, "silent", base::seconds(5))).error() ==
           base::Errc::connection_lost);
     auto wrong = hello;
     wrong.receiver = base::NodeId(99);
-    CHECK((co_await exchange(receiver.endpoint(), wrong, "x", base::seconds(5))).error() == base::Errc::wrong_receiver);
+    CHECK((co_await fixture::exchange(receiver.endpoint(), wrong, "x", base::seconds(5))).error() ==
+          base::Errc::wrong_receiver);
     const auto own = make_hello(identity(22), Channel::discovery, base::NodeId());
-    CHECK((co_await exchange(receiver.endpoint(), own, "x", base::seconds(5))).error() == base::Errc::self_connection);
-    CHECK((co_await exchange(fixture::loopback(1), hello, "x", base::seconds(5))).error() ==
+    CHECK((co_await fixture::exchange(receiver.endpoint(), own, "x", base::seconds(5))).error() ==
+          base::Errc::self_connection);
+    CHECK((co_await fixture::exchange(fixture::loopback(1), hello, "x", base::seconds(5))).error() ==
           asio::error::connection_refused);
     CHECK(co_await eventually([&] { return receiver.acceptor.session_count() == 0; }));
     co_await receiver.stop();

@@ -10,6 +10,7 @@
 #include "net/peer/peer_link.hpp"
 #include "net/reactor_fixture.hpp"
 #include "net/samples.hpp"
+#include "rpc/client.hpp"
 
 namespace whitewater::net::fixture {
 
@@ -28,7 +29,8 @@ class RecordingHandler final : public PeerHandler {
     is_in_batch = false;
     ++batch_count;
   }
-  Awaitable<std::string> on_bootstrap(PeerInfo from, std::string payload) override {
+  Awaitable<std::string> on_call(PeerInfo from, FrameType, std::string payload) override {
+    ++call_count;
     if (payload == "slow") co_await sleep_for(base::milliseconds(300));
     if (payload == "silent") co_return std::string();
     co_return "answer to " + from.name + ": " + payload;
@@ -39,6 +41,7 @@ class RecordingHandler final : public PeerHandler {
   std::vector<PeerInfo> hellos;
   std::vector<PeerInfo> refused;
   std::vector<core::Message> messages;
+  int call_count = 0;
   int batch_count = 0;
   bool is_in_batch = false;
   std::optional<PeerInfo> own_original;
@@ -66,6 +69,36 @@ struct Receiver {
   PeerAcceptor acceptor;
   Port port;
 };
+
+// A member that calls others. Every name resolves to `addresses`.
+struct Caller final : rpc::Directory {
+  Caller(LocalIdentity own, std::vector<Endpoint> of_peer) : self(std::move(own)), addresses(std::move(of_peer)) {}
+  [[nodiscard]] LocalIdentity identity() const override { return self; }
+  [[nodiscard]] PeerGate* gate() const override { return own_gate; }
+  [[nodiscard]] std::uint16_t protocol_of(base::NodeId) const override { return link_protocol; }
+  Awaitable<base::Result<std::vector<Endpoint>>> resolve(core::Member) override { co_return addresses; }
+  void on_dialed(const PeerInfo&) override { ++dial_count; }
+
+  LocalIdentity self;
+  std::vector<Endpoint> addresses;
+  PeerGate* own_gate = plain_gate();
+  std::uint16_t link_protocol = protocol_version_max;
+  int dial_count = 0;
+  rpc::Dispatcher dispatcher;
+  rpc::Client client{*this, dispatcher};
+};
+
+// One call on a connection of its own, by the sender of `hello`.
+inline Awaitable<rpc::Answer> exchange(Endpoint endpoint, Hello hello, std::string payload, base::Duration timeout,
+                                       PeerGate* gate = plain_gate()) {
+  Caller caller({hello.cluster, hello.sender, hello.incarnation, hello.sender_name, hello.sender_address, hello.run,
+                 hello.takes_part},
+                {});
+  caller.own_gate = gate;
+  rpc::Kind kind = rpc::hello;
+  kind.timeout = timeout;
+  co_return co_await caller.client.call_at(kind, {endpoint}, hello.receiver, std::move(payload));
+}
 
 class RecordingOwner final : public PeerLinkOwner {
  public:

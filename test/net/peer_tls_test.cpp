@@ -51,9 +51,27 @@ TEST_CASE("S69: a closed member neither dials nor accepts plain text, and notes 
     // Many records in both directions, which no read and no write takes at once.
     std::string question;
     for (int i = 0; question.size() < 200'000; ++i) question += std::to_string(i);
-    const auto answer = co_await exchange(guarded.endpoint(), hello, question, base::seconds(5), &gate);
+    const auto answer = co_await fixture::exchange(guarded.endpoint(), hello, question, base::seconds(5), &gate);
     CHECK(answer.value().ends_with(question));
     co_await guarded.stop();
+    co_await plain.stop();
+  });
+}
+
+TEST_CASE("S123: no call uses a connection from before the credentials changed or the cluster was closed") {
+  fixture::run_on_reactor([](Executor executor) -> Awaitable<void> {
+    SecretGate gate;
+    fixture::Receiver plain(executor, samples::identity(22));
+    fixture::Caller caller(samples::identity(11), {plain.endpoint()});
+    caller.own_gate = &gate;
+    const auto call = [&] { return caller.client.call(rpc::lease, {base::NodeId(22), "peer"}, "x"); };
+    CHECK((co_await call()).has_value());
+    gate.context = SecretGate().context;
+    CHECK((co_await call()).has_value());
+    CHECK(caller.dial_count == 2);
+    gate.is_closed = true;
+    CHECK((co_await call()).error() == base::Errc::not_trusted);
+    CHECK(plain.handler.call_count == 2);
     co_await plain.stop();
   });
 }

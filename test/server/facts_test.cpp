@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "catch.hpp"
+#include "server/peering/peering.hpp"
 
 namespace whitewater::server {
 namespace {

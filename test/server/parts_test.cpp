@@ -10,9 +10,9 @@
 #include "net/reactor_fixture.hpp"
 #include "server/frontend/frontend.hpp"
 #include "server/peering/joining.hpp"
+#include "server/peering/member_rows.hpp"
 #include "server/peering/peering.hpp"
 #include "server/restore_inbox.hpp"
-#include "server/status/member_rows.hpp"
 #include "service/solo_services.hpp"
 
 namespace whitewater::server {
@@ -84,10 +84,11 @@ net::Awaitable<std::string> answers_to(Peering* peering, const char* who, net::P
       {"short", "\x02"}};
   std::string line = fmt::format("[{}]", who);
   for (const auto& [name, question] : questions) {
-    const std::string answer = co_await peering->peer_calls.on_bootstrap(from, question);
+    const std::string answer = co_await peering->peer_calls.on_call(from, net::FrameType::bootstrap, question);
     line += fmt::format(" {}={}", name, golden::hex(answer.substr(0, 4)));
   }
-  const std::string survey = co_await peering->peer_calls.on_repair(from, repair::encode(repair::SurveyQuestion{}));
+  const std::string survey =
+      co_await peering->peer_calls.on_call(from, net::FrameType::repair, repair::encode(repair::SurveyQuestion{}));
   co_return line + " repair=" + golden::hex(survey.substr(0, 1)) + "\n";
 }
 
@@ -112,8 +113,6 @@ net::Awaitable<void> check_peering(net::Executor executor) {
                          row.name = "own";
                          return row;
                        },
-                   .own_usage = {},
-                   .answer_for_standby = {},
                    .on_member = [&] { is_member = true; },
                    .on_revision = [&](kv::Revision revision) { told = revision; },
                    .on_store_gone = [] {},
@@ -129,7 +128,7 @@ net::Awaitable<void> check_peering(net::Executor executor) {
     CHECK((co_await ask_all_rows(&peering)).at(0).name == "own");
     const base::ClusterId own = disk.identity->cluster();
     answers += co_await answers_to(&peering, "no cluster", caller({}, peering.node()));
-    answers += co_await answers_to(&peering, "another cluster", caller(own.next(), peering.node()));
+    answers += co_await answers_to(&peering, "another cluster", caller(base::ClusterId(7), peering.node()));
     answers += co_await answers_to(&peering, "not in the configuration", caller(own, base::NodeId(7)));
     answers += co_await answers_to(&peering, "member", caller(own, peering.node()));
     peering.member->replica.stop();

@@ -23,32 +23,26 @@
 namespace whitewater::net {
 
 inline constexpr std::uint16_t protocol_version_min = 1;
-inline constexpr std::uint16_t protocol_version_max = 9;
+inline constexpr std::uint16_t protocol_version_max = 10;
 // From this version on heartbeats tell what each member has acknowledged, and the copy of a member is told that it is
 // one.
 inline constexpr std::uint16_t protocol_version_testimony = 2;
-// From this version on a member can be told to leave by command.
-inline constexpr std::uint16_t protocol_version_removal = 2;
 // From this version on a member knows leases, and with them the entries of type later_command. It gets none before.
 inline constexpr std::uint16_t protocol_version_leases = 3;
 // From this version on a member may have TLS.
 inline constexpr std::uint16_t protocol_version_tls = 3;
-// From this version on members exchange their names and URLs, and a new one takes the id that `member add` gave it.
-inline constexpr std::uint16_t protocol_version_attributes = 4;
 // From this version on a member takes payloads of more than core::ordinary_payload_bytes_max.
 inline constexpr std::uint16_t protocol_version_large_entries = 4;
-// From this version on members mend and compare each other's data.
-inline constexpr std::uint16_t protocol_version_repair = 5;
 // From this version on a follower commits what its leader has promised.
 inline constexpr std::uint16_t protocol_version_promises = 6;
 // From this version on a member knows limits by prefix, and with them the entries of type quota_command.
 inline constexpr std::uint16_t protocol_version_quotas = 7;
-// From this version on a member tells the others what its clients do.
-inline constexpr std::uint16_t protocol_version_usage = 7;
 // From this version on a member knows standbys and fences, and with them the entries of type standby_command.
 inline constexpr std::uint16_t protocol_version_standby = 8;
 // From this version on a member tells where its log ends, and its answers carry a core::MemberStatus.
 inline constexpr std::uint16_t protocol_version_log_ends = 9;
+// From this version on a connection of the discovery channel stays open after a call.
+inline constexpr std::uint16_t protocol_version_kept_calls = 10;
 // host:port, as the configuration will hold it.
 inline constexpr std::size_t advertised_address_bytes_max = core::member_name_bytes_max;
 inline constexpr std::size_t refusal_text_bytes_max = 512;
@@ -58,7 +52,7 @@ inline constexpr std::size_t refusal_text_bytes_max = 512;
 enum class Channel : std::uint8_t {
   raft = 1,       // core messages of every kind
   control = 2,    // core messages that must not wait: heartbeats, votes, read rounds
-  discovery = 3,  // one bootstrap exchange, or questions of repair; open to members without a cluster
+  discovery = 3,  // the calls of rpc/kinds.hpp; open to members without a cluster
   snapshot = 4,   // bulk transfer
 };
 

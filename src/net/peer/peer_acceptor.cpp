@@ -12,6 +12,11 @@ namespace {
 constexpr base::Duration refusal_linger = base::seconds(1);
 constexpr base::Duration refusal_line_interval = base::seconds(600);  // of one cause at one address
 
+bool is_bad_frame(error_code error) {
+  return error == base::Errc::malformed || error == base::Errc::checksum_mismatch ||
+         error == base::Errc::limit_exceeded;
+}
+
 }  // namespace
 
 // One connection. After the handshake it registers itself as its sender's current one, and it leaves the register when
@@ -71,7 +76,7 @@ Awaitable<base::NodeId> PeerAcceptor::run_session(Stream stream, std::string hea
     if (!co_await shake_hands(&session)) co_return base::NodeId{};
   }
   if (session.peer.channel == Channel::discovery) {
-    co_await answer_bootstrap(&session);
+    co_await answer_calls(&session);
     co_return base::NodeId{};
   }
   if (session.peer.channel == Channel::snapshot) {
@@ -157,6 +162,11 @@ void PeerAcceptor::take_over(Session& session) {
     if (other.peer.channel != session.peer.channel && !is_other_run) continue;
     ++counters_.superseded_sessions;
     end(other);
+  }
+  // Only a handshake judges a run, so an earlier run must not go on calling over a connection that it has kept.
+  for (Session* other : sessions_) {
+    const bool is_caller = other->peer.channel == Channel::discovery && other->peer.node == session.peer.node;
+    if (speaks_for_member && is_caller && other->peer.run != session.peer.run) end(*other);
   }
   if (session.peer.channel != Channel::discovery) current_[{session.peer.node, session.peer.channel}] = &session;
 }
@@ -267,40 +277,26 @@ bool PeerAcceptor::deliver(Session& session, const Frame& frame) {
   return true;
 }
 
-Awaitable<void> PeerAcceptor::answer_bootstrap(Session* session) {
+Awaitable<void> PeerAcceptor::answer_calls(Session* session) {
   auto& stream = session->stream;
   stream.decoder().set_payload_bytes_max(bootstrap_payload_bytes_max);
-  session->deadline.arm(options_.exchange_timeout);
-  const auto frame = co_await stream.read_frame();
-  if (frame.has_error() && frame.error() == base::Errc::connection_lost)
-    co_return;  // the dialler wanted only the handshake
-  if (frame.has_value() && frame->type == FrameType::repair) {
-    co_return co_await answer_repair(session, std::string(frame->payload));
-  }
-  if (frame.has_error() || frame->type != FrameType::bootstrap) {
-    ++counters_.bad_frames;
-    co_return;
-  }
-  const auto answer = co_await handler_.on_bootstrap(session->peer, std::string(frame->payload));
-  if (answer.empty() || answer.size() > bootstrap_payload_bytes_max) co_return;
-  session->deadline.arm(options_.exchange_timeout);
-  const auto sent = co_await stream.write(encode_frame(FrameType::bootstrap, answer));
-  if (sent.has_value()) co_await close_politely(&stream.socket(), refusal_discard_bytes_max, refusal_linger);
-}
-
-Awaitable<void> PeerAcceptor::answer_repair(Session* session, std::string question) {
-  auto& stream = session->stream;
-  while (!session->is_ended && !stream.stream().is_withdrawn()) {
-    session->deadline.arm(options_.exchange_timeout);
-    const auto answer = co_await handler_.on_repair(session->peer, std::move(question));
-    if (answer.empty()) co_return;
-    session->deadline.arm(options_.exchange_timeout);
-    if (!co_await stream.write(encode_frame(FrameType::repair, answer))) co_return;
+  for (bool is_kept = true; is_kept;) {
     session->deadline.arm(options_.idle_timeout);
     const auto frame = co_await stream.read_frame();
-    if (frame.has_error() || frame->type != FrameType::repair) co_return;
-    question = frame->payload;
+    if (session->is_ended || stream.stream().is_withdrawn()) co_return;
+    const bool is_repair = frame && frame->type == FrameType::repair;
+    if (!frame || (!is_repair && frame->type != FrameType::bootstrap)) {
+      if (frame || is_bad_frame(frame.error())) ++counters_.bad_frames;
+      co_return;
+    }
+    session->deadline.arm(options_.exchange_timeout);
+    const auto answer = co_await handler_.on_call(session->peer, frame->type, std::string(frame->payload));
+    if (answer.empty() || (!is_repair && answer.size() > bootstrap_payload_bytes_max)) co_return;
+    session->deadline.arm(options_.exchange_timeout);
+    if (!co_await stream.write(encode_frame(frame->type, answer))) co_return;
+    is_kept = is_repair || session->peer.version >= protocol_version_kept_calls;
   }
+  co_await close_politely(&stream.socket(), refusal_discard_bytes_max, refusal_linger);
 }
 
 Awaitable<void> PeerAcceptor::receive_snapshot(Session* session) {
@@ -315,9 +311,7 @@ void PeerAcceptor::note_end(const Session& session, error_code error) {
   std::string cause = error ? error.message() : "closed here";
   if (session.is_ended) cause = "superseded by a newer connection, or the member was removed";
   if (session.deadline.has_expired()) cause = "nothing heard within the idle timeout";
-  const bool is_bad =
-      error == base::Errc::malformed || error == base::Errc::checksum_mismatch || error == base::Errc::limit_exceeded;
-  if (is_bad && !session.is_ended) ++counters_.bad_frames;
+  if (is_bad_frame(error) && !session.is_ended) ++counters_.bad_frames;
   sink_.info("net", "a peer's connection ended",
              {{"peer", base::to_hex(session.peer.node)}, {"name", session.peer.name}, {"cause", cause}});
 }

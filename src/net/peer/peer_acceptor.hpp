@@ -46,10 +46,8 @@ class PeerHandler {
   virtual void on_batch_end() {}
   // No connection of this member is left, and all that it has sent is handed over.
   virtual void on_sender_gone(base::NodeId /*member*/) {}
-  // Discovery's question; returns the answer. An empty answer closes the connection.
-  virtual Awaitable<std::string> on_bootstrap(PeerInfo from, std::string payload) = 0;
-  // The same for a question of repair, which may be followed by others.
-  virtual Awaitable<std::string> on_repair(PeerInfo /*from*/, std::string /*payload*/) { co_return std::string(); }
+  // A call on the discovery channel, in a frame of this type. Returns the answer; an empty one closes the connection.
+  virtual Awaitable<std::string> on_call(PeerInfo from, FrameType type, std::string payload) = 0;
   // A process with this member's identity has called, and it takes part in the cluster. So this process runs on a copy
   // of its disk and has to end (ExitCode::superseded).
   virtual void on_own_original(const PeerInfo& original) = 0;
@@ -60,7 +58,7 @@ struct PeerAcceptorOptions {
   std::size_t strangers_max = 256;  // that have not; above it the oldest makes room
   base::Duration handshake_timeout = base::seconds(5);
   base::Duration idle_timeout = base::seconds(10);      // the dialler pings each second
-  base::Duration exchange_timeout = base::seconds(10);  // on_bootstrap and writing its answer
+  base::Duration exchange_timeout = base::seconds(10);  // on_call and writing its answer
   SnapshotReceiverOptions snapshot;
   PeerGate* gate = plain_gate();
 };
@@ -106,8 +104,7 @@ class PeerAcceptor final : public StreamHandler {
   Awaitable<bool> shake_hands(Session* session);
   Awaitable<void> refuse(Session* session, Refused refused);
   Awaitable<void> read_messages(Session* session);
-  Awaitable<void> answer_bootstrap(Session* session);
-  Awaitable<void> answer_repair(Session* session, std::string question);
+  Awaitable<void> answer_calls(Session* session);
   Awaitable<void> receive_snapshot(Session* session);
   [[nodiscard]] bool on_read(Session& session, Frame frame);
   [[nodiscard]] bool on_frame(Session& session, const Frame& frame);

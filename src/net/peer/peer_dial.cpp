@@ -64,22 +64,6 @@ Awaitable<base::Result<DialOutcome>> connect_and_shake_hands(Endpoint endpoint, 
   co_return DialOutcome(DialedPeer{.peer = std::move(peer), .stream = std::move(stream), .endpoint = endpoint});
 }
 
-Awaitable<base::Result<std::string>> ask(Endpoint endpoint, Hello hello, std::string payload, PeerGate* gate,
-                                         std::function<void(const PeerInfo&)> on_met) {
-  auto outcome = co_await connect_and_shake_hands(endpoint, std::move(hello), gate);
-  if (outcome.has_error()) co_return outcome.error();
-  if (const auto* refusal = std::get_if<Refusal>(&*outcome)) co_return to_errc(refusal->reason);
-  if (on_met) on_met(std::get<DialedPeer>(*outcome).peer);
-  auto& stream = *std::get<DialedPeer>(*outcome).stream;
-  stream.decoder().set_payload_bytes_max(bootstrap_payload_bytes_max);
-  const auto sent = co_await stream.write(encode_frame(FrameType::bootstrap, payload));
-  if (sent.has_error()) co_return sent.error();
-  const auto frame = co_await stream.read_frame();
-  if (frame.has_error()) co_return frame.error();
-  if (frame->type != FrameType::bootstrap) co_return base::Errc::malformed;
-  co_return std::string(frame->payload);
-}
-
 }  // namespace
 
 Awaitable<base::Result<DialOutcome>> dial_peer(Endpoint endpoint, Hello hello, base::Duration timeout, PeerGate* gate) {
@@ -101,15 +85,6 @@ Awaitable<base::Result<DialedPeer>> dial_any(std::vector<Endpoint> endpoints, He
     }
   }
   co_return last;
-}
-
-Awaitable<base::Result<std::string>> exchange(Endpoint endpoint, Hello hello, std::string payload,
-                                              base::Duration timeout, PeerGate* gate,
-                                              std::function<void(const PeerInfo&)> on_met) {
-  if (payload.size() > bootstrap_payload_bytes_max) co_return base::Errc::limit_exceeded;
-  hello.channel = Channel::discovery;
-  co_return co_await with_timeout(ask(endpoint, std::move(hello), std::move(payload), gate, std::move(on_met)),
-                                  timeout);
 }
 
 }  // namespace whitewater::net

@@ -1,5 +1,5 @@
 // Dialling a peer: connect, TLS if `gate` has it, the hello, the answer. Used by PeerLink for its lasting connections and by
-// discovery for its one-question exchanges. Every wait is bounded by `timeout`.
+// rpc::Client for its calls. Every wait is bounded by `timeout`.
 #pragma once
 
 #include <functional>
@@ -29,12 +29,5 @@ Awaitable<base::Result<DialOutcome>> dial_peer(Endpoint endpoint, Hello hello, b
 // is called with every refusal.
 Awaitable<base::Result<DialedPeer>> dial_any(std::vector<Endpoint> endpoints, Hello hello, base::Duration timeout,
                                              PeerGate* gate, std::function<void(const Refusal&)> on_refused = {});
-
-// Discovery's question: dial, send `payload` in one bootstrap frame, await the answering frame, close. `hello.channel`
-// is set to discovery. A refusal comes back as its Errc (wrong_cluster, wrong_receiver, self_connection, ...). `on_met`
-// is called as soon as the peer has shaken hands.
-Awaitable<base::Result<std::string>> exchange(Endpoint endpoint, Hello hello, std::string payload,
-                                              base::Duration timeout, PeerGate* gate = plain_gate(),
-                                              std::function<void(const PeerInfo&)> on_met = {});
 
 }  // namespace whitewater::net

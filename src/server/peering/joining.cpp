@@ -125,7 +125,7 @@ net::Awaitable<void> find_cluster(Peering* peering) {
 
 net::Awaitable<void> serve_member(Peering* peering) {
   const bool was_member = peering->disk.identity->bootstrap().state == founding::MemberState::member;
-  if (peering->disk.damaged_log) co_await mend_log(peering);
+  if (peering->disk.damaged_log) co_await mend_log(&peering->context, &peering->disk, peering->repairs.get());
   co_await find_cluster(peering);
   core::NodeStart start = node_start(*peering);
   std::map<base::NodeId, core::Testimony> told;
@@ -148,7 +148,8 @@ net::Awaitable<void> serve_member(Peering* peering) {
   peering->bootstrap->on_goodbye(
       [peering](founding::Goodbye goodbye) { return peering->member->farewell.answer(std::move(goodbye)); });
   net::TaskGroup& tasks = peering->context.tasks;
-  tasks.spawn(peering->repairs->run());
+  tasks.spawn(peering->repairs->run(
+      &member.replica, [&member] { return member.attributes.files(); }, peering->hooks.on_store_gone));
   tasks.spawn(member.snapshots.run());
   tasks.spawn(member.attributes.run());
   tasks.spawn(member.places.run());

@@ -4,8 +4,8 @@
 #include "kv/command_codec.hpp"
 #include "net/http/client.hpp"
 #include "net/member_tls.hpp"
+#include "server/peering/member_rows.hpp"
 #include "server/peering/peering.hpp"
-#include "server/status/member_rows.hpp"
 
 namespace whitewater::server {
 namespace {

@@ -1,30 +1,57 @@
 #include "server/peering/peer_calls.hpp"
 
 #include "cluster/member_messages.hpp"
-#include "cluster/usage_message.hpp"
-#include "net/peer/peer_dial.hpp"
 #include "server/peering/introduce.hpp"
 #include "server/peering/peering.hpp"
 
 namespace whitewater::server {
 namespace {
 
-constexpr base::Duration exchange_timeout = base::milliseconds(1500);
-
 net::Awaitable<void> end_run_for(base::NodeId assigned) {
   throw IdAssigned{assigned};
   co_return;
 }
 
-void on_assignment(Peering& peering, const net::PeerInfo& from, base::NodeId id) {
-  if (!peering.member || from.cluster != peering.disk.identity->cluster() || peering.context.condition.is_stopping)
-    return;
-  if (id == peering.node() || !peering.member->replica.node().log().last_index().is_zero()) return;
-  peering.member->replica.stop();
-  peering.context.tasks.spawn(end_run_for(id));
+net::Awaitable<std::string> take_assignment(Peering* peering, rpc::Request request) {
+  const auto id = cluster::decode_assignment(request.bytes);
+  const bool is_empty = peering->member && peering->member->replica.node().log().last_index().is_zero();
+  if (id && *id != peering->node() && is_empty && !peering->context.condition.is_stopping) {
+    peering->member->replica.stop();
+    peering->context.tasks.spawn(end_run_for(*id));
+  }
+  co_return std::string();
+}
+
+net::Awaitable<std::string> answer_founding(Peering* peering, rpc::Request request) {
+  co_return co_await peering->bootstrap->answer(std::move(request.bytes)) | std::string();
+}
+
+template <auto part>
+net::Awaitable<std::string> answer_by(Peering* peering, rpc::Request request) {
+  if (!peering->member) co_return std::string();
+  co_return co_await std::invoke(part, peering->member).answer(std::move(request));
+}
+
+rpc::Caller standing_of(const Peering& peering, const net::PeerInfo& peer) {
+  if (peer.cluster.is_zero() || peer.cluster != peering.disk.identity->cluster()) return rpc::Caller::anybody;
+  const bool is_member = peering.member && peering.member->replica.node().configuration().contains(peer.node);
+  return is_member ? rpc::Caller::member : rpc::Caller::same_cluster;
 }
 
 }  // namespace
+
+PeerCalls::PeerCalls(Peering& peering) : peering_(peering) {
+  const auto serve = [&](rpc::Kind kind, auto* handler, std::string refusal = {}) {
+    peering.dispatcher.serve(kind, std::bind_front(handler, &peering), std::move(refusal));
+  };
+  for (const rpc::Kind kind : {rpc::hello, rpc::prepare, rpc::commit, rpc::abort, rpc::goodbye})
+    serve(kind, answer_founding);
+  serve(rpc::removal, answer_by<&RunningMember::removals>, encode(cluster::RemovalReply{base::Errc::wrong_cluster}));
+  serve(rpc::lease, answer_by<&RunningMember::lease_questions>,
+        encode(cluster::LeaseAnswer{base::Errc::wrong_cluster}));
+  serve(rpc::attributes, answer_by<&RunningMember::attributes>);
+  serve(rpc::assign, take_assignment);
+}
 
 net::LocalIdentity PeerCalls::identity() const {
   return {.cluster = peering_.disk.identity->cluster(),
@@ -74,37 +101,11 @@ void PeerCalls::on_batch_end() {
   if (peering_.member) peering_.member->replica.drive();
 }
 
-net::Awaitable<std::string> PeerCalls::on_bootstrap(net::PeerInfo from, std::string payload) {
-  if (const auto removal = cluster::decode_removal(payload)) {
-    if (!peering_.member) co_return cluster::encode(cluster::RemovalReply{base::Errc::wrong_cluster});
-    co_return cluster::encode(
-        co_await peering_.member->removals.answer(std::move(from), peering_.disk.identity->cluster(), *removal));
-  }
-  if (const auto question = cluster::decode_lease_question(payload)) {
-    if (!peering_.member) co_return cluster::encode(cluster::LeaseAnswer{.refusal = base::Errc::wrong_cluster});
-    co_return cluster::encode(co_await peering_.member->lease_questions.answer(
-        std::move(from), peering_.disk.identity->cluster(), *question));
-  }
-  if (const auto told = cluster::decode_attributes(payload)) {
-    co_return peering_.member ? peering_.member->attributes.answer(from, *told) : std::string();
-  }
-  // These two answers name keys, so they are for those who hold them all.
-  const bool is_of_cluster = peering_.member && from.cluster == peering_.disk.identity->cluster() &&
-                             peering_.member->replica.node().configuration().contains(from.node);
-  if (cluster::is_usage_question(payload))
-    co_return is_of_cluster ? cluster::encode(peering_.hooks.own_usage()) : std::string();
-  if (const auto question = standby::decode_question(payload))
-    co_return is_of_cluster ? peering_.hooks.answer_for_standby(*question) : std::string();
-  if (const auto id = cluster::decode_assignment(payload)) {
-    on_assignment(peering_, from, *id);
-    co_return std::string();
-  }
-  auto reply = co_await peering_.bootstrap->answer(std::move(payload));
-  co_return reply ? std::move(*reply) : std::string();
-}
-
-net::Awaitable<std::string> PeerCalls::on_repair(net::PeerInfo from, std::string payload) {
-  return peering_.repairs->questions().answer(std::move(from), std::move(payload));
+net::Awaitable<std::string> PeerCalls::on_call(net::PeerInfo from, net::FrameType type, std::string payload) {
+  const bool is_repair = type == net::FrameType::repair;
+  if (!is_repair && (payload.size() < 2 || payload[1] == rpc::repair.number)) co_return std::string();
+  const auto number = is_repair ? rpc::repair.number : static_cast<std::uint8_t>(payload[1]);
+  co_return co_await peering_.dispatcher.answer(number, standing_of(peering_, from), {from.node, std::move(payload)});
 }
 
 void PeerCalls::on_own_original(const net::PeerInfo& original) {
@@ -116,19 +117,18 @@ core::Testimony PeerCalls::testimony_for(base::NodeId peer) { return server::tes
 net::Awaitable<base::Result<std::string>> PeerCalls::exchange(base::HostPort address, std::string payload) {
   auto endpoints = co_await peering_.search->source().resolve(address.host, address.port);
   if (!endpoints) co_return endpoints.error();
-  co_return co_await exchange_at(std::move(*endpoints), base::NodeId{}, std::move(payload));
+  // The kinds of the founding differ only in their number, which the payload holds.
+  co_return co_await peering_.rpc.call_at(rpc::hello, std::move(*endpoints), {}, std::move(payload));
 }
 
-net::Awaitable<base::Result<std::string>> PeerCalls::exchange_at(std::vector<net::Endpoint> endpoints,
-                                                                 base::NodeId receiver, std::string payload) {
-  base::Result<std::string> reply = base::make_error_code(base::Errc::connection_lost);
-  for (const net::Endpoint& endpoint : endpoints) {
-    reply = co_await net::exchange(endpoint, net::make_hello(identity(), net::Channel::discovery, receiver), payload,
-                                   exchange_timeout, peering_.gate.get(),
-                                   [this](const net::PeerInfo& peer) { on_met(peering_, peer); });
-    if (reply) break;
-  }
-  co_return reply;
+net::PeerGate* PeerCalls::gate() const { return peering_.gate.get(); }
+
+std::uint16_t PeerCalls::protocol_of(base::NodeId member) const { return peering_.peers->version_of(member); }
+
+net::Awaitable<base::Result<std::vector<net::Endpoint>>> PeerCalls::resolve(core::Member member) {
+  return peering_.peers->resolve(std::move(member));
 }
+
+void PeerCalls::on_dialed(const net::PeerInfo& peer) { on_met(peering_, peer); }
 
 }  // namespace whitewater::server

@@ -3,7 +3,6 @@
 #include "options/discovery_setup.hpp"
 #include "server/peering/introduce.hpp"
 #include "server/peering/own_attributes.hpp"
-#include "server/status/facts.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -99,9 +98,21 @@ Peering::Peering(Context& of_run, Disk& opened, PeeringHooks others)
   gate = std::make_unique<MemberGate>(*this);
   make_discovery(*this);
   make_peers(*this);
-  repairs = std::make_unique<Repairs>(*this);
+  repairs = std::make_unique<Repairs>(context, disk, *exchange, Questions::Network{rpc, dispatcher, peer_calls, [this] {
+                                                                                     return bootstrap->known_members();
+                                                                                   }});
 }
 
 Peering::~Peering() = default;
+
+founding::ClusterView cluster_view_of_disk(bool holds_entries, kv::Revision revision) {
+  founding::ClusterView view;
+  view.holds_entries = holds_entries;
+  // A member that has just started does not know yet what is committed, but entry 1 always is. An index above 0 tells
+  // others that this member does not wait to be added.
+  view.commit = base::Index(holds_entries ? 1 : 0);
+  view.has_data = revision > 1;  // an empty store is at revision 1
+  return view;
+}
 
 }  // namespace whitewater::server

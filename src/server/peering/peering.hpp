@@ -17,9 +17,7 @@
 #include "server/peering/peer_search.hpp"
 #include "server/peering/running_member.hpp"
 #include "server/repair/repairs.hpp"
-#include "standby/member_messages.hpp"
 #include "status/member_table.hpp"
-#include "status/top.hpp"
 
 namespace whitewater::server {
 
@@ -27,8 +25,6 @@ namespace whitewater::server {
 struct PeeringHooks {
   cluster::OwnRemoval& removal;
   std::function<status::MemberRow()> own_row;
-  std::function<status::MemberUsage()> own_usage;
-  std::function<std::string(const standby::MemberQuestion&)> answer_for_standby;
   std::function<void()> on_member;  // there is a replica from now on
   std::function<void(kv::Revision)> on_revision;
   std::function<void()> on_store_gone;  // just before another one takes its place
@@ -48,8 +44,10 @@ struct Peering {
   Disk& disk;
   PeeringHooks hooks;
   std::string advertise;  // host:port at which others reach this member
+  rpc::Dispatcher dispatcher;
   PeerCalls peer_calls;
   std::unique_ptr<MemberGate> gate;
+  rpc::Client rpc{peer_calls, dispatcher};
   std::unique_ptr<PeerSearch> search;
   std::unique_ptr<cluster::BootstrapLoop> bootstrap;
   std::unique_ptr<runtime::Peers> peers;
@@ -61,5 +59,8 @@ struct Peering {
   std::unique_ptr<Repairs> repairs;
   std::unique_ptr<net::PeerAcceptor> acceptor;
 };
+
+// What the disk alone tells. A member says this in HELLO until its replica has started.
+[[nodiscard]] founding::ClusterView cluster_view_of_disk(bool holds_entries, kv::Revision revision);
 
 }  // namespace whitewater::server

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/backoff.hpp"
+#include "server/peering/member_rows.hpp"
 #include "server/peering/peering.hpp"
-#include "server/status/member_rows.hpp"
 
 namespace whitewater::server {
 namespace {

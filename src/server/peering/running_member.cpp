@@ -78,15 +78,15 @@ RunningMember::RunningMember(Peering& peering, core::NodeStart start)
                 peering.context.sink, peering.snapshot_counters),
       attributes(peering.context.executor,
                  own_attributes(peering.context.options, peering.advertise, *peering.disk.identity),
-                 *peering.disk.identity, replica, *peering.peers, peering.peer_calls),
-      places(peering.context.executor, attributes.table(), replica, *peering.peers, peering.peer_calls),
+                 *peering.disk.identity, replica, *peering.peers, peering.rpc),
+      places(peering.context.executor, attributes.table(), replica, *peering.peers, peering.rpc),
       membership(autopilot_options(peering.context.options), peering.context.options.name, replica, *peering.peers,
                  attributes, places, peering.disk.identity->directory().path() + "/membership.jsonl",
                  peering.context.registry, peering.context.sink),
-      farewell(peering.context.executor, peering.context.options.pod_uid, *peering.disk.identity, replica, membership,
-               *peering.peers, peering.peer_calls, peering.context.sink),
-      removals(peering.node(), replica, *peering.peers, peering.peer_calls, peering.hooks.removal),
-      lease_questions(peering.node(), replica, *peering.peers, peering.peer_calls),
+      farewell(peering.context.options.pod_uid, *peering.disk.identity, replica, membership, peering.rpc,
+               peering.context.sink),
+      removals(peering.node(), replica, *peering.peers, peering.rpc, peering.hooks.removal),
+      lease_questions(peering.node(), replica, *peering.peers, peering.rpc),
       process_started_(peering.context.started) {
   observe(peering);
 }

@@ -3,8 +3,6 @@
 #include "log/volume.hpp"
 #include "repair/log_repair_fsm.hpp"
 #include "server/damaged_disk.hpp"
-#include "server/peering/peering.hpp"
-#include "server/repair/repairs.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -12,9 +10,10 @@ namespace {
 constexpr base::Duration log_survey_pause = base::milliseconds(250);
 
 // It reads on the reactor's thread, which no replica needs yet.
-net::Awaitable<repair::Answer> answer_from_salvage(Peering* peering, base::NodeId asker, repair::Question question) {
-  repair::Answer answer = peering->disk.damaged_log->salvage.answer(net::now(), asker, question);
-  if (auto* survey = std::get_if<repair::Survey>(&answer)) survey->report = peering->repairs->book().report();
+net::Awaitable<repair::Answer> answer_from_salvage(Disk* disk, Repairs* repairs, base::NodeId asker,
+                                                   repair::Question question) {
+  repair::Answer answer = disk->damaged_log->salvage.answer(net::now(), asker, question);
+  if (auto* survey = std::get_if<repair::Survey>(&answer)) survey->report = repairs->book().report();
   co_return answer;
 }
 
@@ -24,12 +23,12 @@ bool lacks_room_for_two_stores(const Disk& disk) {
 }
 
 // Until it says what is to become of the log.
-net::Awaitable<repair::LogRepairFsm::Action> decide(Peering* peering) {
-  Questions& questions = peering->repairs->questions();
-  DamageBook& book = peering->repairs->book();
-  DamagedLog& log = *peering->disk.damaged_log;
-  repair::LogRepairFsm fsm = log.salvage.begin_repair(lacks_room_for_two_stores(peering->disk));
-  const Questions::Answering answering(questions, std::bind_front(answer_from_salvage, peering));
+net::Awaitable<repair::LogRepairFsm::Action> decide(Disk* disk, Repairs* repairs) {
+  Questions& questions = repairs->questions();
+  DamageBook& book = repairs->book();
+  DamagedLog& log = *disk->damaged_log;
+  repair::LogRepairFsm fsm = log.salvage.begin_repair(lacks_room_for_two_stores(*disk));
+  const Questions::Answering answering(questions, std::bind_front(answer_from_salvage, disk, repairs));
   while (true) {
     repair::LogRepairFsm::Action action = fsm.next(book.policy());
     book.on_standing(with_hindrance(fsm.standing(), questions));
@@ -48,24 +47,22 @@ net::Awaitable<repair::LogRepairFsm::Action> decide(Peering* peering) {
 
 }  // namespace
 
-net::Awaitable<void> mend_log(Peering* peering) {
-  Disk& disk = peering->disk;
-  const repair::LogRepairFsm::Action outcome = co_await decide(peering);
-  const std::string sentence = disk.damaged_log->sentence;
+net::Awaitable<void> mend_log(Context* context, Disk* disk, Repairs* repairs) {
+  const repair::LogRepairFsm::Action outcome = co_await decide(disk, repairs);
+  const std::string sentence = disk->damaged_log->sentence;
   if (const auto* rejoin = std::get_if<repair::LogRepairFsm::Rejoin>(&outcome)) {
-    peering->context.sink.warn("repair", "a majority is ready without this member, so it joins again as a new one",
-                               {{"old_data", rejoin->keeps_old_data ? "kept until it has caught up" : "deleted"}});
-    runtime::give_up_identity(disk.identity->directory().path(), sentence, rejoin->keeps_old_data);
+    context->sink.warn("repair", "a majority is ready without this member, so it joins again as a new one",
+                       {{"old_data", rejoin->keeps_old_data ? "kept until it has caught up" : "deleted"}});
+    runtime::give_up_identity(disk->identity->directory().path(), sentence, rejoin->keeps_old_data);
     throw DiskChanged{};
   }
-  const bool had_damaged_store = disk.damaged_store.has_value();
-  take_new_log(disk, std::get<repair::NewLog>(outcome), peering->context.options, store_options(peering->context),
-               peering->context.sink);
-  DamageBook& book = peering->repairs->book();
+  const bool had_damaged_store = disk->damaged_store.has_value();
+  take_new_log(*disk, std::get<repair::NewLog>(outcome), context->options, store_options(*context), context->sink);
+  DamageBook& book = repairs->book();
   // If the store has yet to follow, the two count as one repair.
-  if (!disk.damaged_store) book.on_mended(repair::Part::log, sentence);
-  if (disk.damaged_store && !had_damaged_store) disk.damaged_store->sentence = sentence;
-  book.on_standing(disk.damaged_store ? repair::asking_the_others() : repair::Standing{repair::Condition::whole, {}});
+  if (!disk->damaged_store) book.on_mended(repair::Part::log, sentence);
+  if (disk->damaged_store && !had_damaged_store) disk->damaged_store->sentence = sentence;
+  book.on_standing(disk->damaged_store ? repair::asking_the_others() : repair::Standing{repair::Condition::whole, {}});
 }
 
 }  // namespace whitewater::server

@@ -2,13 +2,11 @@
 // member has no replica. It answers probes, and gives other members what it can read.
 #pragma once
 
-#include "net/reactor.hpp"
+#include "server/repair/repairs.hpp"
 
 namespace whitewater::server {
 
-struct Peering;
-
 // Returns once the disk has a whole log. Throws DiskChanged if the member goes on as a new one.
-net::Awaitable<void> mend_log(Peering* peering);
+net::Awaitable<void> mend_log(Context* context, Disk* disk, Repairs* repairs);
 
 }  // namespace whitewater::server

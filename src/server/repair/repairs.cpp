@@ -6,7 +6,6 @@
 #include "kv/auth_table.hpp"
 #include "log/volume.hpp"
 #include "net/timeout.hpp"
-#include "server/peering/peering.hpp"
 #include "server/repair/pass_notes.hpp"
 
 namespace whitewater::server {
@@ -25,52 +24,54 @@ repair::Standing with_hindrance(repair::Standing standing, const Questions& ques
   return standing;
 }
 
-Repairs::Repairs(Peering& peering)
-    : peering_(peering),
-      book_(peering.context, peering.disk),
-      questions_(peering),
-      surveyed_(peering.context.executor),
-      survey_wanted_(peering.context.executor),
-      comparison_wanted_(peering.context.executor),
-      old_member_damage_(runtime::damage_of_old_member(peering.disk.identity->directory().path())) {
-  if (peering.disk.damaged_log || peering.disk.damaged_store) {
+Repairs::Repairs(Context& context, Disk& disk, runtime::StoreExchange& exchange, const Questions::Network& network)
+    : context_(context),
+      disk_(disk),
+      exchange_(exchange),
+      self_{disk.identity->node(), network.directory.identity().address},
+      book_(context, disk),
+      questions_(network),
+      surveyed_(context.executor),
+      survey_wanted_(context.executor),
+      comparison_wanted_(context.executor),
+      old_member_damage_(runtime::damage_of_old_member(disk.identity->directory().path())) {
+  if (disk.damaged_log || disk.damaged_store) {
     book_.on_standing(repair::asking_the_others());
   }
   if (!old_member_damage_.empty()) book_.on_found(repair::Part::log, old_member_damage_);
-  peering.context.condition.awaits_initial_check = peering.context.options.initial_check;
+  context.condition.awaits_initial_check = context.options.initial_check;
 }
 
 Repairs::~Repairs() {
   if (fsm_) note_passes();
 }
 
-runtime::ReplicaLoop& Repairs::replica() const { return peering_.member->replica; }
-
-void Repairs::begin() {
-  Context& context = peering_.context;
-  Disk& disk = peering_.disk;
-  const runtime::PassNotes noted = disk.repairs->passes().value_or(runtime::PassNotes{});
+void Repairs::begin(Scrub::OtherFiles other_files, std::function<void()> on_store_gone) {
+  const runtime::PassNotes noted = disk_.repairs->passes().value_or(runtime::PassNotes{});
   repair::RepairOptions options;
-  options.comparison.pace = pace_of(context.options);
-  options.leaderless_limit = base::milliseconds(context.options.election_timeout_ms);
+  options.comparison.pace = pace_of(context_.options);
+  options.leaderless_limit = base::milliseconds(context_.options.election_timeout_ms);
   repair::RepairStart start{
-      std::exchange(disk.damaged_store, std::nullopt),
-      context.rng.next(),
+      std::exchange(disk_.damaged_store, std::nullopt),
+      context_.rng.next(),
       start_of(noted.comparison),
       {static_cast<kv::Revision>(noted.comparison.major), static_cast<std::uint32_t>(noted.comparison.minor)}};
-  fsm_.emplace(options, replica().fsm(), disk.log->planner(), std::move(start), net::now());
-  scrub_.emplace(peering_, noted.scrub, std::bind_front(&Repairs::on_scrub_finding, this));
-  replica().observers().on_store_gone = [this] {
+  fsm_.emplace(options, replica().fsm(), disk_.log->planner(), std::move(start), net::now());
+  scrub_.emplace(context_, disk_, replica(), std::move(other_files), noted.scrub,
+                 std::bind_front(&Repairs::on_scrub_finding, this));
+  replica().observers().on_store_gone = [this, tell = std::move(on_store_gone)] {
     fsm_->on_store_gone();
-    peering_.hooks.on_store_gone();
+    tell();
   };
-  replica().hold_clients_back(context.condition.awaits_initial_check);
+  replica().hold_clients_back(context_.condition.awaits_initial_check);
 }
 
-net::Awaitable<void> Repairs::run() {
-  begin();
+net::Awaitable<void> Repairs::run(runtime::ReplicaLoop* running, Scrub::OtherFiles other_files,
+                                  std::function<void()> on_store_gone) {
+  replica_ = running;
+  begin(std::move(other_files), std::move(on_store_gone));
   const Questions::Answering answering(questions_, std::bind_front(&Repairs::answer, this));
-  net::TaskGroup tasks(peering_.context.executor);
+  net::TaskGroup tasks(context_.executor);
   tasks.spawn(look_loop());
   tasks.spawn(survey_loop());
   tasks.spawn(repair_loop());
@@ -85,16 +86,15 @@ net::Awaitable<void> Repairs::look_loop() {
     look();
     look_at_lone_damage();
     look_at_start();
-    if (replica().has_caught_up()) peering_.disk.repairs->note_guarded(replica().store().auth().is_enabled());
+    if (replica().has_caught_up()) disk_.repairs->note_guarded(replica().store().auth().is_enabled());
     // A disk that does not answer would block the reactor.
-    if (net::now() - noted_at >= note_passes_interval && !is_disk_late(peering_.disk)) {
+    if (net::now() - noted_at >= note_passes_interval && !is_disk_late(disk_)) {
       noted_at = net::now();
       note_passes();
     }
     if (!old_member_damage_.empty() && replica().has_caught_up() &&
-        replica().node().configuration().contains(peering_.node())) {
-      co_await scrub_->run_on_thread(
-          [path = peering_.disk.identity->directory().path()] { runtime::forget_old_member(path); });
+        replica().node().configuration().contains(self_.id)) {
+      co_await scrub_->run_on_thread([path = disk_.identity->directory().path()] { runtime::forget_old_member(path); });
       book_.on_mended(repair::Part::log, std::exchange(old_member_damage_, {}));
     }
     co_await net::sleep_for(repair_look_interval);
@@ -105,7 +105,7 @@ net::Awaitable<void> Repairs::look_loop() {
 void Repairs::look() {
   const base::Instant now = net::now();
   fsm_->set_policy(book_.policy());
-  fsm_->set_pace(pace_of(peering_.context.options));
+  fsm_->set_pace(pace_of(context_.options));
   fsm_->look(now);
   for (const repair::RepairFsm::Event& event : fsm_->take_events()) {
     if (event.kind == repair::RepairFsm::Event::Kind::found) {
@@ -113,7 +113,7 @@ void Repairs::look() {
       survey_wanted_.notify();
     } else {
       book_.on_mended(event.part, event.sentence);
-      peering_.disk.repairs->forget_difference();
+      disk_.repairs->forget_difference();
     }
   }
   look_at_log();
@@ -158,17 +158,17 @@ void Repairs::look_at_lone_damage() {
   const bool goes_on = !replica().replica().is_read_only() && replica().store().forget_damage();
   const repair::Policy policy = book_.policy();
   needs_restart_ = !goes_on && policy.repairs_in_a_day >= policy.repairs_per_day_max;
-  if (needs_restart_ || (!goes_on && peering_.context.condition.is_stopping)) return;
+  if (needs_restart_ || (!goes_on && context_.condition.is_stopping)) return;
   book_.on_mended(repair::Part::store, std::exchange(lone_damage_, std::nullopt)->sentence());
   if (goes_on) return look();
-  peering_.context.sink.warn("repair", "opening the data anew, so that the store takes writes again");
+  context_.sink.warn("repair", "opening the data anew, so that the store takes writes again");
   replica().stop();
   throw DiskChanged{};
 }
 
 // The log makes a damaged segment anew by itself, once the replica has released it.
 void Repairs::look_at_log() {
-  const log::LogStats stats = peering_.disk.log->stats();
+  const log::LogStats stats = disk_.log->stats();
   if (std::exchange(log_findings_, stats.damage_found) != stats.damage_found && !std::exchange(is_log_damaged_, true)) {
     book_.on_found(repair::Part::log, stats.damage);
   }
@@ -178,7 +178,7 @@ void Repairs::look_at_log() {
 
 // The option initial_check. The comparison needs the others, which a member that has caught up has met.
 void Repairs::look_at_start() {
-  bool& awaits = peering_.context.condition.awaits_initial_check;
+  bool& awaits = context_.condition.awaits_initial_check;
   if (!awaits || !replica().fsm().catch_up().has_caught_up()) return;
   if (!std::exchange(has_begun_initial_check_, true)) begin_proof();
   awaits = !is_proven().value_or(false);
@@ -202,16 +202,16 @@ void Repairs::on_scrub_finding(repair::Part part, const std::string& sentence) {
 
 void Repairs::note_passes() {
   const kv::RecordId position = fsm_->comparison().position();
-  const runtime::PassNotes before = peering_.disk.repairs->passes().value_or(runtime::PassNotes{});
-  peering_.disk.repairs->store(
-      {scrub_->note(before.scrub),
-       note_of(fsm_->comparison().pass(), before.comparison, static_cast<std::uint64_t>(position.main), position.sub)});
+  const runtime::PassNotes before = disk_.repairs->passes().value_or(runtime::PassNotes{});
+  disk_.repairs->store({scrub_->note(before.scrub), note_of(fsm_->comparison().pass(), before.comparison,
+                                                            static_cast<std::uint64_t>(position.main), position.sub)});
 }
 
 net::Awaitable<void> Repairs::survey_loop() {
   while (true) {
     questions_.learn_members(fsm_->surveys(), fsm_->asks_beyond_configuration());
-    auto surveys = co_await questions_.survey([this](base::NodeId member) { return fsm_->question_for(member); });
+    auto surveys = co_await questions_.survey([this](base::NodeId member) { return fsm_->question_for(member); },
+                                              replica().node().configuration());
     fsm_->on_surveys(net::now(), std::move(surveys));
     replica().on_log_ends(fsm_->log_ends());
     surveyed_.notify();
@@ -224,8 +224,8 @@ net::Awaitable<void> Repairs::repair_loop() {
   while (true) {
     if (replica().is_store_damaged() && !fsm_->is_copying()) {
       // What is being removed gives its space back first.
-      while (!peering_.exchange->is_settled() && copy_folder_.empty()) co_await net::sleep_for(repair_look_interval);
-      const log::VolumeSpace volume = log::volume_space(peering_.disk.identity->directory().path());
+      while (!exchange_.is_settled() && copy_folder_.empty()) co_await net::sleep_for(repair_look_interval);
+      const log::VolumeSpace volume = log::volume_space(disk_.identity->directory().path());
       fsm_->set_free_bytes(volume.free_bytes - std::min(volume.free_bytes, volume.reserve_bytes));
     }
     co_await carry_out(fsm_->next_repair(net::now()));
@@ -233,7 +233,6 @@ net::Awaitable<void> Repairs::repair_loop() {
 }
 
 net::Awaitable<void> Repairs::carry_out(repair::RepairAction action) {
-  runtime::StoreExchange& exchange = *peering_.exchange;
   if (auto* ask = std::get_if<repair::Ask>(&action)) {
     co_await ask_for_repair(*ask);
   } else if (std::holds_alternative<repair::action::Wait>(action)) {
@@ -241,19 +240,19 @@ net::Awaitable<void> Repairs::carry_out(repair::RepairAction action) {
   } else if (std::holds_alternative<repair::action::Pause>(action)) {
     co_await net::sleep_for(busy_store_pause);
   } else if (std::holds_alternative<repair::action::OpenBackend>(action)) {
-    std::optional<runtime::StoreExchange::Empty> empty = co_await exchange.open_empty();
+    std::optional<runtime::StoreExchange::Empty> empty = co_await exchange_.open_empty();
     if (!empty) co_return fsm_->on_no_room(net::now());
     copy_folder_ = std::move(empty->folder);
     fsm_->on_backend(std::move(empty->backend));
     copy_pace_.reset();
-    if (const std::uint64_t rate = peering_.context.options.snapshot_rate_bytes)
+    if (const std::uint64_t rate = context_.options.snapshot_rate_bytes)
       copy_pace_.emplace(rate, repair::piece_bytes_max);
   } else if (auto* drop = std::get_if<repair::action::DropCopy>(&action)) {
-    if (!copy_folder_.empty()) exchange.drop(std::move(drop->copy), std::exchange(copy_folder_, {}));
+    if (!copy_folder_.empty()) exchange_.drop(std::move(drop->copy), std::exchange(copy_folder_, {}));
   } else if (std::holds_alternative<repair::action::DiscardStore>(action)) {
-    peering_.context.sink.warn("repair", "the volume has no room for two stores, so the old one is deleted first");
-    exchange.discard_damaged();
-    while (!exchange.is_settled()) co_await net::sleep_for(repair_look_interval);
+    context_.sink.warn("repair", "the volume has no room for two stores, so the old one is deleted first");
+    exchange_.discard_damaged();
+    while (!exchange_.is_settled()) co_await net::sleep_for(repair_look_interval);
   } else if (auto* fetched = std::get_if<core::Fetched>(&action)) {
     replica().on_fetched(std::move(*fetched));
   } else {
@@ -275,9 +274,9 @@ net::Awaitable<void> Repairs::ask_for_repair(repair::Ask ask) {
 void Repairs::install(repair::action::Install install) {
   std::string folder = std::exchange(copy_folder_, {});
   if (!replica().replica().can_install(install.point.index, install.point.term)) {
-    return peering_.exchange->drop(std::move(install.store), std::move(folder));
+    return exchange_.drop(std::move(install.store), std::move(folder));
   }
-  peering_.exchange->install(install.point, std::move(install.store), folder);
+  exchange_.install(install.point, std::move(install.store), folder);
 }
 
 net::Awaitable<void> Repairs::comparison_loop() {
@@ -288,7 +287,7 @@ net::Awaitable<void> Repairs::comparison_loop() {
       fsm_->on_comparison_answer(net::now(), std::move(answer));
     } else if (const auto* differs = std::get_if<repair::ComparisonFsm::Differs>(&action)) {
       replica().on_damage_found(differs->sentence);
-      peering_.disk.repairs->note_difference(peering_.disk.slots->active(), differs->sentence);
+      disk_.repairs->note_difference(disk_.slots->active(), differs->sentence);
       look();
     } else {
       co_await comparison_wanted_.wait_for(std::get<repair::ComparisonFsm::WaitUntil>(action).time - net::now());
@@ -319,7 +318,7 @@ net::Awaitable<repair::Answer> Repairs::answer(base::NodeId asker, repair::Quest
 }
 
 std::vector<repair::MemberReport> Repairs::reports_of(const std::map<base::NodeId, repair::Survey>& surveys) {
-  std::vector<repair::MemberReport> reports{{peering_.node(), peering_.advertise, book_.report()}};
+  std::vector<repair::MemberReport> reports{{self_.id, self_.name, book_.report()}};
   for (const auto& [member, name] : questions_.members()) {
     const auto found = surveys.find(member);
     reports.push_back({member, name, found != surveys.end() ? std::optional(found->second.report) : std::nullopt,
@@ -333,8 +332,9 @@ std::vector<repair::MemberReport> Repairs::reports() { return reports_of(questio
 
 net::Awaitable<std::vector<repair::MemberReport>> Repairs::check(bool begins) {
   const repair::SurveyQuestion question{.begins_check = begins};
-  const auto surveys = co_await questions_.survey([question](base::NodeId) { return question; });
-  if (fsm_) (void)co_await answer(peering_.node(), question);
+  const auto surveys = co_await questions_.survey([question](base::NodeId) { return question; },
+                                                  fsm_ ? replica().node().configuration() : core::Configuration());
+  if (fsm_) (void)co_await answer(self_.id, question);
   co_return reports_of(surveys);
 }
 

@@ -22,7 +22,8 @@ namespace whitewater::server {
 
 class Repairs final : public runtime::StoreProof {
  public:
-  explicit Repairs(Peering& peering);
+  // The references outlive it.
+  Repairs(Context& context, Disk& disk, runtime::StoreExchange& exchange, const Questions::Network& network);
   // Notes how far the passes have got.
   ~Repairs() override;
   Repairs(const Repairs&) = delete;
@@ -30,8 +31,9 @@ class Repairs final : public runtime::StoreProof {
 
   [[nodiscard]] DamageBook& book() { return book_; }
   [[nodiscard]] Questions& questions() { return questions_; }
-  // From when there is a replica, until cancelled.
-  net::Awaitable<void> run();
+  // From when there is a replica, until cancelled. `on_store_gone` is called just before another store takes its place.
+  net::Awaitable<void> run(runtime::ReplicaLoop* running, Scrub::OtherFiles other_files,
+                           std::function<void()> on_store_gone);
 
   // See service::Host.
   [[nodiscard]] std::vector<repair::MemberReport> reports();
@@ -40,8 +42,8 @@ class Repairs final : public runtime::StoreProof {
   [[nodiscard]] std::optional<bool> is_proven() override;
 
  private:
-  [[nodiscard]] runtime::ReplicaLoop& replica() const;
-  void begin();
+  [[nodiscard]] runtime::ReplicaLoop& replica() const { return *replica_; }
+  void begin(Scrub::OtherFiles other_files, std::function<void()> on_store_gone);
   net::Awaitable<void> look_loop();
   net::Awaitable<void> survey_loop();
   net::Awaitable<void> repair_loop();
@@ -60,7 +62,11 @@ class Repairs final : public runtime::StoreProof {
   void note_passes();
   [[nodiscard]] std::vector<repair::MemberReport> reports_of(const std::map<base::NodeId, repair::Survey>& surveys);
 
-  Peering& peering_;
+  Context& context_;
+  Disk& disk_;
+  runtime::StoreExchange& exchange_;
+  core::Member self_;
+  runtime::ReplicaLoop* replica_ = nullptr;  // from run() on
   DamageBook book_;
   Questions questions_;
   std::optional<repair::RepairFsm> fsm_;

@@ -7,7 +7,6 @@
 #include <filesystem>
 
 #include "base/unique_fd.hpp"
-#include "server/peering/peering.hpp"
 #include "server/repair/pass_notes.hpp"
 
 namespace whitewater::server {
@@ -38,15 +37,19 @@ net::Awaitable<std::invoke_result_t<Work>> result_of(net::WorkerThread* thread, 
 
 }  // namespace
 
-Scrub::Scrub(Peering& peering, const runtime::PassNote& noted, OnFinding on_finding)
-    : peering_(peering),
+Scrub::Scrub(Context& context, Disk& disk, const runtime::ReplicaLoop& replica, OtherFiles other_files,
+             const runtime::PassNote& noted, OnFinding on_finding)
+    : context_(context),
+      disk_(disk),
+      replica_(replica),
+      other_files_(std::move(other_files)),
       on_finding_(std::move(on_finding)),
-      pass_(pace_of(peering.context.options), net::now(), start_of(noted)),
+      pass_(pace_of(context.options), net::now(), start_of(noted)),
       stage_(static_cast<Stage>(noted.major % stage_count)),
       next_file_(noted.major / stage_count),
       segment_tag_(static_cast<std::uint32_t>(noted.minor >> 32)),
       segment_offset_(static_cast<std::uint32_t>(noted.minor)),
-      woken_(peering.context.executor) {
+      woken_(context.executor) {
   if (next_file_ == records_place) compared_upto_.main = static_cast<kv::Revision>(noted.minor & INT64_MAX);
 }
 
@@ -58,8 +61,8 @@ runtime::PassNote Scrub::note(const runtime::PassNote& before) const {
 
 std::uint64_t Scrub::total_bytes() const {
   std::uint64_t bytes = 0;
-  for (const log::SegmentFileUse& file : peering_.disk.log->uses()) bytes += file.use.durable_bytes;
-  const kv::Store& store = peering_.member->replica.store();
+  for (const log::SegmentFileUse& file : disk_.log->uses()) bytes += file.use.durable_bytes;
+  const kv::Store& store = replica_.store();
   for (const kv::TableFile& table : store.tables()) bytes += table.size_bytes;
   return bytes + (store.opening().image ? store.record_bytes() : 0);
 }
@@ -81,12 +84,12 @@ void Scrub::hurry() {
 net::Awaitable<void> Scrub::run() {
   base::Instant looked_at = net::now();
   while (true) {
-    pass_.set_options(pace_of(peering_.context.options));
-    if (peering_.member->replica.is_store_damaged()) {
+    pass_.set_options(pace_of(context_.options));
+    if (replica_.is_store_damaged()) {
       pass_.abandon();
       table_check_.reset();
     }
-    const bool may_read = !peering_.member->replica.is_store_damaged() && !is_disk_late(peering_.disk);
+    const bool may_read = !replica_.is_store_damaged() && !is_disk_late(disk_);
     if (may_read && pass_.is_on() && net::now() - looked_at >= deleted_files_interval) {
       looked_at = net::now();
       co_await look_for_deleted_files();
@@ -114,7 +117,7 @@ net::Awaitable<std::uint64_t> Scrub::step() {
 // Each step moves the place on before it reads, so that a hurried pass that begins meanwhile is not disturbed.
 net::Awaitable<std::uint64_t> Scrub::check_log() {
   std::optional<log::SegmentFileUse> next;
-  for (log::SegmentFileUse& file : peering_.disk.log->uses()) {
+  for (log::SegmentFileUse& file : disk_.log->uses()) {
     if (file.use.slot >= next_file_ && (!next || file.use.slot < next->use.slot)) next = std::move(file);
   }
   if (!next) {
@@ -129,7 +132,7 @@ net::Awaitable<std::uint64_t> Scrub::check_log() {
   const std::uint64_t pass_number = pass_.report(net::now()).number;
   const log::SegmentFileCheck check = co_await result_of(
       &thread_, [file = *next, offset] { return log::check_segment_file(file, offset, step_bytes); });
-  if (check.damage) peering_.disk.log->on_damage(*next, *check.damage);
+  if (check.damage) disk_.log->on_damage(*next, *check.damage);
   if (pass_number != pass_.report(net::now()).number) co_return 0;
   const bool is_done = check.is_done || !check.obstacle.empty();
   next_file_ = next->use.slot + (is_done ? 1 : 0);
@@ -140,7 +143,7 @@ net::Awaitable<std::uint64_t> Scrub::check_log() {
 
 // False: the pass has read them all.
 bool Scrub::begin_next_table() {
-  const std::vector<kv::TableFile> tables = peering_.member->replica.store().tables();
+  const std::vector<kv::TableFile> tables = replica_.store().tables();
   if (last_table_ == 0 && !tables.empty()) last_table_ = tables.back().number;
   const auto next = std::ranges::lower_bound(tables, next_file_, {}, &kv::TableFile::number);
   if (next == tables.end() || next->number > last_table_) return false;
@@ -150,7 +153,7 @@ bool Scrub::begin_next_table() {
 }
 
 net::Awaitable<std::uint64_t> Scrub::check_table() {
-  if (table_check_ && !peering_.member->replica.store().has_table(table_check_->table())) table_check_.reset();
+  if (table_check_ && !replica_.store().has_table(table_check_->table())) table_check_.reset();
   if (!table_check_ && !begin_next_table()) {
     next_file_ = records_place;
     co_return 0;
@@ -160,8 +163,7 @@ net::Awaitable<std::uint64_t> Scrub::check_table() {
   const std::uint64_t budget = is_first || pass_.is_hurried() ? UINT64_MAX : step_bytes;
   const std::shared_ptr<kv::TableCheck> check = table_check_;
   const kv::TableCheck::Step step = co_await result_of(&thread_, [check, budget] { return check->step(budget); });
-  if (step.finding && peering_.member->replica.store().has_table(check->table()))
-    on_finding_(repair::Part::store, *step.finding);
+  if (step.finding && replica_.store().has_table(check->table())) on_finding_(repair::Part::store, *step.finding);
   if (check != table_check_) co_return 0;  // a hurried pass has begun meanwhile
   if (step.is_done) {
     ++next_file_;
@@ -172,7 +174,7 @@ net::Awaitable<std::uint64_t> Scrub::check_table() {
 
 // A start from an image has not read these records. So this checks each of them as such a start would have.
 net::Awaitable<std::uint64_t> Scrub::check_records() {
-  const kv::Store* store = &peering_.member->replica.store();
+  const kv::Store* store = &replica_.store();
   if (last_revision_ == 0) last_revision_ = store->current_revision();
   const kv::RecordId after = compared_upto_;
   try {
@@ -197,7 +199,7 @@ net::Awaitable<std::uint64_t> Scrub::check_records() {
         }
       });
   // The view has kept its store from being closed, so no other store can have that address.
-  const bool is_same_store = store == &peering_.member->replica.store() && !peering_.member->replica.is_store_damaged();
+  const bool is_same_store = store == &replica_.store() && !replica_.is_store_damaged();
   reading_.reset();
   if (!is_same_store || pass_number != pass_.report(net::now()).number) co_return 0;
   compared_upto_ = piece ? piece->upto : end;
@@ -210,45 +212,43 @@ net::Awaitable<std::uint64_t> Scrub::check_records() {
 }
 
 std::vector<runtime::SmallFile> Scrub::small_files() const {
-  const Disk& disk = peering_.disk;
-  std::vector<runtime::SmallFile> files = disk.identity->files();
-  for (auto more :
-       {disk.slots->files(), disk.notes->files(), disk.repairs->files(), peering_.member->attributes.files()}) {
+  std::vector<runtime::SmallFile> files = disk_.identity->files();
+  for (auto more : {disk_.slots->files(), disk_.notes->files(), disk_.repairs->files(), other_files_()}) {
     std::ranges::move(more, std::back_inserter(files));
   }
   return files;
 }
 
 net::Awaitable<void> Scrub::check_small_files() {
-  const std::string directory = peering_.disk.identity->directory().path();
+  const std::string directory = disk_.identity->directory().path();
   const auto suspects = co_await result_of(&thread_, [directory, files = small_files()]() mutable {
     std::erase_if(files, [&](const runtime::SmallFile& file) { return is_intact(directory, file); });
     return files;
   });
   for (const runtime::SmallFile& suspect : suspects) mend(suspect.name);
-  if (peering_.member->replica.is_store_damaged()) co_return;
-  const std::string folder = peering_.disk.slots->active();
-  const kv::FilesCheck check = co_await result_of(&thread_, peering_.member->replica.store().files_check());
+  if (replica_.is_store_damaged()) co_return;
+  const std::string folder = disk_.slots->active();
+  const kv::FilesCheck check = co_await result_of(&thread_, replica_.store().files_check());
   for (const std::string& sentence : check.mended) on_finding_(repair::Part::small_file, sentence);
-  if (check.damage && folder == peering_.disk.slots->active()) on_finding_(repair::Part::store, *check.damage);
+  if (check.damage && folder == disk_.slots->active()) on_finding_(repair::Part::store, *check.damage);
 }
 
 // The member may have written the file anew since it was read, so it is compared once more.
 void Scrub::mend(const std::string& name) {
-  const std::string& directory = peering_.disk.identity->directory().path();
+  const std::string& directory = disk_.identity->directory().path();
   const std::vector<runtime::SmallFile> files = small_files();
   const auto file = std::ranges::find(files, name, &runtime::SmallFile::name);
   if (file == files.end() || is_intact(directory, *file)) return;
   try {
     if (name == "lock" || name == "identity") {
-      peering_.disk.identity->recreate();
+      disk_.identity->recreate();
     } else {
       runtime::write_whole(directory, name, file->bytes);
     }
     on_finding_(repair::Part::small_file, directory + "/" + name + " was damaged or deleted");
   } catch (const base::FatalError& error) {
     // A full volume must not end the member for this. The next look tries again.
-    peering_.context.sink.warn("repair", "a damaged or deleted file is not mended yet", {{"cause", error.what()}});
+    context_.sink.warn("repair", "a damaged or deleted file is not mended yet", {{"cause", error.what()}});
   }
 }
 
@@ -259,8 +259,8 @@ net::Awaitable<void> Scrub::look_for_deleted_files() {
     std::vector<std::pair<log::SegmentFileUse, log::SegmentDamage>> segments;
     std::vector<kv::TableFile> tables;
   };
-  const auto look = [directory = peering_.disk.identity->directory().path(), files = small_files(),
-                     segments = peering_.disk.log->uses(), tables = peering_.member->replica.store().tables()] {
+  const auto look = [directory = disk_.identity->directory().path(), files = small_files(),
+                     segments = disk_.log->uses(), tables = replica_.store().tables()] {
     const auto is_gone = [](const std::string& path) { return ::access(path.c_str(), F_OK) != 0 && errno == ENOENT; };
     Deleted deleted;
     for (const runtime::SmallFile& file : files) {
@@ -274,10 +274,9 @@ net::Awaitable<void> Scrub::look_for_deleted_files() {
   };
   const Deleted deleted = co_await result_of(&thread_, look);
   for (const std::string& name : deleted.small_files) mend(name);
-  for (const auto& [file, damage] : deleted.segments) peering_.disk.log->on_damage(file, damage);
+  for (const auto& [file, damage] : deleted.segments) disk_.log->on_damage(file, damage);
   for (const kv::TableFile& table : deleted.tables) {
-    if (peering_.member->replica.store().has_table(table))
-      on_finding_(repair::Part::store, "the table " + table.path + " was deleted");
+    if (replica_.store().has_table(table)) on_finding_(repair::Part::store, "the table " + table.path + " was deleted");
   }
 }
 

@@ -1,7 +1,7 @@
-// Scrub: reads all files of the member from the disk, again and again: the small files, the log, the store's tables. If the
-// index has come from an image, it then compares the records with the index. Between
-// two steps it also looks whether files were deleted. A small file is written again at once, from memory. Damage in the log
-// goes to the log, and damage in the store to the owner. Decides on the replica's thread, and reads on `scrub`.
+// Scrub: finds latent damage while the other members still have a good copy. Most data is rarely read, so a pass reads all of
+// it: the small files, the log, the store's tables, and the records if the index has come from an image. It also looks for
+// deleted files. A small file is rewritten from memory. Damage in the log is reported to the log, and damage in the store
+// to the owner. Decides on the replica's thread, and reads on `scrub`.
 #pragma once
 
 #include <functional>
@@ -12,18 +12,22 @@
 #include "net/event.hpp"
 #include "net/worker_thread.hpp"
 #include "repair/pass.hpp"
-#include "runtime/repair_notes.hpp"
+#include "runtime/replica_loop.hpp"
+#include "server/context.hpp"
+#include "server/disk.hpp"
 
 namespace whitewater::server {
-
-struct Peering;
 
 class Scrub {
  public:
   using OnFinding = std::function<void(repair::Part, const std::string& sentence)>;
 
-  // Goes on where `noted` says. The peering has its member.
-  Scrub(Peering& peering, const runtime::PassNote& noted, OnFinding on_finding);
+  // The small files that the Disk does not own.
+  using OtherFiles = std::function<std::vector<runtime::SmallFile>()>;
+
+  // Resumes where `noted` says. The references outlive it.
+  Scrub(Context& context, Disk& disk, const runtime::ReplicaLoop& replica, OtherFiles other_files,
+        const runtime::PassNote& noted, OnFinding on_finding);
 
   // Until cancelled. It rests while the store is damaged.
   net::Awaitable<void> run();
@@ -37,7 +41,7 @@ class Scrub {
  private:
   enum class Stage : std::uint8_t { small_files, log, tables };
   static constexpr std::uint64_t stage_count = 3;
-  // The records come behind all tables. An earlier version that reads such a note finds no table left, and ends its pass.
+  // The records come after all tables. An earlier version that reads such a note finds no table left, and ends its pass.
   static constexpr std::uint64_t records_place = 1ULL << 56;
 
   [[nodiscard]] std::uint64_t total_bytes() const;
@@ -53,7 +57,10 @@ class Scrub {
   [[nodiscard]] std::vector<runtime::SmallFile> small_files() const;
   void mend(const std::string& name);
 
-  Peering& peering_;
+  Context& context_;
+  Disk& disk_;
+  const runtime::ReplicaLoop& replica_;
+  OtherFiles other_files_;
   OnFinding on_finding_;
   repair::Pass pass_;
   Stage stage_ = Stage::small_files;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "server/peering/peering.hpp"
 #include "status/damage_findings.hpp"
 
 namespace whitewater::server {
@@ -127,16 +128,6 @@ status::MemberRow row_of(const Facts& facts) {
   row.reason = unreadiness_of(facts);
   row.healthy = row.reason.empty();
   return row;
-}
-
-founding::ClusterView cluster_view_of_disk(bool holds_entries, kv::Revision revision) {
-  founding::ClusterView view;
-  view.holds_entries = holds_entries;
-  // A member that has just started does not know yet what is committed, but entry 1 always is. An index above 0 tells
-  // others that this member does not wait to be added.
-  view.commit = base::Index(holds_entries ? 1 : 0);
-  view.has_data = revision > 1;  // an empty store is at revision 1
-  return view;
 }
 
 founding::ClusterView cluster_view_of(const Facts& facts) {

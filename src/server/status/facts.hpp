@@ -119,8 +119,6 @@ struct Usage {
 [[nodiscard]] status::MemberRow row_of(const Facts& facts);
 [[nodiscard]] status::History history_of(const Facts::Replica& replica, const kv::StoreSize& size);
 [[nodiscard]] status::ServerSnapshot metrics_of(const Facts& facts, const Usage& usage);
-// What the disk alone tells. A member says this in HELLO until its replica has started.
-[[nodiscard]] founding::ClusterView cluster_view_of_disk(bool holds_entries, kv::Revision revision);
 // Of a member of a cluster.
 [[nodiscard]] founding::ClusterView cluster_view_of(const Facts& facts);
 

@@ -184,6 +184,8 @@ net::Awaitable<boost::system::result<std::string, api::Status>> OperatorPages::s
   co_return co_await parts_.standby->obey(std::move(order));
 }
 
+net::Awaitable<std::string> OperatorPages::top(status::TopPage page) { return parts_.top->get(std::move(page)); }
+
 std::string OperatorPages::membership_history() {
   std::string text = "[";
   if (parts_.peering->member) {

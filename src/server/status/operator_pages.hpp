@@ -2,8 +2,7 @@
 // answer.
 #pragma once
 
-#include "server/status/member_rows.hpp"
-#include "server/status/top_reports.hpp"
+#include "server/peering/member_rows.hpp"
 #include "service/operator_view.hpp"
 
 namespace whitewater::server {
@@ -12,9 +11,7 @@ struct Parts;
 
 class OperatorPages final : public service::OperatorView {
  public:
-  explicit OperatorPages(Parts& parts) : parts_(parts), top_(parts) {}
-
-  [[nodiscard]] TopReports& top_reports() { return top_; }
+  explicit OperatorPages(Parts& parts) : parts_(parts) {}
 
   status::HealthInput health() override;
   status::MemberRow own_row() override;
@@ -22,7 +19,7 @@ class OperatorPages final : public service::OperatorView {
   net::Awaitable<status::DoctorInput> doctor() override;
   std::string own_stats(bool names_clients) override;
   net::Awaitable<std::string> overview() override;
-  net::Awaitable<std::string> top(status::TopPage page) override { return top_.get(std::move(page)); }
+  net::Awaitable<std::string> top(status::TopPage page) override;
   net::Awaitable<boost::system::result<std::string, api::Status>> standby(status::StandbyOrder order) override;
   std::string membership_history() override;
   net::Awaitable<std::optional<api::Status>> set_peers_closed(bool is_closed) override;
@@ -35,7 +32,6 @@ class OperatorPages final : public service::OperatorView {
 
   Parts& parts_;
   KeptBetweenQuestions kept_;
-  TopReports top_;
 };
 
 }  // namespace whitewater::server

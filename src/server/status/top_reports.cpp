@@ -6,8 +6,6 @@
 
 #include "cluster/usage_message.hpp"
 #include "kv/prefix_survey.hpp"
-#include "net/timeout.hpp"
-#include "server/parts.hpp"
 #include "service/quota_pages.hpp"
 
 namespace whitewater::server {
@@ -19,42 +17,30 @@ constexpr base::Duration report_lifetime_min = base::seconds(1);
 // So a survey that is asked for again and again takes a tenth of the thread at most.
 constexpr int report_lifetime_per_survey_time = 10;
 
-net::Awaitable<base::Result<status::MemberUsage>> exchange_usage(Peering* peering, core::Member member) {
-  auto endpoints = co_await peering->peers->resolve(member);
-  if (!endpoints) co_return endpoints.error();
-  const auto payload =
-      co_await peering->peer_calls.exchange_at(std::move(*endpoints), member.id, cluster::encode_usage_question());
-  if (!payload) co_return payload.error();
-  co_return cluster::decode_usage(*payload);
-}
-
 using Usages = std::vector<std::pair<std::string, status::MemberUsage>>;
 
-net::Awaitable<void> ask_usage(Peering* peering, core::Member member, Usages* usages,
-                               std::vector<status::Top::Missing>* missing) {
-  const std::string name = peering->search->name_at(member.name);
-  const std::uint16_t version = peering->peers->version_of(member.id);
-  if (version < net::protocol_version_usage) {
-    co_return missing->push_back({name, version == 0 ? "does not answer" : "is of an earlier version"});
-  }
-  auto usage = co_await net::with_timeout(exchange_usage(peering, std::move(member)), usage_timeout);
-  if (!usage) co_return missing->push_back({name, "does not answer: " + usage.error().message()});
-  usages->emplace_back(name, std::move(*usage));
+std::string why_missing(boost::system::error_code error) {
+  if (error == base::Errc::unsupported_version) return "is of an earlier version";
+  return error == base::Errc::connection_lost ? "does not answer" : "does not answer: " + error.message();
 }
 
 }  // namespace
 
-bool TopReports::has_store() const { return parts_.peering->member && parts_.services->guard().serves_clients(); }
+bool TopReports::has_store() const { return host_.replica() != nullptr && services_.guard().serves_clients(); }
 
 void TopReports::take_sample(base::Instant now) {
-  if (!moments_.empty()) parts_.services->end_sample(now - moments_.back().time);
-  const bool is_current = has_store() && parts_.peering->member->replica.has_caught_up();
-  moments_.push_back({now, is_current ? parts_.peering->member->replica.store().current_revision() : 0});
+  if (!moments_.empty()) services_.end_sample(now - moments_.back().time);
+  const bool is_current = has_store() && host_.replica()->has_caught_up();
+  moments_.push_back({now, is_current ? host_.replica()->store().current_revision() : 0});
   if (moments_.size() > status::recent_samples + 1) moments_.pop_front();
 }
 
 status::MemberUsage TopReports::own_usage() const {
-  return {parts_.services->busiest_clients(cluster::told_clients_max), parts_.services->kv().read_samples().recent()};
+  return {services_.busiest_clients(cluster::told_clients_max), services_.kv().read_samples().recent()};
+}
+
+net::Awaitable<std::string> TopReports::answer(rpc::Request /*request*/) const {
+  co_return cluster::encode(own_usage());
 }
 
 net::Awaitable<std::string> TopReports::get(status::TopPage page) {
@@ -68,15 +54,18 @@ net::Awaitable<std::string> TopReports::get(status::TopPage page) {
   } const end{is_being_made_};
 
   status::Top top;
-  top.member = parts_.context.options.name;
+  top.member = own_name_;
   Usages usages{{top.member, own_usage()}};
-  net::TaskGroup questions(parts_.context.executor);
-  if (parts_.peering->member) {
-    for (const core::Member& member : parts_.peering->member->replica.node().configuration().members()) {
-      if (member.id != parts_.node()) questions.spawn(ask_usage(parts_.peering.get(), member, &usages, &top.missing));
+  if (const service::ReplicaAccess* replica = host_.replica()) {
+    for (const auto& [member, answer] :
+         co_await rpc_.call_all(rpc::usage, &replica->node(), rpc::usage.head(), usage_timeout)) {
+      if (auto usage = answer & cluster::decode_usage) {
+        usages.emplace_back(name_at_(member.name), std::move(*usage));
+      } else {
+        top.missing.push_back({name_at_(member.name), why_missing(usage.error())});
+      }
     }
   }
-  co_await questions.join();
   std::ranges::sort(usages, {}, &Usages::value_type::first);
   top.clients = status::merge_clients(usages, page.rows);
   const base::Instant survey_began = net::now();
@@ -95,7 +84,7 @@ net::Awaitable<std::optional<status::Top::Keys>> TopReports::survey(status::TopP
                                                                     std::vector<kv::KeyReads> reads) {
   if (!has_store()) co_return std::nullopt;
   // A snapshot may bring another store between two slices.
-  const auto store = [this]() -> const kv::Store& { return parts_.peering->member->replica.store(); };
+  const auto store = [this]() -> const kv::Store& { return host_.replica()->store(); };
   // What a key was before a compaction is not known.
   const auto is_known = [&](const Moment& moment) {
     return moment.revision != 0 && moment.revision >= store().history_start();

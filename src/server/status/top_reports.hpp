@@ -1,5 +1,5 @@
 // TopReports: makes status::Top. The prefixes come from this member's index, and the clients and reads from every member.
-// All who ask the same share one report for a while, so its cost does not grow with them. Owned by the OperatorPages; the
+// All who ask the same share one report for a while, so its cost does not grow with them. Owned by the Parts; the
 // replica's thread.
 #pragma once
 
@@ -8,21 +8,25 @@
 #include <optional>
 #include <string>
 
-#include "net/reactor.hpp"
+#include "rpc/client.hpp"
+#include "service/services.hpp"
 #include "status/router.hpp"
 #include "status/top.hpp"
 
 namespace whitewater::server {
 
-struct Parts;
-
 class TopReports {
  public:
-  explicit TopReports(Parts& parts) : parts_(parts) {}
+  using NameAt = std::function<std::string(const std::string& address)>;
+
+  // The references outlive it.
+  TopReports(std::string own_name, NameAt name_at, service::Host& host, service::Services& services, rpc::Client& rpc)
+      : own_name_(std::move(own_name)), name_at_(std::move(name_at)), host_(host), services_(services), rpc_(rpc) {}
 
   // Once in each status::sample_interval. The first call only begins a sample.
   void take_sample(base::Instant now);
-  [[nodiscard]] status::MemberUsage own_usage() const;
+  // The handler of rpc::usage.
+  [[nodiscard]] net::Awaitable<std::string> answer(rpc::Request request) const;
   // As JSON.
   net::Awaitable<std::string> get(status::TopPage page);
 
@@ -37,11 +41,16 @@ class TopReports {
     base::Instant fresh_until;
   };
 
+  [[nodiscard]] status::MemberUsage own_usage() const;
   // Clients may be told of it.
   [[nodiscard]] bool has_store() const;
   net::Awaitable<std::optional<status::Top::Keys>> survey(status::TopPage page, std::vector<kv::KeyReads> reads);
 
-  Parts& parts_;
+  std::string own_name_;
+  NameAt name_at_;
+  service::Host& host_;
+  service::Services& services_;
+  rpc::Client& rpc_;
   std::deque<Moment> moments_;  // at which the recent samples began, the oldest first
   std::array<Kept, 2> kept_;    // without the names of keys, and with them
   bool is_being_made_ = false;

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "base/log_line.hpp"
+#include "rpc/client.hpp"
 #include "runtime/replica_loop.hpp"
 #include "standby/source/link.hpp"
 
@@ -21,8 +22,7 @@ struct MemberContext {
   // As in service::Host.
   std::function<net::Awaitable<std::optional<api::Status>>()> allow_standby;
   std::function<net::Awaitable<std::optional<api::Status>>(std::size_t)> allow_large_request;
-  // A question of member_messages.hpp, and its answer.
-  std::function<net::Awaitable<base::Result<std::string>>(core::Member, std::string)> ask_member;
+  rpc::Client& rpc;
 
   // Another object after a snapshot was installed: ask for it anew after each wait.
   [[nodiscard]] const kv::Store& store() const { return replica.store(); }

@@ -208,20 +208,13 @@ net::Awaitable<ErrandResult> LeaderLoop::perform(errand::LiftFence lift) {
   co_return result_of(co_await lift_fence(&link_, lift.id));
 }
 
-net::Awaitable<void> LeaderLoop::ask_member(core::Member member, const ForwardedQuestion* question,
-                                            std::vector<ForwardedAnswer>* answers) const {
-  const auto bytes = co_await context_.ask_member(std::move(member), encode(*question));
-  auto answer = bytes ? decode_forwarded(*bytes, *question) : bytes.error();
-  if (answer) answers->push_back(std::move(*answer));
-}
-
 net::Awaitable<ErrandResult> LeaderLoop::perform(errand::AskMembers ask) {
   std::vector<ForwardedAnswer> answers{forwarded_.answer(net::now(), ask.question)};
-  net::TaskGroup questions(context_.link.tasks.executor());
-  for (const core::Member& member : context_.replica.node().configuration().members()) {
-    if (member.id != context_.replica.node().id()) questions.spawn(ask_member(member, &ask.question, &answers));
+  for (const auto& [member, bytes] :
+       co_await context_.rpc.call_all(rpc::forwarded, &context_.replica.node(), encode(ask.question))) {
+    if (auto answer = bytes ? decode_forwarded(*bytes, ask.question) : bytes.error())
+      answers.push_back(std::move(*answer));
   }
-  co_await questions.join();
   co_return ErrandResult::value_type(std::move(answers));
 }
 

@@ -24,8 +24,6 @@ class LeaderLoop {
   net::Awaitable<void> run_watches();
   net::Awaitable<LeaderFsm::WatchEnd> watch();
   net::Awaitable<void> until_watch_unwanted();
-  net::Awaitable<void> ask_member(core::Member member, const ForwardedQuestion* question,
-                                  std::vector<ForwardedAnswer>* answers) const;
 
   net::Awaitable<ErrandResult> perform(errand::Wait wait);
   net::Awaitable<ErrandResult> perform(errand::Settle);

@@ -127,19 +127,18 @@ net::Awaitable<void> Member::listen_to_leader() {
 }
 
 net::Awaitable<std::optional<status::StandbyLeader>> Member::ask_leader(status::StandbyOrder order) {
-  if (leader_ != nullptr) co_return leader_->obey(order);
-  const core::Node& node = context_.replica.node();
-  const core::Member* leader = node.configuration().find(node.leader());
-  if (leader == nullptr || leader->id == node.id()) co_return std::nullopt;
-  const auto bytes = co_await context_.ask_member(*leader, encode(MemberQuestion(std::move(order))));
-  auto answer = bytes ? decode_leader(*bytes) : bytes.error();
+  auto answer =
+      co_await context_.rpc.call_leader(rpc::standby_order, &context_.replica.node(), encode(std::move(order))) &
+      decode_leader;
   co_return answer ? std::optional(std::move(*answer)) : std::nullopt;
 }
 
-std::string Member::answer(const MemberQuestion& question) {
-  if (const auto* asked = std::get_if<ForwardedQuestion>(&question))
-    return encode(forwarder_.forwarded().answer(net::now(), *asked));
-  return leader_ != nullptr ? encode(leader_->obey(std::get<status::StandbyOrder>(question))) : std::string();
+net::Awaitable<std::string> Member::answer(rpc::Request request) {
+  const auto question = decode_question(request.bytes);
+  if (!question) co_return std::string();
+  if (const auto* asked = std::get_if<ForwardedQuestion>(&*question))
+    co_return encode(forwarder_.forwarded().answer(net::now(), *asked));
+  co_return leader_ != nullptr ? encode(leader_->obey(std::get<status::StandbyOrder>(*question))) : std::string();
 }
 
 status::StandbyReport Member::report() const {

@@ -28,8 +28,8 @@ class Member {
   [[nodiscard]] status::StandbyReport report() const;
   // Of an administrator, after a read barrier; `status` of anybody. The answer is that of status/standby.hpp.
   net::Awaitable<Json> obey(status::StandbyOrder order);
-  // For another member of this cluster. Empty: it is for the leader, and this is none.
-  [[nodiscard]] std::string answer(const MemberQuestion& question);
+  // The handler of rpc::standby_order and rpc::forwarded. Only the leader answers an order.
+  net::Awaitable<std::string> answer(rpc::Request request);
 
  private:
   [[nodiscard]] bool has_source() const { return !context_.link.source.endpoints.empty(); }

@@ -1,4 +1,4 @@
-#include "server/status/member_rows.hpp"
+#include "server/peering/member_rows.hpp"
 
 #include <algorithm>
 
