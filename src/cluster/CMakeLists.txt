@@ -6,5 +6,5 @@ ww_library(ww_cluster COLD
 
 ww_library(ww_cluster_io ASIO COLD
   SOURCES bootstrap_loop.cpp data_place.cpp farewell.cpp introduction.cpp lease_questions.cpp membership.cpp removals.cpp
-          attribute_exchange.cpp kept_places.cpp
+          attribute_exchange.cpp feature_gate.cpp kept_places.cpp
   LINK ww_cluster ww_rpc ww_runtime ww_status)

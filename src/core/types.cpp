@@ -115,14 +115,8 @@ base::Result<Configuration> decode_configuration(std::string_view bytes) {
 }
 
 EntryType type_of_command(std::string_view command) {
-  constexpr char later_format = 2;
-  constexpr char level_format = 4;
-  constexpr char quota_format = 5;
-  constexpr char standby_format = 6;
-  if (command.starts_with(standby_format)) return EntryType::standby_command;
-  if (command.starts_with(quota_format)) return EntryType::quota_command;
-  if (command.starts_with(level_format)) return EntryType::level_command;
-  return command.starts_with(later_format) ? EntryType::later_command : EntryType::command;
+  const unsigned format = command.empty() ? 0 : static_cast<std::uint8_t>(command.front());
+  return EntryType{base::feature_with(&base::FeatureRow::command_format, format).entry_type};
 }
 
 std::string describe(const HardState& state) {

@@ -10,6 +10,7 @@
 
 #include "base/bytes.hpp"
 #include "base/error.hpp"
+#include "base/features.hpp"
 #include "base/ids.hpp"
 
 namespace whitewater::core {
@@ -31,15 +32,12 @@ inline constexpr std::size_t member_name_bytes_max = 253;  // a DNS name
 inline constexpr std::size_t change_reason_bytes_max = 200;
 
 enum class EntryType : std::uint8_t {
-  noop = 1,             // a new leader's first entry (thesis §6.4: commits what earlier terms left)
-  configuration = 2,    // payload: encode(Configuration)
-  command = 3,          // payload: a command of the state machine, opaque to Raft
-  later_command = 4,    // the same in a later format: versions that do not know it refuse the entry and its log
-  level_command = 5,    // the same again; it precedes the first payload that is more than ordinary
-  quota_command = 6,    // the same again; it precedes the first limit by prefix
-  standby_command = 7,  // the same again; of a standby, or of its source
+  noop = 1,           // a new leader's first entry (thesis §6.4: commits what earlier terms left)
+  configuration = 2,  // payload: encode(Configuration)
+  command = 3,        // payload: a command of the state machine, opaque to Raft
+  // Higher numbers are commands of later formats (base/features.hpp). A version that lacks one refuses the entry and its log.
 };
-inline constexpr EntryType entry_type_max = EntryType::standby_command;
+inline constexpr EntryType entry_type_max{base::features.back().entry_type};
 // Raft looks at the first byte of a command alone, which is its format.
 [[nodiscard]] EntryType type_of_command(std::string_view command);
 [[nodiscard]] constexpr bool is_command(EntryType type) { return type >= EntryType::command && type <= entry_type_max; }

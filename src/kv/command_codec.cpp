@@ -32,10 +32,10 @@ enum class Kind : std::uint8_t {
 };
 // The first format that knows the kind: each command has exactly one encoding.
 std::uint8_t format_of(Kind kind) {
-  if (kind == Kind::standby) return 6;
-  if (kind == Kind::change_quota) return 5;
+  if (kind == Kind::standby) return row_of(base::Feature::standby).command_format;
+  if (kind == Kind::change_quota) return row_of(base::Feature::quotas).command_format;
   if (kind == Kind::close_peers) return 3;
-  return kind >= Kind::raise_level ? 2 : 1;
+  return kind >= Kind::raise_level ? row_of(base::Feature::leases).command_format : base::no_feature.command_format;
 }
 // The variant's order is Kind's, but the actor is no command.
 Kind kind_of(const Command& command) {
@@ -44,9 +44,8 @@ Kind kind_of(const Command& command) {
 }
 std::uint8_t format_of(const Command& command) {
   const auto* raise = std::get_if<RaiseLevel>(&command);
-  if (raise == nullptr || raise->level < level_large_entries) return format_of(kind_of(command));
-  if (raise->level >= level_standby) return 6;
-  return raise->level < level_quotas ? 4 : 5;
+  if (raise == nullptr) return format_of(kind_of(command));
+  return base::feature_with(&base::FeatureRow::level, std::clamp<Level>(raise->level, 1, level_max)).command_format;
 }
 enum class OpKind : std::uint8_t { range = 1, put = 2, delete_range = 3, txn = 4 };
 

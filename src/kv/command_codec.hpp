@@ -23,7 +23,7 @@
 
 namespace whitewater::kv {
 
-inline constexpr std::uint8_t command_format_max = 6;
+inline constexpr std::uint8_t command_format_max = base::features.back().command_format;
 // Largest encoded command; the log's entry_payload_bytes_max is the same.
 inline constexpr std::size_t command_bytes_max = 11UL << 20;
 inline constexpr std::size_t ordinary_command_bytes_max = 2UL << 20;

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <variant>
 #include <vector>
+#include "base/features.hpp"
 
 namespace whitewater::kv {
 
@@ -142,12 +143,12 @@ struct CompactionResponse {
 // What the members of a cluster use together (docs/decisions/0012). It is raised by a command, never lowered, and only
 // when every member knows the new one.
 using Level = std::uint16_t;
-inline constexpr Level level_leases = 1;
-inline constexpr Level level_users = 1;
-inline constexpr Level level_large_entries = 2;
-inline constexpr Level level_quotas = 3;
-inline constexpr Level level_standby = 4;
-inline constexpr Level level_max = level_standby;
+inline constexpr Level level_leases = row_of(base::Feature::leases).level;
+inline constexpr Level level_users = row_of(base::Feature::users).level;
+inline constexpr Level level_large_entries = row_of(base::Feature::large_entries).level;
+inline constexpr Level level_quotas = row_of(base::Feature::quotas).level;
+inline constexpr Level level_standby = row_of(base::Feature::standby).level;
+inline constexpr Level level_max = base::features.back().level;
 
 // Of a key that is written. The index keeps each key in memory, and its size in 21 bits.
 inline constexpr std::size_t key_bytes_max = (2UL << 20) - 1;

@@ -521,11 +521,8 @@ bool Replica::apply(const core::Entry& entry, kv::WorkBudget& budget) {
       note_configuration(entry);
       answer_applied(entry, {});
       break;
-    case core::EntryType::command:
-    case core::EntryType::later_command:
-    case core::EntryType::level_command:
-    case core::EntryType::quota_command:
-    case core::EntryType::standby_command:
+    default:
+      WW_ASSERT(core::is_command(entry.type));
       auto applied = store_->apply_some(entry.index, entry.payload.view(), budget);
       if (!applied) return false;
       answer_applied(entry, std::move(*applied));

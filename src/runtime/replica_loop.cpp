@@ -314,13 +314,6 @@ net::Awaitable<std::vector<core::Entry>> ReplicaLoop::read_log(core::Index first
   co_return std::move(read->entries);
 }
 
-net::Awaitable<base::Result<void>> ReplicaLoop::use_leases() {
-  const service::WriteOutcome outcome =
-      co_await write(net::now(), kv::encode_command(kv::RaiseLevel{kv::level_leases}));
-  if (!outcome.response) co_return outcome.response.error();
-  co_return base::Result<void>{};
-}
-
 net::Awaitable<base::Result<void>> ReplicaLoop::change(core::ConfigurationChange change) {
   const auto ticket = fsm_.replica().on_propose_change(net::now(), std::move(change));
   if (!ticket) co_return ticket.error();

@@ -94,17 +94,10 @@ class ReplicaLoop final : public service::ReplicaAccess {
 
   // A write that this member appends as the leader of `term`, or nobody does. It waits for no turn.
   void begin_write_as_leader(base::Term term, std::string command, service::Waiter<service::WriteOutcome>& waiter);
-  // This cluster knows leases: see kv::level_leases.
-  [[nodiscard]] bool uses_leases() const { return store().level() >= kv::level_leases; }
-  // Lets it use them from now on. The caller has made sure that every member knows them.
-  net::Awaitable<base::Result<void>> use_leases();
   [[nodiscard]] bool has_lease(kv::LeaseId lease) const { return store().leases().find(lease) != nullptr; }
   // The oldest peer protocol that a member of this cluster may speak.
   [[nodiscard]] std::uint16_t protocol_needed() const {
-    if (store().level() >= kv::level_standby) return net::protocol_version_standby;
-    if (store().level() >= kv::level_quotas) return net::protocol_version_quotas;
-    if (store().level() >= kv::level_large_entries) return net::protocol_version_large_entries;
-    return uses_leases() ? net::protocol_version_leases : net::protocol_version_min;
+    return base::feature_with(&base::FeatureRow::level, store().level()).protocol;
   }
 
   void on_message(core::Message message);

@@ -2,8 +2,6 @@
 
 #include "base/url.hpp"
 #include "server/parts.hpp"
-#include "server/peering/large_requests.hpp"
-#include "server/peering/levels.hpp"
 #include "server/peering/own_attributes.hpp"
 #include "server/status/own_facts.hpp"
 #include "service/damage.hpp"
@@ -194,25 +192,14 @@ net::Awaitable<base::Result<void>> ProcessHost::remove(base::NodeId leaver, base
   return parts_.peering->member->removals.remove(leaver, limit);
 }
 
-net::Awaitable<boost::system::result<void, api::Status>> ProcessHost::raise_level(std::string_view feature) {
-  return parts_.peering->member->lease_questions.enable(feature,
-                                                        base::milliseconds(parts_.context.options.request_timeout_ms));
-}
-
 net::Awaitable<base::Result<std::int64_t>> ProcessHost::remaining_seconds(kv::LeaseId lease) {
   return parts_.peering->member->lease_questions.remaining_seconds(
       lease, base::milliseconds(parts_.context.options.request_timeout_ms));
 }
 
-net::Awaitable<std::optional<api::Status>> ProcessHost::allow_large_request(std::size_t request_bytes) {
-  return server::allow_large_request(parts_.peering.get(), request_bytes);
+net::Awaitable<std::optional<api::Status>> ProcessHost::require(base::Feature feature, std::size_t request_bytes) {
+  return parts_.peering->member->features.require(feature, request_bytes);
 }
-
-net::Awaitable<std::optional<api::Status>> ProcessHost::allow_quotas() {
-  return server::allow_quotas(parts_.peering.get());
-}
-
-net::Awaitable<std::optional<api::Status>> ProcessHost::allow_fences() { return allow_standby(parts_.peering.get()); }
 
 service::Standby* ProcessHost::standby() { return parts_.standby ? parts_.standby->standby() : nullptr; }
 

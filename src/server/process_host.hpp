@@ -27,12 +27,9 @@ class ProcessHost final : public service::Host {
   net::Awaitable<base::Result<void>> update_member(base::NodeId id, std::string address,
                                                    std::vector<std::string> peer_urls) override;
   net::Awaitable<base::Result<void>> remove(base::NodeId leaver, base::Duration limit) override;
-  net::Awaitable<boost::system::result<void, api::Status>> raise_level(std::string_view feature) override;
-  net::Awaitable<std::optional<api::Status>> allow_quotas() override;
-  net::Awaitable<std::optional<api::Status>> allow_fences() override;
   service::Standby* standby() override;
   net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId lease) override;
-  net::Awaitable<std::optional<api::Status>> allow_large_request(std::size_t request_bytes) override;
+  net::Awaitable<std::optional<api::Status>> require(base::Feature feature, std::size_t request_bytes) override;
   net::Awaitable<bool> drain(base::Duration limit) override;
   std::vector<repair::MemberReport> damage_reports() override;
   net::Awaitable<std::vector<repair::MemberReport>> check(bool begins) override;

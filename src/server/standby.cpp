@@ -1,18 +1,8 @@
 #include "server/standby.hpp"
 
 #include "server/parts.hpp"
-#include "server/peering/levels.hpp"
 
 namespace whitewater::server {
-namespace {
-
-// WriteFsm compares a client's request with this member's own limit, and allow_large_request() with that of the others.
-net::Awaitable<std::optional<api::Status>> allow_large_step(Parts* parts, std::size_t request_bytes) {
-  if (request_bytes > parts->context.options.max_request_bytes) co_return api::to_status(api::Error::request_too_large);
-  co_return co_await parts->host.allow_large_request(request_bytes);
-}
-
-}  // namespace
 
 std::unique_ptr<standby::Member> make_standby(Parts& parts) {
   Peering* peering = parts.peering.get();
@@ -30,8 +20,7 @@ std::unique_ptr<standby::Member> make_standby(Parts& parts) {
       .data_dir = parts.disk.identity->directory().path(),
       .request_timeout = base::milliseconds(options.request_timeout_ms),
       .sink = parts.context.sink,
-      .allow_standby = std::bind_front(allow_standby, peering),
-      .allow_large_request = std::bind_front(allow_large_step, &parts),
+      .features = peering->member->features,
       .rpc = peering->rpc});
 }
 

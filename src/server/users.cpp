@@ -15,7 +15,7 @@ bool has_earlier_version(const Parts& parts) {
   return std::ranges::any_of(parts.peering->member->replica.node().configuration().members(),
                              [&](const core::Member& member) {
                                const std::uint16_t version = parts.peering->peers->last_version_of(member.id);
-                               return version != 0 && version < net::protocol_version_leases;
+                               return version != 0 && version < row_of(base::Feature::users).protocol;
                              });
 }
 

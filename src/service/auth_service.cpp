@@ -249,12 +249,12 @@ AuthService::Change AuthService::change(Wish wish, const Caller* caller) {
   const AuthChange kind = command.kind;
   if (kind == AuthChange::enable || kind == AuthChange::enable_with_root) command.token_key = net::random_secret();
   if (host_.replica()->store().level() < kv::level_users) {
-    // The level ends the way back to earlier versions. A change that has no effect on an empty table is not worth that.
+    // Raising the level makes a rollback impossible. A change that has no effect on an empty table is not worth that.
     kv::AuthTable trial;
     const auto refused = trial.apply(command, [](kv::RecordId, const std::string&) { return kv::RecordId(); });
     if (refused) co_return api::to_status(*refused);
     if (kind == AuthChange::disable) co_return Reply<pb::AuthEmptyResponse>{make_header(host_), {}};
-    if (const auto raised = co_await host_.raise_level("users and roles"); !raised) co_return raised.error();
+    if (auto lacking = co_await host_.require(base::Feature::users)) co_return std::move(*lacking);
   }
   if (wish.password) {
     Hash hash = co_await hash_of(std::move(*wish.password), kind);

@@ -116,15 +116,9 @@ class Host {
   // Takes a member out of the configuration, once it has served its clients if that is done within `limit`; zero: the
   // caller states none.
   virtual net::Awaitable<base::Result<void>> remove(base::NodeId leaver, base::Duration limit) = 0;
-  // Returns once the cluster may use leases and users. Refused as long as a member does not know them, with a sentence
-  // about `feature`.
-  virtual net::Awaitable<boost::system::result<void, api::Status>> raise_level(std::string_view feature) = 0;
-  // Before a command of more than kv::ordinary_command_bytes_max. Refused unless every member takes such a request.
-  virtual net::Awaitable<std::optional<api::Status>> allow_large_request(std::size_t request_bytes) = 0;
-  // Returns once the cluster may use quotas. Refused as long as a member does not know them.
-  virtual net::Awaitable<std::optional<api::Status>> allow_quotas() = 0;
-  // The same for the fence of a standby.
-  virtual net::Awaitable<std::optional<api::Status>> allow_fences() = 0;
+  // Returns once the cluster uses the feature. Refused with the names of the members that lack it. Each command of more than
+  // kv::ordinary_command_bytes_max needs large_entries, with the size of its request.
+  virtual net::Awaitable<std::optional<api::Status>> require(base::Feature feature, std::size_t request_bytes = 0) = 0;
   // Null while this cluster takes its own writes. Ask for it anew after each wait.
   [[nodiscard]] virtual Standby* standby() = 0;
   // What the leader has counted. not_found: there is no such lease any more.

@@ -82,9 +82,7 @@ net::Awaitable<Answer<pb::LeaseGrantResponse>> LeaseService::grant(pb::LeaseGran
   if (auto refused = host_.refusal_of_writes()) co_return std::move(*refused);
   if (auto withheld = are_there_leases() ? std::nullopt : withholds_keys(host_)) co_return std::move(*withheld);
   if (host_.replica()->is_space_used_up()) co_return refuse_without_space(host_);
-  if (!are_there_leases()) {
-    if (const auto enabled = co_await host_.raise_level("leases"); !enabled) co_return enabled.error();
-  }
+  if (auto refused = co_await host_.require(base::Feature::leases)) co_return std::move(*refused);
   const bool is_chosen_here = request.id() == 0;
   while (true) {
     while (request.id() == 0) request.set_id(static_cast<kv::LeaseId>(rng_.next() >> 1U));  // never negative

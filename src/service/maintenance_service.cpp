@@ -48,9 +48,7 @@ api::ResponseHeader header_of(Host& host) { return is_out_for_damage(host) ? mak
 // As etcd's alarm CORRUPT, but for an id that no member has: that of a member means damage.
 net::Awaitable<Answer<pb::AlarmResponse>> change_fence(Host* host, kv::ChangeFence fence, const Caller* caller) {
   if (host->standby() != nullptr) co_return api::to_status(kv::ErrorCode::standby);
-  if (host->replica()->store().level() < kv::level_standby) {
-    if (auto refused = co_await host->allow_fences()) co_return std::move(*refused);
-  }
+  if (auto refused = co_await host->require(base::Feature::standby)) co_return std::move(*refused);
   Audit audit(host->guard(), *caller, fence.is_raised ? "Fence" : "FenceLift", {{"id", base::to_hex(fence.id)}});
   const Guard::Refusal refusal = refusal_in(co_await host->replica()->write(net::now(), kv::encode_step(fence)));
   audit.set_outcome(refusal);

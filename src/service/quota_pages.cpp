@@ -41,9 +41,9 @@ net::Awaitable<QuotaList> change_quota(Host* host, std::string body, Caller* cal
   if (!change) co_return change.error();
   if (auto refused = host->refusal_of_writes()) co_return std::move(*refused);
   if (host->replica()->store().level() < kv::level_quotas) {
-    // The level ends the way back to earlier versions, which a removal is not worth.
+    // Raising the level makes a rollback impossible, which a removal is not worth.
     if (change->is_removal) co_return api::to_status(kv::ErrorCode::quota_not_found);
-    if (auto refused = co_await host->allow_quotas()) co_return std::move(*refused);
+    if (auto refused = co_await host->require(base::Feature::quotas)) co_return std::move(*refused);
   }
   Audit audit(host->guard(), *caller, change->is_removal ? "QuotaRemove" : "QuotaSet", audit_fields_of(change->quota));
   const Guard::Refusal refusal =

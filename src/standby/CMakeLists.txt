@@ -7,4 +7,4 @@ ww_library(ww_standby COLD
 ww_library(ww_standby_io ASIO COLD
   SOURCES source/link.cpp source/polls.cpp source/requests.cpp
           loop/forwarder.cpp loop/leader_loop.cpp loop/member.cpp loop/proposer.cpp loop/source_snapshot.cpp
-  LINK ww_grpc_channel ww_rpc ww_runtime ww_standby)
+  LINK ww_cluster_io ww_grpc_channel ww_standby)

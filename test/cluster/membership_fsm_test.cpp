@@ -40,19 +40,19 @@ struct JoinerEnv {
 
 TEST_CASE("a process joins only after a handshake has shown that it speaks the protocol that the cluster needs") {
   JoinerEnv env;
-  env.hello(net::protocol_version_leases);
+  env.hello(row_of(base::Feature::leases).protocol);
   CHECK_FALSE(env.proposes_join());
 
   env.shake_hands(net::protocol_version_min);
-  env.hello(net::protocol_version_leases);
-  env.hello(net::protocol_version_leases);
+  env.hello(row_of(base::Feature::leases).protocol);
+  env.hello(row_of(base::Feature::leases).protocol);
   CHECK_FALSE(env.proposes_join());
   const auto warnings = env.fsm.take_warnings();
   REQUIRE(warnings.size() == 1);
   CHECK(warnings.front().starts_with("newcomer cannot join: it speaks peer protocol 1"));
 
-  env.shake_hands(net::protocol_version_leases);
-  env.hello(net::protocol_version_leases);
+  env.shake_hands(row_of(base::Feature::leases).protocol);
+  env.hello(row_of(base::Feature::leases).protocol);
   CHECK(env.proposes_join());
 }
 

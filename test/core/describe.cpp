@@ -58,14 +58,8 @@ std::string describe(EntryType type) {
       return "configuration";
     case EntryType::command:
       return "command";
-    case EntryType::later_command:
-      return "later command";
-    case EntryType::level_command:
-    case EntryType::quota_command:
-    case EntryType::standby_command:
-      return "level command";
   }
-  return "unknown";
+  return is_command(type) ? "later command" : "unknown";
 }
 
 std::string describe(const Entry& entry) {

@@ -151,9 +151,9 @@ TEST_CASE("each reason to refuse, and none other") {
 
 TEST_CASE("0012: a cluster that uses leases takes in nobody who does not know them, and says what is missing") {
   auto experienced = self;
-  experienced.version_min = protocol_version_leases;
+  experienced.version_min = row_of(base::Feature::leases).protocol;
   auto earlier = hello_to(2);
-  earlier.version_max = protocol_version_leases - 1;
+  earlier.version_max = row_of(base::Feature::leases).protocol - 1;
   const auto decision = decide(earlier, experienced);
   const auto& refused = std::get<Refused>(decision);
   CHECK(refused.refusal.reason == RefusalReason::unsupported_version);
@@ -161,7 +161,7 @@ TEST_CASE("0012: a cluster that uses leases takes in nobody who does not know th
   CHECK(!refusal_of(earlier));
   CHECK(!refusal_of(hello_to(2), experienced));
   // An earlier version refuses the same when it is dialled, because the lowest version that it is told is too high.
-  CHECK(make_hello(experienced, Channel::raft, other.node).version_min == protocol_version_leases);
+  CHECK(make_hello(experienced, Channel::raft, other.node).version_min == row_of(base::Feature::leases).protocol);
   // Everybody may still ask who is there.
   earlier.channel = Channel::discovery;
   CHECK(!refusal_of(earlier, experienced));
@@ -171,12 +171,12 @@ TEST_CASE("0012: a cluster that uses leases takes in nobody who does not know th
 TEST_CASE("0012: only messages that hold a later command need a later protocol") {
   for (const core::Message& message : samples::every_message()) CHECK(version_needed(message) == protocol_version_min);
   auto append = samples::append(1, 3, 10);
-  append.entries[1].type = core::EntryType::later_command;
-  CHECK(version_needed(samples::message(append)) == protocol_version_leases);
+  append.entries[1].type = core::EntryType{row_of(base::Feature::leases).entry_type};
+  CHECK(version_needed(samples::message(append)) == row_of(base::Feature::leases).protocol);
   core::ForwardedProposals forwarded;
   forwarded.proposals = {{.request = {}, .payload = core::SharedBytes(std::string("\1put"))},
                          {.request = {}, .payload = core::SharedBytes(std::string("\2grant"))}};
-  CHECK(version_needed(samples::message(forwarded)) == protocol_version_leases);
+  CHECK(version_needed(samples::message(forwarded)) == row_of(base::Feature::leases).protocol);
 }
 
 TEST_CASE("discovery may cross clusters, and works for members without one") {

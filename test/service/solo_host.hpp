@@ -144,18 +144,11 @@ class SoloHost final : public Host {
     removal_limit = limit;
     co_return base::Result<void>{};
   }
-  net::Awaitable<std::optional<api::Status>> allow_large_request(std::size_t) override { co_return std::nullopt; }
-  net::Awaitable<boost::system::result<void, api::Status>> raise_level(std::string_view) override {
-    if (lease_refusal) co_return *lease_refusal;
-    (void)co_await solo->write({}, kv::encode_command(kv::RaiseLevel{kv::level_leases}));
-    co_return boost::system::result<void, api::Status>();
-  }
-  net::Awaitable<std::optional<api::Status>> allow_quotas() override {
-    if (quota_refusal) co_return quota_refusal;
-    co_return refusal_in(co_await solo->write({}, kv::encode_command(kv::RaiseLevel{kv::level_quotas})));
-  }
-  net::Awaitable<std::optional<api::Status>> allow_fences() override {
-    co_return refusal_in(co_await solo->write({}, kv::encode_command(kv::RaiseLevel{kv::level_standby})));
+  net::Awaitable<std::optional<api::Status>> require(base::Feature feature, std::size_t) override {
+    const kv::Level level = row_of(feature).level;
+    if (feature == base::Feature::large_entries || solo->store().level() >= level) co_return std::nullopt;
+    if (lease_refusal) co_return lease_refusal;
+    co_return refusal_in(co_await solo->write({}, kv::encode_command(kv::RaiseLevel{level})));
   }
   Standby* standby() override { return as_standby; }
   net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId) override { co_return remaining; }
@@ -205,7 +198,6 @@ class SoloHost final : public Host {
   std::optional<base::Duration> removal_limit;
   int drains = 0;
   std::optional<api::Status> lease_refusal;  // while a member does not know leases
-  std::optional<api::Status> quota_refusal;  // the same for quotas
   base::Result<std::int64_t> remaining = std::int64_t{7};
 };
 

@@ -39,7 +39,8 @@ bool Promise::can_fill_holes(const AllCopies& all, const Copies& base, core::Ind
     if (std::ranges::any_of(donor.holes, [&](const auto& other) { return overlap(hole, other); })) return false;
     const auto [from, to] = std::minmax(meta.applied, donor.store->applied);
     for (std::uint64_t i = from.value; i < to.value; ++i) {
-      if (from < lacking || checker_.committed()[i].type == core::EntryType::later_command) return false;
+      if (from < lacking || checker_.committed()[i].type == core::EntryType{row_of(base::Feature::leases).entry_type})
+        return false;
     }
     return true;
   };

@@ -87,11 +87,9 @@ Hello make_hello(const LocalIdentity& self, Channel channel, base::NodeId receiv
 std::uint16_t version_needed(const core::Message& message) {
   std::uint16_t needed = protocol_version_min;
   const auto note = [&](core::EntryType type, const base::SharedBytes& payload) {
-    if (type == core::EntryType::later_command) needed = std::max(needed, protocol_version_leases);
-    if (type == core::EntryType::quota_command) needed = std::max(needed, protocol_version_quotas);
-    if (type == core::EntryType::standby_command) needed = std::max(needed, protocol_version_standby);
-    if (type == core::EntryType::level_command || payload.size_bytes() > core::ordinary_payload_bytes_max) {
-      needed = std::max(needed, protocol_version_large_entries);
+    needed = std::max(needed, base::feature_with(&base::FeatureRow::entry_type, static_cast<unsigned>(type)).protocol);
+    if (payload.size_bytes() > core::ordinary_payload_bytes_max) {
+      needed = std::max(needed, row_of(base::Feature::large_entries).protocol);
     }
   };
   if (const auto* append = std::get_if<core::AppendRequest>(&message.body)) {

@@ -22,23 +22,16 @@
 
 namespace whitewater::net {
 
+// base/features.hpp and rpc/kinds.hpp have the versions of commands and of calls.
 inline constexpr std::uint16_t protocol_version_min = 1;
 inline constexpr std::uint16_t protocol_version_max = 10;
 // From this version on heartbeats tell what each member has acknowledged, and the copy of a member is told that it is
 // one.
 inline constexpr std::uint16_t protocol_version_testimony = 2;
-// From this version on a member knows leases, and with them the entries of type later_command. It gets none before.
-inline constexpr std::uint16_t protocol_version_leases = 3;
 // From this version on a member may have TLS.
 inline constexpr std::uint16_t protocol_version_tls = 3;
-// From this version on a member takes payloads of more than core::ordinary_payload_bytes_max.
-inline constexpr std::uint16_t protocol_version_large_entries = 4;
 // From this version on a follower commits what its leader has promised.
 inline constexpr std::uint16_t protocol_version_promises = 6;
-// From this version on a member knows limits by prefix, and with them the entries of type quota_command.
-inline constexpr std::uint16_t protocol_version_quotas = 7;
-// From this version on a member knows standbys and fences, and with them the entries of type standby_command.
-inline constexpr std::uint16_t protocol_version_standby = 8;
 // From this version on a member tells where its log ends, and its answers carry a core::MemberStatus.
 inline constexpr std::uint16_t protocol_version_log_ends = 9;
 // From this version on a connection of the discovery channel stays open after a call.

@@ -86,7 +86,8 @@ RunningMember::RunningMember(Peering& peering, core::NodeStart start)
       farewell(peering.context.options.pod_uid, *peering.disk.identity, replica, membership, peering.rpc,
                peering.context.sink),
       removals(peering.node(), replica, *peering.peers, peering.rpc, peering.hooks.removal),
-      lease_questions(peering.node(), replica, *peering.peers, peering.rpc),
+      lease_questions(replica, features, peering.rpc),
+      features(peering.context.options, replica, *peering.peers, attributes, lease_questions),
       process_started_(peering.context.started) {
   observe(peering);
 }

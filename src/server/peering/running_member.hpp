@@ -27,6 +27,7 @@ struct RunningMember {
   cluster::Farewell farewell;
   cluster::Removals removals;
   cluster::LeaseQuestions lease_questions;
+  cluster::FeatureGate features;
 
  private:
   void observe(Peering& peering);

@@ -34,7 +34,7 @@ net::Awaitable<void> KvCall::finish() {
     } else if (const auto* measure = std::get_if<action::MeasureAnswer>(&action_)) {
       go_on_unless(co_await kv_.txns.check_write(&replica, measure->write, flow()));
     } else if (const auto* large = std::get_if<action::AllowLargeRequest>(&action_)) {
-      go_on_unless(co_await kv_.host.allow_large_request(large->request_bytes));
+      go_on_unless(co_await kv_.host.require(base::Feature::large_entries, large->request_bytes));
     } else if (auto* propose = std::get_if<action::Propose>(&action_)) {
       on_written(co_await replica.write(context_.clock.received, std::move(propose->command), flow()));
     } else if (auto* written = std::get_if<action::ReadAnswer>(&action_)) {

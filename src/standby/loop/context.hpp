@@ -1,11 +1,10 @@
 // What the loops of a standby's member are given. All of it outlives them; the replica's thread.
 #pragma once
 
-#include <functional>
-#include <optional>
 #include <string>
 
 #include "base/log_line.hpp"
+#include "cluster/feature_gate.hpp"
 #include "rpc/client.hpp"
 #include "runtime/replica_loop.hpp"
 #include "standby/source/link.hpp"
@@ -19,9 +18,7 @@ struct MemberContext {
   std::string data_dir;  // holds a snapshot while it is read
   base::Duration request_timeout;
   base::LogSink& sink;
-  // As in service::Host.
-  std::function<net::Awaitable<std::optional<api::Status>>()> allow_standby;
-  std::function<net::Awaitable<std::optional<api::Status>>(std::size_t)> allow_large_request;
+  cluster::FeatureGate& features;
   rpc::Client& rpc;
 
   // Another object after a snapshot was installed: ask for it anew after each wait.

@@ -21,7 +21,8 @@ Failure own_log_failure(const std::string& why) {
 
 net::Awaitable<Answer<void>> Proposer::add(std::string command) {
   if (command.size() > kv::ordinary_command_bytes_max) {
-    if (const auto refused = co_await context_.allow_large_request(command.size() - step_overhead_bytes)) {
+    if (const auto refused =
+            co_await context_.features.require(base::Feature::large_entries, command.size() - step_overhead_bytes)) {
       co_return Failure{Failure::Kind::local, "the source has a key and value of " + std::to_string(command.size()) +
                                                   " bytes. Give every member of the standby the source's "
                                                   "--max-request-bytes (" +

@@ -217,7 +217,7 @@ net::Awaitable<Answer<void>> SnapshotJob::load(base::Term term, errand::Load loa
   }
   if (context_.store().level() < kv::level_standby) {
     if (!context_.store().is_blank()) co_return Failure{Failure::Kind::out_of_step, {}};
-    if (const auto refused = co_await context_.allow_standby())
+    if (const auto refused = co_await context_.features.require(base::Feature::standby))
       co_return Failure{Failure::Kind::local, refused->message};
   }
   order_ = {.mark = load.mark, .reason = std::move(load.reason), .position = {}, .token_key = net::random_secret()};

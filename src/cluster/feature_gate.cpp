@@ -1,0 +1,71 @@
+#include "cluster/feature_gate.hpp"
+
+#include "cluster/lease_questions.hpp"
+#include "kv/command_codec.hpp"
+#include "options/memory_budget.hpp"
+
+namespace whitewater::cluster {
+
+static_assert(kv::command_bytes_max == core::entry_payload_bytes_max);
+static_assert(kv::ordinary_command_bytes_max == core::ordinary_payload_bytes_max);
+
+bool FeatureGate::has_feature(base::NodeId member, base::Feature feature, std::size_t request_bytes) const {
+  // Attributes outlast a rollback, so only a handshake tells what a member knows.
+  const bool knows_it = is_in_use(feature) || peers_.last_version_of(member) >= row_of(feature).protocol;
+  if (feature != base::Feature::large_entries) return knows_it;
+  // Each member has checked its own limit against its memory and its log when it started.
+  const MemberAttributes* row = attributes_.table().find(member);
+  if (row == nullptr) return is_in_use(feature);
+  return !row->has_started() || (knows_it && row->request_bytes_max >= request_bytes);
+}
+
+std::string FeatureGate::members_lacking(base::Feature feature, std::size_t request_bytes) const {
+  std::string names;
+  for (const core::Member& member : replica_.node().configuration().members()) {
+    if (member.id == replica_.node().id() || has_feature(member.id, feature, request_bytes)) continue;
+    names += (names.empty() ? "" : ", ") + member.name;
+  }
+  return names;
+}
+
+net::Awaitable<LeaseAnswer> FeatureGate::enable(base::Feature feature, std::size_t request_bytes) {
+  std::string missing = members_lacking(feature, request_bytes);
+  if (!missing.empty())
+    co_return LeaseAnswer{.refusal = base::Errc::unsupported_version, .missing = std::move(missing)};
+  if (is_in_use(feature)) co_return LeaseAnswer{};
+  // Nothing is awaited between the check of the members and the proposal.
+  const auto raised = co_await replica_.write(net::now(), kv::encode_command(kv::RaiseLevel{row_of(feature).level}));
+  co_return LeaseAnswer{base::errc_of(raised.response.error())};
+}
+
+net::Awaitable<std::optional<api::Status>> FeatureGate::require(base::Feature feature, std::size_t request_bytes) {
+  if (feature == base::Feature::large_entries) {
+    // A command can be longer than its request. That alone must not make a rollback impossible.
+    const bool is_allowed = options_.max_request_bytes > options::ordinary_request_bytes_max;
+    if (!is_allowed || request_bytes > options_.max_request_bytes)
+      co_return api::to_status(api::Error::request_too_large);
+    if (!is_in_use(feature)) {
+      if (const auto barrier = co_await replica_.read_barrier(); !barrier) co_return api::to_status(barrier.error());
+    }
+    co_await attributes_.settle();
+  } else if (is_in_use(feature)) {
+    co_return std::nullopt;
+  }
+  // Ordinary clients cause the first level, perhaps at a member that has not met all others yet. So the leader decides.
+  const bool asks_leader = row_of(feature).level == kv::level_leases;
+  const base::Duration limit = base::milliseconds(options_.request_timeout_ms);
+  const LeaseAnswer answer =
+      co_await (asks_leader ? leader_.ask_leader({LeaseStep::enable}, limit) : enable(feature, request_bytes));
+  if (answer.refusal == base::Errc::unsupported_version) {
+    // A leader that lacks the feature itself names no members.
+    const std::string missing = answer.missing.empty() ? members_lacking(feature) : answer.missing;
+    co_return api::Status{api::GrpcCode::failed_precondition,
+                          std::string(row_of(feature).refusal) + "; still missing: " + missing};
+  }
+  if (answer.refusal != base::Errc{}) co_return api::to_status(answer.refusal);
+  if (is_in_use(feature)) co_return std::nullopt;
+  const auto barrier = co_await replica_.read_barrier();  // the leader has applied it first
+  co_return barrier ? std::nullopt : std::optional(api::to_status(barrier.error()));
+}
+
+}  // namespace whitewater::cluster
