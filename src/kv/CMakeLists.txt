@@ -35,11 +35,12 @@ ww_library(ww_kv
     rights.cpp
     snapshot.cpp
     stand_in.cpp
+    standby_commands.cpp
     standby_record.cpp
     standby_steps.cpp
     store.cpp
     store_indexes.cpp
-    store_standby.cpp
+    table_commands.cpp
     table_journal.cpp
     txn.cpp
     write_reads.cpp

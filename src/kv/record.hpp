@@ -98,6 +98,11 @@ struct StoreMeta {
   std::uint32_t lease_changes = 0;  // at revision `current`: the next lease record's number
   bool are_peers_closed = false;    // format 3 is written only while they are
   bool operator==(const StoreMeta&) const = default;
+
+  void advance_revision(Revision revision) {
+    if (revision != current) lease_changes = 0;
+    current = revision;
+  }
 };
 
 // A record that may follow `previous` in a store whose meta record is `meta`, decoded. Whatever comes from the disk or

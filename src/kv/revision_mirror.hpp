@@ -1,5 +1,5 @@
 // RevisionMirror: applies one revision of a standby's source, in slices. Nothing can be taken back, so it checks every change
-// before it makes the first. Owned by the Store while that entry is applied. Pure.
+// before it makes the first. It is a SlicedCommand. Pure.
 #pragma once
 
 #include <utility>
@@ -11,11 +11,9 @@ namespace whitewater::kv {
 
 class RevisionMirror {
  public:
-  enum class Progress : std::uint8_t { unfinished, done, lacks_lease, contradicts_keys };
-
   explicit RevisionMirror(std::vector<Change> changes) : changes_(std::move(changes)) {}
 
-  [[nodiscard]] Progress apply_some(WriteTxn& writer, WorkBudget& budget);
+  [[nodiscard]] std::optional<CommandResponse> operator()(WriteTxn& writer, WorkBudget& budget);
 
  private:
   std::vector<Change> changes_;

@@ -1,5 +1,5 @@
 // What a store knows of its cluster as a standby, and as the source of one (docs/decisions/0025). It is one record, named as
-// leases are (record.hpp). A cluster that has never been either has none. Pure encoding; the rules are the Store's.
+// leases are (record.hpp). A cluster that has never been either has none. Pure encoding; StandbyCommands has the rules.
 //
 // Bytes: u8 kind (8), u8 phase, u8 flags (1 is loading, 2 was whole, 4 forwards), the source as u64 cluster, index and revision,
 // u32 restarts, u64 load revision, blob load reason, u32 attempts, u64 revision, blob reason, { u64 fence } to the end.

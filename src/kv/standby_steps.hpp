@@ -1,5 +1,5 @@
 // The commands of a standby, and the one that fences its source. In the log each is the body of a kv::StandbyCommand. A step
-// that does not fit the store's state is refused with out_of_step, and has no effect. Pure encoding; store_standby.cpp has the
+// that does not fit the store's state is refused with out_of_step, and has no effect. Pure encoding; standby_commands.cpp has the
 // rules.
 //
 // Bytes: u8 kind, which is the position in StandbyStep from 1 on, then the fields in their order. A list has a u32 count. A

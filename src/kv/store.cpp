@@ -23,7 +23,6 @@
 #include "kv/quota_record.hpp"
 #include "kv/range_read.hpp"
 #include "kv/remains.hpp"
-#include "kv/revision_mirror.hpp"
 #include "kv/rights.hpp"
 #include "kv/snapshot.hpp"
 #include "kv/txn.hpp"
@@ -31,10 +30,6 @@
 
 namespace whitewater::kv {
 namespace {
-
-// One command changes each lease that it names.
-constexpr std::uint32_t lease_records_max = record_sub_meta - record_sub_lease - lease_list_max - 1;
-static_assert(auth_names_max < lease_list_max, "deleting a role may change every user");
 
 constexpr PieceLimits any_size{.total_bytes = std::numeric_limits<std::size_t>::max()};
 
@@ -81,13 +76,7 @@ class HeldRemains final : public Remains {
 struct Store::Applying {
   WriteTxn writer;
   std::shared_ptr<Txn> txn;
-  LeaseId revoked = 0;  // instead of a transaction
-  struct NewQuota {
-    Quota quota;
-    UsageCount count;
-  };
-  std::unique_ptr<NewQuota> new_quota{};     // instead of both
-  std::unique_ptr<RevisionMirror> mirror{};  // instead of all three
+  SlicedCommand other{};  // instead of a transaction
 };
 
 Store::Store(std::unique_ptr<Backend> backend) : Store(backend, load_indexes(*backend)) {}
@@ -101,20 +90,14 @@ Store::Store(std::unique_ptr<Backend>& backend, LoadedIndexes loaded)
       opening_(std::move(loaded.opening)),
       images_(std::make_unique<ImageKeeper>(*backend_, indexes_, opening_)),
       overlay_(std::make_unique<RecordOverlay>(*backend_)),
-      held_(std::make_shared<HeldRevisions>()) {
-  const StoreMeta meta = backend_->meta();
-  applied_ = meta.applied;
-  journal_ = TableJournal(applied_);
-  current_ = meta.current;
-  compacted_ = meta.compacted;
-  history_start_ = compacted_;  // its removals may have begun in an earlier run
-  compacted_at_start_ = compacted_;
-  configuration_ = meta.configuration;
-  level_ = meta.level;
-  are_peers_closed_ = meta.are_peers_closed;
-  lease_records_ = meta.lease_changes;
+      held_(std::make_shared<HeldRevisions>()),
+      state_(backend_->meta()),
+      tables_(indexes_, *overlay_, state_),
+      standby_(indexes_, *overlay_, state_, tables_, *this) {
+  history_start_ = state_.compacted;  // its removals may have begun in an earlier run
+  compacted_at_start_ = state_.compacted;
   indexes_.quotas->count_restored(*indexes_.keys);
-  find_last_loaded();
+  standby_.find_last_loaded(*backend_);
   begin_digests();
 }
 
@@ -124,27 +107,27 @@ bool Store::is_held() const { return !held_->empty() || pin_.use_count() > 1; }
 
 // The factors are odd, so that a change of any one number shows.
 std::uint64_t Store::state_digest() const {
-  const std::uint64_t revisions = static_cast<std::uint64_t>(current_) * 0x9e3779b97f4a7c15ULL +
-                                  static_cast<std::uint64_t>(compacted_) * 0xc2b2ae3d27d4eb4fULL;
-  const std::uint64_t settings = (level_ * 2ULL + (are_peers_closed_ ? 1 : 0)) * 0x165667b19e3779f9ULL;
+  const std::uint64_t revisions = static_cast<std::uint64_t>(state_.current) * 0x9e3779b97f4a7c15ULL +
+                                  static_cast<std::uint64_t>(state_.compacted) * 0xc2b2ae3d27d4eb4fULL;
+  const std::uint64_t settings = (state_.level * 2ULL + (state_.are_peers_closed ? 1 : 0)) * 0x165667b19e3779f9ULL;
   return mix(revisions + settings + configuration_digest_ + indexes_.leases->digest() + indexes_.auth->digest() +
              indexes_.quotas->digest() + indexes_.standby->digest);
 }
 
 void Store::begin_digests() {
-  configuration_digest_ = mix(content_of(configuration_.view()));
-  digests_ = std::make_unique<AppliedDigests>(applied_, state_digest());
+  configuration_digest_ = mix(content_of(state_.configuration.view()));
+  digests_ = std::make_unique<AppliedDigests>(state_.applied, state_digest());
 }
 
-Index Store::applied_index() const { return applied_; }
+Index Store::applied_index() const { return state_.applied; }
 Index Store::persisted_index() const { return backend_->meta().applied; }
 Index Store::durable_applied_index() const { return backend_->flushed_index(); }
-Revision Store::current_revision() const { return current_; }
-Revision Store::compact_revision() const { return compacted_; }
+Revision Store::current_revision() const { return state_.current; }
+Revision Store::compact_revision() const { return state_.compacted; }
 
 std::optional<Applied> Store::apply_some(Index index, std::string_view encoded_command, WorkBudget& budget) {
-  WW_ASSERT_MSG(index == applied_.next(), "log entries are applied in order, each once");
-  const std::size_t lease_changes_before = lease_changes_.size();
+  WW_ASSERT_MSG(index == state_.applied.next(), "log entries are applied in order, each once");
+  const std::size_t lease_changes_before = tables_.lease_change_count();
   std::optional<CommandResponse> response;
   if (!applying_) {
     const Actor actor = take_actor(encoded_command);
@@ -155,7 +138,7 @@ std::optional<Applied> Store::apply_some(Index index, std::string_view encoded_c
     budget.spend(encoded_command.size() / WorkBudget::bytes_per_unit);
   }
   std::optional<Applied> applied = response ? Applied{std::move(*response)} : go_on_applying(budget);
-  budget.spend((lease_changes_.size() - lease_changes_before) * WorkBudget::write_units);
+  budget.spend((tables_.lease_change_count() - lease_changes_before) * WorkBudget::write_units);
   if (applied) advance(index);
   return applied;
 }
@@ -178,49 +161,20 @@ void Store::prefetch_pairs(std::span<const std::string_view> keys) const {
 }
 
 std::optional<Applied> Store::go_on_applying(WorkBudget& budget) {
-  auto& [writer, txn, revoked, new_quota, mirror] = *applying_;
-  if (mirror) return go_on_mirroring(budget);
-  if (new_quota) return go_on_counting(budget);
+  auto& [writer, txn, other] = *applying_;
   Applied applied;
   if (txn) {
     if (!txn->apply_some(writer, budget)) return std::nullopt;
     applied = txn->is_done() ? Applied{txn->take_response()} : Applied{Done{writer.revision()}, std::move(txn)};
     if (std::holds_alternative<OverQuota>(applied.response)) ++counters_.quota_refusals;
   } else {
-    const LeaseTable::Entry& lease = *indexes_.leases->find(revoked);
-    if (!writer.delete_some(lease, budget)) return std::nullopt;
-    overlay_->erase(lease.record);
-    indexes_.leases->remove(revoked);
-    lease_changes_.push_back({revoked, LeaseChange::Kind::ended});
-    applied.response = LeaseResponse{.header_revision = writer.revision(), .ttl_seconds = {}};
+    auto response = other(writer, budget);
+    if (!response) return std::nullopt;
+    applied.response = std::move(*response);
   }
-  commit(writer);
-  if (revoked != 0) note_in_journal(encode_record(Lease{.id = revoked, .ttl_seconds = 1}), true);
+  state_.advance_revision(writer.revision());
   applying_.reset();
   return applied;
-}
-
-std::optional<Applied> Store::go_on_counting(WorkBudget& budget) {
-  auto& [quota, count] = *applying_->new_quota;
-  if (!count.count_some(*indexes_.keys, budget)) return std::nullopt;
-  write_quota(quota, count.used());
-  applying_.reset();
-  return Applied{Done{current_}};
-}
-
-void Store::begin_mirror(std::vector<Change> changes) {
-  applying_ = std::make_unique<Applying>(Applying{begin_write(), nullptr});
-  applying_->mirror = std::make_unique<RevisionMirror>(std::move(changes));
-}
-
-std::optional<Applied> Store::go_on_mirroring(WorkBudget& budget) {
-  using enum RevisionMirror::Progress;
-  const RevisionMirror::Progress progress = applying_->mirror->apply_some(applying_->writer, budget);
-  if (progress == unfinished) return std::nullopt;
-  commit(applying_->writer);
-  applying_.reset();
-  if (progress == done) return Applied{Done{current_}};
-  return Applied{progress == lacks_lease ? ErrorCode::lease_not_found : ErrorCode::contradicts_keys};
 }
 
 CommandResponse Store::apply(Index index, std::string_view encoded_command) {
@@ -232,36 +186,28 @@ CommandResponse Store::apply(Index index, std::string_view encoded_command) {
 }
 
 void Store::advance(Index index) {
-  WW_ASSERT_MSG(index == applied_.next(), "log entries are applied in order, each once");
+  WW_ASSERT_MSG(index == state_.applied.next(), "log entries are applied in order, each once");
   WW_ASSERT(!applying_);
-  applied_ = index;
-  StoreMeta meta;
-  meta.applied = applied_;
-  meta.current = current_;
-  meta.compacted = compacted_;
-  meta.configuration = configuration_;
-  meta.level = level_;
-  meta.are_peers_closed = are_peers_closed_;
-  meta.lease_changes = lease_records_;
+  state_.applied = index;
   digests_->on_applied(index, overlay_->entry_digest(), state_digest());
-  overlay_->end_entry(std::move(meta));
+  overlay_->end_entry(state_);
 }
 
 void Store::set_configuration(Index index, std::string_view encoded) {
   WW_ASSERT(encoded.size() <= configuration_bytes_max);
-  configuration_ = base::SharedBytes(std::string(encoded));
+  state_.configuration = base::SharedBytes(std::string(encoded));
   configuration_digest_ = mix(content_of(encoded));
   advance(index);
 }
 
 void Store::rename_configuration(std::string_view encoded, std::optional<Revision> revision) {
   WW_ASSERT(encoded.size() <= configuration_bytes_max);
-  WW_ASSERT(persisted_index() == applied_);
-  configuration_ = base::SharedBytes(std::string(encoded));
+  WW_ASSERT(persisted_index() == state_.applied);
+  state_.configuration = base::SharedBytes(std::string(encoded));
   StoreMeta meta = backend_->meta();
-  meta.configuration = configuration_;
+  meta.configuration = state_.configuration;
   if (revision) {
-    current_ = compacted_ = history_start_ = *revision;
+    state_.current = state_.compacted = history_start_ = *revision;
     meta.current = meta.compacted = meta.compaction_finished = *revision;
   }
   begin_digests();
@@ -274,32 +220,25 @@ std::optional<CommandResponse> Store::execute(Command&& command, std::string_vie
                                               WorkBudget& budget) {
   if (const auto refused = Rights(*indexes_.auth, *indexes_.leases, actor).refusal_of(command)) return *refused;
   if (standby().is_frozen()) [[unlikely]] {
-    if (const auto refused = refusal_while_frozen(command)) return *refused;
+    if (const auto refused = standby_.refusal_while_frozen(command)) return *refused;
   }
   if (auto* put = std::get_if<PutRequest>(&command)) return execute_put(std::move(*put), put_value, budget);
   if (std::holds_alternative<DeleteRangeRequest>(command) || std::holds_alternative<TxnRequest>(command)) {
     return execute_txn(std::move(command));
   }
-  if (const auto* compaction = std::get_if<CompactionRequest>(&command)) return execute_compaction(*compaction);
+  if (const auto* compaction = std::get_if<CompactionRequest>(&command)) return compact(compaction->revision);
   if (const auto* close = std::get_if<ClosePeers>(&command)) {
-    are_peers_closed_ = close->is_closed;
-    closure_index_ = applied_.next();
-    return Done{current_};
+    state_.are_peers_closed = close->is_closed;
+    closure_index_ = state_.applied.next();
+    return Done{state_.current};
   }
   return execute_later_command(command);
 }
 
-ReadView Store::view() const { return {*indexes_.keys, *indexes_.leases, *overlay_, current_, compacted_}; }
+ReadView Store::view() const { return {*indexes_.keys, *indexes_.leases, *overlay_, state_.current, state_.compacted}; }
 
 WriteTxn Store::begin_write() {
-  return {*indexes_.keys, *indexes_.leases, *indexes_.quotas, *overlay_, counters_, current_};
-}
-
-void Store::commit(const WriteTxn& writer) { advance_revision(writer.revision()); }
-
-void Store::advance_revision(Revision revision) {
-  if (revision != current_) lease_records_ = 0;
-  current_ = revision;
+  return {*indexes_.keys, *indexes_.leases, *indexes_.quotas, *overlay_, counters_, state_.current};
 }
 
 // etcd makes these two checks in another order than within a transaction.
@@ -312,8 +251,8 @@ std::optional<CommandResponse> Store::execute_put(PutRequest&& request, std::str
     return execute_txn(std::move(request));
   }
   writer.put(request, value, budget);
-  commit(writer);
-  return PutResponse{current_, std::nullopt};
+  state_.advance_revision(writer.revision());
+  return PutResponse{state_.current, std::nullopt};
 }
 
 std::optional<CommandResponse> Store::execute_txn(Command command) {
@@ -322,155 +261,34 @@ std::optional<CommandResponse> Store::execute_txn(Command command) {
   return std::nullopt;
 }
 
-CommandResponse Store::execute_compaction(const CompactionRequest& request) {
-  if (request.revision <= compacted_) return ErrorCode::compacted;
-  if (request.revision > current_) return ErrorCode::future_revision;
-  if (pin_) held_->hold_for(std::exchange(pin_, nullptr), compacted_);
-  compacted_ = request.revision;
-  indexes_.keys->forget_counts(compacted_);
-  return CompactionResponse{.header_revision = current_};
+CommandResponse Store::compact(Revision revision) {
+  if (revision <= state_.compacted) return ErrorCode::compacted;
+  if (revision > state_.current) return ErrorCode::future_revision;
+  if (pin_) held_->hold_for(std::exchange(pin_, nullptr), state_.compacted);
+  state_.compacted = revision;
+  indexes_.keys->forget_counts(state_.compacted);
+  return CompactionResponse{.header_revision = state_.current};
+}
+
+void Store::skip_history_upto(Revision revision) {
+  if (revision <= state_.compacted) return;
+  (void)compact(revision);
+  history_start_ = revision;
 }
 
 std::optional<CommandResponse> Store::execute_later_command(const Command& command) {
   if (const auto* raise = std::get_if<RaiseLevel>(&command)) {
     if (raise->level > level_max) return ErrorCode::malformed_command;
-    level_ = std::max(level_, raise->level);
-    return LeaseResponse{.header_revision = current_, .ttl_seconds = {}};
+    state_.level = std::max(state_.level, raise->level);
+    return LeaseResponse{.header_revision = state_.current, .ttl_seconds = {}};
   }
-  if (level_ < level_leases) return ErrorCode::malformed_command;
-  if (const auto* standby = std::get_if<StandbyCommand>(&command)) return execute_standby(*standby);
-  // Names for lease records have run out at this revision, after two billion changes without any write. The next
-  // revision, which changes no key, has new ones.
-  if (lease_records_ > lease_records_max) {
-    ++current_;
-    lease_records_ = 0;
-  }
-  if (const auto* change = std::get_if<ChangeAuth>(&command)) return execute_auth(*change);
-  if (const auto* change = std::get_if<ChangeQuota>(&command)) return execute_quota(*change);
-  if (const auto* grant = std::get_if<GrantLease>(&command)) return execute_grant(*grant);
-  if (const auto* revoke = std::get_if<RevokeLease>(&command)) return execute_revoke(*revoke);
-  if (const auto* renew = std::get_if<RenewLeases>(&command)) return execute_renew(*renew);
-  if (const auto* mark = std::get_if<MarkLeases>(&command)) execute_mark(*mark);
-  if (const auto* checkpoint = std::get_if<CheckpointLeases>(&command)) execute_checkpoint(*checkpoint);
-  return LeaseResponse{.header_revision = current_, .ttl_seconds = {}};
-}
-
-RecordId Store::replace_auth_record(RecordId old, std::string bytes) {
-  if (const auto record = decode_auth_record(bytes)) {
-    const auto* settings = std::get_if<AuthSettings>(&*record);
-    note_in_journal(settings ? encode_auth_record(AuthSettings{settings->is_enabled, settings->revision, {}}) : bytes);
-  }
-  return replace_record(old, std::move(bytes));
-}
-
-CommandResponse Store::execute_auth(const ChangeAuth& change) {
-  const auto refused = indexes_.auth->apply(change, std::bind_front(&Store::replace_auth_record, this));
-  if (refused) return *refused;
-  if (change.kind == ChangeAuth::Kind::delete_user) note_in_journal(encode_auth_record(User{change.user}), true);
-  if (change.kind == ChangeAuth::Kind::delete_role) note_in_journal(encode_auth_record(Role{change.role}), true);
-  return Done{current_};
-}
-
-std::optional<CommandResponse> Store::execute_quota(const ChangeQuota& change) {
-  if (level_ < level_quotas) return ErrorCode::malformed_command;
-  const QuotaTable::Entry* old = indexes_.quotas->find(change.quota.prefix);
-  if (old == nullptr) {
-    if (change.is_removal) return ErrorCode::quota_not_found;
-    if (indexes_.quotas->all().size() == Quota::count_max) return ErrorCode::too_many_quotas;
-    applying_ = std::make_unique<Applying>(Applying{begin_write(), nullptr});
-    applying_->new_quota = std::make_unique<Applying::NewQuota>(change.quota, UsageCount(change.quota.prefix));
-    return std::nullopt;
-  }
-  if (change.is_removal) {
-    replace_record(old->record, {});
-    indexes_.quotas->remove(change.quota.prefix);
-    note_in_journal(encode_quota(change.quota), true);
-  } else {
-    write_quota(change.quota, old->used);
-  }
-  return Done{current_};
-}
-
-void Store::write_quota(const Quota& quota, KeyUsage used) {
-  const QuotaTable::Entry* old = indexes_.quotas->find(quota.prefix);
-  const std::string record = encode_quota(quota);
-  indexes_.quotas->set(quota, used, replace_record(old == nullptr ? RecordId() : old->record, record));
-  note_in_journal(record);
-}
-
-void Store::note_in_journal(std::string_view record, bool is_removal) {
-  journal_.add({applied_.next(), current_, is_removal, record});
-}
-
-RecordId Store::replace_record(RecordId old, std::string bytes) {
-  if (old != RecordId()) overlay_->erase(old);
-  if (bytes.empty()) return {};
-  const RecordId id{current_, record_sub_lease + lease_records_++};
-  overlay_->add(id, std::move(bytes));
-  return id;
-}
-
-void Store::write_lease(const Lease& lease) {
-  const LeaseTable::Entry* old = indexes_.leases->find(lease.id);
-  indexes_.leases->set(lease, replace_record(old == nullptr ? RecordId() : old->record, encode_record(lease)));
-}
-
-CommandResponse Store::execute_grant(const GrantLease& request) {
-  if (request.id == 0 || request.ttl_seconds <= 0) return ErrorCode::malformed_command;
-  if (indexes_.leases->find(request.id) != nullptr) return ErrorCode::lease_exists;
-  const Lease lease{.id = request.id, .ttl_seconds = request.ttl_seconds};
-  write_lease(lease);
-  note_in_journal(encode_record(lease));
-  lease_changes_.push_back({request.id, LeaseChange::Kind::renewed});
-  return LeaseResponse{.header_revision = current_, .ttl_seconds = {request.ttl_seconds}};
-}
-
-std::optional<CommandResponse> Store::execute_revoke(const RevokeLease& request) {
-  const LeaseTable::Entry* entry = indexes_.leases->find(request.id);
-  if (entry == nullptr) return ErrorCode::lease_not_found;
-  const bool was_renewed = request.mark != 0 && request.mark != entry->lease.mark;
-  if (was_renewed) return LeaseResponse{.header_revision = current_, .ttl_seconds = {}};
-  applying_ = std::make_unique<Applying>(Applying{begin_write(), nullptr, request.id});
+  if (state_.level < level_leases) return ErrorCode::malformed_command;
+  const auto* step = std::get_if<StandbyCommand>(&command);
+  Execution execution = step != nullptr ? standby_.execute(*step) : tables_.execute(command);
+  if (auto* response = std::get_if<CommandResponse>(&execution)) return std::move(*response);
+  applying_ =
+      std::make_unique<Applying>(Applying{begin_write(), nullptr, std::get<SlicedCommand>(std::move(execution))});
   return std::nullopt;
-}
-
-LeaseResponse Store::execute_renew(const RenewLeases& request) {
-  LeaseResponse response;
-  response.ttl_seconds.reserve(request.ids.size());
-  indexes_.leases->prefetch(request.ids);
-  for (const LeaseId id : request.ids) {
-    const LeaseTable::Entry* entry = indexes_.leases->find(id);
-    response.ttl_seconds.push_back(entry == nullptr ? 0 : entry->lease.ttl_seconds);
-    if (entry == nullptr) continue;
-    const Lease renewed{.id = id, .ttl_seconds = entry->lease.ttl_seconds};
-    if (entry->lease != renewed) write_lease(renewed);
-    lease_changes_.push_back({id, LeaseChange::Kind::renewed});
-  }
-  response.header_revision = current_;
-  return response;
-}
-
-void Store::execute_mark(const MarkLeases& request) {
-  for (const LeaseId id : request.ids) {
-    const LeaseTable::Entry* entry = indexes_.leases->find(id);
-    if (entry == nullptr) continue;
-    Lease marked = entry->lease;
-    marked.mark = applied_.next().value;
-    if (entry->lease.mark == 0) write_lease(marked);
-    lease_changes_.push_back({id, LeaseChange::Kind::marked});
-  }
-}
-
-void Store::execute_checkpoint(const CheckpointLeases& request) {
-  for (const Lease& checkpoint : request.leases) {
-    const LeaseTable::Entry* entry = indexes_.leases->find(checkpoint.id);
-    if (entry == nullptr || entry->lease.mark == 0 || entry->lease.mark != checkpoint.mark) continue;
-    if (checkpoint.remaining_seconds <= 0 || checkpoint.remaining_seconds > entry->lease.ttl_seconds) continue;
-    Lease changed = entry->lease;
-    changed.remaining_seconds = checkpoint.remaining_seconds;
-    write_lease(changed);
-    lease_changes_.push_back({checkpoint.id, LeaseChange::Kind::checkpointed});
-  }
 }
 
 RangeResult Store::range(const RangeRequest& request) const {
@@ -483,7 +301,7 @@ RangeResult Store::range(const RangeRequest& request) const {
 }
 
 std::optional<KeyValue> Store::pair_before(std::string_view key, Revision revision) const {
-  WW_ASSERT(revision > compacted_);
+  WW_ASSERT(revision > state_.compacted);
   ++counters_.ranges;
   const IndexEntry* entry = indexes_.keys->find(key);
   const auto mark = entry != nullptr ? entry->alive_at(revision - 1) : std::nullopt;
@@ -538,7 +356,7 @@ std::optional<ErrorCode> Store::read_on(HistoryRead& read) const {
 
 std::optional<Revision> Store::first_change(std::string_view key, std::string_view range_end, Revision from) const {
   const auto first = indexes_.keys->first_change({key, range_end}, from);
-  return first && *first <= current_ ? first : std::nullopt;
+  return first && *first <= state_.current ? first : std::nullopt;
 }
 
 bool Store::survey_some(PrefixSurvey& survey, WorkBudget& budget) const {
@@ -601,7 +419,7 @@ std::unique_ptr<Remains> Store::open_remains() const {
 
 bool Store::is_obsolete_put(RecordId id, std::string_view key, Revision compacted) const {
   WW_ASSERT(history_start_ <= compacted);
-  const Revision upto = std::min(compacted, current_);  // not into an entry that is half applied
+  const Revision upto = std::min(compacted, state_.current);  // not into an entry that is half applied
   if (id.main > upto) return false;
   const IndexEntry* entry = indexes_.keys->find(key);
   const std::size_t marks = entry == nullptr ? 0 : entry->marks_upto(upto);
@@ -614,7 +432,7 @@ bool Store::has_table(const TableFile& table) const {
 
 void Store::for_each_change_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const {
   overlay_->for_each_after(after, [&](RecordId id, std::string_view bytes) {
-    return id.main <= current_ && (id.sub >= record_sub_lease || visit(id, bytes));
+    return id.main <= state_.current && (id.sub >= record_sub_lease || visit(id, bytes));
   });
 }
 
@@ -654,19 +472,21 @@ std::uint64_t Store::written_units() const {
   return scan_units(counters_.puts + counters_.deletes, counters_.put_bytes);
 }
 
-ImageStatus Store::image_status() const { return images_->status(written_units(), current_, compacted_); }
+ImageStatus Store::image_status() const { return images_->status(written_units(), state_.current, state_.compacted); }
 
 bool Store::begin_image() {
   if (standby().is_loading) return false;  // an image ends with a whole revision
   const Revision finished = backend_->meta().compaction_finished;
-  if (walk_ || finished < std::min(compacted_, held_->lowest()) || may_name_erased()) return false;
-  if (!images_->begin({current_, lease_records_, finished}, written_units())) return false;
+  if (walk_ || finished < std::min(state_.compacted, held_->lowest()) || may_name_erased()) return false;
+  if (!images_->begin({state_.current, state_.lease_changes, finished}, written_units())) return false;
   // The erases of a compaction raise no index, so nothing else tells when they are durable.
   if (finished >= 0 && images_->is_compaction_new(finished)) flush_async();
   return true;
 }
 
-void Store::image_step(std::size_t units) { images_->step(units, applying_ ? std::nullopt : std::optional(applied_)); }
+void Store::image_step(std::size_t units) {
+  images_->step(units, applying_ ? std::nullopt : std::optional(state_.applied));
+}
 
 void Store::give_up_images() const { images_->stop(); }
 
@@ -686,24 +506,25 @@ std::uint64_t Store::hash() const {
   std::vector<RecordId> ids;
   for (auto cursor = indexes_.keys->begin(); cursor.is_valid(); cursor.next()) {
     const IndexEntry& entry = *cursor.entry();
-    const std::size_t upto = entry.marks_upto(compacted_);
+    const std::size_t upto = entry.marks_upto(state_.compacted);
     for (std::size_t i = upto == 0 ? 0 : upto - 1; i < entry.mark_count(); ++i) {
       const RecordMark mark = entry.mark(i);
       // A tombstone at or below the compaction may or may not have been removed yet; no read can tell.
-      if (mark.tombstone && mark.main <= compacted_) continue;
-      if (mark.main <= current_) ids.push_back(mark.id());
+      if (mark.tombstone && mark.main <= state_.compacted) continue;
+      if (mark.main <= state_.current) ids.push_back(mark.id());
     }
   }
   std::vector<std::uint32_t> sums(ids.size());
   overlay_->read(ids, Caching::bypass, [&](std::size_t i, std::string_view bytes) { sums[i] = base::crc32c(bytes); });
-  std::uint64_t hash = mix(static_cast<std::uint64_t>(current_)) ^ mix(~static_cast<std::uint64_t>(compacted_));
+  std::uint64_t hash =
+      mix(static_cast<std::uint64_t>(state_.current)) ^ mix(~static_cast<std::uint64_t>(state_.compacted));
   for (std::size_t i = 0; i < ids.size(); ++i) {
     hash = mix(hash + static_cast<std::uint64_t>(ids[i].main));
     hash = mix(hash ^ (static_cast<std::uint64_t>(ids[i].sub) << 32 | sums[i]));
   }
-  if (are_peers_closed_) hash = mix(~hash);
-  if (level_ == 0) return hash;  // the same as of a member that knows no levels
-  hash = mix(hash ^ level_);
+  if (state_.are_peers_closed) hash = mix(~hash);
+  if (state_.level == 0) return hash;  // the same as of a member that knows no levels
+  hash = mix(hash ^ state_.level);
   hash = mix(hash ^ indexes_.auth->checksum());
   for (const auto& [id, entry] : indexes_.leases->all()) hash = mix(hash ^ base::crc32c(encode_record(entry.lease)));
   for (const QuotaUse& one : indexes_.quotas->all()) hash = mix(hash ^ base::crc32c(encode_quota(one.quota)));
@@ -726,9 +547,9 @@ void Store::check_invariants() const {
   indexes_.keys->check_basic();
   indexes_.leases->check_basic();
   indexes_.quotas->check_basic(*indexes_.keys);
-  WW_ASSERT(persisted_index() <= applied_);
+  WW_ASSERT(persisted_index() <= state_.applied);
   WW_ASSERT(durable_applied_index() <= persisted_index());
-  WW_ASSERT(compacted_ <= current_);
+  WW_ASSERT(state_.compacted <= state_.current);
 }
 
 }  // namespace whitewater::kv

@@ -1,7 +1,8 @@
 // Store: the replicated state machine. Applies commands of the Raft log in order and answers reads at any revision
 // since the last compaction, with etcd's semantics. Owned by the replica, single-threaded, deterministic: the same log
 // gives the same responses, revisions and hash() on every member. Does not talk to clients, does not wait, and has no
-// clock; when a lease expires is the lessor's concern (replica/lessor.hpp). Watches are not in it.
+// clock; when a lease expires is the lessor's concern (replica/lessor.hpp). Watches are not in it. It applies the commands
+// for keys itself, and hands the others to TableCommands and StandbyCommands.
 //
 // Three indexes, each at most the one before:
 //   applied_index()          visible to reads; may run ahead of this member's own log (a leader applies what its
@@ -31,7 +32,7 @@
 #include "kv/image_status.hpp"
 #include "kv/index_loader.hpp"
 #include "kv/prefix_use.hpp"
-#include "kv/table_journal.hpp"
+#include "kv/standby_commands.hpp"
 #include "kv/types.hpp"
 #include "kv/work_budget.hpp"
 
@@ -44,19 +45,8 @@ class ImageKeeper;
 class PrefixSurvey;
 class RangeRead;
 class ReadView;
-class RecordOverlay;
 class SnapshotReader;
 class Txn;
-class WriteTxn;
-struct AllowForwarding;
-struct BeginLoad;
-struct ChangeFence;
-struct ChangePhase;
-struct EndLoad;
-struct LoadRecords;
-struct MirrorCompaction;
-struct MirrorRevision;
-struct MirrorTables;
 
 // What an entry's client is told.
 struct Applied {
@@ -85,18 +75,11 @@ struct StoreSize {
   std::uint64_t total_bytes = 0;    // what the backend takes, garbage included; never less than in_use_bytes
 };
 
-// What a command did to a lease, for the lessor, which counts its time.
-struct LeaseChange {
-  enum class Kind : std::uint8_t { renewed, marked, checkpointed, ended };  // a grant is a renewal too
-  LeaseId id = 0;
-  Kind kind = Kind::renewed;
-};
-
-class Store {
+class Store final : private KeySpace {
  public:
   // Builds the index (index_loader.hpp). Throws StoreDamage when records cannot be read or make no sense.
   explicit Store(std::unique_ptr<Backend> backend);
-  ~Store();
+  ~Store() override;
   Store(const Store&) = delete;
   Store& operator=(const Store&) = delete;
 
@@ -127,7 +110,7 @@ class Store {
   // compacted. No record is newer than that revision, and none is obsolete.
   void rename_configuration(std::string_view encoded, std::optional<Revision> revision = std::nullopt);
   // What this cluster uses: see kv::Level.
-  [[nodiscard]] Level level() const { return level_; }
+  [[nodiscard]] Level level() const { return state_.level; }
   [[nodiscard]] const LeaseTable& leases() const { return *indexes_.leases; }
   [[nodiscard]] const AuthTable& auth() const { return *indexes_.auth; }
   [[nodiscard]] const QuotaTable& quotas() const { return *indexes_.quotas; }
@@ -135,16 +118,16 @@ class Store {
   // Another one after each change of standby(); zero before the first.
   [[nodiscard]] RecordId standby_version() const { return indexes_.standby->record; }
   // It has never had a key, and has no lease, user or role: it may become a standby.
-  [[nodiscard]] bool is_blank() const;
+  [[nodiscard]] bool is_blank() const { return standby_.is_blank(); }
   // The next record of a key comes after this. Only a load stops within a revision.
-  [[nodiscard]] RecordId position() const;
-  [[nodiscard]] bool are_peers_closed() const { return are_peers_closed_; }
+  [[nodiscard]] RecordId position() const { return standby_.position(); }
+  [[nodiscard]] bool are_peers_closed() const { return state_.are_peers_closed; }
   // The entry of the last ClosePeers since this store was opened; zero: none.
   [[nodiscard]] Index closure_index() const { return closure_index_; }
   // The changes since the last call, in order. None are noted while a store opens.
-  [[nodiscard]] std::vector<LeaseChange> take_lease_changes() { return std::exchange(lease_changes_, {}); }
+  [[nodiscard]] std::vector<LeaseChange> take_lease_changes() { return tables_.take_lease_changes(); }
   // The configuration as last applied; empty before the first one.
-  [[nodiscard]] std::string_view configuration() const { return configuration_.view(); }
+  [[nodiscard]] std::string_view configuration() const { return state_.configuration.view(); }
 
   // Reads at applied_index(), without a break. The request has passed check_request; errors: compacted, future_revision.
   [[nodiscard]] RangeResult range(const RangeRequest& request) const;
@@ -209,7 +192,7 @@ class Store {
   [[nodiscard]] bool is_obsolete_put(RecordId id, std::string_view key, Revision compacted) const;
   // The records of the keys after `after`, up to current_revision(), until `visit` returns false.
   void for_each_change_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const;
-  [[nodiscard]] const TableJournal& journal() const { return journal_; }
+  [[nodiscard]] const TableJournal& journal() const { return tables_.journal(); }
   // Until it is destroyed, compactions leave the records from this revision on where they are.
   [[nodiscard]] std::unique_ptr<HeldRevisions::Hold> hold(Revision revision) const;
 
@@ -269,33 +252,16 @@ class Store {
   [[nodiscard]] ReadView view() const;
   // For writes, flushes and views: no group is being written any more.
   [[nodiscard]] Backend& settled_backend() const;
-  [[nodiscard]] WriteTxn begin_write();
-  // Makes its changes visible.
-  void commit(const WriteTxn& writer);
-  void advance_revision(Revision revision);
+  [[nodiscard]] WriteTxn begin_write() override;
+  CommandResponse compact(Revision revision) override;
+  void skip_history_upto(Revision revision) override;
   // These return nothing for a command that may be long. They leave it in applying_, for go_on_applying().
   std::optional<CommandResponse> execute(Command&& command, std::string_view put_value, const Actor& actor,
                                          WorkBudget& budget);
   std::optional<CommandResponse> execute_later_command(const Command& command);
   std::optional<CommandResponse> execute_put(PutRequest&& request, std::string_view value, WorkBudget& budget);
   std::optional<CommandResponse> execute_txn(Command command);
-  std::optional<CommandResponse> execute_revoke(const RevokeLease& request);
   std::optional<Applied> go_on_applying(WorkBudget& budget);
-  std::optional<Applied> go_on_counting(WorkBudget& budget);
-  CommandResponse execute_compaction(const CompactionRequest& request);
-  CommandResponse execute_grant(const GrantLease& request);
-  LeaseResponse execute_renew(const RenewLeases& request);
-  void execute_mark(const MarkLeases& request);
-  void execute_checkpoint(const CheckpointLeases& request);
-  CommandResponse execute_auth(const ChangeAuth& change);
-  std::optional<CommandResponse> execute_quota(const ChangeQuota& change);
-  void write_quota(const Quota& quota, KeyUsage used);
-  // For the record of a lease, a user, a role or a quota: see AuthTable::Replace.
-  RecordId replace_record(RecordId old, std::string bytes);
-  RecordId replace_auth_record(RecordId old, std::string bytes);
-  // Keeps the lease under a new record.
-  void write_lease(const Lease& lease);
-  void note_in_journal(std::string_view record, bool is_removal = false);
   [[nodiscard]] std::uint64_t written_units() const;
   // The index may name records that an unfinished compaction of an earlier run has erased.
   [[nodiscard]] bool may_name_erased() const;
@@ -303,26 +269,6 @@ class Store {
   [[nodiscard]] std::uint64_t state_digest() const;
   void begin_digests();
   [[nodiscard]] Revision removable_upto() const;
-  void begin_mirror(std::vector<Change> changes);
-  std::optional<Applied> go_on_mirroring(WorkBudget& budget);
-
-  // In store_standby.cpp.
-  [[nodiscard]] std::optional<ErrorCode> refusal_while_frozen(const Command& command) const;
-  std::optional<CommandResponse> execute_standby(const StandbyCommand& command);
-  std::optional<CommandResponse> take_step(MirrorRevision&& step);
-  CommandResponse take_step(const MirrorTables& step);
-  CommandResponse take_step(const MirrorCompaction& step);
-  CommandResponse take_step(const BeginLoad& step);
-  CommandResponse take_step(const LoadRecords& step);
-  CommandResponse take_step(const EndLoad& step);
-  CommandResponse take_step(const ChangePhase& step);
-  CommandResponse take_step(const AllowForwarding& step);
-  CommandResponse take_step(const ChangeFence& step);
-  void set_mirrored(const std::string& record);
-  void remove_mirrored(const std::string& record);
-  void write_standby(StandbyState state);
-  void skip_history_upto(Revision revision);
-  void find_last_loaded();
 
   std::unique_ptr<Backend> backend_;
   StoreIndexes indexes_;
@@ -332,20 +278,13 @@ class Store {
   std::shared_ptr<HeldRevisions> held_;
   // What pin_uncompacted() has given out since the last compaction.
   mutable std::shared_ptr<const RecordSource> pin_;
-  Index applied_;
-  TableJournal journal_{Index()};
-  Revision current_ = 1;
-  Revision compacted_ = -1;
+  StoreMeta state_;  // as applied; only the backend keeps compaction_finished up to date
+  TableCommands tables_;
+  StandbyCommands standby_;
   Revision history_start_ = -1;
   Revision compacted_at_start_ = -1;
-  base::SharedBytes configuration_;
   std::uint64_t configuration_digest_ = 0;
-  Level level_ = 0;
-  bool are_peers_closed_ = false;
   Index closure_index_;
-  std::uint32_t lease_records_ = 0;  // StoreMeta::lease_changes
-  RecordId last_loaded_;             // see position()
-  std::vector<LeaseChange> lease_changes_;
   mutable StoreCounters counters_;  // reads count, too
   std::unique_ptr<AppliedDigests> digests_;
   std::unique_ptr<Applying> applying_;

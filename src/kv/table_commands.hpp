@@ -1,0 +1,71 @@
+// TableCommands: applies the commands for leases, users and quotas. Unlike keys, these tables have no history: each change
+// replaces a record. Owned by the Store, which has checked the caller's rights. Pure.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "kv/prefix_use.hpp"
+#include "kv/store_indexes.hpp"
+#include "kv/table_journal.hpp"
+#include "kv/work_budget.hpp"
+
+namespace whitewater::kv {
+
+class RecordOverlay;
+class WriteTxn;
+
+// A command that may be long. The Store calls it with a new budget until it returns a response, and then commits the writer.
+using SlicedCommand = std::function<std::optional<CommandResponse>(WriteTxn&, WorkBudget&)>;
+using Execution = std::variant<CommandResponse, SlicedCommand>;
+
+// What a command did to a lease, for the lessor, which counts its time.
+struct LeaseChange {
+  enum class Kind : std::uint8_t { renewed, marked, checkpointed, ended };  // a grant is a renewal too
+  LeaseId id = 0;
+  Kind kind = Kind::renewed;
+};
+
+class TableCommands {
+ public:
+  // All are the Store's, and outlive it.
+  TableCommands(StoreIndexes& indexes, RecordOverlay& overlay, StoreMeta& state)
+      : indexes_(indexes), overlay_(overlay), state_(state), journal_(state.applied) {}
+
+  [[nodiscard]] Execution execute(const Command& command);
+  // A standby copies its source's records with these; see MirrorTables.
+  void set_mirrored(const std::string& record);
+  void remove_mirrored(const std::string& record);
+  // See AuthTable::Replace.
+  RecordId replace_record(RecordId old, std::string bytes);
+
+  [[nodiscard]] const TableJournal& journal() const { return journal_; }
+  [[nodiscard]] std::size_t lease_change_count() const { return lease_changes_.size(); }
+  [[nodiscard]] std::vector<LeaseChange> take_lease_changes() { return std::exchange(lease_changes_, {}); }
+
+ private:
+  CommandResponse execute_grant(const GrantLease& request);
+  Execution execute_revoke(const RevokeLease& request);
+  LeaseResponse execute_renew(const RenewLeases& request);
+  void execute_mark(const MarkLeases& request);
+  void execute_checkpoint(const CheckpointLeases& request);
+  CommandResponse execute_auth(const ChangeAuth& change);
+  Execution execute_quota(const ChangeQuota& change);
+  void write_lease(const Lease& lease);
+  void grant_lease(const Lease& lease);
+  void remove_lease(LeaseId id);
+  void write_quota(const Quota& quota, KeyUsage used);
+  RecordId replace_auth_record(RecordId old, std::string bytes);
+  void note_in_journal(std::string_view record, bool is_removal = false);
+
+  StoreIndexes& indexes_;
+  RecordOverlay& overlay_;
+  StoreMeta& state_;
+  TableJournal journal_;
+  std::vector<LeaseChange> lease_changes_;
+};
+
+}  // namespace whitewater::kv
