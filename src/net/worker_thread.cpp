@@ -27,32 +27,29 @@ asio::thread_pool& started(std::optional<asio::thread_pool>& thread, const char*
   return *thread;
 }
 
-WorkerThread::~WorkerThread() {
-  if (thread_) thread_->join();
-}
-
-Awaitable<void> WorkerThread::run(std::function<void()> work) {
-  // Shared, because the waiting coroutine may be cancelled while the work goes on.
-  struct Finished {
-    explicit Finished(const Executor& executor) : event(executor) {}
-    Event event;
-    std::exception_ptr failure;
-  };
+Awaitable<void> WorkerThread::run_to_end(std::function<void()> work, std::function<void()> on_cancel) {
   const Executor executor = co_await asio::this_coro::executor;
-  const auto finished = std::make_shared<Finished>(executor);
+  const auto state = co_await asio::this_coro::cancellation_state;
+  const bool throws = co_await asio::this_coro::throw_if_cancelled();
+  co_await asio::this_coro::throw_if_cancelled(false);
+  Event ended(executor);
+  std::exception_ptr failure;
   if (!thread_ && priority_ == Priority::low) asio::post(started(thread_, name_), lower_own_priority);
   // The work guard keeps the reactor running until the work is back.
-  asio::post(started(thread_, name_),
-             [executor, finished, work = std::move(work), running = asio::make_work_guard(executor)] {
-               try {
-                 work();
-               } catch (...) {
-                 finished->failure = std::current_exception();
-               }
-               asio::post(executor, [finished] { finished->event.notify(); });
-             });
-  co_await finished->event.wait();
-  if (finished->failure) std::rethrow_exception(finished->failure);
+  asio::post(started(thread_, name_), [&, executor, running = asio::make_work_guard(executor)] {
+    try {
+      work();
+    } catch (...) {
+      failure = std::current_exception();
+    }
+    asio::post(executor, [&ended] { ended.notify(); });
+  });
+  while (!co_await ended.wait_no_throw()) {
+    if (on_cancel) on_cancel();
+  }
+  co_await asio::this_coro::throw_if_cancelled(throws);
+  if (state.cancelled() != asio::cancellation_type::none) throw_cancelled();
+  if (failure) std::rethrow_exception(failure);
 }
 
 }  // namespace whitewater::net

@@ -21,24 +21,24 @@ StoreExchange::StoreExchange(StoreSlots& slots, kv::RocksdbOptions store_options
       is_reading_(std::move(is_reading)) {}
 
 net::Awaitable<std::optional<StoreExchange::Empty>> StoreExchange::open_empty() {
-  const auto backend = std::make_shared<std::unique_ptr<kv::Backend>>();
+  std::unique_ptr<kv::Backend> backend;
   kv::RocksdbOptions options = store_options_;
   options.directory = slots_.fresh();
-  co_await opener_.run([backend, options] {
+  co_await opener_.run([&] {
     const auto is_full = [&] {
       return log::volume_space(std::filesystem::path(options.directory).parent_path()).is_for_upkeep_only();
     };
     try {
-      if (!is_full()) *backend = std::make_unique<kv::RocksdbBackend>(options);
+      if (!is_full()) backend = std::make_unique<kv::RocksdbBackend>(options);
     } catch (const base::FatalError&) {
       if (!is_full()) throw;
     }
   });
-  if (*backend == nullptr) {
+  if (backend == nullptr) {
     drop(nullptr, options.directory);
     co_return std::nullopt;
   }
-  co_return Empty{options.directory, std::move(*backend)};
+  co_return Empty{options.directory, std::move(backend)};
 }
 
 void StoreExchange::drop(std::shared_ptr<void> holder, std::string folder) {
@@ -68,10 +68,10 @@ net::Awaitable<void> StoreExchange::run() {
       });
     }
     if (unused_.empty()) continue;
-    const auto unused = std::make_shared<std::vector<Unused>>(std::exchange(unused_, {}));
+    std::vector<Unused> unused = std::exchange(unused_, {});
     is_removing_ = true;
-    co_await closer_.run([unused] {
-      for (Unused& one : *unused) {
+    co_await closer_.run([&unused] {
+      for (Unused& one : unused) {
         one.holder.reset();
         StoreSlots::remove(one.folder);
       }

@@ -113,13 +113,10 @@ net::Awaitable<StreamEnd> BackupService::send_file(SnapshotStream* stream, Save*
                               {host_.cluster(), std::chrono::sys_seconds(std::chrono::seconds(host_.unix_seconds()))});
   // Only the first message has a header.
   api::ResponseHeader header = make_header(host_, file.meta().current);
-  // The reader's work goes on when the save is cancelled. So it touches only what is declared before the reader.
-  std::size_t measured_bytes = 0;
-  std::string blob;
   // Most of a large store is in no cache, and the reactor must not wait for the disk.
   net::WorkerThread reader("backup-read");
   while (!file.is_measured()) {
-    co_await reader.run([&] { measured_bytes = file.measure_some(); });
+    const std::size_t measured_bytes = co_await reader.run([&] { return file.measure_some(); });
     co_await pace(measured_bytes / measuring_discount);
   }
   while (!save->is_whole) {
@@ -127,10 +124,10 @@ net::Awaitable<StreamEnd> BackupService::send_file(SnapshotStream* stream, Save*
     if (is_last && (!co_await host_.await_proof() || is_given_up(*save->store, replica))) {
       co_return host_.refusal_of_writes().value_or(refuse_for_damage());
     }
-    co_await reader.run(
-        [&file, &blob, is_last] { blob = is_last ? file.take_digest() : file.take(snapshot_blob_bytes); });
+    std::string blob =
+        co_await reader.run([&] { return is_last ? file.take_digest() : file.take(snapshot_blob_bytes); });
     Reply<pb::SnapshotResponse> reply{std::exchange(header, {}), {}};
-    reply.response.set_blob(std::exchange(blob, {}));
+    reply.response.set_blob(std::move(blob));
     reply.response.set_remaining_bytes(file.remaining_bytes());
     reply.response.set_version(std::string(api::emulated_storage_version));
     save->is_sending = true;

@@ -308,8 +308,8 @@ net::Awaitable<repair::Answer> Repairs::answer(base::NodeId asker, repair::Quest
     std::get<repair::Survey>(std::get<repair::Answer>(reply)).report = book_.report();
   }
   if (auto* read = std::get_if<repair::StoreRead>(&reply)) {
-    repair::StoreRead done = co_await readers_.run(std::move(*read));
-    co_return fsm_->finish(net::now(), std::move(done), question);
+    co_await reader_.run([read] { read->run(); });
+    co_return fsm_->finish(net::now(), std::move(*read), question);
   }
   if (const auto* read = std::get_if<repair::RepairFsm::LogRead>(&reply)) {
     co_return repair::RepairFsm::finish(*read, co_await replica().read_log(read->question.first, read->bytes_max));

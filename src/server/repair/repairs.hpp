@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "base/token_bucket.hpp"
+#include "net/worker_thread.hpp"
 #include "repair/repair_fsm.hpp"
 #include "runtime/snapshots.hpp"
 #include "server/repair/damage_book.hpp"
 #include "server/repair/lone_damage.hpp"
 #include "server/repair/questions.hpp"
-#include "server/repair/readers.hpp"
 #include "server/repair/scrub.hpp"
 
 namespace whitewater::server {
@@ -71,7 +71,7 @@ class Repairs final : public runtime::StoreProof {
   Questions questions_;
   std::optional<repair::RepairFsm> fsm_;
   std::optional<Scrub> scrub_;
-  Readers readers_;
+  net::WorkerThread reader_{"repair-read", net::WorkerThread::Priority::low};
   net::Event surveyed_;
   net::Event survey_wanted_;
   net::Event comparison_wanted_;

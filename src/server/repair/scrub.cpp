@@ -27,14 +27,6 @@ bool is_intact(const std::string& directory, const runtime::SmallFile& file) {
   return std::string_view(bytes).substr(0, static_cast<std::size_t>(got)) == file.bytes;
 }
 
-// Runs `work` on the thread. Its result is shared, because the coroutine may be cancelled meanwhile.
-template <class Work>
-net::Awaitable<std::invoke_result_t<Work>> result_of(net::WorkerThread* thread, Work work) {
-  const auto result = std::make_shared<std::invoke_result_t<Work>>();
-  co_await thread->run([result, work = std::move(work)]() mutable { *result = work(); });
-  co_return std::move(*result);
-}
-
 }  // namespace
 
 Scrub::Scrub(Context& context, Disk& disk, const runtime::ReplicaLoop& replica, OtherFiles other_files,
@@ -130,8 +122,8 @@ net::Awaitable<std::uint64_t> Scrub::check_log() {
       next->use.slot == next_file_ && tag == segment_tag_ && segment_offset_ <= next->use.durable_bytes;
   const std::uint32_t offset = goes_on ? segment_offset_ : 0;
   const std::uint64_t pass_number = pass_.report(net::now()).number;
-  const log::SegmentFileCheck check = co_await result_of(
-      &thread_, [file = *next, offset] { return log::check_segment_file(file, offset, step_bytes); });
+  const log::SegmentFileCheck check =
+      co_await thread_.run([file = *next, offset] { return log::check_segment_file(file, offset, step_bytes); });
   if (check.damage) disk_.log->on_damage(*next, *check.damage);
   if (pass_number != pass_.report(net::now()).number) co_return 0;
   const bool is_done = check.is_done || !check.obstacle.empty();
@@ -162,7 +154,7 @@ net::Awaitable<std::uint64_t> Scrub::check_table() {
   const bool is_first = pass_.is_resumed() && !std::exchange(has_read_a_table_, true);
   const std::uint64_t budget = is_first || pass_.is_hurried() ? UINT64_MAX : step_bytes;
   const std::shared_ptr<kv::TableCheck> check = table_check_;
-  const kv::TableCheck::Step step = co_await result_of(&thread_, [check, budget] { return check->step(budget); });
+  const kv::TableCheck::Step step = co_await thread_.run([check, budget] { return check->step(budget); });
   if (step.finding && replica_.store().has_table(check->table())) on_finding_(repair::Part::store, *step.finding);
   if (check != table_check_) co_return 0;  // a hurried pass has begun meanwhile
   if (step.is_done) {
@@ -177,30 +169,29 @@ net::Awaitable<std::uint64_t> Scrub::check_records() {
   const kv::Store* store = &replica_.store();
   if (last_revision_ == 0) last_revision_ = store->current_revision();
   const kv::RecordId after = compared_upto_;
+  std::unique_ptr<kv::Remains> remains;
   try {
-    if (store->opening().image) reading_ = kv::remains_of(store->open_brief_view());
+    if (store->opening().image) remains = kv::remains_of(store->open_brief_view());
   } catch (const kv::StoreDamage& damage) {
     on_finding_(repair::Part::store, damage.sentence());  // of a write that the view has waited for
   }
-  const kv::StoreMeta meta = reading_ ? reading_->meta() : kv::StoreMeta{};
+  const kv::StoreMeta meta = remains ? remains->meta() : kv::StoreMeta{};
   const kv::RecordId end{std::min(last_revision_, meta.current), kv::record_sub_meta};
-  if (!reading_ || after >= end) {
-    reading_.reset();
+  if (!remains || after >= end) {
     pass_.end(net::now());
     co_return 0;
   }
   const std::uint64_t pass_number = pass_.report(net::now()).number;
-  const auto piece =
-      co_await result_of(&thread_, [remains = reading_.get(), after, end]() -> std::optional<kv::RecordPiece> {
-        try {
-          return remains->read(after, end, step_bytes);
-        } catch (const kv::StoreDamage&) {
-          return std::nullopt;  // the store has noted it
-        }
-      });
+  const auto piece = co_await thread_.run([&]() -> std::optional<kv::RecordPiece> {
+    try {
+      return remains->read(after, end, step_bytes);
+    } catch (const kv::StoreDamage&) {
+      return std::nullopt;  // the store has noted it
+    }
+  });
   // The view has kept its store from being closed, so no other store can have that address.
   const bool is_same_store = store == &replica_.store() && !replica_.is_store_damaged();
-  reading_.reset();
+  remains.reset();
   if (!is_same_store || pass_number != pass_.report(net::now()).number) co_return 0;
   compared_upto_ = piece ? piece->upto : end;
   if (!piece) {
@@ -221,14 +212,14 @@ std::vector<runtime::SmallFile> Scrub::small_files() const {
 
 net::Awaitable<void> Scrub::check_small_files() {
   const std::string directory = disk_.identity->directory().path();
-  const auto suspects = co_await result_of(&thread_, [directory, files = small_files()]() mutable {
+  const auto suspects = co_await thread_.run([directory, files = small_files()]() mutable {
     std::erase_if(files, [&](const runtime::SmallFile& file) { return is_intact(directory, file); });
     return files;
   });
   for (const runtime::SmallFile& suspect : suspects) mend(suspect.name);
   if (replica_.is_store_damaged()) co_return;
   const std::string folder = disk_.slots->active();
-  const kv::FilesCheck check = co_await result_of(&thread_, replica_.store().files_check());
+  const kv::FilesCheck check = co_await thread_.run(replica_.store().files_check());
   for (const std::string& sentence : check.mended) on_finding_(repair::Part::small_file, sentence);
   if (check.damage && folder == disk_.slots->active()) on_finding_(repair::Part::store, *check.damage);
 }
@@ -272,7 +263,7 @@ net::Awaitable<void> Scrub::look_for_deleted_files() {
     std::ranges::copy_if(tables, std::back_inserter(deleted.tables), is_gone, &kv::TableFile::path);
     return deleted;
   };
-  const Deleted deleted = co_await result_of(&thread_, look);
+  const Deleted deleted = co_await thread_.run(look);
   for (const std::string& name : deleted.small_files) mend(name);
   for (const auto& [file, damage] : deleted.segments) disk_.log->on_damage(file, damage);
   for (const kv::TableFile& table : deleted.tables) {

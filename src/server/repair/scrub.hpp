@@ -71,8 +71,7 @@ class Scrub {
   std::shared_ptr<kv::TableCheck> table_check_;
   bool has_read_a_table_ = false;
   kv::RecordId compared_upto_;
-  kv::Revision last_revision_ = 0;        // later records wait for the next pass
-  std::unique_ptr<kv::Remains> reading_;  // it has to end on this thread, also when the coroutine is cancelled
+  kv::Revision last_revision_ = 0;  // later records wait for the next pass
   net::Event woken_;
   net::WorkerThread thread_{"scrub", net::WorkerThread::Priority::low};
 };

@@ -59,15 +59,10 @@ class StepPipe {
   std::atomic<bool> is_closed_ = false;
 };
 
-// The worker goes on when the errand is cancelled. So it touches only what this holds, and ends before the rest does.
 class SnapshotJob {
  public:
   SnapshotJob(const MemberContext& context, SnapshotWork& work) : context_(context), work_(work) {}
-  ~SnapshotJob() {
-    pipe_.close();
-    worker_.reset();
-    work_.step = nullptr;
-  }
+  ~SnapshotJob() { work_.step = nullptr; }
   SnapshotJob(const SnapshotJob&) = delete;
   SnapshotJob& operator=(const SnapshotJob&) = delete;
 
@@ -93,11 +88,9 @@ class SnapshotJob {
   std::unique_ptr<backup::SnapshotFile> file_;
   std::unique_ptr<kv::BackendView> own_;
   LoadOrder order_;
-  backup::Tables tables_;
-  Answer<void> planned_;
   std::optional<Answer<void>> plan_end_;  // the replica's thread alone
   StepPipe pipe_;
-  std::optional<net::WorkerThread> worker_{std::in_place, "standby-load"};
+  net::WorkerThread worker_{"standby-load"};
 };
 
 void SnapshotJob::note(const char* step, std::uint64_t done_bytes, std::uint64_t total_bytes) {
@@ -110,7 +103,7 @@ void SnapshotJob::note(const char* step, std::uint64_t done_bytes, std::uint64_t
 // A snapshot that is damaged, or a full volume, must not end the member.
 net::Awaitable<Answer<void>> SnapshotJob::on_worker(std::function<void()> work) {
   try {
-    co_await worker_->run(std::move(work));
+    co_await worker_.run(std::move(work), [this] { pipe_.close(); });
   } catch (const base::FatalError& error) {
     co_return Failure{Failure::Kind::local, error.what()};
   } catch (const GivenUp&) {
@@ -187,10 +180,11 @@ net::Awaitable<Answer<void>> SnapshotJob::open_own_view() {
 }
 
 net::Awaitable<void> SnapshotJob::plan() {
-  const Answer<void> run = co_await on_worker([this] {
-    planned_ = plan_load(*file_, *own_, order_, progress_, [this](std::string step) { pipe_.put(std::move(step)); });
+  Answer<void> planned;
+  const Answer<void> run = co_await on_worker([&] {
+    planned = plan_load(*file_, *own_, order_, progress_, [this](std::string step) { pipe_.put(std::move(step)); });
   });
-  plan_end_ = run ? planned_ : run;
+  plan_end_ = run ? planned : run;
 }
 
 net::Awaitable<void> SnapshotJob::propose_steps(base::Term term, Answer<void>* proposed) {
@@ -231,8 +225,9 @@ net::Awaitable<Answer<void>> SnapshotJob::load(base::Term term, errand::Load loa
 }
 
 net::Awaitable<Answer<FetchedUsers>> SnapshotJob::users() {
-  if (auto read = co_await on_worker([this] { tables_ = file_->tables(); }); !read) co_return read.error();
-  co_return FetchedUsers{std::move(tables_), net::random_secret()};
+  backup::Tables tables;
+  if (auto read = co_await on_worker([&] { tables = file_->tables(); }); !read) co_return read.error();
+  co_return FetchedUsers{std::move(tables), net::random_secret()};
 }
 
 }  // namespace
