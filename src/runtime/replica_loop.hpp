@@ -84,6 +84,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
     return fsm_.catch_up().has_caught_up() && !holds_clients_back_ && !is_store_damaged();
   }
   [[nodiscard]] bool is_store_damaged() const override { return fsm_.replica().is_store_damaged(); }
+  [[nodiscard]] bool is_read_only() const override { return fsm_.replica().is_read_only(); }
   [[nodiscard]] bool is_space_used_up() const override {
     return fsm_.is_volume_full() || fsm_.is_quota_used_up() || fsm_.is_index_full();
   }

@@ -4,7 +4,6 @@
 #include "server/parts.hpp"
 #include "server/peering/own_attributes.hpp"
 #include "server/status/own_facts.hpp"
-#include "service/damage.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -205,20 +204,13 @@ service::Standby* ProcessHost::standby() { return parts_.standby ? parts_.standb
 
 net::Awaitable<bool> ProcessHost::drain(base::Duration limit) { return parts_.ending.drain(limit); }
 
-std::vector<repair::MemberReport> ProcessHost::damage_reports() { return parts_.peering->repairs->reports(); }
+repair::Condition ProcessHost::condition() const { return parts_.context.condition.damage.condition; }
 
 net::Awaitable<std::vector<repair::MemberReport>> ProcessHost::check(bool begins) {
   return parts_.peering->repairs->check(begins);
 }
 
 bool ProcessHost::was_guarded() const { return parts_.disk.repairs->is_guarded(); }
-
-std::optional<api::Status> ProcessHost::refusal_of_writes() const {
-  if (parts_.context.condition.damage.condition == repair::Condition::disputed) return service::refuse_in_dispute();
-  const auto& member = parts_.peering->member;
-  if (member && member->replica.replica().is_read_only()) return service::refuse_as_read_only();
-  return std::nullopt;
-}
 
 bool ProcessHost::sends_clients_away() const { return status::sends_clients_away(health_of(facts_of(parts_))); }
 

@@ -31,10 +31,9 @@ class ProcessHost final : public service::Host {
   net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId lease) override;
   net::Awaitable<std::optional<api::Status>> require(base::Feature feature, std::size_t request_bytes) override;
   net::Awaitable<bool> drain(base::Duration limit) override;
-  std::vector<repair::MemberReport> damage_reports() override;
+  repair::Condition condition() const override;
   net::Awaitable<std::vector<repair::MemberReport>> check(bool begins) override;
   bool was_guarded() const override;
-  std::optional<api::Status> refusal_of_writes() const override;
   bool sends_clients_away() const override;
   void begin_proof() override;
   net::Awaitable<bool> await_proof() override;

@@ -6,7 +6,6 @@
 #include "auth/password.hpp"
 #include "kv/command_codec.hpp"
 #include "net/keys.hpp"
-#include "service/damage.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -28,16 +27,16 @@ std::vector<base::LogField> audit_fields(const kv::ChangeAuth& change) {
 
 AuthService::Call<pb::AuthenticateResponse> AuthService::authenticate(pb::AuthenticateRequest request,
                                                                       CallContext* context) {
-  if (auto refused = co_await wait_for_store()) co_return to_be_repeated(std::move(*refused));
+  if (auto refused = co_await host_.guard().wait_for_store()) co_return to_be_repeated(std::move(*refused));
   co_return co_await log_in(request.name(), request.password(), TokenUse::api, context);
 }
 
 AuthService::Call<pb::AuthenticateResponse> AuthService::log_in_viewer(std::string name, std::string password,
                                                                        const CallContext* context) {
-  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
+  if (auto refused = host_.guard().refusal_of(calls::store)) co_return std::move(*refused);
   Guard::Refusal unconfirmed = api::to_status(api::Error::no_leader);
-  if (host_.replica()->node().expects_leader()) unconfirmed = co_await wait_for_store();
-  if (host_.replica()->is_store_damaged()) co_return refuse_for_damage();
+  if (host_.replica()->node().expects_leader()) unconfirmed = co_await host_.guard().wait_for_store();
+  if (auto refused = host_.guard().refusal_of(calls::store)) co_return std::move(*refused);
   // A store that no leader confirms may judge a password. It must not make the token key: that enables auth, which
   // the cluster may have disabled since.
   if (unconfirmed && table().lacks_token_key()) co_return std::move(*unconfirmed);
@@ -55,7 +54,7 @@ AuthService::Call<pb::AuthenticateResponse> AuthService::log_in(std::string name
 
 AuthService::Call<pb::AuthenticateResponse> AuthService::issue_token(std::string name, std::string password,
                                                                      TokenUse use, const CallContext* context) {
-  if (host_.guard().waits_for_auth()) co_return refuse_before_auth();
+  if (auto refused = host_.guard().refusal_of(calls::login)) co_return std::move(*refused);
   if (table().lacks_token_key()) {
     Caller self{.actor = {.is_member = true}};
     const auto keyed = co_await change({"AuthEnable", {.kind = AuthChange::enable}}, &self);
@@ -91,16 +90,9 @@ AuthService::Call<pb::AuthenticateResponse> AuthService::issue_token(std::string
   co_return reply;
 }
 
-net::Awaitable<Guard::Refusal> AuthService::wait_for_store() {
-  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
-  const auto barrier = co_await host_.replica()->read_barrier();
-  if (host_.replica()->is_store_damaged()) co_return refuse_for_damage();
-  co_return barrier ? Guard::Refusal() : api::to_status(barrier.error());
-}
-
 net::Awaitable<Guard::Refusal> AuthService::admit_read(Caller* caller, std::string_view call,
                                                        std::function<bool(const kv::Rights&)> is_own) {
-  if (auto refused = co_await wait_for_store()) co_return refused;
+  if (auto refused = co_await host_.guard().wait_for_store()) co_return refused;
   const auto is_met = [&](const kv::Rights& rights) { return is_own && is_own(rights); };
   co_return co_await host_.guard().admit(caller, {call, is_met, false});
 }
@@ -108,8 +100,8 @@ net::Awaitable<Guard::Refusal> AuthService::admit_read(Caller* caller, std::stri
 // As in etcd, any client may ask whether it needs a user.
 AuthService::Call<pb::AuthStatusResponse> AuthService::status(pb::AuthEmptyRequest /*request*/,
                                                               CallContext* /*context*/) {
-  if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
-  if (host_.guard().waits_for_auth()) co_return refuse_before_auth();
+  if (auto refused = co_await host_.guard().wait_for_store()) co_return std::move(*refused);
+  if (auto refused = host_.guard().refusal_of(calls::login)) co_return std::move(*refused);
   Reply<pb::AuthStatusResponse> reply{make_header(host_), {}};
   reply.response.set_enabled(table().is_enabled());
   reply.response.set_authrevision(table().settings().revision);
@@ -221,7 +213,7 @@ AuthService::Change AuthService::change_by_administrator(Wish wish, CallContext*
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator(wish.call, Reach::cluster))) {
     co_return std::move(*refused);
   }
-  if (host_.standby() != nullptr) co_return api::to_status(kv::ErrorCode::standby);
+  if (auto refused = host_.guard().refusal_of(calls::never_forwarded)) co_return std::move(*refused);
   if (wish.lacks_permission) co_return api::to_status(api::Error::permission_not_given);
   co_return co_await change(std::move(wish), &context->caller);
 }
@@ -270,7 +262,7 @@ AuthService::Change AuthService::change(Wish wish, const Caller* caller) {
 }
 
 net::Awaitable<Guard::Refusal> AuthService::enable_with_root(std::string password) {
-  if (auto refused = co_await wait_for_store()) co_return refused;
+  if (auto refused = co_await host_.guard().wait_for_store()) co_return refused;
   if (table().was_ever_enabled()) co_return std::nullopt;
   Caller self{.actor = {.is_member = true}};
   const kv::ChangeAuth command{.kind = AuthChange::enable_with_root, .user = std::string(kv::root_name)};

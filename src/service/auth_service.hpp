@@ -62,8 +62,6 @@ class AuthService {
                                         const CallContext* context);
   Call<pb::AuthenticateResponse> issue_token(std::string name, std::string password, TokenUse use,
                                              const CallContext* context);
-  // Reads the store linearizably.
-  net::Awaitable<Guard::Refusal> wait_for_store();
   // Administrators may read everything, others what `is_own` allows.
   net::Awaitable<Guard::Refusal> admit_read(Caller* caller, std::string_view call,
                                             std::function<bool(const kv::Rights&)> is_own = {});

@@ -78,7 +78,7 @@ net::Awaitable<StreamEnd> BackupService::snapshot(SnapshotStream* stream, CallCo
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Snapshot"))) {
     co_return std::move(*refused);
   }
-  if (auto refused = host_.refusal_of_writes()) co_return std::move(*refused);
+  if (auto refused = host_.guard().refusal_of(calls::write)) co_return std::move(*refused);
   if (saves_ == saves_max) co_return api::to_status(api::Error::too_many_requests);
   Audit audit(host_.guard(), context->caller, "Snapshot");
   Save save(*this);
@@ -105,8 +105,7 @@ net::Awaitable<void> BackupService::wait_for_damage(const Save* save) {
 net::Awaitable<StreamEnd> BackupService::send_file(SnapshotStream* stream, Save* save) {
   co_await wait_until_persisted();
   const ReplicaAccess& replica = *host_.replica();
-  if (replica.is_store_damaged()) co_return refuse_for_damage();
-  if (auto withheld = withholds_keys(host_)) co_return std::move(*withheld);
+  if (auto refused = host_.guard().refusal_of(calls::keys)) co_return std::move(*refused);
   save->store = &replica.store();
   save->hold = save->store->hold(std::numeric_limits<kv::Revision>::max());
   backup::SnapshotExport file(save->store->open_view(),
@@ -122,7 +121,7 @@ net::Awaitable<StreamEnd> BackupService::send_file(SnapshotStream* stream, Save*
   while (!save->is_whole) {
     const bool is_last = file.remaining_bytes() == 0;
     if (is_last && (!co_await host_.await_proof() || is_given_up(*save->store, replica))) {
-      co_return host_.refusal_of_writes().value_or(refuse_for_damage());
+      co_return host_.guard().refusal_of(calls::write).value_or(refuse_for_damage());
     }
     std::string blob =
         co_await reader.run([&] { return is_last ? file.take_digest() : file.take(snapshot_blob_bytes); });
@@ -151,9 +150,7 @@ net::Awaitable<BackupService::Increment> BackupService::increment(std::string qu
     co_return api::Status{api::GrpcCode::invalid_argument,
                           "this is no question of `whitewater backup` that this version knows"};
   co_await wait_for_read_slice();
-  if (host_.replica()->is_store_damaged()) co_return refuse_for_damage();
-  if (auto refused = host_.refusal_of_writes()) co_return std::move(*refused);
-  if (auto withheld = withholds_keys(host_)) co_return std::move(*withheld);
+  if (auto refused = host_.guard().refusal_of(calls::backup)) co_return std::move(*refused);
   const kv::Store& store = host_.replica()->store();
   std::variant<std::string, backup::Gap> made;
   try {

@@ -9,18 +9,6 @@ api::Status refuse_for_damage() {
   return refusal;
 }
 
-api::Status refuse_in_dispute() {
-  api::Status refusal = api::to_status(api::Error::corrupt_cluster);
-  refusal.reason = "the members' data differ, and no majority agrees. `whitewater doctor` tells their operator more";
-  return refusal;
-}
-
-api::Status refuse_as_read_only() {
-  api::Status refusal = api::to_status(api::Error::corrupt_cluster);
-  refusal.reason = "this member's store is damaged, and can only be read. `whitewater doctor` tells its operator more";
-  return refusal;
-}
-
 bool is_given_up(const kv::Store& store, const ReplicaAccess& replica) {
   if (replica.is_store_damaged()) return true;
   if (&store == &replica.store()) return false;

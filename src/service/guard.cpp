@@ -17,15 +17,9 @@ std::string name_of(const Caller& caller) {
   return caller.actor.is_member || is_member(caller) ? "(member)" : "(anonymous)";
 }
 
-// Clients know this error as one after which nothing has happened. etcd's Go client repeats no write all the same, so the
-// Frontend keeps gRPC's channels away from this member.
-api::Status refuse_before_catch_up(const core::Node& node) {
-  api::Status refusal = api::to_status(api::Error::no_leader);
-  refusal.reason =
-      node.leader().is_zero()
-          ? "this member serves no client until it has caught up with a leader; if the majority is gone "
-            "for good, `whitewater doctor` names the way, and --serve-before-catch-up lets you read its keys"
-          : "this member is catching up; ask another one, or try again";
+api::Status refuse_because(api::Error error, const char* reason) {
+  api::Status refusal = api::to_status(error);
+  refusal.reason = reason;
   return refusal;
 }
 
@@ -60,43 +54,94 @@ Guard::Guard(GuardOptions options, Host& host, base::LogSink& sink)
       takes_common_names_(options.takes_common_names),
       lines_(1, refusal_line_interval) {}
 
-bool Guard::waits_for_auth() { return waits_for_auth_ && !host_.replica()->store().auth().was_ever_enabled(); }
+status::ServingState Guard::state() {
+  const ReplicaAccess* replica = host_.replica();
+  if (replica == nullptr) return {.has_replica = false};
+  const kv::Store& store = replica->store();
+  const Standby* standby = host_.standby();
+  return {.is_store_damaged = replica->is_store_damaged(),
+          .has_caught_up = replica->has_caught_up(),
+          .serves_before_catch_up = serves_before_catch_up_,
+          .waits_for_auth = waits_for_auth_ && !store.auth().was_ever_enabled(),
+          .is_disputed = host_.condition() == repair::Condition::disputed,
+          .is_read_only = replica->is_read_only(),
+          .is_standby = standby != nullptr,
+          .is_loading = standby != nullptr && standby->withholds_keys(),
+          .is_fenced = !store.standby().fences.empty()};
+}
+
+// Clients know "no leader" as an error after which nothing has happened. etcd's Go client repeats no write all the same, so
+// the Frontend keeps gRPC's channels away from such a member. The operator's texts may advise steps that a client must not take.
+Guard::Refusal Guard::refusal_of(status::CallClass call) {
+  using enum status::Obstacle;
+  switch (state().obstacle_to(call)) {
+    case none:
+      break;
+    case no_replica:
+      return refuse_because(
+          api::Error::no_leader,
+          "this member is not in a cluster now; ask another one. `whitewater doctor` tells its operator why");
+    case store_damaged:
+      return refuse_for_damage();
+    case catching_up:
+      return refuse_because(
+          api::Error::no_leader,
+          host_.replica()->node().leader().is_zero()
+              ? "this member serves no client until it has caught up with a leader; if the majority is gone "
+                "for good, `whitewater doctor` names the way, and --serve-before-catch-up lets you read its keys"
+              : "this member is catching up; ask another one, or try again");
+    case enabling_auth:
+      return refuse_before_auth();
+    case disputed:
+      return refuse_because(
+          api::Error::corrupt_cluster,
+          "the members' data differ, and no majority agrees. `whitewater doctor` tells their operator more");
+    case read_only:
+      return refuse_because(
+          api::Error::corrupt_cluster,
+          "this member's store is damaged, and can only be read. `whitewater doctor` tells its operator more");
+    case standby_loading:
+      return host_.standby()->withholds_keys();
+    case standby:
+      return api::to_status(kv::ErrorCode::standby);
+    case fenced:
+      return api::to_status(kv::ErrorCode::fenced);
+  }
+  return std::nullopt;
+}
+
+net::Awaitable<Guard::Refusal> Guard::wait_for_store() {
+  base::Result<void> barrier;
+  if (ReplicaAccess* replica = host_.replica()) barrier = co_await replica->read_barrier();
+  if (auto refused = refusal_of(calls::store)) co_return refused;
+  co_return barrier ? Refusal() : api::to_status(barrier.error());
+}
 
 bool Guard::is_idle_for(const Caller& caller) {
   const bool has_identity = !caller.token.empty() || is_member(caller) || takes_common_names_;
-  return !has_identity && !waits_for_auth_ && trusts_store() && !host_.replica()->store().auth().is_enabled() &&
-         host_.standby() == nullptr;
-}
-
-bool Guard::trusts_store() {
-  const ReplicaAccess& replica = *host_.replica();
-  return (serves_before_catch_up_ || replica.has_caught_up()) && !replica.is_store_damaged();
+  return !has_identity && !waits_for_auth_ && serves(calls::never_forwarded) &&
+         !host_.replica()->store().auth().is_enabled();
 }
 
 // Without a leader, a call that this member can answer alone is judged by its own store, or refused at once.
 net::Awaitable<Guard::Refusal> Guard::catch_up(Reach reach) {
-  ReplicaAccess& replica = *host_.replica();
-  if (replica.is_store_damaged()) co_return refuse_for_damage();
-  base::Result<void> barrier;
-  if (reach == Reach::cluster || replica.node().expects_leader()) barrier = co_await replica.read_barrier();
-  if (replica.is_store_damaged()) co_return refuse_for_damage();
-  if (!trusts_store()) co_return refuse_before_catch_up(replica.node());
-  if (!barrier) co_return api::to_status(barrier.error());
-  co_return std::nullopt;
+  Refusal refusal = refusal_of(calls::store);
+  if (!refusal && (reach == Reach::cluster || host_.replica()->node().expects_leader()))
+    refusal = co_await wait_for_store();
+  co_return serves(calls::client) ? refusal : refusal_of(calls::client);
 }
 
 net::Awaitable<Guard::Refusal> Guard::admit_stream() {
-  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
-  if (!trusts_store()) {
+  if (!serves(calls::client)) {
     if (auto refused = co_await catch_up(Reach::member)) co_return refused;
   }
   if (Standby* standby = host_.standby()) co_await standby->wait_for_keys();
-  co_return withholds_keys(host_);
+  co_return refusal_of(calls::keys);
 }
 
 // Without auth the certificate alone keeps strangers out, and a caller without a name may do everything.
 Guard::Refusal Guard::judge_borrower(const Caller& caller, std::string_view call) {
-  if (host_.replica() != nullptr && trusts_store() && host_.replica()->store().auth().is_enabled()) return std::nullopt;
+  if (serves(calls::client) && host_.replica()->store().auth().is_enabled()) return std::nullopt;
   const api::Status refusal{
       api::GrpcCode::permission_denied,
       "a page of another site may not use the browser's certificate; type this address, or open /ui"};
@@ -111,16 +156,15 @@ kv::Rights Guard::rights_of(const Caller& caller) {
 
 net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, Need need) {
   ReplicaAccess* replica = host_.replica();
-  if (replica == nullptr) co_return refuse_without_replica(host_);
-  const bool catches_up = need.is_judged_once || !trusts_store();
+  const bool catches_up = need.is_judged_once || !serves(calls::client);
   if (catches_up) {
     if (auto refused = co_await catch_up(need.reach)) co_return refused;
   }
-  if (need.is_for_keys && withholds_keys(host_)) co_await host_.standby()->wait_for_keys();
+  if (need.is_for_keys && state().is_loading) co_await host_.standby()->wait_for_keys();
   Refusal refusal = check(*caller, need);
   if (may_be_behind(*caller, refusal) && !catches_up && replica->node().expects_leader()) {
     (void)co_await replica->read_barrier();
-    if (replica->is_store_damaged()) co_return refuse_for_damage();
+    if (auto refused = refusal_of(calls::store)) co_return refused;
     refusal = check(*caller, need);
   }
   if (refusal) note_refusal(*caller, need.call, *refusal);
@@ -129,7 +173,7 @@ net::Awaitable<Guard::Refusal> Guard::admit(Caller* caller, Need need) {
 
 bool Guard::admits_at_once(Caller& caller, const Need& need) {
   if (need.is_judged_once) return false;
-  return is_idle_for(caller) || (trusts_store() && !may_be_behind(caller, check(caller, need)));
+  return is_idle_for(caller) || (serves(calls::client) && !may_be_behind(caller, check(caller, need)));
 }
 
 // This member may not have applied yet what the caller has seen at another: a new right, or that auth is enabled.
@@ -138,8 +182,8 @@ bool Guard::may_be_behind(const Caller& caller, const Refusal& refusal) {
 }
 
 Guard::Refusal Guard::check(Caller& caller, const Need& need) {
-  if (waits_for_auth() && !is_member(caller)) return refuse_before_auth();
-  if (auto withheld = need.is_for_keys ? withholds_keys(host_) : std::nullopt) return withheld;
+  const status::CallClass call = need.is_for_keys ? calls::keys : calls::client;
+  if (auto refused = refusal_of(is_member(caller) ? call : call | status::Obstacle::enabling_auth)) return refused;
   if (caller.actor == kv::Actor()) {
     if (auto refused = identify(caller, need)) return refused;
   }
@@ -180,8 +224,7 @@ const auth::Claims* Guard::claims_of(std::string_view token) {
 }
 
 std::string_view Guard::user_of_token(std::string_view token) {
-  if (token.empty() || host_.replica() == nullptr || !trusts_store() || !host_.replica()->store().auth().is_enabled())
-    return {};
+  if (token.empty() || !serves(calls::client) || !host_.replica()->store().auth().is_enabled()) return {};
   const auth::Claims* claims = claims_of(token);
   return claims != nullptr ? std::string_view(claims->user) : std::string_view();
 }
@@ -193,8 +236,8 @@ std::string Guard::viewer_secret() {
 }
 
 std::optional<kv::Rights> Guard::viewer_rights(const Caller& caller) {
+  if (!serves(calls::store)) return std::nullopt;
   const kv::Store& store = host_.replica()->store();
-  if (host_.replica()->is_store_damaged()) return std::nullopt;
   if (caller.token.empty() || store.auth().settings().token_key.empty()) return std::nullopt;
   const auth::Claims* claims = viewer_tokens_.verify(caller.token, viewer_secret(), host_.unix_seconds());
   if (claims == nullptr) return std::nullopt;

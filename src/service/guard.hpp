@@ -1,10 +1,7 @@
 // Guard: who a caller is, and whether it may do what it asks. Every method of a service asks it. Writes the log lines of
 // refusals and the audit lines. Owned by Services; reactor thread. The rules themselves are kv::Rights.
 //
-// It admits nobody until the store has caught up once. The store of a new member is empty, and that of a restarted one
-// is as old as its last flush: either may say that auth is off, or that a key does not exist. It admits nobody while the
-// store is damaged either, whatever the options say: an empty stand-in may be in its place. While a standby loads, it admits
-// nobody to the keys.
+// It also says whether this member may serve a call at all, by the rules of status/availability.hpp.
 #pragma once
 
 #include <functional>
@@ -18,8 +15,11 @@
 #include "kv/rights.hpp"
 #include "service/call/call.hpp"
 #include "service/host.hpp"
+#include "status/availability.hpp"
 
 namespace whitewater::service {
+
+namespace calls = status::calls;
 
 struct GuardOptions {
   auth::TokenOptions tokens{};
@@ -48,6 +48,13 @@ class Guard {
 
   Guard(GuardOptions options, Host& host, base::LogSink& sink);
 
+  [[nodiscard]] status::ServingState state();
+  [[nodiscard]] bool serves(status::CallClass call) { return state().serves(call); }
+  // Ask again after each wait.
+  [[nodiscard]] Refusal refusal_of(status::CallClass call);
+  // A read barrier. The store may be used when it returns.
+  net::Awaitable<Refusal> wait_for_store();
+
   // admit() would have nothing to do, so that the frequent calls may save its coroutine. There is a replica.
   [[nodiscard]] bool is_idle_for(const Caller& caller);
   // Sets the caller's actor. Nothing is awaited between the last check and the return. Also refuses without a replica.
@@ -65,7 +72,7 @@ class Guard {
   [[nodiscard]] std::string_view user_of_token(std::string_view token);
 
   // A viewer of the cluster page has a token with a key of its own, which admit() does not take. This member's store judges
-  // it, however old that is, unless it is damaged: the page is needed most without a leader. There is a replica.
+  // it, however old that is, unless it is damaged: the page is needed most without a leader.
   [[nodiscard]] bool is_viewer(const Caller& caller) { return viewer_rights(caller).has_value(); }
   // Nothing for a caller that is no viewer.
   [[nodiscard]] std::optional<kv::Rights> viewer_rights(const Caller& caller);
@@ -74,13 +81,14 @@ class Guard {
 
   // Auth is about to be enabled for the first time: until then only members are admitted.
   void set_waits_for_auth(bool waits) { waits_for_auth_ = waits; }
-  [[nodiscard]] bool waits_for_auth();
 
   // The operator's way to the keys of a member whose cluster has no majority any more.
   void set_serves_before_catch_up(bool serves) { serves_before_catch_up_ = serves; }
 
   // Whether clients are served now. Also without a replica.
-  [[nodiscard]] bool serves_clients() { return host_.replica() == nullptr ? serves_before_catch_up_ : trusts_store(); }
+  [[nodiscard]] bool serves_clients() {
+    return host_.replica() == nullptr ? serves_before_catch_up_ : serves(calls::client);
+  }
 
   void note_refusal(const Caller& caller, std::string_view call, const api::Status& refusal);
   [[nodiscard]] std::uint64_t refusals() const { return refusals_; }
@@ -88,7 +96,6 @@ class Guard {
 
  private:
   friend class Audit;
-  [[nodiscard]] bool trusts_store();
   // Null unless it is valid. Auth is enabled.
   [[nodiscard]] const auth::Claims* claims_of(std::string_view token);
   [[nodiscard]] std::string viewer_secret();
@@ -130,7 +137,7 @@ class Audit {
   std::string outcome_ = "unknown: the caller has gone";
 };
 
-// For a call that comes while Guard::waits_for_auth().
+// For a call that comes while auth is being enabled.
 [[nodiscard]] api::Status refuse_before_auth();
 
 }  // namespace whitewater::service

@@ -42,18 +42,6 @@ api::ResponseHeader make_header(Host& host, kv::Revision applied_at) {
   return header;
 }
 
-// Host::reason_without_replica() is for the operator. It may advise a step that would be harmful in a client's hands.
-api::Status refuse_without_replica(Host& /*host*/) {
-  api::Status refusal = api::to_status(api::Error::no_leader);
-  refusal.reason = "this member is not in a cluster now; ask another one. `whitewater doctor` tells its operator why";
-  return refusal;
-}
-
-std::optional<api::Status> withholds_keys(Host& host) {
-  const Standby* standby = host.standby();
-  return standby != nullptr ? standby->withholds_keys() : std::nullopt;
-}
-
 net::Awaitable<std::optional<api::Status>> catch_up_with_source(Host* host) {
   Standby* standby = host->standby();
   co_return standby != nullptr ? co_await standby->catch_up() : std::nullopt;

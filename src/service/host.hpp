@@ -64,6 +64,8 @@ class ReplicaAccess {
   // The store is damaged, or a repaired one is not yet as far as the damaged one was. No client may be told anything of it,
   // and its users and roles prove nothing: after a start it is an empty stand-in.
   [[nodiscard]] virtual bool is_store_damaged() const = 0;
+  // This member is alone, and damage has stopped its store's writes.
+  [[nodiscard]] virtual bool is_read_only() const = 0;
   // The volume is almost full, the store has grown to its quota, or its index to its share of the memory: what needs more
   // space is refused, what gives some back is not.
   [[nodiscard]] virtual bool is_space_used_up() const = 0;
@@ -125,14 +127,11 @@ class Host {
   virtual net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId lease) = 0;
   // Not ready any more, and not the leader: true when that was done within `limit`.
   virtual net::Awaitable<bool> drain(base::Duration limit) = 0;
-  // Of every member of the configuration, this one included, as of a second ago.
-  [[nodiscard]] virtual std::vector<repair::MemberReport> damage_reports() = 0;
-  // The same, asked now. With `begins`, each member first begins a scrub and a comparison at full speed.
+  [[nodiscard]] virtual repair::Condition condition() const = 0;
+  // Asks every member, this one included. With `begins`, each first begins a scrub and a comparison at full speed.
   virtual net::Awaitable<std::vector<repair::MemberReport>> check(bool begins) = 0;
   // Auth was on when the store was last whole. A damaged store cannot tell.
   [[nodiscard]] virtual bool was_guarded() const = 0;
-  // Why this member takes no write and gives no backup, while it goes on reading: see service/damage.hpp.
-  [[nodiscard]] virtual std::optional<api::Status> refusal_of_writes() const = 0;
   // This member still answers the calls that reach it, and relies on its probes to keep clients away.
   [[nodiscard]] virtual bool sends_clients_away() const = 0;
   // Before the store is given to a backup: begins to compare it with other members, unless that has just been done.
@@ -148,13 +147,9 @@ class Host {
 [[nodiscard]] api::ResponseHeader make_header(Host& host, kv::Revision applied_at);
 // For a write while ReplicaAccess::is_space_used_up().
 [[nodiscard]] api::Status refuse_without_space(Host& host);
-// Why no client may see the keys of a standby now. Nothing in any other cluster.
-[[nodiscard]] std::optional<api::Status> withholds_keys(Host& host);
 // As in Standby, for any cluster.
 net::Awaitable<std::optional<api::Status>> catch_up_with_source(Host* host);
 net::Awaitable<Standby::FromSource<kv::CommandResponse>> forward_to_source(Host* host, const kv::Command* command,
                                                                            base::Flow flow);
-// For a call that needs the replica before there is one.
-[[nodiscard]] api::Status refuse_without_replica(Host& host);
 
 }  // namespace whitewater::service

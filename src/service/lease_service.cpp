@@ -55,9 +55,7 @@ LeaseService::LeaseService(LeaseOptions options, Host& host)
 bool LeaseService::are_there_leases() { return host_.replica()->store().level() >= kv::level_leases; }
 
 net::Awaitable<std::optional<api::Status>> LeaseService::wait_for_store() {
-  const auto barrier = co_await host_.replica()->read_barrier();
-  if (host_.replica()->is_store_damaged()) co_return refuse_for_damage();
-  if (!barrier) co_return api::to_status(barrier.error());
+  if (auto refused = co_await host_.guard().wait_for_store()) co_return refused;
   co_return co_await catch_up_with_source(&host_);
 }
 
@@ -79,8 +77,9 @@ net::Awaitable<Answer<pb::LeaseGrantResponse>> LeaseService::grant(pb::LeaseGran
     co_return std::move(*refused);
   }
   if (request.ttl() > kv::ttl_seconds_max) co_return api::to_status(api::Error::lease_ttl_too_large);
-  if (auto refused = host_.refusal_of_writes()) co_return std::move(*refused);
-  if (auto withheld = are_there_leases() ? std::nullopt : withholds_keys(host_)) co_return std::move(*withheld);
+  if (auto refused = host_.guard().refusal_of(calls::write)) co_return std::move(*refused);
+  if (auto withheld = are_there_leases() ? std::nullopt : host_.guard().refusal_of(calls::keys))
+    co_return std::move(*withheld);
   if (host_.replica()->is_space_used_up()) co_return refuse_without_space(host_);
   if (auto refused = co_await host_.require(base::Feature::leases)) co_return std::move(*refused);
   const bool is_chosen_here = request.id() == 0;
@@ -102,7 +101,7 @@ net::Awaitable<Answer<pb::LeaseRevokeResponse>> LeaseService::revoke(pb::LeaseRe
   if (auto refused = co_await host_.guard().admit(&context->caller, may_write("LeaseRevoke", &command))) {
     co_return std::move(*refused);
   }
-  if (auto refused = host_.refusal_of_writes()) co_return std::move(*refused);
+  if (auto refused = host_.guard().refusal_of(calls::write)) co_return std::move(*refused);
   if (!are_there_leases()) {
     if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
     if (!are_there_leases()) co_return api::to_status(api::Error::lease_not_found);
@@ -161,7 +160,6 @@ net::Awaitable<Answer<api::Encoded>> LeaseService::time_to_live(pb::LeaseTimeToL
 
 net::Awaitable<Answer<pb::LeaseLeasesResponse>> LeaseService::leases(pb::LeaseLeasesRequest /*request*/,
                                                                      CallContext* context) {
-  if (host_.replica() == nullptr) co_return refuse_without_replica(host_);
   if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
   const auto may_read = [&](const kv::Rights& rights) {
     return std::ranges::all_of(host_.replica()->store().leases().all(),

@@ -22,10 +22,7 @@ struct Alarm {
 
 bool is_damaged(Host& host) {
   // The store knows of its damage a moment before the report does.
-  if (host.replica() != nullptr && host.replica()->is_store_damaged()) return true;
-  return std::ranges::any_of(host.damage_reports(), [&](const repair::MemberReport& member) {
-    return member.id == host.node() && member.report && member.report->condition != repair::Condition::whole;
-  });
+  return host.guard().state().is_store_damaged || host.condition() != repair::Condition::whole;
 }
 
 // NONE asks for all.
@@ -47,7 +44,7 @@ api::ResponseHeader header_of(Host& host) { return is_out_for_damage(host) ? mak
 
 // As etcd's alarm CORRUPT, but for an id that no member has: that of a member means damage.
 net::Awaitable<Answer<pb::AlarmResponse>> change_fence(Host* host, kv::ChangeFence fence, const Caller* caller) {
-  if (host->standby() != nullptr) co_return api::to_status(kv::ErrorCode::standby);
+  if (auto refused = host->guard().refusal_of(calls::never_forwarded)) co_return std::move(*refused);
   if (auto refused = co_await host->require(base::Feature::standby)) co_return std::move(*refused);
   Audit audit(host->guard(), *caller, fence.is_raised ? "Fence" : "FenceLift", {{"id", base::to_hex(fence.id)}});
   const Guard::Refusal refusal = refusal_in(co_await host->replica()->write(net::now(), kv::encode_step(fence)));
@@ -74,10 +71,7 @@ bool is_version(std::string_view text) {
 
 }  // namespace
 
-bool is_out_for_damage(Host& host) {
-  if (const ReplicaAccess* replica = host.replica()) return replica->is_store_damaged();
-  return is_damaged(host);
-}
+bool is_out_for_damage(Host& host) { return !host.guard().serves(calls::store) && is_damaged(host); }
 
 Reply<pb::StatusResponse> status_of(Host& host) {
   const ReplicaAccess* replica = host.replica();

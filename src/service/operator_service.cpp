@@ -94,9 +94,8 @@ bool OperatorService::knows_of_auth() {
 }
 
 bool OperatorService::takes_logins() {
-  const ReplicaAccess* replica = host_.replica();
-  return replica != nullptr && replica->has_caught_up() && !replica->is_store_damaged() &&
-         replica->node().expects_leader();
+  const status::ServingState state = host_.guard().state();
+  return state.serves(calls::client) && state.has_caught_up && host_.replica()->node().expects_leader();
 }
 
 // `doctor` is needed most when no login is possible. The Unix socket serves only root and this process's user.
@@ -158,7 +157,7 @@ net::Awaitable<api::HttpAnswer> OperatorService::check(bool begins, const Caller
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::overview(const PageRequest* request, Caller* caller) {
-  if (host_.replica() == nullptr || !host_.guard().is_viewer(*caller)) {
+  if (!host_.guard().is_viewer(*caller)) {
     // A viewer's login mends each of these refusals, so they get the one status at which the page asks for it.
     if (auto refused = co_await admit(request, caller)) {
       co_return api::to_answer(api::Status{api::GrpcCode::unauthenticated, std::move(refused->message)});
@@ -170,12 +169,11 @@ net::Awaitable<api::HttpAnswer> OperatorService::overview(const PageRequest* req
 net::Awaitable<api::HttpAnswer> OperatorService::top(const PageRequest* request, Caller* caller) {
   Guard& guard = host_.guard();
   bool is_root = false;
-  if (const auto viewer = host_.replica() != nullptr ? guard.viewer_rights(*caller) : std::nullopt) {
-    is_root = viewer->is_administrator() && guard.serves_clients();
+  if (const auto viewer = guard.viewer_rights(*caller)) {
+    is_root = viewer->is_administrator() && guard.serves(calls::client);
   } else if (const auto refused = co_await admit(request, caller)) {
     co_return api::to_answer(*refused);
-  } else if (host_.replica() != nullptr && guard.serves_clients() &&
-             (is_member(*caller) || guard.rights_of(*caller).is_administrator())) {
+  } else if (guard.serves(calls::client) && (is_member(*caller) || guard.rights_of(*caller).is_administrator())) {
     // This member's store may lag behind a change of the rights.
     is_root = !co_await guard.admit(caller, administrator("Top"));
   }

@@ -5,7 +5,6 @@
 #include "base/text.hpp"
 #include "kv/command_codec.hpp"
 #include "kv/quota_table.hpp"
-#include "service/damage.hpp"
 #include "service/guard.hpp"
 #include "status/quotas.hpp"
 
@@ -39,7 +38,7 @@ net::Awaitable<QuotaList> change_quota(Host* host, std::string body, Caller* cal
   }
   const auto change = status::parse_quota_change(body);
   if (!change) co_return change.error();
-  if (auto refused = host->refusal_of_writes()) co_return std::move(*refused);
+  if (auto refused = host->guard().refusal_of(calls::write)) co_return std::move(*refused);
   if (host->replica()->store().level() < kv::level_quotas) {
     // Raising the level makes a rollback impossible, which a removal is not worth.
     if (change->is_removal) co_return api::to_status(kv::ErrorCode::quota_not_found);

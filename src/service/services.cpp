@@ -152,8 +152,7 @@ std::vector<status::ClientLoad> Services::busiest_clients(std::size_t count) con
 void Services::end_waits() { all_->turns.end_waits(); }
 
 bool Services::maybe_end_streams_for_damage() {
-  const ReplicaAccess* replica = all_->host.replica();
-  if (replica == nullptr || !replica->is_store_damaged()) return false;
+  if (!guard().state().is_store_damaged) return false;
   (void)all_->watch.maybe_give_up_store();
   all_->lease.end_keep_alives();
   return true;

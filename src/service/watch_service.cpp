@@ -149,7 +149,9 @@ bool WatchService::maybe_give_up_store() {
   const bool is_loading = replica.store().standby().is_loading;
   if (!replica.is_store_damaged() && !is_loading && replica.store().current_revision() >= hub_->revision())
     return false;
-  while (!calls_.empty()) calls_.front().end_for(withholds_keys(host_).value_or(refuse_for_damage()));
+  while (!calls_.empty())
+    calls_.front().end_for(
+        host_.guard().refusal_of(calls::store | status::Obstacle::standby_loading).value_or(refuse_for_damage()));
   hub_->forget_store();
   return true;
 }
@@ -201,7 +203,7 @@ net::Awaitable<StreamEnd> WatchService::watch(Stream* stream, CallContext* conte
     co_return context->requires_leader ? std::move(*refused) : to_be_repeated(std::move(*refused));
   }
   if (context->requires_leader && !has_leader()) co_return api::to_status(api::Error::no_leader);
-  if (host_.guard().waits_for_auth()) co_return refuse_before_auth();
+  if (auto refused = host_.guard().refusal_of(calls::login)) co_return std::move(*refused);
   (void)maybe_give_up_store();  // of the calls before this one
   Call call(executor_, *this, *stream, context->caller);
   calls_.push_back(call);

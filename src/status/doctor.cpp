@@ -121,7 +121,7 @@ void explain_lost_majority(const DoctorInput& in, Finding& finding) {
 
 // The members that run may be a majority, and still elect nobody.
 void explain_lost_entries(const DoctorInput& in, Finding& finding) {
-  if (in.disk.returned.empty() || in.health.has_caught_up) return;
+  if (in.disk.returned.empty() || in.health.serving.has_caught_up) return;
   finding.text += "; " + in.disk.returned + ", and helps elect no leader without them";
   finding.next_step =
       "start every other member with its volume: one that holds the entries is elected, and nothing is lost. Only if "
@@ -156,8 +156,8 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
     if (std::find(told.begin(), told.end(), result.error) != told.end()) continue;
     told.push_back(result.error);
     Finding finding{Severity::problem, "process", result.error, {}};
-    if (result.error == in.health.withheld) continue;  // add_standby() says it
-    if (result.name == "data_corruption" && in.health.damage.empty()) {
+    if (result.error == standby_loading_text) continue;  // add_standby() says it
+    if (result.name == "data_corruption" && in.health.damage.empty() && in.health.serving.is_fenced) {
       finding.about = standby_subject;
       finding.next_step = fence_step;
     } else if (result.name == "data_corruption") {
@@ -519,7 +519,7 @@ std::vector<Finding> diagnose(const DoctorInput& input) {
   const AbsentMembers absent = judge_absent_members(input);
   if (absent.explains_no_leader) findings.push_back(*absent.finding);
   add_failed_checks(input, absent, findings);
-  if (findings.empty() && input.health.withheld.empty()) {
+  if (findings.empty() && !is_known_to_load(input.health)) {
     findings.push_back({Severity::ok,
                         members_subject,
                         "ready: " + role_text(input) + " a cluster of " + std::to_string(input.bootstrap.members),

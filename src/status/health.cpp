@@ -34,9 +34,6 @@ Text check_disk_watchdog(const HealthInput& in) { return in.is_leader ? Text() :
 
 Text check_fatal(const HealthInput& in) { return in.fatal; }
 Text check_store_error(const HealthInput& in) { return in.store_error; }
-Text check_serializable_read(const HealthInput& in) {
-  return in.is_store_damaged ? "the store is damaged" : in.store_error;
-}
 
 Text starting(const HealthInput& in) {
   Text text(describe(in.phase));
@@ -44,26 +41,66 @@ Text starting(const HealthInput& in) {
   return text;
 }
 
+Text check_initial_check(const HealthInput& in) {
+  return in.awaits_initial_check ? "the store has not been compared with the other members since the start" : Text();
+}
+
+Text check_applied(const HealthInput& in) {
+  if (in.serving.has_caught_up && in.applied_lag_ms <= applied_lag_ms_max) return {};
+  if (in.applied_index >= in.committed_index) {
+    return in.is_leader_known ? "catching up: the leader has not told yet how far the cluster is"
+                              : "catching up: only a leader can tell how far the cluster is";
+  }
+  return "catching up: " + std::to_string(in.applied_index) + " of " + std::to_string(in.committed_index) +
+         " entries are applied";
+}
+
+// Why these calls are refused, for the operator; empty: they are served.
+Text explain(CallClass call, const HealthInput& in) {
+  switch (in.serving.obstacle_to(call)) {
+    case Obstacle::no_replica:
+      return starting(in);
+    case Obstacle::store_damaged:
+    case Obstacle::read_only:
+      return "the store is damaged";
+    case Obstacle::catching_up:
+      return in.awaits_initial_check ? check_initial_check(in) : check_applied(in);
+    case Obstacle::enabling_auth:
+      return Text(waits_for_auth_text);
+    case Obstacle::disputed:
+      return "the members' data differ";
+    case Obstacle::standby_loading:
+      return Text(standby_loading_text);
+    case Obstacle::fenced:
+      return "a standby has fenced this cluster";
+    case Obstacle::standby:
+    case Obstacle::none:
+      break;
+  }
+  return {};
+}
+
+Text check_serializable_read(const HealthInput& in) {
+  return in.serving.is_store_damaged ? explain(calls::store, in) : in.store_error;
+}
+
 Text check_started(const HealthInput& in) {
   return in.phase >= StartupPhase::waiting_for_peers ? Text() : starting(in);
 }
 
 Text check_data_corruption(const HealthInput& in) {
-  if (in.damage.empty() && !in.is_fenced) return {};
-  return "alarm activated: CORRUPT: " + (in.damage.empty() ? "a standby has fenced this cluster" : in.damage);
-}
-
-Text check_initial_check(const HealthInput& in) {
-  return in.awaits_initial_check ? "the store has not been compared with the other members since the start" : Text();
+  constexpr CallClass alarms = CallClass() | Obstacle::disputed | Obstacle::read_only | Obstacle::fenced;
+  const Text cause = in.damage.empty() ? explain(alarms, in) : in.damage;
+  return cause.empty() ? cause : "alarm activated: CORRUPT: " + cause;
 }
 
 // When two clusters are behind one service only one of them may serve clients.
 Text check_serving(const HealthInput& in) {
-  if (in.phase != StartupPhase::serving) return starting(in);
+  if (in.phase != StartupPhase::serving || !in.serving.has_replica) return starting(in);
   if (!in.outranked.empty()) return in.outranked;
-  if (!in.withheld.empty()) return in.withheld;
+  if (is_known_to_load(in)) return Text(standby_loading_text);
   // A store that has not caught up cannot tell whether auth is on.
-  return in.waits_for_auth && in.has_caught_up ? Text(waits_for_auth_text) : in.overload;
+  return in.serving.waits_for_auth && in.serving.has_caught_up ? Text(waits_for_auth_text) : in.overload;
 }
 
 Text check_member(const HealthInput& in) {
@@ -76,16 +113,6 @@ Text check_non_learner(const HealthInput& in) {
 }
 
 Text check_leader(const HealthInput& in) { return in.is_leader_known ? Text() : "etcdserver: no leader"; }
-
-Text check_applied(const HealthInput& in) {
-  if (in.has_caught_up && in.applied_lag_ms <= applied_lag_ms_max) return {};
-  if (in.applied_index >= in.committed_index) {
-    return in.is_leader_known ? "catching up: the leader has not told yet how far the cluster is"
-                              : "catching up: only a leader can tell how far the cluster is";
-  }
-  return "catching up: " + std::to_string(in.applied_index) + " of " + std::to_string(in.committed_index) +
-         " entries are applied";
-}
 
 Text check_not_draining(const HealthInput& in) { return in.is_draining ? "draining" : Text(); }
 
@@ -268,11 +295,19 @@ api::HttpAnswer healthz_answer(const std::vector<CheckResult>& results, const He
   return answer;
 }
 
+// Why this member takes no clients, whatever they ask; empty: it takes them.
+Text refusal_of_clients(const HealthInput& input) {
+  for (const CheckFunction check : {check_serializable_read, check_serving, check_not_draining}) {
+    if (Text error = check(input); !error.empty()) return error;
+  }
+  return explain(calls::keys | Obstacle::enabling_auth, input);
+}
+
 // etcd's order: alarms, then the leader, then the read.
 Text health_reason(const Probe& probe, const HealthInput& input) {
   if (!input.space_error.empty() && !contains(probe.excluded, "NOSPACE")) return "ALARM NOSPACE";
   if (!check_data_corruption(input).empty() && !contains(probe.excluded, "CORRUPT")) return "ALARM CORRUPT";
-  if (!input.withheld.empty()) return "RANGE ERROR:" + input.withheld;
+  if (is_known_to_load(input)) return "RANGE ERROR:" + Text(standby_loading_text);
   if (!probe.is_serializable && !input.is_leader_known) return "RAFT NO LEADER";
   Text error = refusal_of_clients(input);
   if (error.empty() && !probe.is_serializable) error = check_proof(input);
@@ -356,16 +391,6 @@ std::vector<CheckResult> run_checks(ProbeKind kind, const HealthInput& input) {
     return {{"health", health_reason(probe, input)}};
   }
   return run_probe(probe, input);
-}
-
-// Made of the checks of /readyz, so that the two cannot disagree.
-std::string refusal_of_clients(const HealthInput& input) {
-  for (const CheckFunction check : {check_serializable_read, check_serving, check_not_draining}) {
-    if (Text error = check(input); !error.empty()) return error;
-  }
-  if (input.has_caught_up) return {};
-  if (input.serves_before_catch_up) return input.waits_for_auth ? Text(waits_for_auth_text) : Text();
-  return input.awaits_initial_check ? check_initial_check(input) : check_applied(input);
 }
 
 bool sends_clients_away(const HealthInput& input) {

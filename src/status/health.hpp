@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "api/http_answer.hpp"
+#include "status/availability.hpp"
 
 namespace whitewater::status {
 
@@ -19,6 +20,8 @@ inline constexpr std::int64_t event_loop_gap_ms_max = 10'000;  // a loop that di
 inline constexpr std::int64_t disk_stall_ms_max = 60'000;      // then a follower is better off restarted
 inline constexpr std::int64_t applied_lag_ms_max = 5'000;      // a member that is further behind is not ready
 inline constexpr std::string_view waits_for_auth_text = "authentication is being enabled";
+inline constexpr std::string_view standby_loading_text =
+    "this standby has not loaded its source yet; see `whitewater standby status`";
 
 enum class StartupPhase : std::uint8_t {
   reading_metadata,  // the data directory's identity
@@ -43,11 +46,9 @@ struct HealthInput {
   bool is_leader = false;
   bool is_leader_known = false;
   bool is_draining = false;
-  bool has_caught_up = true;            // with what was committed when this run first heard a leader
-  bool serves_before_catch_up = false;  // the option of that name
-  bool waits_for_auth = false;          // root_password_file is set, and auth is not enabled yet
-  std::int64_t applied_lag_ms = 0;      // age of the oldest entry that is known to be committed and is not applied
-  std::uint64_t applied_index = 0;      // for the text
+  ServingState serving;
+  std::int64_t applied_lag_ms = 0;  // age of the oldest entry that is known to be committed and is not applied
+  std::uint64_t applied_index = 0;  // for the text
   std::uint64_t committed_index = 0;
   std::int64_t event_loop_gap_ms = 0;  // since the loop's previous turn, measured before this probe woke it
   std::int64_t disk_stalled_ms = 0;    // age of the oldest log write that has not returned; 0: none is late
@@ -61,9 +62,6 @@ struct HealthInput {
   // What is damaged and where (etcd's alarm CORRUPT); empty: nothing. Everybody may read it, so it names no key. Damage
   // never fails liveness: a restart would only interrupt the repair.
   std::string damage;
-  bool is_fenced = false;             // by a standby, which has raised the alarm CORRUPT
-  std::string withheld;               // why a standby shows its keys to no client; empty: it does, or this is none
-  bool is_store_damaged = false;      // it serves no read
   bool awaits_initial_check = false;  // the option of that name is set, and the first comparison has not ended
   // The outcome of what ProbeNeed asked for; not set: it was not done. Empty text: it worked.
   std::optional<std::string> proof_error;
@@ -102,10 +100,12 @@ struct CheckResult {
 // The checks behind a probe in the order of its output; without exclusions. For log lines ("why not ready") and
 // metrics.
 [[nodiscard]] std::vector<CheckResult> run_checks(ProbeKind kind, const HealthInput& input);
-// Why this member takes no clients, whatever they ask; empty: it takes them. No check of readiness passes then.
-[[nodiscard]] std::string refusal_of_clients(const HealthInput& input);
-// The reason is one for which calls that still arrive are answered.
+// The member relies on its probes to keep clients away, and still answers the calls that arrive.
 [[nodiscard]] bool sends_clients_away(const HealthInput& input);
+// A member that has not caught up cannot tell whether its cluster is a standby.
+[[nodiscard]] inline bool is_known_to_load(const HealthInput& in) {
+  return in.serving.is_loading && in.serving.has_caught_up;
+}
 // Whether /readyz passes.
 [[nodiscard]] bool is_ready(const HealthInput& input);
 

@@ -23,7 +23,7 @@ void add_standby(const DoctorInput& in, std::vector<Finding>& findings) {
   } else if (report.phase == "following" && report.lag_ms > standby_lag_ms_max) {
     add(Severity::warning, summary_of(report), "look at the network to the source, and at the members' disks and CPU");
   } else if (report.is_standby()) {
-    const Severity unless_following = in.health.withheld.empty() ? Severity::warning : Severity::problem;
+    const Severity unless_following = is_known_to_load(in.health) ? Severity::problem : Severity::warning;
     add(report.phase == "following" ? Severity::ok : unless_following, summary_of(report),
         report.phase == "following" ? "" : "wait: `whitewater standby status` shows the progress");
   }

@@ -182,14 +182,14 @@ status::HealthInput health_in(const States& states) {
   in.is_draining = states.contains("draining");
   if (states.contains("overloaded")) in.overload = "clients hold all the memory";
   if (states.contains("damaged") || states.contains("disputed")) in.damage = "a table is damaged";
-  in.is_store_damaged = states.contains("damaged");
+  in.serving.is_store_damaged = states.contains("damaged");
   in.awaits_initial_check = states.contains("initial-check");
-  in.has_caught_up = !states.contains("catching-up") && !states.contains("damaged") && !in.awaits_initial_check;
-  in.serves_before_catch_up = states.contains("serves-before-catch-up");
-  in.waits_for_auth = states.contains("enabling-auth");
-  in.is_fenced = states.contains("fenced");
-  if (states.contains("loading") && in.has_caught_up)
-    in.withheld = "this standby has not loaded its source yet; see `whitewater standby status`";
+  in.serving.has_caught_up = !states.contains("catching-up") && !states.contains("damaged") && !in.awaits_initial_check;
+  in.serving.serves_before_catch_up = states.contains("serves-before-catch-up");
+  in.serving.waits_for_auth = states.contains("enabling-auth");
+  in.serving.is_fenced = states.contains("fenced");
+  in.serving.is_disputed = states.contains("disputed");
+  in.serving.is_loading = states.contains("loading");
   return in;
 }
 

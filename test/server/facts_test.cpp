@@ -28,7 +28,6 @@ Facts healthy() {
   replica.committed = replica.known_committed = replica.applied = base::Index(9);
   replica.holds_entries = true;
   replica.connected = {base::NodeId(2), base::NodeId(3)};
-  replica.has_caught_up = true;
   replica.revision = 5;
   facts.replica = replica;
   return facts;
@@ -65,9 +64,9 @@ TEST_CASE("each thing that keeps clients away makes a member not ready") {
   const std::vector<std::pair<std::string, void (*)(Facts&)>> troubles = {
       {"draining", [](Facts& facts) { facts.is_draining = true; }},
       {"no leader", [](Facts& facts) { facts.replica->leader = {}; }},
-      {"behind", [](Facts& facts) { facts.replica->has_caught_up = false; }},
+      {"behind", [](Facts& facts) { facts.serving.has_caught_up = false; }},
       {"a silent disk", [](Facts& facts) { facts.log.oldest_write_age = base::seconds(6); }},
-      {"a damaged store", [](Facts& facts) { facts.replica->is_store_damaged = true; }},
+      {"a damaged store", [](Facts& facts) { facts.serving.is_store_damaged = true; }},
       {"the first comparison", [](Facts& facts) { facts.awaits_initial_check = true; }},
       {"another cluster that stays", [](Facts& facts) {
          facts.bootstrap.is_outranked = true;
@@ -99,7 +98,7 @@ void check_waits_for_repair(const Facts& facts, const std::string& reason) {
 TEST_CASE("damage makes a member not ready, and never fails the probes that would restart it") {
   Facts facts = healthy();
   kv::BackendFailure& failure = facts.replica->failure.emplace();
-  failure.is_damage = facts.replica->is_store_damaged = true;
+  failure.is_damage = facts.serving.is_store_damaged = true;
   failure.text = "checksum";
   check_waits_for_repair(facts, "the store is damaged");
   using enum repair::Condition;

@@ -230,17 +230,18 @@ TEST_CASE("a disputed member refuses writes, grants, compactions and backups, an
     KvClient client(executor, Threads::one);
     REQUIRE((co_await client.put({.key = "a", .value = "1"})).has_value());
     client.member().host.has_dispute = true;
-    CHECK(refuse_in_dispute().message == "etcdserver: corrupt cluster");
-    CHECK(refusal_of(co_await client.put({.key = "a", .value = ""})) == refuse_in_dispute());
-    CHECK(refusal_of(co_await client.delete_range({.key = "a", .range_end = ""})) == refuse_in_dispute());
-    CHECK(refusal_of(co_await client.compact({.revision = 2})) == refuse_in_dispute());
+    const api::Status in_dispute = client.member().host.guard().refusal_of(calls::write).value();
+    CHECK(in_dispute.message == "etcdserver: corrupt cluster");
+    CHECK(refusal_of(co_await client.put({.key = "a", .value = ""})) == in_dispute);
+    CHECK(refusal_of(co_await client.delete_range({.key = "a", .range_end = ""})) == in_dispute);
+    CHECK(refusal_of(co_await client.compact({.revision = 2})) == in_dispute);
     for (const char* method : {"/etcdserverpb.Lease/LeaseGrant", "/etcdserverpb.Lease/LeaseRevoke"}) {
-      CHECK(refusal_of(co_await call(&client, method, api::Encoded())) == refuse_in_dispute());
+      CHECK(refusal_of(co_await call(&client, method, api::Encoded())) == in_dispute);
     }
     OpenStream save(client, snapshot_method, api::Encoded());
     co_await save.run();
-    CHECK(refusal_of(*save.end) == refuse_in_dispute());
-    CHECK((co_await ask_for_increment(&client, {})).body == api::encode_error(refuse_in_dispute()));
+    CHECK(refusal_of(*save.end) == in_dispute);
+    CHECK((co_await ask_for_increment(&client, {})).body == api::encode_error(in_dispute));
     CHECK((co_await client.range({.key = "a", .range_end = ""}))->kvs(0).value() == "1");
   });
 }

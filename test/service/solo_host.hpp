@@ -54,6 +54,7 @@ class SoloReplica final : public ReplicaAccess {
   }
   bool is_store_damaged() const override { return is_damaged; }
   bool is_damaged = false;
+  bool is_read_only() const override { return has_stopped_writing; }
   bool has_stopped_writing = false;
   void pass_barrier() {
     holds_barriers = false;
@@ -156,16 +157,15 @@ class SoloHost final : public Host {
     ++drains;
     co_return true;
   }
-  std::vector<repair::MemberReport> damage_reports() override { return reports; }
+  repair::Condition condition() const override {
+    if (has_dispute) return repair::Condition::disputed;
+    return reports.empty() ? repair::Condition::whole : reports.front().report->condition;
+  }
   net::Awaitable<std::vector<repair::MemberReport>> check(bool begins) override {
     checks_begun += begins ? 1 : 0;
     co_return reports;
   }
   bool was_guarded() const override { return has_guarded_note; }
-  std::optional<api::Status> refusal_of_writes() const override {
-    if (has_dispute) return refuse_in_dispute();
-    return solo->has_stopped_writing ? std::optional(refuse_as_read_only()) : std::nullopt;
-  }
   bool sends_clients_away() const override { return is_sending_away; }
   void begin_proof() override { ++proofs_begun; }
   net::Awaitable<bool> await_proof() override { co_return is_proven; }

@@ -14,7 +14,7 @@ class View final : public OperatorView {
     status::HealthInput input;
     input.phase = status::StartupPhase::serving;
     input.member = status::Standing::voter;
-    input.is_leader_known = input.has_caught_up = true;
+    input.is_leader_known = input.serving.has_caught_up = true;
     input.is_draining = is_draining;
     return input;
   }

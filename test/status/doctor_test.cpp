@@ -118,7 +118,7 @@ TEST_CASE("a member that is not ready always has a problem with a next step") {
       health.is_leader_known = false;
       break;
     case 5:
-      health.has_caught_up = false;
+      health.serving.has_caught_up = false;
       break;
     case 6:
       health.applied_lag_ms = status::applied_lag_ms_max + 1;
@@ -134,8 +134,8 @@ TEST_CASE("a member that is not ready always has a problem with a next step") {
       break;
     case 10:
       health.damage = "a table";
-      health.is_store_damaged = true;
-      health.has_caught_up = false;
+      health.serving.is_store_damaged = true;
+      health.serving.has_caught_up = false;
       break;
     case 11:
       health.store_error = "unreadable";
@@ -221,10 +221,10 @@ TEST_CASE("S61: a member that lacks entries names them as the cause of no leader
   DoctorInput in = ready_member();
   in.disk.returned = "it lacks entries up to 9";
   in.health.is_leader_known = false;
-  in.health.has_caught_up = GENERATE(false, true);
+  in.health.serving.has_caught_up = GENERATE(false, true);
   const Finding finding = only(in, "members", Severity::problem);
-  CHECK(contains(finding.text, "up to 9") == !in.health.has_caught_up);
-  CHECK(contains(finding.next_step, "start every other member") == !in.health.has_caught_up);
+  CHECK(contains(finding.text, "up to 9") == !in.health.serving.has_caught_up);
+  CHECK(contains(finding.next_step, "start every other member") == !in.health.serving.has_caught_up);
 }
 
 TEST_CASE("data that belongs to another namespace is for a person to judge") {
@@ -302,7 +302,7 @@ TEST_CASE("DNS records that may still appear need no action") {
 TEST_CASE("a lost majority has a next step, also when its volumes are gone") {
   DoctorInput in = ready_member();
   in.health.is_leader_known = false;
-  in.health.has_caught_up = false;  // nobody can tell it what is committed: no second cause
+  in.health.serving.has_caught_up = false;  // nobody can tell it what is committed: no second cause
   in.voters = {{"whitewater-0", "n1"}, {"whitewater-1", "n2"}, {"whitewater-2", "n3"}};
   const auto of_leader = [&] { return status::diagnose(in).front(); };
   CHECK(count_of(in, Severity::problem) == 1);

@@ -51,10 +51,10 @@ const std::vector<Fault>& faults() {
        },
        "rsz", "replaying the log: 12 of 90 MiB"},
       {"serving", [](auto& in) { in.phase = StartupPhase::waiting_for_peers; }, "rz", "waiting for peers"},
-      {"serving", [](auto& in) { in.waits_for_auth = true; }, "rz", "authentication is being enabled"},
+      {"serving", [](auto& in) { in.serving.waits_for_auth = true; }, "rz", "authentication is being enabled"},
       {"data_corruption", [](auto& in) { in.damage = "000012.sst at 4096"; }, "rz",
        "alarm activated: CORRUPT: 000012.sst at 4096"},
-      {"serializable_read", [](auto& in) { in.is_store_damaged = true; }, "rz", "the store is damaged"},
+      {"serializable_read", [](auto& in) { in.serving.is_store_damaged = true; }, "rz", "the store is damaged"},
       {"initial_check", [](auto& in) { in.awaits_initial_check = true; }, "rz", "has not been compared"},
       {"non_learner", [](auto& in) { in.member = Standing::learner; }, "rz",
        "this member is a learner and not yet promoted"},
@@ -67,7 +67,7 @@ const std::vector<Fault>& faults() {
          in.committed_index = 9;
        },
        "rz", "catching up: 7 of 9 entries are applied"},
-      {"applied", [](auto& in) { in.has_caught_up = false; }, "rz",
+      {"applied", [](auto& in) { in.serving.has_caught_up = false; }, "rz",
        "catching up: the leader has not told yet how far the cluster is"},
       {"disk", [](auto& in) { in.disk_stalled_ms = 5'001; }, "rz", "a log write has not returned for 5001 ms"},
       {"space", [](auto& in) { in.space_error = "the log is full"; }, "z", "the log is full"},  // reads go on
@@ -109,21 +109,21 @@ TEST_CASE("a member that refuses clients fails every check of readiness, whateve
   const std::pair<std::string_view, std::function<void(HealthInput&)>> reasons[] = {
       {"it starts", [](auto& in) { in.phase = StartupPhase::opening_store; }},
       {"no cluster yet, foreign data, removed", [](auto& in) { in.phase = StartupPhase::waiting_for_peers; }},
-      {"damage that the report lacks yet", [](auto& in) { in.is_store_damaged = true; }},
+      {"damage that the report lacks yet", [](auto& in) { in.serving.is_store_damaged = true; }},
       {"damage, a dispute", [](auto& in) { in.damage = "a table"; }},
       {"a failed store", [](auto& in) { in.store_error = "closed"; }},
-      {"not caught up", [](auto& in) { in.has_caught_up = false; }},
+      {"not caught up", [](auto& in) { in.serving.has_caught_up = false; }},
       {"initial_check",
        [](auto& in) {
          in.awaits_initial_check = true;
-         in.has_caught_up = false;
+         in.serving.has_caught_up = false;
        }},
-      {"auth is being enabled", [](auto& in) { in.waits_for_auth = true; }},
+      {"auth is being enabled", [](auto& in) { in.serving.waits_for_auth = true; }},
       {"an outranked cluster", [](auto& in) { in.outranked = "another one stays"; }},
       {"drained or stopping", [](auto& in) { in.is_draining = true; }},
       {"no memory for clients", [](auto& in) { in.overload = "clients hold all the memory"; }},
-      {"a fence", [](auto& in) { in.is_fenced = true; }},
-      {"a standby that loads", [](auto& in) { in.withheld = "not loaded"; }}};
+      {"a fence", [](auto& in) { in.serving.is_fenced = true; }},
+      {"a standby that loads", [](auto& in) { in.serving.is_loading = true; }}};
   for (const auto& [reason, apply] : reasons) {
     HealthInput input = healthy();
     apply(input);
@@ -138,10 +138,10 @@ TEST_CASE("a member that refuses clients fails every check of readiness, whateve
 
 TEST_CASE("a member that may serve before it has caught up passes the local check of /health") {
   HealthInput input = healthy();
-  input.has_caught_up = input.is_leader_known = false;
-  input.serves_before_catch_up = true;
+  input.serving.has_caught_up = input.is_leader_known = false;
+  input.serving.serves_before_catch_up = true;
   CHECK(ask("/health?serializable=true", input).status == 200);
-  input.waits_for_auth = true;
+  input.serving.waits_for_auth = true;
   CHECK(ask("/health?serializable=true", input).status == 503);
 }
 
@@ -281,7 +281,7 @@ TEST_CASE("a member without space for writes raises etcd's alarm, and stays aliv
 TEST_CASE("damaged data takes a member out of service and does not end it: it still votes") {
   HealthInput input = healthy();
   input.damage = "a table";
-  input.is_store_damaged = true;
+  input.serving.is_store_damaged = true;
   CHECK(ask("/health?exclude=CORRUPT&serializable=true", input).status == 503);
   CHECK(ask("/readyz", input).body.starts_with("[-]data_corruption failed: alarm activated: CORRUPT: a table\n"));
   CHECK(ask("/health", input).body == R"({"health":"false","reason":"ALARM CORRUPT"})");
@@ -341,6 +341,25 @@ TEST_CASE("other methods, unknown checks and other paths are told apart") {
   CHECK_FALSE(parse_probe("GET", "//health"));
   CHECK_FALSE(parse_probe("OPTIONS", "/health"));
   CHECK(std::get<Probe>(*parse_probe("OPTIONS", "/")).kind == ProbeKind::root);  // as HAProxy asks
+}
+
+TEST_CASE("in no state does a probe pass while the member refuses the calls that the probe stands for") {
+  constexpr unsigned flag_count = sizeof(status::ServingState);
+  for (unsigned bits = 0; bits < 1U << flag_count; ++bits) {
+    std::array<bool, flag_count> flags{};
+    for (unsigned i = 0; i < flag_count; ++i) flags.at(i) = (bits >> i & 1U) != 0;
+    const auto state = std::bit_cast<status::ServingState>(flags);
+    const status::HealthInput input{.phase = status::StartupPhase::serving,
+                                    .member = status::Standing::voter,
+                                    .is_leader_known = true,
+                                    .serving = state};
+    const bool serves_all =
+        state.serves(status::calls::backup) && state.serves(status::calls::login) && !state.is_fenced;
+    INFO("flags " << bits);
+    REQUIRE(is_ready(input) == (serves_all && state.has_caught_up));
+    REQUIRE((answer_probe({.kind = status::ProbeKind::health, .is_serializable = true}, input).status == 200) ==
+            serves_all);
+  }
 }
 
 TEST_CASE("the checks behind readiness can be read one by one") {

@@ -49,6 +49,7 @@ std::string damage_of(const Facts& facts) {
 status::HealthInput health_of(const Facts& facts) {
   status::HealthInput input;
   input.phase = facts.phase;
+  input.serving = facts.serving;
   input.is_draining = facts.is_draining;
   input.overload = facts.overload;
   input.disk_stalled_ms = milliseconds_of(facts.log.oldest_write_age);
@@ -70,17 +71,10 @@ status::HealthInput health_of(const Facts& facts) {
   if (input.member == status::Standing::none) input.phase_text = facts.bootstrap.reason;
   input.is_learner_by_intent = input.member == status::Standing::learner && !replica.waits_for_vote;
   if (replica.failure && !replica.failure->is_damage) input.fatal = input.store_error = replica.failure->text;
-  input.is_store_damaged = replica.is_store_damaged;
-  input.is_fenced = replica.is_fenced;
-  if (replica.withholds_keys)
-    input.withheld = "this standby has not loaded its source yet; see `whitewater standby status`";
   if (facts.bootstrap.is_outranked) input.outranked = facts.bootstrap.reason;
   input.is_leader = replica.role == core::Role::leader;
   input.is_leader_known = !replica.leader.is_zero();
   input.disk_stall_limit_ms = milliseconds_of(facts.disk_stall_limit);
-  input.has_caught_up = replica.has_caught_up;
-  input.serves_before_catch_up = replica.serves_before_catch_up;
-  input.waits_for_auth = replica.waits_for_auth;
   input.applied_lag_ms = milliseconds_of(replica.applied_lag);
   input.applied_index = replica.applied.value;
   input.committed_index = replica.known_committed.value;
@@ -137,8 +131,8 @@ founding::ClusterView cluster_view_of(const Facts& facts) {
   view.term = replica.term;
   view.members = replica.committed_configuration.members();
   // Without a store the configuration may be an old one, and a later member would take itself for removed.
-  if (replica.is_store_damaged) view.members.clear();
-  view.has_data |= replica.is_store_damaged;
+  if (facts.serving.is_store_damaged) view.members.clear();
+  view.has_data |= facts.serving.is_store_damaged;
   view.is_in_configuration = replica.committed_configuration.contains(facts.node);
   view.commit = std::max(view.commit, replica.committed);
   view.has_silent_members = std::any_of(view.members.begin(), view.members.end(), [&](const core::Member& member) {

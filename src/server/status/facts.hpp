@@ -43,6 +43,7 @@ struct Facts {
 
   std::int64_t unix_ms = 0;
   status::StartupPhase phase = status::StartupPhase::reading_metadata;
+  status::ServingState serving;
   bool is_draining = false;
   std::string overload;      // status::HealthInput
   std::string foreign_data;  // why this member does not begin: its data belongs elsewhere
@@ -74,9 +75,6 @@ struct Facts {
     // A silent member that the leader is going to remove, and when.
     std::vector<status::FutureRemoval> removals;
     bool waits_for_vote = true;  // false: a learner that is meant to stay one
-    bool has_caught_up = false;
-    bool serves_before_catch_up = false;
-    bool waits_for_auth = false;  // service::Guard
     base::Duration applied_lag{0};
     base::Duration event_loop_gap{0};
     bool is_volume_full = false;
@@ -86,9 +84,6 @@ struct Facts {
     base::Duration uncompacted_time{0};  // since the last compaction, or since this member began
     bool compacts_automatically = false;
     std::optional<kv::BackendFailure> failure;  // unless it is damage, it ends this process with its next write
-    bool is_fenced = false;
-    bool withholds_keys = false;    // as a standby that loads
-    bool is_store_damaged = false;  // service::ReplicaAccess
     kv::Revision revision = 0;
     kv::Revision compact_revision = 0;
     kv::StoreCounters store;

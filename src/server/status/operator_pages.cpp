@@ -63,7 +63,7 @@ status::DoctorInput::Damage damage_facts(Parts& parts, const std::vector<status:
   facts.own = parts.context.condition.damage;
   facts.scrub_interval_ms = parts.context.options.scrub_interval_ms;
   facts.is_scrub_off = parts.context.options.scrub_rate_bytes == 0;
-  for (repair::MemberReport& member : parts.host.damage_reports()) {
+  for (repair::MemberReport& member : parts.peering->repairs->reports()) {
     if (member.id == parts.node()) continue;
     // The configuration knows a member by its address, and the other findings by its name.
     const auto row = std::ranges::find(rows, member.id.value, &status::MemberRow::id);
@@ -165,7 +165,7 @@ net::Awaitable<std::string> OperatorPages::overview() {
   status::Overview overview;
   overview.id = parts_.node().value;
   overview.members = co_await ask_all_rows(parts_.peering.get(), &kept_);
-  overview.reports = parts_.host.damage_reports();
+  overview.reports = parts_.peering->repairs->reports();
   overview.doctor = doctor_facts(overview.members);
   for (status::MemberRow& row : overview.members) {
     if (row.id == overview.id) row.stats = own_stats(true);

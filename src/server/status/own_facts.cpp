@@ -33,9 +33,6 @@ Facts::Replica replica_facts(const Parts& parts) {
     facts.removals.push_back({other.id.value, (unix_ms_now() + from_now_ms) / 1000});
   }
   facts.waits_for_vote = member.membership.waits_for_vote();
-  facts.has_caught_up = member.replica.has_caught_up();
-  facts.serves_before_catch_up = parts.context.options.serve_before_catch_up;
-  facts.waits_for_auth = parts.services->guard().waits_for_auth();
   facts.applied_lag = member.replica.fsm().catch_up().lag(net::now());
   facts.event_loop_gap = net::now() - replica.last_tick();
   facts.is_volume_full = member.replica.fsm().is_volume_full();
@@ -45,11 +42,6 @@ Facts::Replica replica_facts(const Parts& parts) {
   facts.uncompacted_time = member.replica.fsm().uncompacted_time();
   facts.compacts_automatically = member.replica.fsm().compacts_automatically();
   facts.failure = store.failure();
-  facts.is_store_damaged = member.replica.is_store_damaged();
-  facts.is_fenced = !store.standby().fences.empty();
-  // A member that has not caught up cannot tell whether its cluster is a standby.
-  facts.withholds_keys = facts.has_caught_up && parts.standby && parts.standby->standby() != nullptr &&
-                         parts.standby->standby()->withholds_keys();
   facts.revision = store.current_revision();
   facts.compact_revision = store.compact_revision();
   facts.store = store.counters();
@@ -80,6 +72,7 @@ Facts facts_of(const Parts& parts) {
   facts.is_config_invalid = !parts.config.problem().empty();
   facts.unix_ms = unix_ms_now();
   facts.phase = parts.peering->member ? status::StartupPhase::serving : status::StartupPhase::waiting_for_peers;
+  facts.serving = parts.services->guard().state();
   facts.is_draining = parts.context.condition.is_draining;
   facts.overload = parts.frontend->overload();
   facts.foreign_data = parts.context.condition.foreign_data;

@@ -26,7 +26,7 @@ std::string why_missing(boost::system::error_code error) {
 
 }  // namespace
 
-bool TopReports::has_store() const { return host_.replica() != nullptr && services_.guard().serves_clients(); }
+bool TopReports::has_store() const { return host_.guard().serves(status::calls::client); }
 
 void TopReports::take_sample(base::Instant now) {
   if (!moments_.empty()) services_.end_sample(now - moments_.back().time);

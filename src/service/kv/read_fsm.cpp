@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "kv/check.hpp"
-#include "service/damage.hpp"
 
 namespace whitewater::service {
 
@@ -22,8 +21,7 @@ std::string_view ReadFsm::single_key() const {
 Action ReadFsm::check_request() {
   const auto refused = txn_ != nullptr ? kv::check_request(*txn_, kv_.options.max_txn_ops) : kv::check_request(*range_);
   if (refused) return action::Refuse{api::to_status(*refused)};
-  if (kv_.host.replica() == nullptr) return action::Refuse{refuse_without_replica(kv_.host)};
-  if (kv_.host.replica()->is_store_damaged()) return action::Refuse{refuse_for_damage()};
+  if (auto refusal = kv_.host.guard().refusal_of(calls::store)) return action::Refuse{std::move(*refusal)};
   ++kv_.calls;
   if (txn_ != nullptr && kv_.answers.is_exhausted()) {
     return action::Refuse{api::to_status(api::Error::too_many_requests)};

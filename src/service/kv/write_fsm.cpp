@@ -24,7 +24,7 @@ Action WriteFsm::next() {
 template <class Request, class... Limits>
 Action WriteFsm::check_request(std::string_view call, const Request& request, Limits... limits) {
   if (const auto refused = kv::check_request(request, limits...)) return action::Refuse{api::to_status(*refused)};
-  if (kv_.host.replica() == nullptr) return action::Refuse{refuse_without_replica(kv_.host)};
+  if (kv_.host.replica() == nullptr) return action::Refuse{*kv_.host.guard().refusal_of(calls::store)};
   request_bytes_ = api::proposal_size_bytes(api::message_size_bytes(request));
   if (request_bytes_ > kv_.options.max_request_bytes) {
     return action::Refuse{api::to_status(api::Error::request_too_large)};
@@ -46,7 +46,7 @@ Action WriteFsm::check_request() {
 
 Action WriteFsm::check_room() {
   ++kv_.calls;
-  if (auto refused = kv_.host.refusal_of_writes()) return action::Refuse{std::move(*refused)};
+  if (auto refused = kv_.host.guard().refusal_of(calls::write)) return action::Refuse{std::move(*refused)};
   if (kv_.host.standby() != nullptr) return action::Forward{&command_};
   const ReplicaAccess& replica = *kv_.host.replica();
   if (needs_space(command_) && replica.is_space_used_up()) return action::Refuse{refuse_without_space(kv_.host)};
