@@ -1,29 +1,25 @@
 #include "cli/doctor_report.hpp"
 
 #include <algorithm>
-#include <boost/json/array.hpp>
-#include <boost/json/object.hpp>
-#include <boost/json/parse.hpp>
-#include <boost/json/serialize.hpp>
 #include <utility>
 
-#include "base/json_fields.hpp"
 #include "cli/print.hpp"
 #include "options/check.hpp"
 #include "options/choices.hpp"
+#include "status/fields.hpp"
 
 namespace whitewater::cli {
 namespace {
 
-namespace json = boost::json;
+using status::Severity;
 
-DoctorFinding discovery_finding(const options::LoadedOptions& loaded, const std::string& place) {
+status::Finding discovery_finding(const options::LoadedOptions& loaded, const std::string& place) {
   const options::Options& options = loaded.options;
   if (effective_discovery(options) == options::DiscoveryMethod::automatic) {
-    return {"warning", "discovery", "in the environment of this command nothing says how to find peers",
+    return {Severity::warning, "discovery", "in the environment of this command nothing says how to find peers",
             "set SERVICE_NAME, LABEL_SELECTOR or PEERS_FILE for the member, or run this command in its container"};
   }
-  return {"ok", "discovery",
+  return {Severity::ok, "discovery",
           "in the environment of this command a member would use " +
               std::string(choice_name(effective_discovery(options))) + " (" + reason_of_method(options) + "), " + place,
           "`whitewater discover` asks now, without a member"};
@@ -41,27 +37,18 @@ bool is_own(const base::HostPort& endpoint, const options::Options& options) {
 }  // namespace
 
 bool DoctorReport::has_problem() const {
-  return std::any_of(findings.begin(), findings.end(), [](const auto& one) { return one.severity == "problem"; });
+  return std::any_of(findings.begin(), findings.end(),
+                     [](const auto& one) { return one.severity == Severity::problem; });
+}
+
+void fields(status::Fields& io, DoctorReport& report) {
+  io("endpoint", report.endpoint);
+  status::fields(io, report);
 }
 
 std::optional<DoctorReport> parse_doctor(std::string endpoint, std::string_view body) {
-  boost::system::error_code error;
-  const json::value document = json::parse(body, error);
-  if (error || !document.is_object()) return std::nullopt;
-  const json::object& object = document.get_object();
-  const json::value* findings = object.if_contains("findings");
-  if (findings == nullptr || !findings->is_array()) return std::nullopt;
-  DoctorReport report;
-  report.endpoint = std::move(endpoint);
-  report.name = base::text_of(object, "name");
-  report.address = base::text_of(object, "address");
-  report.ready = base::flag_of(object, "ready");
-  for (const json::value& item : findings->get_array()) {
-    if (!item.is_object()) return std::nullopt;
-    const json::object& row = item.get_object();
-    report.findings.push_back({base::text_of(row, "severity"), base::text_of(row, "about"), base::text_of(row, "text"),
-                               base::text_of(row, "next_step")});
-  }
+  auto report = status::from_json<DoctorReport>(body);
+  if (report) report->endpoint = std::move(endpoint);
   return report;
 }
 
@@ -70,11 +57,11 @@ DoctorReport report_of_silence(const base::HostPort& endpoint, const Silence& si
   DoctorReport report;
   report.endpoint = describe(endpoint);
   if (silence.is_explained) {
-    report.findings.push_back({"problem", "connection", silence.problem, ""});
+    report.findings.push_back({Severity::problem, "connection", silence.problem, ""});
     return report;
   }
   report.findings.push_back(
-      {"problem", "process", "no member answers: " + silence.problem,
+      {Severity::problem, "process", "no member answers: " + silence.problem,
        "does it run, and listen there? Its log ends with why it stopped: `kubectl logs POD --previous`, or "
        "`journalctl -u whitewater`; its exit code says the same (3 data directory, 4 damage, 7 address in use, 8 replaced or removed)"});
   // On a workstation no option is set, and its environment says nothing about a member.
@@ -82,12 +69,12 @@ DoctorReport report_of_silence(const base::HostPort& endpoint, const Silence& si
                                           [](const auto& one) { return one.second >= options::OptionSource::file; });
   if (!is_of_a_member || !is_own(endpoint, loaded.options)) return report;
   for (const std::string& wrong : loaded.errors) {
-    report.findings.push_back({"problem", "options", "in the environment of this command: " + wrong,
+    report.findings.push_back({Severity::problem, "options", "in the environment of this command: " + wrong,
                                "a member with these options ends at once with exit code 2; `whitewater config` shows "
                                "where each value comes from"});
   }
   for (const std::string& warning : loaded.warnings) {
-    report.findings.push_back({"warning", "options", "in the environment of this command: " + warning, ""});
+    report.findings.push_back({Severity::warning, "options", "in the environment of this command: " + warning, ""});
   }
   // Options with errors cannot tell how a member would look for peers.
   if (loaded.errors.empty()) report.findings.push_back(discovery_finding(loaded, place));
@@ -105,8 +92,8 @@ std::string format_doctor(const std::vector<DoctorReport>& reports) {
       text.append(report.ready ? "ready\n" : "not ready\n");
     }
     std::vector<std::vector<std::string>> rows;
-    for (const DoctorFinding& finding : report.findings) {
-      rows.push_back({finding.severity, finding.about + ": " + finding.text});
+    for (const status::Finding& finding : report.findings) {
+      rows.push_back({std::string(describe(finding.severity)), finding.about + ": " + finding.text});
       if (!finding.next_step.empty()) rows.push_back({"", "next: " + finding.next_step});
     }
     text.append(format_table({"SEVERITY", "FINDING"}, rows));
@@ -114,21 +101,6 @@ std::string format_doctor(const std::vector<DoctorReport>& reports) {
   return text;
 }
 
-std::string doctor_as_json(const std::vector<DoctorReport>& reports) {
-  json::array all;
-  for (const DoctorReport& report : reports) {
-    json::array findings;
-    for (const DoctorFinding& one : report.findings) {
-      findings.push_back(json::object{
-          {"severity", one.severity}, {"about", one.about}, {"text", one.text}, {"next_step", one.next_step}});
-    }
-    all.push_back(json::object{{"endpoint", report.endpoint},
-                               {"name", report.name},
-                               {"address", report.address},
-                               {"ready", report.ready},
-                               {"findings", std::move(findings)}});
-  }
-  return json::serialize(all) + "\n";
-}
+std::string doctor_as_json(const std::vector<DoctorReport>& reports) { return status::to_json(reports) + "\n"; }
 
 }  // namespace whitewater::cli

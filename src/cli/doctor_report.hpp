@@ -9,21 +9,13 @@
 
 #include "discovery/candidate.hpp"
 #include "options/options.hpp"
+#include "status/doctor.hpp"
 
 namespace whitewater::cli {
 
-struct DoctorFinding {
-  std::string severity;  // "problem", "warning", "ok"
-  std::string about;
-  std::string text;
-  std::string next_step;
-};
-struct DoctorReport {
+// Its name is empty if no member has answered.
+struct DoctorReport : status::Diagnosis {
   std::string endpoint;
-  std::string name;  // empty: nobody answered
-  std::string address;
-  bool ready = false;
-  std::vector<DoctorFinding> findings;  // the worst first
 
   [[nodiscard]] bool has_problem() const;
 };

@@ -1,19 +1,18 @@
 // The commands that change or explain the membership: member, membership, scale, drain. The rules are the cluster's
 // own: these commands ask and report.
 #include <algorithm>
-#include <boost/json/parse.hpp>
 #include <limits>
 #include <thread>
 
 #include "api/proto/rpc.pb.h"
 #include "base/ids.hpp"
-#include "base/json_fields.hpp"
 #include "cli/ask.hpp"
 #include "cli/client_flags.hpp"
 #include "cli/families.hpp"
 #include "cli/output.hpp"
 #include "cli/print.hpp"
 #include "cli/scale_plan.hpp"
+#include "status/membership_event.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -89,17 +88,12 @@ int run_history(const Line& line) {
   const client::Target target = connect(line);
   const std::string body = body_of_done(call(target, {"/whitewater/membership"}, target.deadline()));
   if (line.output == Output::json) return finish(line, body);
-  boost::system::error_code error;
-  const boost::json::value events = boost::json::parse(body, error);
-  if (!events.is_array() || !std::ranges::all_of(events.get_array(), &boost::json::value::is_object)) {
-    return complain(CliExit::failure, "the server's answer is no history");
-  }
+  const auto events = status::from_json<std::vector<status::MembershipEvent>>(body);
+  if (!events) return complain(CliExit::failure, "the server's answer is no history");
   std::vector<Words> rows;
-  for (const boost::json::value& item : events.get_array()) {
-    const boost::json::object& event = item.get_object();
-    rows.push_back({time_text(static_cast<std::int64_t>(base::number_of(event, "time"))),
-                    std::to_string(base::number_of(event, "index")), base::text_of(event, "kind"),
-                    base::text_of(event, "name"), base::text_of(event, "id"), base::text_of(event, "reason")});
+  for (const status::MembershipEvent& event : *events) {
+    rows.push_back(
+        {time_text(event.unix_seconds), std::to_string(event.index), event.kind, event.name, event.id, event.reason});
   }
   return finish(line, format_table({"TIME", "INDEX", "WHAT", "MEMBER", "ID", "REASON"}, rows));
 }

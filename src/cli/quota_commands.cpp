@@ -1,6 +1,5 @@
 // `whitewater quota`: limits on the keys of a prefix. Blocking; the calling thread.
 #include <algorithm>
-#include <boost/json/parse.hpp>
 
 #include "base/text.hpp"
 #include "cli/ask.hpp"
@@ -27,10 +26,9 @@ QuotaAnswer ask_for_quotas(const Line& line, const std::optional<kv::ChangeQuota
                                 .is_write = change.has_value()};
   std::string body = body_of(line, with_hint_for_earlier(client::call(target, request, target.deadline()), "quota"),
                              "It may or may not have been done; `whitewater quota list` shows it.");
-  boost::system::error_code error;
-  const boost::json::value list = boost::json::parse(body, error);
-  if (!list.is_array()) throw Failure{CliExit::failure, "the server's answer is no list of quotas"};
-  return {std::move(body), status::quotas_in(list)};
+  auto list = status::from_json<std::vector<kv::QuotaUse>>(body);
+  if (!list) throw Failure{CliExit::failure, "the server's answer is no list of quotas"};
+  return {std::move(body), std::move(*list)};
 }
 
 std::string quota_prefix(const Line& line) {

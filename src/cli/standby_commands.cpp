@@ -123,7 +123,7 @@ std::string await_promotion(const Line& line, const client::Target& target, std:
     if (!report.is_standby()) return body;
     if (report.attempts == attempts && asked_at - began > order_lifetime)
       throw Failure{CliExit::refused, "the promotion has not begun, and nothing was changed; run the command again"};
-    if (report.attempts > attempts && report.phase == "following") {
+    if (report.attempts > attempts && report.phase == status::StandbyPhase::following) {
       throw Failure{CliExit::refused,
                     "the promotion was undone: " + report.reason + "\n  The source takes the writes as before."};
     }
@@ -138,9 +138,11 @@ int run_standby_promote(const Line& line) {
   const status::StandbyReport before = report_in(body);
   const bool is_dry = line.is_on("--dry-run");
   const bool is_forced = line.is_on("--force");
-  const bool is_promoted = before.phase == "forced" || before.phase == "promoted";
+  const bool is_promoted =
+      before.phase == status::StandbyPhase::forced || before.phase == status::StandbyPhase::promoted;
   std::string source_version;
-  if (!is_dry && !is_forced && (before.phase == "holding" || before.phase == "fenced")) {
+  if (!is_dry && !is_forced &&
+      (before.phase == status::StandbyPhase::holding || before.phase == status::StandbyPhase::fenced)) {
     body = await_promotion(line, target, before.attempts - 1);
   } else if (!is_promoted) {
     status::StandbyOrder order{is_forced ? OrderAction::check_force : OrderAction::check,

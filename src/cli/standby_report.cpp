@@ -13,7 +13,7 @@ std::string format_standby(const status::StandbyReport& report) {
   };
   add("state", summary_of(report));
   add("problem", report.problem());
-  if (report.phase == "none") return text;
+  if (report.phase == status::StandbyPhase::none) return text;
   std::string source = report.endpoints.empty() ? "not set on this member" : report.endpoints;
   if (!report.source_cluster.empty()) source += ", cluster " + report.source_cluster;
   if (report.leader && !report.leader->source_version.empty()) source += ", version " + report.leader->source_version;
@@ -26,7 +26,7 @@ std::string format_standby(const status::StandbyReport& report) {
   add("revision", revision);
   if (report.restarts > 0)
     add("restarts", fmt::format("{}; the last because {}", report.restarts, report.restart_reason));
-  if (report.phase != "diverged") add(report.was_forced ? "may lack" : "undone", report.reason);
+  if (report.phase != status::StandbyPhase::diverged) add(report.was_forced ? "may lack" : "undone", report.reason);
   if (report.is_standby() && !report.leader) add("leader", "does not answer, so its problems are not known");
   if (report.is_fenced) add("fence", "a standby has fenced this cluster");
   return text;
@@ -68,7 +68,8 @@ std::string format_promotion(const status::StandbyReport& report, const std::str
   if (report.was_forced) {
     text += fmt::format("It may lack {}.\nIts revision has moved to {}, so clients that watch must list again.\n",
                         escape_controls(report.reason), report.revision);
-    if (report.phase == "forced") text += "If the source comes back while source_endpoints is set, it is fenced.\n";
+    if (report.phase == status::StandbyPhase::forced)
+      text += "If the source comes back while source_endpoints is set, it is fenced.\n";
     return text + "Make sure now that the source stays stopped. Then remove source_endpoints.\n";
   }
   text +=

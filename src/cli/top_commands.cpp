@@ -50,10 +50,10 @@ client::Outcome ask_for_top(const Line& line, const client::Target& target, std:
   return with_hint_for_earlier(client::call(target, {.path = path, .path_beside = path}, target.deadline()), "top");
 }
 
-boost::json::object top_in(const std::string& body) {
-  boost::json::object top = client::object_in(body);
-  if (!top.contains("clients")) throw Failure{CliExit::failure, "the server's answer is not that of `top`"};
-  return top;
+status::Top top_in(const std::string& body) {
+  auto top = status::parse_top(body);
+  if (!top) throw Failure{CliExit::failure, "the server's answer is not that of `top`"};
+  return std::move(*top);
 }
 
 // From the upper left corner. Long lines are cut at the edge, and what does not fit below is left out.
@@ -75,7 +75,7 @@ int watch_top(const Line& line, const client::Target& target, std::string body) 
   if (!print(std::string(screen_rows(), '\n')))
     return CliExit::failure;  // what the terminal shows scrolls up, and is not lost
   while (true) {
-    const boost::json::object top = top_in(body);
+    const status::Top top = top_in(body);
     const std::string head = problem.empty()
                                  ? fmt::format("whitewater top at {}; Ctrl-C ends it\n", time_text(answered_at))
                                  : fmt::format("OUT OF DATE since {}: {}\n", time_text(answered_at), problem);
@@ -96,7 +96,7 @@ int run_top(const Line& line) {
   const client::Target target = connect(line);
   std::string body = body_of(line, ask_for_top(line, target, rows));
   if (is_live) return watch_top(line, target, std::move(body));
-  const boost::json::object top = top_in(body);
+  const status::Top top = top_in(body);
   return finish(line, line.output == Output::json ? body : format_top(top, rows));
 }
 

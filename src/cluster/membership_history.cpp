@@ -1,18 +1,14 @@
 #include "cluster/membership_history.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <cstdio>
 #include <fstream>
 #include <map>
 
-#include "base/json_fields.hpp"
 #include "discovery/candidate.hpp"
 
 namespace whitewater::cluster {
 namespace {
-
-namespace json = boost::json;
 
 enum class Standing : std::uint8_t { voter, learner };
 
@@ -22,21 +18,6 @@ std::map<base::NodeId, std::pair<Standing, std::string>> standings(const core::C
   for (const core::Member& member : configuration.next_learners) all[member.id] = {Standing::learner, member.name};
   for (const core::Member& member : configuration.voters) all[member.id] = {Standing::voter, member.name};
   return all;
-}
-
-bool parse_line(const std::string& text, MembershipEvent& event) {
-  boost::system::error_code error;
-  const json::value parsed = json::parse(text, error);
-  if (error || !parsed.is_object()) return false;
-  const json::object& line = parsed.get_object();
-  event.index = base::number_of(line, "index");
-  event.term = base::number_of(line, "term");
-  event.unix_seconds = static_cast<std::int64_t>(base::number_of(line, "time"));
-  event.kind = base::text_of(line, "kind");
-  event.id = base::text_of(line, "id");
-  event.name = base::text_of(line, "name");
-  event.reason = base::text_of(line, "reason");
-  return event.index != 0 && !event.kind.empty();
 }
 
 }  // namespace
@@ -69,25 +50,15 @@ std::vector<MembershipEvent> changes_between(const core::Configuration& before, 
   return events;
 }
 
-std::string encode(const MembershipEvent& event) {
-  return json::serialize(json::object{{"index", event.index},
-                                      {"term", event.term},
-                                      {"time", event.unix_seconds},
-                                      {"kind", event.kind},
-                                      {"id", event.id},
-                                      {"name", event.name},
-                                      {"reason", event.reason}});
-}
-
 MembershipHistory::MembershipHistory(std::string path) : path_(std::move(path)) {
   std::ifstream in(path_);
   std::string line;
   for (std::size_t bytes = 0; bytes < history_file_bytes_max && std::getline(in, line); bytes += line.size()) {
     ++lines_in_file_;
-    MembershipEvent event;
-    if (!parse_line(line, event)) continue;
-    last_index_ = std::max(last_index_, event.index);
-    events_.push_back(std::move(event));
+    auto event = status::from_json<MembershipEvent>(line);
+    if (!event) continue;
+    last_index_ = std::max(last_index_, event->index);
+    events_.push_back(std::move(*event));
     if (events_.size() > history_events_max) events_.pop_front();
   }
 }
@@ -134,14 +105,14 @@ void MembershipHistory::append(const MembershipEvent& event) {
   if (path_.empty()) return;
   if (++lines_in_file_ > 2 * history_events_max) return rewrite();
   std::ofstream out(path_, std::ios::app);
-  out << encode(event) << '\n';
+  out << to_json(event) << '\n';
 }
 
 void MembershipHistory::rewrite() {
   const std::string temporary = path_ + ".new";
   {
     std::ofstream out(temporary, std::ios::trunc);
-    for (const MembershipEvent& event : events_) out << encode(event) << '\n';
+    for (const MembershipEvent& event : events_) out << to_json(event) << '\n';
     if (!out.flush()) return;
   }
   if (std::rename(temporary.c_str(), path_.c_str()) == 0) lines_in_file_ = events_.size();

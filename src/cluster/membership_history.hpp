@@ -11,23 +11,15 @@
 #include <vector>
 
 #include "replica/replica.hpp"
+#include "status/membership_event.hpp"
 
 namespace whitewater::cluster {
 
-struct MembershipEvent {
-  std::uint64_t index = 0;  // of the log entry that made it so
-  std::uint64_t term = 0;
-  std::int64_t unix_seconds = 0;  // when this member applied it
-  std::string kind;               // founded, joined, promoted, demoted, removed, address
-  std::string id;                 // of the member, 16 hexadecimal digits
-  std::string name;               // its address in the configuration
-  std::string reason;
-};
+using status::MembershipEvent;
 
 // What is different, member by member, in the order of ids; a joint configuration counts as what it will end in.
 [[nodiscard]] std::vector<MembershipEvent> changes_between(const core::Configuration& before,
                                                            const core::Configuration& after);
-[[nodiscard]] std::string encode(const MembershipEvent& event);  // one line of JSON, without the line's end
 
 class MembershipHistory {
  public:

@@ -27,7 +27,8 @@ std::unique_ptr<standby::Member> make_standby(Parts& parts) {
 status::StandbyReport standby_report(const Parts& parts) {
   if (parts.standby) return parts.standby->report();
   const std::string endpoints = describe(options::source_of(parts.context.options));
-  return {.phase = endpoints.empty() ? "none" : "starting", .endpoints = endpoints};
+  return {.phase = endpoints.empty() ? status::StandbyPhase::none : status::StandbyPhase::starting,
+          .endpoints = endpoints};
 }
 
 void add_standby_metrics(Parts& parts) {

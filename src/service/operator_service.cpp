@@ -187,7 +187,7 @@ net::Awaitable<api::HttpAnswer> OperatorService::quotas(const PageRequest* reque
   const bool is_change = std::get<status::QuotaRequest>(request->page).is_change;
   const QuotaList list =
       co_await (is_change ? change_quota(&host_, request->body, caller) : list_quotas(&host_, caller));
-  co_return list ? private_json(status::encode_quotas(*list) + '\n') : api::to_answer(list.error());
+  co_return list ? private_json(status::to_json(*list) + '\n') : api::to_answer(list.error());
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::order_standby(const PageRequest* request, Caller* caller) {

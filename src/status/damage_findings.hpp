@@ -11,7 +11,7 @@
 
 namespace whitewater::status {
 
-inline constexpr std::string_view damage_subject = "damage";
+inline constexpr const char* damage_subject = "damage";
 
 // Of a member that is not whole: what is damaged, and what the repair does or lacks.
 [[nodiscard]] std::string damage_text(const repair::Report& report);

@@ -4,10 +4,10 @@
 #include <iterator>
 #include <map>
 
-#include "api/json/writer.hpp"
 #include "base/advice.hpp"
 #include "status/absent_members.hpp"
 #include "status/damage_findings.hpp"
+#include "status/fields.hpp"
 #include "status/security.hpp"
 #include "status/standby_findings.hpp"
 
@@ -16,17 +16,17 @@ namespace {
 
 using Findings = std::vector<Finding>;
 
-constexpr std::string_view bootstrap_subject = "bootstrap";
-constexpr std::string_view discovery_subject = "discovery";
-constexpr std::string_view disk_subject = "disk";
-constexpr std::string_view clock_subject = "clock";
-constexpr std::string_view members_subject = "members";
-constexpr std::string_view reactor_subject = "reactor";
-constexpr std::string_view options_subject = "options";
-constexpr std::string_view placement_subject = "placement";
-constexpr std::string_view addresses_subject = "addresses";
-constexpr std::string_view history_subject = "history";
-constexpr std::string_view clients_subject = "clients";
+constexpr const char* bootstrap_subject = "bootstrap";
+constexpr const char* discovery_subject = "discovery";
+constexpr const char* disk_subject = "disk";
+constexpr const char* clock_subject = "clock";
+constexpr const char* members_subject = "members";
+constexpr const char* reactor_subject = "reactor";
+constexpr const char* options_subject = "options";
+constexpr const char* placement_subject = "placement";
+constexpr const char* addresses_subject = "addresses";
+constexpr const char* history_subject = "history";
+constexpr const char* clients_subject = "clients";
 constexpr std::string_view crowd_step =
     "`whitewater top` shows the clients. Look for watches, streams or connections that this one opens and never closes; if it "
     "needs them all, give the members more memory";
@@ -502,17 +502,9 @@ std::string role_text(const DoctorInput& in) {
 
 }  // namespace
 
-std::string_view describe(Severity severity) {
-  switch (severity) {
-    case Severity::ok:
-      return "ok";
-    case Severity::warning:
-      return "warning";
-    case Severity::problem:
-      return "problem";
-  }
-  return "unknown";
-}
+constexpr std::array<std::string_view, 3> severity_names{"ok", "warning", "problem"};
+
+std::string_view describe(Severity severity) { return severity_names.at(static_cast<std::size_t>(severity)); }
 
 std::vector<Finding> diagnose(const DoctorInput& input) {
   Findings findings;
@@ -555,26 +547,23 @@ std::vector<Finding> diagnose(const DoctorInput& input) {
   return ordered;
 }
 
+void fields(Fields& io, Finding& finding) {
+  io.choice("severity", finding.severity, severity_names, Severity::warning);
+  io("about", finding.about);
+  io("text", finding.text);
+  io("next_step", finding.next_step);
+}
+
+void fields(Fields& io, Diagnosis& diagnosis) {
+  io("name", diagnosis.name);
+  io("address", diagnosis.address);
+  io("ready", diagnosis.ready);
+  io.require(io("findings", diagnosis.findings));
+}
+
 std::string encode_doctor(const DoctorInput& input, std::span<const Finding> findings) {
-  std::string out;
-  api::JsonWriter json(out);
-  json.begin_object();
-  json.key("name").string(input.name);
-  json.key("address").string(input.address);
-  json.key("ready").boolean(is_ready(input.health));
-  json.key("findings").begin_array();
-  for (const Finding& finding : findings) {
-    json.begin_object();
-    json.key("severity").string(describe(finding.severity));
-    json.key("about").string(finding.about);
-    json.key("text").string(finding.text);
-    json.key("next_step").string(finding.next_step);
-    json.end_object();
-  }
-  json.end_array();
-  json.end_object();
-  out += '\n';
-  return out;
+  return to_json(Diagnosis{input.name, input.address, is_ready(input.health), {findings.begin(), findings.end()}}) +
+         '\n';
 }
 
 }  // namespace whitewater::status

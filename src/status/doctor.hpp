@@ -160,7 +160,7 @@ enum class Severity : std::uint8_t { ok, warning, problem };
 
 struct Finding {
   Severity severity = Severity::ok;
-  std::string_view about;  // one word: "bootstrap", "discovery", "disk", ...
+  std::string about;  // one word: "bootstrap", "discovery", "disk", ...
   std::string text;
   std::string next_step;  // empty: there is nothing to do
   bool can_wait = false;  // the service goes on as it is
@@ -170,7 +170,15 @@ struct Finding {
 // what is well. Never empty.
 [[nodiscard]] std::vector<Finding> diagnose(const DoctorInput& input);
 
-// {"name":…,"address":…,"ready":…,"findings":[{"severity":…,"about":…,"text":…,"next_step":…},…]} and a newline.
+struct Diagnosis {
+  std::string name;
+  std::string address;
+  bool ready = false;
+  std::vector<Finding> findings;
+};
+class Fields;
+void fields(Fields& io, Diagnosis& diagnosis);
+// A Diagnosis and a newline.
 [[nodiscard]] std::string encode_doctor(const DoctorInput& input, std::span<const Finding> findings);
 
 }  // namespace whitewater::status

@@ -1,33 +1,18 @@
 #include "status/door.hpp"
 
-#include <boost/json/parse.hpp>
-#include <boost/json/serialize.hpp>
-#include <charconv>
-#include <cstdint>
-#include <utility>
-
-#include "base/json_fields.hpp"
+#include "status/fields.hpp"
 
 namespace whitewater::status {
 
-std::string encode_door(const Door& door) {
-  boost::json::object object{{"id", base::to_hex(door.member)}, {"takes_logins", door.takes_logins}};
-  if (!door.pass.empty()) object["pass"] = door.pass;
-  return serialize(object) + '\n';
+void fields(Fields& io, Door& door) {
+  io.require(io.id("id", door.member.value));
+  io("takes_logins", door.takes_logins);
+  io.sparse("pass", door.pass);
+  io.require(door.pass.find_first_not_of("0123456789abcdef") == std::string::npos);  // it goes into a request's target
 }
 
-std::optional<Door> parse_door(std::string_view json) {
-  boost::system::error_code error;
-  const boost::json::value value = boost::json::parse(json, error);
-  if (!value.is_object()) return std::nullopt;
-  const boost::json::object& object = value.get_object();
-  const std::string id = base::text_of(object, "id");
-  std::uint64_t member = 0;
-  if (std::from_chars(id.data(), id.data() + id.size(), member, 16).ec != std::errc()) return std::nullopt;
-  std::string pass = base::text_of(object, "pass");
-  // It goes into a request's target.
-  if (pass.find_first_not_of("0123456789abcdef") != std::string::npos) return std::nullopt;
-  return Door{base::NodeId(member), base::flag_of(object, "takes_logins"), std::move(pass)};
-}
+std::string encode_door(const Door& door) { return to_json(door) + '\n'; }
+
+std::optional<Door> parse_door(std::string_view json) { return from_json<Door>(json); }
 
 }  // namespace whitewater::status

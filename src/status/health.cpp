@@ -4,11 +4,18 @@
 #include <array>
 #include <span>
 
-#include "api/json/writer.hpp"
 #include "api/method.hpp"
 #include "api/target.hpp"
+#include "status/fields.hpp"
 
 namespace whitewater::status {
+
+void fields(Fields& io, CheckResult& result) {
+  io("name", result.name);
+  io("ok", result.error.empty());
+  io.sparse("reason", result.error);
+}
+
 namespace {
 
 using Text = std::string;
@@ -276,21 +283,12 @@ api::HttpAnswer healthz_answer(const std::vector<CheckResult>& results, const He
   const bool is_healthy = have_passed(results);
   answer.status = is_healthy ? 200 : 503;
   answer.content_type = api::content_type_json;
-  api::JsonWriter json(answer.body);
-  json.begin_object();
-  json.key("status").string(is_healthy ? "ok" : "failed");
-  json.key("phase").string(describe(input.phase));
-  json.string_field("phase_text", input.phase_text);
-  json.key("checks").begin_array();
-  for (const CheckResult& result : results) {
-    json.begin_object();
-    json.key("name").string(result.name);
-    json.key("ok").boolean(result.error.empty());
-    json.string_field("reason", result.error);
-    json.end_object();
-  }
-  json.end_array();
-  json.end_object();
+  answer.body = to_json([&](Fields& io) {
+    io("status", std::string_view(is_healthy ? "ok" : "failed"));
+    io("phase", describe(input.phase));
+    io.sparse("phase_text", input.phase_text);
+    io("checks", results);
+  });
   answer.body += '\n';
   return answer;
 }
@@ -318,11 +316,10 @@ api::HttpAnswer health_answer(const Probe& probe, const HealthInput& input) {
   const Text reason = health_reason(probe, input);
   api::HttpAnswer answer;
   answer.status = reason.empty() ? 200 : 503;
-  api::JsonWriter json(answer.body);
-  json.begin_object();
-  json.key("health").string(reason.empty() ? "true" : "false");
-  json.key("reason").string(reason);
-  json.end_object();
+  answer.body = to_json([&](Fields& io) {
+    io("health", std::string_view(reason.empty() ? "true" : "false"));
+    io("reason", reason);
+  });
   return answer;
 }
 

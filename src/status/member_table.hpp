@@ -54,14 +54,9 @@ struct MemberRow {
   // Its clock minus the asking member's; not part of the table.
   std::optional<std::int64_t> clock_offset_ms;
 };
-// [{"name":…,"id":…,"role":…,"term":…,"commit_index":…,"applied_index":…,"address":…,"log_strategy":…,"reactor":…,
-//   "zone":…,"node_name":…,"preferred_leader_zone":…,"leader":…,"healthy":…,"reason":…,"unix_ms":…,"votes":…,
-//   "without_vote_since":…,"removed_at":…,"first_ordinal":"…","removals":[{"id":…,"unix_seconds":…},…],"peer_tls":…,
-//   "version":…},…] followed by a newline. Every key is always there; an ordinal that is not known is "".
-//   "stats":{…} is the exception: it is left out when it is empty.
+// A list and a newline. Every key but "stats" is always there; an ordinal that is not known is "".
 [[nodiscard]] std::string encode_member_table(std::span<const MemberRow> rows);
-// Nothing for a body that is no such table. Keys that are missing or of another kind read as empty, zero or false: the
-// writer may be of another version.
+// Nothing for a body that is no such table.
 [[nodiscard]] std::optional<std::vector<MemberRow>> parse_member_table(std::string_view body);
 
 }  // namespace whitewater::status

@@ -1,8 +1,8 @@
 #include "status/overview.hpp"
 
-#include "api/json/writer.hpp"
 #include "base/ids.hpp"
 #include "status/damage_reports.hpp"
+#include "status/fields.hpp"
 
 namespace whitewater::status {
 
@@ -21,24 +21,20 @@ Quorum quorum_of(std::span<const MemberRow> members) {
 }
 
 std::string encode_overview(const Overview& overview) {
-  std::string out;
-  api::JsonWriter json(out);
-  const Quorum quorum = quorum_of(overview.members);
-  json.begin_object().key("id").string(base::to_hex(overview.id));
-  json.key("unix_s").number(static_cast<std::uint64_t>(overview.doctor.unix_s));
-  json.key("voters").number(quorum.voters);
-  json.key("voters_answering").number(quorum.answering);
-  json.key("failure_tolerance").number(quorum.failure_tolerance);
-  json.key("has_auth").boolean(overview.doctor.security.has_auth);
-  json.key("members").raw(encode_member_table(overview.members));
-  json.key("damage").raw(encode_reports(overview.reports));
-  json.key("doctor").raw(encode_doctor(overview.doctor, diagnose(overview.doctor)));
-  json.key("standby").raw(encode_standby(overview.doctor.standby));
-  json.key("membership").begin_array();
-  for (const std::string& event : overview.events) json.raw(event);
-  json.end_array();
-  json.end_object();
-  return out + '\n';
+  const auto all = [&, quorum = quorum_of(overview.members)](Fields& io) {
+    io("id", base::to_hex(overview.id));
+    io("unix_s", overview.doctor.unix_s);
+    io("voters", quorum.voters);
+    io("voters_answering", quorum.answering);
+    io("failure_tolerance", quorum.failure_tolerance);
+    io("has_auth", overview.doctor.security.has_auth);
+    io.raw("members", encode_member_table(overview.members));
+    io.raw("damage", encode_reports(overview.reports));
+    io.raw("doctor", encode_doctor(overview.doctor, diagnose(overview.doctor)));
+    io.raw("standby", encode_standby(overview.doctor.standby));
+    io("membership", overview.events);
+  };
+  return to_json(all) + '\n';
 }
 
 }  // namespace whitewater::status

@@ -8,6 +8,7 @@
 
 #include "status/doctor.hpp"
 #include "status/member_table.hpp"
+#include "status/membership_event.hpp"
 
 namespace whitewater::status {
 
@@ -18,7 +19,7 @@ struct Overview {
   std::vector<MemberRow> members;  // with their stats
   std::vector<repair::MemberReport> reports;
   DoctorInput doctor;
-  std::vector<std::string> events;  // the newest of the membership's history, oldest first, each as JSON
+  std::vector<MembershipEvent> events;  // the newest of the membership's history, oldest first
 };
 
 struct Quorum {

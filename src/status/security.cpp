@@ -3,8 +3,8 @@
 namespace whitewater::status {
 namespace {
 
-constexpr std::string_view certificate_subject = "certificate";
-constexpr std::string_view access_subject = "access";
+constexpr const char* certificate_subject = "certificate";
+constexpr const char* access_subject = "access";
 
 // `who` sees the certificate: "clients" or "members".
 void add_certificate(const std::string& who, const DoctorInput::Certificate& certificate, std::int64_t unix_s,

@@ -48,9 +48,24 @@ struct StandbyLeader {
   std::string may_be_missing{};
 };
 
+// Up to `promoted` it is kv::StandbyPhase.
+enum class StandbyPhase : std::uint8_t {
+  none,
+  following,
+  holding,
+  fenced,
+  undoing,
+  diverged,
+  forced,
+  promoted,
+  starting,  // before the first load
+  loading,
+  refused,  // the cluster has a source in its options, but data of its own
+  unknown,  // of a later version
+};
+
 struct StandbyReport {
-  // A kv::StandbyPhase; or "starting" before the first load, "loading" during one, and "refused" in a cluster with its own data.
-  std::string phase = "none";
+  StandbyPhase phase = StandbyPhase::none;
   std::string endpoints{};  // of this member's options
   std::string source_cluster{};
   bool forwards = false;
@@ -68,7 +83,7 @@ struct StandbyReport {
   bool is_fenced = false;  // this cluster itself, by a standby of its own
   std::optional<StandbyLeader> leader{};
 
-  // The source has the say.
+  // True while the source takes the writes.
   [[nodiscard]] bool is_standby() const;
   // What keeps it from being a good copy; empty: nothing.
   [[nodiscard]] std::string problem() const;

@@ -15,17 +15,17 @@ void add_standby(const DoctorInput& in, std::vector<Finding>& findings) {
   };
   if (const std::string problem = report.problem(); !problem.empty()) {
     add(Severity::problem, problem, "`whitewater standby status` tells more");
-  } else if (report.phase == "forced") {
+  } else if (report.phase == StandbyPhase::forced) {
     add(Severity::warning, summary_of(report),
         "make sure that the source stays stopped. It is fenced if it comes back while source_endpoints is set");
-  } else if (report.phase == "promoted" && !report.endpoints.empty()) {
+  } else if (report.phase == StandbyPhase::promoted && !report.endpoints.empty()) {
     add(Severity::ok, summary_of(report), "stop the source, and remove source_endpoints");
-  } else if (report.phase == "following" && report.lag_ms > standby_lag_ms_max) {
+  } else if (report.phase == StandbyPhase::following && report.lag_ms > standby_lag_ms_max) {
     add(Severity::warning, summary_of(report), "look at the network to the source, and at the members' disks and CPU");
   } else if (report.is_standby()) {
     const Severity unless_following = is_known_to_load(in.health) ? Severity::problem : Severity::warning;
-    add(report.phase == "following" ? Severity::ok : unless_following, summary_of(report),
-        report.phase == "following" ? "" : "wait: `whitewater standby status` shows the progress");
+    add(report.phase == StandbyPhase::following ? Severity::ok : unless_following, summary_of(report),
+        report.phase == StandbyPhase::following ? "" : "wait: `whitewater standby status` shows the progress");
   }
 }
 

@@ -7,7 +7,7 @@
 
 namespace whitewater::status {
 
-inline constexpr std::string_view standby_subject = "standby";
+inline constexpr const char* standby_subject = "standby";
 // For the cluster that a standby has fenced.
 inline constexpr std::string_view fence_step =
     "`whitewater standby status` at the standby tells whether it has taken over. If so, stop this cluster. Only if "

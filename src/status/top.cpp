@@ -1,63 +1,9 @@
 #include "status/top.hpp"
 
-#include <cstdlib>
-#include <map>
-
-#include "api/json/writer.hpp"
 #include "base/text.hpp"
 #include "status/quotas.hpp"
 
 namespace whitewater::status {
-namespace {
-
-std::string signed_per_minute(std::int64_t count, base::Duration window) {
-  return (count < 0 ? "-" : "") + std::to_string(per_minute(static_cast<std::uint64_t>(std::abs(count)), window));
-}
-
-void write_prefix(api::JsonWriter& json, std::string_view prefix, const kv::PrefixTally& tally, base::Duration window) {
-  json.begin_object().key("prefix").string(base::key_text(prefix));
-  json.key("keys").number(static_cast<std::uint64_t>(tally.alive.keys));
-  json.key("bytes").number(static_cast<std::uint64_t>(tally.alive.bytes));
-  json.key("stored_bytes").number(tally.stored_bytes);
-  if (window > base::Duration(0)) {
-    json.key("new_keys_per_minute").raw(signed_per_minute(tally.growth.keys, window));
-    json.key("new_bytes_per_minute").raw(signed_per_minute(tally.growth.bytes, window));
-    json.key("writes_per_minute").number(per_minute(tally.writes, window));
-  }
-  json.key("reads_per_minute").number(tally.reads_per_minute).end_object();
-}
-
-void write_keys(api::JsonWriter& json, const Top::Keys& keys) {
-  const auto ranking = [&](std::string_view name, const std::vector<kv::PrefixRow>& rows) {
-    json.key(name).begin_array();
-    for (const kv::PrefixRow& row : rows) write_prefix(json, row.prefix, row.tally, keys.window);
-    json.end_array();
-  };
-  json.begin_object().key("window_ms").number(static_cast<std::uint64_t>(keys.window / base::milliseconds(1)));
-  write_prefix(json.key("total"), keys.prefix, keys.rankings.total, keys.window);
-  ranking("largest", keys.rankings.largest);
-  ranking("growing", keys.rankings.growing);
-  ranking("busiest", keys.rankings.busiest);
-  json.key("quotas").raw(encode_quotas(keys.quotas)).end_object();
-}
-
-void write_top_client(api::JsonWriter& json, const TopClient& client) {
-  const ClientCounts& counts = client.counts;
-  json.begin_object().key("name").string(client.who.name).key("address").string(client.who.address);
-  if (client.who.port != 0) json.key("port").number(client.who.port);
-  json.key("members").begin_array();
-  for (const std::string& member : client.members) json.string(member);
-  json.end_array();
-  json.key("connections").number(counts.connections).key("watches").number(counts.watches);
-  json.key("writes_per_minute").number(counts.calls.writes);
-  json.key("reads_per_minute").number(counts.calls.reads);
-  json.key("other_calls_per_minute").number(counts.calls.others);
-  json.key("refusals_per_minute").number(counts.refusals);
-  json.key("received_bytes_per_minute").number(counts.received_bytes);
-  json.key("sent_bytes_per_minute").number(counts.sent_bytes).end_object();
-}
-
-}  // namespace
 
 std::vector<TopClient> merge_clients(const std::vector<std::pair<std::string, MemberUsage>>& members,
                                      std::size_t count) {
@@ -74,19 +20,79 @@ std::vector<TopClient> merge_clients(const std::vector<std::pair<std::string, Me
   return clients;
 }
 
-std::string encode_top(const Top& top) {
-  std::string out;
-  api::JsonWriter json(out);
-  json.begin_object().key("member").string(top.member).key("clients").begin_array();
-  for (const TopClient& client : top.clients) write_top_client(json, client);
-  json.end_array().key("missing").begin_array();
-  for (const Top::Missing& one : top.missing) {
-    json.begin_object().key("member").string(one.member).key("reason").string(one.reason).end_object();
-  }
-  json.end_array();
-  if (top.keys) write_keys(json.key("prefixes"), *top.keys);
-  json.end_object();
-  return out + '\n';
+Top::Keys top_keys(const std::string& prefix, const kv::PrefixRankings& rankings, base::Duration window,
+                   std::vector<kv::QuotaUse> quotas) {
+  const auto rate = [window](std::int64_t count) -> std::optional<std::int64_t> {
+    if (window <= base::Duration(0)) return std::nullopt;
+    return (count < 0 ? -1 : 1) *
+           static_cast<std::int64_t>(per_minute(static_cast<std::uint64_t>(std::abs(count)), window));
+  };
+  const auto row = [&](const kv::PrefixRow& one) {
+    const auto& [alive, stored_bytes, growth, writes, reads] = one.tally;
+    return Top::Prefix{base::key_text(one.prefix),
+                       alive,
+                       stored_bytes,
+                       rate(growth.keys),
+                       rate(growth.bytes),
+                       rate(static_cast<std::int64_t>(writes)),
+                       reads};
+  };
+  Top::Keys keys{window / base::milliseconds(1), row({prefix, rankings.total}), {}, {}, {}, std::move(quotas)};
+  std::ranges::transform(rankings.largest, std::back_inserter(keys.largest), row);
+  std::ranges::transform(rankings.growing, std::back_inserter(keys.growing), row);
+  std::ranges::transform(rankings.busiest, std::back_inserter(keys.busiest), row);
+  return keys;
 }
+
+void fields(Fields& io, Top::Prefix& row) {
+  io("prefix", row.prefix);
+  io("keys", row.alive.keys);
+  io("bytes", row.alive.bytes);
+  io("stored_bytes", row.stored_bytes);
+  io("new_keys_per_minute", row.new_keys);
+  io("new_bytes_per_minute", row.new_bytes);
+  io("writes_per_minute", row.writes);
+  io("reads_per_minute", row.reads);
+}
+
+void fields(Fields& io, Top::Keys& keys) {
+  io("window_ms", keys.window_ms);
+  io("total", keys.total);
+  io("largest", keys.largest);
+  io("growing", keys.growing);
+  io("busiest", keys.busiest);
+  io("quotas", keys.quotas);
+}
+
+void fields(Fields& io, TopClient& client) {
+  io("name", client.who.name);
+  io("address", client.who.address);
+  io.sparse("port", client.who.port);
+  io("members", client.members);
+  io("connections", client.counts.connections);
+  io("watches", client.counts.watches);
+  io("writes_per_minute", client.counts.calls.writes);
+  io("reads_per_minute", client.counts.calls.reads);
+  io("other_calls_per_minute", client.counts.calls.others);
+  io("refusals_per_minute", client.counts.refusals);
+  io("received_bytes_per_minute", client.counts.received_bytes);
+  io("sent_bytes_per_minute", client.counts.sent_bytes);
+}
+
+void fields(Fields& io, Top::Missing& missing) {
+  io("member", missing.member);
+  io("reason", missing.reason);
+}
+
+void fields(Fields& io, Top& top) {
+  io("member", top.member);
+  io.require(io("clients", top.clients));
+  io("missing", top.missing);
+  io("prefixes", top.keys);
+}
+
+std::string encode_top(const Top& top) { return to_json(top) + '\n'; }
+
+std::optional<Top> parse_top(std::string_view json) { return from_json<Top>(json); }
 
 }  // namespace whitewater::status

@@ -23,10 +23,18 @@ struct TopClient : ClientLoad {
 };
 
 struct Top {
+  struct Prefix {
+    std::string prefix;  // as text (base::key_text)
+    kv::KeyUsage alive;
+    std::uint64_t stored_bytes;
+    // Rates for a minute. Nothing: not known.
+    std::optional<std::int64_t> new_keys, new_bytes, writes;
+    std::uint64_t reads;
+  };
   struct Keys {
-    std::string prefix;  // below which they were surveyed
-    kv::PrefixRankings rankings;
-    base::Duration window{0};  // over which growth and writes were counted; zero: they are not known
+    std::int64_t window_ms;  // over which growth and writes were counted; zero: they are not known
+    Prefix total;
+    std::vector<Prefix> largest, growing, busiest;
     std::vector<kv::QuotaUse> quotas;
   };
   struct Missing {
@@ -44,7 +52,11 @@ struct Top {
 [[nodiscard]] std::vector<TopClient> merge_clients(const std::vector<std::pair<std::string, MemberUsage>>& members,
                                                    std::size_t count);
 
-// Prefixes are text in it (base::key_text), and all rates are for a minute.
+// Of a survey below `prefix`.
+[[nodiscard]] Top::Keys top_keys(const std::string& prefix, const kv::PrefixRankings& rankings, base::Duration window,
+                                 std::vector<kv::QuotaUse> quotas);
+
 [[nodiscard]] std::string encode_top(const Top& top);
+[[nodiscard]] std::optional<Top> parse_top(std::string_view json);
 
 }  // namespace whitewater::status

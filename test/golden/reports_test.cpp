@@ -1,9 +1,6 @@
 // The JSON of every report, and what its reader makes of another version's or of bad input.
-#include <boost/json/parse.hpp>
-
 #include "cli/doctor_report.hpp"
 #include "cli/top_report.hpp"
-#include "cluster/membership_history.hpp"
 #include "golden/golden.hpp"
 #include "status/damage_reports.hpp"
 #include "status/door.hpp"
@@ -60,15 +57,13 @@ std::string top_reports() {
   const kv::PrefixRankings rankings{tally, {{"/a\xff", tally}}, {{"", {}}}, {}};
   const std::vector<kv::QuotaUse> quotas{{{"/a\xff", 10}, {9, 2}, 3}, {{"/b", kv::Quota::no_limit, 5, true}}};
   status::Top top{.member = "m1"};
-  std::string text = "# quotas\n" + status::encode_quotas(quotas) + "\n# top\n";
-  const auto add = [&] {
-    text += encode_top(top) + cli::format_top(boost::json::parse(encode_top(top)).as_object(), 5);
-  };
+  std::string text = "# quotas\n" + status::to_json(quotas) + "\n# top\n";
+  const auto add = [&] { text += encode_top(top) + cli::format_top(status::parse_top(encode_top(top)).value(), 5); };
   add();
   top.clients = {{{{"app", "::1", 9}, {{1, 2, 3}, 4, 5, 6, 7, 8}}, {"m1", "m2"}}, {}};
   top.missing = {{"m3", "does not answer"}};
   for (const int seconds : {0, 15}) {
-    top.keys = status::Top::Keys{"/", rankings, base::seconds(seconds), quotas};
+    top.keys = status::top_keys("/", rankings, base::seconds(seconds), quotas);
     add();
   }
   return text;
@@ -83,7 +78,7 @@ std::string page_reports() {
   status::Overview overview{0xa1, status::parse_member_table(member_json).value(),
                             status::parse_reports(damage_json).value()};
   overview.doctor.name = "m1";
-  overview.events = {encode(cluster::MembershipEvent{1, 2, 3, "joined", "a1", "m1:1", "\"why\""})};
+  overview.events = {{1, 2, 3, "joined", "a1", "m1:1", "\"why\""}};
   const status::Probe healthz{.kind = status::ProbeKind::healthz};
   return text + "# overview\n" + encode_overview(overview) + "# healthz\n" +
          answer_probe(healthz, {.phase_text = "p"}).body;

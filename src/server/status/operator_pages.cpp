@@ -173,7 +173,7 @@ net::Awaitable<std::string> OperatorPages::overview() {
   if (parts_.peering->member) {
     const auto& events = parts_.peering->member->membership.history().events();
     for (std::size_t i = events.size() - std::min(events.size(), status::overview_events_max); i < events.size(); ++i) {
-      overview.events.push_back(encode(events[i]));
+      overview.events.push_back(events[i]);
     }
   }
   co_return encode_overview(overview);
@@ -190,7 +190,7 @@ std::string OperatorPages::membership_history() {
   std::string text = "[";
   if (parts_.peering->member) {
     for (const cluster::MembershipEvent& event : parts_.peering->member->membership.history().events()) {
-      text += (text.size() > 1 ? ",\n" : "\n") + encode(event);
+      text += (text.size() > 1 ? ",\n" : "\n") + to_json(event);
     }
   }
   return text + "]\n";

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
+#include <boost/scope/scope_exit.hpp>
 #include <utility>
 
 #include "cluster/usage_message.hpp"
@@ -48,10 +49,7 @@ net::Awaitable<std::string> TopReports::get(status::TopPage page) {
   Kept& kept = kept_.at(page.may_name_keys ? 1 : 0);
   if (kept.page == page && net::now() < kept.fresh_until) co_return kept.text;
   is_being_made_ = true;
-  struct End {
-    bool& is_being_made;
-    ~End() { is_being_made = false; }
-  } const end{is_being_made_};
+  const boost::scope::scope_exit end([this] { is_being_made_ = false; });
 
   status::Top top;
   top.member = own_name_;
@@ -91,21 +89,16 @@ net::Awaitable<std::optional<status::Top::Keys>> TopReports::survey(status::TopP
   };
   const auto oldest = std::ranges::find_if(moments_, is_known);
   const Moment since = oldest != moments_.end() ? *oldest : Moment{net::now(), 0};
-  status::Top::Keys keys;
-  keys.prefix = page.prefix;
-  if (is_known(since)) keys.window = net::now() - since.time;
-  kv::PrefixSurvey survey({page.prefix, page.rows, since.revision, keys.window, std::move(reads)});
+  const base::Duration window = is_known(since) ? net::now() - since.time : base::Duration(0);
+  kv::PrefixSurvey survey({page.prefix, page.rows, since.revision, window, std::move(reads)});
   for (kv::WorkBudget budget; !store().survey_some(survey, budget); budget = kv::WorkBudget()) {
     co_await boost::asio::post(net::use_awaitable);
     if (!has_store()) co_return std::nullopt;
   }
-  keys.rankings = survey.take_rankings();
-  if (!is_known(since)) {
-    keys.window = {};
-    keys.rankings.growing.clear();
-  }
-  keys.quotas = service::quotas_of(store());
-  co_return keys;
+  kv::PrefixRankings rankings = survey.take_rankings();
+  if (!is_known(since)) rankings.growing.clear();
+  co_return status::top_keys(page.prefix, rankings, is_known(since) ? window : base::Duration(0),
+                             service::quotas_of(store()));
 }
 
 }  // namespace whitewater::server

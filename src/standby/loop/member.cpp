@@ -70,7 +70,8 @@ bool Member::has_work_for_leader() const {
 net::Awaitable<void> Member::lead() {
   for (bool has_refused = false;;) {
     if (!has_work_for_leader()) {
-      if (const status::StandbyReport own = report(); own.phase == "refused" && !std::exchange(has_refused, true)) {
+      if (const status::StandbyReport own = report();
+          own.phase == status::StandbyPhase::refused && !std::exchange(has_refused, true)) {
         context_.sink.error("standby", own.problem());
       }
       co_await for_state_.wait(Waiters::any_change, net::now() + state_patience);
@@ -144,9 +145,12 @@ net::Awaitable<std::string> Member::answer(rpc::Request request) {
 status::StandbyReport Member::report() const {
   const kv::Store& store = context_.store();
   const kv::StandbyState& state = store.standby();
-  status::StandbyReport report{.phase = std::string(describe(state.phase)), .is_fenced = !state.fences.empty()};
-  if (state.phase == kv::StandbyPhase::none && has_source()) report.phase = store.is_blank() ? "starting" : "refused";
-  if (state.is_loading && state.phase != kv::StandbyPhase::diverged) report.phase = "loading";
+  static_assert(static_cast<status::StandbyPhase>(kv::StandbyPhase::promoted) == status::StandbyPhase::promoted);
+  status::StandbyReport report{.phase = static_cast<status::StandbyPhase>(state.phase),
+                               .is_fenced = !state.fences.empty()};
+  if (state.phase == kv::StandbyPhase::none && has_source())
+    report.phase = store.is_blank() ? status::StandbyPhase::starting : status::StandbyPhase::refused;
+  if (state.is_loading && state.phase != kv::StandbyPhase::diverged) report.phase = status::StandbyPhase::loading;
   report.endpoints = describe(context_.link.source);
   report.revision = static_cast<std::uint64_t>(store.current_revision());
   if (state.source.cluster != 0) report.source_cluster = base::to_hex(state.source.cluster);
@@ -171,7 +175,7 @@ net::Awaitable<Member::Json> Member::obey(status::StandbyOrder order) {
   const Action action = order.action;
   if (action != Action::status && !is_standby()) {
     const status::StandbyReport own = report();
-    co_return refuse_order(own.phase == "refused" ? own.problem() : summary_of(own));
+    co_return refuse_order(own.phase == status::StandbyPhase::refused ? own.problem() : summary_of(own));
   }
   if (action == Action::verify) co_return co_await verify(std::move(order));
   if (action == Action::forward || action == Action::stop_forwarding) {
