@@ -1,4 +1,4 @@
-// What a LeaderFsm has done, one at a time, and what comes back. Plain values.
+// The actions that LeaderFsm asks its loop to run, one at a time, and their results. Plain values.
 #pragma once
 
 #include <string>

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
 #include "kv/leases.hpp"
 
 namespace whitewater::standby {
@@ -45,6 +46,8 @@ boost::system::result<Commands, Loss> FollowFsm::on_changes(const kv::Store& sto
 }
 
 std::optional<Loss> FollowFsm::end_revision(const kv::Store& store, Commands& commands) {
+  WW_ASSERT(!open_.empty());
+  WW_ASSERT_MSG(open_.front().kv.mod_revision == open_.back().kv.mod_revision, "a step holds one revision");
   kv::MirrorRevision step{open_.back().kv.mod_revision, std::exchange(open_, {})};
   if (step.revision == first_ && last_ == first_) {
     if (has_same_changes(store, step.changes)) return std::nullopt;

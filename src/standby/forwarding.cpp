@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
+
 namespace whitewater::standby {
 namespace {
 
@@ -88,6 +90,8 @@ void LagMeter::on_asked(base::Instant now) {
 }
 
 void LagMeter::on_answer(base::Instant now, kv::Revision revision) {
+  const std::uint64_t last_answered = unreached_.empty() ? reached_ : unreached_.back().question;
+  WW_ASSERT_MSG(asked_count_ > last_answered, "each answer belongs to a new question");
   answered_at_ = now;
   source_revision_ = revision;
   Sample sample{asked_count_, asked_at_, revision};

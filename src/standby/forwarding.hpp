@@ -49,7 +49,7 @@ class LagMeter {
 
   // The store has all that the source had at this question, and at those before.
   [[nodiscard]] std::uint64_t reached_question() const { return reached_; }
-  // These three are of the last answer; nothing before the first.
+  // As of the source's last answer; nothing before its first.
   [[nodiscard]] std::optional<base::Duration> lag(base::Instant now) const;
   [[nodiscard]] std::optional<base::Instant> answered_at() const { return answered_at_; }
   [[nodiscard]] kv::Revision source_revision() const { return source_revision_; }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
 #include "kv/leases.hpp"
 
 namespace whitewater::standby {
@@ -36,6 +37,7 @@ LeaderFsm::LeaderFsm(LeaderOptions options)
 
 Errand LeaderFsm::next(base::Instant now, const kv::Store& store, bool has_room) {
   Errand errand = decide(now, store, has_room);
+  check_errand(errand, store);
   errand_ = std::holds_alternative<errand::Propose>(errand) ? errand::Propose{} : errand;
   if (std::holds_alternative<errand::StopWatch>(errand)) is_watching_ = is_settled_ = false;
   if (std::holds_alternative<errand::Settle>(errand)) is_settled_ = true;
@@ -45,6 +47,27 @@ Errand LeaderFsm::next(base::Instant now, const kv::Store& store, bool has_room)
     watch_progress_ = {watched_from_, now};
   }
   return errand;
+}
+
+void LeaderFsm::check_errand(const Errand& errand, const kv::Store& store) const {
+  const kv::StandbyState& state = store.standby();
+  const std::uint64_t current_fence = fence_id(options_.cluster, state.attempts);
+  if (const auto* fence = std::get_if<errand::Fence>(&errand)) {
+    WW_ASSERT_MSG(state.is_promoting() || state.phase == StandbyPhase::forced,
+                  "the log has a promotion before its fence");
+    WW_ASSERT_MSG(fence->id == current_fence, "a successor can tell the fence's id from the store");
+  } else if (const auto* lift = std::get_if<errand::LiftFence>(&errand)) {
+    WW_ASSERT_MSG(attempt_of(options_.cluster, lift->id).has_value(), "a standby lifts only its own fences");
+    WW_ASSERT_MSG(state.phase < StandbyPhase::forced, "a promoted cluster leaves its source fenced");
+    WW_ASSERT_MSG(!state.is_promoting() || lift->id != current_fence,
+                  "a promotion is undone before its fence is lifted");
+  } else if (std::holds_alternative<errand::Load>(errand) || std::holds_alternative<errand::StartWatch>(errand)) {
+    WW_ASSERT_MSG(is_settled_ && !is_watching_, "one load or watch at a time writes the keys");
+    WW_ASSERT_MSG(state.is_standby() || store.is_blank(), "a cluster's own data is never overwritten");
+    WW_ASSERT_MSG(state.phase != StandbyPhase::diverged, "a diverged standby may hold the only copy");
+  } else if (std::holds_alternative<errand::Propose>(errand)) {
+    WW_ASSERT_MSG(is_settled_, "the store shows what earlier leaders have proposed");
+  }
 }
 
 Errand LeaderFsm::decide(base::Instant now, const kv::Store& store, bool has_room) {
@@ -257,6 +280,8 @@ void LeaderFsm::on_source_answer() {
 }
 
 void LeaderFsm::on_view(base::Instant now, SourceView view) {
+  WW_ASSERT(std::holds_alternative<errand::Look>(errand_));
+  WW_ASSERT(std::ranges::is_sorted(view.leases));
   backoff_.reset();
   on_source_answer();
   last_sighting_ = {view.revision, now};
@@ -302,6 +327,7 @@ void LeaderFsm::on_failure(base::Instant now, const kv::Store& store, const Fail
 }
 
 void LeaderFsm::on_watch_end(base::Instant now, const WatchEnd& end) {
+  WW_ASSERT(is_watching_);
   is_watching_ = is_settled_ = false;
   retry_at_ = poll_at_ = now + watch_backoff_.take_wait();
   if (round_ && round_->stage == Round::Stage::looked) round_.reset();

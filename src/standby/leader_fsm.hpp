@@ -95,6 +95,8 @@ class LeaderFsm {
 
   // In leader_fsm.cpp: following.
   [[nodiscard]] Errand decide(base::Instant now, const kv::Store& store, bool has_room);
+  // The invariants of every action that changes the source or the store.
+  void check_errand(const Errand& errand, const kv::Store& store) const;
   [[nodiscard]] Errand begin_round(base::Instant now, const kv::Store& store);
   [[nodiscard]] Step go_on_with_round(base::Instant now, const kv::Store& store, bool has_room);
   [[nodiscard]] Step lift_old_fence(const kv::StandbyState& state);

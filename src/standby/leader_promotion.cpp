@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
 #include "kv/leases.hpp"
 #include "standby/leader_fsm.hpp"
 
@@ -69,6 +70,7 @@ void LeaderFsm::end_check_round(base::Instant now, const kv::Store& store) {
 }
 
 void LeaderFsm::end_check(base::Instant now, std::string obstacle) {
+  WW_ASSERT(is_checking());
   if (!obstacle.empty()) check_.obstacles.push_back(std::move(obstacle));
   check_.has_ended = true;
   check_progress_ = {.ended_at = now};
@@ -161,6 +163,8 @@ LeaderFsm::Step LeaderFsm::end_promotion_round(const kv::Store& store) {
   if (std::ranges::count(view.corrupt_alarms, own_fence()) == 0) attempt_.failure = "somebody has lifted the fence";
   if (!attempt_.failure.empty() || !round_->is_drained || store.standby().phase != StandbyPhase::fenced)
     return std::nullopt;
+  WW_ASSERT_MSG(attempt_.is_fenced, "this leader has seen the source refuse a write");
+  WW_ASSERT_MSG(store.current_revision() >= view.revision, "the store has the source's last revision");
   return change_phase(StandbyPhase::promoted, view.revision);
 }
 

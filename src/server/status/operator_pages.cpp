@@ -181,7 +181,7 @@ net::Awaitable<std::string> OperatorPages::overview() {
 
 net::Awaitable<boost::system::result<std::string, api::Status>> OperatorPages::standby(status::StandbyOrder order) {
   if (!parts_.standby) co_return encode_standby(standby_report(parts_));
-  co_return co_await parts_.standby->obey(std::move(order));
+  co_return co_await parts_.standby->handle_admin_request(std::move(order));
 }
 
 net::Awaitable<std::string> OperatorPages::top(status::TopPage page) { return parts_.top->get(std::move(page)); }

@@ -81,7 +81,7 @@ void LeaderLoop::on_store_changed(bool is_state_new) {
   wake_.notify();
 }
 
-status::StandbyLeader LeaderLoop::obey(const status::StandbyOrder& order) {
+status::StandbyLeader LeaderLoop::handle_admin_request(const status::StandbyOrder& order) {
   using Action = status::StandbyOrder::Action;
   const base::Instant now = net::now();
   const kv::Store& store = context_.store();
@@ -171,6 +171,7 @@ net::Awaitable<ErrandResult> LeaderLoop::perform(errand::Propose propose) {
 }
 
 net::Awaitable<ErrandResult> LeaderLoop::perform(errand::StartWatch) {
+  WW_ASSERT_MSG(!follow_, "the last watch has ended");
   follow_.emplace(context_.store());
   is_watch_wanted_ = true;
   watch_order_.notify();

@@ -17,7 +17,7 @@ class LeaderLoop {
   net::Awaitable<void> run();
   // The store has a new revision, or another state as a standby.
   void on_store_changed(bool is_state_new);
-  [[nodiscard]] status::StandbyLeader obey(const status::StandbyOrder& order);
+  [[nodiscard]] status::StandbyLeader handle_admin_request(const status::StandbyOrder& order);
 
  private:
   net::Awaitable<void> run_errands();

@@ -1,5 +1,7 @@
 #include "standby/loop/member.hpp"
 
+#include <boost/scope/scope_exit.hpp>
+
 #include "kv/damage.hpp"
 #include "net/race.hpp"
 #include "service/damage.hpp"
@@ -34,7 +36,7 @@ net::Awaitable<void> Member::run() {
   net::TaskGroup tasks(context_.link.tasks.executor());
   tasks.spawn(lead());
   tasks.spawn(measure());
-  tasks.spawn(listen_to_leader());
+  tasks.spawn(poll_leader());
   co_await tasks.join();
 }
 
@@ -85,11 +87,10 @@ net::Awaitable<void> Member::lead() {
 
 // The replica finds damage by itself, and hands the leadership over.
 net::Awaitable<bool> Member::lead_term(base::Term term) {
+  WW_ASSERT_MSG(leader_ == nullptr, "the loop of an earlier term has ended");
   LeaderLoop loop(context_, term, forwarder_.forwarded());
-  struct Leading {
-    LeaderLoop*& leader;
-    ~Leading() { leader = nullptr; }
-  } const leading{leader_ = &loop};
+  leader_ = &loop;
+  const boost::scope::scope_exit deposed([this] { leader_ = nullptr; });
   try {
     co_await loop.run();
   } catch (const kv::StoreDamage&) {
@@ -119,9 +120,9 @@ net::Awaitable<bool> Member::until_no_standby() {
   co_return true;
 }
 
-net::Awaitable<void> Member::listen_to_leader() {
+net::Awaitable<void> Member::poll_leader() {
   while (true) {
-    leader_says_ = has_work_for_leader() ? co_await ask_leader({}) : std::nullopt;
+    leader_status_ = has_work_for_leader() ? co_await ask_leader({}) : std::nullopt;
     co_await for_state_.wait(Waiters::any_change,
                              net::now() + (has_work_for_leader() ? listen_interval : state_patience));
   }
@@ -139,7 +140,8 @@ net::Awaitable<std::string> Member::answer(rpc::Request request) {
   if (!question) co_return std::string();
   if (const auto* asked = std::get_if<ForwardedQuestion>(&*question))
     co_return encode(forwarder_.forwarded().answer(net::now(), *asked));
-  co_return leader_ != nullptr ? encode(leader_->obey(std::get<status::StandbyOrder>(*question))) : std::string();
+  co_return leader_ != nullptr ? encode(leader_->handle_admin_request(std::get<status::StandbyOrder>(*question)))
+                               : std::string();
 }
 
 status::StandbyReport Member::report() const {
@@ -160,7 +162,7 @@ status::StandbyReport Member::report() const {
   report.promoted_revision = static_cast<std::uint64_t>(state.revision);
   report.reason = state.reason;
   report.was_forced = state.phase >= kv::StandbyPhase::forced && !state.reason.empty();
-  if (has_work_for_leader()) report.leader = leader_ != nullptr ? leader_->obey({}) : leader_says_;
+  if (has_work_for_leader()) report.leader = leader_ != nullptr ? leader_->handle_admin_request({}) : leader_status_;
   if (!is_standby()) return report;
   const LagMeter& meter = forwarder_.meter();
   report.forwards = state.forwards;
@@ -171,7 +173,7 @@ status::StandbyReport Member::report() const {
   return report;
 }
 
-net::Awaitable<Member::Json> Member::obey(status::StandbyOrder order) {
+net::Awaitable<Member::Json> Member::handle_admin_request(status::StandbyOrder order) {
   const Action action = order.action;
   if (action != Action::status && !is_standby()) {
     const status::StandbyReport own = report();

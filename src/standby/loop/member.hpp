@@ -26,8 +26,9 @@ class Member {
   [[nodiscard]] service::Standby* standby() { return is_standby() ? &forwarder_ : nullptr; }
   // With what the leader has said within the last seconds.
   [[nodiscard]] status::StandbyReport report() const;
-  // Of an administrator, after a read barrier; `status` of anybody. The answer is that of status/standby.hpp.
-  net::Awaitable<Json> obey(status::StandbyOrder order);
+  // Only `status` may come from anybody; the others need an administrator and a read barrier.
+  // The answer is that of status/standby.hpp.
+  net::Awaitable<Json> handle_admin_request(status::StandbyOrder order);
   // The handler of rpc::standby_order and rpc::forwarded. Only the leader answers an order.
   net::Awaitable<std::string> answer(rpc::Request request);
 
@@ -44,7 +45,7 @@ class Member {
   net::Awaitable<void> until_deposed(base::Term term);
   net::Awaitable<void> measure();
   net::Awaitable<bool> until_no_standby();
-  net::Awaitable<void> listen_to_leader();
+  net::Awaitable<void> poll_leader();
   net::Awaitable<std::optional<status::StandbyLeader>> ask_leader(status::StandbyOrder order);
   net::Awaitable<Json> verify(status::StandbyOrder order);
 
@@ -56,7 +57,7 @@ class Member {
   bool was_fenced_ = false;
   Waiters for_state_;
   base::Instant started_ = net::now();
-  std::optional<status::StandbyLeader> leader_says_;
+  std::optional<status::StandbyLeader> leader_status_;
 };
 
 }  // namespace whitewater::standby

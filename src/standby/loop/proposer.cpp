@@ -42,6 +42,7 @@ net::Awaitable<Answer<void>> Proposer::add(std::string command) {
 
 net::Awaitable<Answer<void>> Proposer::finish_oldest() {
   const service::WriteOutcome outcome = co_await pending_.front().outcome->take();
+  WW_ASSERT(pending_bytes_ >= pending_.front().size_bytes);
   pending_bytes_ -= pending_.front().size_bytes;
   pending_.pop_front();
   has_lacked_room_ = !outcome.response && outcome.response.error() == base::Errc::too_many_requests;
