@@ -24,7 +24,7 @@ using base::Term;
 
 // Largest payload of one entry: a request of 10 MiB and room for its framing.
 inline constexpr std::size_t entry_payload_bytes_max = 11UL << 20;
-// The same for etcd's default request limit (1.5 MiB). Every version takes this much.
+// Enough for etcd's default request limit (1.5 MiB). Every version takes this much.
 inline constexpr std::size_t ordinary_payload_bytes_max = 2UL << 20;
 // Members of one configuration, learners included.
 inline constexpr std::size_t configuration_members_max = 64;

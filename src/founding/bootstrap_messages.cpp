@@ -196,7 +196,7 @@ Result<BootstrapReply> take_reply(Kind kind, ByteReader& reader, Errc& error) {
   return ack;
 }
 
-// The frame around every message: version, kind, body, nothing behind it.
+// The frame around every message: version, kind, body, nothing after it.
 template <class Message, class Take>
 Result<Message> decode(std::string_view bytes, Take take) {
   if (bytes.size() > bootstrap_message_bytes_max) return Errc::limit_exceeded;

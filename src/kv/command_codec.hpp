@@ -37,7 +37,7 @@ inline constexpr std::size_t txn_depth_max = 129;
 
 // `command` has passed check_request: no empty operation, no list over 65535, no deeper than txn_depth_max.
 [[nodiscard]] std::string encode_command(const Command& command);
-// The same on behalf of `actor`, which needs level_users unless it is anonymous.
+// Encodes on behalf of `actor`, which needs level_users unless it is anonymous.
 [[nodiscard]] std::string encode_command(const Command& command, const Actor& actor);
 // Takes the actor off the beginning of `bytes`. Anonymous if there is none; a malformed one stays for decode_command to
 // refuse.
@@ -46,7 +46,7 @@ inline constexpr std::size_t txn_depth_max = 129;
 [[nodiscard]] std::string_view first_key_of(std::string_view bytes);
 // Errors: malformed, limit_exceeded (size, depth), unsupported_version (first byte).
 [[nodiscard]] base::Result<Command> decode_command(std::string_view bytes);
-// The same without a copy of a put's value: the PutRequest has none, and `put_value` points into `bytes`.
+// Decodes without a copy of a put's value: the PutRequest has none, and `put_value` points into `bytes`.
 [[nodiscard]] base::Result<Command> decode_command(std::string_view bytes, std::string_view& put_value);
 
 }  // namespace whitewater::kv

@@ -28,7 +28,7 @@ class ImageFile {
   virtual void append(std::string bytes) = 0;
   // The draft takes the image's place.
   virtual void publish() = 0;
-  // Of the last of them. `no_room`: it has failed, for whatever reason, and the draft is gone.
+  // State of the last background operation. `no_room`: it has failed, for whatever reason, and the draft is gone.
   [[nodiscard]] virtual BackgroundWork state() = 0;
 };
 

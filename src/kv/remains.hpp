@@ -15,7 +15,7 @@
 
 namespace whitewater::kv {
 
-// Behind every record.
+// Greater than every record id.
 inline constexpr RecordId end_of_records{std::numeric_limits<Revision>::max(), record_sub_meta};
 
 // A record's id and the length of its bytes.
@@ -42,7 +42,7 @@ class Remains {
   [[nodiscard]] virtual StoreMeta meta() const = 0;
   // From `after` on: until `upto`, a hole, or about `bytes_max`. It gets further, or names a hole. `after` < `upto`.
   // The records exceed `bytes_max` only if there is just one. A hole ends at `upto` at the latest, and the next one may
-  // follow right behind it. A record that does not decode is a hole.
+  // follow right after it. A record that does not decode is a hole.
   [[nodiscard]] virtual RecordPiece read(RecordId after, RecordId upto, std::size_t bytes_max) const = 0;
 };
 

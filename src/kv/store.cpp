@@ -54,7 +54,7 @@ class HeldView final : public BackendView {
   std::unique_ptr<BackendView> view_;
 };
 
-// The same for remains.
+// Keeps a damaged store from being closed while a repair reads it.
 class HeldRemains final : public Remains {
  public:
   HeldRemains(std::unique_ptr<Remains> remains, std::shared_ptr<HeldRevisions> held)

@@ -93,7 +93,7 @@ class Store final : private KeySpace {
   // malformed_command on every member alike. A command that fails has no effect but the applied index.
   // Nothing when the budget was not enough: call it again with the same entry. Reads see the earlier revision meanwhile.
   [[nodiscard]] std::optional<Applied> apply_some(Index index, std::string_view encoded_command, WorkBudget& budget);
-  // These change nothing. They let the waits for the memory overlap, before the commands are applied or the keys are read.
+  // Prefetching overlaps the cache misses of a batch, before the commands are applied or the keys are read.
   void prefetch_commands(std::span<const std::string_view> encoded_commands) const;
   void prefetch_keys(std::span<const std::string_view> keys) const;
   void prefetch_pairs(std::span<const std::string_view> keys) const;
@@ -101,9 +101,9 @@ class Store final : private KeySpace {
   [[nodiscard]] bool is_applying() const { return applying_ != nullptr; }
   // A whole entry and its answer without a break, for callers that have no reactor.
   [[nodiscard]] CommandResponse apply(Index index, std::string_view encoded_command);
-  // The same for an entry that is not a command (no-op, configuration).
+  // Applies an entry that is not a command (no-op, configuration).
   void advance(Index index);
-  // The same for a configuration entry: its payload is kept with the records, because the log entry will be released.
+  // Applies a configuration entry. Its payload is kept with the records, because the log entry will be released.
   void set_configuration(Index index, std::string_view encoded);
   // Replaces the names and ids in the configuration, durably on return. For a store that becomes that of another
   // cluster, before anything is applied. With a `revision` the store goes on there, and all before it counts as
@@ -143,7 +143,7 @@ class Store final : private KeySpace {
   // Visits a record that persisted_records() does not have yet. False: they have it.
   [[nodiscard]] bool read_unpersisted(RecordId id, const RecordSource::Visit& visit) const;
   [[nodiscard]] const std::shared_ptr<const RecordSource>& persisted_records() const;
-  // The same for a read that goes on in another thread, which may also destroy the pin. While it lives, compactions leave
+  // persisted_records() for a read that goes on in another thread, which may also destroy the pin. While it lives, compactions leave
   // what this revision needs.
   [[nodiscard]] std::shared_ptr<const RecordSource> pin(Revision revision) const;
   // A pin for every revision that is not compacted now. All callers share one, so it allocates nothing.
@@ -167,7 +167,7 @@ class Store final : private KeySpace {
   // Leaves it for the next call while the backend is busy, as long as no more than `overlay_max` bytes wait.
   // Does the work of one group, or hands it to the backend's thread; true when it could go on at once.
   bool persist_some(Index durable, std::size_t overlay_max, GroupLimits limits);
-  // The same without a break.
+  // Blocks until all up to `durable` is in the backend.
   void persist_upto(Index durable);
   // So many applied entries wait for the backend, or so many bytes, or a large entry is on its way there.
   [[nodiscard]] bool has_unpersisted(std::size_t entries, std::size_t bytes) const;
@@ -181,7 +181,7 @@ class Store final : private KeySpace {
   // The store as it is at persisted_index(), to be sent to another member (kv/snapshot.hpp). The store goes on
   // meanwhile; it outlives the reader.
   [[nodiscard]] std::unique_ptr<SnapshotReader> open_snapshot() const;
-  // The same state for a backup. The store is_held() while the view lives.
+  // The state at persisted_index(), for a backup. The store is_held() while the view lives.
   [[nodiscard]] std::unique_ptr<BackendView> open_view() const;
   [[nodiscard]] std::unique_ptr<BackendView> open_brief_view() const;  // see Backend
   // What can still be read of that state, in a store that is damaged. The store is_held() while they live. From now on its

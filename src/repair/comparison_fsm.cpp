@@ -223,7 +223,7 @@ std::optional<ComparisonFsm::Differs> ComparisonFsm::judge(base::Instant now, co
   std::set<NodeId> opponents = is_retry ? differences_.at(kind).opponents : std::set<NodeId>();
   const core::Configuration& configuration = surveys.own().configuration;
   for (const auto& [hash, members] : groups) {
-    // The only voter is no witness for itself.
+    // A single voter cannot confirm its own hash.
     if (members.size() > 1 && core::is_quorum(configuration, [&](NodeId voter) { return members.contains(voter); })) {
       if (is_retry) close_difference(now, kind, surveys.own());
       if (hash == own) return std::nullopt;

@@ -16,7 +16,7 @@ enum class Condition : std::uint8_t {
   whole = 0,
   mending = 1,    // damaged, and the repair is under way or waits for its turn
   stuck = 2,      // damaged, and no member that answers has what is missing
-  disputed = 3,   // members differ, and no majority agrees: nobody is mended
+  disputed = 3,   // members differ, and no majority agrees: no member is repaired
   worn = 4,       // damaged once more than repairs_per_day_max allows: the disk is to be replaced
   left_alone = 5  // damaged, and auto_repair is off or there is no other member
 };

@@ -39,8 +39,7 @@ void add_standby_metrics(Parts& parts) {
   status::Registry& registry = parts.context.registry;
   registry.gauge_callback("whitewater_standby", "1 while this cluster follows a source, or is about to.",
                           of([](Report report) { return report.is_standby(); }));
-  registry.gauge_callback("whitewater_standby_lag_seconds",
-                          "From a question for the source's revision until this member had that revision.",
+  registry.gauge_callback("whitewater_standby_lag_seconds", "Replication lag behind the source.",
                           of([](Report report) { return static_cast<double>(report.lag_ms.value_or(0)) / 1000; }));
   registry.gauge_callback("whitewater_standby_source_silence_seconds",
                           "Since the source last told this member its revision.",

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ./dev up, status and down: a real DNS server and N members on loopback, configured by the names of the Kubernetes guide.
+# ./dev up, status and down: a real DNS server and N members on loopback, configured as the example manifests do.
 # Sourced by ./dev.
 
 : "${run_dir:?this file is sourced by ./dev}"
@@ -29,7 +29,7 @@ recorded_members() { cat "$run_dir/members" 2>/dev/null || true; }
 write_dns_config() { # N
   local i
   {
-    echo "# Serves what Kubernetes' DNS serves for the guide's headless service, on loopback only."
+    echo "# Serves what Kubernetes' DNS serves for a headless service, on loopback only."
     echo "port=$dns_port"
     echo "listen-address=$dns_address"
     echo "bind-interfaces"

@@ -3,7 +3,7 @@
 
 : "${log_dir:?this file is sourced by ./dev}"
 
-image_name=whitewater:1 # the major version: the name in the manifests of the Kubernetes guide
+image_name=whitewater:1 # the major version: the name in the example manifests
 # kubeadm 1.34.3 asks for this name with `imageRepository: localhost/whitewater`. A node that lacks it pulls no stranger's image.
 kubeadm_image_name=localhost/whitewater/etcd:3.6.5-0
 

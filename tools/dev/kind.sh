@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ./dev kind: the guide's manifests, failures and the benchmark on a real Kubernetes cluster. It works on the cluster that KUBECONFIG names, or on one
+# ./dev kind: the example manifests, failures and the benchmark on a real Kubernetes cluster. It works on the cluster that KUBECONFIG names, or on one
 # of its own, made by kind. It never takes the cluster of ~/.kube/config. Sourced by ./dev.
 
 : "${run_dir:?this file is sourced by ./dev}" "${image_name:?}"

@@ -45,7 +45,7 @@ def start_after_kill(cluster: Cluster) -> Run:
 
 
 TENFOLD_START = Row("the same with ten times the keys, s", TENFOLD, start_after_kill, "seconds", 11, 5,
-                    peer=Peer("a tenth", start_after_kill, SINGLE))
+                    peer=Peer("Whitewater with a tenth of the keys", start_after_kill, SINGLE))
 TOPIC = Topic("Many keys", [
     Row("a member's resident memory, MiB", MANY, memory, "mib", 0.5),
     Row("counting all keys, ms", MANY, count, "ms", 1, is_absolute=True),

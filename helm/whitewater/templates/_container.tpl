@@ -1,4 +1,4 @@
-{{/* The pod's identity, by the names of the Kubernetes guide. */}}
+{{/* The pod's identity. */}}
 {{- define "whitewater.identityEnv" -}}
 - name: POD_NAME
   valueFrom:

@@ -185,7 +185,7 @@ struct KnownRuns {
   const LastHeard& last_heard;
 };
 [[nodiscard]] AcceptDecision decide_hello(const Hello& hello, const LocalIdentity& self, const KnownRuns& known);
-// The same, from the undecoded frame; also refuses malformed ones.
+// decide_hello() for an undecoded frame; also refuses malformed ones.
 [[nodiscard]] AcceptDecision on_first_frame(const Frame& frame, const LocalIdentity& self, const KnownRuns& known);
 
 // For a dialler without TLS where that is needed. It learns nothing about the cluster.

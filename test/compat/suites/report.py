@@ -124,4 +124,5 @@ def write(results, page):
     head, recorded = page.read_text().split(MARKER)
     suites = {**recorded_rows(recorded), **{suite: rows(suite, part) for suite, part in results.items() if is_complete(part)}}
     sections = ["\n".join([heading, *(line for lines in suites.values() for line in lines[number])]) for number, (heading, _) in enumerate(SECTIONS)]
+    sections = [re.sub(r"\n\|.*\n\|[-|]*$", "\nNone.", section) for section in sections]  # a table without rows
     page.write_text("\n\n".join([head + MARKER, *sections]) + "\n")

@@ -1,4 +1,4 @@
-"""The Kubernetes guide's manifests on a real cluster, with failures under load.
+"""The example manifests on a real cluster, with failures under load.
 
 Options run one after the other, each from an empty cluster. A step that fails leaves logs, descriptions and events in a folder, and
 ends its option, not the others."""
@@ -53,7 +53,7 @@ class Trial(examples.Example):
 def form(trial):
     """The manifest as it is: one cluster of five voters, and a first write."""
     text, change = trial.option.manifest()
-    say(f"applying the guide's manifest{', with one change: ' + change if change else ' unmodified'}")
+    say(f"applying the example manifest{', with one change: ' + change if change else ' unmodified'}")
     examples.clear()
     trial.kubectl("create", "configmap", examples.OURS)
     applied = time.time()

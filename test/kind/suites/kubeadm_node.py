@@ -65,7 +65,9 @@ class Node:
 
     def load_image(self, image, name):
         run(["bash", "-o", "pipefail", "-c", 'docker save "$0" | docker exec -i "$1" ctr -n k8s.io images import -', image, self.name], 300)
-        self.run("ctr", "-n", "k8s.io", "images", "tag", "--force", f"docker.io/library/{image}", name)
+        known = self.run("ctr", "-n", "k8s.io", "images", "list", "--quiet").stdout.split()
+        imported = next(one for one in known if one.endswith(f"/library/{image}"))
+        self.run("ctr", "-n", "k8s.io", "images", "tag", "--force", imported, name)
 
     def kubeadm(self, *arguments):
         done = self.run("kubeadm", *arguments, "--v=2", seconds=600, check=False)
