@@ -1,10 +1,11 @@
 """Leases of keys over the JSON gateway: they end on time, never early, and the leader's death changes neither."""
 import contextlib
 import json
+import socket
 import threading
 import time
 
-from harness import FAST, Cluster, b64, check, wait_for
+from harness import DEFAULTS, FAST, RAFT_PORT, Cluster, b64, check, wait_for
 
 LEASE = "/v3/lease"
 
@@ -66,6 +67,28 @@ def scenario_life_of_a_lease(context):
         check(a.ask("/v3/kv/lease/revoke", {"ID": long}).status == 404, "a lease is revoked twice")
         for member in cluster.members:
             check(cluster.get("long/a", via=member) is None, f"{member.name} has a key of a revoked lease")
+
+
+def scenario_time_to_live_keeps_its_connection(context):
+    """A follower asks the leader about a lease 300 times, without a new connection for each call."""
+    def connections_to(member):
+        """A closed one stays in the kernel's table for a minute, at one of its two ends."""
+        own = f"{socket.inet_aton(member.address)[::-1].hex().upper()}:{RAFT_PORT:04X}"
+        with open("/proc/net/tcp") as table:
+            return {frozenset(ends) for line in table if own in (ends := line.split()[1:3])}
+
+    with Cluster(context, environment=DEFAULTS) as cluster:
+        cluster.start()
+        leader = cluster.leader()
+        follower = next(member for member in cluster.members if member is not leader)
+        lease = grant(follower, 600)
+        before = connections_to(leader)
+        check(before, "the members' own connections are not found")
+        for _ in range(300):
+            check(time_to_live(follower, lease)["grantedTTL"] == "600", "the lease is not known")
+        new = connections_to(leader) - before
+        check(len(new) <= 30, f"{len(new)} new connections to the leader")
+        context.figure("new connections to the leader", len(new))
 
 
 def scenario_restart_with_leases(context):
