@@ -13,7 +13,6 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 INCLUDE = re.compile(rb'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 FOLDERS = ("src", "test", "bench")
 EXEMPT = "tools/lint_exempt.txt"
-RULES = {".clang-tidy", "tools/check_tidy", "tools/check_headers"}
 JOBS = 2
 GROUP_FILES = 12
 
@@ -25,17 +24,28 @@ def tracked_files(*patterns):
     return sorted({ROOT / name for name in names if name and (ROOT / name).exists()})
 
 
-def changed_since(commit):
-    """The files that differ from those of a commit, or that were exempt from the linters there. All, if the clone lacks the commit
-    or the rules have changed."""
-    def git(*arguments):
-        return subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, text=True)
-    changed = git("diff", "--name-only", "--no-renames", commit, "--")
-    if changed.returncode != 0 or RULES & set(changed.stdout.splitlines()):
-        return set(tracked_files())
-    new = git("ls-files", "--others", "--exclude-standard").stdout.splitlines()
-    were_exempt = set(git("show", f"{commit}:{EXEMPT}").stdout.splitlines()) - set((ROOT / EXEMPT).read_text().splitlines())
-    return {ROOT / name for name in (*changed.stdout.splitlines(), *new, *were_exempt)}
+class Ledger:
+    """The files that have passed a check, by their content and the check's rules. It is committed with them, so a fresh clone
+    checks only what no run has seen yet. Unlike the Cache it ignores what a file includes: the row `lint` of ./dev nightly finds
+    what a changed header does to unchanged files."""
+
+    def __init__(self, name, rules):
+        self.path = ROOT / f"tools/linted/{name}.txt"
+        self.rules = rules.encode()
+        self.lines = self.path.read_text().splitlines() if self.path.exists() else []
+
+    def line_of(self, path):
+        return f"{path.relative_to(ROOT)} {hashlib.sha256(self.rules + path.read_bytes()).hexdigest()[:12]}"
+
+    def check(self, files, run):
+        """Returns run(the files that are not on record), an exit code, and records them if it is 0."""
+        lines, known = {path: self.line_of(path) for path in sorted(files)}, set(self.lines)
+        code = run({path for path, line in lines.items() if line not in known})
+        if code == 0 and list(lines.values()) != self.lines:
+            self.path.parent.mkdir(exist_ok=True)
+            self.path.write_text("".join(f"{line}\n" for line in lines.values()))
+            print(f"{self.path.relative_to(ROOT)} has changed: commit it, or every fresh clone checks these files again")
+        return code
 
 
 def includes_of(path, memo):

@@ -66,14 +66,23 @@ class Linters(unittest.TestCase):
         self.write({"tools/lint_exempt.txt": ""})
         self.assertRegex(self.lint("check_tidy", 1), f"old.hpp:1:.*{FINDING}")
 
-    def test_since_a_commit_only_changed_new_and_formerly_exempt_files_are_analysed(self):
-        self.write({"src/kv/same.cpp": FAULT, "src/kv/edited.cpp": "", "src/old/old.cpp": FAULT})
-        subprocess.run("git add . && git -c user.name=test -c user.email=test commit -qm base", shell=True, cwd=self.root, check=True)
-        self.lint("check_tidy", 0, "--since", "HEAD")
-        self.assertIn("same.cpp:1:", self.lint("check_tidy", 1, "--since", "unknown"))
+    def test_a_fresh_clone_analyses_only_changed_new_and_formerly_exempt_files(self):
+        self.write({"src/kv/same.cpp": "", "src/kv/edited.cpp": "", "src/old/old.cpp": FAULT})
+        self.assertIn("commit it", self.lint("check_tidy", 0, "--new"))
+        shutil.rmtree(self.root / "build/checks")
+        self.assertIn(" 0 checked now", self.lint("check_tidy", 0, "--new"))
         self.write({"src/kv/edited.cpp": FAULT, "src/new/new.cpp": FAULT, "tools/lint_exempt.txt": ""})
-        printed = self.lint("check_tidy", 1, "--since", "HEAD")
-        self.assertEqual(set(re.findall(r"(\w+)\.cpp:1:", printed)), {"edited", "new", "old"})
+        for _ in range(2):  # a failure is not recorded
+            printed = self.lint("check_tidy", 1, "--new")
+            self.assertEqual(set(re.findall(r"(\w+)\.cpp:1:", printed)), {"edited", "new", "old"})
+            self.assertIn(" 3 checked now", printed)
+
+    def test_a_new_rule_applies_to_files_that_are_on_record(self):
+        rules = (self.root / ".clang-tidy").read_text()
+        self.write({"src/kv/same.cpp": FAULT, ".clang-tidy": rules.replace(FINDING, f"-{FINDING}")})
+        self.lint("check_tidy", 0, "--new")
+        self.write({".clang-tidy": rules})
+        self.assertIn("same.cpp:1:", self.lint("check_tidy", 1, "--new"))
 
     def test_an_exempt_source_is_analysed_when_it_is_named(self):
         self.write({"src/old/old.cpp": FAULT})

@@ -72,11 +72,8 @@ check_formatting() {
 
 # With the commands of the preset dev, which compiles each file for itself.
 check_with_commands() {
-  (configure_preset dev) && cmake --build build/dev --target generated_sources >/dev/null && python3 "$1" --build-dir build/dev --since "$(linted_at)"
+  (configure_preset dev) && cmake --build build/dev --target generated_sources >/dev/null && python3 "$1" --build-dir build/dev --new
 }
-
-# The commit at which `./dev nightly` has last seen every file pass. Where the clone lacks it, every file is checked.
-linted_at() { awk '$1 == "lint" { commit = $2 } END { print commit ? commit : "-" }' test/nightly.txt; }
 
 # python_tests ARGUMENT...: runs Python's unittest. With CI=true a skipped test fails.
 python_tests() {

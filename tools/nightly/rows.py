@@ -42,7 +42,7 @@ def unit_tests(preset: str, options: str = "") -> str:
 def all_rows(root: pathlib.Path) -> list[Row]:
     return [
         Row("release", "./dev release-test", RELEASE_MINUTES, (NAMESPACES, DOCKER, CLUSTER)),
-        # ./dev test checks only the files that have changed since this row passed.
+        # ./dev test checks only the files that tools/linted lacks.
         Row("lint", "./dev build dev generated_sources && tools/check_headers && tools/check_tidy", 15),
         Row("profile", "./dev install && tools/record_profile --check", 8),
         Row("asan-unit", unit_tests("asan"), 45),
