@@ -48,6 +48,7 @@ def parse(words: list[str]) -> tuple[Options, list[Row]]:
     add("--backup-keys", type=int, default=100_000, metavar="N", help="of the topic Backups, which needs 20 kB of free space for each (100000)")
     add("--size-scale", type=float, default=1, metavar="F", help="of the topic Size, which needs 55 GB of free space at 1 (1)")
     add("--heartbeat-rounds", type=int, default=1, metavar="N", help="(1)")
+    add("--heartbeat-rate", type=int, default=10_000, metavar="N", help="a second (10000)")
     add("--heartbeat-seconds", type=float, default=300, metavar="S", help="(300); 0 leaves the heartbeats out")
     add("--binary", type=absolute, metavar="PATH", help="the server or its folder; without it the release preset's is built")
     add("--server-flag", action="append", default=[], metavar="FLAG", help="for today's members; may be repeated: '--network-threads 2'")
@@ -62,9 +63,9 @@ def parse(words: list[str]) -> tuple[Options, list[Row]]:
     options = parser.parse_args([f"{word}={next(rest, '')}" if word in FLAG_OPTIONS else word for word in rest])
     if options.rounds is None:
         options.rounds = 10 if options.before else 5
-    if min(options.rounds, options.heartbeat_rounds, options.keys, options.backup_keys) < 1 or not options.seconds >= 0.1 or not (
-            options.heartbeat_seconds == 0 or options.heartbeat_seconds >= 1):
-        parser.error("rounds and keys are at least 1, a run takes at least 0.1 s, and the heartbeats at least 1 s")
+    counts = (options.rounds, options.heartbeat_rounds, options.heartbeat_rate, options.keys, options.backup_keys)
+    if min(counts) < 1 or not options.seconds >= 0.1 or not (options.heartbeat_seconds == 0 or options.heartbeat_seconds >= 1):
+        parser.error("rounds, rates and keys are at least 1, a run takes at least 0.1 s, and the heartbeats at least 1 s")
     if options.before_flag and not options.before:
         parser.error("--before-flag needs --before")
     if options.record and (options.only or options.before or options.alone or options.binary or options.server_flag):

@@ -45,8 +45,8 @@ def on_network_thread(load: Load, cluster: Cluster) -> Run:
 
 
 def heartbeats(cluster: Cluster) -> Run:
-    seconds = cluster.options.heartbeat_seconds
-    run = Load(f"update {NODE_KEYS} --rate 10000 --connections 3 --streams 1000 --watchers 3 --watch-connections 3 --prev-kv --tls "
+    seconds, rate = cluster.options.heartbeat_seconds, cluster.options.heartbeat_rate
+    run = Load(f"update {NODE_KEYS} --rate {rate} --connections 3 --streams 1000 --watchers 3 --watch-connections 3 --prev-kv --tls "
                f"--compact-every {seconds / COMPACTION_PERIODS}", missed_share_max=0.001).run(cluster, seconds)
     if not run.output["compactions"]["completed"]:
         run.troubles.append("nothing was compacted")
