@@ -21,8 +21,8 @@ add_subdirectory(src)
 add_subdirectory(packaging)
 
 # The preset `release` compiles up to 20 sources of a library as one, so that Asio's and the standard library's templates are
-# instantiated and optimised once for all of them. Tests and benchmarks repeat each other's local names, so they take fewer.
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 6)
+# instantiated and optimised once for all of them. Tests and benchmarks take as many in every unity build.
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 20)
 if(WHITEWATER_TESTS)
   enable_testing()
   add_subdirectory(test)

@@ -20,10 +20,15 @@ endif()
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 -DNDEBUG")
 set(CMAKE_CXX_FLAGS_DEBUG "-O1 -g -fno-omit-frame-pointer")
 
+# clang takes a fifth less time with jemalloc, which the server needs anyway.
+find_library(WHITEWATER_COMPILER_MALLOC libjemalloc.so.2)
+if(WHITEWATER_COMPILER_MALLOC AND NOT CMAKE_CROSSCOMPILING)
+  list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER env "LD_PRELOAD=${WHITEWATER_COMPILER_MALLOC}" MALLOC_CONF=thp:always)
+endif()
 find_program(CCACHE_PROGRAM ccache)
-if(CCACHE_PROGRAM)
+if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER MATCHES "ccache")
   # CCACHE_DEPEND: a miss costs no run of the preprocessor. CCACHE_SLOPPINESS: sources with a precompiled header are found again.
-  set(CMAKE_CXX_COMPILER_LAUNCHER "${CMAKE_COMMAND}" -E env CCACHE_DEPEND=1
+  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_DEPEND=1
     CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime "${CCACHE_PROGRAM}")
 endif()
 if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")

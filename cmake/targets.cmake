@@ -112,6 +112,11 @@ function(ww_test name)
   endforeach()
 endfunction()
 
+# These sources repeat local names of their neighbours, so a unity build compiles each alone.
+function(ww_compile_apart)
+  set_source_files_properties(${ARGN} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+endfunction()
+
 # What several test executables share: builders and environments.   ww_test_library(NAME SOURCES ... LINK ...)
 function(ww_test_library name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINK" ${ARGN})

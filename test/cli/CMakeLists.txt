@@ -4,3 +4,4 @@ ww_test(test_cli
           discover_report_test.cpp log_dump_test.cpp scale_plan_test.cpp tls_test.cpp
           check_test.cpp completion_test.cpp man_page_test.cpp ../discovery/test_certificates.cpp
   LINK ww_cli)
+ww_compile_apart(tls_test.cpp watch_fsm_test.cpp)

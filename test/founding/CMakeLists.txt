@@ -5,3 +5,4 @@ ww_test(test_founding
     bootstrap_restored_test.cpp bootstrap_rivals_test.cpp bootstrap_stated_test.cpp bootstrap_storm_test.cpp
   LINK ww_bootstrap_env HOT ww_bootstrap_env ww_founding TIMEOUT 400)
 ww_test(test_founding_io REACTOR SOURCES bootstrap_loop_test.cpp LINK ww_cluster_io)
+ww_compile_apart(bootstrap_storm_test.cpp)

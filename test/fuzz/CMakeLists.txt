@@ -10,8 +10,7 @@ set(fuzz_flags -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize=null,vp
     -fno-omit-frame-pointer -O1 -g1)
 # The pure layers are here as a whole, so that a function may move from one file to another. Of the others, the files that read.
 file(GLOB pure CONFIGURE_DEPENDS "${CMAKE_SOURCE_DIR}/src/api/*.cpp" "${CMAKE_SOURCE_DIR}/src/base/*.cpp"
-    "${CMAKE_SOURCE_DIR}/src/core/*.cpp" "${CMAKE_SOURCE_DIR}/src/kv/*.cpp" "${CMAKE_SOURCE_DIR}/src/api/json/*.cpp"
-    "${CMAKE_SOURCE_DIR}/src/status/*.cpp")
+    "${CMAKE_SOURCE_DIR}/src/core/*.cpp" "${CMAKE_SOURCE_DIR}/src/kv/*.cpp" "${CMAKE_SOURCE_DIR}/src/api/json/*.cpp")
 set(sources
   auth/jwt
   cluster/removal_message
@@ -23,17 +22,16 @@ set(sources
   net/keys net/member_tls net/revocations net/server_tls net/sniff net/tls_context
   net/peer/frame net/peer/handshake net/peer/handshake_codec net/peer/message_codec net/peer/run_table
   net/peer/snapshot_message
-  repair/messages standby/member_messages)
+  repair/messages standby/member_messages status/fields status/standby)
 list(TRANSFORM sources PREPEND "${CMAKE_SOURCE_DIR}/src/")
 list(TRANSFORM sources APPEND ".cpp")
 
 add_subdirectory("${CMAKE_SOURCE_DIR}/src/api/proto" "${CMAKE_BINARY_DIR}/api")
-add_subdirectory("${CMAKE_SOURCE_DIR}/src/ui" "${CMAKE_BINARY_DIR}/ui")
 add_library(fuzz_code STATIC ${pure} ${sources} ../kv/memory_backend.cpp)
 ww_common(fuzz_code)
 target_include_directories(fuzz_code PUBLIC "${CMAKE_SOURCE_DIR}/test")
 target_compile_options(fuzz_code PUBLIC ${fuzz_flags})
-target_link_libraries(fuzz_code PUBLIC fmt::fmt OpenSSL::SSL ww_proto ww_ui)
+target_link_libraries(fuzz_code PUBLIC fmt::fmt OpenSSL::SSL ww_proto)
 target_precompile_headers(fuzz_code PRIVATE ${WHITEWATER_PCH_STANDARD})
 
 # What clients send over gRPC, and the server's side of their connections.

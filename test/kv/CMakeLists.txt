@@ -44,3 +44,4 @@ ww_test(test_kv_volume SOURCES full_volume_test.cpp LINK ww_kv_rocksdb)
 ww_test(test_kv_snapshot SOURCES snapshot_test.cpp snapshot_formats_test.cpp LINK ww_kv_rocksdb)
 
 ww_test(test_kv_large SOURCES large_entries_test.cpp LINK ww_kv_rocksdb)
+ww_compile_apart(store_txn_test.cpp)

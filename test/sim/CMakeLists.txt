@@ -27,6 +27,9 @@ ww_common(ww_sim)
 add_dependencies(ww_sim ww_git_hash)
 target_include_directories(ww_sim PRIVATE "${generated}")
 target_link_libraries(ww_sim PRIVATE ww_sim_lib CLI11::CLI11)
+if(NOT WHITEWATER_SANITIZER)  # the sanitizers have an allocator of their own
+  target_link_libraries(ww_sim PRIVATE PkgConfig::JEMALLOC)
+endif()
 target_compile_options(ww_sim PRIVATE ${WHITEWATER_COLD_OPTIONS})
 set_target_properties(ww_sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 
@@ -36,7 +39,7 @@ ww_test(test_sim_unit TIMEOUT 600
   LINK ww_sim_lib)
 ww_test(test_sim_standby TIMEOUT 600 SOURCES standby/leader.cpp standby/standby_test.cpp standby/world.cpp LINK ww_standby HOT ww_kv)
 add_test(NAME test_sim COMMAND ww_sim --seeds 2000 --jobs 1)
-set_tests_properties(test_sim PROPERTIES TIMEOUT 1800)
+set_tests_properties(test_sim PROPERTIES TIMEOUT 1800 COST 1000)  # the longest begins first
 # Empty members that found their cluster, told how many they are or not, and the same checks of every write.
 foreach(bootstrap RANGE 1 2)
   add_test(NAME test_sim_bootstrap_${bootstrap} COMMAND ww_sim --seeds 200 --jobs 1 --set bootstrap=${bootstrap})

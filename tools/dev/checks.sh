@@ -97,19 +97,24 @@ unit_tests() {
     test/integration/skips.py build/release/Testing/Temporary/LastTest.log
 }
 
-# A scenario needs about a quarter of a core. Each takes one of 29 ranges of addresses, and some take a second.
-scenario_jobs() { echo $(($(nproc) < 4 ? 3 * $(nproc) : 12)); }
+# A scenario needs about a fifth of a core. Each takes one of 29 ranges of addresses, and some take a second.
+scenario_jobs() { echo $(($(nproc) < 3 ? 4 * $(nproc) : 12)); }
 
-# etcd's programs are built first, or two scenarios would both compile them.
+# etcd's programs are built first, so that no scenario's members wait for the compiler.
 integration_tests() { tools/fetch_compat .deps/compat && python3 test/integration/run.py "$@"; }
 
 # These may get no CPU for many minutes. A test that measures time, or has a short time limit, does not belong here.
 patient_checks() {
+  run_step shellcheck check_scripts
+  run_step python check_python
+  run_step layers check_layering
+  run_step format check_formatting
+  run_step seccomp tools/seccomp/generate --check
   run_step headers check_with_commands tools/check_headers
   [ "$quick" = 1 ] || run_step tidy check_with_commands tools/check_tidy
-  run_step go tools/check_go
   run_step package check_packages
   run_step chart check_chart
+  run_step go tools/check_go # by now the scenarios have compiled what it needs
 }
 
 # The scenarios mostly wait, so all that does not depend on time runs beside them at the lowest priority. The build comes last,
@@ -178,11 +183,6 @@ run_tests() {
     *) die "test: no step \"$only_step\"; ./dev help lists them" ;;
   esac
   [ -n "$only_step" ] || start_beside beside_scenarios
-  run_step shellcheck check_scripts
-  run_step python check_python
-  run_step layers check_layering
-  run_step format check_formatting
-  run_step seccomp tools/seccomp/generate --check
   run_step kind check_kind
   run_step tools python_tests -m unittest discover -s test/tools
   run_step unit unit_tests
