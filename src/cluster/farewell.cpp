@@ -15,7 +15,6 @@ Farewell::Farewell(std::string pod_uid, runtime::Identity& identity, runtime::Re
       identity_(identity),
       replica_(replica),
       membership_(membership),
-
       rpc_(rpc),
       sink_(sink) {}
 

@@ -98,9 +98,8 @@ Peering::Peering(Context& of_run, Disk& opened, PeeringHooks others)
   gate = std::make_unique<MemberGate>(*this);
   make_discovery(*this);
   make_peers(*this);
-  repairs = std::make_unique<Repairs>(context, disk, *exchange, Questions::Network{rpc, dispatcher, peer_calls, [this] {
-                                                                                     return bootstrap->known_members();
-                                                                                   }});
+  const Questions::Network network{rpc, dispatcher, peer_calls, [this] { return bootstrap->known_members(); }};
+  repairs = std::make_unique<Repairs>(context, disk, *exchange, network);
 }
 
 Peering::~Peering() = default;
