@@ -46,6 +46,8 @@ def everything_of(context, kind):
         theirs.call("kv/compaction", revision=compacted)
         theirs.call("auth/user/add", name="later", password="x")
         theirs.call("auth/user/delete", name="by-certificate")
+        # Comparing takes a call for each listed user, and would fail if one went in between.
+        wait_for("the user is deleted", lambda: "by-certificate" not in ours.call("auth/user/list")["users"], 40, interval=0.2)
         check_copy("while it follows")
 
         reader = ours.log_in("reader")
