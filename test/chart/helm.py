@@ -13,6 +13,9 @@ import urllib.parse
 
 import yaml
 
+# yaml.safe_load then parses with libyaml, which is ten times as fast.
+yaml.SafeLoader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 CHART = ROOT / "helm" / "whitewater"
 HELM = ROOT / ".deps" / "helm"
@@ -31,7 +34,7 @@ class Refused(Exception):
 def helm(*arguments, kubeconfig="/dev/null"):
     # The folders for repositories and plugins are nobody's, so that what this user has installed does not matter.
     with tempfile.TemporaryDirectory() as home:
-        environment = {"HOME": home, "PATH": "/usr/bin:/bin", "KUBECONFIG": str(kubeconfig)}
+        environment = {"HOME": home, "PATH": "/usr/bin:/bin", "KUBECONFIG": str(kubeconfig), "GOGC": "1000"}
         done = subprocess.run([str(HELM), *arguments], capture_output=True, text=True, timeout=SECONDS_MAX, env=environment)
     if done.returncode != 0:
         raise Refused(done.stdout + done.stderr)

@@ -33,10 +33,10 @@ import under_profile  # noqa: E402
 import workers  # noqa: E402
 
 LIMIT_SECONDS = 300  # at least, against what hangs: a slow machine needs a multiple of the usual time
-# These begin first, so that none of them runs alone at the end.
-LONGEST = ("takeover.faults", "endurance.one_minute", "moving.during_an_import", "etcd.same_answers_over_grpc", "snapshot.installed_under_load",
-           "auth.storm_of_logins", "crash.kill_under_load", "kubernetes.away_and_back", "storms.bootstrap_storms",
-           "ui.login", "ui.leader_is_killed", "faults.sample_of_the_matrix", "two_clusters.the_one_without_data_takes_no_clients")
+# These begin first, so that none of them runs alone at the end. Long ones from earlier in the alphabet keep their places, or they
+# would starve each other.
+LONGEST = ("takeover.faults", "snapshot.installed_under_load", "storms.bootstrap_storms", "ui.login", "ui.leader_is_killed",
+           "two_clusters.the_one_without_data_takes_no_clients")
 # A new member fills three log segments with zeros, which is most of what a short scenario costs. So only these use the default size.
 DEFAULT_SEGMENTS = ("crash.", "docs.", "large_values.", "restart.", "upgrade.")
 

@@ -7,6 +7,9 @@
 failed_steps=()
 step_times=()
 beside=""
+# ./dev install gives Debian's Python its modules. It is also a fifth faster than one that a version manager has compiled.
+python=python3
+[ -z "$(debian_version)" ] || python=/usr/bin/python3
 
 run_step() { # NAME COMMAND...
   local name=$1 started
@@ -78,7 +81,7 @@ check_with_commands() {
 # python_tests ARGUMENT...: runs Python's unittest. With CI=true a skipped test fails.
 python_tests() {
   mkdir -p "$log_dir"
-  python3 -B "$@" 2>&1 | tee "$log_dir/unittest.log" && test/integration/skips.py "$log_dir/unittest.log"
+  "$python" -B "$@" 2>&1 | tee "$log_dir/unittest.log" && test/integration/skips.py "$log_dir/unittest.log"
 }
 
 # What these decide without a cluster.
@@ -101,7 +104,7 @@ unit_tests() {
 scenario_jobs() { echo $(($(nproc) < 3 ? 4 * $(nproc) : 12)); }
 
 # etcd's programs are built first, so that no scenario's members wait for the compiler.
-integration_tests() { tools/fetch_compat .deps/compat && python3 test/integration/run.py "$@"; }
+integration_tests() { tools/fetch_compat .deps/compat && "$python" test/integration/run.py "$@"; }
 
 # These may get no CPU for many minutes. A test that measures time, or has a short time limit, does not belong here.
 patient_checks() {
