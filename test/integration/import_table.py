@@ -1,12 +1,12 @@
 """Every way in which a person or the machine interferes with an import. Each function tests the row of docs/moving.md that it names, and
 follows that row's advice. etcd holds k=before, and Whitewater writes k=after."""
-import hashlib
 import itertools
 import os
 import pathlib
 import shutil
 import signal
 import subprocess
+import zlib
 
 from backups import Store
 from etcd_programs import ENVIRONMENT, fetch
@@ -44,7 +44,8 @@ def run_rows(group, site):
 
 
 def digests_of(folder):
-    return {path.relative_to(folder): hashlib.sha256(path.read_bytes()).hexdigest() for path in folder.rglob("*") if path.is_file()}
+    """A CRC shows an accidental change as well as a hash does, and is faster on etcd's preallocated log files."""
+    return {path.relative_to(folder): (path.stat().st_size, zlib.crc32(path.read_bytes())) for path in folder.rglob("*") if path.is_file()}
 
 
 def overwrite(path, offset, count):
