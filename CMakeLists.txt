@@ -21,7 +21,7 @@ add_subdirectory(src)
 add_subdirectory(packaging)
 
 # The preset `release` compiles up to 20 sources of a library as one, so that Asio's and the standard library's templates are
-# instantiated and optimised once for all of them. Tests and benchmarks take as many in every unity build.
+# instantiated and optimised once for all of them. Tests and benchmarks keep that size where a preset changes it.
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 20)
 if(WHITEWATER_TESTS)
   enable_testing()

@@ -1,7 +1,8 @@
-"""How run.py chooses the scenarios' network threads and their order."""
+"""How run.py chooses the scenarios' network threads, their order, and how many run at once."""
 import unittest
 
 import run
+import workers
 
 
 class Choices(unittest.TestCase):
@@ -16,3 +17,32 @@ class Choices(unittest.TestCase):
 
     def test_the_longest_scenarios_exist(self):
         self.assertLessEqual(set(run.LONGEST), set(self.names))
+
+
+class Admissions(unittest.TestCase):
+    def setUp(self):
+        self.seconds, self.spare, self.all = 0, 0, 0
+        self.admission = workers.Admission(workers.ALWAYS_AT_ONCE + 2, lambda: (self.spare, self.all), lambda: self.seconds)
+
+    def pass_a_second(self, spare):
+        self.seconds, self.spare, self.all = self.seconds + 1, self.spare + spare, self.all + 100
+
+    def test_a_busy_machine_runs_few_scenarios_but_never_none(self):
+        self.pass_a_second(spare=10)
+        self.assertTrue(self.admission.allows(workers.ALWAYS_AT_ONCE - 1))
+        self.assertFalse(self.admission.allows(workers.ALWAYS_AT_ONCE))
+
+    def test_spare_processors_admit_one_scenario_for_each_sample_up_to_the_jobs(self):
+        for running, is_allowed in enumerate((True, True, False), workers.ALWAYS_AT_ONCE):
+            self.pass_a_second(spare=90)
+            self.assertEqual(self.admission.allows(running), is_allowed)
+            self.assertFalse(self.admission.allows(running))
+
+    def test_an_idle_past_does_not_count(self):
+        self.pass_a_second(spare=100)
+        self.assertFalse(self.admission.allows(workers.ALWAYS_AT_ONCE + 2))
+        self.pass_a_second(spare=0)
+        self.assertFalse(self.admission.allows(workers.ALWAYS_AT_ONCE))
+
+    def test_one_job_is_one_job(self):
+        self.assertFalse(workers.Admission(1).allows(1))
