@@ -17,9 +17,19 @@ constexpr base::Duration idle_time_max = base::seconds(5);         // half of wh
 constexpr base::Duration connection_age_max = base::seconds(60);   // a handshake checks the certificates' dates again
 constexpr base::Duration retry_pause = base::milliseconds(50);
 
-bool may_keep(Kind kind, std::uint16_t protocol) {
-  return protocol >= (kind == repair ? repair.protocol : net::protocol_version_kept_calls);
+struct Framing {
+  net::FrameType type;
+  std::size_t answer_bytes_max;
+  std::uint16_t kept_since;  // the first peer protocol that leaves the connection open after the answer
+};
+
+// A repair's answer carries entries or records, which need a larger frame.
+Framing framing_of(Kind kind) {
+  if (kind == repair) return {net::FrameType::repair, net::frame_payload_bytes_max, repair.protocol};
+  return {net::FrameType::bootstrap, net::bootstrap_payload_bytes_max, net::protocol_version_kept_calls};
 }
+
+bool may_keep(Kind kind, std::uint16_t protocol) { return protocol >= framing_of(kind).kept_since; }
 
 // Nothing arrives on an idle connection but its end.
 bool has_ended(net::FrameStream& stream) {
@@ -28,13 +38,12 @@ bool has_ended(net::FrameStream& stream) {
 }
 
 net::Awaitable<Answer> send_and_receive(Kind kind, net::FrameStream* stream, std::string request) {
-  const net::FrameType type = kind == repair ? net::FrameType::repair : net::FrameType::bootstrap;
-  stream->decoder().set_payload_bytes_max(kind == repair ? net::frame_payload_bytes_max
-                                                         : net::bootstrap_payload_bytes_max);
-  if (const auto sent = co_await stream->write(net::encode_frame(type, request)); !sent) co_return sent.error();
+  const Framing framing = framing_of(kind);
+  stream->decoder().set_payload_bytes_max(framing.answer_bytes_max);
+  if (const auto sent = co_await stream->write(net::encode_frame(framing.type, request)); !sent) co_return sent.error();
   const auto frame = co_await stream->read_frame();
   if (!frame) co_return frame.error();
-  if (frame->type != type) co_return Errc::malformed;
+  if (frame->type != framing.type) co_return Errc::malformed;
   co_return std::string(frame->payload);
 }
 
