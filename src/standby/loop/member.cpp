@@ -27,6 +27,29 @@ api::Status refuse_compacted_page(kv::Revision revision) {
 
 std::uint64_t whole_ms(base::Duration time) { return static_cast<std::uint64_t>(time / base::milliseconds(1)); }
 
+// A switch, so that the compiler asks for the name of a new phase.
+status::StandbyPhase reported(kv::StandbyPhase phase) {
+  switch (phase) {
+    case kv::StandbyPhase::following:
+      return status::StandbyPhase::following;
+    case kv::StandbyPhase::holding:
+      return status::StandbyPhase::holding;
+    case kv::StandbyPhase::fenced:
+      return status::StandbyPhase::fenced;
+    case kv::StandbyPhase::undoing:
+      return status::StandbyPhase::undoing;
+    case kv::StandbyPhase::diverged:
+      return status::StandbyPhase::diverged;
+    case kv::StandbyPhase::forced:
+      return status::StandbyPhase::forced;
+    case kv::StandbyPhase::promoted:
+      return status::StandbyPhase::promoted;
+    case kv::StandbyPhase::none:
+      break;
+  }
+  return status::StandbyPhase::none;
+}
+
 }  // namespace
 
 Member::Member(MemberContext context)
@@ -147,9 +170,7 @@ net::Awaitable<std::string> Member::answer(rpc::Request request) {
 status::StandbyReport Member::report() const {
   const kv::Store& store = context_.store();
   const kv::StandbyState& state = store.standby();
-  static_assert(static_cast<status::StandbyPhase>(kv::StandbyPhase::promoted) == status::StandbyPhase::promoted);
-  status::StandbyReport report{.phase = static_cast<status::StandbyPhase>(state.phase),
-                               .is_fenced = !state.fences.empty()};
+  status::StandbyReport report{.phase = reported(state.phase), .is_fenced = !state.fences.empty()};
   if (state.phase == kv::StandbyPhase::none && has_source())
     report.phase = store.is_blank() ? status::StandbyPhase::starting : status::StandbyPhase::refused;
   if (state.is_loading && state.phase != kv::StandbyPhase::diverged) report.phase = status::StandbyPhase::loading;
