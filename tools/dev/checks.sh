@@ -120,7 +120,7 @@ patient_checks() {
   run_step go tools/check_go # by now the scenarios have compiled what it needs
 }
 
-# The scenarios mostly wait, so all that does not depend on time runs beside them at the lowest priority. The build comes last,
+# All that does not depend on time runs at the lowest priority, on the CPU that the scenarios leave. The build comes last,
 # because it can use every core when they have ended. If it fails here, it fails again in its own step.
 beside_scenarios() {
   patient_checks
