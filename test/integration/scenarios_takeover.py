@@ -8,7 +8,7 @@ import random
 import subprocess
 import time
 
-from etcd_programs import ENVIRONMENT, Etcdctl, endpoints, run_program, start_program
+from etcd_programs import ENVIRONMENT, endpoints, run_program, start_program
 from harness import FAST, NET, RAFT_PORT, b64, check, wait_for
 from kube_apiservers import ApiServer, Controller
 from relay import Relays
@@ -150,7 +150,7 @@ def scenario_there_and_back(context):
             context.figure(f"{name}, {KEYS} keys of 1 KB, s", round(time.monotonic() - began, 1))
 
         def go_back():
-            Etcdctl(standby.members[:1]).out("snapshot", "save", context.folder / "back.db")
+            run_program("etcdctl", "--endpoints", endpoints(standby.members[:1]), "snapshot", "save", context.folder / "back.db", seconds=300)
             run_program("etcdutl", "snapshot", "restore", str(context.folder / "back.db"), *back.identity_flags(back.hosts[0]))
             with back:
                 back.store.put("after", "v")
