@@ -281,7 +281,7 @@ def forgetting(stage: Stage, rng: random.Random, prepare: Callable[[Member], Non
 
 
 def has_opened_its_log(member: Member) -> bool:
-    reply = member.get("/whitewater/members", timeout=1)
+    reply = member.get("/whitewater/members", timeout=5)  # the page waits a second for a paused member
     return reply is not None and reply.status == 200 and len(reply.json) > 1
 
 
