@@ -73,6 +73,14 @@ function(ww_embed input name output)
     COMMAND "${CMAKE_COMMAND}" "-DINPUT=${input}" "-DOUTPUT=${output}" "-DNAME=${name}" -P "${script}")
 endfunction()
 
+# Ends a test that hangs. A sanitizer or an emulator makes a test about nine times as slow, so the limit grows with it.
+function(ww_time_limit test seconds)
+  if(WHITEWATER_SANITIZER OR CMAKE_CROSSCOMPILING)
+    math(EXPR seconds "${seconds} * 10")
+  endif()
+  set_tests_properties(${test} PROPERTIES TIMEOUT ${seconds})
+endfunction()
+
 # A Catch2 test executable, one ctest entry.   ww_test(NAME [REACTOR | EACH_REACTOR] SOURCES ... LINK ...)
 # With REACTOR it is NAME_epoll or NAME_uring, see WHITEWATER_TEST_REACTOR. With EACH_REACTOR it is linked and run for each.
 # Its sources belong to the target NAME_objects. Of an inline function the linker keeps the first copy, which would be the test's
@@ -82,9 +90,6 @@ function(ww_test name)
   list(TRANSFORM ARG_HOT REPLACE ".+" "$<TARGET_OBJECTS:\\0>")
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 120)
-  endif()
-  if(CMAKE_CROSSCOMPILING)
-    math(EXPR ARG_TIMEOUT "${ARG_TIMEOUT} * 10")  # under an emulator
   endif()
   set(programs ${name})
   set(pch ww_pch_test_asio)
@@ -108,7 +113,7 @@ function(ww_test name)
       target_link_libraries(${program} PRIVATE ww_reactor_${CMAKE_MATCH_1})
     endif()
     add_test(NAME ${program} COMMAND ${program})
-    set_tests_properties(${program} PROPERTIES TIMEOUT ${ARG_TIMEOUT})
+    ww_time_limit(${program} ${ARG_TIMEOUT})
   endforeach()
 endfunction()
 

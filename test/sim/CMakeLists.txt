@@ -33,15 +33,15 @@ endif()
 target_compile_options(ww_sim PRIVATE ${WHITEWATER_COLD_OPTIONS})
 set_target_properties(ww_sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 
-# The time limits are for the builds with sanitizers, which take nine times as long.
 ww_test(test_sim_unit TIMEOUT 600
   SOURCES bit_rot_test.cpp json_history_test.cpp linearizability_test.cpp quorum_overlap_test.cpp revision_check_test.cpp shrink_test.cpp sim_test.cpp
   LINK ww_sim_lib)
 ww_test(test_sim_standby TIMEOUT 600 SOURCES standby/leader.cpp standby/standby_test.cpp standby/world.cpp LINK ww_standby HOT ww_kv)
 add_test(NAME test_sim COMMAND ww_sim --seeds 2000 --jobs 1)
-set_tests_properties(test_sim PROPERTIES TIMEOUT 1800 COST 1000)  # the longest begins first
+ww_time_limit(test_sim 1800)
+set_tests_properties(test_sim PROPERTIES COST 1000)  # the longest begins first
 # Empty members that found their cluster, told how many they are or not, and the same checks of every write.
 foreach(bootstrap RANGE 1 2)
   add_test(NAME test_sim_bootstrap_${bootstrap} COMMAND ww_sim --seeds 200 --jobs 1 --set bootstrap=${bootstrap})
-  set_tests_properties(test_sim_bootstrap_${bootstrap} PROPERTIES TIMEOUT 300)
+  ww_time_limit(test_sim_bootstrap_${bootstrap} 300)
 endforeach()
