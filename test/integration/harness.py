@@ -45,6 +45,7 @@ CERTAINLY_REFUSED = ("etcdserver: no leader", "etcdserver: not leader", "etcdser
 # Answers of a member that an election, a full queue or a slow machine explains.
 PASSING = (429, 503, 504)
 IS_SANITIZED = False  # set by sanitizers.watching
+SANITIZER_SLOWDOWN = 4  # multiplies the time limits of waits and scenarios
 NETWORK_THREADS = 0  # of the members of the scenario that runs, whatever the machine has; set by run.py
 SEGMENT_BYTES = None  # of their logs, or the product's default; set by run.py
 PR_SET_PDEATHSIG = 1
@@ -76,6 +77,7 @@ def skip_under_sanitizer(why):
 
 def wait_for(what, probe, seconds, interval=0.02):
     """Calls probe() until it returns something true; the last thing it said is in the failure."""
+    seconds *= SANITIZER_SLOWDOWN if IS_SANITIZED else 1
     deadline = time.monotonic() + seconds
     last = None
     while time.monotonic() < deadline:

@@ -94,11 +94,12 @@ def scenarios():
 
 def run_one(name, function, context):
     """None on success, else what went wrong. Raises harness.Skip if the machine does not allow the scenario."""
-    limit = max(getattr(function, "limit_seconds", 0), LIMIT_SECONDS)
+    is_sanitized = sanitizers.are_in(context.program.parent.parent)
+    limit = max(getattr(function, "limit_seconds", 0), LIMIT_SECONDS) * (harness.SANITIZER_SLOWDOWN if is_sanitized else 1)
     signal.signal(signal.SIGALRM, on_alarm)
     signal.alarm(limit)
     try:
-        with sanitizers.watching(name) if sanitizers.are_in(context.program.parent.parent) else contextlib.nullcontext():
+        with sanitizers.watching(name) if is_sanitized else contextlib.nullcontext():
             function(context)
         return None
     except harness.Skip:
