@@ -233,10 +233,12 @@ def scenario_clients_that_stand_still(context):
         slow = stack.enter_context(subprocess.Popen(save, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, env=ENVIRONMENT))
         stack.callback(slow.kill)
         head = os.read(slow.stdout.fileno(), 1)
-        stuck = [stack.enter_context(socket.create_connection((member.address, RAFT_PORT), 20)) for _ in range(3)]
-        for one in stuck:
-            one.sendall(b"POST /v3/maintenance/snapshot HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n{}")
-            check(one.recv(12) == b"HTTP/1.1 200", "a save within the limit is refused")
+        stuck = []
+        for _ in range(3):  # each sends at once, because the member closes a connection that is silent for five seconds
+            stuck.append(stack.enter_context(socket.create_connection((member.address, RAFT_PORT), 20)))
+            stuck[-1].sendall(b"POST /v3/maintenance/snapshot HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n{}")
+            answer = stuck[-1].recv(12)
+            check(answer == b"HTTP/1.1 200", f"a save within the limit is answered with {answer}")
         check("too many requests" in run(context, *save[1:], code=3), "a fifth save is served")
         store.call("kv/deleterange", key=b64("large/"), range_end=b64("large0"))
         store.call("kv/compaction", revision=store.put("later", "1"), physical=True)
