@@ -256,7 +256,7 @@ TEST_CASE("a flush of RocksDB's own raises the durable index, not beyond what wa
     persist(*h);
     REQUIRE(h->store().durable_applied_index() <= h->store().persisted_index());
   }
-  for (int i = 0; i < 500 && h->store().durable_applied_index() < Index(1000); ++i) {
+  for (int i = 0; i < 6000 && h->store().durable_applied_index() < Index(1000); ++i) {
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
   CHECK(h->store().durable_applied_index() >= Index(1000));

@@ -21,6 +21,8 @@ struct Tables {
     options.directory = folder / "store";
     options.write_buffer_bytes = 256UL << 10;
     options.separate_table_bytes_min = 64UL << 10;
+    // On a slow disk all buffers would fill. RocksDB then refuses writes, and persist_upto() leaves them in memory.
+    options.write_buffers_max = 200;
     open();
   }
   void open() { h = std::make_unique<StoreHarness>(std::make_unique<RocksdbBackend>(options)); }
@@ -29,13 +31,17 @@ struct Tables {
   void fill(int count, std::size_t erases_per_put = 0) {
     for (int i = 0; i < count; ++i) {
       const Index before = h->store().durable_applied_index();
-      for (int put = 0; put < 5000 && h->store().durable_applied_index() == before; ++put) {
+      for (int put = 0; put < 500 && h->store().durable_applied_index() == before; ++put) {
         h->put("key" + std::to_string(put % 10), std::string(2000, 'v'));
         h->store().persist_upto(h->store().applied_index());
         if (erases_per_put > 0) h->store().compact_step(erases_per_put);
         std::this_thread::sleep_for(std::chrono::microseconds(300));
       }
+      for (int wait = 0; wait < 6000 && h->store().durable_applied_index() == before; ++wait) {
+        std::this_thread::sleep_for(std::chrono::milliseconds(10));
+      }
       REQUIRE(h->store().durable_applied_index() > before);
+      REQUIRE(h->store().persisted_index() == h->store().applied_index());
     }
   }
 
