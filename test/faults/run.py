@@ -9,6 +9,7 @@
 Flags after -- go to every member.
 Exit code: 0 passed; 1 failed, and data and logs stay; 2 usage; 3 this machine cannot run it."""
 import argparse
+import contextlib
 import pathlib
 import random
 import re
@@ -21,6 +22,7 @@ sys.dont_write_bytecode = True
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "integration"))
 import matrix  # noqa: E402
 import power  # noqa: E402
+import sanitizers  # noqa: E402
 from harness import Failure, Skip  # noqa: E402
 from trial import CANNOT_RUN, Trial, build, count_up_to, say  # noqa: E402
 
@@ -69,12 +71,13 @@ def main() -> int:
     say(f"seed {trial.seed}; data and logs are in {trial.folder}")
     code = 0
     try:
-        if arguments.command == "matrix":
-            matrix.run(trial, arguments.cases, arguments.jobs)
-        elif arguments.errors:
-            power.run_errors(trial)
-        else:
-            power.run_cuts(trial, arguments.cuts, arguments.lying)
+        with sanitizers.watching("faults") if sanitizers.are_in(binary.parent.parent) else contextlib.nullcontext():
+            if arguments.command == "matrix":
+                matrix.run(trial, arguments.cases, arguments.jobs)
+            elif arguments.errors:
+                power.run_errors(trial)
+            else:
+                power.run_cuts(trial, arguments.cuts, arguments.lying)
         say("faults: passed")
     except Failure as failure:
         say(f"faults: FAILED with --seed {trial.seed}: {failure}\ndata and logs stay in {trial.folder}")
