@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 import damage
 from damage import Place
-from harness import Member, check
+from harness import Member, check, slowdown
 from mending import mended_count, repair_lines, state_of
 
 # The scrub must find a flip before the traffic has replaced its file, and no disk may count as worn.
@@ -43,13 +43,14 @@ def in_the_log(member: Member) -> Flip | None:
 
 def settle(member: Member, flip: Flip, count_before: int, sleep: Callable[[float], None]) -> bool:
     """Waits until the member is whole and ready. True if it has mended the flip, false if the file went before it was read."""
-    end = time.monotonic() + SETTLE_SECONDS_MAX
+    seconds = SETTLE_SECONDS_MAX * slowdown()
+    end = time.monotonic() + seconds
     while True:
         sleep(0.25)
         with contextlib.suppress(FileNotFoundError):  # a segment is being made anew
             if (mended_count(member) > count_before or flip.is_gone()) and state_of(member) == "whole" and member.is_ready():
                 return mended_count(member) > count_before
-        check(time.monotonic() < end, f"{member.name} is {state_of(member)} {SETTLE_SECONDS_MAX} s after a flip in {flip.place.path.name}: "
+        check(time.monotonic() < end, f"{member.name} is {state_of(member)} {seconds} s after a flip in {flip.place.path.name}: "
               f"{repair_lines(member)[-3:]}")
 
 

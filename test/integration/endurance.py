@@ -154,7 +154,7 @@ class Run:
     def endure(self, seconds):
         cluster, options = self.cluster, LiveOptions(self.cluster)
         plan = {**secure(cluster), **bounds(cluster, self.flags), "CalmSeconds": seconds * 10 / 18, "FaultSeconds": seconds * 5 / 18,
-                "DamageSeconds": seconds * 3 / 18,
+                "DamageSeconds": seconds * 3 / 18, "Slowdown": harness.slowdown(),
                 "Members": [{"Name": member.name, "Endpoint": f"{member.address}:{RAFT_PORT}", "DataDir": str(member.data_dir),
                              "PidFile": str(self.pid_file(member))} for member in cluster.members]}
         if harness.IS_SANITIZED:

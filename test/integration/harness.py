@@ -75,9 +75,14 @@ def skip_under_sanitizer(why):
         raise Skip(f"not under a sanitizer: {why}")
 
 
+def slowdown():
+    """The factor for limits of time."""
+    return SANITIZER_SLOWDOWN if IS_SANITIZED else 1
+
+
 def wait_for(what, probe, seconds, interval=0.02):
     """Calls probe() until it returns something true; the last thing it said is in the failure."""
-    seconds *= SANITIZER_SLOWDOWN if IS_SANITIZED else 1
+    seconds *= slowdown()
     deadline = time.monotonic() + seconds
     last = None
     while time.monotonic() < deadline:

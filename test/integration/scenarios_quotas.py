@@ -10,7 +10,7 @@ import time
 
 from backups import PASSWORDS, Store, run, wipe
 from etcd_programs import ENVIRONMENT, ETCD_ADDRESS, Etcd, Etcdctl, run_program
-from harness import DEFAULTS, FAST, RAFT_PORT, Cluster, b64, check, metric, wait_for
+from harness import DEFAULTS, FAST, RAFT_PORT, Cluster, b64, check, metric, slowdown, wait_for
 
 ROOT = ("--user", f"root:{PASSWORDS['root']}")
 ESCAPE = "\x1b[2J"
@@ -129,16 +129,17 @@ def scenario_top_names_the_runaway(context):
 def scenario_flood(context):
     """Beside 4,000 puts of 8 kB at once at a small follower, nobody is refused, and a client keeps a lease of 3 s."""
     # A put waits behind 4,000 others, which takes a busy machine longer than the default time-out.
+    timeout_ms = str(30_000 * slowdown())
     environment = {**DEFAULTS, "WHITEWATER_ELECTION_TIMEOUT_MS": "3000", "WHITEWATER_MEMORY_BYTES": "256MiB",
-                   "WHITEWATER_LOG_SEGMENT_BYTES": "16MiB", "WHITEWATER_REQUEST_TIMEOUT_MS": "30000"}
+                   "WHITEWATER_LOG_SEGMENT_BYTES": "16MiB", "WHITEWATER_REQUEST_TIMEOUT_MS": timeout_ms}
     with Cluster(context, environment=environment) as cluster, concurrent.futures.ThreadPoolExecutor() as pool:
         cluster.start()
         leader = cluster.leader()
         member = next(one for one in cluster.members if one is not leader)
         flood = pool.submit(subprocess.run, [
             context.program.parent.parent / "bench/whitewater-load", "put", "--protocol", "grpc", "--connections", "1", "--streams", "4000",
-            "--value-bytes", "8192", "--seconds", "5", "--warmup", "0", "--timeout-ms", "30000", "--quiet", "--json", "-",
-            "--endpoints", f"{member.address}:{RAFT_PORT}"], capture_output=True, timeout=120)
+            "--value-bytes", "8192", "--seconds", "5", "--warmup", "0", "--timeout-ms", timeout_ms, "--quiet", "--json", "-",
+            "--endpoints", f"{member.address}:{RAFT_PORT}"], capture_output=True, timeout=120 * slowdown())
         modest = member.client()
         lease, slowest = modest.call("/v3/lease/grant", {"TTL": 3}).json["ID"], 0
         while not flood.done():

@@ -30,6 +30,7 @@ type plan struct {
 	DamageSeconds               float64
 	MemoryMiB                   float64 // 0: memory is not judged
 	LogBudgetMiB                float64
+	Slowdown                    int // 1, or more under a sanitizer: it divides the load and multiplies the time limits
 }
 
 // What lasts over all phases.
@@ -174,6 +175,7 @@ func main() {
 	text, err := os.ReadFile(os.Args[1])
 	must(err)
 	must(json.Unmarshal(text, &r.plan))
+	patience *= time.Duration(r.Slowdown)
 	r.history = newHistory(len(r.Members))
 	for _, m := range r.Members {
 		state, err := m.restState()

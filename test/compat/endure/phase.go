@@ -11,12 +11,11 @@ import (
 	"time"
 )
 
-const (
-	// Longer than the members' own time-out of 7 s.
-	callTimeout = 15 * time.Second
-	// What has not happened after this time is taken as lost. It outlasts every fault.
-	patience = 90 * time.Second
-)
+// Longer than the members' own time-out of 7 s.
+const callTimeout = 15 * time.Second
+
+// What has not happened after this time is taken as lost. It outlasts every fault.
+var patience = 90 * time.Second
 
 // One phase of a run: its clients, its workers, and what a failed call means in it.
 type phase struct {
@@ -68,7 +67,7 @@ func (p *phase) sleep(duration time.Duration) bool {
 
 // One attempt of a call.
 func try[T any](p *phase, what string, request func(context.Context) (T, error)) (T, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), callTimeout*time.Duration(p.Slowdown))
 	defer cancel()
 	response, err := request(ctx)
 	if err != nil {

@@ -48,7 +48,7 @@ func (p *phase) startRunaway() {
 	c := p.connect("runaway", p.Members...)
 	p.every(min(p.duration/3, 30*time.Second), func() {
 		var callers sync.WaitGroup
-		for range runawayCallers {
+		for range runawayCallers / p.Slowdown {
 			callers.Go(func() {
 				for round := 0; round < runawayRounds && p.ctx.Err() == nil; round++ {
 					p.putBeyondQuota(c)

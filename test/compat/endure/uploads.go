@@ -26,7 +26,7 @@ const (
 
 // Starts the large puts. They pass one connection in the calm phase. The group is done when that phase has had its volume.
 func (p *phase) startUploads(c *client) *sync.WaitGroup {
-	rounds := calmUploadBytes/(uploadBytes+wholeUploadBytes)/uploaders + 1
+	rounds := calmUploadBytes/p.Slowdown/(uploadBytes+wholeUploadBytes)/uploaders + 1
 	// Under faults the rate is such that the log overtakes a member that stays away, which then needs a snapshot.
 	interval, badInterval := 400*time.Millisecond, time.Second
 	if p.isCalm {
