@@ -388,7 +388,11 @@ bool Store::is_backlogged(std::size_t overlay_max) const {
 }
 
 Backend& Store::settled_backend() const {
-  overlay_->finish_write();
+  try {
+    overlay_->finish_write();
+  } catch (const StoreDamage&) {
+    // failure() tells it, and the next write throws. The backend's meta record tells whether it has that group.
+  }
   return *backend_;
 }
 
@@ -408,12 +412,7 @@ std::unique_ptr<BackendView> Store::open_brief_view() const {
 }
 
 std::unique_ptr<Remains> Store::open_remains() const {
-  try {
-    overlay_->finish_write();
-  } catch (const StoreDamage&) {
-    // The backend's meta record tells whether it has that group.
-  }
-  std::unique_ptr<Remains> remains = backend_->open_remains();
+  std::unique_ptr<Remains> remains = settled_backend().open_remains();
   return remains ? std::make_unique<HeldRemains>(std::move(remains), held_) : nullptr;
 }
 

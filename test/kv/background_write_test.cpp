@@ -1,5 +1,6 @@
 // The store while a thread of its backend writes a group.
 #include "base/error.hpp"
+#include "kv/damage.hpp"
 #include "kv/history_read.hpp"
 #include "kv/snapshot.hpp"
 #include "kv/store_harness.hpp"
@@ -28,6 +29,7 @@ class SlowBackend final : public MemoryBackend {
 
   int begun = 0;
   bool fails = false;
+  bool is_damaged = false;  // is why it fails
 
  private:
   struct Write final : BackgroundWrite {
@@ -36,6 +38,7 @@ class SlowBackend final : public MemoryBackend {
     bool finish() override {
       backend.run();
       const StoreMeta meta = std::exchange(backend.group_, std::nullopt)->meta;
+      if (backend.fails && backend.is_damaged) throw StoreDamage("a table is damaged");
       if (backend.fails) throw base::FatalError(base::ExitCode::disk, "cannot write");
       return backend.is_written_ && backend.write({{}, {}, meta}, WriteMode::must_accept);
     }
@@ -122,6 +125,17 @@ TEST_CASE("0019: views, flushes and a full overlay wait for the group that is be
     w.persist(0);
   }
   CHECK(w.h.store().persisted_index() == w.h.store().applied_index());
+}
+
+// A peer's question opens a view at any time, and nothing would catch the exception there.
+TEST_CASE("0004: damage that a write has met is not thrown at whoever opens a view") {
+  Writing w;
+  w.backend->fails = w.backend->is_damaged = true;
+  SECTION("a comparison") { CHECK(w.h.store().open_brief_view()->meta().applied == Index(1)); }
+  SECTION("another member's repair") { CHECK(w.h.store().open_view()->meta().applied == Index(1)); }
+  SECTION("a snapshot") { CHECK(w.h.store().open_snapshot()->header().meta.applied == Index(1)); }
+  SECTION("its own repair") { CHECK_NOTHROW(w.h.store().open_remains()); }
+  CHECK(w.h.show(everything()) == "a=1 b=2");
 }
 
 }  // namespace

@@ -169,12 +169,7 @@ net::Awaitable<std::uint64_t> Scrub::check_records() {
   const kv::Store* store = &replica_.store();
   if (last_revision_ == 0) last_revision_ = store->current_revision();
   const kv::RecordId after = compared_upto_;
-  std::unique_ptr<kv::Remains> remains;
-  try {
-    if (store->opening().image) remains = kv::remains_of(store->open_brief_view());
-  } catch (const kv::StoreDamage& damage) {
-    on_finding_(repair::Part::store, damage.sentence());  // of a write that the view has waited for
-  }
+  std::unique_ptr<kv::Remains> remains = store->opening().image ? kv::remains_of(store->open_brief_view()) : nullptr;
   const kv::StoreMeta meta = remains ? remains->meta() : kv::StoreMeta{};
   const kv::RecordId end{std::min(last_revision_, meta.current), kv::record_sub_meta};
   if (!remains || after >= end) {
