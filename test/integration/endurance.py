@@ -12,6 +12,7 @@ import time
 import bit_flips
 import harness
 import netns
+import sanitizers
 from certificates import Authority
 from etcd_programs import fetch, start_program
 from harness import RAFT_PORT, Cluster, Skip, check, wait_for
@@ -176,7 +177,11 @@ class Run:
             for member in cluster.members:  # its metrics have forgotten what it found before a kill
                 check(not (lines := repair_lines(member, FOUND)), f"false alarm of {member.name}: {lines[:1]}")
             options.replace(**bit_flips.OPTIONS)
-            bit_flips.flip_in_turn(cluster.members, plan["DamageSeconds"], self.sleep, self.show)
+            if sanitizers.are_in(cluster.binary.parent.parent, "tsan"):
+                self.show("repairs are not judged: under ThreadSanitizer the clients fill the log before a store is copied")
+                self.sleep(plan["DamageSeconds"])
+            else:
+                bit_flips.flip_in_turn(cluster.members, plan["DamageSeconds"], self.sleep, self.show)
             self.clients.child.send_signal(signal.SIGUSR1)
             wait_for("the clients' verdict", self.poll, VERDICT_SECONDS_MAX, 0.25)
         finally:

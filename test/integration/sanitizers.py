@@ -17,9 +17,9 @@ UNFIT_SCENARIOS = {
 REPORT = re.compile(r"(ERROR|FATAL|WARNING): \w+Sanitizer|runtime error:|Sanitizer: CHECK failed")
 
 
-def are_in(build_dir):
+def are_in(build_dir, name=r"\w"):
     cache = build_dir / "CMakeCache.txt"
-    return cache.exists() and re.search(r"^WHITEWATER_SANITIZER:\w+=\w", cache.read_text(), re.MULTILINE) is not None
+    return cache.exists() and re.search(rf"^WHITEWATER_SANITIZER:\w+={name}", cache.read_text(), re.MULTILINE) is not None
 
 
 def symbolized(report):
