@@ -9,7 +9,6 @@
 Flags after -- go to every member.
 Exit code: 0 passed; 1 failed, and data and logs stay; 2 usage; 3 this machine cannot run it."""
 import argparse
-import contextlib
 import pathlib
 import random
 import re
@@ -71,7 +70,7 @@ def main() -> int:
     say(f"seed {trial.seed}; data and logs are in {trial.folder}")
     code = 0
     try:
-        with sanitizers.watching("faults") if sanitizers.are_in(binary.parent.parent) else contextlib.nullcontext():
+        with sanitizers.watching("faults", binary.parent.parent):
             if arguments.command == "matrix":
                 matrix.run(trial, arguments.cases, arguments.jobs)
             elif arguments.errors:

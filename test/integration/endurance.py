@@ -12,7 +12,6 @@ import time
 import bit_flips
 import harness
 import netns
-import sanitizers
 from certificates import Authority
 from etcd_programs import fetch, start_program
 from harness import RAFT_PORT, Cluster, Skip, check, wait_for
@@ -158,7 +157,7 @@ class Run:
                 "DamageSeconds": seconds * 3 / 18, "Slowdown": harness.slowdown(),
                 "Members": [{"Name": member.name, "Endpoint": f"{member.address}:{RAFT_PORT}", "DataDir": str(member.data_dir),
                              "PidFile": str(self.pid_file(member))} for member in cluster.members]}
-        if harness.IS_SANITIZED:
+        if harness.SANITIZER:
             self.show("memory is not judged: a sanitizer keeps what is freed")
             plan["MemoryMiB"] = 0
         (cluster.folder / "plan.json").write_text(json.dumps(plan))
@@ -177,7 +176,7 @@ class Run:
             for member in cluster.members:  # its metrics have forgotten what it found before a kill
                 check(not (lines := repair_lines(member, FOUND)), f"false alarm of {member.name}: {lines[:1]}")
             options.replace(**bit_flips.OPTIONS)
-            if sanitizers.are_in(cluster.binary.parent.parent, "tsan"):
+            if harness.SANITIZER == "tsan":
                 self.show("repairs are not judged: under ThreadSanitizer the clients fill the log before a store is copied")
                 self.sleep(plan["DamageSeconds"])
             else:

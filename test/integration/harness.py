@@ -44,7 +44,7 @@ FAST = {"WHITEWATER_ELECTION_TIMEOUT_MS": "300", "WHITEWATER_HEARTBEAT_INTERVAL_
 CERTAINLY_REFUSED = ("etcdserver: no leader", "etcdserver: not leader", "etcdserver: too many requests")
 # Answers of a member that an election, a full queue or a slow machine explains.
 PASSING = (429, 503, 504)
-IS_SANITIZED = False  # set by sanitizers.watching
+SANITIZER = None  # "asan" or "tsan" within sanitizers.watching
 SANITIZER_SLOWDOWN = 4  # multiplies the time limits of waits and scenarios
 NETWORK_THREADS = 0  # of the members of the scenario that runs, whatever the machine has; set by run.py
 SEGMENT_BYTES = None  # of their logs, or the product's default; set by run.py
@@ -67,17 +67,17 @@ def check(condition, message):
 
 def check_memory(condition, message):
     """A bound on a member's memory. It does not hold under a sanitizer, which keeps freed memory and a shadow of the rest."""
-    check(condition or IS_SANITIZED, message)
+    check(condition or SANITIZER, message)
 
 
 def skip_under_sanitizer(why):
-    if IS_SANITIZED:
+    if SANITIZER:
         raise Skip(f"not under a sanitizer: {why}")
 
 
 def slowdown():
     """The factor for limits of time."""
-    return SANITIZER_SLOWDOWN if IS_SANITIZED else 1
+    return SANITIZER_SLOWDOWN if SANITIZER else 1
 
 
 def wait_for(what, probe, seconds, interval=0.02):

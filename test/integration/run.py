@@ -94,12 +94,12 @@ def scenarios():
 
 def run_one(name, function, context):
     """None on success, else what went wrong. Raises harness.Skip if the machine does not allow the scenario."""
-    is_sanitized = sanitizers.are_in(context.program.parent.parent)
-    limit = max(getattr(function, "limit_seconds", 0), LIMIT_SECONDS) * (harness.SANITIZER_SLOWDOWN if is_sanitized else 1)
+    build_dir = context.program.parent.parent
+    limit = max(getattr(function, "limit_seconds", 0), LIMIT_SECONDS) * (harness.SANITIZER_SLOWDOWN if sanitizers.of_build(build_dir) else 1)
     signal.signal(signal.SIGALRM, on_alarm)
     signal.alarm(limit)
     try:
-        with sanitizers.watching(name) if is_sanitized else contextlib.nullcontext():
+        with sanitizers.watching(name, build_dir):
             function(context)
         return None
     except harness.Skip:

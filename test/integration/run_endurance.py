@@ -3,7 +3,6 @@
 write, event or session, on a failed call or an alarm in the calm phase, on damage that is not mended, and on memory, descriptors or disk
 that keep growing (docs/internals/endurance.md)."""
 import argparse
-import contextlib
 import pathlib
 import shutil
 import signal
@@ -63,7 +62,7 @@ def main():
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     show(f"data and logs are in {folder}")
     try:
-        with sanitizers.watching("endure") if sanitizers.are_in(build_dir) else contextlib.nullcontext():
+        with sanitizers.watching("endure", build_dir):
             if arguments.mirror:
                 mirror.mirror(context, arguments.mirror, show, arguments.flags)
             else:

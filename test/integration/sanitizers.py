@@ -17,9 +17,11 @@ UNFIT_SCENARIOS = {
 REPORT = re.compile(r"(ERROR|FATAL|WARNING): \w+Sanitizer|runtime error:|Sanitizer: CHECK failed")
 
 
-def are_in(build_dir, name=r"\w"):
+def of_build(build_dir):
+    """The sanitizer that the programs were built with: "asan", "tsan" or None."""
     cache = build_dir / "CMakeCache.txt"
-    return cache.exists() and re.search(rf"^WHITEWATER_SANITIZER:\w+={name}", cache.read_text(), re.MULTILINE) is not None
+    setting = re.search(r"(?m)^WHITEWATER_SANITIZER:\w+=(\w+)", cache.read_text()) if cache.exists() else None
+    return setting[1] if setting else None
 
 
 def symbolized(report):
@@ -29,8 +31,11 @@ def symbolized(report):
 
 
 @contextlib.contextmanager
-def watching(scenario):
+def watching(scenario, build_dir):
     """Scenarios give each process an environment of its own, so the sanitizers' options are added where all of them start."""
+    if not (sanitizer := of_build(build_dir)):
+        yield
+        return
     if scenario in UNFIT_SCENARIOS:
         raise harness.Skip(f"not under a sanitizer: {UNFIT_SCENARIOS[scenario]}")
     with tempfile.TemporaryDirectory(prefix="whitewater-reports-") as folder:
@@ -46,7 +51,7 @@ def watching(scenario):
                 super().__init__(*arguments, env={**(os.environ if env is None else env), **options}, **more)
 
         try:
-            with mock.patch("subprocess.Popen", Watched), mock.patch("harness.IS_SANITIZED", True):
+            with mock.patch("subprocess.Popen", Watched), mock.patch("harness.SANITIZER", sanitizer):
                 yield
         finally:
             reports = list(filter(REPORT.search, (path.read_text(errors="replace") for path in sorted(pathlib.Path(folder).glob("report*")))))

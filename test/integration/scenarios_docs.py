@@ -66,7 +66,7 @@ def scenario_threads_of_the_architecture(context):
         tasks = pathlib.Path(f"/proc/{member.process.pid}/task")
         names = [(task / "comm").read_text().strip() for task in tasks.iterdir()]
         program = (tasks.parent / "comm").read_text().strip()
-        unnamed_max = 3 if harness.IS_SANITIZED else 2  # ThreadSanitizer has a thread of its own
+        unnamed_max = 3 if harness.SANITIZER else 2  # ThreadSanitizer has a thread of its own
         check(names.count(program) <= unnamed_max, f"a thread beside the replica's and RocksDB's timer has no name: {names}")
         # The kernel's workers for io_uring are listed too.
         own = {re.sub(r"-\d+$", "-N", name) for name in names if name != program and not name.startswith("iou-")}

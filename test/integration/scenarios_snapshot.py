@@ -133,7 +133,7 @@ def scenario_installed_under_load(context):
         cluster.start()
         seen = 0
         with Load(cluster, seed=5) as load:
-            for number in range(3 if harness.IS_SANITIZED else 6):  # a sanitizer makes the larger snapshots too slow
+            for number in range(3 if harness.SANITIZER else 6):  # a sanitizer makes the larger snapshots too slow
                 away = cluster.members[number % 3]
                 away.kill()
                 wait_for("another leader", lambda a=away: (found := cluster.leader()) is not None and found is not a, 10)
