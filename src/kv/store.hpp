@@ -167,7 +167,7 @@ class Store final : private KeySpace {
   // Leaves it for the next call while the backend is busy, as long as no more than `overlay_max` bytes wait.
   // Does the work of one group, or hands it to the backend's thread; true when it could go on at once.
   bool persist_some(Index durable, std::size_t overlay_max, GroupLimits limits);
-  // Blocks until all up to `durable` is in the backend.
+  // Calls persist_some and waits for each write. A busy backend still leaves up to `overlay_bytes_max` bytes for a later call.
   void persist_upto(Index durable);
   // So many applied entries wait for the backend, or so many bytes, or a large entry is on its way there.
   [[nodiscard]] bool has_unpersisted(std::size_t entries, std::size_t bytes) const;
