@@ -19,6 +19,8 @@ struct RestoreState {
   enum class Phase : std::uint8_t { not_waiting, waiting, restored, member };
   Phase phase = Phase::not_waiting;
   std::string origin;  // of the restored data
+  std::uint64_t founders =
+      0;  // that the member waits for; zero: not stated. With the query "founders=1" it is the whole answer
 };
 
 inline constexpr std::array<std::string_view, 4> restore_phase_names{"not-waiting", "waiting", "restored", "member"};

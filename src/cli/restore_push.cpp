@@ -3,6 +3,8 @@
 #include <future>
 
 #include "api/restore_state.hpp"
+#include "base/number.hpp"
+#include "base/text.hpp"
 #include "cli/long_work.hpp"
 #include "cli/output.hpp"
 #include "client/http.hpp"
@@ -110,6 +112,13 @@ void push_restore(const client::Target& client, const backup::Restore& restore) 
   });
   send(pending.size());
   for (const client::Endpoint& member : members) wait_until_held(member, origin);
+}
+
+std::uint64_t founders_awaited_by(const client::Endpoint& member) {
+  const auto answer =
+      http_call(member, {std::string(api::restore_path) + "?founders=1", ""}, Clock::now() + restore_state_limit);
+  const auto* reply = std::get_if<client::HttpReply>(&answer);
+  return reply != nullptr ? base::parse_number<std::uint64_t>(base::trimmed(reply->body)).value_or(0) : 0;
 }
 
 }  // namespace whitewater::cli

@@ -16,5 +16,7 @@ namespace whitewater::cli {
 
 // Returns when every endpoint holds the data.
 void push_restore(const client::Target& client, const backup::Restore& restore);
+// After that. Zero if the member has a cluster, was told no number, or is of an earlier version.
+[[nodiscard]] std::uint64_t founders_awaited_by(const client::Endpoint& member);
 
 }  // namespace whitewater::cli

@@ -100,6 +100,16 @@ std::string step_for_owner(const std::string& data_dir) {
                      directory.st_gid, data_dir);
 }
 
+// The other founders may get the data by another call.
+std::string step_for_members(const client::Target& client) {
+  const std::uint64_t founders = founders_awaited_by(client.endpoints.front());
+  if (founders <= client.endpoints.size()) return "The members found their cluster now.";
+  return fmt::format(
+      "There is no cluster yet: the members wait until {0} founders hold this data, and this restore has reached {1}. "
+      "Restore the others too. With the chart, a cluster that had shrunk needs replicaCount={0} for that.",
+      founders, client.endpoints.size());
+}
+
 std::string describe_source(const BackupCommand& command, const RestoreSource& source) {
   if (source.cluster && source.time)
     return fmt::format("cluster {} as of {}", base::to_hex(*source.cluster), backup::format_time(*source.time));
@@ -126,7 +136,7 @@ void report_restore(const BackupCommand& command, const RestoreSource& source, c
   warnings.insert(warnings.end(), summary.warnings.begin(), summary.warnings.end());
   for (const std::string& warning : warnings) complain(CliExit::ok, warning);
   const std::string next = command.is_into_members
-                               ? "The members found their cluster now."
+                               ? step_for_members(command.client)
                                : fmt::format("{}Start a member on {} once every founder has the restored data {}.",
                                              step_for_owner(command.data_dir), command.data_dir, summary.origin);
   const boost::json::object json{

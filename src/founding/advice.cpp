@@ -12,7 +12,8 @@ std::string FoundingFsm::step_for_silent(const std::vector<std::string>& names) 
   if (!options_.is_pod) return {};
   std::string pods;
   for (const auto& name : names) pods += " " + name;
-  return "`kubectl get pods` shows whether they start. One that never did (a wrong image, an older template) loses "
+  return "`kubectl get pods` shows whether they start. If there are no such pods, the StatefulSet needs a replica for "
+         "each founder. One that never started (a wrong image, an older template) loses "
          "nothing by `kubectl delete pod" +
          pods +
          "`, and comes back from the present template. At one that runs, `whitewater doctor` tells why it does not "

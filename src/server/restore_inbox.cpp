@@ -17,7 +17,7 @@ bool RestoreInbox::is_fresh() const { return disk_.identity->bootstrap().state =
 api::RestoreState RestoreInbox::state() const {
   using Phase = api::RestoreState::Phase;
   if (!disk_.identity->cluster().is_zero()) return {Phase::member, {}};
-  if (!disk_.origin.empty()) return {Phase::restored, disk_.origin};
+  if (!disk_.origin.empty()) return {Phase::restored, disk_.origin, context_.options.bootstrap_expect};
   return {context_.options.await_restore && is_fresh() ? Phase::waiting : Phase::not_waiting, {}};
 }
 

@@ -254,7 +254,9 @@ net::Awaitable<api::HttpAnswer> OperatorService::restore(status::RestoreRequest 
   if (wanted.is_piece) {
     if (const auto refused = co_await view_.take_restored(wanted.offset, piece)) co_return api::to_answer(*refused);
   }
-  co_return api::HttpAnswer{.body = encode(view_.restore_state()), .headers = {}};
+  const api::RestoreState state = view_.restore_state();
+  co_return api::HttpAnswer{.body = wanted.asks_founders != 0 ? std::to_string(state.founders) + "\n" : encode(state),
+                            .headers = {}};
 }
 
 net::Awaitable<api::HttpAnswer> OperatorService::probe(status::Probe wanted) {

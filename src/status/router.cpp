@@ -48,6 +48,7 @@ Route restore_request(std::string_view method, std::string_view query) {
   if (method != "GET" && method != "POST") return api::method_not_allowed("GET, POST");
   RestoreRequest request{method == "POST"};
   if (auto refusal = read_number(query, "offset", UINT64_MAX, request.offset)) return *refusal;
+  if (auto refusal = read_number(query, "founders", 1, request.asks_founders)) return *refusal;
   return request;
 }
 

@@ -43,6 +43,7 @@ struct ChangesRequest {};
 struct RestoreRequest {
   bool is_piece = false;
   std::uint64_t offset = 0;
+  std::uint64_t asks_founders = 0;
 };
 // POST: every member begins a scrub and a comparison. Both methods are answered with the members' reports.
 struct CheckRequest {

@@ -141,7 +141,8 @@ def scenario_into_members(context):
         check(cluster.members[0].call("/whitewater/restore", {}).status == 403, "a caller without the secret brings data")
         push += ("--peer-secret-file", secret)
         # As if a first attempt had ended after one member, and with other flags.
-        run(context, "snapshot", "restore", file, "--into-members", "--endpoints", cluster.members[0].address, "--peer-secret-file", secret)
+        said = run(context, "snapshot", "restore", file, "--into-members", "--endpoints", cluster.members[0].address, "--peer-secret-file", secret)
+        check("no cluster yet: the members wait until 3 founders" in said, said)
         check(f"of cluster {cluster_id:016x} as of 2" in run(context, *push), "the restore does not name what it took")
         cluster.wait_ready()
         check_same(Store(cluster.members[2].address).everything(), before, "restored")
