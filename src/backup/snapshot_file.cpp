@@ -1,5 +1,7 @@
 #include "backup/snapshot_file.hpp"
 
+#include "kv/fence_id.hpp"
+
 #include <algorithm>
 #include <charconv>
 
@@ -94,7 +96,19 @@ std::vector<std::uint64_t> SnapshotFile::corrupt_members() const {
   return members;
 }
 
+bool SnapshotFile::is_fenced() const {
+  return std::ranges::any_of(corrupt_members(), [members = members()](std::uint64_t id) {
+    return kv::looks_like_fence(id) && !members.empty() && std::ranges::count(members, id) == 0;
+  });
+}
+
 void SnapshotFile::check_no_corrupt_alarm() const {
+  if (is_fenced()) {
+    file_->refuse(
+        "holds the fence of a standby that has taken over from this etcd, so it lacks every write since then. Use the "
+        "data of the promoted cluster: its directory, or its `snapshot save`. Only if that cluster and its backups are "
+        "lost, `whitewater snapshot restore --ignore-corrupt-alarm` takes this old state");
+  }
   const std::vector<std::uint64_t> members = corrupt_members();
   if (members.empty()) return;
   file_->refuse("holds etcd's alarm CORRUPT for member " + base::to_hex(members.front()) +

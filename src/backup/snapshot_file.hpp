@@ -34,6 +34,8 @@ class SnapshotFile final : public History {
   [[nodiscard]] const std::optional<Provenance>& provenance() const { return provenance_; }
   // The members that etcd has marked CORRUPT. The file does not say which member it is from.
   [[nodiscard]] std::vector<std::uint64_t> corrupt_members() const;
+  // One of these alarms is a standby's fence.
+  [[nodiscard]] bool is_fenced() const;
   void check_no_corrupt_alarm() const;
 
   [[nodiscard]] const std::string& name() const override { return file_->name(); }

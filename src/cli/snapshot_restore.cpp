@@ -52,7 +52,9 @@ RestoreSource open_file(const BackupCommand& command, const backup::Progress& pr
     source.cluster = provenance->cluster;
     source.time = provenance->time;
   }
-  if (!file->corrupt_members().empty())
+  if (file->is_fenced()) {
+    source.warnings.push_back(file->name() + " holds a standby's fence, so it lacks every write since the takeover");
+  } else if (!file->corrupt_members().empty())
     source.warnings.push_back(file->name() + " holds etcd's alarm CORRUPT, so its keys may be wrong");
   source.history = std::move(file);
   return source;

@@ -191,6 +191,14 @@ def one_of_several(site):
     site.check_refused("it is one of 2 members")
 
 
+@row("before", "a standby has taken over from this etcd")
+def fenced(site):
+    site.begin_etcd()
+    site.store.call("maintenance/alarm", action="ACTIVATE", memberID=0x57A1D0000001, alarm="CORRUPT")
+    site.stop()
+    check(not site.comes_up(site.launch(site.ours)) and "fence of a standby" in site.said() and "disarm" not in site.said(), site.said())
+
+
 @row("before", "etcd has raised the alarm CORRUPT")
 def corrupt_alarm(site):
     site.begin_etcd()
