@@ -54,10 +54,17 @@ std::string insist(const Line& line, const client::Target& target, const status:
 int run_standby_status(const Line& line) {
   const client::Target target = connect(line);
   const std::string path(status::standby_path);
-  const std::string body =
+  std::string body =
       body_of(line, with_hint_for_earlier(client::call(target, {.path = path, .path_beside = path}, target.deadline()),
                                           "standby", "1.4.0"));
-  const status::StandbyReport report = report_in(body);
+  status::StandbyReport report = report_in(body);
+  // Only an administrator is told the keys of the source's clients, and only by a member that has a leader.
+  if (report.leader && !(report.leader->other_clients.empty() && report.leader->caveats.empty())) {
+    if (client::Outcome named = send_order(target, {.names_keys = true}); named.is_done()) {
+      body = body_of(line, std::move(named));
+      report = report_in(body);
+    }
+  }
   const int exit = finish(line, line.output == Output::json ? body : format_standby(report));
   return exit == CliExit::ok && !report.problem().empty() ? CliExit::not_found : exit;
 }
@@ -69,6 +76,41 @@ int run_standby_forward(const Line& line) {
       body_of(line, send_order(connect(line), {word == "on" ? OrderAction::forward : OrderAction::stop_forwarding}),
               safe_to_repeat);
   return finish(line, line.output == Output::json ? body : summary_of(report_in(body)) + "\n");
+}
+
+std::uint64_t new_ticket() { return std::uint64_t{std::random_device()()} + 1; }
+
+// Returns the answer of a check that has ended.
+std::string await_check(const Line& line, const client::Target& target, const status::StandbyOrder& order) {
+  ProgressLine progress;
+  for (;; std::this_thread::sleep_for(check_poll_interval)) {
+    std::string body = insist(line, target, order, false);
+    const status::StandbyLeader leader = report_in(body).leader.value_or(status::StandbyLeader());
+    if (leader.has_checked) return body;
+    if (!leader.step.empty()) {
+      progress.callback()(("for the users, " + leader.step).c_str(), leader.done_bytes, leader.total_bytes);
+    } else if (leader.wait_ms > 0) {
+      progress.show(fmt::format("a client has used the source lately; waiting {} s to see that it stays away\n",
+                                leader.wait_ms / 1000 + 1));
+    } else {
+      progress.show("comparing the source's members, and asking about its leases\n");
+    }
+  }
+}
+
+// The keys have been compared, so a check that is refused is only told.
+void add_audit(const Line& line, const client::Target& target, status::ComparedPage& all) {
+  const status::StandbyOrder order{.action = OrderAction::check,
+                                   .ticket = new_ticket(),
+                                   .accepts_limits = line.is_on("--despite-limits"),
+                                   .only_compares = true};
+  try {
+    const status::StandbyLeader audit = *report_in(await_check(line, target, order)).leader;
+    all.obstacles = audit.obstacles;
+    all.caveats = audit.caveats;
+  } catch (const Failure& failure) {
+    all.caveats = {"the source's members and limits were not compared: " + failure.problem};
+  }
 }
 
 int run_standby_verify(const Line& line) {
@@ -92,26 +134,18 @@ int run_standby_verify(const Line& line) {
     }
   } while (!order.key.empty());
   progress.clear();
+  add_audit(line, target, all);
   const int exit = finish(line, line.output == Output::json ? status::encode_page(all) + "\n" : format_comparison(all));
-  return exit == CliExit::ok && all.difference_count > 0 ? CliExit::not_found : exit;
+  return exit == CliExit::ok && (all.difference_count > 0 || !all.obstacles.empty()) ? CliExit::not_found : exit;
 }
 
-// Returns the source's version.
+// Returns its answer.
 std::string pass_check(const Line& line, const client::Target& target, const status::StandbyOrder& order) {
-  ProgressLine progress;
   complain(CliExit::ok, "looking for clients that still use the source; this takes a few seconds");
-  while (true) {
-    const status::StandbyReport report = report_in(insist(line, target, order, false));
-    const status::StandbyLeader leader = report.leader.value_or(status::StandbyLeader());
-    if (!leader.step.empty())
-      progress.callback()(("for the users, " + leader.step).c_str(), leader.done_bytes, leader.total_bytes);
-    if (leader.has_checked) {
-      const std::string failed = format_failed_check(leader, order.accepts_clients);
-      if (!failed.empty()) throw Failure{CliExit::refused, failed};
-      return leader.source_version;
-    }
-    std::this_thread::sleep_for(check_poll_interval);
-  }
+  std::string body = await_check(line, target, order);
+  const std::string failed = format_failed_check(*report_in(body).leader, order.accepts_clients);
+  if (!failed.empty()) throw Failure{CliExit::refused, failed};
+  return body;
 }
 
 // `attempts`: of the cluster before the order. Returns the report of a cluster that is promoted.
@@ -138,32 +172,37 @@ int run_standby_promote(const Line& line) {
   const status::StandbyReport before = report_in(body);
   const bool is_dry = line.is_on("--dry-run");
   const bool is_forced = line.is_on("--force");
-  const bool is_promoted =
-      before.phase == status::StandbyPhase::forced || before.phase == status::StandbyPhase::promoted;
-  std::string source_version;
+  status::StandbyLeader check;
   if (!is_dry && !is_forced &&
       (before.phase == status::StandbyPhase::holding || before.phase == status::StandbyPhase::fenced)) {
     body = await_promotion(line, target, before.attempts - 1);
-  } else if (!is_promoted) {
-    status::StandbyOrder order{is_forced ? OrderAction::check_force : OrderAction::check,
-                               std::uint64_t{std::random_device()()} + 1, line.is_on("--despite-clients")};
-    if (is_forced) body = insist(line, target, order, false);
-    if (!is_forced) source_version = pass_check(line, target, order);
-    if (is_dry) return finish(line, line.output == Output::json ? body : format_dry_run(report_in(body), is_forced));
+  } else if (!before.is_promoted()) {
+    status::StandbyOrder order{.action = is_forced ? OrderAction::check_force : OrderAction::check,
+                               .ticket = new_ticket(),
+                               .accepts_clients = line.is_on("--despite-clients"),
+                               .accepts_limits = line.is_on("--despite-limits")};
+    body = is_forced ? insist(line, target, order, false) : pass_check(line, target, order);
+    check = report_in(body).leader.value_or(check);
+    if (is_dry) return finish(line, line.output == Output::json ? body : format_dry_run(check, is_forced));
     order.action = is_forced ? OrderAction::force : OrderAction::promote;
     if (client::Outcome sent = send_order(target, order); sent.fate != client::Fate::unknown)
       (void)body_of(line, std::move(sent));
     body = await_promotion(line, target, before.attempts);
   }
-  return finish(line, line.output == Output::json ? body : format_promotion(report_in(body), source_version));
+  return finish(line, line.output == Output::json ? body : format_promotion(report_in(body), check));
 }
 
 }  // namespace
 
 Commands standby_commands() {
+  const Flag despite_limits{.name = "--despite-limits",
+                            .help = "accept that the source takes larger requests than this cluster"};
   const Flags of_promote{
       {.name = "--dry-run", .help = "only check"},
-      {.name = "--despite-clients", .help = "promote although the source has other clients; their writes then fail"},
+      {.name = "--despite-clients",
+       .help = "promote although the source has other clients. Their writes fail, their reads are old, and they go on "
+               "believing in their locks; this cluster keeps those only until source_endpoints is removed"},
+      despite_limits,
       {.name = "--force",
        .help = "the source is gone: promote without a fence. Its last writes may be missing",
        .excludes = "--despite-clients"}};
@@ -173,11 +212,15 @@ Commands standby_commands() {
        "over from it."},
       client_command(
           {.name = "standby status",
-           .summary = "What the standby does, and how far this member is behind. Exit code 1: there is a problem.",
+           .summary =
+               "What the standby does, how far this member is behind, and who still uses the source. Exit code 1: there is a problem.",
            .run = run_standby_status}),
-      client_command({.name = "standby verify",
-                      .summary = "Compares every key with the source, at one revision. Exit code 1: some differ.",
-                      .run = run_standby_verify}),
+      client_command(
+          {.name = "standby verify",
+           .summary =
+               "Compares every key with the source, the source's members with each other, and the limits. Exit code 1: some differ.",
+           .run = run_standby_verify,
+           .flags = {despite_limits}}),
       client_command({.name = "standby forward",
                       .summary = "Whether the standby passes its clients' writes and lease calls on to the source.",
                       .examples =

@@ -121,14 +121,14 @@ TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX
           .expires_unix_s = first_expiry(texts, owner->authorities)};
 }
 
-TlsContext make_client_context(const TlsTexts& texts, const std::string& host) {
+TlsContext make_client_context(const TlsTexts& texts, const std::string& host, bool offers_http2) {
   WW_ASSERT_MSG(!texts.authorities.empty(), "without authorities no certificate would be checked");
   const auto verify = [host](X509_STORE_CTX* chain) {
     return verify_chain(chain, [&](X509* certificate) { return is_valid_for(certificate, {host}); });
   };
   TlsContext made = make_context(texts, verify, false);
   constexpr std::array<unsigned char, 3> http2{2, 'h', '2'};
-  if (made.context) SSL_CTX_set_alpn_protos(made.context.get(), http2.data(), http2.size());
+  if (made.context && offers_http2) SSL_CTX_set_alpn_protos(made.context.get(), http2.data(), http2.size());
   return made;
 }
 

@@ -39,8 +39,8 @@ struct TlsContext {
 // certificate where one is asked for.
 [[nodiscard]] TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX*)> verify,
                                       bool needs_certificate = true);
-// For a client that speaks HTTP/2 with this host. The texts have authorities, and may lack a certificate.
-[[nodiscard]] TlsContext make_client_context(const TlsTexts& texts, const std::string& host);
+// For a client of this host. The texts have authorities, and may lack a certificate.
+[[nodiscard]] TlsContext make_client_context(const TlsTexts& texts, const std::string& host, bool offers_http2 = true);
 // The same context, with a list of connections of its own (see TlsReview). Parses nothing.
 [[nodiscard]] SharedContext for_another_thread(const SharedContext& context);
 // They live as long as the context.

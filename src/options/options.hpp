@@ -124,6 +124,7 @@ struct Options {
   std::string source_key_file;
   std::string source_user;
   std::string source_password_file;
+  bool allow_open_standby = false;
 
   // How the members change automatically.
   bool manual_membership = false;

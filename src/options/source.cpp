@@ -8,24 +8,24 @@ namespace {
 
 constexpr std::uint16_t source_port_default = 2379;
 
-// Without a scheme it has TLS if there is an authority to check it by.
-std::optional<SourceEndpoint> parse_source_endpoint(std::string_view url, const Options& options) {
+}  // namespace
+
+std::optional<SourceEndpoint> parse_source_endpoint(std::string_view url, bool has_tls) {
   const bool has_scheme = url.starts_with("http://") || url.starts_with("https://");
-  const bool has_tls = has_scheme ? url.starts_with("https://") : !options.source_ca_file.empty();
+  if (has_scheme) has_tls = url.starts_with("https://");
   if (has_scheme) url.remove_prefix(url.find('/') + 2);
   while (url.ends_with('/')) url.remove_suffix(1);
   const auto address = base::parse_host_port(url, source_port_default);
   return address ? std::optional(SourceEndpoint{*address, has_tls}) : std::nullopt;
 }
 
-}  // namespace
-
 Source source_of(const Options& options) {
   Source source{
       {}, {options.source_cert_file, options.source_key_file}, options.source_user, options.source_password_file};
   if (!options.source_ca_file.empty()) source.tls.authorities = {options.source_ca_file};
   for (const std::string& url : options.source_endpoints) {
-    if (const auto endpoint = parse_source_endpoint(url, options)) source.endpoints.push_back(*endpoint);
+    if (const auto endpoint = parse_source_endpoint(url, !options.source_ca_file.empty()))
+      source.endpoints.push_back(*endpoint);
   }
   return source;
 }
@@ -33,7 +33,7 @@ Source source_of(const Options& options) {
 void check_source(const Options& options, std::vector<std::string>& errors) {
   if (options.source_endpoints.empty()) return;
   for (const std::string& url : options.source_endpoints) {
-    if (!parse_source_endpoint(url, options))
+    if (!parse_source_endpoint(url, false))
       errors.push_back("source_endpoints: \"" + url + "\" is not http://host:port or https://host:port");
   }
   const Source source = source_of(options);

@@ -1,7 +1,9 @@
 // The source of a standby, as the options name it. Pure; no file is read.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/host_port.hpp"
@@ -25,6 +27,11 @@ struct Source {
 // The options have passed check_source().
 [[nodiscard]] Source source_of(const Options& options);
 void check_source(const Options& options, std::vector<std::string>& errors);
+// Without a scheme it has TLS if `has_tls`.
+[[nodiscard]] std::optional<SourceEndpoint> parse_source_endpoint(std::string_view url, bool has_tls);
+[[nodiscard]] inline bool source_asks_certificates(const Options& options) {
+  return !options.source_endpoints.empty() && !options.source_cert_file.empty();
+}
 
 // As URLs.
 [[nodiscard]] std::string describe(const SourceEndpoint& endpoint);

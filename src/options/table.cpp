@@ -191,6 +191,8 @@ std::vector<OptionRow> make_table() {
        "user at the source, who needs the role root"},
       {"source_password_file", "WHITEWATER_SOURCE_PASSWORD_FILE", "Standby", &O::source_password_file, "",
        "file with that user's password; without it the standby does not log in"},
+      {"allow_open_standby", "WHITEWATER_ALLOW_OPEN_STANDBY", "Standby", &O::allow_open_standby, "false",
+       "serve clients without a certificate, although source_cert_file says that the source asks for one"},
 
       {"manual_membership", "WHITEWATER_MANUAL_MEMBERSHIP", "Membership", &O::manual_membership, "false",
        "as in etcd, only commands add, promote and remove members; the same on every member"},

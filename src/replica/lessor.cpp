@@ -16,6 +16,7 @@ constexpr std::size_t looks_max = 2'000;
 constexpr int abandoned_after_ttls = 2;
 // Revokes saved up while none were due.
 constexpr base::Duration revoke_credit_max = base::milliseconds(100);
+constexpr base::Duration kept_look_interval = base::milliseconds(500);
 
 base::Duration duration_of(std::int64_t seconds) { return base::seconds(std::min(seconds, counted_seconds_max)); }
 
@@ -68,7 +69,7 @@ void Lessor::forget(kv::LeaseId id) {
 
 void Lessor::set_count(kv::LeaseId id, const Count& fresh) {
   Count& count = counts_[id];
-  count = {fresh.countdown, fresh.renewed_at, fresh.ttl_seconds, count.place, count.queued_for};
+  count = {fresh.countdown, fresh.renewed_at, fresh.ttl_seconds, fresh.is_inherited, count.place, count.queued_for};
   // A look that comes too early only finds the later time. So a lease keeps its place in the queue while that is in the
   // second half of its time, where the next renewal of a living client comes first.
   const Time mark_time = mark_time_of(count);
@@ -78,7 +79,7 @@ void Lessor::set_count(kv::LeaseId id, const Count& fresh) {
 
 Lessor::Count Lessor::initial_count(const kv::Lease& lease) const {
   const std::int64_t seconds = lease.remaining_seconds == 0 ? lease.ttl_seconds : lease.remaining_seconds;
-  return {{begun_at_, seconds}, begun_at_, lease.ttl_seconds};
+  return {{begun_at_, seconds}, begun_at_, lease.ttl_seconds, true};
 }
 
 void Lessor::begin(const kv::LeaseTable& leases) {
@@ -126,8 +127,9 @@ void Lessor::on_changes(const kv::LeaseTable& leases, std::span<const kv::LeaseC
       continue;
     }
     const kv::Lease& lease = entry->lease;
-    if (change.kind == kv::LeaseChange::Kind::renewed || !counts_.contains(change.id)) {
-      set_count(lease.id, {{clock_.now(), lease.ttl_seconds}, clock_.now(), lease.ttl_seconds});
+    const bool is_renewed = change.kind == kv::LeaseChange::Kind::renewed;
+    if (is_renewed || !counts_.contains(change.id)) {
+      set_count(lease.id, {{clock_.now(), lease.ttl_seconds}, clock_.now(), lease.ttl_seconds, !is_renewed});
       continue;
     }
     Count& count = counts_.at(change.id);
@@ -172,6 +174,8 @@ std::vector<kv::Command> Lessor::take_commands(const kv::LeaseTable& leases) {
           countdown.seconds - std::chrono::floor<std::chrono::seconds>(now - countdown.since).count();
       if (checkpoint.remaining_seconds > 0) checkpoints.leases.push_back(checkpoint);
       schedule(id, count, std::min(end, now + options_.checkpoint_interval));
+    } else if (may_end_ && !may_end_(id, count.is_inherited)) {
+      schedule(id, count, now + kept_look_interval);
     } else {
       if (revoke_credit_ < revoke_cost) break;
       revoke_credit_ -= revoke_cost;

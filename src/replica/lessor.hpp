@@ -12,6 +12,7 @@
 
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <span>
@@ -32,6 +33,10 @@ struct LessorOptions {
   std::int64_t revokes_per_second = 1000;                   // so that clients' writes go on when many leases expire
 };
 
+// Asked before a lease that has run out is revoked, and again a little later while it says no. `is_inherited`: this member has
+// seen neither the grant nor a renewal.
+using MayEnd = std::function<bool(kv::LeaseId lease, bool is_inherited)>;
+
 class Lessor {
  public:
   Lessor(LessorOptions options, base::Instant now) : options_(options), clock_(options.election_timeout, now) {}
@@ -40,6 +45,7 @@ class Lessor {
   void begin(const kv::LeaseTable& leases);
   void on_time(base::Instant now, const RaftState& raft);
   void set_log_full(bool is_full) { clock_.set_log_full(is_full); }
+  void set_may_end(MayEnd may_end) { may_end_ = std::move(may_end); }
   void on_changes(const kv::LeaseTable& leases, std::span<const kv::LeaseChange> changes);
   // What the leader proposes now; nothing on a follower. What is lost is asked for again later.
   [[nodiscard]] std::vector<kv::Command> take_commands(const kv::LeaseTable& leases);
@@ -62,6 +68,7 @@ class Lessor {
     Countdown countdown;  // from the last renewal or checkpoint
     Time renewed_at{0};   // or when this member began with the lease
     std::int64_t ttl_seconds = 0;
+    bool is_inherited = false;
     std::optional<Queue::iterator> place{};
     Time queued_for{0};  // as its place says
   };
@@ -82,6 +89,7 @@ class Lessor {
 
   LessorOptions options_;
   LeaseClock clock_;
+  MayEnd may_end_;
   bool is_leader_ = false;
   base::Duration revoke_credit_{0};  // each revoke costs a second divided by their rate
   Counts counts_;

@@ -80,6 +80,8 @@ class MemberFsm {
   [[nodiscard]] MemberEffects take_effects(bool is_log_full, core::LogRoom room = {});
   [[nodiscard]] bool has_more() const { return replica_.has_more(); }
 
+  void set_may_end(MayEnd may_end) { lessor_.set_may_end(std::move(may_end)); }
+
   [[nodiscard]] const CatchUp& catch_up() const { return catch_up_; }
   [[nodiscard]] const Lessor& lessor() const { return lessor_; }
   [[nodiscard]] bool compacts_automatically() const { return auto_compactor_.is_on(); }

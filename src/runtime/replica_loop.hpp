@@ -125,11 +125,12 @@ class ReplicaLoop final : public service::ReplicaAccess {
   net::Awaitable<std::vector<core::Entry>> read_log(core::Index first, std::size_t bytes_max);
   // While set, this member counts as not caught up.
   void hold_clients_back(bool holds) { holds_clients_back_ = holds; }
+  void set_may_end(replica::MayEnd may_end) { fsm_.set_may_end(std::move(may_end)); }
   // Members that are about to end and are not to lead.
   void set_leaving(std::set<base::NodeId> leaving) { fsm_.replica().set_leaving(std::move(leaving)); }
-  // Writes that may wait for commit.
   // Clients' writes that wait for their turn.
   [[nodiscard]] std::size_t queued_writes() const { return queued_writes_.size(); }
+  // Writes that may wait for commit.
   void set_pending_max(std::size_t proposals, std::size_t bytes) { fsm_.replica().set_pending_max(proposals, bytes); }
   // Hands leadership over; true when this member leads no more within `limit`.
   net::Awaitable<bool> hand_over(base::Duration limit);

@@ -85,7 +85,7 @@ void on_member(Parts& parts, const std::string& root_password) {
   parts.disk.log->on_write_latency(
       [&parts](base::Duration latency) { parts.context.metrics->on_log_written(latency); });
   parts.standby = make_standby(parts);
-  for (const rpc::Kind kind : {rpc::standby_order, rpc::forwarded}) {
+  for (const rpc::Kind kind : {rpc::standby_order, rpc::forwarded, rpc::reach}) {
     parts.peering->dispatcher.serve(kind, std::bind_front(&standby::Member::answer, parts.standby.get()));
   }
   tasks.spawn(parts.standby->run());

@@ -21,7 +21,11 @@ std::unique_ptr<standby::Member> make_standby(Parts& parts) {
       .request_timeout = base::milliseconds(options.request_timeout_ms),
       .sink = parts.context.sink,
       .features = peering->member->features,
-      .rpc = peering->rpc});
+      .rpc = peering->rpc,
+      .bodies = parts.context.bodies,
+      .options = options,
+      .is_rebuilt = parts.disk.identity->bootstrap().is_rebuilt,
+      .admits_strangers = [&parts] { return parts.frontend->admits_strangers(); }});
 }
 
 status::StandbyReport standby_report(const Parts& parts) {
@@ -47,7 +51,14 @@ void add_standby_metrics(Parts& parts) {
   registry.gauge_callback(
       "whitewater_standby_problem",
       "1 while something keeps this cluster from following its source; `whitewater standby status` names it.",
-      of([](Report report) { return !report.problem().empty(); }));
+      of([](Report report) { return !report.is_promoted() && !report.problem().empty(); }));
+  registry.gauge_callback(
+      "whitewater_standby_takeover_problem",
+      "1 while the source of this promoted cluster is a danger; `whitewater standby status` names it.",
+      of([](Report report) { return report.is_promoted() && !report.problem().empty(); }));
+  registry.gauge_callback("whitewater_standby_source_has_clients",
+                          "1 while the source is seen to have clients of its own.",
+                          of([](Report report) { return report.leader && !report.leader->other_clients.empty(); }));
   registry.counter_callback("whitewater_standby_restarts_total",
                             "Times that the standby has loaded a snapshot again, because its watch had lost something.",
                             of([](Report report) { return report.restarts; }));

@@ -3,6 +3,7 @@
 #include "auth/password.hpp"
 #include "options/auth_token.hpp"
 #include "options/secret_files.hpp"
+#include "options/source.hpp"
 #include "server/parts.hpp"
 
 namespace whitewater::server {
@@ -22,7 +23,8 @@ bool has_earlier_version(const Parts& parts) {
 }  // namespace
 
 service::GuardOptions guard_options(const options::Options& options) {
-  service::GuardOptions guard{.takes_common_names = options.client_cert_auth};
+  service::GuardOptions guard{.takes_common_names = options.client_cert_auth,
+                              .needs_certificates = source_asks_certificates(options) && !options.allow_open_standby};
   const auto token = options::parse_auth_token(options.auth_token);
   WW_ASSERT_MSG(token.has_value(), "load_options has checked it");
   guard.tokens.ttl_seconds = token->is_jwt ? token->ttl_seconds : static_cast<std::int64_t>(options.auth_token_ttl);

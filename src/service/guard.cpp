@@ -52,6 +52,7 @@ Guard::Guard(GuardOptions options, Host& host, base::LogSink& sink)
       tokens_(std::move(options.tokens)),
       viewer_tokens_({.ttl_seconds = tokens_.options().ttl_seconds}),
       takes_common_names_(options.takes_common_names),
+      needs_certificates_(options.needs_certificates),
       lines_(1, refusal_line_interval) {}
 
 status::ServingState Guard::state() {
@@ -67,6 +68,7 @@ status::ServingState Guard::state() {
           .is_read_only = replica->is_read_only(),
           .is_standby = standby != nullptr,
           .is_loading = standby != nullptr && standby->withholds_keys(),
+          .is_stale = standby != nullptr && standby->is_stale(),
           .is_fenced = !store.standby().fences.empty()};
 }
 
@@ -110,6 +112,13 @@ Guard::Refusal Guard::refusal_of(status::CallClass call) {
   return std::nullopt;
 }
 
+bool Guard::expects_leader() {
+  const ReplicaAccess* replica = host_.replica();
+  if (replica == nullptr || !replica->node().expects_leader()) return false;
+  const Standby* standby = host_.standby();
+  return standby == nullptr || !standby->is_stale();
+}
+
 net::Awaitable<Guard::Refusal> Guard::wait_for_store() {
   base::Result<void> barrier;
   if (ReplicaAccess* replica = host_.replica()) barrier = co_await replica->read_barrier();
@@ -145,6 +154,16 @@ Guard::Refusal Guard::judge_borrower(const Caller& caller, std::string_view call
   const api::Status refusal{
       api::GrpcCode::permission_denied,
       "a page of another site may not use the browser's certificate; type this address, or open /ui"};
+  note_refusal(caller, call, refusal);
+  return refusal;
+}
+
+Guard::Refusal Guard::judge_certificate(const Caller& caller, std::string_view call) {
+  if (!needs_certificates_ || is_member(caller) || (caller.origin && caller.origin->has_certificate))
+    return std::nullopt;
+  const api::Status refusal{
+      api::GrpcCode::permission_denied,
+      "etcdserver: this cluster needs a client certificate, as its source does; `whitewater doctor` tells its operator more"};
   note_refusal(caller, call, refusal);
   return refusal;
 }

@@ -24,6 +24,7 @@ namespace calls = status::calls;
 struct GuardOptions {
   auth::TokenOptions tokens{};
   bool takes_common_names = false;  // of certificates, as the names of users
+  bool needs_certificates = false;  // of every caller, because the source of this standby asks for one
 };
 
 // Whether this member can answer a call alone. A call that needs the cluster waits for a leader.
@@ -52,6 +53,8 @@ class Guard {
   [[nodiscard]] bool serves(status::CallClass call) { return state().serves(call); }
   // Ask again after each wait.
   [[nodiscard]] Refusal refusal_of(status::CallClass call);
+  // For callers that do not want to wait for a leader.
+  [[nodiscard]] bool expects_leader();
   // A read barrier. The store may be used when it returns.
   net::Awaitable<Refusal> wait_for_store();
 
@@ -65,6 +68,8 @@ class Guard {
   net::Awaitable<Refusal> admit_stream();
   // For every call whose caller borrows a certificate. It may go on only where users are required, as one without a name.
   [[nodiscard]] Refusal judge_borrower(const Caller& caller, std::string_view call);
+  // For every call and every page that shows or changes data, whatever the listener has let in.
+  [[nodiscard]] Refusal judge_certificate(const Caller& caller, std::string_view call);
   // Of a caller that was admitted before, by the store as it is now.
   [[nodiscard]] kv::Rights rights_of(const Caller& caller);
 
@@ -109,6 +114,7 @@ class Guard {
   auth::Tokens tokens_;
   auth::Tokens viewer_tokens_;
   bool takes_common_names_;
+  bool needs_certificates_;
   bool waits_for_auth_ = false;
   bool serves_before_catch_up_ = false;
   base::LineLimiter lines_;

@@ -26,6 +26,8 @@ class Standby {
   [[nodiscard]] virtual Refusal withholds_keys() const = 0;
   // Returns when they may, or when waiting is of no use.
   virtual net::Awaitable<void> wait_for_keys() = 0;
+  // It cannot serve current data.
+  [[nodiscard]] virtual bool is_stale() const = 0;
   // After a read barrier. Returns when the store has all that the source had at the call.
   virtual net::Awaitable<Refusal> catch_up() = 0;
   // A write, a grant, a revocation or renewals, which the guard has admitted. Returns when the store shows it.

@@ -196,13 +196,11 @@ net::Awaitable<void> WatchService::wait_for_room() {
   co_await net::sleep_for(room_look_interval + room_look_interval_per_call * static_cast<int>(calls_without_room_));
 }
 
-bool WatchService::has_leader() { return host_.replica()->node().expects_leader(); }
-
 net::Awaitable<StreamEnd> WatchService::watch(Stream* stream, CallContext* context) {
   if (auto refused = co_await host_.guard().admit_stream()) {
     co_return context->requires_leader ? std::move(*refused) : to_be_repeated(std::move(*refused));
   }
-  if (context->requires_leader && !has_leader()) co_return api::to_status(api::Error::no_leader);
+  if (context->requires_leader && !host_.guard().expects_leader()) co_return api::to_status(api::Error::no_leader);
   if (auto refused = host_.guard().refusal_of(calls::login)) co_return std::move(*refused);
   (void)maybe_give_up_store();  // of the calls before this one
   Call call(executor_, *this, *stream, context->caller);
@@ -312,7 +310,7 @@ net::Awaitable<void> WatchService::watch_leader(Call* call) {
   base::Instant last_seen = net::now();
   while (net::now() - last_seen < options_.leader_timeout) {
     co_await net::sleep_for(leader_look_interval);
-    if (has_leader()) last_seen = net::now();
+    if (host_.guard().expects_leader()) last_seen = net::now();
   }
   call->end = api::to_status(api::Error::no_leader);
   call->tasks.cancel();

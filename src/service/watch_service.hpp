@@ -71,7 +71,6 @@ class WatchService {
   void evict(base::Duration patience);
   net::Awaitable<void> wait_for_room();
   net::Awaitable<void> write(Call* call, watch::Outgoing outgoing);
-  [[nodiscard]] bool has_leader();
   [[nodiscard]] bool has_lost_rights(Call& call);
   net::Awaitable<void> read_requests(Call* call);
   net::Awaitable<void> write_responses(Call* call);

@@ -1,14 +1,19 @@
 // The actions that LeaderFsm asks its loop to run, one at a time, and their results. Plain values.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <variant>
 #include <vector>
 
-#include "standby/other_clients.hpp"
+#include "standby/forwarded_calls.hpp"
 #include "standby/steps.hpp"
 
 namespace whitewater::standby {
+
+// A long list of leases is much work for the source, so it lengthens the time between two polls.
+inline constexpr base::Duration poll_time_per_lease = base::microseconds(50);
+
 namespace errand {
 
 // It may end earlier, and does so when the watch ends, an order comes, or the store reaches `revision`.
@@ -32,8 +37,22 @@ struct Look {
   kv::Revision compacted = -1;  // the standby's
   bool is_thorough = false;     // else the users may be left out where asking for them is much work
 };
+// Gives a FenceView.
+struct LookAtFence {
+  std::uint64_t id = 0;
+  bool lists_leases = false;
+  bool tries_write = false;  // where the source's version can list the alarm and take writes
+};
 struct AskLeases {
+  static constexpr std::size_t ids_max = 1024;
+
   std::vector<kv::LeaseId> ids;
+
+  [[nodiscard]] static AskLeases take_from(std::vector<kv::LeaseId>& all) {
+    AskLeases ask{{all.end() - static_cast<std::ptrdiff_t>(std::min(all.size(), ids_max)), all.end()}};
+    all.resize(all.size() - ask.ids.size());
+    return ask;
+  }
 };
 // Saves the source's snapshot, and proposes what plan_load() makes of it.
 struct Load {
@@ -57,14 +76,17 @@ struct AskMembers {
 }  // namespace errand
 
 using Errand = std::variant<errand::Wait, errand::Settle, errand::Propose, errand::StartWatch, errand::StopWatch,
-                            errand::Look, errand::AskLeases, errand::Load, errand::FetchUsers, errand::Fence,
-                            errand::LiftFence, errand::AskMembers>;
+                            errand::Look, errand::LookAtFence, errand::AskLeases, errand::Load, errand::FetchUsers,
+                            errand::Fence, errand::LiftFence, errand::AskMembers>;
+
+// These ask every member of one side, so they may be slow. One at a time runs beside the errands.
+enum class Inquiry : std::uint8_t { none, survey, scrape, audit };
 
 struct FetchedUsers {
   backup::Tables tables;
   std::string token_key;  // a new secret
 };
-using ErrandResult = Answer<
-    std::variant<std::monostate, SourceView, std::vector<LeaseTime>, FetchedUsers, std::vector<ForwardedAnswer>>>;
+using ErrandResult = Answer<std::variant<std::monostate, SourceView, FenceView, std::vector<LeaseTime>, FetchedUsers,
+                                         std::vector<ForwardedAnswer>>>;
 
 }  // namespace whitewater::standby

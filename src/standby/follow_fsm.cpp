@@ -3,21 +3,21 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
-#include "base/assert.hpp"
 #include "kv/leases.hpp"
 
 namespace whitewater::standby {
 namespace {
 
-// Clients wait meanwhile, because the store shows each part at once.
-void load_in_parts(const kv::Store& store, kv::MirrorRevision revision, Commands& commands) {
-  commands.push_back(kv::encode_step(kv::BeginLoad{store.standby().source, revision.revision}));
-  RecordSteps steps({revision.revision - 1, kv::record_sub_lease},
-                    [&](std::string command) { commands.push_back(std::move(command)); });
-  for (std::uint32_t sub = 0; kv::Change & change : revision.changes) steps.add({sub++, std::move(change)});
-  const kv::RecordId last = steps.flush();
-  commands.push_back(kv::encode_step(kv::EndLoad{last, revision.revision}));
+// Of the revision at which a watch begins.
+constexpr std::ptrdiff_t compared_changes_min = 128;
+
+// etcd lets a transaction delete all keys from one on, and put one of them again.
+bool changes_a_key_twice(const std::vector<kv::Change>& changes) {
+  std::set<std::string_view> keys;
+  return changes.size() > 1 &&
+         !std::ranges::all_of(changes, [&](const kv::Change& one) { return keys.insert(one.kv.key).second; });
 }
 
 }  // namespace
@@ -33,43 +33,76 @@ Loss contradiction_after(kv::Revision reached) {
 boost::system::result<Commands, Loss> FollowFsm::on_changes(const kv::Store& store, std::vector<kv::Change> changes,
                                                             bool is_fragment) {
   std::erase_if(announced_, [&](const auto& lease) { return lease.second <= store.current_revision(); });
-  Commands commands;
   for (kv::Change& change : changes) {
-    if (!open_.empty() && change.kv.mod_revision != open_.back().kv.mod_revision) {
-      if (auto loss = end_revision(store, commands)) return std::move(*loss);
+    const kv::Revision revision = change.kv.mod_revision;
+    if (open_ && revision != open_->revision) {
+      if (auto loss = end_revision(store)) return std::move(*loss);
     }
-    open_.push_back(std::move(change));
+    if (!open_) {
+      if (revision != last_ + 1 && (revision != first_ || last_ != first_))
+        return Loss{fmt::format("the source's watch has a gap: revision {} came after {}", revision, last_)};
+      open_ = Open{revision};
+    }
+    add(store, std::move(change));
   }
-  if (is_fragment || open_.empty()) return commands;
-  if (auto loss = end_revision(store, commands)) return std::move(*loss);
-  return commands;
+  if (!is_fragment && open_) {
+    if (auto loss = end_revision(store)) return std::move(*loss);
+  }
+  return std::exchange(commands_, {});
 }
 
-std::optional<Loss> FollowFsm::end_revision(const kv::Store& store, Commands& commands) {
-  WW_ASSERT(!open_.empty());
-  WW_ASSERT_MSG(open_.front().kv.mod_revision == open_.back().kv.mod_revision, "a step holds one revision");
-  kv::MirrorRevision step{open_.back().kv.mod_revision, std::exchange(open_, {})};
-  if (step.revision == first_ && last_ == first_) {
-    if (has_same_changes(store, step.changes)) return std::nullopt;
-    return Loss{fmt::format("the source shows other changes at revision {} than the standby has", first_)};
+// A deletion of a range may have any size, so its load begins before its end. Puts wait, because their leases come first.
+void FollowFsm::add(const kv::Store& store, kv::Change change) {
+  std::vector<kv::Change>& changes = open_->changes;
+  open_->size_bytes += kv::step_bytes(change);
+  open_->has_puts |= !change.is_delete;
+  changes.push_back(std::move(change));
+  if (is_repeat()) {
+    if (std::ssize(changes) == 2 * compared_changes_min)
+      changes.erase(changes.begin(), changes.begin() + compared_changes_min);
+  } else if (open_->load || (open_->size_bytes > entry_bytes_max_ && !open_->has_puts && changes.size() > 1)) {
+    load_in_parts(store);
   }
-  if (step.revision != last_ + 1) {
-    return Loss{fmt::format("the source's watch has a gap: revision {} came after {}", step.revision, last_)};
+}
+
+// Clients wait meanwhile, because the store shows each part at once.
+void FollowFsm::load_in_parts(const kv::Store& store) {
+  if (!open_->load) {
+    commands_.push_back(kv::encode_step(kv::BeginLoad{store.standby().source, open_->revision}));
+    open_->load.emplace(kv::RecordId{open_->revision - 1, kv::record_sub_lease},
+                        [this](std::string command) { commands_.push_back(std::move(command)); });
   }
-  last_ = step.revision;
-  announce_leases(store, step, commands);
-  std::size_t size_bytes = 0;
-  for (const kv::Change& change : step.changes) size_bytes += kv::step_bytes(change);
-  if (size_bytes > entry_bytes_max_ && step.changes.size() > 1) {
-    load_in_parts(store, std::move(step), commands);
+  for (kv::Change& change : open_->changes) open_->load->add({open_->loaded_count++, std::move(change)});
+  open_->changes.clear();
+}
+
+// The store judges each change of a MirrorRevision by the keys before the revision, so a key that changes twice is loaded.
+std::optional<Loss> FollowFsm::end_revision(const kv::Store& store) {
+  if (is_repeat()) {
+    if (!has_same_changes(store))
+      return Loss{fmt::format("the source shows other changes at revision {} than the standby has", first_)};
+    open_.reset();
+    return std::nullopt;
+  }
+  last_ = open_->revision;
+  announce_leases(store);
+  const bool is_too_large = open_->size_bytes > entry_bytes_max_ && open_->changes.size() > 1;
+  if (open_->load || is_too_large || (open_->has_puts && changes_a_key_twice(open_->changes))) {
+    load_in_parts(store);
+    const kv::RecordId end = open_->load->flush();
+    commands_.push_back(kv::encode_step(kv::EndLoad{end, last_}));
   } else {
-    commands.push_back(kv::encode_step(std::move(step)));
+    commands_.push_back(kv::encode_step(kv::MirrorRevision{last_, std::move(open_->changes)}));
   }
+  open_.reset();
   return std::nullopt;
 }
 
-bool FollowFsm::has_same_changes(const kv::Store& store, const std::vector<kv::Change>& changes) const {
-  return std::ranges::all_of(changes, [&](const kv::Change& change) {
+// Only the last change of a key shows in the store.
+bool FollowFsm::has_same_changes(const kv::Store& store) const {
+  std::set<std::string_view> keys;
+  return std::all_of(open_->changes.rbegin(), open_->changes.rend(), [&](const kv::Change& change) {
+    if (!keys.insert(change.kv.key).second) return true;
     const kv::RangeResult read = store.range({.key = change.kv.key, .range_end = {}, .revision = first_});
     const auto* own = std::get_if<kv::RangeResponse>(&read);
     if (own == nullptr) return false;
@@ -78,14 +111,14 @@ bool FollowFsm::has_same_changes(const kv::Store& store, const std::vector<kv::C
 }
 
 // Asking the source for the TTL would hold every later revision up. The next poll does that.
-void FollowFsm::announce_leases(const kv::Store& store, const kv::MirrorRevision& revision, Commands& commands) {
+void FollowFsm::announce_leases(const kv::Store& store) {
   kv::MirrorTables leases;
-  for (const kv::Change& change : revision.changes) {
+  for (const kv::Change& change : open_->changes) {
     const kv::LeaseId id = change.kv.lease;
-    if (id == 0 || store.leases().find(id) != nullptr || !announced_.emplace(id, revision.revision).second) continue;
+    if (id == 0 || store.leases().find(id) != nullptr || !announced_.emplace(id, open_->revision).second) continue;
     leases.set.push_back(kv::encode_record(kv::lease_without_ttl(id)));
   }
-  std::ranges::move(table_steps(leases), std::back_inserter(commands));
+  std::ranges::move(table_steps(leases), std::back_inserter(commands_));
 }
 
 }  // namespace whitewater::standby

@@ -8,6 +8,7 @@ namespace whitewater::standby {
 namespace {
 
 constexpr std::size_t lag_samples_max = 4096;
+constexpr base::Duration stale_after = base::seconds(5);
 
 // Clients know this error as one after which nothing has happened.
 api::Status refuse_for_now(std::string reason) {
@@ -113,6 +114,11 @@ void LagMeter::on_applied(base::Instant now, const kv::Store& store) {
 std::optional<base::Duration> LagMeter::lag(base::Instant now) const {
   if (!answered_at_) return std::nullopt;
   return unreached_.empty() ? last_lag_ : std::max(last_lag_, now - unreached_.front().asked_at);
+}
+
+bool LagMeter::is_stale(base::Instant now) const {
+  if (!answered_at_ || now - *answered_at_ > stale_after) return true;
+  return !unreached_.empty() && *lag(now) > stale_after;
 }
 
 }  // namespace whitewater::standby

@@ -52,6 +52,8 @@ class LagMeter {
   // As of the source's last answer; nothing before its first.
   [[nodiscard]] std::optional<base::Duration> lag(base::Instant now) const;
   [[nodiscard]] std::optional<base::Instant> answered_at() const { return answered_at_; }
+  // The source is silent, or the store has been behind it, for longer than an election there takes.
+  [[nodiscard]] bool is_stale(base::Instant now) const;
   [[nodiscard]] kv::Revision source_revision() const { return source_revision_; }
 
  private:

@@ -18,33 +18,34 @@ constexpr base::Duration retry_pause_max = base::milliseconds(500);
 // A snapshot is much work for the source.
 constexpr base::Duration load_pause_min = base::seconds(1);
 constexpr base::Duration load_pause_max = base::seconds(60);
-// So is a long list of leases.
-constexpr base::Duration poll_time_per_lease = base::microseconds(50);
 constexpr int polls_per_thorough = 10;
-// Of the leases whose TTL is known, in one poll.
-constexpr std::size_t first_times_max = 256;
+// A check outlasts a slow answer, or an election at the source.
+constexpr base::Duration check_patience = base::seconds(10);
 
 const Failure no_room{Failure::Kind::local,
                       "the standby's store has no room, so it does not follow; `whitewater doctor` tells what is full"};
 
 }  // namespace
 
-LeaderFsm::LeaderFsm(LeaderOptions options)
+LeaderFsm::LeaderFsm(LeaderOptions options, base::Instant now, const status::SourceWriters& earlier)
     : options_(options),
       backoff_(retry_pause_min, retry_pause_max),
       watch_backoff_(retry_pause_min, idle_time),
-      load_backoff_(load_pause_min, load_pause_max) {}
+      load_backoff_(load_pause_min, load_pause_max) {
+  census_.writers.begin(now, earlier);
+}
 
 Errand LeaderFsm::next(base::Instant now, const kv::Store& store, bool has_room) {
   Errand errand = decide(now, store, has_room);
   check_errand(errand, store);
   errand_ = std::holds_alternative<errand::Propose>(errand) ? errand::Propose{} : errand;
+  errand_at_ = now;
   if (std::holds_alternative<errand::StopWatch>(errand)) is_watching_ = is_settled_ = false;
   if (std::holds_alternative<errand::Settle>(errand)) is_settled_ = true;
   if (std::holds_alternative<errand::StartWatch>(errand)) {
     is_watching_ = true;
     watched_from_ = store.current_revision();
-    watch_progress_ = {watched_from_, now};
+    watch_progress_ = {store.position(), now};
   }
   return errand;
 }
@@ -53,8 +54,7 @@ void LeaderFsm::check_errand(const Errand& errand, const kv::Store& store) const
   const kv::StandbyState& state = store.standby();
   const std::uint64_t current_fence = fence_id(options_.cluster, state.attempts);
   if (const auto* fence = std::get_if<errand::Fence>(&errand)) {
-    WW_ASSERT_MSG(state.is_promoting() || state.phase == StandbyPhase::forced,
-                  "the log has a promotion before its fence");
+    WW_ASSERT_MSG(state.is_promoting() || guards_source(state), "the log has a promotion before its fence");
     WW_ASSERT_MSG(fence->id == current_fence, "a successor can tell the fence's id from the store");
   } else if (const auto* lift = std::get_if<errand::LiftFence>(&errand)) {
     WW_ASSERT_MSG(attempt_of(options_.cluster, lift->id).has_value(), "a standby lifts only its own fences");
@@ -76,10 +76,16 @@ Errand LeaderFsm::decide(base::Instant now, const kv::Store& store, bool has_roo
   if (is_watching_ && (!is_settled_ || !may_watch)) return errand::StopWatch{};
   if (!is_settled_) return now < retry_at_ ? Errand(errand::Wait{retry_at_}) : errand::Settle{};
   if (!planned_.empty()) return errand::Propose{std::exchange(planned_, {})};
+  if (state.phase >= StandbyPhase::forced && is_checking()) end_check(now, "this cluster has been promoted");
+  if (guards_source(state)) {
+    round_.reset();
+    return now < retry_at_ ? Errand(errand::Wait{retry_at_}) : guard_.next(now, store);
+  }
   if (Step step = go_on_promoting(now, store)) return std::move(*step);
   const bool has_own_data = state.phase == StandbyPhase::none && !store.is_blank();
   if (has_own_data || state.phase == StandbyPhase::diverged || state.phase == StandbyPhase::promoted) {
     problem_.clear();
+    contact_.on_answer();
     if (is_checking()) end_check(now, "this cluster does not follow a source any more");
     return errand::Wait{now + idle_time};
   }
@@ -87,19 +93,23 @@ Errand LeaderFsm::decide(base::Instant now, const kv::Store& store, bool has_roo
     if (Step step = go_on_with_round(now, store, has_room)) return std::move(*step);
   }
   if (!attempt_.failure.empty() && state.is_promoting() && !state.is_loading) return errand::Wait{now};
-  if (Step step = go_on_checking(now)) return std::move(*step);
   return begin_round(now, store);
 }
 
 Errand LeaderFsm::begin_round(base::Instant now, const kv::Store& store) {
   const kv::StandbyState& state = store.standby();
-  const std::optional<base::Instant>& observe_until = check_progress_.observe_until;
-  const bool is_observing = is_checking() && observe_until;
   purpose_ = Purpose::poll;
-  if (is_checking() && !is_observing) purpose_ = Purpose::check_begin;
-  if (is_observing && now >= *observe_until) purpose_ = Purpose::check_end;
-  if (state.phase == StandbyPhase::fenced && attempt_.is_fenced) purpose_ = Purpose::promotion;
-  base::Instant due = purpose_ != Purpose::poll ? now : is_observing ? std::min(poll_at_, *observe_until) : poll_at_;
+  base::Instant due = poll_at_;
+  if (state.phase == StandbyPhase::fenced && attempt_.is_fenced) {
+    purpose_ = Purpose::promotion;
+    due = now;
+  } else if (is_checking() && !check_.order.only_compares && !check_.observed_from) {
+    purpose_ = Purpose::check_begin;
+    due = now;
+  } else if (is_checking() && check_.observed_from) {
+    purpose_ = Purpose::check_end;
+    due = std::max(*check_.observed_from + options_.check_time, last_sighting_->second + options_.poll_interval / 2);
+  }
   due = std::max(due, retry_at_);
   if (now < due) return errand::Wait{due};
   const bool is_thorough = purpose_ != Purpose::poll || now >= thorough_at_;
@@ -115,15 +125,17 @@ LeaderFsm::Step LeaderFsm::go_on_with_round(base::Instant now, const kv::Store& 
   const kv::StandbyState& state = store.standby();
   const Stage stage = round_->stage;
   if (stage == Stage::looked) {
-    if (state.phase == StandbyPhase::forced) return errand::Fence{own_fence()};
     if (Step step = lift_old_fence(state)) return step;
     const bool needs_load = state.phase == StandbyPhase::none || !loss_.empty() || (state.is_loading && !is_watching_);
     return needs_load ? load(now, store, has_room) : drain(now, store, has_room);
   }
   if (stage == Stage::ends) return end_round(now, store);
+  if (stage == Stage::asks_leases && !round_->to_ask.empty()) return errand::AskLeases::take_from(round_->to_ask);
+  if (Step step = stage == Stage::asks_members ? ask_members(now, store) : Step()) return step;
   round_->stage = static_cast<Stage>(static_cast<int>(stage) + 1);
-  if (stage == Stage::asks_leases) return ask_leases(store);
-  return stage == Stage::copies_leases ? copy_leases(store) : copy_users(now, store);
+  if (stage == Stage::chooses_leases) choose_leases(now, store);
+  if (stage == Stage::copies_leases) return copy_leases(store);
+  return stage == Stage::copies_users ? copy_users(now, store) : Step();
 }
 
 // A fence may reach the source after its attempt was undone. No attempt that this store knows as undone is ever promoted, so
@@ -140,26 +152,15 @@ LeaderFsm::Step LeaderFsm::lift_old_fence(const kv::StandbyState& state) {
   return lift;
 }
 
-std::optional<std::uint64_t> LeaderFsm::foreign_alarm() const {
-  for (const std::uint64_t alarm : round_->view.corrupt_alarms) {
-    if (!attempt_of(options_.cluster, alarm)) return alarm;
-  }
-  return std::nullopt;
-}
-
 LeaderFsm::Step LeaderFsm::load(base::Instant now, const kv::Store& store, bool has_room) {
   const kv::StandbyState& state = store.standby();
   const Sighting sighting = round_->view.sighting;
-  const auto alarm = foreign_alarm();
   round_.reset();
   if (is_checking()) end_check(now, "the standby has to load the source's snapshot again: " + loss_);
   if (state.is_promoting() && !state.is_loading) {
     attempt_.failure = loss_;
-  } else if (alarm) {
-    set_problem(fmt::format(
-        "the source has the alarm CORRUPT for {:x}: its keys may be wrong, or another standby has taken over from it. "
-        "No snapshot is loaded until `etcdctl alarm disarm` there",
-        *alarm));
+  } else if (alarm_) {
+    set_problem("no snapshot is loaded, because " + describe_alarm(*alarm_));
   } else if (!has_room) {
     set_problem(no_room.text);
   } else if (now >= load_at_) {
@@ -177,14 +178,14 @@ LeaderFsm::Step LeaderFsm::drain(base::Instant now, const kv::Store& store, bool
   if (!is_watching_ && has_room) return errand::StartWatch{};
   const kv::Revision current = store.current_revision();
   const bool is_drained = current >= round_->view.revision && !store.standby().is_loading;
-  if (is_drained || current != watch_progress_.first) watch_progress_ = {current, now};
+  if (is_drained || store.position() != watch_progress_.first) watch_progress_ = {store.position(), now};
   if (is_watching_ && now - watch_progress_.second > options_.stall_limit) {
     loss_ = fmt::format("the source is at revision {}, and its watch is silent at {}", round_->view.revision, current);
     return errand::StopWatch{};
   }
   if (!is_drained && now < round_->drain_until) return errand::Wait{round_->drain_until, round_->view.revision};
   round_->is_drained = is_drained;
-  round_->stage = store.standby().is_loading ? Round::Stage::ends : Round::Stage::asks_leases;
+  round_->stage = store.standby().is_loading ? Round::Stage::ends : Round::Stage::chooses_leases;
   // A watch that fails each time has begun with the same problem.
   const bool has_moved = is_drained || current != watched_from_;
   if (has_moved || !has_room) set_problem(has_room ? fetch_problem_ : no_room.text);
@@ -193,32 +194,33 @@ LeaderFsm::Step LeaderFsm::drain(base::Instant now, const kv::Store& store, bool
   return std::nullopt;
 }
 
-// A check asks for all, because the id of a lease may have been granted again with another TTL.
-LeaderFsm::Step LeaderFsm::ask_leases(const kv::Store& store) {
-  const Purpose purpose = round_->purpose;
-  errand::AskLeases ask;
-  std::size_t first_times = 0;
-  for (const kv::LeaseId id : round_->view.leases) {
-    const kv::LeaseTable::Entry* entry = store.leases().find(id);
-    const bool wants_first_time =
-        !other_clients_.knows(id) &&
-        (purpose == Purpose::check_begin || (purpose == Purpose::poll && first_times++ < first_times_max));
-    const bool lacks_ttl = entry == nullptr || kv::lacks_ttl(entry->lease);
-    if (lacks_ttl || wants_first_time || purpose == Purpose::check_end) ask.ids.push_back(id);
+// A check samples all at its beginning and at its end. The id of a lease may also have been granted again with another TTL.
+void LeaderFsm::choose_leases(base::Instant now, const kv::Store& store) {
+  const SourceView& view = round_->view;
+  Holders& holders = census_.holders;
+  std::vector<kv::LeaseId>& ids = round_->to_ask;
+  if (round_->purpose != Purpose::promotion) {
+    holders.on_list(now, store, view.leases);
+    holders.on_term(view.term);
+    ids = holders.due(now);
   }
-  return ask.ids.empty() ? Step() : ask;
+  if (round_->purpose == Purpose::check_begin || round_->purpose == Purpose::check_end) {
+    const base::Instant since = check_.observed_from ? *check_.observed_from + options_.check_time : base::Instant();
+    std::ranges::copy(holders.not_sampled_since(since), std::back_inserter(ids));
+  }
+  std::ranges::copy_if(view.leases, std::back_inserter(ids), [&](kv::LeaseId id) {
+    const kv::LeaseTable::Entry* entry = store.leases().find(id);
+    return entry == nullptr || kv::lacks_ttl(entry->lease);
+  });
+  std::ranges::sort(ids);
+  ids.erase(std::ranges::unique(ids).begin(), ids.end());
 }
 
 // A lease is removed only once the watch has brought the deletion of its keys.
 LeaderFsm::Step LeaderFsm::copy_leases(const kv::Store& store) const {
   const SourceView& view = round_->view;
   kv::MirrorTables changes;
-  for (const LeaseTime& time : round_->times) {
-    const kv::Lease lease{.id = time.id, .ttl_seconds = time.ttl_seconds};
-    const kv::LeaseTable::Entry* entry = store.leases().find(time.id);
-    if (time.ttl_seconds > 0 && (entry == nullptr || entry->lease != lease))
-      changes.set.push_back(encode_record(lease));
-  }
+  for (const kv::Lease& lease : round_->new_leases) changes.set.push_back(encode_record(lease));
   for (const kv::LeaseId id : round_->is_drained ? round_->ended_leases : std::vector<kv::LeaseId>()) {
     const kv::LeaseTable::Entry* entry = store.leases().find(id);
     if (entry != nullptr && entry->keys.empty()) changes.removed.push_back(encode_record(entry->lease));
@@ -247,17 +249,34 @@ LeaderFsm::Step LeaderFsm::copy_users(base::Instant now, const kv::Store& store)
   return round_->purpose != Purpose::poll || now >= load_at_ ? Step(errand::FetchUsers{}) : std::nullopt;
 }
 
+LeaderFsm::Step LeaderFsm::ask_members(base::Instant now, const kv::Store& store) {
+  if (round_->purpose == Purpose::promotion) return std::nullopt;
+  errand::AskMembers ask;
+  if (!std::exchange(round_->has_asked_about_writes, true))
+    census_.writers.ask(now, std::min(round_->view.revision, store.current_revision()), ask.question);
+  census_.holders.ask(ask.question);
+  return ask.question.revision_count == 0 && ask.question.leases.empty() ? Step() : ask;
+}
+
+void LeaderFsm::on_changes(base::Instant now, std::span<const kv::Change> changes) {
+  for (const kv::Change& change : changes) {
+    if (change.kv.mod_revision > watched_from_) census_.writers.on_change(now, change);
+  }
+}
+
 void LeaderFsm::on_done(base::Instant now, const kv::Store& store, ErrandResult result) {
   if (!result) return on_failure(now, store, result.error());
   if (auto* view = std::get_if<SourceView>(&*result)) return on_view(now, std::move(*view));
   if (const auto* users = std::get_if<FetchedUsers>(&*result)) return on_users(now, store, *users);
-  if (auto* times = std::get_if<std::vector<LeaseTime>>(&*result)) {
-    other_clients_.on_times(*times);
-    if (round_) round_->times = std::move(*times);
+  if (const auto* times = std::get_if<std::vector<LeaseTime>>(&*result)) return on_times(store, *times);
+  if (const auto* fence = std::get_if<FenceView>(&*result)) {
+    backoff_.reset();
+    contact_.on_answer();
+    guard_.on_view(now, store, *fence);
   } else if (const auto* answers = std::get_if<std::vector<ForwardedAnswer>>(&*result)) {
-    if (!check_progress_.question) return;
-    check_.other_clients = other_clients_.findings(check_progress_.ask_at, store, *check_progress_.question, *answers);
-    end_check(now);
+    const ForwardedQuestion& question = std::get<errand::AskMembers>(errand_).question;
+    census_.holders.on_answers(errand_at_, question, *answers);
+    if (round_) census_.writers.on_answers(store, round_->view.leases, question, *answers);
   } else if (std::holds_alternative<errand::Load>(errand_)) {
     loss_.clear();
     poll_at_ = now;
@@ -269,28 +288,38 @@ void LeaderFsm::on_done(base::Instant now, const kv::Store& store, ErrandResult 
   } else if (std::holds_alternative<errand::Fence>(errand_)) {
     attempt_.is_fenced = true;
     round_.reset();
+    if (guards_source(store.standby())) guard_.on_fenced();
   } else if (const auto* lift = std::get_if<errand::LiftFence>(&errand_)) {
     attempt_.is_lifted |= lift->id == own_fence();
   }
-}
-
-void LeaderFsm::on_source_answer() {
-  has_source_answered_ = true;
-  silent_since_.reset();
 }
 
 void LeaderFsm::on_view(base::Instant now, SourceView view) {
   WW_ASSERT(std::holds_alternative<errand::Look>(errand_));
   WW_ASSERT(std::ranges::is_sorted(view.leases));
   backoff_.reset();
-  on_source_answer();
+  contact_.on_answer();
+  seems_restored_ = false;
+  const auto foreign =
+      std::ranges::find_if(view.corrupt_alarms, [&](std::uint64_t id) { return !attempt_of(options_.cluster, id); });
+  alarm_ = foreign != view.corrupt_alarms.end() ? std::optional(*foreign) : std::nullopt;
   last_sighting_ = {view.revision, now};
   source_version_ = view.version;
-  other_clients_.on_view(view);
   poll_at_ = now + options_.poll_interval + poll_time_per_lease * static_cast<std::int64_t>(view.leases.size());
   const base::Instant drain_until = purpose_ == Purpose::promotion ? attempt_.give_up_at : now + options_.poll_interval;
   std::erase_if(leases_before_look_, [&](kv::LeaseId id) { return std::ranges::binary_search(view.leases, id); });
   round_ = Round{purpose_, std::move(view), drain_until, std::move(leases_before_look_)};
+}
+
+void LeaderFsm::on_times(const kv::Store& store, std::span<const LeaseTime> times) {
+  census_.holders.on_times(times);
+  guard_.on_times(times);
+  if (!round_) return;
+  for (const LeaseTime& time : times) {
+    const kv::Lease lease{.id = time.id, .ttl_seconds = time.ttl_seconds};
+    const kv::LeaseTable::Entry* entry = store.leases().find(time.id);
+    if (time.ttl_seconds > 0 && (entry == nullptr || entry->lease != lease)) round_->new_leases.push_back(lease);
+  }
 }
 
 void LeaderFsm::on_users(base::Instant now, const kv::Store& store, const FetchedUsers& users) {
@@ -315,15 +344,19 @@ void LeaderFsm::on_failure(base::Instant now, const kv::Store& store, const Fail
   if (std::holds_alternative<errand::Propose>(errand_)) fetched_users_.reset();
   if (std::holds_alternative<errand::Load>(errand_) || failure.kind == Kind::local) is_settled_ = false;
   if (failure.kind == Kind::out_of_step) return;
+  if (failure.kind != Kind::local) contact_.on_failure(now);
+  if (guards_source(state)) {
+    if (failure.kind != Kind::local) guard_.on_failure(now, failure, contact_.is_gone(now));
+    return;
+  }
+  // One member of the source may have answered with old data. The next look asks them all.
+  const bool is_restored = failure.kind == Kind::restored && (has_saved || std::exchange(seems_restored_, true));
   const bool may_pass = failure.kind == Kind::unreachable || failure.kind == Kind::unknown;
-  if (failure.kind == Kind::refused) on_source_answer();
-  if ((may_pass || failure.kind == Kind::foreign) && !silent_since_) silent_since_ = now;
   set_problem(failure.text);
-  if (is_checking()) end_check(now, failure.text);
+  if (is_checking() && (!may_pass || contact_.has_failed_for(now, check_patience))) end_check(now, failure.text);
   if (state.is_promoting() && !may_pass) attempt_.failure = failure.text;
-  if (failure.kind != Kind::restored) return;
-  const StandbyPhase phase = state.is_standby() ? StandbyPhase::diverged : StandbyPhase::promoted;
-  planned_ = {kv::encode_step(kv::ChangePhase{phase, 0, state.is_standby() ? failure.text : ""})};
+  if (is_restored && state.is_standby())
+    planned_ = {kv::encode_step(kv::ChangePhase{StandbyPhase::diverged, 0, failure.text})};
 }
 
 void LeaderFsm::on_watch_end(base::Instant now, const WatchEnd& end) {

@@ -12,20 +12,15 @@ namespace {
 
 using kv::StandbyPhase;
 
-// For the answer to a forwarded write, which may come after the watch has shown its revision.
-constexpr base::Duration answer_time = base::milliseconds(500);
 constexpr base::Duration check_lifetime = base::seconds(10);
 
 errand::Propose change_phase(StandbyPhase phase, kv::Revision revision = 0, std::string reason = {}) {
   return {{kv::encode_step(kv::ChangePhase{phase, revision, std::move(reason)})}};
 }
 
-std::string alarm_text(std::uint64_t alarm) {
-  return fmt::format(
-      "the source has the alarm CORRUPT for {:x}: its keys may be wrong, or another standby has fenced it", alarm);
-}
+}  // namespace
 
-LeaderFsm::Refusal refusal_to_promote(const kv::StandbyState& state) {
+LeaderFsm::Refusal LeaderFsm::refusal_to_promote(const kv::StandbyState& state) {
   if (state.phase == StandbyPhase::diverged) return state.reason;
   if (!state.is_standby()) return "this cluster does not follow a source; see `whitewater standby status`";
   if (state.is_loading) return "the standby is still loading; `whitewater standby status` shows the progress";
@@ -34,70 +29,27 @@ LeaderFsm::Refusal refusal_to_promote(const kv::StandbyState& state) {
   return std::nullopt;
 }
 
-}  // namespace
-
-LeaderFsm::Refusal LeaderFsm::begin_check(base::Instant now, const kv::Store& store, std::uint64_t ticket) {
-  if (ticket == check_.ticket) return std::nullopt;
+LeaderFsm::Refusal LeaderFsm::promote(base::Instant now, const kv::Store& store, const status::StandbyOrder& order) {
   if (auto refused = refusal_to_promote(store.standby())) return refused;
-  if (is_checking()) return "another `whitewater standby promote` is checking the source; try again in some seconds";
-  check_ = {ticket};
-  check_progress_ = {};
-  retry_at_ = now;
-  return std::nullopt;
-}
-
-LeaderFsm::Step LeaderFsm::go_on_checking(base::Instant now) {
-  if (!is_checking() || !check_progress_.question) return std::nullopt;
-  if (now < check_progress_.ask_at) return errand::Wait{check_progress_.ask_at};
-  check_progress_.ask_at = now;
-  return errand::AskMembers{*check_progress_.question};
-}
-
-void LeaderFsm::end_check_round(base::Instant now, const kv::Store& store) {
-  const SourceView& view = round_->view;
-  if (const auto alarm = foreign_alarm()) return end_check(now, alarm_text(*alarm));
-  if (round_->purpose == Purpose::check_begin) {
-    check_progress_.observe_until = now + options_.check_time;
-    // A fetch of the users may have taken long, and the members remember only what they have forwarded lately.
-    check_progress_.after = std::max(view.revision, store.current_revision());
-  } else if (!round_->is_drained) {
-    end_check(now, fmt::format("the standby is too far behind: at revision {} of {}. Writes would wait for it",
-                               store.current_revision(), view.revision));
-  } else {
-    check_progress_.question = other_clients_.question(check_progress_.after, view.revision);
-    check_progress_.ask_at = now + answer_time;
-  }
-}
-
-void LeaderFsm::end_check(base::Instant now, std::string obstacle) {
-  WW_ASSERT(is_checking());
-  if (!obstacle.empty()) check_.obstacles.push_back(std::move(obstacle));
-  check_.has_ended = true;
-  check_progress_ = {.ended_at = now};
-}
-
-LeaderFsm::Refusal LeaderFsm::promote(base::Instant now, const kv::Store& store, std::uint64_t ticket,
-                                      bool accepts_clients) {
-  if (auto refused = refusal_to_promote(store.standby())) return refused;
-  const bool is_fresh = check_.ticket == ticket && check_.has_ended && now - check_progress_.ended_at < check_lifetime;
+  const bool is_fresh =
+      check_.order.ticket == order.ticket && check_.has_ended && now - check_.ended_at < check_lifetime;
   if (!is_fresh) return "the check is too old, or the standby has another leader; run the command again";
-  if (!check_.obstacles.empty() || (!accepts_clients && !check_.other_clients.empty()))
+  if (check_.order.only_compares || !check_.obstacles.empty() ||
+      (!order.accepts_clients && !check_.other_clients.empty()))
     return "the check has not passed";
   promote_until_ = now + options_.promote_limit;
   check_ = {};
   return std::nullopt;
 }
 
-LeaderFsm::Refusal LeaderFsm::refusal_to_force(base::Instant now, const kv::Store& store) const {
+ForceVerdict LeaderFsm::judge_force(base::Instant now, const kv::Store& store) {
   const kv::StandbyState& state = store.standby();
-  if (!state.is_standby()) return refusal_to_promote(state);
-  if (!state.was_whole) return "the standby has never loaded the whole source, so it has nothing to serve";
-  if (state.phase == StandbyPhase::diverged) return std::nullopt;
-  if (silent_since_ && now - *silent_since_ >= options_.silence_to_force) return std::nullopt;
-  if (!silent_since_ && has_source_answered_) {
-    return "the source answers, so it may still take writes. Run the command without --force, or stop the source first";
-  }
-  return "it is not known yet whether the source is gone; try again in some seconds";
+  if (!state.is_standby()) return {*refusal_to_promote(state)};
+  if (!state.was_whole) return {"the standby has never loaded the whole source, so it has nothing to serve"};
+  const bool is_diverged = state.phase == StandbyPhase::diverged;
+  ForceVerdict verdict = contact_.judge_force(now, !is_diverged);
+  if (is_diverged) verdict.caveats.emplace_back("the source has another history, so it gets no fence if it comes back");
+  return verdict;
 }
 
 std::string LeaderFsm::what_may_be_missing(base::Instant now, const kv::Store& store) const {
@@ -123,14 +75,13 @@ LeaderFsm::Step LeaderFsm::go_on_promoting(base::Instant now, const kv::Store& s
     round_.reset();
     retry_at_ = now;
   }
-  if (std::exchange(wants_force_, false) && !refusal_to_force(now, store)) {
+  if (now < std::exchange(force_until_, {}) && judge_force(now, store).refusal.empty()) {
     return change_phase(StandbyPhase::forced, 0, what_may_be_missing(now, store));
   }
   if (state.is_loading) return std::nullopt;
   // An order that had to wait for a long errand is dropped: its operator has been told that nothing happened.
   const bool is_ordered = now < std::exchange(promote_until_, {});
   if (is_ordered && state.phase == StandbyPhase::following) return change_phase(StandbyPhase::holding);
-  if (state.phase == StandbyPhase::forced && attempt_.is_fenced) return change_phase(StandbyPhase::promoted);
   if (state.phase == StandbyPhase::undoing) {
     if (attempt_.is_lifted) return change_phase(StandbyPhase::following);
     return now < retry_at_ ? Errand(errand::Wait{retry_at_}) : errand::LiftFence{own_fence()};
@@ -148,7 +99,8 @@ LeaderFsm::Step LeaderFsm::end_round(base::Instant now, const kv::Store& store) 
   Step step;
   if (round_->purpose == Purpose::promotion) {
     step = end_promotion_round(store);
-  } else if (round_->purpose != Purpose::poll && is_checking()) {
+  } else if (round_->purpose != Purpose::poll && is_checking() && !check_.order.only_compares &&
+             (round_->purpose == Purpose::check_end) == check_.observed_from.has_value()) {
     end_check_round(now, store);
   }
   round_.reset();
@@ -159,7 +111,7 @@ LeaderFsm::Step LeaderFsm::end_round(base::Instant now, const kv::Store& store) 
 // one sees the other's alarm (hazard S110).
 LeaderFsm::Step LeaderFsm::end_promotion_round(const kv::Store& store) {
   const SourceView& view = round_->view;
-  if (const auto alarm = foreign_alarm()) attempt_.failure = alarm_text(*alarm);
+  if (alarm_) attempt_.failure = describe_alarm(*alarm_);
   if (std::ranges::count(view.corrupt_alarms, own_fence()) == 0) attempt_.failure = "somebody has lifted the fence";
   if (!attempt_.failure.empty() || !round_->is_drained || store.standby().phase != StandbyPhase::fenced)
     return std::nullopt;

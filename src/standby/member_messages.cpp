@@ -2,6 +2,7 @@
 
 #include "base/codec.hpp"
 #include "rpc/kinds.hpp"
+#include "status/fields.hpp"
 
 namespace whitewater::standby {
 namespace {
@@ -15,6 +16,21 @@ bool take_head(std::string_view& bytes, const std::string& head) {
 }
 
 }  // namespace
+
+void fields(status::Fields& io, Reach& reach) {
+  io("can_follow", reach.can_follow);
+  io("answering", reach.answering);
+  io("silent", reach.silent);
+  io("knows_members", reach.knows_members);
+}
+
+std::string encode(const Reach& answer) { return rpc::reach.answer_head() + status::to_json(answer); }
+
+base::Result<Reach> decode_reach(std::string_view bytes) {
+  auto reach = take_head(bytes, rpc::reach.answer_head()) ? status::from_json<Reach>(bytes) : std::nullopt;
+  if (!reach) return base::Errc::malformed;
+  return std::move(*reach);
+}
 
 std::string encode(const MemberQuestion& question) {
   if (const auto* order = std::get_if<status::StandbyOrder>(&question))

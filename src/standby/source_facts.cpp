@@ -6,14 +6,17 @@ namespace whitewater::standby {
 
 Expectation expectation_of(base::ClusterId own_cluster, const kv::Store& store) {
   const kv::StandbyState& state = store.standby();
-  return {own_cluster, state.source, state.is_standby() ? store.current_revision() : state.revision};
+  return {own_cluster, state.source, state.is_standby() ? store.current_revision() : state.revision,
+          store.auth().is_enabled()};
 }
 
 Failure restored_source(const std::string& evidence) {
-  return {Failure::Kind::restored,
-          "the source was restored, or has lost writes: " + evidence +
-              ". The standby keeps its data, which may be the only copy of those writes. `whitewater standby promote "
-              "--force` serves it. To follow again, start a new standby beside this one"};
+  return {
+      Failure::Kind::restored,
+      "the source was restored, or has lost writes: " + evidence +
+          ". The standby keeps its data, which may be the only copy of those writes. To serve it, stop the source "
+          "for good, because it gets no fence, and run `whitewater standby promote --force`. To follow again, start "
+          "a new standby beside this one"};
 }
 
 Failure own_cluster_as_source() {
@@ -50,6 +53,17 @@ std::uint64_t fence_id(base::ClusterId own_cluster, std::uint32_t attempt) {
 std::optional<std::uint32_t> attempt_of(base::ClusterId own_cluster, std::uint64_t alarm) {
   const auto attempt = static_cast<std::uint32_t>(alarm & attempts_max);
   return alarm == fence_id(own_cluster, attempt) ? std::optional(attempt) : std::nullopt;
+}
+
+std::string describe_alarm(std::uint64_t alarm) {
+  if (kv::looks_like_fence(alarm)) {
+    return fmt::format(
+        "the source has the fence {:x} of another standby. If that one was promoted, the source's data is old: follow "
+        "or restore the promoted cluster instead",
+        alarm);
+  }
+  return fmt::format(
+      "the source has the alarm CORRUPT for its member {:x}, so its keys may be wrong. Mend the source first", alarm);
 }
 
 }  // namespace whitewater::standby

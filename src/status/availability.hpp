@@ -53,6 +53,7 @@ struct ServingState {
   bool is_read_only = false;            // damage has stopped the writes of a member that is alone
   bool is_standby = false;
   bool is_loading = false;  // a standby, whose keys are no state that its source ever had
+  bool is_stale = false;    // a standby that cannot serve current data. It counts as a member without a leader
   bool is_fenced = false;   // by a standby, which has raised the alarm CORRUPT
 
   [[nodiscard]] constexpr Obstacle obstacle_to(CallClass call) const {

@@ -156,7 +156,7 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
     if (std::find(told.begin(), told.end(), result.error) != told.end()) continue;
     told.push_back(result.error);
     Finding finding{Severity::problem, "process", result.error, {}};
-    if (result.error == standby_loading_text) continue;  // add_standby() says it
+    if (result.error == standby_loading_text || result.error == in.health.staleness) continue;  // add_standby() says it
     if (result.name == "data_corruption" && in.health.damage.empty() && in.health.serving.is_fenced) {
       finding.about = standby_subject;
       finding.next_step = fence_step;

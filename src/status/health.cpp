@@ -105,6 +105,7 @@ Text check_data_corruption(const HealthInput& in) {
 Text check_serving(const HealthInput& in) {
   if (in.phase != StartupPhase::serving || !in.serving.has_replica) return starting(in);
   if (!in.outranked.empty()) return in.outranked;
+  if (in.serving.is_stale && in.serving.has_caught_up) return in.staleness;
   if (is_known_to_load(in)) return Text(standby_loading_text);
   // A store that has not caught up cannot tell whether auth is on.
   return in.serving.waits_for_auth && in.serving.has_caught_up ? Text(waits_for_auth_text) : in.overload;
@@ -305,7 +306,7 @@ Text refusal_of_clients(const HealthInput& input) {
 Text health_reason(const Probe& probe, const HealthInput& input) {
   if (!input.space_error.empty() && !contains(probe.excluded, "NOSPACE")) return "ALARM NOSPACE";
   if (!check_data_corruption(input).empty() && !contains(probe.excluded, "CORRUPT")) return "ALARM CORRUPT";
-  if (is_known_to_load(input)) return "RANGE ERROR:" + Text(standby_loading_text);
+  if (is_known_to_load(input)) return "RANGE ERROR:" + check_serving(input);
   if (!probe.is_serializable && !input.is_leader_known) return "RAFT NO LEADER";
   Text error = refusal_of_clients(input);
   if (error.empty() && !probe.is_serializable) error = check_proof(input);

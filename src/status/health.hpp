@@ -54,6 +54,7 @@ struct HealthInput {
   std::int64_t disk_stalled_ms = 0;    // age of the oldest log write that has not returned; 0: none is late
   std::int64_t disk_stall_limit_ms = 5'000;
   std::string outranked;  // why this cluster has to go: another one under the same service stays; empty: there is none
+  std::string staleness;  // why serving.is_stale; it names no key
   std::string overload;   // why not even a small request of a new client is served; empty: it is
   // Why there is no room for writes. They are refused while reads go on (etcd's alarm NOSPACE). Empty: there is room.
   std::string space_error;

@@ -35,13 +35,37 @@ bool StandbyReport::is_standby() const {
 std::string StandbyReport::problem() const {
   using enum StandbyPhase;
   if (phase == diverged) return reason;
+  if (phase == refused && is_restored) {
+    return "this cluster was restored, so it follows no source, and serves no client while source_endpoints is set: "
+           "the source may take writes too. To follow again, start it with empty volumes. To serve this data, stop "
+           "the source and remove source_endpoints";
+  }
   if (phase == refused) {
     return "this cluster already holds data, so it follows no source and serves its own. Remove source_endpoints, or "
            "let a new cluster be the standby";
   }
-  if (!is_standby()) return {};
   if (leader && !leader->problem.empty()) return leader->problem;
+  if (!is_standby()) return {};
   return silence_ms > silence_ms_max || !lag_ms ? link_problem : std::string();
+}
+
+std::string staleness_of(const StandbyReport& report) {
+  std::string cause = report.problem();
+  if (cause.empty()) cause = report.link_problem;
+  if (report.lacks_users && cause.empty()) cause = "the source has enabled auth, and its users are not copied yet";
+  if (cause.empty() && report.silence_ms <= silence_ms_max && report.lag_ms)
+    cause = "it is " + std::to_string(*report.lag_ms) + " ms behind";
+  return "this standby has no current data: " + (cause.empty() ? "the source has not answered yet" : cause);
+}
+
+std::string openness_of(const StandbyReport& report) {
+  if (!report.lacks_certificates) return {};
+  const std::string step = "Give the members cert_file, key_file, trusted_ca_file and refuse_plain_text";
+  if (report.is_open)
+    return "the source asks for client certificates, and allow_open_standby serves its keys without one. " + step;
+  return "the source asks for client certificates, and this member's listeners do not. Clients without one are "
+         "refused only while source_endpoints is set. " +
+         step + ", or set allow_open_standby";
 }
 
 std::string summary_of(const StandbyReport& report) {
@@ -69,8 +93,25 @@ void fields(Fields& io, StandbyOrder& order) {
   io("accepts_clients", order.accepts_clients);
   io("revision", order.revision);
   io.bytes("key", order.key);
+  io.sparse("accepts_limits", order.accepts_limits);
+  io.sparse("only_compares", order.only_compares);
+  io.sparse("names_keys", order.names_keys);
+  io.sparse("recalls", order.recalls);
   const bool needs_ticket = order.action == Action::check || order.action == Action::promote;
   io.require((!needs_ticket || order.ticket != 0) && order.revision <= INT64_MAX);
+}
+
+void fields(Fields& io, SourceWriter& writer) {
+  io.bytes("key", writer.key);
+  io("ago_ms", writer.ago_ms);
+  io("period_ms", writer.period_ms);
+  io("period_before_ms", writer.period_before_ms);
+}
+
+void fields(Fields& io, SourceWriters& writers) {
+  io("watched_ms", writers.watched_ms);
+  io("last", writers.last);
+  io("recent", writers.recent);
 }
 
 void fields(Fields& io, StandbyLeader& leader) {
@@ -84,6 +125,14 @@ void fields(Fields& io, StandbyLeader& leader) {
   io("obstacles", leader.obstacles);
   io("other_clients", leader.other_clients);
   io.sparse("may_be_missing", leader.may_be_missing);
+  io.sparse("has_source_alarm", leader.has_source_alarm);
+  io.sparse("guard", leader.guard);
+  io.sparse("is_source_gone", leader.is_source_gone);
+  io.sparse("caveats", leader.caveats);
+  io.sparse("is_pending", leader.is_pending);
+  io.sparse("wait_ms", leader.wait_ms);
+  io("writers", leader.writers);
+  io.sparse("source_urls", leader.source_urls);
 }
 
 void fields(Fields& io, StandbyReport& report) {
@@ -106,6 +155,10 @@ void fields(Fields& io, StandbyReport& report) {
   io.sparse("reason", report.reason);
   io("was_forced", report.was_forced);
   io("is_fenced", report.is_fenced);
+  io.sparse("lacks_users", report.lacks_users);
+  io.sparse("is_restored", report.is_restored);
+  io.sparse("lacks_certificates", report.lacks_certificates);
+  io.sparse("is_open", report.is_open);
   io("leader", report.leader);
 }
 
@@ -116,6 +169,8 @@ void fields(Fields& io, ComparedPage& page) {
   io("difference_count", page.difference_count);
   io("differences", page.differences);
   io.bytes("next_key", page.next_key);
+  io.sparse("obstacles", page.obstacles);
+  io.sparse("caveats", page.caveats);
 }
 
 boost::system::result<StandbyOrder, api::Status> parse_order(std::string_view json) {

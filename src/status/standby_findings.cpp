@@ -13,13 +13,21 @@ void add_standby(const DoctorInput& in, std::vector<Finding>& findings) {
   const auto add = [&](Severity severity, std::string text, std::string step) {
     findings.push_back({severity, standby_subject, std::move(text), std::move(step)});
   };
-  if (const std::string problem = report.problem(); !problem.empty()) {
+  if (report.lacks_certificates) add(Severity::warning, openness_of(report), {});
+  const std::string problem = report.problem().empty() ? in.health.staleness : report.problem();
+  if (!problem.empty()) {
     add(Severity::problem, problem, "`whitewater standby status` tells more");
+  } else if (report.is_promoted() && report.leader && !report.leader->other_clients.empty()) {
+    add(Severity::warning,
+        "the fenced source still has clients, which get old data: " + report.leader->other_clients.front(),
+        "move them, and stop the source; `whitewater standby status` tells more");
   } else if (report.phase == StandbyPhase::forced) {
     add(Severity::warning, summary_of(report),
         "make sure that the source stays stopped. It is fenced if it comes back while source_endpoints is set");
   } else if (report.phase == StandbyPhase::promoted && !report.endpoints.empty()) {
-    add(Severity::ok, summary_of(report), "stop the source, and remove source_endpoints");
+    add(Severity::ok, summary_of(report),
+        report.leader && report.leader->is_source_gone ? "remove source_endpoints"
+                                                       : "stop the source, and remove source_endpoints");
   } else if (report.phase == StandbyPhase::following && report.lag_ms > standby_lag_ms_max) {
     add(Severity::warning, summary_of(report), "look at the network to the source, and at the members' disks and CPU");
   } else if (report.is_standby()) {

@@ -1,8 +1,9 @@
-// A standby's steps, applied to a store that follows, and the questions between its members.
+// A standby's steps, applied to a store that follows, the questions between its members, and its source's metrics.
 #include "fuzz/fuzz.hpp"
 #include "kv/command_codec.hpp"
 #include "kv/memory_backend.hpp"
 #include "kv/standby_steps.hpp"
+#include "standby/census/census.hpp"
 #include "standby/member_messages.hpp"
 
 namespace whitewater::fuzz {
@@ -36,14 +37,24 @@ void fuzz_one(std::string_view input) {
   }
   if (const auto question = standby::decode_question(input))
     WW_ASSERT(standby::decode_question(standby::encode(*question)).has_value());
-  (void)standby::decode_leader(input);
+  if (const auto leader = standby::decode_leader(input); leader && leader->writers) {
+    standby::Writers writers;
+    standby::Findings findings;
+    writers.begin({}, *leader->writers);
+    writers.add_findings({}, findings);
+  }
+  (void)standby::decode_reach(input);
+  (void)standby::parse_metrics(input);
   (void)standby::decode_forwarded(input, {2, 3, {7}});
 }
 
 std::vector<std::string> fuzz_seeds() {
-  std::vector<std::string> seeds{standby::encode(standby::MemberQuestion(standby::ForwardedQuestion{2, 3, {7}})),
-                                 standby::encode(standby::MemberQuestion(status::StandbyOrder{.key = "k"})),
-                                 standby::encode(status::StandbyLeader{.obstacles = {"one"}})};
+  std::vector<std::string> seeds{
+      standby::encode(standby::MemberQuestion(standby::ForwardedQuestion{2, 3, {7}})),
+      standby::encode(standby::MemberQuestion(status::StandbyOrder{.key = "k"})),
+      standby::encode(status::StandbyLeader{.obstacles = {"one"}, .writers = {{1, {{"k"}}, {{"d/", 1, 2, 3}}}}}),
+      standby::encode(standby::Reach{true, {"a"}, {"b"}}),
+      "etcd_server_id{server_id=\"1\"} 1\ngrpc_server_started_total{grpc_method=\"Range\"} 2e+06\n"};
   const std::string lease = kv::encode_record(kv::lease_without_ttl(7));
   const std::size_t head_bytes = kv::encode_command(kv::StandbyCommand{}).size();
   for (const kv::StandbyStep& step : std::vector<kv::StandbyStep>{

@@ -46,6 +46,7 @@ TEST_CASE("the calls between members have their recorded bytes") {
   add("standby-order-answer", standby::encode(status::StandbyLeader{.source_version = "3.6.0"}));
   add("forwarded", standby::encode(standby::ForwardedQuestion{5, 2, {7, 8}}));
   add("forwarded-answer", standby::encode(standby::ForwardedAnswer{{true, false}, {base::seconds(1), std::nullopt}}));
+  add("reach-answer", standby::encode(standby::Reach{true, {"a"}, {"b"}, true}));
   add("repair-survey", repair::encode(repair::SurveyQuestion{true, false, true}));
   add("repair-survey-answer", repair::encode(repair::Survey{.knows_vote = true, .revision = 9}));
   add("repair-entries", repair::encode(repair::EntriesQuestion{base::Index(1), base::Index(2), base::Term(3)}));

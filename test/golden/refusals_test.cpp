@@ -19,6 +19,7 @@ class IdleStandby final : public service::Standby {
     return state.is_loading ? Refusal(refusal_of(state, standby::ClientCall::read)) : std::nullopt;
   }
   net::Awaitable<void> wait_for_keys() override { co_return; }
+  bool is_stale() const override { return false; }
   net::Awaitable<Refusal> catch_up() override { co_return withholds_keys(); }
   net::Awaitable<FromSource<kv::CommandResponse>> forward(const kv::Command*, base::Flow) override {
     co_return refusal_of(state, standby::ClientCall::write);

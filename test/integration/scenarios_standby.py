@@ -12,8 +12,7 @@ from certificates import Authority
 from etcd_programs import ENVIRONMENT, Etcdctl, endpoints, fetch, run_program
 from harness import NET, RAFT_PORT, ROOT, Process, b64, check, metric, wait_for
 from netns import Network
-from relay import Relays
-from standbys import CLIENT_PORT, Source, Standby, put_many
+from standbys import Source, Standby, link_to, put_many, row
 
 AS_ROOT = ["--user", f"root:{PASSWORDS['root']}"]
 
@@ -63,11 +62,13 @@ def everything_of(context, kind):
 
         theirs.call("auth/user/changepw", name="later", password="changed")
         wanted = theirs.everything()
-        standby.ask("promote")
+        standby.ask("promote", "--despite-clients")
         check_same(ours.everything(), wanted, "after the promotion")
         check(ours.ask("auth/authenticate", {"name": "later", "password": "changed"}).status == 200, "the last password is lost")
         check(ours.ask("kv/range", {"key": b64("k/5")}, reader).status == 200, "a token ends with the promotion")
         check(ours.put("own", "write") == theirs.revision() + 1, "the revisions do not go on")
+        for member in standby.members:
+            member.kill()
         check_fence(source)
 
 
@@ -90,7 +91,7 @@ def check_fence(source):
             theirs.call("maintenance/alarm", action=action, alarm="NOSPACE", memberID=1)
         check(source.is_fenced() == (source.kind not in ("3.4", "3.5")), "the alarm NOSPACE does something else to the fence")
     Etcdctl(source.urls()).out(*AS_ROOT, "alarm", "disarm")
-    theirs.put("a", "the way back, for a promotion after which nobody has written")
+    theirs.put("a", "nobody guards this source any more")
 
 
 def scenario_etcd_3_4(context):
@@ -136,13 +137,14 @@ def scenario_leases(context):
 
         lease = source.store.call("lease/grant", TTL=12)["ID"]
         source.store.put("held", "v", lease=lease)
-        standby.ask("promote")
+        standby.ask("promote", "--despite-clients")
         told = standby.store.call("lease/timetolive", ID=lease)
         check(told["grantedTTL"] == "12" and int(told["TTL"]) >= 10, f"the lease has not its whole TTL: {told}")
         wait_for("the promoted cluster ends the lease", lambda: standby.get("held") is None, 40, interval=0.2)
         check(source.store.call("kv/range", key=b64("held")).get("kvs"), "the fenced source has ended the lease")
 
 
+@row("following", "compacts what the standby lacks")
 def scenario_starts_again(context):
     """A compaction overtakes a standby that was down: it loads again and says so, and a watch from before is told."""
     with Source(context) as source, Standby(context, source.urls()) as standby:
@@ -230,6 +232,7 @@ def scenario_refusals(context):
         check(not source.alarms(), "the source was fenced")
 
 
+@row("following", "is restored")
 def scenario_restored_source(context):
     """A source that was restored is refused, whether it is behind, ahead, or moved far ahead. The standby keeps the lost writes."""
     for later_writes, flags in ((0, ()), (60, ()), (1, ("--bump-revision", "1000000", "--mark-compacted"))):
@@ -252,10 +255,18 @@ def scenario_restored_source(context):
             wait_for("the log holds that", lambda: standby.report()["phase"] == "diverged", 30)
             check(standby.store.ask("kv/put", {"key": b64("a")}).status == 400, "a write is forwarded to the restored source")
             standby.ask("promote", code=4)
-            standby.ask("promote", "--force")
+            check("the source answers" in standby.ask("promote", "--force", code=4), "--force passes beside the restored source")
+            check(not standby.members[0].is_ready(), "a standby that has diverged is ready")
+            source.kill()
+            said = wait_for("the promotion", lambda: (one := standby.attempt("promote", "--force")).returncode == 0 and one.stdout, 30)
+            check("gets no fence" in said, said)
+            source.start()
+            time.sleep(1)
             check(len(standby.store.keys()) == 501 and not source.alarms(), "the lost writes are gone, or the restored source is fenced")
 
 
+@row("following", "stops for good")
+@row("promoted", "comes back after `--force`")
 def scenario_force(context):
     """--force is refused while the source answers. It says what may be missing, and a source that comes back is fenced."""
     with Source(context) as source, Source(context, first=205) as other, Standby(context, source.urls()) as standby:
@@ -268,7 +279,7 @@ def scenario_force(context):
         unseen = source.store.put("missing", "v")
         source.kill()
         standby.restart(source_endpoints=f"{other.urls()},{source.urls()}")
-        standby.wait_ready()
+        standby.wait_problem("wrong endpoint")
         standby.ask("promote", code=4)
         dry = wait_for("the source counts as gone", lambda: (one := standby.attempt("promote", "--force", "--dry-run")).returncode == 0 and one, 30)
         check(f"after revision {last}" in dry.stdout and standby.report()["phase"] == "following", dry.stdout)
@@ -277,8 +288,11 @@ def scenario_force(context):
         source.start()
         wait_for("the source is fenced", lambda: standby.report()["phase"] == "promoted", 30)
         check(source.is_fenced() and not other.alarms(), "the wrong cluster is fenced")
+        standby.wait_status(f"It has the missing revisions {unseen} to {unseen}")
 
 
+@row("following", "is fenced by another standby")
+@row("promoting", "is fenced by another standby")
 def scenario_undone(context):
     """A source that another standby has fenced is not taken over, and clients go on at a standby whose promotion was undone."""
     with Source(context, "whitewater") as source, Standby(context, source.urls()) as standby:
@@ -291,15 +305,18 @@ def scenario_undone(context):
         source.store.call("maintenance/alarm", action="ACTIVATE", alarm="CORRUPT", memberID=99)
         order(action="promote", ticket=7)
         wait_for("the promotion is undone", lambda: (one := standby.report())["attempts"] == 1 and one["phase"] == "following", 30)
-        check("another standby" in standby.ask("status") and "another standby" in standby.ask("promote", code=4), "the cause is not named")
+        wait_for("a copy of old data is not ready", lambda: not any(member.is_ready() for member in standby.members), 20)
+        check("another standby" in standby.ask("status", code=1) and "another standby" in standby.ask("promote", code=4), "the cause is not named")
         check([one["memberID"] for one in source.alarms()] == ["99"], f"the standby has lifted the wrong fence: {source.alarms()}")
         check("stop this cluster" in run(context, "doctor", "--endpoints", source.urls(), code=1), "the source's doctor does not explain")
         run(context, "alarm", "disarm", "--endpoints", source.urls())
         check(standby.put("after", "v") == source.store.revision(), "writes do not reach the source again")
 
 
+@row("following", "forgets the standby's own TLS")
 def scenario_tls(context):
-    """The source is reached with TLS and a certificate, and a server with another name or authority is refused."""
+    """The source is reached with TLS and a certificate, and a server with another name or authority is refused. So is a client
+    without a certificate."""
     authority, stranger = Authority(context.folder, "source"), Authority(context.folder, "stranger")
     server, client = authority.sign("server", "serverAuth,clientAuth", [f"{NET}.200"]), authority.sign("client", "clientAuth")
     flags = ["--cert-file", str(server[0]), "--key-file", str(server[1]), "--client-cert-auth", "--trusted-ca-file", str(authority.file)]
@@ -308,14 +325,39 @@ def scenario_tls(context):
                   source_key_file=client[1]) as standby):
         standby.start_unready()
         standby.wait_problem("its certificate")
-        with Relays({(f"{NET}.210", CLIENT_PORT): (source.hosts[0], CLIENT_PORT)}):
-            standby.restart(source_ca_file=str(authority.file), source_endpoints=source.urls([f"{NET}.210"]))
+        with link_to(source) as (_, urls):
+            standby.restart(source_ca_file=str(authority.file), source_endpoints=urls)
             standby.wait_problem("mismatch")
         standby.restart(source_endpoints=source.urls())
         standby.wait_following()
+        member, shows = standby.members[0], ["--cacert", authority.file, "--cert", client[0], "--key", client[1]]
+        check_strangers_refused(standby)
+        check("listeners do not" in member.get("/whitewater/doctor").body.decode(), "doctor does not warn")
+
+        own = authority.sign("standby", "serverAuth", [member.address])
+        standby.restart(cert_file=str(own[0]), key_file=str(own[1]), trusted_ca_file=str(authority.file))
+        standby.wait_following()
+        check_strangers_refused(standby)
+        standby.flags = [str(word) for word in shows]
         standby.ask("forward", "on")
+        run(context, "put", "shown", "v", "--endpoints", member.address, *shows)
+        check("refuse_plain_text" in standby.ask("promote", code=4), "a cluster is promoted that would be open without its source's options")
+
+        standby.flags = []
+        standby.restart(allow_open_standby="true")
+        standby.wait_following()
         standby.put("large", "v" * 1_000_000)
         standby.ask("verify")
+        check("cannot be counted" not in standby.ask("promote"), "the metrics of a source with TLS are not read")
+
+
+def check_strangers_refused(standby):
+    member = standby.members[0]
+    calls = [(f"/v3/{path}", {"key": b64("a")}) for path in ("kv/range", "kv/put", "watch", "lease/leases", "maintenance/snapshot", "auth/user/list")]
+    for path, message in (*calls, ("/whitewater/changes", {}), ("/whitewater/standby", {"action": "promote", "ticket": 1})):
+        check(b"needs a client certificate" in member.call(path, message).body, f"{path} is served without a certificate")
+    for path in ("/whitewater/top", "/whitewater/quotas"):
+        check(member.get(path).status == 403, f"{path} is served without a certificate")
 
 
 def scenario_manual(context):

@@ -11,9 +11,8 @@ import time
 from etcd_programs import ENVIRONMENT, endpoints, run_program, start_program
 from harness import FAST, NET, RAFT_PORT, b64, check, wait_for
 from kube_apiservers import ApiServer, Controller
-from relay import Relays
 from scenarios_etcd_clients import APPLICATIONS
-from standbys import CLIENT_PORT, Clients, Source, Standby, put_many
+from standbys import Clients, Source, Standby, cut, link_to, put_many, row
 
 RATE = int(os.environ.get("WHITEWATER_TAKEOVER_RATE", 300))
 ROUNDS = int(os.environ.get("WHITEWATER_TAKEOVER_ROUNDS", 2))
@@ -46,7 +45,7 @@ def take_over(context, kind):
         with Clients(source, standby, rate=RATE) as clients:
             clients.order("measure")
             refusal = standby.ask("promote", "--dry-run", code=4)
-            check("register/" in refusal and "held/" in refusal, f"the check does not name the source's clients: {refusal}")
+            check("did not come through" in refusal and "held/" in refusal, f"the check does not name the source's clients: {refusal}")
             standby.ask("forward", "on")
             for number in range(clients.count):
                 clients.order(f"move {number}")
@@ -80,6 +79,7 @@ def scenario_etcd_3_5(context):
     take_over(context, "3.5")
 
 
+@row("promoting", "writes through the standby")
 def scenario_etcd_3_6(context):
     """The same from etcd 3.6."""
     take_over(context, "3.6")
@@ -131,7 +131,7 @@ def scenario_kube_apiservers(context):
                 time.sleep(2)
             standby.ask("verify")
             lines_before = [len(server.process.lines()) for server in servers]
-            standby.ask("promote")
+            wait_for("the promotion", lambda: standby.attempt("promote").returncode == 0, 200, interval=5)
             source.kill()
             time.sleep(10)
             controller.check()
@@ -214,11 +214,8 @@ class Round:
         self.relays.delay = usual
 
     def cut_link(self):
-        targets = dict(self.relays.targets)
-        self.relays.targets.update(dict.fromkeys(targets, (f"{NET}.209", 1)))
-        self.relays.reset()
-        time.sleep(self.rng.uniform(0.5, 6))
-        self.relays.targets.update(targets)
+        with cut(self.relays):
+            time.sleep(self.rng.uniform(0.5, 6))
 
     def strike_at(self, words):
         wait_for(f"the step {words!r}", lambda: self.standby.logged(words), 60, interval=0.005)
@@ -259,14 +256,13 @@ class Round:
         return "promoted" if first.returncode == 0 else "undone" if "undone" in said else "repeated"
 
 
+@row("promoting", "loses a member")
 def scenario_faults(context):
     """A member of either side is killed at a random step, or the link is cut: nothing is lost, and there are never two writers."""
     for _ in range(ROUNDS):
         seed = int(os.environ.get("WHITEWATER_TAKEOVER_SEED", random.randrange(1 << 32)))
         with Source(context, count=3, flags=SOURCE_FLAGS) as source:
-            near = [f"{NET}.{210 + i}" for i in range(3)]
-            routes = {(relay, CLIENT_PORT): (host, CLIENT_PORT) for relay, host in zip(near, source.hosts)}
-            with Relays(routes, 0.02) as relays, Standby(context, source.urls(near), environment=FAST) as standby:
+            with link_to(source, 0.02) as (relays, urls), Standby(context, urls, environment=FAST) as standby:
                 one = Round(random.Random(seed), source, relays, standby)
                 print(f"    seed {seed}: {one.fault.__name__} at {one.step!r}", end="", flush=True)
                 print(f": {one.run()}")

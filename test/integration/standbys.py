@@ -9,8 +9,50 @@ import tempfile
 from backups import Store, run
 from etcd_programs import ENVIRONMENT, endpoints, fetch
 from harness import DEFAULTS, NET, Client, Cluster, Process, Skip, b64, check, wait_for
+from relay import Relays
 
 CLIENT_PORT = 2379
+ROWS = set()  # of the table "What can interfere" in docs/standby.md
+
+
+def row(phase, event):
+    """The scenario tests that row."""
+    ROWS.add((phase, event))
+    return lambda scenario: scenario
+
+
+@contextlib.contextmanager
+def running(context, name, *command):
+    """A program that does not end by itself."""
+    process = Process([str(word) for word in command], context.folder / f"{name}.log", ENVIRONMENT)
+    try:
+        yield process
+    finally:
+        process.kill()
+
+
+def etcdctl(context, name, urls, *words):
+    return running(context, name, fetch() / "etcdctl", "--endpoints", urls, *words)
+
+
+@contextlib.contextmanager
+def link_to(source, round_trip_seconds=0):
+    """Yields the relays before the source's members, and their URLs."""
+    near = [f"{NET}.{210 + i}" for i in range(len(source.hosts))]
+    with Relays({(relay, CLIENT_PORT): (host, CLIENT_PORT) for relay, host in zip(near, source.hosts)}, round_trip_seconds) as relays:
+        yield relays, source.urls(near)
+
+
+@contextlib.contextmanager
+def cut(relays):
+    """They still accept connections, so the source is neither reached nor known to be gone."""
+    targets = dict(relays.targets)
+    relays.targets.update(dict.fromkeys(targets, (f"{NET}.209", 1)))
+    relays.reset()
+    try:
+        yield
+    finally:
+        relays.targets.update(targets)
 
 
 def source_program(context, kind):
@@ -38,7 +80,7 @@ class Source:
         self.kind, self.program, self.flags, self.scheme = kind, source_program(context, kind), list(flags), scheme
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="source-", dir=context.folder))
         self.hosts = [f"{NET}.{first + i}" for i in range(count)]
-        self.processes = {}
+        self.processes, self.advertised = {}, None
         self.store = Store(self.hosts[0], CLIENT_PORT)
 
     def __enter__(self):
@@ -58,7 +100,7 @@ class Source:
     def start(self, hosts=None):
         for host in hosts or self.hosts:
             command = [str(self.program), *self.identity_flags(host), "--listen-peer-urls", f"http://{host}:2380",
-                       "--listen-client-urls", self.urls([host]), "--advertise-client-urls", self.urls([host]),
+                       "--listen-client-urls", self.urls([host]), "--advertise-client-urls", self.advertised or self.urls([host]),
                        "--listen-metrics-urls", f"http://{host}:2381", "--logger", "zap", "--log-level", "warn", *self.flags]
             self.processes[host] = Process(command, self.folder / f"{host}.log", ENVIRONMENT)
         for host in hosts or self.hosts:
@@ -141,6 +183,9 @@ class Standby(Cluster):
         with contextlib.suppress(AssertionError):
             wait_for("a problem", probe, 40, interval=0.1)
         check(words in last.get("problem", ""), f"the standby does not say {words!r}: {last}")
+
+    def wait_status(self, words):
+        wait_for(f"`standby status` says {words!r}", lambda: words in self.attempt("status").stdout, 40, interval=0.2)
 
     def wait_following(self):
         def probe():

@@ -365,5 +365,24 @@ TEST_CASE("the longest time that etcd grants can be counted") {
   CHECK(leases.remaining_seconds(3) == 0);
 }
 
+TEST_CASE("S125: a lease that may not end stays, and is inherited until this member sees a renewal") {
+  Leases s;
+  s.grant(1, 2);
+  s.restart();
+  bool may_end = false;
+  std::optional<bool> was_inherited;
+  s.lessor.set_may_end([&](kv::LeaseId, bool is_inherited) {
+    was_inherited = is_inherited;
+    return may_end;
+  });
+  CHECK(!s.end_of(1, seconds(30)));
+  CHECK(was_inherited == true);
+  s.renew(1);
+  CHECK(!s.end_of(1, seconds(30)));
+  CHECK(was_inherited == false);
+  may_end = true;
+  CHECK(s.end_of(1, seconds(1)));
+}
+
 }  // namespace
 }  // namespace whitewater::replica

@@ -36,7 +36,8 @@ set_target_properties(ww_sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY
 ww_test(test_sim_unit TIMEOUT 600
   SOURCES bit_rot_test.cpp json_history_test.cpp linearizability_test.cpp quorum_overlap_test.cpp revision_check_test.cpp shrink_test.cpp sim_test.cpp
   LINK ww_sim_lib)
-ww_test(test_sim_standby TIMEOUT 600 SOURCES standby/leader.cpp standby/standby_test.cpp standby/world.cpp LINK ww_standby HOT ww_kv)
+ww_test(test_sim_standby TIMEOUT 600 SOURCES standby/clients.cpp standby/leader.cpp standby/members.cpp standby/standby_test.cpp standby/world.cpp
+  LINK ww_replica ww_standby HOT ww_core ww_kv ww_log ww_replica)
 add_test(NAME test_sim COMMAND ww_sim --seeds 2000 --jobs 1)
 ww_time_limit(test_sim 1800)
 set_tests_properties(test_sim PROPERTIES COST 1000)  # the longest begins first

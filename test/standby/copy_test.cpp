@@ -100,6 +100,34 @@ TEST_CASE("a key may come before its lease is known") {
   pair.check_same_keys();
 }
 
+TEST_CASE("a revision that deletes a key and puts it again is followed, also by a watch that begins with it") {
+  Pair pair;
+  kv::TxnRequest both;
+  both.success = {{kv::DeleteRangeRequest{"a", std::string(1, '\0')}}, {kv::test::put_of("a", "again")}};
+  pair.source.txn(both);
+  kv::Store& store = pair.standby.store();
+  for (int watches = 0; watches < 2; ++watches)
+    pair.standby.apply(commands_of(FollowFsm(store).on_changes(store, pair.changes(4, 4), false)));
+  CHECK(store.current_revision() == 4);
+  pair.check_same_keys();
+}
+
+TEST_CASE("the load of a large deletion begins before its last part has come") {
+  Pair pair;
+  for (int i = 0; i < 5000; ++i) pair.source.put("k" + std::to_string(i), "v");
+  pair.standby.load(pair.source.store());
+  pair.source.erase("k", "l");
+  kv::Store& store = pair.standby.store();
+  const kv::Revision revision = store.current_revision() + 1;
+  const std::vector<kv::Change> all = pair.changes(revision, revision);
+  FollowFsm follow(store, 1000);
+  pair.standby.apply(commands_of(follow.on_changes(store, {all.begin(), all.begin() + 4500}, true)));
+  CHECK((store.standby().is_loading && store.position() == kv::RecordId{revision, 4095}));
+  pair.standby.apply(commands_of(follow.on_changes(store, {all.begin() + 4500, all.end()}, false)));
+  pair.check_same_keys();
+  CHECK(commands_of(FollowFsm(store, 1000).on_changes(store, all, false)).empty());
+}
+
 TEST_CASE("a revision that is too large for an entry is loaded in parts, and a restart may come after any of them") {
   const std::size_t parts_before = GENERATE(1U, 2U, 3U);
   Pair pair;

@@ -16,7 +16,7 @@ struct Led : Pair {
     for (const kv::StandbyPhase phase : phases) standby.take(kv::ChangePhase{phase});
   }
   [[nodiscard]] kv::StandbyPhase phase_after_a_while() {
-    LeaderFsm fsm({own});
+    LeaderFsm fsm({own}, now, {});
     for (int errands = 0; errands < 50; ++errands) {
       ErrandResult result = perform(fsm.next(now, standby.store(), true));
       fsm.on_done(now, standby.store(), std::move(result));
@@ -28,13 +28,17 @@ struct Led : Pair {
     if (const auto* propose = std::get_if<errand::Propose>(&errand)) standby.apply(propose->commands);
     if (const auto* fence = std::get_if<errand::Fence>(&errand)) alarms.insert(fence->id);
     if (const auto* lift = std::get_if<errand::LiftFence>(&errand)) alarms.erase(lift->id);
+    if (const auto* look = std::get_if<errand::LookAtFence>(&errand))
+      return ErrandResult::value_type(FenceView{3, 0, alarms.contains(look->id)});
     if (!std::holds_alternative<errand::Look>(errand)) return {};
+    if (old_answers > 0 && old_answers-- > 0) return restored_source("it is at revision 2");
     SourceView view{.sighting = {source_cluster, 3}, .corrupt_alarms = {alarms.begin(), alarms.end()}, .revision = 3};
     return ErrandResult::value_type(std::move(view));
   }
 
   base::Instant now{base::seconds(1)};
   Alarms alarms;
+  int old_answers = 0;
 };
 
 TEST_CASE("S109: a new leader raises the fence itself before it finishes a promotion") {
@@ -59,6 +63,13 @@ TEST_CASE("S110: a promotion is undone if another standby has fenced the source 
   s.alarms = {99};
   CHECK(s.phase_after_a_while() == following);
   CHECK(s.alarms == Alarms{99});
+}
+
+TEST_CASE("one old answer of the source does not make it a restored one") {
+  Led s;
+  s.old_answers = GENERATE(1, 2);
+  const kv::StandbyPhase expected = s.old_answers == 1 ? following : diverged;
+  CHECK(s.phase_after_a_while() == expected);
 }
 
 }  // namespace

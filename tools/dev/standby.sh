@@ -20,10 +20,11 @@ fetch_kube_apiserver() {
 run_standby_test() {
   local deps=$PWD/.deps
   local -a only=("$@")
-  [ $# -gt 0 ] || only=(--only standby. --only takeover.)
+  [ $# -gt 0 ] || only=(--only standby. --only standby_ --only takeover.)
   install_packages
   install_go
-  build_targets release whitewater whitewater-epoll etcd
+  build_targets release whitewater whitewater-epoll etcd test_sim_standby
+  [ $# -gt 0 ] || WHITEWATER_STANDBY_SEEDS=1-300 build/release/test/sim/test_sim_standby || die "the simulation of a standby has failed"
   fetch_etcd_3_4 "$deps/etcd-3.4"
   fetch_etcd_3_5 "$deps/etcd-3.5"
   fetch_etcd_3_7 "$deps/etcd-3.7"

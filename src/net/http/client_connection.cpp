@@ -30,11 +30,10 @@ bool is_safe_to_repeat(const HttpCall& call) { return call.method == "GET" || ca
 
 struct HttpClientConnection::Tls {
   explicit Tls(TcpSocket& socket) : context(ssl::context::tls_client), stream(socket, *context) {}
-  Tls(TcpSocket& socket, SharedContext shared)
-      : of_members(std::move(shared)), stream(socket, SSL_new(of_members.get())) {}
+  Tls(TcpSocket& socket, SharedContext shared) : given(std::move(shared)), stream(socket, SSL_new(given.get())) {}
 
   std::optional<ssl::context> context;
-  SharedContext of_members;
+  SharedContext given;
   ssl::stream<TcpSocket&> stream;
 };
 
@@ -81,18 +80,19 @@ base::Result<void> HttpClientConnection::prepare_tls(const TlsServer& server) {
   };
   tls_->stream.set_verify_callback(verify, error);
   if (error) return fail(Stage::authorities, "TLS", error);
-  if (!is_address(server.name)) SSL_set_tlsext_host_name(tls_->stream.native_handle(), server.name.c_str());
   return {};
 }
 
 Awaitable<base::Result<void>> HttpClientConnection::connect(Endpoint endpoint, std::optional<TlsServer> tls) {
   close();
   failure_ = {};
-  if (tls && tls->of_members) {
-    tls_ = std::make_unique<Tls>(socket_, tls->of_members);
+  if (tls && tls->context) {
+    tls_ = std::make_unique<Tls>(socket_, tls->context);
   } else if (tls) {
     if (const auto prepared = prepare_tls(*tls); !prepared) co_return prepared.error();
   }
+  if (tls && !tls->name.empty() && !is_address(tls->name))
+    SSL_set_tlsext_host_name(tls_->stream.native_handle(), tls->name.c_str());
   const std::string place = describe(endpoint);
   const auto [error] = co_await socket_.async_connect(endpoint, as_result);
   if (error) co_return fail(Stage::connect, "no connection to " + place, error);

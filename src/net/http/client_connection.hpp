@@ -37,9 +37,9 @@ struct HttpReply {
 
 // Whom a TLS connection expects to reach.
 struct TlsServer {
-  std::string name;            // or address, without brackets; the server's certificate must have it
-  std::string authorities;     // PEM; each is trusted by itself
-  SharedContext of_members{};  // in place of both: the server is a member
+  std::string name;         // or address, without brackets; the server's certificate must have it
+  std::string authorities;  // PEM; each is trusted by itself
+  SharedContext context{};  // in place of `authorities`: it checks the server itself, and may show a certificate
 };
 
 struct HttpConnectionFailure {

@@ -20,6 +20,7 @@ constexpr std::size_t grpc_prefix_bytes = 5;  // u8 compressed, u32 size
 constexpr std::int32_t call_window_bytes = 4 << 20;
 constexpr std::int32_t channel_window_bytes = 64 << 20;
 constexpr std::size_t channel_buffer_bytes = 128UL << 10;
+constexpr std::size_t part_bytes_max = 128UL << 10;
 constexpr std::size_t grpc_message_text_bytes_max = 512;
 
 std::string_view chars_of(const std::uint8_t* bytes, std::size_t size) {
@@ -56,6 +57,7 @@ class GrpcChannel::Session {
   static Awaitable<void> serve(std::shared_ptr<Session> self);
   void close(const std::string& why);
   void submit(Call& call, std::string_view method, const Call::Metadata& metadata);
+  void close_send(const Call& call);
   void cancel(const Call& call);
   void confirm(const Call& call, std::size_t bytes);
   [[nodiscard]] bool is_open() const { return !is_closed_ && nghttp2_session_check_request_allowed(http2_.get()) != 0; }
@@ -71,6 +73,7 @@ class GrpcChannel::Session {
   static int on_data(nghttp2_session* http2, std::uint8_t, std::int32_t id, const std::uint8_t* bytes, std::size_t size,
                      void* session);
   static int on_stream_end(nghttp2_session*, std::int32_t id, std::uint32_t error, void* session);
+  static int on_frame(nghttp2_session* http2, const nghttp2_frame* frame, void* session);
   static int before_frame(nghttp2_session*, const nghttp2_frame* frame, void* session);
   static ssize_t read_request(nghttp2_session*, std::int32_t id, std::uint8_t* to, std::size_t room,
                               std::uint32_t* flags, nghttp2_data_source*, void* session);
@@ -93,6 +96,7 @@ GrpcChannel::Session::Session(const Executor& executor, const Server& server)
   nghttp2_session_callbacks_set_on_header_callback(callbacks, on_header);
   nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, on_data);
   nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, on_stream_end);
+  nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks, on_frame);
   nghttp2_session_callbacks_set_before_frame_send_callback(callbacks, before_frame);
   nghttp2_option_set_no_auto_window_update(option, 1);
   nghttp2_session* made = nullptr;
@@ -148,6 +152,15 @@ int GrpcChannel::Session::on_stream_end(nghttp2_session*, std::int32_t id, std::
   return 0;
 }
 
+// The server has ended a call whose client has not.
+int GrpcChannel::Session::on_frame(nghttp2_session* http2, const nghttp2_frame* frame, void* session) {
+  const bool is_of_call = frame->hd.type == NGHTTP2_HEADERS || frame->hd.type == NGHTTP2_DATA;
+  const Call* call = call_of(session, frame->hd.stream_id);
+  if (is_of_call && (frame->hd.flags & NGHTTP2_FLAG_END_STREAM) != 0 && call != nullptr && call->stays_open_)
+    nghttp2_submit_rst_stream(http2, NGHTTP2_FLAG_NONE, frame->hd.stream_id, NGHTTP2_NO_ERROR);
+  return 0;
+}
+
 int GrpcChannel::Session::before_frame(nghttp2_session*, const nghttp2_frame* frame, void* session) {
   if (Call* call = call_of(session, frame->hd.stream_id)) call->has_left_ = true;
   return 0;
@@ -159,7 +172,11 @@ ssize_t GrpcChannel::Session::read_request(nghttp2_session*, std::int32_t id, st
   if (call == nullptr) return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
   const std::size_t size = call->request_.copy(reinterpret_cast<char*>(to), room, call->sent_bytes_);
   call->sent_bytes_ += size;
-  if (call->sent_bytes_ == call->request_.size()) *flags |= NGHTTP2_DATA_FLAG_EOF;
+  if (call->sent_bytes_ == call->request_.size()) {
+    *flags |= NGHTTP2_DATA_FLAG_EOF | (call->stays_open_ ? NGHTTP2_DATA_FLAG_NO_END_STREAM : NGHTTP2_DATA_FLAG_NONE);
+    std::string().swap(call->request_);
+    call->sent_bytes_ = 0;
+  }
   return static_cast<ssize_t>(size);
 }
 
@@ -175,6 +192,13 @@ void GrpcChannel::Session::submit(Call& call, std::string_view method, const Cal
   if (is_open()) call.id_ = nghttp2_submit_request(http2_.get(), nullptr, fields.data(), fields.size(), &body, nullptr);
   if (call.id_ <= 0) return call.finish({{}, "the connection has ended", false});
   calls_.emplace(call.id_, &call);
+  has_output_.notify();
+}
+
+void GrpcChannel::Session::close_send(const Call& call) {
+  if (!calls_.contains(call.id_)) return;
+  const nghttp2_data_provider nothing{{}, read_request};
+  nghttp2_submit_data(http2_.get(), NGHTTP2_FLAG_END_STREAM, call.id_, &nothing);
   has_output_.notify();
 }
 
@@ -242,14 +266,17 @@ Awaitable<GrpcChannel::Connected> GrpcChannel::connect(TaskGroup* tasks, Server 
   const auto session = std::make_shared<Session>(tasks->executor(), server);
   Stream& stream = session->stream;
   const auto [error] = co_await stream.socket().async_connect(server.endpoint, within(limit));
-  if (error) co_return "no connection: " + (is_cancelled(error) ? "no answer" : error.message());
+  if (error) {
+    co_return Problem{"no connection: " + (is_cancelled(error) ? "no answer" : error.message()),
+                      error == asio::error::connection_refused};
+  }
   set_stream_options(stream.socket());
   if (server.tls) {
     const std::string name = base::is_ip_literal(server.host) ? "" : std::string(base::without_root(server.host));
     const auto shaken = co_await with_timeout(stream.connect_tls(server.tls, name), limit);
     if (!shaken) {
       const std::string problem = stream.certificate_problem();
-      co_return "TLS: " + (problem.empty() ? shaken.error().message() : "its certificate: " + problem);
+      co_return Problem{"TLS: " + (problem.empty() ? shaken.error().message() : "its certificate: " + problem)};
     }
   }
   if (tasks->spawn(Session::serve(session)) == nullptr) throw_cancelled();
@@ -261,8 +288,11 @@ GrpcChannel::~GrpcChannel() { session_->close({}); }
 bool GrpcChannel::is_open() const { return session_->is_open(); }
 
 GrpcChannel::Call::Call(std::shared_ptr<GrpcChannel> channel, std::string_view method, const Metadata& metadata,
-                        std::span<const std::string> messages)
-    : channel_(std::move(channel)), news_(channel_->session_->stream.get_executor()) {
+                        std::span<const std::string> messages, Form form)
+    : channel_(std::move(channel)),
+      form_(form),
+      stays_open_(form != Form::single),
+      news_(channel_->session_->stream.get_executor()) {
   for (const std::string& message : messages) {
     std::array<char, grpc_prefix_bytes> prefix{};
     base::put_big_endian(prefix.data() + 1, static_cast<std::uint32_t>(message.size()));
@@ -286,6 +316,7 @@ bool GrpcChannel::Call::has_message() const {
 void GrpcChannel::Call::on_data(std::string_view bytes) {
   if (taken_bytes_ > received_.size() / 2) received_.erase(0, std::exchange(taken_bytes_, 0));
   received_ += bytes;
+  if (form_ == Form::stream_in_parts) return news_.notify();
   unconfirmed_bytes_ += bytes.size();
   has_message() ? news_.notify() : open_window();
 }
@@ -313,6 +344,34 @@ Awaitable<std::optional<std::string>> GrpcChannel::Call::next(base::Instant dead
   taken_bytes_ += grpc_prefix_bytes + message.size();
   if (!has_message()) open_window();
   co_return message;
+}
+
+std::optional<GrpcChannel::Call::Part> GrpcChannel::Call::take_part() {
+  const std::size_t began = taken_bytes_;
+  if (rest_bytes_ == 0) {
+    if (!announced_bytes()) return std::nullopt;
+    rest_bytes_ = *announced_bytes();
+    taken_bytes_ += grpc_prefix_bytes;
+  }
+  std::string bytes = received_.substr(taken_bytes_, std::min(rest_bytes_, part_bytes_max));
+  taken_bytes_ += bytes.size();
+  rest_bytes_ -= bytes.size();
+  if (taken_bytes_ == began) return std::nullopt;
+  channel_->session_->confirm(*this, taken_bytes_ - began);
+  return Part{std::move(bytes), rest_bytes_ == 0};
+}
+
+Awaitable<std::optional<GrpcChannel::Call::Part>> GrpcChannel::Call::next_part(base::Instant deadline) {
+  WW_ASSERT(form_ == Form::stream_in_parts);
+  while (true) {
+    auto part = take_part();
+    if (part || end_ || now() >= deadline) co_return part;
+    co_await news_.wait_for(deadline - now());
+  }
+}
+
+void GrpcChannel::Call::close_send() {
+  if (std::exchange(stays_open_, false)) channel_->session_->close_send(*this);
 }
 
 }  // namespace whitewater::net

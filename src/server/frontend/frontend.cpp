@@ -254,6 +254,13 @@ net::Awaitable<base::Result<void>> Frontend::wait_drained(std::size_t staying) {
   co_return base::Result<void>{};
 }
 
+bool Frontend::admits_strangers() const {
+  return context_.options.trusted_ca_file.empty() ||
+         std::ranges::any_of(listener_->addresses(), [](const net::ListenAddress& address) {
+           return net::plain_clients_of(address.policy) == net::PlainText::of_all && address.socket_file.empty();
+         });
+}
+
 void Frontend::add_facts(status::DoctorInput& facts) const {
   const net::ClientShare::Evictions evictions = context_.clients.evictions();
   const bool is_recent = net::now() - evictions.last_at < eviction_report_time;

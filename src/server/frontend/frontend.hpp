@@ -47,6 +47,8 @@ class Frontend {
   [[nodiscard]] const WatchedTls* client_tls() const { return client_tls_.get(); }
   // As status::HealthInput has it.
   [[nodiscard]] const std::string& overload() const { return overload_; }
+  // Clients on other machines get in without a certificate.
+  [[nodiscard]] bool admits_strangers() const;
   // Of the clients, their certificate, and who gets in at each address.
   void add_facts(status::DoctorInput& facts) const;
 

@@ -52,6 +52,7 @@ status::HealthInput health_of(const Facts& facts) {
   input.serving = facts.serving;
   input.is_draining = facts.is_draining;
   input.overload = facts.overload;
+  input.staleness = facts.staleness;
   input.disk_stalled_ms = milliseconds_of(facts.log.oldest_write_age);
   input.damage = damage_of(facts);
   input.awaits_initial_check = facts.awaits_initial_check;

@@ -46,6 +46,7 @@ struct Facts {
   status::ServingState serving;
   bool is_draining = false;
   std::string overload;      // status::HealthInput
+  std::string staleness;     // the same
   std::string foreign_data;  // why this member does not begin: its data belongs elsewhere
   founding::BootstrapStatus bootstrap;
   std::string discovery_error;  // of the newest question

@@ -74,6 +74,7 @@ Facts facts_of(const Parts& parts) {
   facts.phase = parts.peering->member ? status::StartupPhase::serving : status::StartupPhase::waiting_for_peers;
   facts.serving = parts.services->guard().state();
   facts.is_draining = parts.context.condition.is_draining;
+  if (facts.serving.is_stale) facts.staleness = staleness_of(parts.standby->report());
   facts.overload = parts.frontend->overload();
   facts.foreign_data = parts.context.condition.foreign_data;
   facts.bootstrap = parts.peering->bootstrap->status();

@@ -64,6 +64,14 @@ net::Awaitable<api::HttpAnswer> Dispatcher::page(PageRequest request, CallContex
   if (context->caller.borrows_certificate && !status::leads_to<status::Probe, status::MetricsPage>(request.page)) {
     if (auto refused = host_.guard().judge_borrower(context->caller, request.path)) co_return api::to_answer(*refused);
   }
+  // These tell why a caller is refused, and name no key. The Unix socket serves only those who can read the disk.
+  const bool is_about_process =
+      status::leads_to<status::Probe, status::MetricsPage, status::MemberTablePage, status::DoctorPage,
+                       status::DoorPage, status::StandbyPage>(request.page);
+  if (!is_about_process && !request.is_local) {
+    if (auto refused = host_.guard().judge_certificate(context->caller, request.path))
+      co_return api::to_answer(*refused);
+  }
   co_return co_await within_deadline(*context, pages_(std::move(request), context));
 }
 
@@ -75,11 +83,12 @@ void Dispatcher::note_refusal(const api::Method& method, api::GrpcCode code) {
 
 // A client that asks for a leader does not want to wait for one.
 bool Dispatcher::lacks_wanted_leader(const CallContext& context) {
-  return context.requires_leader && (host_.replica() == nullptr || !host_.replica()->node().expects_leader());
+  return context.requires_leader && !host_.guard().expects_leader();
 }
 
 std::optional<api::Status> Dispatcher::refusal_of(const api::Method& method, const CallContext& context) {
   if (rows_[method.index].method.empty()) return api::refuse_unserved(method.name);
+  if (auto refused = host_.guard().judge_certificate(context.caller, method.name)) return refused;
   if (lacks_wanted_leader(context)) return api::to_status(api::Error::no_leader);
   if (context.caller.borrows_certificate) return host_.guard().judge_borrower(context.caller, method.name);
   return std::nullopt;

@@ -47,9 +47,9 @@ Action WriteFsm::check_request() {
 Action WriteFsm::check_room() {
   ++kv_.calls;
   if (auto refused = kv_.host.guard().refusal_of(calls::write)) return action::Refuse{std::move(*refused)};
-  if (kv_.host.standby() != nullptr) return action::Forward{&command_};
   const ReplicaAccess& replica = *kv_.host.replica();
-  if (needs_space(command_) && replica.is_space_used_up()) return action::Refuse{refuse_without_space(kv_.host)};
+  if (needs_space(command_) && replica.is_space_used_up() && kv_.host.standby() == nullptr)
+    return action::Refuse{refuse_without_space(kv_.host)};
   const kv::ReadExtent extent = kv::extent_of_reads(command_);
   if (extent.reads > 0 && kv_.answers.is_exhausted()) {
     return action::Refuse{api::to_status(api::Error::too_many_requests)};
@@ -60,6 +60,7 @@ Action WriteFsm::check_room() {
 }
 
 Action WriteFsm::encode() {
+  if (kv_.host.standby() != nullptr) return action::Forward{&command_};
   // The request is freed, because a write may wait for long.
   encoded_ = kv::encode_command(std::exchange(command_, {}), caller_.actor);
   stage_ = Stage::encoded;

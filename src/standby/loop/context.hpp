@@ -5,6 +5,7 @@
 
 #include "base/log_line.hpp"
 #include "cluster/feature_gate.hpp"
+#include "net/memory_share.hpp"
 #include "rpc/client.hpp"
 #include "runtime/replica_loop.hpp"
 #include "standby/source/link.hpp"
@@ -20,6 +21,10 @@ struct MemberContext {
   base::LogSink& sink;
   cluster::FeatureGate& features;
   rpc::Client& rpc;
+  net::MemoryShare& bodies;
+  const options::Options& options;
+  bool is_rebuilt = false;                 // this cluster was founded with the data of another one
+  std::function<bool()> admits_strangers;  // the listeners let clients in without a certificate
 
   // Another object after a snapshot was installed: ask for it anew after each wait.
   [[nodiscard]] const kv::Store& store() const { return replica.store(); }

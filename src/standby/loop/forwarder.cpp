@@ -1,5 +1,8 @@
 #include "standby/loop/forwarder.hpp"
 
+#include <boost/scope/scope_exit.hpp>
+
+#include "api/message_size.hpp"
 #include "kv/leases.hpp"
 #include "kv/standby_steps.hpp"
 #include "standby/source/polls.hpp"
@@ -11,8 +14,19 @@ namespace {
 constexpr base::Duration measure_interval = base::milliseconds(250);
 constexpr base::Duration forget_interval = base::seconds(10);
 constexpr base::Duration repeat_pause = base::milliseconds(50);
-// Each holds its request three times, which no share of the memory counts.
 constexpr std::size_t forwarding_max = 8192;
+
+// Beside the client's own request: the message, its bytes, those of the call, and the frames of its coroutines.
+std::size_t memory_to_forward(const kv::Command& command) {
+  constexpr std::size_t call_bytes = 4096;
+  return call_bytes + 3 * std::visit(
+                              [](const auto& one) -> std::size_t {
+                                if constexpr (requires { api::message_size_bytes(one); })
+                                  return api::message_size_bytes(one);
+                                return 0;
+                              },
+                              command);
+}
 
 // What the source says of the standby's own login must not make a client log in again.
 api::Status status_for_client(const Failure& failure) {
@@ -35,11 +49,13 @@ net::Awaitable<void> Forwarder::measure() {
     meter_.on_asked(net::now());
     const auto revision = co_await ask_revision(&link_);
     link_problem_ = revision ? "" : revision.error().text;
+    needs_login_ = revision ? link_.has_token() : needs_login_ || revision.error().wants_login;
+    if (lacks_users() && state().was_whole) link_.ask_for_login();
     if (revision) {
       meter_.on_answer(net::now(), *revision);
       on_store_changed(false);
     } else {
-      co_await net::sleep_for(revision.error().kind > Failure::Kind::unknown ? source_patience : repeat_pause);
+      co_await net::sleep_for(revision.error().kind > Failure::Kind::unknown ? Patience::shortest : repeat_pause);
     }
     if (net::now() >= forget_at) {
       forwarded_.forget_ended_leases(net::now(), context_.store());
@@ -55,8 +71,26 @@ void Forwarder::on_store_changed(bool is_state_new) {
   for_revision_.wake_upto(is_state_new ? Waiters::any_change : context_.store().current_revision());
 }
 
+api::Status Forwarder::refusal(ClientCall call) const {
+  if (!is_restored()) return refusal_of(state(), call);
+  return {api::GrpcCode::failed_precondition,
+          "etcdserver: this cluster was restored, and its source may take writes too; see `whitewater standby status`"};
+}
+
 Forwarder::Refusal Forwarder::withholds_keys() const {
-  return state().was_whole && !state().is_loading ? std::nullopt : Refusal(refusal_of(state(), ClientCall::read));
+  if (!state().was_whole || state().is_loading) return refusal(ClientCall::read);
+  if (!lacks_users()) return std::nullopt;
+  return api::Status{
+      api::GrpcCode::failed_precondition,
+      "etcdserver: the source asks for a login, and this standby lacks its users; see `whitewater standby status`"};
+}
+
+// A standby that loads says that instead.
+bool Forwarder::is_stale() const {
+  if (is_restored()) return true;
+  if (!state().was_whole) return false;
+  return state().phase == kv::StandbyPhase::diverged || has_source_alarm_ || lacks_users() ||
+         meter_.is_stale(net::now());
 }
 
 // A load of one large revision is over in a moment.
@@ -73,8 +107,9 @@ net::Awaitable<Forwarder::Refusal> Forwarder::catch_up() {
   is_question_wanted_.notify();
   while (true) {
     const Route route = route_of(state(), ClientCall::read);
-    if (route == Route::own_cluster || meter_.reached_question() >= question) co_return std::nullopt;
-    if (route == Route::refused || net::now() >= deadline) co_return refusal_of(state(), ClientCall::read);
+    if (route == Route::own_cluster) co_return std::nullopt;
+    if (meter_.reached_question() >= question) co_return lacks_users() ? withholds_keys() : std::nullopt;
+    if (route == Route::refused || net::now() >= deadline) co_return refusal(ClientCall::read);
     co_await for_question_.wait(static_cast<std::int64_t>(question), deadline);
   }
 }
@@ -84,11 +119,23 @@ net::Awaitable<Forwarder::FromSource<kv::CommandResponse>> Forwarder::forward(co
   const ClientCall call = std::holds_alternative<kv::RenewLeases>(*command) ? ClientCall::renewal : ClientCall::write;
   if (call == ClientCall::write && forwarding_count_ >= forwarding_max)
     co_return api::to_status(api::Error::too_many_requests);
-  struct Counted {
-    std::size_t& count;
-    ~Counted() { --count; }
-  } const counted{++forwarding_count_};
-  for (const base::Instant give_up = net::now() + context_.request_timeout; net::now() < give_up;) {
+  const base::Instant give_up = net::now() + context_.request_timeout;
+  // The clients' own requests may fill the share, so these copies wait only for each other. Then they hold new requests back.
+  const std::size_t bytes = call == ClientCall::write ? memory_to_forward(*command) : 0;
+  while (bytes > 0 && forwarding_bytes_ > 0 && forwarding_bytes_ + bytes > context_.bodies.bytes_max() / 2) {
+    if (net::now() >= give_up) co_return api::to_status(api::Error::too_many_requests);
+    co_await for_memory_.wait(Waiters::any_change, give_up);
+  }
+  net::MemoryShare::Part memory(context_.bodies);
+  memory.hold(bytes);
+  ++forwarding_count_;
+  forwarding_bytes_ += bytes;
+  const boost::scope::scope_exit ended([&] {
+    --forwarding_count_;
+    forwarding_bytes_ -= bytes;
+    if (forwarding_bytes_ <= context_.bodies.bytes_max() / 4) for_memory_.wake_all();
+  });
+  while (net::now() < give_up) {
     const auto barrier = co_await context_.replica.read_barrier(flow);
     if (!barrier) co_return api::to_status(barrier.error());
     const Route route = route_of(state(), call);
@@ -110,7 +157,7 @@ net::Awaitable<Forwarder::FromSource<kv::CommandResponse>> Forwarder::forward(co
     if (route_of(state(), call) == Route::source)
       co_await for_revision_.wait(Waiters::any_change, net::now() + repeat_pause);
   }
-  co_return refusal_of(state(), call);
+  co_return refusal(call);
 }
 
 net::Awaitable<Forwarder::Written> Forwarder::finish(const kv::Command* command, kv::CommandResponse response,
@@ -166,7 +213,7 @@ net::Awaitable<Forwarder::FromSource<T>> Forwarder::read(Ask ask) {
     if (answer.error().kind > Failure::Kind::unknown) co_return status_for_client(answer.error());
     co_await net::sleep_for(repeat_pause);
   }
-  co_return refusal_of(state(), ClientCall::read);
+  co_return refusal(ClientCall::read);
 }
 
 net::Awaitable<Forwarder::FromSource<kv::Lease>> Forwarder::lease_time(kv::LeaseId id) {
@@ -174,7 +221,7 @@ net::Awaitable<Forwarder::FromSource<kv::Lease>> Forwarder::lease_time(kv::Lease
   if (!times) co_return std::nullopt;
   if (!*times) co_return times->error();
   const LeaseTime& time = (*times)->front();
-  co_return kv::Lease{id, time.ttl_seconds, time.remaining_seconds};
+  co_return kv::Lease{id, time.ttl_seconds, std::max<std::int64_t>(time.remaining_seconds, 0)};
 }
 
 net::Awaitable<Forwarder::FromSource<std::vector<kv::LeaseId>>> Forwarder::leases() {

@@ -2,21 +2,19 @@
 
 #include <boost/asio/post.hpp>
 
-#include "api/proto/rpc.pb.h"
-#include "base/text.hpp"
 #include "net/race.hpp"
 #include "standby/loop/proposer.hpp"
 #include "standby/member_messages.hpp"
+#include "standby/source/members.hpp"
 #include "standby/source/polls.hpp"
-#include "standby/source/requests.hpp"
+#include "standby/source/watch.hpp"
 
 namespace whitewater::standby {
 namespace {
 
-namespace pb = ::etcdserverpb;
-
 // A silent watch looks this often whether its entries were applied, and whether its connection has been given up.
 constexpr base::Duration watch_look_interval = base::milliseconds(100);
+constexpr base::Duration inquiry_look_interval = base::milliseconds(100);
 constexpr std::size_t proposals_per_turn = 256;
 
 template <class T>
@@ -29,14 +27,19 @@ ErrandResult result_of(Answer<T> answer) {
   }
 }
 
-pb::WatchRequest watch_of_all_keys(kv::Revision from) {
-  pb::WatchRequest request;
-  pb::WatchCreateRequest& create = *request.mutable_create_request();
-  create.set_key(std::string(1, '\0'));
-  create.set_range_end(create.key());
-  create.set_start_revision(from);
-  create.set_fragment(true);
-  return request;
+net::Awaitable<void> until_notified(net::Event* event) { co_await event->wait(); }
+
+net::Awaitable<void> probe_into(const LinkContext* context, MemberReach* own) {
+  own->reach = co_await probe_source(context);
+}
+
+net::Awaitable<void> ask_for_reach(const MemberContext* context, rpc::Client::Answers* answers) {
+  *answers = co_await context->rpc.call_all(rpc::reach, &context->replica.node(), rpc::reach.head());
+}
+
+OwnLimits limits_of(const MemberContext& context) {
+  return {context.options.max_txn_ops, context.options.max_request_bytes, context.replica.quota_bytes(),
+          context.replica.fsm().compacts_automatically(), context.store().compact_revision() > 0};
 }
 
 net::Awaitable<Answer<void>> propose_all(Proposer* proposer, Commands commands) {
@@ -49,13 +52,15 @@ net::Awaitable<Answer<void>> propose_all(Proposer* proposer, Commands commands) 
 
 }  // namespace
 
-LeaderLoop::LeaderLoop(const MemberContext& context, base::Term term, const ForwardedCalls& forwarded)
+LeaderLoop::LeaderLoop(const MemberContext& context, base::Term term, const ForwardedCalls& forwarded,
+                       const status::SourceWriters& earlier)
     : context_(context),
       term_(term),
       forwarded_(forwarded),
-      fsm_({.cluster = context.cluster}),
+      fsm_({.cluster = context.cluster}, net::now(), earlier),
       link_(context.link),
       wake_(context.link.tasks.executor()),
+      is_forced_(context.link.tasks.executor()),
       watch_order_(context.link.tasks.executor()),
       watch_ended_(context.link.tasks.executor()) {}
 
@@ -63,6 +68,7 @@ net::Awaitable<void> LeaderLoop::run() {
   net::TaskGroup tasks(context_.link.tasks.executor());
   tasks.spawn(run_watches());
   tasks.spawn(run_errands());
+  tasks.spawn(run_inquiries());
   co_await tasks.join();
 }
 
@@ -83,29 +89,54 @@ void LeaderLoop::on_store_changed(bool is_state_new) {
 
 status::StandbyLeader LeaderLoop::handle_admin_request(const status::StandbyOrder& order) {
   using Action = status::StandbyOrder::Action;
-  const base::Instant now = net::now();
-  const kv::Store& store = context_.store();
-  const char* step = work_.step;
-  status::StandbyLeader answer{fsm_.problem(), fsm_.source_version(), step != nullptr ? step : "", work_.done_bytes,
-                               work_.total_bytes};
-  LeaderFsm::Refusal refusal;
-  if (order.action == Action::check) {
-    refusal = fsm_.begin_check(now, store, order.ticket);
-    answer.has_checked = !refusal && fsm_.check().has_ended;
-  } else if (order.action == Action::promote) {
-    refusal = fsm_.promote(now, store, order.ticket, order.accepts_clients);
-  } else if (order.action == Action::check_force || order.action == Action::force) {
-    refusal = fsm_.refusal_to_force(now, store);
-    answer.may_be_missing = fsm_.what_may_be_missing(now, store);
-    if (!refusal && order.action == Action::force) fsm_.force();
-  }
-  if (answer.has_checked) {
-    answer.obstacles = fsm_.check().obstacles;
-    answer.other_clients = fsm_.check().other_clients;
-  }
-  answer.refusal = refusal.value_or("");
+  status::StandbyLeader answer = fsm_.on_order(net::now(), context_.store(), order);
+  if (const char* step = work_.step) answer.step = step;
+  if (order.recalls) answer.source_urls = *context_.link.advertised;
+  answer.done_bytes = work_.done_bytes;
+  answer.total_bytes = work_.total_bytes;
   if (order.action != Action::status) wake_.notify();
+  if (order.action == Action::force && answer.refusal.empty()) is_forced_.notify();
   return answer;
+}
+
+net::Awaitable<void> LeaderLoop::run_inquiries() {
+  while (true) {
+    switch (fsm_.next_inquiry(net::now(), context_.store())) {
+      case Inquiry::none:
+        co_await net::sleep_for(inquiry_look_interval);
+        break;
+      case Inquiry::survey: {
+        Survey found = co_await survey();
+        const std::set<base::NodeId> better = fsm_.on_survey(net::now(), std::move(found));
+        if (!better.empty() && context_.replica.hand_over_to(better))
+          context_.sink.warn("standby",
+                             "this leader cannot use the source, and another member can: the leadership goes there");
+        break;
+      }
+      case Inquiry::scrape:
+        fsm_.on_scrape(co_await scrape_source(&link_));
+        break;
+      case Inquiry::audit: {
+        const Audit audit = co_await audit_source(&context_.link, limits_of(context_));
+        fsm_.on_audit(net::now(), audit);
+        break;
+      }
+    }
+  }
+}
+
+net::Awaitable<Survey> LeaderLoop::survey() {
+  Survey all{{context_.replica.node().id(), context_.options.name, std::nullopt}};
+  rpc::Client::Answers answers;
+  net::TaskGroup tasks(context_.link.tasks.executor());
+  tasks.spawn(probe_into(&context_.link, &all.front()));
+  tasks.spawn(ask_for_reach(&context_, &answers));
+  co_await tasks.join();
+  for (const auto& [member, bytes] : answers) {
+    auto reach = bytes ? decode_reach(*bytes) : bytes.error();
+    all.push_back({member.id, member.name, reach ? std::optional(std::move(*reach)) : std::nullopt});
+  }
+  co_return all;
 }
 
 net::Awaitable<void> LeaderLoop::run_watches() {
@@ -124,26 +155,22 @@ net::Awaitable<void> LeaderLoop::until_watch_unwanted() {
 }
 
 net::Awaitable<LeaderFsm::WatchEnd> LeaderLoop::watch() {
-  const Connected connection = co_await link_.connect(net::now() + source_patience);
+  const Connected connection = co_await link_.connect();
   if (!connection) co_return connection.error();
-  const auto call = (*connection)->open("/etcdserverpb.Watch/Watch", watch_of_all_keys(follow_->watch_from()));
+  SourceWatch watch(*connection, follow_->watch_from());
   Proposer proposer(context_, term_);
   Answer<void> proposed;
-  for (pb::WatchResponse response; proposed;) {
-    const auto has_come = co_await (*connection)->poll(call.get(), &response, watch_look_interval);
-    if (!has_come) co_return has_come.error();
-    if (!*has_come) {
-      if (!(*connection)->is_usable()) co_return Failure{Failure::Kind::out_of_step, {}};
+  while (proposed) {
+    auto next = co_await watch.next(watch_look_interval);
+    if (!next) co_return next.error();
+    if (!*next) {
       proposed = co_await proposer.finish();
       continue;
     }
-    if (response.compact_revision() != 0)
-      co_return overtaken_by_compaction(response.compact_revision(), follow_->reached());
-    if (response.canceled()) {
-      co_return Failure{Failure::Kind::refused, "the source has cancelled the watch: " +
-                                                    base::key_text(response.cancel_reason().substr(0, 200))};
-    }
-    auto commands = follow_->on_changes(context_.store(), take_changes(response), response.fragment());
+    WatchedChanges& watched = **next;
+    if (watched.compacted != 0) co_return overtaken_by_compaction(watched.compacted, follow_->reached());
+    fsm_.on_changes(net::now(), watched.changes);
+    auto commands = follow_->on_changes(context_.store(), std::move(watched.changes), watched.is_fragment);
     if (!commands) co_return commands.error();
     proposed = co_await propose_all(&proposer, std::move(*commands));
   }
@@ -185,8 +212,18 @@ net::Awaitable<ErrandResult> LeaderLoop::perform(errand::StopWatch) {
   co_return ErrandResult();
 }
 
+template <class T>
+net::Awaitable<ErrandResult> LeaderLoop::unless_forced(net::Awaitable<Answer<T>> errand) {
+  auto answer = co_await net::race(std::move(errand), until_notified(&is_forced_));
+  co_return answer ? result_of(std::move(*answer)) : Failure{Failure::Kind::out_of_step, {}};
+}
+
 net::Awaitable<ErrandResult> LeaderLoop::perform(errand::Look look) {
-  co_return result_of(co_await look_at_source(&link_, look));
+  return unless_forced(look_at_source(&link_, look));
+}
+
+net::Awaitable<ErrandResult> LeaderLoop::perform(errand::LookAtFence look) {
+  co_return result_of(co_await look_at_fence(&link_, look));
 }
 
 net::Awaitable<ErrandResult> LeaderLoop::perform(errand::AskLeases ask) {
@@ -206,7 +243,7 @@ net::Awaitable<ErrandResult> LeaderLoop::perform(errand::Fence fence) {
 }
 
 net::Awaitable<ErrandResult> LeaderLoop::perform(errand::LiftFence lift) {
-  co_return result_of(co_await lift_fence(&link_, lift.id));
+  return unless_forced(lift_fence(&link_, lift.id));
 }
 
 net::Awaitable<ErrandResult> LeaderLoop::perform(errand::AskMembers ask) {

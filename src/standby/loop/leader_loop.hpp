@@ -1,4 +1,4 @@
-// LeaderLoop: carries out the errands of a LeaderFsm, and runs the watch beside them. One for each term in which this member leads
+// LeaderLoop: carries out the errands of a LeaderFsm, and runs the watch and the inquiries beside them. One for each term in which this member leads
 // a standby; the replica's thread. Decides nothing.
 #pragma once
 
@@ -11,19 +11,27 @@ namespace whitewater::standby {
 class LeaderLoop {
  public:
   // The references outlive it. `forwarded` is this member's own.
-  LeaderLoop(const MemberContext& context, base::Term term, const ForwardedCalls& forwarded);
+  LeaderLoop(const MemberContext& context, base::Term term, const ForwardedCalls& forwarded,
+             const status::SourceWriters& earlier);
 
   // Until it is cancelled.
   net::Awaitable<void> run();
   // The store has a new revision, or another state as a standby.
   void on_store_changed(bool is_state_new);
   [[nodiscard]] status::StandbyLeader handle_admin_request(const status::StandbyOrder& order);
+  [[nodiscard]] bool may_end(kv::LeaseId lease, bool is_inherited) {
+    return fsm_.may_end(net::now(), context_.store(), lease, is_inherited);
+  }
 
  private:
   net::Awaitable<void> run_errands();
+  net::Awaitable<void> run_inquiries();
+  net::Awaitable<Survey> survey();
   net::Awaitable<void> run_watches();
   net::Awaitable<LeaderFsm::WatchEnd> watch();
   net::Awaitable<void> until_watch_unwanted();
+  template <class T>
+  net::Awaitable<ErrandResult> unless_forced(net::Awaitable<Answer<T>> errand);
 
   net::Awaitable<ErrandResult> perform(errand::Wait wait);
   net::Awaitable<ErrandResult> perform(errand::Settle);
@@ -31,6 +39,7 @@ class LeaderLoop {
   net::Awaitable<ErrandResult> perform(errand::StartWatch);
   net::Awaitable<ErrandResult> perform(errand::StopWatch);
   net::Awaitable<ErrandResult> perform(errand::Look look);
+  net::Awaitable<ErrandResult> perform(errand::LookAtFence look);
   net::Awaitable<ErrandResult> perform(errand::AskLeases ask);
   net::Awaitable<ErrandResult> perform(errand::Load load);
   net::Awaitable<ErrandResult> perform(errand::FetchUsers);
@@ -44,7 +53,8 @@ class LeaderLoop {
   LeaderFsm fsm_;
   Link link_;
   SnapshotWork work_;
-  net::Event wake_;  // ends a Wait
+  net::Event wake_;       // ends a Wait
+  net::Event is_forced_;  // ends an errand that waits for the source
   kv::Revision awaited_revision_ = INT64_MAX;
   std::optional<FollowFsm> follow_;  // while a watch runs
   bool is_watch_wanted_ = false;

@@ -6,6 +6,7 @@
 #include "net/race.hpp"
 #include "service/damage.hpp"
 #include "standby/comparison.hpp"
+#include "standby/source/members.hpp"
 #include "standby/source/requests.hpp"
 
 namespace whitewater::standby {
@@ -26,6 +27,12 @@ api::Status refuse_compacted_page(kv::Revision revision) {
 }
 
 std::uint64_t whole_ms(base::Duration time) { return static_cast<std::uint64_t>(time / base::milliseconds(1)); }
+
+status::SourceWriters aged(status::SourceWriters writers, base::Duration time) {
+  if (writers.last) writers.last->ago_ms += whole_ms(time);
+  for (status::SourceWriter& one : writers.recent) one.ago_ms += whole_ms(time);
+  return writers;
+}
 
 // A switch, so that the compiler asks for the name of a new phase.
 status::StandbyPhase reported(kv::StandbyPhase phase) {
@@ -53,7 +60,14 @@ status::StandbyPhase reported(kv::StandbyPhase phase) {
 }  // namespace
 
 Member::Member(MemberContext context)
-    : context_(std::move(context)), forwarder_(context_), logged_phase_(context_.store().standby().phase) {}
+    : context_(std::move(context)), forwarder_(context_), logged_phase_(context_.store().standby().phase) {
+  if (has_source()) context_.replica.set_may_end(std::bind_front(&Member::may_end, this));
+}
+
+bool Member::may_end(kv::LeaseId lease, bool is_inherited) const {
+  if (!guards_source(context_.store().standby())) return !is_restored();
+  return leader_ != nullptr && leader_->may_end(lease, is_inherited);
+}
 
 net::Awaitable<void> Member::run() {
   net::TaskGroup tasks(context_.link.tasks.executor());
@@ -87,9 +101,8 @@ void Member::log_state() {
   context_.sink.info("standby", "the phase is " + std::string(describe(state.phase)), std::move(fields));
 }
 
-// After a forced promotion the source is still to be fenced.
 bool Member::has_work_for_leader() const {
-  return is_standby() || (has_source() && context_.store().standby().phase == kv::StandbyPhase::forced);
+  return is_standby() || (has_source() && guards_source(context_.store().standby()));
 }
 
 net::Awaitable<void> Member::lead() {
@@ -111,7 +124,8 @@ net::Awaitable<void> Member::lead() {
 // The replica finds damage by itself, and hands the leadership over.
 net::Awaitable<bool> Member::lead_term(base::Term term) {
   WW_ASSERT_MSG(leader_ == nullptr, "the loop of an earlier term has ended");
-  LeaderLoop loop(context_, term, forwarder_.forwarded());
+  LeaderLoop loop(context_, term, forwarder_.forwarded(),
+                  writers_ ? aged(writers_->second, net::now() - writers_->first) : status::SourceWriters());
   leader_ = &loop;
   const boost::scope::scope_exit deposed([this] { leader_ = nullptr; });
   try {
@@ -143,9 +157,17 @@ net::Awaitable<bool> Member::until_no_standby() {
   co_return true;
 }
 
+// What this member needs if it leads next. The writers name keys, so no report may show them.
+void Member::take_memory(status::StandbyLeader& leader) {
+  forwarder_.set_source_alarm(leader.has_source_alarm);
+  if (leader.writers) writers_.emplace(net::now(), *std::exchange(leader.writers, {}));
+  if (!leader.source_urls.empty()) *context_.link.advertised = std::exchange(leader.source_urls, {});
+}
+
 net::Awaitable<void> Member::poll_leader() {
   while (true) {
-    leader_status_ = has_work_for_leader() ? co_await ask_leader({}) : std::nullopt;
+    leader_status_ = has_work_for_leader() ? co_await ask_leader({.recalls = true}) : std::nullopt;
+    if (leader_status_) take_memory(*leader_status_);
     co_await for_state_.wait(Waiters::any_change,
                              net::now() + (has_work_for_leader() ? listen_interval : state_patience));
   }
@@ -159,6 +181,8 @@ net::Awaitable<std::optional<status::StandbyLeader>> Member::ask_leader(status::
 }
 
 net::Awaitable<std::string> Member::answer(rpc::Request request) {
+  if (request.bytes == rpc::reach.head())
+    co_return has_source() ? encode(co_await probe_source(&context_.link)) : std::string();
   const auto question = decode_question(request.bytes);
   if (!question) co_return std::string();
   if (const auto* asked = std::get_if<ForwardedQuestion>(&*question))
@@ -183,6 +207,9 @@ status::StandbyReport Member::report() const {
   report.promoted_revision = static_cast<std::uint64_t>(state.revision);
   report.reason = state.reason;
   report.was_forced = state.phase >= kv::StandbyPhase::forced && !state.reason.empty();
+  report.is_restored = is_restored();
+  report.lacks_certificates = source_asks_certificates(context_.options) && context_.admits_strangers();
+  report.is_open = report.lacks_certificates && context_.options.allow_open_standby;
   if (has_work_for_leader()) report.leader = leader_ != nullptr ? leader_->handle_admin_request({}) : leader_status_;
   if (!is_standby()) return report;
   const LagMeter& meter = forwarder_.meter();
@@ -190,6 +217,7 @@ status::StandbyReport Member::report() const {
   report.source_revision = static_cast<std::uint64_t>(meter.source_revision());
   if (const auto lag = meter.lag(net::now())) report.lag_ms = whole_ms(*lag);
   report.silence_ms = whole_ms(net::now() - meter.answered_at().value_or(started_));
+  report.lacks_users = state.was_whole && forwarder_.lacks_users();
   report.link_problem = forwarder_.link_problem();
   return report;
 }
@@ -208,7 +236,13 @@ net::Awaitable<Member::Json> Member::handle_admin_request(status::StandbyOrder o
       co_return std::move(*refused);
     order = {};
   }
+  // Whoever removes the source's options after the promotion would open the cluster.
+  const status::StandbyReport before = report();
+  const bool would_open = before.lacks_certificates && !before.is_open;
+  if (would_open && (order.action == Action::promote || (order.action == Action::check && !order.only_compares)))
+    co_return refuse_order(openness_of(before));
   const auto leader = has_work_for_leader() ? co_await ask_leader(order) : std::nullopt;
+  if (leader && leader->is_pending) co_return api::Status{api::GrpcCode::unavailable, leader->refusal};
   if (!leader && order.action != Action::status) co_return api::to_status(api::Error::leader_changed);
   if (leader && !leader->refusal.empty()) co_return refuse_order(leader->refusal);
   status::StandbyReport own = report();

@@ -135,8 +135,9 @@ net::Awaitable<Answer<void>> SnapshotJob::receive(Connection* connection) {
     if (!has_come && call->end() && call->end()->code == 0U) co_return co_await write_out(0);
     if (!has_come) co_return has_come.error();
     if (!*has_come) {
-      if (auto seen = co_await connection->sight(nullptr, net::now() + snapshot_patience); !seen)
-        co_return seen.error();
+      // A member that refuses an expired token lives too.
+      const auto seen = co_await connection->sight(nullptr, net::now() + snapshot_patience);
+      if (!seen && !seen.error().wants_login) co_return seen.error();
       continue;
     }
     give_up = net::now() + snapshot_patience;

@@ -1,6 +1,6 @@
-// Link: the connection of a standby's member to its source. It tries the endpoints in turn, logs in, and makes sure that the
-// source is the one that the store has followed. No call goes over a connection that has not passed judge_source(). Reactor
-// thread. It knows no method but those that this takes.
+// Link: the connection of a standby's member to its source. It tries every address of every endpoint in turn, logs in, and makes
+// sure that the source is the one that the store has followed. No call goes over a connection of connect() that has not passed
+// judge_source(). Reactor thread.
 #pragma once
 
 #include <functional>
@@ -8,71 +8,29 @@
 #include <string>
 #include <vector>
 
-#include "net/http2/grpc_channel.hpp"
+#include "net/worker_thread.hpp"
 #include "options/source.hpp"
+#include "standby/source/connection.hpp"
 #include "standby/source/waiters.hpp"
-#include "standby/source_facts.hpp"
-
-namespace google::protobuf {
-class MessageLite;
-}  // namespace google::protobuf
-
-namespace etcdserverpb {
-class StatusResponse;
-}  // namespace etcdserverpb
 
 namespace whitewater::standby {
-
-using Message = google::protobuf::MessageLite;
-
-// A member of the source that takes longer is given up for the next.
-inline constexpr base::Duration source_patience = base::seconds(2);
 
 struct LinkContext {
   options::Source source;
   net::TaskGroup& tasks;  // outlives every Link
   std::function<net::Awaitable<base::Result<std::vector<net::Endpoint>>>(base::HostPort)> resolve;
   std::function<Expectation()> expectation;
+  // Reads the files of the options, each time anew so that renewed ones are used, and parses long answers.
+  std::shared_ptr<net::WorkerThread> worker = std::make_shared<net::WorkerThread>("standby-link");
+  // The client URLs of all members of the source, as it has last listed them to a leader.
+  std::shared_ptr<std::vector<std::string>> advertised = std::make_shared<std::vector<std::string>>();
 };
 
-// To one member of the source. It ends when nobody holds it any more.
-class Connection {
- public:
-  using Call = net::GrpcChannel::Call;
-
-  Connection(std::shared_ptr<net::GrpcChannel> channel, std::string name)
-      : channel_(std::move(channel)), name_(std::move(name)) {}
-
-  [[nodiscard]] bool is_usable() const { return !is_retired_ && channel_->is_open(); }
-  [[nodiscard]] bool has_answered() const { return has_answered_; }
-  [[nodiscard]] std::uint64_t cluster() const { return cluster_; }
-  void set_cluster(std::uint64_t cluster) { cluster_ = cluster; }
-  void set_token(std::string token) { token_ = std::move(token); }
-
-  [[nodiscard]] std::unique_ptr<Call> open(std::string_view method, std::span<const std::string> messages) const;
-  [[nodiscard]] std::unique_ptr<Call> open(std::string_view method, const Message& request) const;
-  // The call's next message. Its end is a failure too, and retires a connection that may be the cause.
-  net::Awaitable<Answer<void>> read(Call* call, Message* response, base::Instant deadline);
-  // The same for a call with one answer.
-  net::Awaitable<Answer<void>> read_last(Call* call, Message* response, base::Instant deadline);
-  // The same without a deadline that means anything. False: nothing has come for this long.
-  net::Awaitable<Answer<bool>> poll(Call* call, Message* response, base::Duration time);
-  net::Awaitable<Answer<void>> ask(std::string_view method, const Message* request, Message* response,
-                                   base::Instant deadline);
-  // Without `status` it has no index.
-  net::Awaitable<Answer<Sighting>> sight(etcdserverpb::StatusResponse* status, base::Instant deadline);
-
- private:
-  [[nodiscard]] Failure failure_of(const std::optional<net::GrpcEnd>& end);
-
-  std::shared_ptr<net::GrpcChannel> channel_;
-  std::string name_;
-  std::string token_;
-  std::uint64_t cluster_ = 0;
-  bool has_answered_ = false;
-  bool is_retired_ = false;
+struct SourceAddress {
+  options::SourceEndpoint endpoint;
+  net::Endpoint place;
 };
-using Connected = Answer<std::shared_ptr<Connection>>;
+[[nodiscard]] std::string describe(const SourceAddress& address);
 
 class Link {
  public:
@@ -81,27 +39,55 @@ class Link {
 
   // The one that is usable, or a new one.
   net::Awaitable<Connected> connect(base::Instant deadline);
-  // One request and its answer. It is sent again only if the source has certainly done nothing with it. A failure
-  // to connect has no status.
+  net::Awaitable<Connected> connect() { return connect(patience_->deadline()); }
+  // Runs `work(connection)`, and once more if the source has asked for a new login, which it does before it does anything.
+  // A failure to connect has no status.
+  template <class Work, class Result = typename std::invoke_result_t<Work&, Connection*>::value_type>
+  net::Awaitable<Result> use(Work work) {
+    for (bool is_last = false;; is_last = true) {
+      const Connected connection = co_await connect();
+      if (!connection)
+        co_return Failure{connection.error().kind, connection.error().text, {}, false, connection.error().wants_login};
+      Result answer = co_await work(connection->get());
+      if (answer || is_last || !answer.error().wants_login) co_return answer;
+    }
+  }
+  // A client's request and its answer. It is sent again only if the source has certainly done nothing with it. It is refused
+  // if it would get the standby's login although the client has needed none.
   net::Awaitable<Answer<void>> ask(std::string_view method, const Message* request, Message* response,
                                    base::Instant deadline);
   // Calls that are under way go on.
   void disconnect() { connection_.reset(); }
+  [[nodiscard]] bool has_token() const { return connection_ && connection_->has_token(); }
+  // The next call finds out whether the source still has auth enabled.
+  void ask_for_login() {
+    if (connection_) connection_->ask_for_login();
+  }
+  [[nodiscard]] bool reads_by_range() const { return connection_ && connection_->reads_by_range(); }
   [[nodiscard]] const LinkContext& context() const { return context_; }
 
+  // The steps of connect(), for those who want one member of the source, whatever it holds.
+  net::Awaitable<Answer<std::vector<SourceAddress>>> resolve(options::SourceEndpoint endpoint) const;
+  // Null for an endpoint without TLS.
+  net::Awaitable<Answer<net::SharedContext>> tls_for(options::SourceEndpoint endpoint, bool offers_http2) const;
+  net::Awaitable<Connected> dial(SourceAddress address) const;
+  // With the options' password. Nothing: auth is not enabled at the source.
+  net::Awaitable<Answer<std::optional<std::string>>> authenticate(Connection* connection) const;
+  // Does nothing without a password.
+  net::Awaitable<Answer<void>> log_in(Connection* connection) const;
+
  private:
-  net::Awaitable<Connected> connect_to(options::SourceEndpoint endpoint);
-  net::Awaitable<Connected> dial(options::SourceEndpoint endpoint, net::SharedContext tls) const;
+  net::Awaitable<Connected> connect_to(SourceAddress address);
+  net::Awaitable<Connected> connect_anew(base::Instant deadline);
 
   const LinkContext& context_;
+  std::shared_ptr<Patience> patience_ = std::make_shared<Patience>();
   std::shared_ptr<Connection> connection_;
   std::size_t next_endpoint_ = 0;
+  std::size_t next_address_ = 0;  // of that endpoint
   bool is_connecting_ = false;
   Failure last_failure_{Failure::Kind::unreachable, "the source does not answer in time"};
   Waiters connected_;
 };
-
-// Logs in with the options' password. Nothing: auth is not enabled at the source.
-net::Awaitable<Answer<std::optional<std::string>>> log_in(Connection* connection, const options::Source* source);
 
 }  // namespace whitewater::standby

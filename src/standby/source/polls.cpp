@@ -4,6 +4,7 @@
 #include <deque>
 
 #include "api/proto/auth.pb.h"
+#include "api/request.hpp"
 #include "base/text.hpp"
 #include "kv/leases.hpp"
 
@@ -13,23 +14,24 @@ namespace {
 namespace pb = ::etcdserverpb;
 
 constexpr std::size_t lease_questions_at_once = 32;
-
-base::Instant soon() { return net::now() + source_patience; }
+constexpr std::size_t parsed_at_once_bytes = 16UL << 10;
 
 template <class Response>
 net::Awaitable<Answer<Response>> ask_for(Connection* connection, std::string_view method, const Message* request) {
   Response response;
-  const auto asked = co_await connection->ask(method, request, &response, soon());
+  const auto asked = co_await connection->ask(method, request, &response);
   if (!asked) co_return asked.error();
   co_return response;
 }
 
 net::Awaitable<Answer<Sighting>> judged_sight(Link* link, Connection* connection, pb::StatusResponse* status) {
   const Expectation expected = link->context().expectation();
-  auto sighting = co_await connection->sight(status, soon());
+  auto sighting = co_await connection->sight(status, connection->soon());
   if (!sighting) co_return sighting;
-  if (auto refused = judge_source(*sighting, expected)) co_return std::move(*refused);
-  co_return sighting;
+  auto refused = judge_source(*sighting, expected);
+  if (!refused) co_return sighting;
+  connection->retire();
+  co_return std::move(*refused);
 }
 
 pb::AlarmRequest corrupt_alarm(pb::AlarmRequest::AlarmAction action, std::uint64_t id) {
@@ -62,29 +64,38 @@ net::Awaitable<Answer<void>> add_compaction(Connection* connection, kv::Revision
   range.set_count_only(true);
   range.set_serializable(true);
   range.set_revision(std::max<kv::Revision>(own, 1));
-  const auto read = co_await ask_for<pb::RangeResponse>(connection, "/etcdserverpb.KV/Range", &range);
+  pb::RangeResponse nothing;
+  const auto read = co_await connection->range(&range, &nothing, connection->soon());
   if (read) co_return Answer<void>();
   if (!says(read.error().status, api::Error::compacted)) co_return read.error();
   pb::WatchRequest watch;
   watch.mutable_create_request()->set_key(range.key());
   watch.mutable_create_request()->set_start_revision(1);
-  const auto call = connection->open("/etcdserverpb.Watch/Watch", watch);
+  const auto call = connection->open("/etcdserverpb.Watch/Watch", watch, Connection::Call::Form::stream);
   pb::WatchResponse response;
-  for (const base::Instant deadline = soon(); !response.canceled() && net::now() < deadline;) {
+  for (const base::Instant deadline = connection->soon(); !response.canceled() && net::now() < deadline;) {
     if (auto told = co_await connection->read(call.get(), &response, deadline); !told) co_return told;
   }
-  view->compacted = response.compact_revision() > 0 ? response.compact_revision() : -1;
+  if (response.compact_revision() == 0) co_return connection->failure_of_watch(response.cancel_reason());
+  view->compacted = response.compact_revision();
   co_return Answer<void>();
 }
 
 // etcd answers from the memory of the member, which the read before has brought up to date.
-net::Awaitable<Answer<void>> add_leases(Connection* connection, SourceView* view) {
-  const pb::LeaseLeasesRequest request;
-  const auto list = co_await ask_for<pb::LeaseLeasesResponse>(connection, "/etcdserverpb.Lease/LeaseLeases", &request);
-  if (!list) co_return list.error();
-  for (const pb::LeaseStatus& lease : list->leases()) view->leases.push_back(lease.id());
-  view->revision = std::max(list->header().revision(), view->sighting.revision);
-  co_return Answer<void>();
+net::Awaitable<Answer<void>> add_leases(Link* link, Connection* connection, SourceView* view) {
+  const auto call = connection->open("/etcdserverpb.Lease/LeaseLeases", pb::LeaseLeasesRequest());
+  const auto bytes = co_await connection->read_last(call.get(), nullptr, connection->soon());
+  if (!bytes) co_return bytes.error();
+  const auto parse = [&] {
+    pb::LeaseLeasesResponse list;
+    if (!api::parse_message(*bytes, list)) return false;
+    for (const pb::LeaseStatus& lease : list.leases()) view->leases.push_back(lease.id());
+    std::ranges::sort(view->leases);
+    view->revision = std::max(list.header().revision(), view->sighting.revision);
+    return true;
+  };
+  const bool is_parsed = bytes->size() <= parsed_at_once_bytes ? parse() : co_await link->context().worker->run(parse);
+  co_return is_parsed ? Answer<void>() : connection->malformed_answer();
 }
 
 net::Awaitable<Answer<void>> list_users(Connection* connection, SourceUsers* users) {
@@ -127,7 +138,7 @@ net::Awaitable<Answer<void>> add_users(Link* link, Connection* connection, bool 
     if (!status) co_return status.error();
     view->users = {status->enabled(), status->authrevision()};
   } else if (is_thorough) {
-    const auto token = co_await log_in(connection, &link->context().source);
+    const auto token = co_await link->authenticate(connection);
     if (!token && !says(token.error().status, api::Error::authentication_failed)) co_return token.error();
     SourceUsers& users = view->users.emplace(SourceUsers{!token || token->has_value()});
     if (auto listed = co_await list_users(connection, &users); !listed) co_return listed;
@@ -136,90 +147,132 @@ net::Awaitable<Answer<void>> add_users(Link* link, Connection* connection, bool 
   co_return Answer<void>();
 }
 
-}  // namespace
-
-net::Awaitable<Answer<kv::Revision>> ask_revision(Link* link) {
-  const Connected connection = co_await link->connect(soon());
-  if (!connection) co_return connection.error();
-  const auto sighting = co_await judged_sight(link, connection->get(), nullptr);
-  if (!sighting) co_return sighting.error();
-  co_return sighting->revision;
-}
-
-net::Awaitable<Answer<SourceView>> look_at_source(Link* link, errand::Look look) {
-  const Connected connected = co_await link->connect(soon());
-  if (!connected) co_return connected.error();
-  Connection* connection = connected->get();
+net::Awaitable<Answer<SourceView>> view_of(Link* link, errand::Look look, Connection* connection) {
   pb::StatusResponse status;
   const auto sighting = co_await judged_sight(link, connection, &status);
   if (!sighting) co_return sighting.error();
   SourceView view{*sighting, status.raftterm(), base::key_text(status.version().substr(0, 32))};
   Answer<void> added = co_await add_alarms(connection, &status, &view);
   if (added) added = co_await add_compaction(connection, look.compacted, &view);
-  if (added) added = co_await add_leases(connection, &view);
+  if (added) added = co_await add_leases(link, connection, &view);
   if (added) added = co_await add_users(link, connection, look.is_thorough, &view);
   if (!added) co_return added.error();
-  std::ranges::sort(view.leases);
   co_return view;
 }
 
-net::Awaitable<Answer<std::vector<kv::LeaseId>>> list_leases(Link* link) {
-  const Connected connection = co_await link->connect(soon());
-  if (!connection) co_return connection.error();
-  if (auto sighting = co_await judged_sight(link, connection->get(), nullptr); !sighting) co_return sighting.error();
+// etcd 3.4 and 3.5 can list the alarm and take writes all the same, so a write has to prove the fence. It changes nothing.
+net::Awaitable<Answer<bool>> refuses_writes(Connection* connection) {
+  pb::DeleteRangeRequest nothing;
+  nothing.set_key("b");
+  nothing.set_range_end("a");
+  const auto written = co_await ask_for<pb::DeleteRangeResponse>(connection, "/etcdserverpb.KV/DeleteRange", &nothing);
+  if (!written && !says(written.error().status, api::Error::corrupt_cluster)) co_return written.error();
+  co_return !written;
+}
+
+// The status names the alarms, and takes no entry of the source's log.
+net::Awaitable<Answer<FenceView>> fence_view_of(Link* link, errand::LookAtFence look, Connection* connection) {
+  pb::StatusResponse status;
+  const auto sighting = co_await judged_sight(link, connection, &status);
+  if (!sighting) co_return sighting.error();
+  FenceView view{sighting->revision, status.raftterm()};
+  view.is_fenced = std::ranges::any_of(status.errors(), [id = std::to_string(look.id)](const std::string& error) {
+    return error.find("CORRUPT") != std::string::npos && error.find(id) != std::string::npos;
+  });
+  if (view.is_fenced && look.tries_write &&
+      (status.version().starts_with("3.4.") || status.version().starts_with("3.5."))) {
+    const auto refuses = co_await refuses_writes(connection);
+    if (!refuses) co_return refuses.error();
+    view.is_fenced = *refuses;
+  }
+  // A lifted fence does not wait for a long list.
+  if (!view.is_fenced || !look.lists_leases) co_return view;
+  SourceView listed;
+  if (auto added = co_await add_leases(link, connection, &listed); !added) co_return added.error();
+  view.leases = std::move(listed.leases);
+  co_return view;
+}
+
+net::Awaitable<Answer<std::vector<kv::LeaseId>>> leases_of(Link* link, Connection* connection) {
+  if (auto sighting = co_await judged_sight(link, connection, nullptr); !sighting) co_return sighting.error();
   SourceView view;
-  if (auto added = co_await add_leases(connection->get(), &view); !added) co_return added.error();
+  if (auto added = co_await add_leases(link, connection, &view); !added) co_return added.error();
   co_return std::move(view.leases);
 }
 
-net::Awaitable<Answer<std::vector<LeaseTime>>> ask_lease_times(Link* link, std::vector<kv::LeaseId> ids) {
-  const Connected connection = co_await link->connect(soon());
-  if (!connection) co_return connection.error();
+net::Awaitable<Answer<std::vector<LeaseTime>>> times_of(const std::vector<kv::LeaseId>* ids, Connection* connection) {
   std::vector<LeaseTime> times;
   std::deque<std::unique_ptr<Connection::Call>> calls;
-  while (times.size() < ids.size()) {
-    while (calls.size() < lease_questions_at_once && times.size() + calls.size() < ids.size()) {
+  while (times.size() < ids->size()) {
+    while (calls.size() < lease_questions_at_once && times.size() + calls.size() < ids->size()) {
       pb::LeaseTimeToLiveRequest request;
-      request.set_id(ids[times.size() + calls.size()]);
-      calls.push_back((*connection)->open("/etcdserverpb.Lease/LeaseTimeToLive", request));
+      request.set_id((*ids)[times.size() + calls.size()]);
+      calls.push_back(connection->open("/etcdserverpb.Lease/LeaseTimeToLive", request));
     }
     pb::LeaseTimeToLiveResponse response;
-    const auto told = co_await (*connection)->read_last(calls.front().get(), &response, soon());
+    const auto told = co_await connection->read_last(calls.front().get(), &response, connection->soon());
     if (!told && !says(told.error().status, api::Error::lease_not_found)) co_return told.error();
     calls.pop_front();
-    times.push_back({ids[times.size()], std::clamp<std::int64_t>(response.grantedttl(), 0, kv::ttl_seconds_max),
-                     std::max<std::int64_t>(response.ttl(), 0), net::now()});
+    times.push_back({(*ids)[times.size()], std::clamp<std::int64_t>(response.grantedttl(), 0, kv::ttl_seconds_max),
+                     response.ttl(), net::now(), response.header().raft_term()});
   }
   co_return times;
 }
 
-// etcd 3.4 and 3.5 can list the alarm and take writes all the same, so a write has to prove the fence. It changes nothing.
-net::Awaitable<Answer<void>> raise_fence(Link* link, std::uint64_t id) {
-  const pb::AlarmRequest alarm = corrupt_alarm(pb::AlarmRequest::ACTIVATE, id);
-  pb::AlarmResponse raised;
-  if (auto asked = co_await link->ask("/etcdserverpb.Maintenance/Alarm", &alarm, &raised, soon()); !asked) {
-    Failure failure = asked.error();
-    if (failure.status.code == api::GrpcCode::unimplemented)
-      failure.text = "the source cannot be fenced; a Whitewater needs version 1.4.0 or later for that";
-    co_return failure;
-  }
-  pb::DeleteRangeRequest nothing;
-  nothing.set_key("b");
-  nothing.set_range_end("a");
-  pb::DeleteRangeResponse deleted;
-  const auto written = co_await link->ask("/etcdserverpb.KV/DeleteRange", &nothing, &deleted, soon());
-  if (written) {
-    co_return Failure{Failure::Kind::refused,
-                      "the source takes writes in spite of the alarm CORRUPT; run `etcdctl alarm disarm` there"};
-  }
-  if (!says(written.error().status, api::Error::corrupt_cluster)) co_return written;
-  co_return Answer<void>();
+net::Awaitable<Answer<void>> change_alarm(pb::AlarmRequest::AlarmAction action, std::uint64_t id,
+                                          Connection* connection) {
+  const pb::AlarmRequest alarm = corrupt_alarm(action, id);
+  const auto changed = co_await ask_for<pb::AlarmResponse>(connection, "/etcdserverpb.Maintenance/Alarm", &alarm);
+  if (changed) co_return Answer<void>();
+  Failure failure = changed.error();
+  if (failure.status.code == api::GrpcCode::unimplemented)
+    failure.text = "the source cannot be fenced; a Whitewater needs version 1.4.0 or later for that";
+  co_return failure;
 }
 
+// An alarm that etcd lists without effect is raised anew.
+net::Awaitable<Answer<void>> fence(std::uint64_t id, Connection* connection) {
+  for (const bool is_first : {true, false}) {
+    Answer<void> changed =
+        is_first ? Answer<void>() : co_await change_alarm(pb::AlarmRequest::DEACTIVATE, id, connection);
+    if (changed) changed = co_await change_alarm(pb::AlarmRequest::ACTIVATE, id, connection);
+    if (!changed) co_return changed;
+    const auto refuses = co_await refuses_writes(connection);
+    if (!refuses) co_return refuses.error();
+    if (*refuses) co_return Answer<void>();
+  }
+  co_return Failure{Failure::Kind::refused,
+                    "the source takes writes in spite of the alarm CORRUPT; restart its members"};
+}
+
+}  // namespace
+
+net::Awaitable<Answer<kv::Revision>> ask_revision(Link* link) {
+  const auto sighting = co_await link->use([link](Connection* at) { return judged_sight(link, at, nullptr); });
+  if (!sighting) co_return sighting.error();
+  co_return sighting->revision;
+}
+
+net::Awaitable<Answer<SourceView>> look_at_source(Link* link, errand::Look look) {
+  return link->use(std::bind_front(view_of, link, look));
+}
+
+net::Awaitable<Answer<FenceView>> look_at_fence(Link* link, errand::LookAtFence look) {
+  return link->use(std::bind_front(fence_view_of, link, look));
+}
+
+net::Awaitable<Answer<std::vector<kv::LeaseId>>> list_leases(Link* link) {
+  return link->use(std::bind_front(leases_of, link));
+}
+
+net::Awaitable<Answer<std::vector<LeaseTime>>> ask_lease_times(Link* link, std::vector<kv::LeaseId> ids) {
+  co_return co_await link->use(std::bind_front(times_of, &ids));
+}
+
+net::Awaitable<Answer<void>> raise_fence(Link* link, std::uint64_t id) { return link->use(std::bind_front(fence, id)); }
+
 net::Awaitable<Answer<void>> lift_fence(Link* link, std::uint64_t id) {
-  const pb::AlarmRequest alarm = corrupt_alarm(pb::AlarmRequest::DEACTIVATE, id);
-  pb::AlarmResponse lifted;
-  co_return co_await link->ask("/etcdserverpb.Maintenance/Alarm", &alarm, &lifted, soon());
+  return link->use(std::bind_front(change_alarm, pb::AlarmRequest::DEACTIVATE, id));
 }
 
 }  // namespace whitewater::standby

@@ -119,38 +119,40 @@ kv::CompactionResponse take(pb::CompactionResponse& from) { return {from.header(
 kv::LeaseResponse take(pb::LeaseGrantResponse& from) { return {from.header().revision(), {from.ttl()}}; }
 kv::LeaseResponse take(pb::LeaseRevokeResponse& from) { return {from.header().revision(), {}}; }
 
-template <class Request, class Response, class Result = kv::CommandResponse, class Own>
-net::Awaitable<Answer<Result>> call_source(Link* link, std::string_view method, const Own* own,
-                                           base::Instant deadline) {
+template <class Request, class Response, class Own>
+net::Awaitable<Answer<kv::CommandResponse>> call_source(Link* link, std::string_view method, const Own* own,
+                                                        base::Instant deadline) {
   Request request;
   fill(*own, request);
   Response response;
   const auto asked = co_await link->ask(method, &request, &response, deadline);
   if (!asked) co_return asked.error();
-  co_return Result(take(response));
+  co_return kv::CommandResponse(take(response));
 }
 
 // Renewing twice does no harm, so every failure is one after which the caller may ask again.
-net::Awaitable<Answer<kv::CommandResponse>> renew_at_source(Link* link, const kv::RenewLeases* renew,
-                                                            base::Instant deadline) {
-  const Connected connection = co_await link->connect(deadline);
-  if (!connection) co_return Failure{connection.error().kind, connection.error().text};
+net::Awaitable<Answer<kv::CommandResponse>> renew_at_source(const kv::RenewLeases* renew, base::Instant deadline,
+                                                            Connection* connection) {
   std::vector<std::string> requests;
   for (const kv::LeaseId id : renew->ids) {
     pb::LeaseKeepAliveRequest request;
     request.set_id(id);
     requests.push_back(request.SerializeAsString());
   }
-  const auto call = (*connection)->open("/etcdserverpb.Lease/LeaseKeepAlive", requests);
-  kv::LeaseResponse renewed;
-  while (renewed.ttl_seconds.size() < requests.size()) {
+  const auto call = connection->open("/etcdserverpb.Lease/LeaseKeepAlive", requests, Connection::Call::Form::stream);
+  // A proxy answers in any order, and once for a lease that it is asked about twice.
+  std::map<kv::LeaseId, std::int64_t> ttls;
+  for (const std::size_t count = std::set(renew->ids.begin(), renew->ids.end()).size(); ttls.size() < count;) {
     pb::LeaseKeepAliveResponse response;
-    const auto told =
-        co_await (*connection)->read(call.get(), &response, std::min(deadline, net::now() + source_patience));
-    if (!told) co_return Failure{Failure::Kind::unreachable, told.error().text};
-    renewed.ttl_seconds.push_back(response.ttl());
+    const auto told = co_await connection->read(call.get(), &response, std::min(deadline, connection->soon()));
+    if (!told) co_return Failure{Failure::Kind::unreachable, told.error().text, {}, false, told.error().wants_login};
+    ttls[response.id()] = response.ttl();
   }
-  if (!call->end()) (void)co_await call->next(std::min(deadline, net::now() + source_patience));
+  call->close_send();
+  for (const base::Instant end = std::min(deadline, connection->soon()); co_await call->next(end);) {
+  }
+  kv::LeaseResponse renewed;
+  for (const kv::LeaseId id : renew->ids) renewed.ttl_seconds.push_back(ttls[id]);
   co_return kv::CommandResponse(std::move(renewed));
 }
 
@@ -178,13 +180,17 @@ net::Awaitable<Answer<kv::CommandResponse>> write_at_source(Link* link, const kv
     return call_source<pb::LeaseRevokeRequest, pb::LeaseRevokeResponse>(link, "/etcdserverpb.Lease/LeaseRevoke", revoke,
                                                                         deadline);
   }
-  return renew_at_source(link, &std::get<kv::RenewLeases>(*command), deadline);
+  return link->use(std::bind_front(renew_at_source, &std::get<kv::RenewLeases>(*command), deadline));
 }
 
 net::Awaitable<Answer<kv::RangeResponse>> read_at_source(Link* link, const kv::RangeRequest* request,
                                                          base::Instant deadline) {
-  return call_source<pb::RangeRequest, pb::RangeResponse, kv::RangeResponse>(link, "/etcdserverpb.KV/Range", request,
-                                                                             deadline);
+  pb::RangeRequest range;
+  fill(*request, range);
+  pb::RangeResponse response;
+  const auto read = co_await link->use([&](Connection* at) { return at->range(&range, &response, deadline); });
+  if (!read) co_return read.error();
+  co_return take(response);
 }
 
 std::vector<kv::Change> take_changes(pb::WatchResponse& response) {

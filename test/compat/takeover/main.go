@@ -52,7 +52,9 @@ func main() {
 	}
 	atStandby := connect(*standby)
 	witnessed, stopWitnesses := context.WithCancel(context.Background())
-	go witness(witnessed, connect(*source), record, record.onSourceEvent)
+	measured, stopMeasuring := context.WithCancel(witnessed)
+	defer stopMeasuring()
+	go witness(measured, connect(*source), record, record.onSourceEvent)
 	go witness(witnessed, atStandby, record, record.onStandbyEvent)
 
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); fmt.Println("ok") {
@@ -61,6 +63,10 @@ func main() {
 			clients[number].move(connect(*standby))
 		} else {
 			record.enter(order)
+			// The check would count that watcher.
+			if order == "promote" {
+				stopMeasuring()
+			}
 		}
 	}
 	stop()

@@ -1,5 +1,7 @@
 #include "sim/standby/leader.hpp"
 
+#include <fmt/format.h>
+
 #include "backup/memory_files.hpp"
 #include "backup/snapshot_file.hpp"
 #include "kv/leases.hpp"
@@ -19,12 +21,14 @@ backup::SnapshotFile snapshot_file(std::string bytes) {
 
 }  // namespace
 
-Leader::Leader(Clock& clock, Source& source, Members& members, std::size_t of)
+Leader::Leader(Clock& clock, Source& source, Members& members, const Forwarded& forwarded, std::size_t of)
     : member(of),
-      fsm({.cluster = standby_cluster, .check_time = milliseconds(300)}),
+      term(members.replica(of).node().term()),
+      fsm({.cluster = standby_cluster, .check_time = milliseconds(300)}, clock.now, {}),
       clock_(clock),
       source_(source),
-      members_(members) {}
+      members_(members),
+      forwarded_(forwarded) {}
 
 template <class... Arguments>
 std::function<void(Arguments...)> Leader::while_running(std::function<void(Arguments...)> work) {
@@ -34,12 +38,37 @@ std::function<void(Arguments...)> Leader::while_running(std::function<void(Argum
 }
 
 void Leader::later(base::Duration time, std::function<void()> work) {
-  clock_.after(time, while_running(std::move(work)));
+  members_.after(member, time, while_running(std::move(work)));
 }
 
 void Leader::go_on() {
   std::visit([this](const auto& errand) { perform(errand); }, fsm.next(clock_.now, store(), true));
   (void)fsm.take_notices();
+}
+
+standby::Survey Leader::survey() const {
+  standby::Survey all;
+  for (std::size_t place = 0; place < Members::count; ++place) {
+    const std::size_t other = (member + place) % Members::count;
+    standby::Reach reach{.can_follow = source_.is_reached_by(other), .knows_members = true};
+    if (!source_.is_stopped) (reach.can_follow ? reach.answering : reach.silent).emplace_back("source");
+    all.push_back({Members::id_of(other), fmt::format("m{}", other),
+                   members_.can_talk(member, other) ? std::optional(reach) : std::nullopt});
+  }
+  return all;
+}
+
+void Leader::inquire() {
+  const standby::Inquiry inquiry = fsm.next_inquiry(clock_.now, store());
+  later(clock_.upto(milliseconds(200)), [this, inquiry] {
+    if (inquiry == standby::Inquiry::scrape) fsm.on_scrape({});
+    if (inquiry == standby::Inquiry::audit) fsm.on_audit(clock_.now, {});
+    if (inquiry == standby::Inquiry::survey) {
+      const auto better = fsm.on_survey(clock_.now, survey());
+      if (!better.empty()) (void)members_.replica(member).transfer_leadership_to(clock_.now, better);
+    }
+    inquire();
+  });
 }
 
 // A process may stand still at any point.
@@ -56,23 +85,22 @@ void Leader::wake() {
 }
 
 void Leader::ask(std::function<ErrandResult()> serve) {
-  source_.call(std::move(serve), while_running(Done([this](ErrandResult result) { finish(std::move(result)); })));
+  source_.call(member, std::move(serve),
+               while_running(Done([this](ErrandResult result) { finish(std::move(result)); })));
 }
 
-// In order. The log takes nothing from a deposed leader, and a full one refuses a command and takes the next.
+// In order. A full log refuses a command and takes the next.
 void Leader::propose(std::string command, const std::function<void(std::optional<Failure>, bool)>& done) {
-  appended_until_ = std::max(appended_until_, clock_.now) + clock_.upto(milliseconds(2));
-  clock_.after(appended_until_ - clock_.now,
-               [self = shared_from_this(), command = std::move(command), done = while_running(done)] {
-                 if (self->is_deposed || (!self->source_.is_calm && self->clock_.rng.chance(1, 200)))
-                   return done(Failure{Failure::Kind::local, "not appended"}, false);
-                 self->members_.append(command, self->member, [done](const kv::CommandResponse& response) {
-                   const auto* refused = std::get_if<kv::ErrorCode>(&response);
-                   require(refused == nullptr || *refused != kv::ErrorCode::malformed_command, "a malformed step");
-                   done(refused != nullptr ? std::optional(Failure{Failure::Kind::out_of_step, {}}) : std::nullopt,
-                        refused != nullptr && *refused == kv::ErrorCode::contradicts_keys);
-                 });
-               });
+  const Members::Applied applied = [done = while_running(done)](const base::Result<kv::CommandResponse>& response) {
+    if (!response) return done(Failure{Failure::Kind::local, response.error().message()}, false);
+    const auto* refused = std::get_if<kv::ErrorCode>(&*response);
+    require(refused == nullptr || *refused != kv::ErrorCode::malformed_command, "a malformed step");
+    done(refused != nullptr ? std::optional(Failure{Failure::Kind::out_of_step, {}}) : std::nullopt,
+         refused != nullptr && *refused == kv::ErrorCode::contradicts_keys);
+  };
+  if (!source_.is_calm && clock_.rng.chance(1, 200))
+    return later({}, [applied] { applied(base::Errc::too_many_requests); });
+  members_.propose(member, std::move(command), applied, term);
 }
 
 void Leader::propose_in_turn(std::deque<std::string> commands) {
@@ -125,7 +153,7 @@ void Leader::watch(std::uint64_t number, kv::Revision next) {
   later(clock_.upto(milliseconds(is_idle ? 60 : 4)), [this, number, next] {
     const kv::Store& theirs = source_.store();
     if (number != watch_number_) return;
-    if (source_.is_cut_off) return end_watch(number, Failure{Failure::Kind::unknown, "cut off"});
+    if (!source_.is_reached_by(member)) return end_watch(number, Failure{Failure::Kind::unknown, "cut off"});
     if (next < theirs.compact_revision())
       return end_watch(number, standby::overtaken_by_compaction(theirs.compact_revision(), next));
     if (next > theirs.current_revision()) return watch(number, next);
@@ -141,6 +169,7 @@ void Leader::watch(std::uint64_t number, kv::Revision next) {
 }
 
 void Leader::on_changes(std::uint64_t number, std::vector<kv::Change> changes, bool is_fragment) {
+  fsm.on_changes(clock_.now, changes);
   auto commands = follow_->on_changes(store(), std::move(changes), is_fragment);
   if (!commands) return end_watch(number, commands.error());
   for (std::string& command : *commands) {
@@ -159,13 +188,20 @@ void Leader::perform(const errand::Look& look) {
   });
 }
 
+void Leader::perform(const errand::LookAtFence& look) {
+  ask([&source = source_, look] {
+    const standby::SourceView all = source.view({});
+    standby::FenceView view{all.revision, all.term, std::ranges::count(all.corrupt_alarms, look.id) > 0};
+    if (view.is_fenced && look.lists_leases) view.leases = all.leases;
+    return ErrandResult::value_type(std::move(view));
+  });
+}
+
 void Leader::perform(const errand::AskLeases& asked) {
-  ask([&source = source_, &clock = clock_, asked] {
+  ask([&source = source_, asked] {
     std::vector<standby::LeaseTime> times;
-    for (const kv::LeaseId id : asked.ids) {
-      const auto* entry = source.store().leases().find(id);
-      times.push_back({id, entry != nullptr ? entry->lease.ttl_seconds : 0, 1, clock.now});
-    }
+    times.reserve(asked.ids.size());
+    for (const kv::LeaseId id : asked.ids) times.push_back(source.time_of(id));
     return ErrandResult::value_type(std::move(times));
   });
 }
@@ -175,7 +211,8 @@ void Leader::perform(const errand::Load& load) {
   const Done plan = [this, bytes, load](const ErrandResult& saved) {
     if (!saved) return finish(saved);
     kv::Store& own = members_.store(member);
-    own.persist_upto(own.applied_index());
+    if (own.persisted_index() != own.applied_index())
+      return finish(Failure{Failure::Kind::local, "the store is not persisted"});
     std::deque<std::string> commands{kv::encode_command(kv::RaiseLevel{kv::level_standby})};
     const auto planned =
         standby::plan_load(snapshot_file(*bytes), *own.open_view(),
@@ -187,7 +224,9 @@ void Leader::perform(const errand::Load& load) {
     *bytes = source.snapshot();
     return ErrandResult();
   };
-  source_.call(save, while_running(plan));
+  source_.call(
+      member, save,
+      while_running(Done([this, plan](const ErrandResult& saved) { later({}, [plan, saved] { plan(saved); }); })));
 }
 
 void Leader::perform(const errand::FetchUsers&) {
@@ -210,9 +249,12 @@ void Leader::perform(const errand::LiftFence& lift) {
   });
 }
 
-// No member remembers a call here, and the operator accepts other clients.
 void Leader::perform(const errand::AskMembers& asked) {
-  finish(ErrandResult::value_type(std::vector{standby::ForwardedCalls().answer(clock_.now, asked.question)}));
+  std::vector<standby::ForwardedAnswer> answers;
+  for (std::size_t other = 0; other < Members::count; ++other) {
+    if (members_.can_talk(member, other)) answers.push_back(forwarded_.at(other).answer(clock_.now, asked.question));
+  }
+  finish(ErrandResult::value_type(std::move(answers)));
 }
 
 }  // namespace whitewater::sim::standby_world

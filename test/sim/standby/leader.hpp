@@ -1,27 +1,31 @@
 // One term of a standby's leader in the simulator: it carries out the errands of the real LeaderFsm, as the server's LeaderLoop
-// does. Once deposed it gets nothing into the log, but may go on with the source until it notices.
+// does. A deposed one goes on with the source until its member notices.
 #pragma once
 
 #include <deque>
 #include <memory>
 
-#include "sim/standby/world.hpp"
+#include "sim/standby/members.hpp"
 #include "standby/leader_fsm.hpp"
 
 namespace whitewater::sim::standby_world {
 
 class Leader : public std::enable_shared_from_this<Leader> {
  public:
-  Leader(Clock& clock, Source& source, Members& members, std::size_t member);
+  // What each member has forwarded in its present run.
+  using Forwarded = std::array<standby::ForwardedCalls, Members::count>;
+
+  Leader(Clock& clock, Source& source, Members& members, const Forwarded& forwarded, std::size_t member);
 
   void go_on();
+  void inquire();
   // Ends a Wait.
   void wake();
   [[nodiscard]] const kv::Store& store() const { return members_.store(member); }
 
   std::size_t member;
+  core::Term term;
   standby::LeaderFsm fsm;
-  bool is_deposed = false;
   bool has_ended = false;
 
  private:
@@ -37,6 +41,7 @@ class Leader : public std::enable_shared_from_this<Leader> {
   void propose_in_turn(std::deque<std::string> commands);
   void watch(std::uint64_t number, kv::Revision next);
   void on_changes(std::uint64_t number, std::vector<kv::Change> changes, bool is_fragment);
+  [[nodiscard]] standby::Survey survey() const;
   void end_watch(std::uint64_t number, const standby::LeaderFsm::WatchEnd& end);
 
   void perform(const standby::errand::Wait& wait);
@@ -45,6 +50,7 @@ class Leader : public std::enable_shared_from_this<Leader> {
   void perform(const standby::errand::StartWatch&);
   void perform(const standby::errand::StopWatch&);
   void perform(const standby::errand::Look& look);
+  void perform(const standby::errand::LookAtFence& look);
   void perform(const standby::errand::AskLeases& ask);
   void perform(const standby::errand::Load& load);
   void perform(const standby::errand::FetchUsers&);
@@ -55,11 +61,11 @@ class Leader : public std::enable_shared_from_this<Leader> {
   Clock& clock_;
   Source& source_;
   Members& members_;
+  const Forwarded& forwarded_;
   std::uint64_t wait_number_ = 0;
   bool is_waiting_ = false;
   std::uint64_t watch_number_ = 0;
   std::optional<standby::FollowFsm> follow_;
-  base::Instant appended_until_;
 };
 
 }  // namespace whitewater::sim::standby_world

@@ -1,0 +1,36 @@
+#include "standby/forwarded_calls.hpp"
+
+#include "kv/leases.hpp"
+
+namespace whitewater::standby {
+namespace {
+
+constexpr std::size_t forwarded_writes_max = 1'000'000;
+
+}  // namespace
+
+void ForwardedCalls::on_write(base::Instant now, kv::Revision revision) {
+  writes_.emplace_back(now, revision);
+  while (now - writes_.front().first > memory || writes_.size() > forwarded_writes_max) writes_.pop_front();
+}
+
+void ForwardedCalls::forget_ended_leases(base::Instant now, const kv::Store& store) {
+  std::erase_if(renewals_, [&](const auto& lease) {
+    return now - lease.second > memory && store.leases().find(lease.first) == nullptr;
+  });
+}
+
+ForwardedAnswer ForwardedCalls::answer(base::Instant now, const ForwardedQuestion& question) const {
+  ForwardedAnswer answer{std::vector<bool>(question.revision_count)};
+  for (const auto& [time, revision] : writes_) {
+    const auto place = static_cast<std::size_t>(revision - question.after - 1);
+    if (revision > question.after && place < question.revision_count) answer.revisions[place] = true;
+  }
+  for (const kv::LeaseId id : question.leases) {
+    const auto found = renewals_.find(id);
+    answer.renewed_ago.push_back(found == renewals_.end() ? std::nullopt : std::optional(now - found->second));
+  }
+  return answer;
+}
+
+}  // namespace whitewater::standby
