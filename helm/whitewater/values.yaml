@@ -234,6 +234,8 @@ standby:
   caSecret: ""
   # -- Secret with `tls.crt` and `tls.key`, if the source asks for a client certificate
   certificateSecret: ""
+  # -- Serve clients without a certificate, although the source asks for one
+  allowOpen: false
   # -- User at the source, who needs the role root
   user: root
   password:

@@ -44,6 +44,7 @@ def cluster(changes):
                "whitewater_certificate_expires_timestamp_seconds": "0", "whitewater_peer_certificate_expires_timestamp_seconds": "0",
                "whitewater_peer_tls_enabled": "1", "whitewater_peers_closed": "1", "whitewater_prefix_quota_highest_use_ratio": "0.79",
                "whitewater_standby_lag_seconds": "0.9", "whitewater_standby_problem": "0", "whitewater_fenced": "0",
+               "whitewater_standby_takeover_problem": "0",
                "whitewater_backup_verified_timestamp_seconds": "0+60", "process_start_time_seconds": "1700000000"}
     all_series = []
     for pod in PODS:
@@ -110,6 +111,7 @@ FIRING = {  # alert: the changes, and when it fires; not a minute earlier where 
     "WhitewaterPeersOpen": ({("whitewater_peers_closed", None): "0"}, 90),
     "WhitewaterBackupTooOld": ({("whitewater_backup_verified_timestamp_seconds", None): "1"}, 21),
     "WhitewaterStandbyBehind": ({("whitewater_standby_lag_seconds", B): "1.5"}, 5),
+    "WhitewaterSourceInUse": ({("whitewater_standby_takeover_problem", None): "1"}, 0),
     "WhitewaterFenced": ({("whitewater_fenced", None): "1"}, 1),
     "WhitewaterRestarts": ({("process_start_time_seconds", B): "1 1 2 2 3 3 4 4 4 4"}, 9),
     "WhitewaterVersionsDiffer": ({("version", B): "0.2.0"}, 60),

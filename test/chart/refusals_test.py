@@ -43,7 +43,6 @@ GUARDS = [
     ({"standby.endpoints": ["https://etcd:2379"]}, "needs the authority of the source's certificates"),
     ({"standby.endpoints": ["http://etcd:2379"], "standby.certificateSecret": "a"}, "shown only to an endpoint with https://"),
     ({"standby.endpoints": ["http://etcd:2379"], "restore.from": "/backup"}, "a standby begins empty"),
-    ({"standby.endpoints": ["http://etcd:2379"], "auth.enabled": True, "auth.rootPassword.existingSecret": "a"}, "has the users of its source"),
 ]
 
 # Five reasons are given in two ways: a budget, the grace period, a label of the selectors, two times.

@@ -4,6 +4,9 @@ standby:
   caSecret: etcd-client
   certificateSecret: etcd-client
   password: {existingSecret: etcd-root}
+tls:
+  clients: {certificates: [{existingSecret: etcd-server}], caSecrets: [etcd-client], refusePlainText: true, trustLoopback: false}
 auth:
   enabled: true
+  rootPassword: {existingSecret: etcd-root}
   jwt: {existingSecret: tokens}

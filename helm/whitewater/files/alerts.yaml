@@ -206,6 +206,10 @@
   for: 5m
   labels: {severity: warning}
   summary: The standby does not keep up with its source, or does not follow it
+- alert: WhitewaterSourceInUse
+  expr: max by (namespace) (whitewater_standby_takeover_problem{SELECTOR}) == 1
+  labels: {severity: critical}
+  summary: The source of this promoted cluster has lost its fence, still has holders of locks, or cannot be watched
 - alert: WhitewaterFenced
   expr: max by (namespace) (whitewater_fenced{SELECTOR}) == 1
   for: 1m

@@ -46,9 +46,9 @@
 {{- with first $all.clients.certificates }}{{ $files = list (list "cert_file" .name "tls.crt") (list "key_file" .name "tls.key") | concat $files }}{{ end -}}
 {{- range $all.clients.caSecrets }}{{ $files = list "trusted_ca_file" . "ca.crt" | append $files }}{{ end -}}
 {{- with $all.clients.crlSecret }}{{ $files = list "client_crl_file" . "ca.crl" | append $files }}{{ end -}}
-{{- with ($all.auth.rootPassword).existingSecret }}{{ $files = list "root_password_file" . (default "password" $all.auth.rootPassword.key) | append $files }}{{ end -}}
-{{- with ($all.auth.jwt).existingSecret }}{{ $files = list "auth_token" . (default "jwt.key" $all.auth.jwt.key) | append $files }}{{ end -}}
 {{- $source := include "whitewater.standby" (index . 0) | fromJson -}}
+{{- with and (not $source) ($all.auth.rootPassword).existingSecret }}{{ $files = list "root_password_file" . (default "password" $all.auth.rootPassword.key) | append $files }}{{ end -}}
+{{- with ($all.auth.jwt).existingSecret }}{{ $files = list "auth_token" . (default "jwt.key" $all.auth.jwt.key) | append $files }}{{ end -}}
 {{- with $source.caSecret }}{{ $files = list "source_ca_file" . "ca.crt" | append $files }}{{ end -}}
 {{- with $source.certificateSecret }}{{ $files = list (list "source_cert_file" . "tls.crt") (list "source_key_file" . "tls.key") | concat $files }}{{ end -}}
 {{- with ($source.password).existingSecret }}{{ $files = list "source_password_file" . (default "password" $source.password.key) | append $files }}{{ end -}}
@@ -72,6 +72,7 @@
 {{- with include "whitewater.standby" (index . 0) | fromJson -}}
 {{- $_ := join "," .endpoints | set $options "source_endpoints" -}}
 {{- $_ := default "root" .user | replace "$(" "$$(" | set $options "source_user" -}}
+{{- if .allowOpen }}{{ $_ := set $options "allow_open_standby" "true" }}{{ end -}}
 {{- end -}}
 {{- with $options.auth_token -}}
 {{- $_ := printf "jwt,priv-key=%s,sign-method=%s,ttl=%s" . (default "RS256" $all.auth.jwt.signMethod) (default "5m" $all.auth.jwt.ttl) | set $options "auth_token" -}}

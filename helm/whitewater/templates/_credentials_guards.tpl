@@ -25,7 +25,7 @@
 {{- fail "tls.clients.trustLoopback: false has no effect while every client may use plain text. Set tls.clients.refusePlainText: true" -}}
 {{- end -}}
 {{- if and $all.auth (not ($all.auth.rootPassword).existingSecret) (not (.Values.standby).endpoints) -}}
-{{- fail "auth.enabled: root needs a first password. Run `kubectl create secret generic NAME --from-file=password=FILE`, and set auth.rootPassword.existingSecret: NAME" -}}
+{{- fail "auth.enabled: root needs a first password. Run `kubectl create secret generic NAME --from-file=password=FILE`, and set auth.rootPassword.existingSecret: NAME. After a takeover, name the Secret of standby.password; root keeps its password" -}}
 {{- end -}}
 {{- $stated := list -}}
 {{- range .Values.extraEnv }}{{ $stated = append $stated .name }}{{ end -}}

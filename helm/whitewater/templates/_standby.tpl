@@ -22,8 +22,5 @@
 {{- if ($.Values.restore).from -}}
 {{- fail "restore.from, standby.endpoints: a standby begins empty, and loads its source. Leave one of them out" -}}
 {{- end -}}
-{{- if and ($.Values.auth).enabled ($.Values.auth.rootPassword).existingSecret -}}
-{{- fail "auth.rootPassword.existingSecret: a standby has the users of its source. Leave it empty while standby.endpoints is set" -}}
-{{- end -}}
 {{- end -}}
 {{- end -}}
