@@ -6,6 +6,7 @@ import pathlib
 import re
 import subprocess
 import tempfile
+import textwrap
 
 from docker_images import ROOT
 from kube import check, run, say
@@ -17,6 +18,11 @@ def blocks_of(page, section):
     check(found, f"{page} has no section \"{section}\"")
     blocks = re.findall(r"(?m)(?:^ {4}.*\n?)+", rest.split("\n## ")[0])
     return [[re.sub(r"\s+# .*", "", line.strip()) for line in block.splitlines()] for block in blocks]
+
+
+def scripts_of(page):
+    """The indented blocks of the whole page, each as one text."""
+    return [textwrap.dedent(block) for block in re.findall(r"(?m)(?<=\n\n)(?:^ {4}.*\n)+", page.read_text())]
 
 
 class Shell:

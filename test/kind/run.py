@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Runs a suite of the folder suites on the cluster that KUBECONFIG names. `./dev kind` calls it.
 
-usage: test/kind/run.py SUITE [ARGUMENT...]    readme, discovery, chart, tls, backup, control-plane, move or bench; each has --help
+usage: test/kind/run.py SUITE [ARGUMENT...]    readme, discovery, chart, tls, backup, control-plane, move,
+                                               takeover-chart, takeover-kubeadm or bench; each has --help
        test/kind/run.py prepare | clean        loads the image into the nodes; removes what suites have left in the cluster"""
 import argparse
 import importlib
@@ -15,7 +16,7 @@ import docker_images  # noqa: E402
 import examples  # noqa: E402
 from kube import OURS, Failure, Kube  # noqa: E402
 
-SUITES = ("readme", "discovery", "chart", "tls", "backup", "control-plane", "move", "bench")
+SUITES = ("readme", "discovery", "chart", "tls", "backup", "control-plane", "move", "takeover-chart", "takeover-kubeadm", "bench")
 
 
 def on_sigterm(*_):

@@ -9,7 +9,7 @@ NAME = "writer"
 LOOP = """i=0
 while true; do
   i=$((i + 1))
-  if said=$(whitewater put "{prefix}$i" "$i" --endpoints {service}:8090 --timeout 7s {options} 2>&1); then
+  if said=$(whitewater put "{prefix}$i" "$i" --endpoints {service}:{port} --timeout 7s {options} 2>&1); then
     echo "written $i"
   else
     echo "failed $i: $said"
@@ -45,11 +45,11 @@ class Writer:
 
 
 @contextlib.contextmanager
-def writing(chart, service, options="", pause_seconds=0):
+def writing(chart, service, options="", pause_seconds=0, port=8090):
     """`options` of `whitewater put` may name the keys of the Secret NAME, as files in /files."""
     chart.kubectl("delete", "pod", NAME, "--ignore-not-found", seconds=60)
     writer = Writer(chart)
-    loop = LOOP.format(service=service, prefix=writer.prefix, options=options, pause_seconds=pause_seconds)
+    loop = LOOP.format(service=service, port=port, prefix=writer.prefix, options=options, pause_seconds=pause_seconds)
     chart.kube.start_pod(NAME, PRODUCT, ["sh", "-c", loop], volume={"secret": {"secretName": NAME, "optional": True}})
     try:
         wait_for("the first write", lambda: writer.lines("written"), 60)

@@ -20,7 +20,7 @@ class ControlPlane:
     def __init__(self, is_etcd):
         self.is_etcd = is_etcd
         self.nodes, self.members, self.ids = [], [], {}
-        self.load = None
+        self.load, self.burst_bytes = None, BURST_BYTES
 
     def new_node(self):
         node = Node(len(self.nodes) + 1)
@@ -42,7 +42,7 @@ class ControlPlane:
 
     def check_serves(self, nodes):
         """Each of these nodes takes writes, and lists exactly the members: all voters, with the ids that they had before."""
-        self.load.burst(nodes, BURST_BYTES)
+        self.load.burst(nodes, self.burst_bytes)
         wanted = [{"name": one.name, "peerURLs": [f"https://{one.address}:2380"], "clientURLs": [f"https://{one.address}:2379"]}
                   for one in self.members]
         for node in nodes:
