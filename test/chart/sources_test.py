@@ -15,7 +15,7 @@ SET_BY_CHART = {"name", "pod_ip", "pod_uid", "zone", "node_name", "data_dir", "l
                 "bootstrap_single", "drain_delay_ms", "rejoin_removed", "listen_metrics", "refuse_plain_text", "root_password_file",
                 "peer_secret_file", "peer_cert_file", "peer_key_file", "peer_trusted_ca_file", "peer_crl_file", "peer_cert_allowed_hostname",
                 "peer_refuse_plain_text", "separate_ports", "trust_loopback", "await_restore", "source_endpoints", "source_ca_file",
-                "source_cert_file", "source_key_file", "source_user", "source_password_file"}
+                "source_cert_file", "source_key_file", "source_user", "source_password_file", "allow_open_standby"}
 # The chart has one port and one certificate for members, lets them join by themselves, and its hooks are administrators by the members' secret.
 # They need the JSON API, and Kubernetes keeps the log. An option of the chart reaches all members, and only one may be forced to a new cluster.
 # A member with `dev` listens on loopback, where no probe reaches it.

@@ -1,4 +1,4 @@
-"""The chart takes over from a StatefulSet of etcd with client certificates, by docs/runbooks/takeover-statefulset.md, word for word.
+"""The chart takes over from a StatefulSet of etcd with client certificates, by docs/takeover-statefulset.md, word for word.
 One client writes through the Service all the time, and another keeps a gRPC connection with a watch."""
 import argparse
 import tempfile
@@ -14,7 +14,7 @@ from steps import run_on_chart
 from writer import NAME as WRITER
 from writer import writing
 
-PAGE = docker_images.ROOT / "docs/runbooks/takeover-statefulset.md"
+PAGE = docker_images.ROOT / "docs/takeover-statefulset.md"
 CREDENTIALS = ["--cacert=/files/ca.crt", "--cert=/files/tls.crt", "--key=/files/tls.key"]
 ETCD_FLAGS = ["--cert-file=/server/tls.crt", "--key-file=/server/tls.key", "--trusted-ca-file=/server/ca.crt", "--client-cert-auth",
               "--listen-metrics-urls=http://0.0.0.0:2381"]

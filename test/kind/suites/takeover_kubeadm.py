@@ -1,4 +1,4 @@
-"""Three control-plane nodes move from etcd to Whitewater by docs/runbooks/takeover-kubeadm.md, word for word. No write to the API may fail.
+"""Three control-plane nodes move from etcd to Whitewater by docs/takeover-kubeadm.md, word for word. No write to the API may fail.
 
 Makes three nodes of its own in this machine's Docker, as the suite control-plane does, and removes them."""
 import argparse
@@ -11,7 +11,7 @@ import pages
 from kube import Failure, check, say, wait_for
 from kubeadm_node import Node, remove_nodes
 
-PAGE = docker_images.ROOT / "docs/runbooks/takeover-kubeadm.md"
+PAGE = docker_images.ROOT / "docs/takeover-kubeadm.md"
 IMAGE = f"{control_plane.REPOSITORY}/etcd:3.6.5-0"
 Plane = control_plane.ControlPlane
 
