@@ -124,7 +124,7 @@ std::string GuardFsm::problem(base::Instant now, const kv::Store& store) const {
                     "`etcdctl watch --prefix '' --rev {0}` there shows them",
                     state.revision + 1, source_revision_));
   }
-  const std::vector<kv::LeaseId> held = holders_.held_at_source(now);
+  const std::vector<kv::LeaseId> held = holders_.held_at_source();
   const auto ended = std::ranges::count_if(held, [&](kv::LeaseId id) { return store.leases().find(id) == nullptr; });
   if (ended > 0) {
     problems.push_back(fmt::format(
@@ -136,11 +136,10 @@ std::string GuardFsm::problem(base::Instant now, const kv::Store& store) const {
                     held.size()));
   }
   const std::size_t kept = kept_.count(now);
-  if (failure_ && (kept > 0 || failure_->kind == Failure::Kind::refused)) {
+  if (failure_ && (kept > 0 || failure_->kind == Failure::Kind::refused)) problems.push_back(describe_source(state));
+  if (failure_ && kept > 0)
     problems.push_back(
-        fmt::format("leases that have run out are kept, because their holders may renew them at the source: {}. And {}",
-                    kept, describe_source(state)));
-  }
+        fmt::format("leases that have run out are kept, because their holders may renew them at the source: {}", kept));
   return fmt::format("{}", fmt::join(problems, ". Also, "));
 }
 

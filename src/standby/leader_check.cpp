@@ -118,6 +118,8 @@ void LeaderFsm::end_check_round(base::Instant now, const kv::Store& store) {
     check_.observed_from = now;
     return;
   }
+  // With many leases that round is long, and has not seen the writes that came meanwhile.
+  if (!std::exchange(check_.has_swept, true) && now - last_sighting_->second > options_.poll_interval) return;
   const base::Instant limit = *check_.observed_from + check_wait_max;
   if (!round_->is_drained && now >= limit) {
     return end_check(now, fmt::format("the standby is too far behind: at revision {} of {}. Writes would wait for it",
@@ -128,7 +130,7 @@ void LeaderFsm::end_check_round(base::Instant now, const kv::Store& store) {
   const Findings findings = census_.findings(now, store);
   if (!findings.clients.empty() && !check_.order.accepts_clients && check_.obstacles.empty()) {
     check_.waits_until = std::ranges::max(findings.clients, {}, &Finding::until).until;
-    if (check_.waits_until <= limit) return;
+    if (check_.waits_until <= limit && now < limit + quiet_time) return;
   }
   check_.other_clients = describe(findings.clients, true);
   append(check_.caveats, describe(findings.caveats, true));

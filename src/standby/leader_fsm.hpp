@@ -100,6 +100,7 @@ class LeaderFsm {
     base::Instant began_at{};
     std::optional<base::Instant> observed_from{};  // the end of its first round
     base::Instant waits_until{};
+    bool has_swept = false;  // a round has sampled every lease
     bool is_audited = false;
     bool has_ended = false;
     base::Instant ended_at{};

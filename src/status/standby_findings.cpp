@@ -25,7 +25,8 @@ void add_standby(const DoctorInput& in, std::vector<Finding>& findings) {
     add(Severity::warning, summary_of(report),
         "make sure that the source stays stopped. It is fenced if it comes back while source_endpoints is set");
   } else if (report.phase == StandbyPhase::promoted && !report.endpoints.empty()) {
-    add(Severity::ok, summary_of(report),
+    add(Severity::ok,
+        summary_of(report) + (report.leader && !report.leader->guard.empty() ? "; " + report.leader->guard : ""),
         report.leader && report.leader->is_source_gone ? "remove source_endpoints"
                                                        : "stop the source, and remove source_endpoints");
   } else if (report.phase == StandbyPhase::following && report.lag_ms > standby_lag_ms_max) {

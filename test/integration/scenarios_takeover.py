@@ -9,7 +9,7 @@ import subprocess
 import time
 
 from etcd_programs import ENVIRONMENT, endpoints, run_program, start_program
-from harness import FAST, NET, RAFT_PORT, b64, check, wait_for
+from harness import FAST, NET, RAFT_PORT, b64, check, metric, wait_for
 from kube_apiservers import ApiServer, Controller
 from scenarios_etcd_clients import APPLICATIONS
 from standbys import Clients, Source, Standby, cut, link_to, put_many, row
@@ -162,6 +162,8 @@ def scenario_there_and_back(context):
         timed("start and load", standby.wait_following)
         timed("verify", lambda: check(f"All {KEYS} keys" in standby.ask("verify"), "verify has not seen each key"))
         standby.ask("promote")
+        context.figure("longest turn of a reactor, ms",
+                       round(1000 * max(metric(member, "whitewater_reactor_longest_turn_cpu_seconds") for member in standby.members)))
         source.kill()
         back = Source(context, first=205)
         timed("pause of the way back", go_back)

@@ -141,6 +141,16 @@ TEST_CASE("S128: a lease is named if its last renewal did not come through the s
   CHECK(s.clients(110).empty());
 }
 
+TEST_CASE("S128: a holder counts until a later sample shows no renewal, however long that takes") {
+  Observed s;
+  s.sample(100, 1, 25);
+  s.census.holders.on_times(std::array{LeaseTime{7, 30, 29, second(110), 1}});
+  s.ask_members(200);
+  CHECK(s.clients(200).size() == 1);
+  s.sample(201, 1, -61);
+  CHECK(s.clients(201).empty());
+}
+
 TEST_CASE("one short lease is sampled among many long ones, and all are asked about") {
   Observed s;
   s.leases = {7};
@@ -159,7 +169,7 @@ TEST_CASE("one short lease is sampled among many long ones, and all are asked ab
     for (const kv::LeaseId id : s.leases) holders.on_times(std::array{LeaseTime{id, 30, 29, second(at)}});
   }
   for (int questions = 0; questions < 3; ++questions) s.ask_members(111);
-  CHECK(holders.held_at_source(second(111)) == s.leases);
+  CHECK(holders.held_at_source() == s.leases);
 }
 
 TEST_CASE("readers and watchers are counted by the source's metrics, without the standby and without health probes") {

@@ -24,9 +24,7 @@ base::Duration lease_time(std::int64_t seconds) {
 }  // namespace
 
 // Clients renew a lease after a third of its time, or at least well before its end.
-base::Instant Holders::Lease::held_until() const {
-  return is_held ? *renewed_at + std::min(ttl, ttl / 2 + base::seconds(60)) : base::Instant();
-}
+base::Instant Holders::Lease::held_until() const { return *renewed_at + std::min(ttl, ttl / 2 + base::seconds(60)); }
 
 Holders::Lease* Holders::find(kv::LeaseId id) {
   const auto found = std::ranges::lower_bound(leases_, id, {}, &Lease::id);
@@ -36,6 +34,7 @@ Holders::Lease* Holders::find(kv::LeaseId id) {
 bool Holders::is_listed(kv::LeaseId lease) const { return std::ranges::binary_search(leases_, lease, {}, &Lease::id); }
 
 void Holders::on_list(base::Instant now, const kv::Store& store, const std::vector<kv::LeaseId>& leases) {
+  if (std::ranges::equal(leases_, leases, {}, &Lease::id)) return;
   std::vector<Lease> known = std::exchange(leases_, {});
   leases_.reserve(leases.size());
   auto next = known.begin();
@@ -115,15 +114,15 @@ void Holders::on_answers(base::Instant now, const ForwardedQuestion& question,
         lease->forwarded_at = std::max(lease->forwarded_at, std::optional(now - *ago));
     }
     if (lease->forwarded_at && *lease->forwarded_at + lease_time_error >= lease->renewed_at) lease->renewed_at.reset();
-    lease->is_held = lease->renewed_at.has_value();
-    lease->is_held = now < lease->held_until();
+    // Only a later sample clears it: among many leases, the next one may come after this renewal has run out.
+    lease->is_held = lease->renewed_at && lease->sampled_at < lease->held_until();
   }
 }
 
-std::vector<kv::LeaseId> Holders::held_at_source(base::Instant now) const {
+std::vector<kv::LeaseId> Holders::held_at_source() const {
   std::vector<kv::LeaseId> ids;
   for (const Lease& lease : leases_) {
-    if (now < lease.held_until()) ids.push_back(lease.id);
+    if (lease.is_held) ids.push_back(lease.id);
   }
   return ids;
 }
@@ -134,7 +133,7 @@ void Holders::add_findings(base::Instant now, const kv::Store& store, Findings& 
   std::size_t young_count = 0;
   base::Instant known_at;
   for (const Lease& lease : leases_) {
-    if (now < lease.held_until()) {
+    if (lease.is_held) {
       held.until = std::max(held.until, lease.held_until());
       if (++held_count > 3) continue;
       const kv::LeaseTable::Entry* entry = store.leases().find(lease.id);

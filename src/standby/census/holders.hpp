@@ -27,7 +27,7 @@ class Holders {
   // `now` is when the members were asked.
   void on_answers(base::Instant now, const ForwardedQuestion& question, std::span<const ForwardedAnswer> answers);
   void add_findings(base::Instant now, const kv::Store& store, Findings& findings) const;
-  [[nodiscard]] std::vector<kv::LeaseId> held_at_source(base::Instant now) const;
+  [[nodiscard]] std::vector<kv::LeaseId> held_at_source() const;
 
  private:
   struct Lease {
@@ -38,7 +38,7 @@ class Holders {
     std::optional<base::Instant> renewed_at{};  // at the source, as far as the members have said yet
     std::optional<base::Instant> forwarded_at{};
     bool is_to_be_asked = false;
-    bool is_held = false;  // the members have not explained that renewal
+    bool is_held = false;  // at the last sample, and the members have not explained that renewal
 
     [[nodiscard]] base::Instant held_until() const;
   };

@@ -59,7 +59,8 @@ void Connection::set_token(std::string token) {
 std::unique_ptr<Connection::Call> Connection::open(std::string_view method, std::span<const std::string> messages,
                                                    Call::Form form) const {
   Call::Metadata metadata{{"hasleader", "true"}};
-  if (!token_.empty()) metadata.emplace_back("token", token_);
+  // Older releases of etcd refuse a login that comes with an expired token.
+  if (!token_.empty() && !method.ends_with("/Authenticate")) metadata.emplace_back("token", token_);
   return std::make_unique<Call>(channel_, method, metadata, messages, form);
 }
 
@@ -81,6 +82,8 @@ Failure Connection::failure_of(const std::optional<net::GrpcEnd>& end) {
   const bool is_unavailable = status.code == api::GrpcCode::unavailable || status.code == api::GrpcCode::canceled;
   is_retired_ |= is_unavailable;
   wants_login_ |= asks_for_login(status);
+  if (asks_for_login(status) && !token_.empty())
+    return {Kind::refused, "the source " + name_ + " lets the standby's tokens expire too soon", status, false, true};
   if (!is_unavailable) return {Kind::refused, refusal_text(name_, status), status, false, asks_for_login(status)};
   return {says(status, api::Error::no_leader) ? Kind::unreachable : Kind::unknown,
           "the source " + name_ + " does not serve: " + printable(status.message), status};

@@ -143,9 +143,11 @@ net::Awaitable<Connected> Link::connect(base::Instant deadline) {
     const std::uint64_t followed = connection_ ? context_.expectation().mark.cluster : 0;
     return connection_ && connection_->is_usable() && (followed == 0 || followed == connection_->cluster());
   };
-  if (is_connecting_) {
+  while (is_connecting_) {
     co_await connected_.wait(Waiters::any_change, deadline);
-    if (is_connecting_ || !is_good()) co_return last_failure_;
+    if (is_connecting_ && net::now() >= deadline)
+      co_return Failure{Kind::unreachable, "the source does not answer in time"};
+    if (!is_connecting_ && !is_good()) co_return last_failure_;
   }
   if (is_good() && !connection_->wants_login()) co_return connection_;
   is_connecting_ = true;
@@ -155,7 +157,6 @@ net::Awaitable<Connected> Link::connect(base::Instant deadline) {
   });
   // The watch and the calls under way keep their connection.
   if (const auto kept = is_good() ? connection_ : nullptr; kept && !context_.source.password_file.empty()) {
-    kept->set_token({});
     if (co_await log_in(kept.get())) co_return kept;
   }
   connection_.reset();
