@@ -54,7 +54,7 @@ bool SourceContact::is_gone(base::Instant now) const {
 
 ForceVerdict SourceContact::judge_force(base::Instant now, bool looks) {
   force_wanted_until_ = now + survey_lifetime;
-  const ForceVerdict pending{"it is not known yet whether the source is gone; try again in some seconds", true};
+  ForceVerdict pending{"it is not known yet whether the source is gone; try again in some seconds", true};
   if (survey_.empty() || now - surveyed_at_ > survey_lifetime) return pending;
   ForceVerdict verdict;
   std::set<std::string> silent;

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "kv/auth_table.hpp"
+
 namespace whitewater::standby {
 
 Expectation expectation_of(base::ClusterId own_cluster, const kv::Store& store) {

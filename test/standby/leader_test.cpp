@@ -31,7 +31,10 @@ struct Led : Pair {
     if (const auto* look = std::get_if<errand::LookAtFence>(&errand))
       return ErrandResult::value_type(FenceView{3, 0, alarms.contains(look->id)});
     if (!std::holds_alternative<errand::Look>(errand)) return {};
-    if (old_answers > 0 && old_answers-- > 0) return restored_source("it is at revision 2");
+    if (old_answers > 0) {
+      --old_answers;
+      return restored_source("it is at revision 2");
+    }
     SourceView view{.sighting = {source_cluster, 3}, .corrupt_alarms = {alarms.begin(), alarms.end()}, .revision = 3};
     return ErrandResult::value_type(std::move(view));
   }

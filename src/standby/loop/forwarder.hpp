@@ -2,6 +2,7 @@
 // measures how far this member is behind. The replica's thread.
 #pragma once
 
+#include "kv/auth_table.hpp"
 #include "service/standby.hpp"
 #include "standby/forwarded_calls.hpp"
 #include "standby/forwarding.hpp"

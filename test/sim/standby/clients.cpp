@@ -14,8 +14,8 @@ using standby::Route;
 
 void Clients::await(Waiting waiting) {
   const Arrival arrival = standby::arrival_of(members_.store(waiting.member), waiting.revision);
-  if (arrival == Arrival::pending) waiting_.push_back(std::move(waiting));
   if (arrival == Arrival::applied) waiting.on_applied();
+  if (arrival == Arrival::pending) waiting_.push_back(std::move(waiting));
 }
 
 void Clients::on_applied() {
