@@ -124,7 +124,8 @@ def scenario_auth_comes_later(context):
 @row("following", "is cut")
 def scenario_cut_off(context):
     """A standby without its source fails its probes and ends the watches that need a leader, as a member of etcd without a majority."""
-    with Source(context) as source, link_to(source) as (relays, urls), Standby(context, urls, count=1) as standby:
+    relay = f"http://{NET}.210:{CLIENT_PORT}"  # else the standby finds the source by the URL that it advertises
+    with Source(context, advertised=relay) as source, link_to(source) as (relays, urls), Standby(context, urls, count=1) as standby:
         member = standby.members[0]
         source.store.put("k", "v")
         standby.start()

@@ -76,11 +76,11 @@ def put_many(store, prefix, count, value="v"):
 class Source:
     """A cluster with etcd's flags on loopback. As a context manager it is started, and ended."""
 
-    def __init__(self, context, kind="3.6", count=1, flags=(), first=200, scheme="http"):
+    def __init__(self, context, kind="3.6", count=1, flags=(), first=200, scheme="http", advertised=None):
         self.kind, self.program, self.flags, self.scheme = kind, source_program(context, kind), list(flags), scheme
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="source-", dir=context.folder))
         self.hosts = [f"{NET}.{first + i}" for i in range(count)]
-        self.processes, self.advertised = {}, None
+        self.processes, self.advertised = {}, advertised
         self.store = Store(self.hosts[0], CLIENT_PORT)
 
     def __enter__(self):

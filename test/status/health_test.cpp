@@ -352,9 +352,10 @@ TEST_CASE("in no state does a probe pass while the member refuses the calls that
     const status::HealthInput input{.phase = status::StartupPhase::serving,
                                     .member = status::Standing::voter,
                                     .is_leader_known = true,
-                                    .serving = state};
-    const bool serves_all =
-        state.serves(status::calls::backup) && state.serves(status::calls::login) && !state.is_fenced;
+                                    .serving = state,
+                                    .staleness = "the source does not answer"};
+    const bool serves_all = state.serves(status::calls::backup) && state.serves(status::calls::login) &&
+                            !state.is_fenced && !(state.is_stale && state.has_caught_up);
     INFO("flags " << bits);
     REQUIRE(is_ready(input) == (serves_all && state.has_caught_up));
     REQUIRE((answer_probe({.kind = status::ProbeKind::health, .is_serializable = true}, input).status == 200) ==
