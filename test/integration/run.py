@@ -224,6 +224,8 @@ def main():
                 failed.append(outcome.name)
     finally:
         if failed:
+            for name in set(chosen) - set(failed):  # together they take over 10 GB
+                shutil.rmtree(folder / name, ignore_errors=True)
             print(f"folders of the failed scenarios: {folder}")
         else:
             shutil.rmtree(folder, ignore_errors=True)
