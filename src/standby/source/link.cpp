@@ -1,5 +1,6 @@
 #include "standby/source/link.hpp"
 
+#include <algorithm>
 #include <boost/scope/scope_exit.hpp>
 
 #include "api/proto/auth.pb.h"
@@ -38,6 +39,8 @@ net::Awaitable<Answer<std::vector<SourceAddress>>> Link::resolve(options::Source
   if (places->empty()) co_return unreachable(describe(endpoint), "its name has no address", true);
   std::vector<SourceAddress> addresses;
   for (const net::Endpoint& place : *places) addresses.push_back({endpoint, place});
+  // DNS rotates them, so the next address by number could be the one that has just failed.
+  std::ranges::sort(addresses, std::less(), &SourceAddress::place);
   co_return addresses;
 }
 
