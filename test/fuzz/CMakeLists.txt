@@ -22,7 +22,8 @@ set(sources
   net/keys net/member_tls net/revocations net/server_tls net/sniff net/tls_context
   net/peer/frame net/peer/handshake net/peer/handshake_codec net/peer/message_codec net/peer/run_table
   net/peer/snapshot_message
-  repair/messages standby/member_messages status/fields status/standby)
+  repair/messages standby/census/findings standby/census/readers standby/census/writers standby/member_messages
+  status/fields status/standby)
 list(TRANSFORM sources PREPEND "${CMAKE_SOURCE_DIR}/src/")
 list(TRANSFORM sources APPEND ".cpp")
 

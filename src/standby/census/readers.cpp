@@ -18,7 +18,7 @@ std::optional<SourceMetrics> parse_metrics(std::string_view page) {
     const char* end = line.data() + line.size();
     const auto value = [&] {
       double number = 0;
-      std::from_chars(line.data() + line.rfind(' ') + 1, end, number);
+      std::from_chars(line.data() + (line.rfind(' ') + 1), end, number);
       return number > 0 && number < count_max ? number : 0;
     };
     const auto has = [&](std::string_view label) { return line.find(label) != std::string_view::npos; };
