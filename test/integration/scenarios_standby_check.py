@@ -15,7 +15,7 @@ def scenario_writer(context):
         standby.ask("forward", "on")
         standby.wait_following()
         for run in range(2):
-            time.sleep(11 * run)
+            time.sleep(22 * run)  # a job with a short interval is overdue so soon that the check waits for that
             source.store.put(f"reports/{run}", "v")
         standby.wait_status('again and again')
         check("reports" not in standby.members[0].get("/whitewater/standby").body.decode(), "a key is named to everybody")
@@ -23,7 +23,7 @@ def scenario_writer(context):
         (leader := standby.leader()).kill()
         leader.start()
         refusal = wait_for("a check", lambda: "clients of its own" in (said := standby.attempt("promote").stderr) and said, 30)
-        check('"reports/" after 1' in refusal and "two holders" in refusal, refusal)
+        check('"reports/" after 2' in refusal and "two holders" in refusal, refusal)
         standby.put("reports/2", "v")
         said = standby.ask("promote")
         check("writes have been watched for" in said and '"reports/1"' in said, said)
