@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <compare>
+#include <cstdint>
 
 namespace whitewater::base {
 
@@ -10,6 +11,11 @@ using Duration = std::chrono::nanoseconds;
 using std::chrono::microseconds;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
+
+// For reports and log lines. `time` is not negative.
+[[nodiscard]] constexpr std::uint64_t whole_ms(Duration time) {
+  return static_cast<std::uint64_t>(time / milliseconds(1));
+}
 
 // A point on one member's monotonic clock (CLOCK_BOOTTIME in the server, the simulator's clock in tests). Instants of
 // two members are not comparable.

@@ -14,10 +14,6 @@ constexpr std::uint64_t flush_bytes_min = 16UL << 20;
 // A log that is full for longer does not just wait for a flush of the store.
 constexpr base::Duration log_freeing_time_max = base::seconds(3);
 
-std::uint64_t milliseconds_of(base::Duration duration) {
-  return static_cast<std::uint64_t>(duration / base::milliseconds(1));
-}
-
 }  // namespace
 
 // With half of the log's budget in use, entries are kept only for followers that answer; with three quarters, for none.
@@ -134,7 +130,7 @@ void MemberFsm::watch_disk(base::Duration write_age) {
   }
   ++counters_.disk_stalls;
   tell(base::LogLevel::warn, "log", "the disk does not answer: not ready, and leadership goes to another member",
-       {{"write_age_ms", milliseconds_of(write_age)}});
+       {{"write_age_ms", base::whole_ms(write_age)}});
 }
 
 void MemberFsm::watch_volume(const VolumeStatus& volume) {
@@ -268,7 +264,7 @@ MemberEffects MemberFsm::take_effects(bool is_log_full, core::LogRoom room) {
   if (replica_.stalls().stalls != std::exchange(told_stalls_, replica_.stalls().stalls)) {
     tell(base::LogLevel::warn, "server",
          "the process did not run for a while: CPU limit, suspended machine or a slow disk",
-         {{"gap_ms", milliseconds_of(replica_.stalls().last_gap)}});
+         {{"gap_ms", base::whole_ms(replica_.stalls().last_gap)}});
   }
   note_role(effects);
   effects.notices = std::exchange(notices_, {});

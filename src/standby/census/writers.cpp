@@ -18,7 +18,6 @@ constexpr base::Duration short_period_max = base::seconds(120);
 // Of what a member tells, so that no sum overflows.
 constexpr std::uint64_t recalled_ms_max = 365ULL * 24 * 3600 * 1000;
 
-std::uint64_t whole_ms(base::Duration time) { return static_cast<std::uint64_t>(time / base::milliseconds(1)); }
 base::Duration recalled_time(std::uint64_t ms) {
   return base::milliseconds(static_cast<std::int64_t>(std::min(ms, recalled_ms_max)));
 }
@@ -50,15 +49,16 @@ void Writers::begin(base::Instant now, const status::SourceWriters& earlier) {
 
 // Those that have come back go first, and then the directories.
 status::SourceWriters Writers::recall(base::Instant now) const {
-  status::SourceWriters all{whole_ms(now - began_)};
-  if (last_) all.last = {last_->key, whole_ms(now - last_->at)};
+  status::SourceWriters all{base::whole_ms(now - began_)};
+  if (last_) all.last = {last_->key, base::whole_ms(now - last_->at)};
   for (const bool has_come_back : {true, false}) {
     for (const Rhythms* table : {&directories_, &keys_}) {
       for (const auto& [name, one] : *table) {
         const bool is_wanted =
             has_come_back ? one.period > base::Duration(0) && now < one.overdue_at() : one.period == base::Duration(0);
         if (is_wanted && all.recent.size() < recalled_max)
-          all.recent.push_back({name, whole_ms(now - one.last), whole_ms(one.period), whole_ms(one.period_before)});
+          all.recent.push_back(
+              {name, base::whole_ms(now - one.last), base::whole_ms(one.period), base::whole_ms(one.period_before)});
       }
     }
   }

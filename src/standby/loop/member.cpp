@@ -26,11 +26,9 @@ api::Status refuse_compacted_page(kv::Revision revision) {
           "a compaction has passed revision " + std::to_string(revision) + " during the comparison; run it again"};
 }
 
-std::uint64_t whole_ms(base::Duration time) { return static_cast<std::uint64_t>(time / base::milliseconds(1)); }
-
 status::SourceWriters aged(status::SourceWriters writers, base::Duration time) {
-  if (writers.last) writers.last->ago_ms += whole_ms(time);
-  for (status::SourceWriter& one : writers.recent) one.ago_ms += whole_ms(time);
+  if (writers.last) writers.last->ago_ms += base::whole_ms(time);
+  for (status::SourceWriter& one : writers.recent) one.ago_ms += base::whole_ms(time);
   return writers;
 }
 
@@ -215,8 +213,8 @@ status::StandbyReport Member::report() const {
   const LagMeter& meter = forwarder_.meter();
   report.forwards = state.forwards;
   report.source_revision = static_cast<std::uint64_t>(meter.source_revision());
-  if (const auto lag = meter.lag(net::now())) report.lag_ms = whole_ms(*lag);
-  report.silence_ms = whole_ms(net::now() - meter.answered_at().value_or(started_));
+  if (const auto lag = meter.lag(net::now())) report.lag_ms = base::whole_ms(*lag);
+  report.silence_ms = base::whole_ms(net::now() - meter.answered_at().value_or(started_));
   report.lacks_users = state.was_whole && forwarder_.lacks_users();
   report.link_problem = forwarder_.link_problem();
   return report;
