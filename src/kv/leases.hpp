@@ -16,6 +16,8 @@ namespace whitewater::kv {
 
 // As in etcd.
 inline constexpr std::int64_t ttl_seconds_max = 9'000'000'000;
+// Clocks count 30 years of a lease at most. A sum of several such times still fits a Duration.
+inline constexpr std::int64_t counted_seconds_max = 1'000'000'000;
 
 class IndexEntry;
 

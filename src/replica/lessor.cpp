@@ -8,8 +8,6 @@
 namespace whitewater::replica {
 namespace {
 
-// 30 years. A lease may have 285 of them, which a Duration could not hold together with the rest.
-constexpr std::int64_t counted_seconds_max = 1'000'000'000;
 // Leases looked at in one call, and so the most that one mark or checkpoint writes to the store.
 constexpr std::size_t looks_max = 2'000;
 // A holder that has not renewed in this many TTLs of a working cluster is gone: further outages give it nothing.
@@ -18,7 +16,7 @@ constexpr int abandoned_after_ttls = 2;
 constexpr base::Duration revoke_credit_max = base::milliseconds(100);
 constexpr base::Duration kept_look_interval = base::milliseconds(500);
 
-base::Duration duration_of(std::int64_t seconds) { return base::seconds(std::min(seconds, counted_seconds_max)); }
+base::Duration duration_of(std::int64_t seconds) { return base::seconds(std::min(seconds, kv::counted_seconds_max)); }
 
 }  // namespace
 

@@ -13,7 +13,6 @@ constexpr base::Duration wish_lifetime = base::seconds(5);
 constexpr base::Duration verdict_lifetime = base::seconds(2);
 // The source tells whole seconds, and a Whitewater none below zero.
 constexpr base::Duration last_second = base::seconds(1);
-constexpr std::int64_t kept_seconds_max = 1'000'000'000;
 
 }  // namespace
 
@@ -28,8 +27,9 @@ bool KeptLeases::may_end(base::Instant now, const kv::Lease& lease, bool is_inhe
   const auto found = kept_.find(lease.id);
   const Kept known = found != kept_.end() ? found->second : Kept();
   const bool has_moved = !is_inherited && !known.was_alive;
-  const bool is_forgotten = confirmed_at_ - since_ >= base::seconds(std::min(lease.ttl_seconds, kept_seconds_max)) +
-                                                          SourceContact::absence_lifetime;
+  const bool is_forgotten =
+      confirmed_at_ - since_ >=
+      base::seconds(std::min(lease.ttl_seconds, kv::counted_seconds_max)) + SourceContact::absence_lifetime;
   if ((known.over_at && now - *known.over_at < verdict_lifetime) || (contact_ == Contact::cut_off && has_moved) ||
       (contact_ == Contact::gone && (has_moved || is_forgotten))) {
     kept_.erase(lease.id);

@@ -11,14 +11,13 @@ namespace {
 
 // A lease's time is told in whole seconds, and a while after it was read.
 constexpr base::Duration lease_time_error = base::milliseconds(1500);
-constexpr std::int64_t lease_seconds_max = 1'000'000'000;
 constexpr int samples_per_ttl = 10;
 // In one round. Rounds are further apart where there are many leases.
 constexpr std::size_t samples_min = 256;
 constexpr std::size_t leases_per_sample = 50;
 
 base::Duration lease_time(std::int64_t seconds) {
-  return base::seconds(std::clamp(seconds, -lease_seconds_max, lease_seconds_max));
+  return base::seconds(std::clamp(seconds, -kv::counted_seconds_max, kv::counted_seconds_max));
 }
 
 }  // namespace
@@ -83,7 +82,8 @@ void Holders::on_times(std::span<const LeaseTime> times) {
   for (const LeaseTime& time : times) {
     Lease* lease = find(time.id);
     // Before its leader has taken the leases over, etcd says that they last for ever.
-    if (lease == nullptr || time.ttl_seconds <= 0 || time.term != term_ || time.remaining_seconds >= lease_seconds_max)
+    if (lease == nullptr || time.ttl_seconds <= 0 || time.term != term_ ||
+        time.remaining_seconds >= kv::counted_seconds_max)
       continue;
     lease->ttl = lease_time(time.ttl_seconds);
     const base::Instant end = time.at + lease_time(time.remaining_seconds);
