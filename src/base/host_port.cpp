@@ -43,6 +43,12 @@ bool is_ip_literal(std::string_view host) {
   return inet_pton(AF_INET, text.c_str(), buffer.data()) == 1 || inet_pton(AF_INET6, text.c_str(), buffer.data()) == 1;
 }
 
+bool is_loopback_host(std::string_view host) {
+  return host == "localhost" || host == "::1" || (host.starts_with("127.") && is_ip_literal(host));
+}
+
+bool is_wildcard_host(std::string_view host) { return host == "::" || host == "0.0.0.0"; }
+
 bool is_host_valid(std::string_view host) {
   if (host.empty() || host.size() > host_name_bytes_max) return false;
   if (is_ip_literal(host)) return true;

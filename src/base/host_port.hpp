@@ -29,6 +29,9 @@ struct HostPort {
 [[nodiscard]] std::string_view without_root(std::string_view host);
 
 [[nodiscard]] bool is_ip_literal(std::string_view host);
+[[nodiscard]] bool is_loopback_host(std::string_view host);
+// A listener at this host takes connections to every address of the machine.
+[[nodiscard]] bool is_wildcard_host(std::string_view host);
 // Letters, digits, '-', '_' and '.', labels of 1 to 63, at most 253 bytes; or an IP literal.
 [[nodiscard]] bool is_host_valid(std::string_view host);
 // A member may be called as its host, or by a longer word.

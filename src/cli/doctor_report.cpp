@@ -29,9 +29,7 @@ status::Finding discovery_finding(const options::LoadedOptions& loaded, const st
 // environment must not be used to explain the member's silence.
 bool is_own(const base::HostPort& endpoint, const options::Options& options) {
   const std::string& host = endpoint.host;
-  const bool is_loopback =
-      host == "localhost" || host == "::1" || (host.starts_with("127.") && base::is_ip_literal(host));
-  return is_loopback || host == options.pod_ip || discovery::pod_name_of(host) == options.name;
+  return base::is_loopback_host(host) || host == options.pod_ip || discovery::pod_name_of(host) == options.name;
 }
 
 }  // namespace

@@ -205,7 +205,7 @@ std::string advertised_address(const Options& options) {
   }
   if (!options.pod_ip.empty()) return place_text(options.pod_ip, port);
   const auto listen = base::parse_host_port(net::split_listen_url(options.listen).place, port);
-  const bool is_any = !listen || listen->host.empty() || listen->host == "0.0.0.0" || listen->host == "::";
+  const bool is_any = !listen || listen->host.empty() || base::is_wildcard_host(listen->host);
   if (!is_any) return describe(*listen);
   const auto own_place = own_entry(options);
   return own_place.empty() ? place_text(options.name, port) : own_place;

@@ -6,10 +6,6 @@
 namespace whitewater::server {
 namespace {
 
-bool is_loopback_host(const std::string& host) {
-  return host == "localhost" || host == "::1" || host.starts_with("127.");
-}
-
 // A data directory of an earlier version has no attributes. Empty if no configuration names this member.
 std::string configured_address(const Disk& disk) {
   std::string_view newest = disk.store->configuration();
@@ -53,9 +49,9 @@ std::vector<std::string> client_urls_of(const options::Options& options, const s
   for (const std::string& url : options.listen_client) {
     auto place = base::parse_host_port(base::address_of_url(url).value_or(""));
     if (!place) continue;
-    if (place->host == "::" || place->host == "0.0.0.0" || place->host == options.pod_ip) place->host = own_host;
+    if (base::is_wildcard_host(place->host) || place->host == options.pod_ip) place->host = own_host;
     const std::string scheme = base::has_scheme(url) ? url.substr(0, url.find('/') + 2) : "";
-    if (is_loopback_host(own_host) || !is_loopback_host(place->host)) return {scheme + describe(*place)};
+    if (base::is_loopback_host(own_host) || !base::is_loopback_host(place->host)) return {scheme + describe(*place)};
     local = {scheme + describe(*place)};
   }
   return options.separate_ports ? local : std::vector{advertise};

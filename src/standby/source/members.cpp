@@ -72,8 +72,7 @@ net::Awaitable<void> Round::try_one(SourceAddress address) { met_.insert(co_awai
 // The password goes neither without the TLS that the operator has chosen, nor to this machine by a member's default URL.
 bool Round::may_try(const options::SourceEndpoint& advertised) const {
   const auto is_local = [](const options::SourceEndpoint& one) {
-    const std::string& host = one.address.host;
-    return host == "localhost" || host == "::1" || host == "::" || host == "0.0.0.0" || host.starts_with("127.");
+    return base::is_loopback_host(one.address.host) || base::is_wildcard_host(one.address.host);
   };
   const std::vector<options::SourceEndpoint>& named = link_.context().source.endpoints;
   const auto is_same = [&](const options::SourceEndpoint& one) { return one.address == advertised.address; };
