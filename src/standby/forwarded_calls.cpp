@@ -1,5 +1,7 @@
 #include "standby/forwarded_calls.hpp"
 
+#include <algorithm>
+
 #include "kv/leases.hpp"
 
 namespace whitewater::standby {
@@ -10,8 +12,8 @@ constexpr std::size_t forwarded_writes_max = 1'000'000;
 }  // namespace
 
 void ForwardedCalls::on_write(base::Instant now, kv::Revision revision) {
-  writes_.emplace_back(now, revision);
-  while (now - writes_.front().first > memory || writes_.size() > forwarded_writes_max) writes_.pop_front();
+  writes_.push_back({now, revision, writes_.empty() ? revision : std::max(revision, writes_.back().highest)});
+  while (now - writes_.front().at > memory || writes_.size() > forwarded_writes_max) writes_.pop_front();
 }
 
 void ForwardedCalls::forget_ended_leases(base::Instant now, const kv::Store& store) {
@@ -22,9 +24,12 @@ void ForwardedCalls::forget_ended_leases(base::Instant now, const kv::Store& sto
 
 ForwardedAnswer ForwardedCalls::answer(base::Instant now, const ForwardedQuestion& question) const {
   ForwardedAnswer answer{std::vector<bool>(question.revision_count)};
-  for (const auto& [time, revision] : writes_) {
-    const auto place = static_cast<std::size_t>(revision - question.after - 1);
-    if (revision > question.after && place < question.revision_count) answer.revisions[place] = true;
+  // This runs on the replica's thread, so the writes that are older than the question are not visited.
+  auto write = question.revision_count == 0 ? writes_.end()
+                                            : std::ranges::upper_bound(writes_, question.after, {}, &Write::highest);
+  for (; write != writes_.end(); ++write) {
+    const auto place = static_cast<std::size_t>(write->revision - question.after - 1);
+    if (write->revision > question.after && place < question.revision_count) answer.revisions[place] = true;
   }
   for (const kv::LeaseId id : question.leases) {
     const auto found = renewals_.find(id);

@@ -36,7 +36,13 @@ class ForwardedCalls {
   [[nodiscard]] ForwardedAnswer answer(base::Instant now, const ForwardedQuestion& question) const;
 
  private:
-  std::deque<std::pair<base::Instant, kv::Revision>> writes_;
+  struct Write {
+    base::Instant at;
+    kv::Revision revision = 0;
+    kv::Revision highest = 0;  // of this write and all earlier ones: the source's answers come in any order
+  };
+
+  std::deque<Write> writes_;
   std::map<kv::LeaseId, base::Instant> renewals_;
 };
 

@@ -74,6 +74,14 @@ TEST_CASE("a write that no member has forwarded is named, and the end of a lease
   CHECK(s.has_caveat(4000, R"(was 67 min ago; make sure that its client has moved ("forgotten"))"));
 }
 
+TEST_CASE("a member knows its forwarded writes in whatever order the source has answered them") {
+  ForwardedCalls member;
+  for (const kv::Revision revision : {3, 9, 4, 5, 2, 7, 12, 10}) member.on_write(second(1), revision);
+  CHECK(member.answer(second(2), {5, 5}).revisions == std::vector{false, true, false, true, true});
+  CHECK(member.answer(second(2), {1, 2}).revisions == std::vector{true, true});
+  CHECK(member.answer(second(2), {12, 1}).revisions == std::vector{false});
+}
+
 TEST_CASE("S128: a client that comes back counts until it is overdue, or writes through the standby") {
   Observed s;
   int last = 0;
