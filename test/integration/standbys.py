@@ -3,6 +3,7 @@ import contextlib
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import tempfile
 
@@ -74,7 +75,7 @@ def put_many(store, prefix, count, value="v"):
 
 
 class Source:
-    """A cluster with etcd's flags on loopback. As a context manager it is started, and ended."""
+    """A cluster with etcd's flags on loopback. As a context manager it is started and ended, and keeps its folder only on failure."""
 
     def __init__(self, context, kind="3.6", count=1, flags=(), first=200, scheme="http", advertised=None):
         self.kind, self.program, self.flags, self.scheme = kind, source_program(context, kind), list(flags), scheme
@@ -87,8 +88,10 @@ class Source:
         self.start()
         return self
 
-    def __exit__(self, *_):
+    def __exit__(self, kind, *_):
         self.kill()
+        if kind is None:
+            shutil.rmtree(self.folder, ignore_errors=True)  # each etcd reserves 128 MB for its WAL
 
     def urls(self, hosts=None):
         return ",".join(f"{self.scheme}://{host}:{CLIENT_PORT}" for host in hosts or self.hosts)
