@@ -166,6 +166,20 @@ def scenario_several_addresses(context):
             source.processes[host].child.send_signal(signal.SIGCONT)
 
 
+def scenario_rotating_addresses(context):
+    """DNS rotates the addresses of a name. The standby tries them in their own order, or it would come back to one that has just failed."""
+    with Source(context, count=3) as source, Standby(context, f"http://source.cluster.local:{CLIENT_PORT}", count=1) as standby:
+        def watched():
+            return [host for host in source.hosts if "etcd_debugging_mvcc_watcher_total 0" not in source.page(host, "/metrics")]
+
+        standby.dns.serve([0], extra=[f"host-record=source.cluster.local,{host}" for host in source.hosts])
+        for start in range(6):
+            standby.start_unready()
+            check(wait_for("a watch at the source", watched, 30) == source.hosts[:1], f"start {start} begins at another address")
+            standby.members[0].kill()
+            wait_for("the watch ends", lambda: not watched(), 10)
+
+
 @row("following", "is slow")
 def scenario_slow_source(context):
     """A source that takes over two seconds for each answer is still followed."""
