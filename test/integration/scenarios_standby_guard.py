@@ -21,6 +21,8 @@ def promoted_beside_holder(context, source, standby, ttl):
         wait_for("the lock", lambda: has_lock(left), 20)
         check("two holders" in standby.ask("promote", "--despite-clients"), "the danger to locks is not named")
         with etcdctl(context, "moved", endpoints(standby.members), "lock", "job") as moved:
+            # A client whose first transaction meets a killed member gives up.
+            wait_for("the next client waits", lambda: standby.store.call("kv/range", key=b64("job/"), range_end=b64("job0"))["count"] == "2", 20)
             yield left, moved
 
 
