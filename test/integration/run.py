@@ -147,6 +147,8 @@ def run_named(name, context):
         outcome.skipped = None if outcome.problem else str(reason)
     outcome.seconds, outcome.cpu_seconds = time.monotonic() - started, cpu_seconds() - cpu_before
     outcome.figures = [(name, what, str(value)) for what, value in context.figures]
+    if outcome.problem is None:
+        shutil.rmtree(context.folder, ignore_errors=True)  # together they would take over 10 GB
     return outcome
 
 
@@ -224,8 +226,6 @@ def main():
                 failed.append(outcome.name)
     finally:
         if failed:
-            for name in set(chosen) - set(failed):  # together they take over 10 GB
-                shutil.rmtree(folder / name, ignore_errors=True)
             print(f"folders of the failed scenarios: {folder}")
         else:
             shutil.rmtree(folder, ignore_errors=True)
