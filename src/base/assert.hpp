@@ -10,6 +10,8 @@ namespace whitewater::base {
 // Prints the expression with its place to stderr and aborts.
 [[noreturn]] void assertion_failed(const char* expression, const char* message,
                                    std::source_location where = std::source_location::current());
+// From now on `print` gets that line. It must return even if stderr stands still. Null: straight to stderr again.
+void print_assertions_by(void (*print)(const char* line));
 
 }  // namespace whitewater::base
 

@@ -35,6 +35,8 @@ class LogSink {
   virtual ~LogSink() = default;
   [[nodiscard]] virtual bool is_enabled(LogLevel level) const = 0;
   virtual void write(LogLine line) = 0;
+  // Lines that an output has not taken.
+  [[nodiscard]] virtual std::uint64_t dropped_lines() const { return 0; }
 
   void info(std::string_view component, std::string message, std::vector<LogField> fields = {}) {
     write({LogLevel::info, component, std::move(message), std::move(fields)});

@@ -1,5 +1,5 @@
-// Small files of the local system, read or replaced as a whole. Reading does not hold the reactor up; a sync blocks
-// until the disk has answered. Any thread.
+// Small files of the local system, read or replaced as a whole. Each call blocks until the disk has answered; a running
+// member reads the files of other mounts by outside_file.hpp. Any thread.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +12,7 @@ namespace whitewater::base {
 struct FileText {
   std::string text;
   std::string problem;
+  bool operator==(const FileText&) const = default;
 };
 [[nodiscard]] FileText read_small_file(const std::string& path, std::size_t bytes_max);
 

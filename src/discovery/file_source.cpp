@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "base/outside_file.hpp"
+
 namespace whitewater::discovery {
 
 namespace {
@@ -19,7 +21,7 @@ FileSource::FileSource(net::Executor executor, FileSourceOptions options, base::
 }
 
 net::Awaitable<base::Result<PeerSet>> FileSource::discover() {
-  auto file = base::read_small_file(options_.path, peers_file_bytes_max);
+  auto file = base::read_outside_file(options_.path, peers_file_bytes_max);
   if (file.problem.empty()) {
     take(parse_peers_file(file.text, options_.default_port));
   } else {

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "base/outside_file.hpp"
 #include "options/value.hpp"
 
 namespace whitewater::options {
@@ -23,33 +24,29 @@ ConfigWatch::ConfigWatch(OptionInputs inputs, LoadedOptions loaded, base::LogSin
       sink_(sink),
       is_reloadable_(!path_.empty() && !is_stream(path_)) {}
 
-bool ConfigWatch::has_file() const {
-  std::error_code error;
-  return !path_.empty() && std::filesystem::is_regular_file(path_, error);
+base::FileText ConfigWatch::read() const {
+  if (!is_reloadable_) return {};
+  return base::read_outside(path_, base::worker_patience, [path = path_, read_file = inputs_.read_file] {
+    // Opening a pipe would block until another process writes into it.
+    std::error_code error;
+    return std::filesystem::is_fifo(path, error) ? base::FileText{"", "it is a pipe now"} : read_file(path);
+  });
 }
 
-OptionInputs::FileText ConfigWatch::read() const {
-  // Opening a pipe would block until another process writes into it.
-  std::error_code error;
-  if (std::filesystem::is_fifo(path_, error)) return {"", "it is a pipe now"};
-  return inputs_.read_file(path_);
-}
-
-void ConfigWatch::look() {
-  OptionInputs::FileText text = read();
+void ConfigWatch::look(base::FileText text) {
   const bool is_settled = text == found_;
   found_ = std::move(text);
   if (is_settled && found_ != taken_) take_found();
 }
 
-void ConfigWatch::reload() {
+void ConfigWatch::reload(base::FileText text) {
   if (!is_reloadable_) {
     return sink_.info("options",
                       "SIGHUP: there is no options file to read again. Certificates and secrets are read "
                       "again by themselves, and other settings need a restart");
   }
   sink_.info("options", "SIGHUP: reading the options file again", {{"file", path_}});
-  found_ = read();
+  found_ = std::move(text);
   // Whoever asks is told again what is wrong, and what waits.
   problem_.clear();
   waiting_for_restart_.clear();

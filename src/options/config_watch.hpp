@@ -20,13 +20,15 @@ class ConfigWatch {
   // The options in force.
   [[nodiscard]] const Options& options() const { return options_; }
   // False when there is no options file, or one that cannot be read twice, such as a pipe.
-  [[nodiscard]] bool has_file() const;
+  [[nodiscard]] bool is_reloadable() const { return is_reloadable_; }
   [[nodiscard]] const std::string& path() const { return path_; }
 
-  // Reads the file. A change counts when two reads in a row find it, because an editor may still be writing.
-  void look();
+  // For the two below. Any thread: it waits for a second if the file's mount hangs.
+  [[nodiscard]] base::FileText read() const;
+  // A change counts when two reads in a row find it, because an editor may still be writing.
+  void look(base::FileText text);
   // On request: takes the file as it is now, and logs the outcome even if nothing has changed.
-  void reload();
+  void reload(base::FileText text);
   // Called with the options in force after a live one has changed.
   void on_change(std::function<void(const Options&)> observer) { observers_.push_back(std::move(observer)); }
 
@@ -36,7 +38,6 @@ class ConfigWatch {
   [[nodiscard]] const std::vector<std::string>& waiting_for_restart() const { return waiting_for_restart_; }
 
  private:
-  [[nodiscard]] OptionInputs::FileText read() const;
   void take_found();
   void take(const LoadedOptions& loaded);
 

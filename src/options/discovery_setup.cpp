@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/error.hpp"
+#include "base/outside_file.hpp"
 #include "discovery/dns/guessing_source.hpp"
 #include "discovery/dns/resolv_conf.hpp"
 #include "discovery/dns/source.hpp"
@@ -35,13 +36,13 @@ discovery::ServiceName service_name(const Options& options) {
 
 // The search list of resolv.conf names the cluster's domain.
 base::Result<discovery::ResolvedServiceName> resolved_service(const Options& options) {
-  const auto resolv_conf = base::read_small_file("/etc/resolv.conf", discovery::resolv_conf_bytes_max);
+  const auto resolv_conf = base::read_outside_file("/etc/resolv.conf", discovery::resolv_conf_bytes_max);
   return discovery::resolve_service_name(service_name(options), discovery::parse_resolv_conf(resolv_conf.text).search);
 }
 
 // This pod's line in the hosts file, as Kubernetes wrote it.
 discovery::HostsEntry own_hosts_entry(const Options& options) {
-  const auto hosts = base::read_small_file(options.hosts_file, discovery::hosts_file_bytes_max);
+  const auto hosts = base::read_outside_file(options.hosts_file, discovery::hosts_file_bytes_max);
   return discovery::find_in_hosts(hosts.text, options.name, options.pod_ip);
 }
 
@@ -158,7 +159,7 @@ std::optional<discovery::GuessBasis> guess_basis(const Options& options) {
 
 void adopt_peers_file(Options& options, base::LogSink& log) {
   if (effective_discovery(options) != DiscoveryMethod::file) return;
-  const auto text = base::read_small_file(options.peers_file, discovery::peers_file_bytes_max);
+  const auto text = base::read_outside_file(options.peers_file, discovery::peers_file_bytes_max);
   if (!text.problem.empty()) return;
   const auto file = discovery::parse_peers_file(text.text, listen_port(options));
   // A single founder needs the operator's consent (bootstrap_single), so the file's number does not count.

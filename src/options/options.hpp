@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/log_line.hpp"
+#include "base/small_file.hpp"
 #include "log/strategy.hpp"
 #include "net/reactor_choice.hpp"
 
@@ -144,6 +145,7 @@ struct Options {
   std::uint64_t snapshot_rate_bytes = 0;
   bool lease_reads = false;
   bool serve_before_catch_up = false;
+  bool divert_clients = true;
 
   // Damage: how it is looked for, and whether it is mended.
   bool auto_repair = false;
@@ -224,11 +226,7 @@ void copy_value(const OptionRow& row, const Options& from, Options& to);
 
 // The process's inputs; gathered by config.hpp, written by hand in tests.
 struct OptionInputs {
-  struct FileText {
-    std::string text;
-    std::string problem;  // not empty: why the file cannot be used
-    friend bool operator==(const FileText&, const FileText&) = default;
-  };
+  using FileText = base::FileText;
   std::vector<std::string> arguments;  // after the subcommand
   std::map<std::string, std::string> environment;
   // Called at most once by load_options, for --config or WHITEWATER_CONFIG.

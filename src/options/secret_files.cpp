@@ -1,7 +1,7 @@
 #include "options/secret_files.hpp"
 
 #include "base/json_text.hpp"
-#include "base/small_file.hpp"
+#include "base/outside_file.hpp"
 #include "base/text.hpp"
 
 namespace whitewater::options {
@@ -9,7 +9,7 @@ namespace whitewater::options {
 std::string SecretReader::read(const std::string& path) {
   constexpr std::size_t bytes_max = 1UL << 20;
   if (path.empty()) return {};
-  base::FileText file = base::read_small_file(path, bytes_max);
+  base::FileText file = base::read_outside_file(path, bytes_max, base::worker_patience);
   if (file.problem.empty() && file.text.empty()) file.problem = "the file is empty";
   if (problem_.empty() && !file.problem.empty()) problem_ = path + ": " + file.problem;
   return std::move(file.text);

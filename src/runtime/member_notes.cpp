@@ -95,17 +95,23 @@ MemberNotes::MemberNotes(std::string directory) : directory_(std::move(directory
 
 std::vector<SmallFile> MemberNotes::files() const {
   std::vector<SmallFile> files;
-  if (!acknowledged_.empty()) files.push_back({acknowledged_name, encode(acknowledged_)});
+  if (!acknowledged_.empty() && !being_stored_) files.push_back({acknowledged_name, encode(acknowledged_)});
   if (missing_) files.push_back({missing_name, encode(*missing_)});
   if (place_) files.push_back({place_name, encode(*place_)});
   if (closure_ != ClosureNote()) files.push_back({closure_name, encode(closure_)});
   return files;
 }
 
-void MemberNotes::store(std::vector<core::Acknowledged> acknowledged) {
-  if (acknowledged == acknowledged_) return;
-  if (base::replace_file(directory_, acknowledged_name, encode(acknowledged), base::Sync::no) != 0) return;
-  acknowledged_ = std::move(acknowledged);
+std::function<bool()> MemberNotes::begin_storing(std::vector<core::Acknowledged> acknowledged) {
+  being_stored_ = std::move(acknowledged);
+  return [directory = directory_, text = encode(*being_stored_)] {
+    return base::replace_file(directory, acknowledged_name, text, base::Sync::no) == 0;
+  };
+}
+
+void MemberNotes::end_storing(bool is_written) {
+  if (is_written) acknowledged_ = std::move(being_stored_.value());
+  being_stored_.reset();
 }
 
 void MemberNotes::store(const std::optional<core::MissingEntry>& missing) {

@@ -3,6 +3,7 @@
 // data directory, which earlier versions leave alone. Owned by the server; the replica's thread. Decides nothing.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -53,11 +54,13 @@ class MemberNotes {
 
   // Writes what has changed. A power cut may take the newest of `acknowledged` and `closure`; the others are durable
   // on return.
-  void store(std::vector<core::Acknowledged> acknowledged);
   void store(const std::optional<core::MissingEntry>& missing);
   void store(const Place& place);
   void store(const ClosureNote& closure);
   void store_is_copy(bool is_copy);
+  // `acknowledged` changes all the time, so another thread writes it: give end_storing() what the returned work returns.
+  [[nodiscard]] std::function<bool()> begin_storing(std::vector<core::Acknowledged> acknowledged);
+  void end_storing(bool is_written);
   // What was remembered of the members of a cluster that this one belongs to no more.
   void forget_members();
 
@@ -68,6 +71,7 @@ class MemberNotes {
   std::optional<Place> place_;
   ClosureNote closure_;
   bool is_copy_ = false;
+  std::optional<std::vector<core::Acknowledged>> being_stored_;  // meanwhile its file has either content
 };
 
 }  // namespace whitewater::runtime

@@ -1,5 +1,5 @@
 ww_library(ww_process SOURCES process.cpp)
-ww_library(ww_log_sink SOURCES fail_stop.cpp log_sink.cpp LINK ww_base spdlog::spdlog)
+ww_library(ww_log_sink SOURCES fail_stop.cpp log_queue.cpp log_sink.cpp LINK ww_base spdlog::spdlog Threads::Threads)
 
 # One member: the wiring of all layers, and the executables whitewater (io_uring) and whitewater-epoll.
 ww_library(ww_server ASIO COLD

@@ -12,6 +12,8 @@ namespace whitewater::server {
 
 // Writes the member's last line, and returns its exit code.
 [[nodiscard]] int report_end(const base::FatalError& error, ProcessLogSink& sink);
+// Waits some seconds at most for the log's outputs, and returns `code`. If one stands still, it ends the process with that code.
+[[nodiscard]] int end_with_last_lines(int code, ProcessLogSink& sink);
 
 class FailStop {
  public:

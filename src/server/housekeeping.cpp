@@ -1,5 +1,6 @@
 #include "server/housekeeping.hpp"
 
+#include "net/worker_thread.hpp"
 #include "server/parts.hpp"
 #include "server/peering/introduce.hpp"
 #include "server/status/own_facts.hpp"
@@ -8,7 +9,6 @@
 namespace whitewater::server {
 namespace {
 
-constexpr base::Duration watch_files_interval = base::seconds(1);
 constexpr base::Duration watch_interval = base::milliseconds(100);
 constexpr base::Duration note_interval = base::seconds(1);
 
@@ -41,13 +41,6 @@ void log_readiness(const Parts& parts, const Facts& facts, std::string& last_fai
 
 }  // namespace
 
-net::Awaitable<void> watch_config(Parts* parts) {
-  while (true) {
-    co_await net::sleep_for(watch_files_interval);
-    parts->config.look();
-  }
-}
-
 // Options that are read from the context at each use take effect by the copy; the others need a call here.
 void take_live_options(Parts& parts, const options::Options& changed) {
   options::Options& options = parts.context.options;
@@ -71,7 +64,7 @@ net::Awaitable<void> watch_member(Parts* parts) {
   RunningMember& member = *parts->peering->member;
   runtime::Identity& identity = *parts->disk.identity;
   std::string last_failing;
-  base::Instant noted_at;
+  base::Instant kept_at;
   bool is_announced = false;
   while (true) {
     if (discovery::KubernetesSource* kubernetes = parts->peering->search->kubernetes()) {
@@ -86,17 +79,30 @@ net::Awaitable<void> watch_member(Parts* parts) {
     parts->peering->bootstrap->on_cluster_view(cluster_view_of(own));
     parts->peering->peers->close_left_links(net::now(), parts->peering->acceptor->senders());
     note_missing(*parts->peering, node.missing());
-    if (net::now() - noted_at >= note_interval) {
-      noted_at = net::now();
+    if (net::now() - kept_at >= note_interval) {
+      kept_at = net::now();
       parts->services->keep_house();
-      parts->disk.notes->store(member.replica.acknowledged_by_all());
-      if (member.takes_part()) identity.note_run(parts->context.options.pod_uid);
     }
     if (parts->context.condition.is_orphaned && !parts->context.condition.is_stopping) end_orphaned(*parts);
     // As in etcd: from the moment at which it serves clients, and also as a learner.
     if (!is_announced && member.replica.has_caught_up()) is_announced = notify_systemd("READY=1");
     log_readiness(*parts, own, last_failing);
     co_await net::sleep_for(watch_interval);
+  }
+}
+
+// On a thread of its own, because a member whose disk stands still has to send its clients away.
+net::Awaitable<void> keep_notes(Parts* parts) {
+  RunningMember& member = *parts->peering->member;
+  runtime::MemberNotes& notes = *parts->disk.notes;
+  net::WorkerThread worker("notes");
+  const std::string pod_uid = parts->context.options.pod_uid;
+  while (true) {
+    if (auto acknowledged = member.replica.acknowledged_by_all(); acknowledged != notes.acknowledged()) {
+      notes.end_storing(co_await worker.run(notes.begin_storing(std::move(acknowledged))));
+    }
+    if (member.takes_part() && !pod_uid.empty()) co_await worker.run([&] { parts->disk.identity->note_run(pod_uid); });
+    co_await net::sleep_for(note_interval);
   }
 }
 

@@ -8,12 +8,12 @@ namespace whitewater::server {
 
 struct Parts;
 
-// The options file.
-net::Awaitable<void> watch_config(Parts* parts);
 // Takes over the options that may change while the process runs.
 void take_live_options(Parts& parts, const options::Options& changed);
 // Keeps current what other members and operators are told of this member.
 net::Awaitable<void> watch_member(Parts* parts);
+// Writes down how far the members have acknowledged, and that this run takes part.
+net::Awaitable<void> keep_notes(Parts* parts);
 // Keeps the series that the cluster page plots.
 net::Awaitable<void> watch_activity(Parts* parts);
 

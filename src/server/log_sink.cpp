@@ -1,13 +1,16 @@
 #include "server/log_sink.hpp"
 
-#include <spdlog/logger.h>
+#include <fmt/chrono.h>
+#include <poll.h>
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/basic_file_sink.h>
 #include <spdlog/sinks/rotating_file_sink.h>
-#include <spdlog/sinks/stdout_sinks.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <atomic>
+#include <cerrno>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -18,6 +21,7 @@
 #include "base/error.hpp"
 #include "base/line_limiter.hpp"
 #include "base/utf8.hpp"
+#include "server/log_queue.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -40,20 +44,6 @@ std::string_view level_name(base::LogLevel level) {
       return "error";
   }
   return "?";
-}
-
-spdlog::level::level_enum spdlog_level(base::LogLevel level) {
-  switch (level) {
-    case base::LogLevel::debug:
-      return spdlog::level::debug;
-    case base::LogLevel::info:
-      return spdlog::level::info;
-    case base::LogLevel::warn:
-      return spdlog::level::warn;
-    case base::LogLevel::error:
-      return spdlog::level::err;
-  }
-  return spdlog::level::info;
 }
 
 void append_control(std::string& out, unsigned char c) {
@@ -151,18 +141,63 @@ std::string format_text(const base::LogLine& line, const std::vector<base::LogFi
   return out;
 }
 
-constexpr const char* json_pattern = R"({"ts":"%Y-%m-%dT%H:%M:%S.%eZ",%v})";
-constexpr const char* text_pattern = "%Y-%m-%dT%H:%M:%S.%eZ %v";
+using Write = std::function<bool(const std::string&)>;
 
-spdlog::sink_ptr open_output(const std::string& name, const LogOutputs& outputs) {
-  if (name == "stderr") return std::make_shared<spdlog::sinks::stderr_sink_mt>();
-  if (name == "stdout") return std::make_shared<spdlog::sinks::stdout_sink_mt>();
+// A whole line, with the time of this call.
+std::string stamped(LogLineFormat format, const std::string& text) {
+  const auto now = std::chrono::system_clock::now();
+  const std::string time =
+      fmt::format("{:%Y-%m-%dT%H:%M:%S}.{:03}Z", fmt::gmtime(std::chrono::system_clock::to_time_t(now)),
+                  base::whole_ms(now.time_since_epoch()) % 1000);
+  return format == LogLineFormat::json ? R"({"ts":")" + time + "\"," + text + "}\n" : time + " " + text + "\n";
+}
+
+// Not through stdio, whose locks a stuck write would keep from the rest of the process.
+bool write_all(int descriptor, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t written = ::write(descriptor, bytes.data(), bytes.size());
+    if (written < 0 && errno != EAGAIN) return false;
+    pollfd room{descriptor, POLLOUT, 0};
+    written < 0 ? (void)::poll(&room, 1, -1) : bytes.remove_prefix(static_cast<std::size_t>(written));
+  }
+  return true;
+}
+
+Write open_file(const std::string& name, const LogOutputs& outputs) {
+  spdlog::sink_ptr file;
+  if (outputs.rotation_bytes == 0) {
+    file = std::make_shared<spdlog::sinks::basic_file_sink_st>(name);
+  } else {
+    file = std::make_shared<spdlog::sinks::rotating_file_sink_st>(name, outputs.rotation_bytes, outputs.rotation_files);
+  }
+  file->set_formatter(std::make_unique<spdlog::pattern_formatter>("%v", spdlog::pattern_time_type::utc, ""));
+  return [file](const std::string& line) {
+    try {
+      file->log({"", spdlog::level::info, line});
+      file->flush();
+      return true;
+    } catch (const spdlog::spdlog_ex&) {
+      return false;
+    }
+  };
+}
+
+Write open_output(const std::string& name, const LogOutputs& outputs) {
+  if (name == "stderr") return std::bind_front(write_all, STDERR_FILENO);
+  if (name == "stdout") return std::bind_front(write_all, STDOUT_FILENO);
   try {
-    if (outputs.rotation_bytes == 0) return std::make_shared<spdlog::sinks::basic_file_sink_mt>(name);
-    return std::make_shared<spdlog::sinks::rotating_file_sink_mt>(name, outputs.rotation_bytes, outputs.rotation_files);
+    return open_file(name, outputs);
   } catch (const spdlog::spdlog_ex& error) {
     throw base::FatalError(base::ExitCode::usage, std::string("log_outputs: ") + error.what());
   }
+}
+
+std::string dropped_line(LogLineFormat format, std::uint64_t lines) {
+  const base::LogLine line{base::LogLevel::warn,
+                           "server",
+                           "log lines were dropped: this output did not take them",
+                           {{"lines_dropped", lines}}};
+  return stamped(format, format_log_line(format, line, {}));
 }
 
 }  // namespace
@@ -184,31 +219,34 @@ struct ProcessLogSink::Impl {
     return limiter.take(now, kind_of(line));
   }
 
-  void add(spdlog::sink_ptr output) {
-    output->set_formatter(std::make_unique<spdlog::pattern_formatter>(
-        format == LogLineFormat::json ? json_pattern : text_pattern, spdlog::pattern_time_type::utc));
-    logger.sinks().push_back(std::move(output));
+  void add(const std::string& name, Write write) {
+    const std::lock_guard lock(mutex);
+    outputs.try_emplace(name, std::move(write), std::bind_front(dropped_line, format));
+  }
+  // No output is removed while other threads write.
+  std::vector<LogQueue*> queues() {
+    const std::lock_guard lock(mutex);
+    std::vector<LogQueue*> all;
+    for (auto& [name, queue] : outputs) all.push_back(&queue);
+    return all;
   }
 
   LogLineFormat format;
-  std::vector<base::LogField> member_fields;
-  spdlog::logger logger;
-  bool has_stderr = false;
+  std::atomic<base::LogLevel> level;
+  std::vector<base::LogField> member_fields{};
   std::string (*reword)(std::string_view) = nullptr;
   std::mutex mutex{};
+  std::map<std::string, LogQueue> outputs{};
   base::LineLimiter limiter{lines_at_once, line_interval};
 };
 
-ProcessLogSink::ProcessLogSink(LogLineFormat format, base::LogLevel level)
-    : impl_(new Impl{format, {}, spdlog::logger("whitewater")}) {
-  set_level(level);
-  impl_->logger.flush_on(spdlog::level::trace);
+ProcessLogSink::ProcessLogSink(LogLineFormat format, base::LogLevel level) : impl_(new Impl{format, level}) {
   add_stderr();
 }
 
 ProcessLogSink::~ProcessLogSink() = default;
 
-bool ProcessLogSink::is_enabled(base::LogLevel level) const { return impl_->logger.should_log(spdlog_level(level)); }
+bool ProcessLogSink::is_enabled(base::LogLevel level) const { return level >= impl_->level; }
 
 void ProcessLogSink::write(base::LogLine line) {
   const bool is_audit = line.component == base::audit_component;
@@ -223,29 +261,43 @@ void ProcessLogSink::write(base::LogLine line) {
     }
   }
   if (*left_out != 0) line.fields.emplace_back("lines_left_out", *left_out);
-  impl_->logger.log(is_audit ? spdlog::level::critical : spdlog_level(line.level),
-                    spdlog::string_view_t(format_log_line(impl_->format, line, impl_->member_fields)));
+  const std::string text = stamped(impl_->format, format_log_line(impl_->format, line, impl_->member_fields));
+  for (LogQueue* queue : impl_->queues()) queue->push(text);
 }
 
-void ProcessLogSink::set_level(base::LogLevel level) { impl_->logger.set_level(spdlog_level(level)); }
+void ProcessLogSink::set_level(base::LogLevel level) { impl_->level = level; }
 
 void ProcessLogSink::set_outputs(const LogOutputs& outputs) {
   if (outputs.names.empty()) return;
-  std::map<std::string, spdlog::sink_ptr> opened;
+  std::map<std::string, Write> opened;
   for (const std::string& name : outputs.names) opened[name] = open_output(name, outputs);
-  impl_->logger.sinks().clear();
-  impl_->has_stderr = opened.contains("stderr");
-  for (auto& [name, output] : opened) impl_->add(std::move(output));
+  std::erase_if(impl_->outputs, [&](const auto& output) { return !opened.contains(output.first); });
+  for (auto& [name, write] : opened) impl_->add(name, std::move(write));
 }
 
-void ProcessLogSink::add_stderr() {
-  if (!std::exchange(impl_->has_stderr, true)) impl_->add(open_output("stderr", {}));
+void ProcessLogSink::add_stderr() { impl_->add("stderr", open_output("stderr", {})); }
+
+void ProcessLogSink::write_to_stderr(std::string text) {
+  add_stderr();
+  const std::lock_guard lock(impl_->mutex);
+  impl_->outputs.at("stderr").push(std::move(text));
 }
 
 void ProcessLogSink::set_member_fields(std::vector<base::LogField> fields) { impl_->member_fields = std::move(fields); }
 
 void ProcessLogSink::set_wording(std::string (*reword)(std::string_view)) { impl_->reword = reword; }
 
-void ProcessLogSink::flush() { impl_->logger.flush(); }
+bool ProcessLogSink::flush(base::Duration limit) {
+  const auto give_up = std::chrono::steady_clock::now() + limit;
+  bool is_flushed = true;
+  for (LogQueue* queue : impl_->queues()) is_flushed &= queue->flush(give_up - std::chrono::steady_clock::now());
+  return is_flushed;
+}
+
+std::uint64_t ProcessLogSink::dropped_lines() const {
+  std::uint64_t lines = 0;
+  for (const LogQueue* queue : impl_->queues()) lines += queue->dropped_lines();
+  return lines;
+}
 
 }  // namespace whitewater::server

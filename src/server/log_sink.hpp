@@ -1,6 +1,6 @@
 // The member's log lines, one JSON object or one line of text each: time (UTC), level, component, message, the member's
 // own fields, the line's fields. Created by main before anything else; safe to call from any thread. Lines of one kind
-// that come too often are left out, since peers and clients cause some of them.
+// that come too often are left out, since peers and clients cause some of them. No caller waits for an output (LogQueue).
 #pragma once
 
 #include <memory>
@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/log_line.hpp"
+#include "base/time.hpp"
 
 namespace whitewater::server {
 
@@ -34,16 +35,20 @@ class ProcessLogSink final : public base::LogSink {
 
   [[nodiscard]] bool is_enabled(base::LogLevel level) const override;
   void write(base::LogLine line) override;
+  [[nodiscard]] std::uint64_t dropped_lines() const override;
   void set_level(base::LogLevel level);
   // In the place of stderr. Before other threads write. Throws FatalError for a file that cannot be opened.
   void set_outputs(const LogOutputs& outputs);
   // For the line that says why the process ends: whoever has started it looks there first.
   void add_stderr();
+  // As it is, behind the lines that wait.
+  void write_to_stderr(std::string text);
   // Fields that every later line carries (member, node_id, cluster_id). Before other threads write.
   void set_member_fields(std::vector<base::LogField> fields);
   // Every later message and field passes through it. Before other threads write.
   void set_wording(std::string (*reword)(std::string_view));
-  void flush();
+  // Before the process ends. False: an output has not taken all lines within `limit`.
+  bool flush(base::Duration limit);
 
  private:
   struct Impl;

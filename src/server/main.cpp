@@ -11,6 +11,7 @@
 #include "cli/discover.hpp"
 #include "net/launcher.hpp"
 #include "net/timeout.hpp"
+#include "net/worker_thread.hpp"
 #include "options/as_etcd.hpp"
 #include "options/config.hpp"
 #include "options/discovery_setup.hpp"
@@ -39,11 +40,16 @@ void make_room_for_connections(const options::Options& options, base::LogSink& s
             {{"open_files", open_files}, {"wanted", wanted}});
 }
 
-net::Awaitable<void> reload_on_hangup(options::ConfigWatch* config) {
-  constexpr base::Duration look_interval = base::milliseconds(100);
-  while (true) {
-    co_await net::sleep_for(look_interval);
-    if (take_hangup()) config->reload();
+net::Awaitable<void> watch_config(options::ConfigWatch* config) {
+  constexpr base::Duration hangup_interval = base::milliseconds(100);
+  constexpr int hangups_per_look = 10;
+  net::WorkerThread worker("options-file");
+  for (int turn = 1;; turn = turn % hangups_per_look + 1) {
+    co_await net::sleep_for(hangup_interval);
+    const bool is_asked = take_hangup();
+    if (!is_asked && (turn != hangups_per_look || !config->is_reloadable())) continue;
+    base::FileText text = co_await worker.run([config] { return config->read(); });
+    is_asked ? config->reload(std::move(text)) : config->look(std::move(text));
   }
 }
 
@@ -65,7 +71,7 @@ int run_server(options::ConfigWatch& config, const net::Reactor& reactor, Proces
   Parts parts(context.get_executor(), config, {runtime::version_number(), reactor.reason, reactor.next_step}, sink);
   keep_free_memory_for(parts.context.budget.free_memory_time);
   sink.set_member_fields({{"member", config.options().name}});
-  parts.context.tasks.spawn(reload_on_hangup(&config));
+  parts.context.tasks.spawn(watch_config(&config));
   std::exception_ptr failure;
   boost::asio::co_spawn(context.get_executor(), run(&parts), [&](const std::exception_ptr& error) { failure = error; });
   base::or_terminate([&] { context.run(); });
@@ -74,23 +80,8 @@ int run_server(options::ConfigWatch& config, const net::Reactor& reactor, Proces
   return 0;
 }
 
-int serve(int argc, char** argv) {
-  hold_hangups();
-  end_on_signals();
-  const options::OptionInputs inputs = options::gather_option_inputs({argv + std::min(argc, 2), argv + argc});
-  const options::LoadedOptions loaded = load_options(inputs);
-  const bool is_etcd = options::is_started_as_etcd(inputs);
-  if (!loaded.errors.empty()) {
-    for (const std::string& error : loaded.errors) {
-      std::cerr << (is_etcd ? "etcd: " + options::in_etcd_terms(error) : "whitewater: " + error) << "\n";
-    }
-    std::cerr << (is_etcd ? "etcd: see `etcd --help`\n" : "whitewater: see `whitewater serve --help`\n");
-    return static_cast<int>(base::ExitCode::usage);
-  }
-  const bool is_json = loaded.options.log_format == options::LogFormatChoice::json;
-  ProcessLogSink sink(is_json ? LogLineFormat::json : LogLineFormat::text, loaded.options.log_level);
-  if (is_etcd) sink.set_wording(options::in_etcd_terms);
-  const FailStop fail_stop(sink);
+int run_member(const options::OptionInputs& inputs, const options::LoadedOptions& loaded, char** argv,
+               ProcessLogSink& sink) {
   try {
     sink.set_outputs(
         {loaded.options.log_outputs, loaded.options.log_rotation_bytes, loaded.options.log_rotation_files});
@@ -118,9 +109,28 @@ int serve(int argc, char** argv) {
   } catch (const std::exception& error) {
     sink.add_stderr();
     sink.error("server", std::string("unexpected failure: ") + error.what());
-    sink.flush();
     return static_cast<int>(base::ExitCode::failure);
   }
+}
+
+int serve(int argc, char** argv) {
+  hold_hangups();
+  end_on_signals();
+  const options::OptionInputs inputs = options::gather_option_inputs({argv + std::min(argc, 2), argv + argc});
+  const options::LoadedOptions loaded = load_options(inputs);
+  const bool is_etcd = options::is_started_as_etcd(inputs);
+  if (!loaded.errors.empty()) {
+    for (const std::string& error : loaded.errors) {
+      std::cerr << (is_etcd ? "etcd: " + options::in_etcd_terms(error) : "whitewater: " + error) << "\n";
+    }
+    std::cerr << (is_etcd ? "etcd: see `etcd --help`\n" : "whitewater: see `whitewater serve --help`\n");
+    return static_cast<int>(base::ExitCode::usage);
+  }
+  const bool is_json = loaded.options.log_format == options::LogFormatChoice::json;
+  ProcessLogSink sink(is_json ? LogLineFormat::json : LogLineFormat::text, loaded.options.log_level);
+  if (is_etcd) sink.set_wording(options::in_etcd_terms);
+  const FailStop fail_stop(sink);
+  return end_with_last_lines(run_member(inputs, loaded, argv, sink), sink);
 }
 
 }  // namespace

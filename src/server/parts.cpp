@@ -56,6 +56,9 @@ void make_metrics(Parts& parts) {
           std::string(log::describe(parts.disk.log ? parts.disk.log->stats().strategy : log::Strategy::automatic)),
           parts.context.about.reactor_reason},
       [&parts] { return take_metrics(parts); });
+  parts.context.registry.counter_callback("whitewater_log_lines_dropped_total",
+                                          "Log lines that an output did not take, because it stood still or failed.",
+                                          [&parts] { return static_cast<double>(parts.context.sink.dropped_lines()); });
   parts.context.registry.gauge_callback(
       "whitewater_reactor_longest_turn_cpu_seconds",
       "Upper bound of the CPU time between two looks at sockets and timers, since this member began to serve.",
@@ -91,6 +94,7 @@ void on_member(Parts& parts, const std::string& root_password) {
   tasks.spawn(parts.standby->run());
   tasks.spawn(parts.turn_meter.run());
   tasks.spawn(watch_member(&parts));
+  tasks.spawn(keep_notes(&parts));
   if (!root_password.empty()) tasks.spawn(enable_auth(&parts, root_password));
   tasks.spawn(parts.frontend->watch_overload());
 }

@@ -13,7 +13,6 @@ net::Awaitable<void> run(Parts* parts) {
   tasks.spawn(parts->context.watchdog.run());
   parts->frontend->start();
   tasks.spawn(parts->ending.wait_for_signal());
-  if (parts->config.has_file()) tasks.spawn(watch_config(parts));
   if (WatchedTls* files = peering->gate->files()) tasks.spawn(files->run());
   tasks.spawn(watch_activity(parts));
   tasks.spawn(watch_for_new_cluster(peering));

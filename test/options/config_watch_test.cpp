@@ -36,8 +36,8 @@ class Rig {
   Rig& operator=(const Rig&) = delete;
 
   void settle() {
-    watch->look();
-    watch->look();
+    watch->look(watch->read());
+    watch->look(watch->read());
   }
   void write(std::string text) {
     file = {std::move(text), ""};
@@ -80,11 +80,11 @@ TEST_CASE("a file that an editor of Windows has saved again is the same file") {
 TEST_CASE("a reload takes the file at once, and says each time what is wrong with it") {
   Rig rig("{}");
   rig.file = {R"({"max_txn_ops": 300})", ""};
-  rig.watch->reload();
+  rig.watch->reload(rig.watch->read());
   CHECK(rig.watch->options().max_txn_ops == 300);
   rig.write("{");
   rig.sink.lines.clear();
-  rig.watch->reload();
+  rig.watch->reload(rig.watch->read());
   CHECK(rig.sink.lines.back().level == base::LogLevel::error);
   CHECK_FALSE(rig.watch->problem().empty());
   CHECK(rig.watch->options().max_txn_ops == 300);
@@ -122,11 +122,11 @@ TEST_CASE("a file that cannot be used changes nothing and is told once") {
 TEST_CASE("a file that is still being written is not looked at") {
   Rig rig("{}");
   rig.file = {R"({"log_lev)", ""};
-  rig.watch->look();
+  rig.watch->look(rig.watch->read());
   rig.file = {R"({"log_level": "debug"})", ""};
-  rig.watch->look();
+  rig.watch->look(rig.watch->read());
   CHECK(rig.changes == 0);
-  rig.watch->look();
+  rig.watch->look(rig.watch->read());
   CHECK(rig.changes == 1);
   CHECK(rig.watch->problem().empty());
   CHECK(rig.sink.lines.size() == 1);

@@ -88,7 +88,12 @@ bool DnsLookup::open(const std::string& server, DnsTransport transport) {
   options.sock_state_cb_data = this;
   // An empty list of domains: no search list, whatever resolv.conf says.
   int mask = ARES_OPT_FLAGS | ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES | ARES_OPT_EDNSPSZ | ARES_OPT_SOCK_STATE_CB |
-             ARES_OPT_DOMAINS;
+             ARES_OPT_DOMAINS | ARES_OPT_RESOLVCONF | ARES_OPT_LOOKUPS;
+  // c-ares would read the system's files on the reactor's thread, and their mount may hang.
+  std::string no_file = "/dev/null";
+  std::string dns_alone = "b";
+  options.resolvconf_path = no_file.data();
+  options.lookups = dns_alone.data();
 #ifdef ARES_OPT_QUERY_CACHE
   options.qcache_max_ttl = 0;  // versions from 1.31 on cache by TTL, which would hide a pod's new address
   mask |= ARES_OPT_QUERY_CACHE;

@@ -17,7 +17,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "base/small_file.hpp"
+#include "base/outside_file.hpp"
 #include "discovery/candidate.hpp"
 #include "net/timer.hpp"
 
@@ -208,9 +208,9 @@ std::vector<std::string> servers_of(const ResolverOptions& options, const Resolv
 }
 
 std::vector<std::string> find_in_hosts_files(const ResolverOptions& options, const std::string& host) {
-  auto addresses = addresses_in_hosts(base::read_small_file(options.hosts_path, hosts_bytes_max).text, host);
+  auto addresses = addresses_in_hosts(base::read_outside_file(options.hosts_path, hosts_bytes_max).text, host);
   if (!addresses.empty() || options.hosts_path == system_hosts_path) return addresses;
-  return addresses_in_hosts(base::read_small_file(system_hosts_path, hosts_bytes_max).text, host);
+  return addresses_in_hosts(base::read_outside_file(system_hosts_path, hosts_bytes_max).text, host);
 }
 
 }  // namespace
@@ -218,13 +218,13 @@ std::vector<std::string> find_in_hosts_files(const ResolverOptions& options, con
 ResolvConf read_resolv_conf(const ResolverOptions& options) {
   std::array<char, 256> host_name{};
   if (::gethostname(host_name.data(), host_name.size() - 1) != 0) host_name[0] = '\0';
-  return parse_resolv_conf(base::read_small_file(options.resolv_conf_path, resolv_conf_bytes_max).text,
+  return parse_resolv_conf(base::read_outside_file(options.resolv_conf_path, resolv_conf_bytes_max).text,
                            host_name.data());
 }
 
 DnsTrouble explain_trouble(const ResolverOptions& options, const std::string& record, boost::system::error_code error,
                            const ServerFailures& failures) {
-  const auto hosts = base::read_small_file(options.hosts_path, hosts_bytes_max);
+  const auto hosts = base::read_outside_file(options.hosts_path, hosts_bytes_max);
   return explain_trouble(record, error, failures, missing_dns_policy(read_resolv_conf(options), hosts.text));
 }
 

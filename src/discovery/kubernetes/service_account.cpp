@@ -1,8 +1,6 @@
 #include "discovery/kubernetes/service_account.hpp"
 
-#include <fstream>
-#include <optional>
-
+#include "base/outside_file.hpp"
 #include "base/text.hpp"
 #include "discovery/candidate.hpp"
 #include "net/http/message.hpp"
@@ -17,13 +15,10 @@ namespace {
 constexpr std::size_t file_bytes_max = 1UL << 20;  // a bundle of many authorities
 
 Result<std::string> read_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return Errc::not_found;
-  std::string text(file_bytes_max + 1, '\0');
-  file.read(text.data(), static_cast<std::streamsize>(text.size()));
-  text.resize(static_cast<std::size_t>(file.gcount()));
-  if (text.size() > file_bytes_max) return Errc::limit_exceeded;
-  return text;
+  base::FileText file = base::read_outside_file(path, file_bytes_max);
+  if (file.text.empty() && !file.problem.empty()) return Errc::not_found;
+  if (file.text.size() > file_bytes_max) return Errc::limit_exceeded;
+  return std::move(file.text);
 }
 
 Result<std::string> read_word(const std::string& path) {

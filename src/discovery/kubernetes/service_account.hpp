@@ -1,7 +1,6 @@
 // ServiceAccount: what the kubelet puts into a pod's folder for its service account: token, CA bundle, namespace. The
-// files are swapped behind a symbolic link at any time, so nothing is kept for long. A few kilobytes from a memory file
-// system: reading them does not hold the reactor up. Owned by the KubernetesSource. The token appears in no text of
-// this class, and must in none of its users.
+// files are swapped behind a symbolic link at any time, so nothing is kept for long. Owned by the KubernetesSource.
+// The token appears in no text of this class, and must in none of its users.
 #pragma once
 
 #include <string>

@@ -1,0 +1,105 @@
+#include "server/log_queue.hpp"
+
+#include <pthread.h>
+
+#include <condition_variable>
+#include <csignal>
+#include <deque>
+#include <mutex>
+#include <thread>
+#include <utility>
+
+namespace whitewater::server {
+namespace {
+
+// Signals are for the other threads. A pipe without a reader then fails the write, and does not end the member.
+void start_without_signals(std::function<void()> work) {
+  sigset_t all;
+  sigset_t before;
+  ::sigfillset(&all);
+  ::pthread_sigmask(SIG_SETMASK, &all, &before);
+  std::thread(std::move(work)).detach();
+  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+}
+
+}  // namespace
+
+struct LogQueue::Shared {
+  void work() {
+    ::pthread_setname_np(::pthread_self(), "log-lines");
+    std::unique_lock lock(mutex);
+    while (true) {
+      changed.wait(lock, [this] { return is_closed || !lines.empty(); });
+      if (is_closed) return;
+      const std::string line = take();
+      const std::uint64_t gap = std::exchange(untold, 0);
+      is_writing = true;
+      lock.unlock();
+      const bool is_told = gap == 0 || write(tell_dropped(gap));
+      const bool is_written = write(line);
+      lock.lock();
+      is_writing = false;
+      if (!is_told) untold += gap;
+      if (!is_written) drop();
+      if (lines.empty()) changed.notify_all();
+    }
+  }
+  std::string take() {
+    std::string line = std::move(lines.front());
+    lines.pop_front();
+    bytes -= line.size();
+    return line;
+  }
+  void drop() {
+    ++dropped;
+    ++untold;
+  }
+
+  std::function<bool(const std::string&)> write;
+  std::function<std::string(std::uint64_t)> tell_dropped;
+  std::mutex mutex{};
+  std::condition_variable changed{};
+  std::deque<std::string> lines{};
+  std::size_t bytes = 0;
+  std::uint64_t dropped = 0;
+  std::uint64_t untold = 0;  // of these, those that the output has not been told of
+  bool is_writing = false;
+  bool is_closed = false;
+};
+
+LogQueue::LogQueue(std::function<bool(const std::string&)> write,
+                   std::function<std::string(std::uint64_t)> tell_dropped)
+    : shared_(std::make_shared<Shared>()) {
+  shared_->write = std::move(write);
+  shared_->tell_dropped = std::move(tell_dropped);
+  start_without_signals([shared = shared_] { shared->work(); });
+}
+
+LogQueue::~LogQueue() {
+  const std::lock_guard lock(shared_->mutex);
+  shared_->is_closed = true;
+  shared_->changed.notify_all();
+}
+
+void LogQueue::push(std::string line) {
+  const std::lock_guard lock(shared_->mutex);
+  while (shared_->bytes + line.size() > bytes_max && !shared_->lines.empty()) {
+    shared_->drop();
+    (void)shared_->take();
+  }
+  shared_->bytes += line.size();
+  shared_->lines.push_back(std::move(line));
+  shared_->changed.notify_all();
+}
+
+bool LogQueue::flush(base::Duration limit) {
+  std::unique_lock lock(shared_->mutex);
+  return shared_->changed.wait_for(lock, limit, [this] { return shared_->lines.empty() && !shared_->is_writing; });
+}
+
+std::uint64_t LogQueue::dropped_lines() const {
+  const std::lock_guard lock(shared_->mutex);
+  return shared_->dropped;
+}
+
+}  // namespace whitewater::server
