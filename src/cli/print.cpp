@@ -98,6 +98,8 @@ std::string format_members(Output output, const std::vector<status::MemberRow>& 
                                   "APPLIED", "ADDRESS", "LOG STRATEGY", "REACTOR", "HEALTHY"};
   const bool has_zone = std::any_of(members.begin(), members.end(), [](const auto& m) { return !m.zone.empty(); });
   if (has_zone) header.emplace_back("ZONE");
+  const bool has_sick = std::ranges::any_of(members, [](const auto& m) { return m.symptom != base::Symptom::none; });
+  if (has_sick) header.emplace_back("SICK");
   if (has_reason) header.emplace_back("REASON");
   std::vector<std::vector<std::string>> rows;
   for (const auto& m : members) {
@@ -105,6 +107,7 @@ std::string format_members(Output output, const std::vector<status::MemberRow>& 
                     std::to_string(m.applied_index), m.address, or_dash(m.log_strategy), or_dash(m.reactor),
                     m.healthy ? "yes" : "no"});
     if (has_zone) rows.back().push_back(or_dash(m.zone));
+    if (has_sick) rows.back().push_back(or_dash(std::string(base::row_of(m.symptom).name)));
     if (has_reason) rows.back().push_back(m.reason + standing_text(m));
   }
   return format_rows(output, header, rows);

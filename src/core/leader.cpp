@@ -1,6 +1,7 @@
 // The leader: replication with a window per follower, commitment by a quorum (its own disk counts like any other), read
 // rounds, CheckQuorum and leadership transfer.
 #include <algorithm>
+#include <tuple>
 
 #include "base/assert.hpp"
 #include "core/node.hpp"
@@ -500,12 +501,12 @@ bool Node::begin_transfer(const std::pair<const NodeId, Progress>* successor) {
 }
 
 // The most complete voter that answers and is not about to end. Voters of the outgoing configuration alone do not
-// count, nor does a member whose store is damaged. A member that has just let a transfer time out comes last.
+// count, nor does a member whose store is damaged. A sick member comes later, and one that has just let a transfer time out comes last.
 const std::pair<const NodeId, Progress>* Node::best_successor(const std::set<NodeId>* among) const {
   const std::pair<const NodeId, Progress>* best = nullptr;
   const auto& voters = configuration().voters;
   const auto rank = [this](const auto& item) {
-    return std::pair(item.first != failed_successor_, item.second.match());
+    return std::tuple(item.first != failed_successor_, !sick_.contains(item.first), item.second.match());
   };
   for (const auto& item : progress_) {
     const bool is_voter =

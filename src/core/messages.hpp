@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/error.hpp"
+#include "base/symptom.hpp"
 #include "core/acknowledged.hpp"
 #include "core/membership.hpp"
 #include "core/types.hpp"
@@ -95,9 +96,28 @@ struct ReadIndexResponse {
   Index index;
 };
 
-using MessageBody =
-    std::variant<AppendRequest, AppendResponse, Heartbeat, HeartbeatResponse, VoteRequest, VoteResponse, TimeoutNow,
-                 ForwardedProposals, ForwardedChange, ForwardRejected, ReadIndexRequest, ReadIndexResponse>;
+// Between any two members, for replica::SicknessFsm. Neither has a term, and neither reaches the Node.
+struct Pulse {
+  std::uint64_t round = 0;  // grows within one run of the sender
+  NodeId leader{};
+  std::vector<NodeId> late{};  // they answer the sender clearly later than a majority does
+  std::uint32_t write_age_ms = 0;
+  std::uint32_t lag_ms = 0;
+  base::Symptom symptom = base::Symptom::none;
+  bool is_busy = false;
+  bool is_in_preferred_zone = false;
+};
+struct PulseAnswer {
+  std::uint64_t round = 0;
+};
+
+using MessageBody = std::variant<AppendRequest, AppendResponse, Heartbeat, HeartbeatResponse, VoteRequest, VoteResponse,
+                                 TimeoutNow, ForwardedProposals, ForwardedChange, ForwardRejected, ReadIndexRequest,
+                                 ReadIndexResponse, Pulse, PulseAnswer>;
+
+[[nodiscard]] inline bool is_of_pulse(const MessageBody& body) {
+  return std::holds_alternative<Pulse>(body) || std::holds_alternative<PulseAnswer>(body);
+}
 
 // More room than a leader ever leaves uncommitted.
 inline constexpr std::uint32_t ample_room_bytes = 128U << 20;

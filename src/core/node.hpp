@@ -224,6 +224,8 @@ class Node {
   void set_disk_stalled(bool is_stalled) { is_disk_stalled_ = is_stalled; }
   // Members whose process is about to end: this leader does not hand over to them.
   void set_leaving(std::set<NodeId> leaving) { leaving_ = std::move(leaving); }
+  // Members that are sick: this leader hands over to them only if no other can lead.
+  void set_sick(std::set<NodeId> sick) { sick_ = std::move(sick); }
   // Leader: hands leadership to the voter that holds most (thesis §3.10). False when there is nobody to hand it to.
   bool transfer_leadership(base::Instant now);
   // Leader: the same, but only to one of these. False when none of them can lead and keeps up.
@@ -485,6 +487,7 @@ class Node {
   base::Instant transfer_deadline_;
   bool transfer_sent_ = false;
   std::set<NodeId> leaving_;
+  std::set<NodeId> sick_;
   bool is_disk_stalled_ = false;
   bool has_tried_to_hand_over_ = false;  // leader: for its disk's sake, in this term
   NodeId failed_successor_;              // leader: the last transfer went there, and has timed out

@@ -34,7 +34,10 @@ service::CallContext context_of(const net::HttpHeaders& headers, std::shared_ptr
   context.caller.token = get("token", "authorization");
   context.requires_leader = get("hasleader", "grpc-metadata-hasleader") == "true";
   const base::Duration timeout = api::parse_grpc_timeout(headers.get("grpc-timeout"));
-  if (timeout > base::Duration{0}) context.deadline = net::now() + timeout;
+  if (timeout > base::Duration{0}) {
+    context.timeout = timeout;
+    context.deadline = net::now() + timeout;
+  }
   return context;
 }
 

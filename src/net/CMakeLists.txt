@@ -23,7 +23,7 @@ ww_library(ww_net_io ASIO
           silent_connections.cpp socket_util.cpp stream.cpp task_group.cpp timeout.cpp tls_engine.cpp turn_meter.cpp watchdog.cpp
           worker_thread.cpp
           http/client.cpp http/local_door.cpp http/parted_answer.cpp http/server.cpp
-          http2/connection.cpp http2/frame_buffer.cpp http2/http_bridge.cpp http2/server.cpp http2/stream.cpp
+          http2/connection.cpp http2/frame_buffer.cpp http2/http_bridge.cpp http2/reconnects.cpp http2/server.cpp http2/stream.cpp
           peer/frame_stream.cpp peer/peer_acceptor.cpp peer/peer_dial.cpp peer/peer_link.cpp peer/snapshot_receiver.cpp
           peer/snapshot_sender.cpp
   LINK ww_http_parser ww_net_probe ww_tls PkgConfig::NGHTTP2 Threads::Threads)

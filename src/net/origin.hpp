@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 
 #include "base/shared_count.hpp"
@@ -24,6 +25,12 @@ struct Origin {
   bool is_grpc_only = false;     // it came to an address that serves no pages and no JSON
   std::uint16_t port = 0;
   mutable Traffic traffic{};
+};
+
+// A connection whose client is to connect anew.
+struct Dismissal {
+  std::shared_ptr<const Origin> origin;
+  bool has_other_endpoints = false;
 };
 
 }  // namespace whitewater::net

@@ -285,6 +285,10 @@ std::vector<OptionRow> make_table() {
        "to save the keys when the majority is gone for good: serve serializable reads without having heard a leader "
        "since the start; keys, users and permissions may be old",
        0, 0, none, live},
+      {"divert_clients", "WHITEWATER_DIVERT_CLIENTS", "Requests", &O::divert_clients, "true",
+       "while this member is sick, send the clients that have other endpoints there; turn it off for clients of etcd's Go "
+       "library that have one endpoint and repeat no call",
+       0, 0, none, live},
       {"max_connections", "WHITEWATER_MAX_CONNECTIONS", "Requests", &O::max_connections, "8192",
        "client connections at once; further ones are refused. Unless given, more where the memory and the limit of open files allow",
        16, 1'000'000, none, live},

@@ -31,6 +31,9 @@ MemberFsm::MemberFsm(MemberOptions options, core::NodeStart start, std::unique_p
     : replica_(options.replica, std::move(start), std::move(store)),
       disk_stall_limit_(options.disk_stall_limit),
       log_end_at_start_(replica_.node().log().last_index()),
+      sickness_(options.replica.node.id,
+                std::max(options.replica.node.heartbeat_interval, options.sickness_heartbeat_min),
+                std::max(options.replica.node.election_timeout, options.sickness_timeout_min)),
       lessor_({.election_timeout = options.replica.node.election_timeout,
                .checkpoint_interval = options.lease_checkpoint_interval},
               replica_.now()),
@@ -99,9 +102,14 @@ void MemberFsm::tell(base::LogLevel level, std::string_view component, std::stri
   notices_.push_back({level, component, std::move(message), std::move(fields)});
 }
 
-void MemberFsm::on_tick(base::Instant now, const LogStatus& log) {
+void MemberFsm::on_message(base::Instant now, core::Message message) {
+  core::is_of_pulse(message.body) ? sickness_.on_message(now, message) : replica_.on_message(now, std::move(message));
+}
+
+void MemberFsm::on_tick(base::Instant now, const LogStatus& log, ProcessStatus process) {
   watch_disk(log.oldest_write_age);
   replica_.on_tick(now);
+  watch_sickness(log.oldest_write_age, process);
   count_leases();
   if (replica_.is_store_damaged()) return;
   if (!is_frozen_) {
@@ -131,6 +139,37 @@ void MemberFsm::watch_disk(base::Duration write_age) {
   ++counters_.disk_stalls;
   tell(base::LogLevel::warn, "log", "the disk does not answer: not ready, and leadership goes to another member",
        {{"write_age_ms", base::whole_ms(write_age)}});
+}
+
+void MemberFsm::watch_sickness(base::Duration write_age, ProcessStatus process) {
+  const core::Node& node = replica_.node();
+  const base::Symptom before = sickness_.symptom();
+  if (process.takes_pulses) {
+    // Without a leader nothing is applied, so the lag says nothing of this member.
+    const base::Duration lag = node.leader().is_zero() ? base::Duration(0) : catch_up_.lag(replica_.now());
+    sickness_.on_tick(
+        replica_.now(), node.configuration(),
+        {node.leader(), catch_up_.has_caught_up(), write_age, lag, process.is_busy, process.is_in_preferred_zone});
+  } else {
+    sickness_.stop();
+  }
+  replica_.set_sick(sickness_.sick_peers());
+  const base::SymptomRow& now = base::row_of(sickness_.symptom());
+  if (now.symptom == base::Symptom::none && before != now.symptom) {
+    tell(base::LogLevel::info, "raft", "this member is well again");
+  } else if (before != now.symptom) {
+    tell(base::LogLevel::warn, "raft", "this member is sick: it " + std::string(now.text), {{"symptom", now.name}});
+  }
+  hand_over_if_sick();
+}
+
+void MemberFsm::hand_over_if_sick() {
+  for (const std::set<core::NodeId>& successors : sickness_.successors(replica_.now())) {
+    if (!replica_.transfer_leadership_to(replica_.now(), successors)) continue;
+    sickness_.on_hand_over(replica_.now());
+    ++counters_.sick_hand_overs;
+    return tell(base::LogLevel::warn, "raft", "leadership goes to another member: a majority finds this leader slow");
+  }
 }
 
 void MemberFsm::watch_volume(const VolumeStatus& volume) {
@@ -246,6 +285,7 @@ void MemberFsm::watch_log_room(bool is_log_full, core::LogRoom room) {
 MemberEffects MemberFsm::take_effects(bool is_log_full, core::LogRoom room) {
   watch_log_room(is_log_full, room);
   MemberEffects effects{replica_.take_effects(), {}, {}};
+  for (core::Message& pulse : sickness_.take_messages()) effects.send.push_back(std::move(pulse));
   if (replica_.is_store_damaged()) catch_up_ = {};
   count_leases();
   std::erase_if(effects.proposals, [&](const ProposalDone& done) {

@@ -1,7 +1,7 @@
 // MemberFsm: a Replica and the rules of the member around it: what follows from the log's space, a disk that does not
-// answer, a volume that is full and leases that run out, and what an operator is told. Pure: the server's loop
-// (runtime/replica_loop.hpp) and the simulator hand it the same facts and carry out the same effects. Requests, messages
-// and completions go to replica().
+// answer, a volume that is full, leases that run out and its own sickness, and what an operator is told. Pure: the server's
+// loop (runtime/replica_loop.hpp) and the simulator hand it the same facts and carry out the same effects. Requests and
+// completions go to replica().
 #pragma once
 
 #include <memory>
@@ -17,6 +17,7 @@
 #include "replica/lessor.hpp"
 #include "replica/quota_watch.hpp"
 #include "replica/replica.hpp"
+#include "replica/sickness_fsm.hpp"
 
 namespace whitewater::replica {
 
@@ -38,6 +39,13 @@ struct VolumeStatus {
   std::uint64_t total_bytes = 0;
 };
 
+// What the SicknessFsm needs to know of the process.
+struct ProcessStatus {
+  bool takes_pulses = false;  // no member is known to run a version without them
+  bool is_busy = false;       // these two as in OwnState
+  bool is_in_preferred_zone = false;
+};
+
 struct MemberOptions {
   ReplicaOptions replica;
   base::Duration disk_stall_limit{0};  // a leader whose log does not answer for longer hands over
@@ -45,6 +53,9 @@ struct MemberOptions {
   std::uint64_t quota_bytes = 0;  // of the store; 0: what its volume holds
   AutoCompactorOptions auto_compaction = {};
   std::uint64_t index_bytes_max = UINT64_MAX;  // the index's share of the memory
+  // Sickness is measured in heartbeat intervals and election time-outs, but in none shorter than these.
+  base::Duration sickness_heartbeat_min{0};
+  base::Duration sickness_timeout_min{0};
 };
 
 struct MemberEffects : Effects {
@@ -56,7 +67,8 @@ struct MemberCounters {
   std::uint64_t leader_changes = 0;
   std::uint64_t reads_failed = 0;
   std::uint64_t entries_logged = 0;
-  std::uint64_t disk_stalls = 0;  // times that a write of the log took longer than the limit
+  std::uint64_t disk_stalls = 0;      // times that a write of the log took longer than the limit
+  std::uint64_t sick_hand_overs = 0;  // that this member has begun
 };
 
 class MemberFsm {
@@ -66,7 +78,8 @@ class MemberFsm {
   [[nodiscard]] Replica& replica() { return replica_; }
   [[nodiscard]] const Replica& replica() const { return replica_; }
 
-  void on_tick(base::Instant now, const LogStatus& log);
+  void on_tick(base::Instant now, const LogStatus& log, ProcessStatus process = {});
+  void on_message(base::Instant now, core::Message message);
   // Work that no request waits for; call it from time to time. Flushes the store if that lets the log release entries.
   // Returns the newest entry that the log need not keep any more, if that has changed since the last call.
   [[nodiscard]] std::optional<core::Index> keep_house(const LogStatus& log, const VolumeStatus& volume);
@@ -83,6 +96,7 @@ class MemberFsm {
   void set_may_end(MayEnd may_end) { lessor_.set_may_end(std::move(may_end)); }
 
   [[nodiscard]] const CatchUp& catch_up() const { return catch_up_; }
+  [[nodiscard]] const SicknessFsm& sickness() const { return sickness_; }
   [[nodiscard]] const Lessor& lessor() const { return lessor_; }
   [[nodiscard]] bool compacts_automatically() const { return auto_compactor_.is_on(); }
   // Since the last compaction by anybody, or since this member began.
@@ -106,6 +120,8 @@ class MemberFsm {
   void propose_compaction(base::Instant now);
   void on_compaction_done(const ProposalDone& done);
   void watch_disk(base::Duration write_age);
+  void watch_sickness(base::Duration write_age, ProcessStatus process);
+  void hand_over_if_sick();
   void watch_volume(const VolumeStatus& volume);
   void watch_log_room(bool is_log_full, core::LogRoom room);
   void watch_quota();
@@ -118,6 +134,7 @@ class MemberFsm {
   base::Duration disk_stall_limit_;
   core::Index log_end_at_start_;
   CatchUp catch_up_;
+  SicknessFsm sickness_;
   Lessor lessor_;
   const kv::Store* counted_store_ = nullptr;  // a snapshot brings another
   bool is_frozen_ = false;                    // kv::StandbyState::is_frozen

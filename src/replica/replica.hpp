@@ -162,6 +162,7 @@ class Replica {
   }
   void set_disk_stalled(bool is_stalled) { node_.set_disk_stalled(is_stalled); }
   void set_leaving(std::set<core::NodeId> leaving) { node_.set_leaving(std::move(leaving)); }
+  void set_sick(std::set<core::NodeId> sick) { node_.set_sick(std::move(sick)); }
   // Hands leadership over before a stop; the caller waits until is_leader() is false or gives up. False: no member can
   // take it.
   bool transfer_leadership(base::Instant now);

@@ -5,8 +5,9 @@
 namespace whitewater::runtime {
 namespace {
 
-// Messages that keep a leader in office and its reads going. They are small, and each supersedes the last of its kind.
+// Messages that keep a leader in office and its reads going, and pulses. They are small, and each supersedes the last of its kind.
 bool is_control(const core::Message& message) {
+  if (core::is_of_pulse(message.body)) return true;
   return std::visit(
       [](const auto& body) {
         using Body = std::decay_t<decltype(body)>;
@@ -143,6 +144,13 @@ bool Peers::send(core::Message message) {
   // While the control link is down, the raft link takes these messages too: each link has a lane for urgent ones.
   const bool is_overtaking = is_control(message) && links->second->control->is_connected();
   return (is_overtaking ? links->second->control : links->second->raft)->send_at_once(std::move(message));
+}
+
+bool Peers::lacks_pulses() const {
+  return std::ranges::any_of(links_, [](const auto& item) {
+    const Links& links = *item.second;
+    return !links.left_since && links.version != 0 && links.version < net::protocol_version_pulses;
+  });
 }
 
 bool Peers::is_connected(base::NodeId peer) const {

@@ -64,6 +64,7 @@ class Peers final : public MessageSender, public net::PeerLinkOwner {
     // An earlier version relies on being told of each promise after its start.
     return last_version_of(peer) >= net::protocol_version_log_ends;
   }
+  [[nodiscard]] bool lacks_pulses() const override;
   // Both links are down, and the last dial has got no answer from the member.
   [[nodiscard]] bool is_out_of_reach(base::NodeId peer) const;
   [[nodiscard]] bool is_connected(base::NodeId peer) const;

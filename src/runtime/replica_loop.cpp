@@ -11,6 +11,7 @@
 #include "log/volume.hpp"
 #include "net/task_group.hpp"
 #include "net/timeout.hpp"
+#include "net/turn_meter.hpp"
 #include "service/awaited.hpp"
 
 namespace whitewater::runtime {
@@ -26,6 +27,7 @@ constexpr base::Duration defragment_poll_interval = base::milliseconds(20);
 // A slow reader may hold compacted records for minutes. Their space then comes back later.
 constexpr base::Duration defragment_compaction_limit = base::seconds(60);
 constexpr base::Duration pressed_interval = base::milliseconds(5);  // while half of the log's budget is in use
+constexpr base::Duration load_interval = base::seconds(1);
 
 // The clients' requests in a message, for the case that it cannot be sent.
 std::vector<core::RequestId> requests_in(const core::Message& message) {
@@ -86,7 +88,8 @@ net::Awaitable<void> ReplicaLoop::tick_loop() {
     base::or_terminate([this] {
       poll_log();  // If the kernel lost a signal of the log, a write waits for one tick, and not for ever.
       note_versions();
-      fsm_.on_tick(net::now(), log_status());
+      note_load();
+      fsm_.on_tick(net::now(), log_status(), process_);
       refuse_queued(replica().now() - request_timeout_,
                     node().leader().is_zero() ? base::Errc::no_leader : base::Errc::too_many_requests);
     });
@@ -97,6 +100,16 @@ net::Awaitable<void> ReplicaLoop::tick_loop() {
 void ReplicaLoop::note_versions() {
   const auto knows = [this](const auto& follower) { return sender_.knows_promises(follower.first); };
   fsm_.replica().set_all_know_promises(replica().is_leader() && std::ranges::all_of(node().progress(), knows));
+  process_.takes_pulses = !sender_.lacks_pulses();
+}
+
+// Busy means a quarter of the time. A thread that shares its core with others may get no more.
+void ReplicaLoop::note_load() {
+  const base::Duration elapsed = net::now() - load_noted_at_;
+  if (elapsed < load_interval) return;
+  load_noted_at_ = load_noted_at_ + elapsed;
+  const base::Duration cpu_time = net::thread_cpu_time();
+  process_.is_busy = 4 * (cpu_time - std::exchange(cpu_time_, cpu_time)) > elapsed;
 }
 
 net::Awaitable<void> ReplicaLoop::log_loop() {
@@ -171,7 +184,7 @@ void ReplicaLoop::keep_house() {
 
 void ReplicaLoop::on_message(core::Message message) {
   net::assert_thread(executor_);
-  base::or_terminate([&] { fsm_.replica().on_message(net::now(), std::move(message)); });
+  base::or_terminate([&] { fsm_.on_message(net::now(), std::move(message)); });
 }
 
 void ReplicaLoop::drive_soon() {

@@ -34,6 +34,8 @@ class MessageSender {
   virtual bool send(core::Message message) = 0;
   // The member has said so.
   [[nodiscard]] virtual bool knows_promises(base::NodeId /*peer*/) const { return false; }
+  // A member has said that it runs a version without pulses.
+  [[nodiscard]] virtual bool lacks_pulses() const { return true; }
 };
 
 // What others want to know of the replica; each may be empty.
@@ -74,6 +76,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   void begin_write(base::Instant accepted, std::string command,
                    service::Waiter<service::WriteOutcome>& waiter) override;
   void begin_read_barrier(service::Waiter<base::Result<void>>& waiter) override;
+  void turn_reads_away() override { reads_.finish_repeated(base::make_error_code(base::Errc::no_leader)); }
   net::Awaitable<base::Result<void>> change(core::ConfigurationChange change) override;
   net::Awaitable<void> physical_compaction(kv::Revision revision, base::Duration limit) override;
   net::Awaitable<bool> defragment() override;
@@ -88,6 +91,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   [[nodiscard]] bool is_space_used_up() const override {
     return fsm_.is_volume_full() || fsm_.is_quota_used_up() || fsm_.is_index_full();
   }
+  [[nodiscard]] base::Symptom symptom() const override { return fsm_.sickness().symptom(); }
   [[nodiscard]] std::uint64_t quota_bytes() const override { return fsm_.quota_bytes(); }
   [[nodiscard]] std::vector<kv::LeaseId> leases_by_expiry() const override {
     return fsm_.lessor().by_expiry(fsm_.replica().store().leases());
@@ -126,6 +130,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   // While set, this member counts as not caught up.
   void hold_clients_back(bool holds) { holds_clients_back_ = holds; }
   void set_may_end(replica::MayEnd may_end) { fsm_.set_may_end(std::move(may_end)); }
+  void set_in_preferred_zone(bool is_in) { process_.is_in_preferred_zone = is_in; }
   // Members that are about to end and are not to lead.
   void set_leaving(std::set<base::NodeId> leaving) { fsm_.replica().set_leaving(std::move(leaving)); }
   // Clients' writes that wait for their turn.
@@ -152,6 +157,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   [[nodiscard]] bool is_log_pressed() const;
   void keep_house();
   void note_versions();
+  void note_load();
   void drive_soon();
   void on_request();
   // False: the waiter has been refused.
@@ -189,6 +195,9 @@ class ReplicaLoop final : public service::ReplicaAccess {
   std::uint64_t next_log_read_ = 1;
   net::Timer tick_timer_;
   base::Instant next_tick_;
+  replica::ProcessStatus process_;
+  base::Instant load_noted_at_;
+  base::Duration cpu_time_{0};  // of this thread until then
   base::Instant compaction_awaited_until_;
   net::Descriptor log_descriptor_;
   net::Event log_pressed_;  // half of its budget is in use

@@ -46,6 +46,13 @@ class WaitingCalls {
     waiter->on_outcome(std::move(outcome));
   }
 
+  // Finishes those of which Waiter::is_repeated() is true.
+  void finish_repeated(const Outcome& outcome) {
+    for (std::size_t i = 0; i < places_.size(); ++i) {
+      if (places_[i] != nullptr && places_[i]->is_repeated()) finish(first_ + i, Outcome(outcome));
+    }
+  }
+
  private:
   replica::Ticket first_ = 0;   // of the first place
   std::deque<Waiter*> places_;  // a deque, because waiters point to their places

@@ -11,6 +11,7 @@
 #include "base/rng.hpp"
 #include "kv/rocksdb/backend.hpp"
 #include "net/client_share.hpp"
+#include "net/http2/reconnects.hpp"
 #include "net/memory_share.hpp"
 #include "net/task_group.hpp"
 #include "net/watchdog.hpp"
@@ -69,6 +70,7 @@ struct Context {
   net::ClientShare clients;
   net::MemoryShare bodies;   // of requests that are received or handled
   net::MemoryShare answers;  // the memory of answers that are being made or sent
+  net::Reconnects reconnects;
   net::Watchdog watchdog;
   net::TaskGroup tasks;  // all of the run; joined before any part ends
 };

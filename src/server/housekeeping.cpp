@@ -83,6 +83,8 @@ net::Awaitable<void> watch_member(Parts* parts) {
       kept_at = net::now();
       parts->services->keep_house();
     }
+    const options::Options& options = parts->context.options;
+    member.replica.set_in_preferred_zone(!options.zone.empty() && options.zone == options.preferred_leader_zone);
     if (parts->context.condition.is_orphaned && !parts->context.condition.is_stopping) end_orphaned(*parts);
     // As in etcd: from the moment at which it serves clients, and also as a learner.
     if (!is_announced && member.replica.has_caught_up()) is_announced = notify_systemd("READY=1");

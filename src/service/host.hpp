@@ -11,6 +11,7 @@
 #include "api/response_header.hpp"
 #include "base/error.hpp"
 #include "base/ids.hpp"
+#include "base/symptom.hpp"
 #include "core/node.hpp"
 #include "kv/store.hpp"
 #include "net/reactor.hpp"
@@ -46,6 +47,8 @@ class ReplicaAccess {
   // The same two for a coroutine.
   net::Awaitable<WriteOutcome> write(base::Instant accepted, std::string command, base::Flow flow = {});
   net::Awaitable<base::Result<void>> read_barrier(base::Flow flow = {});
+  // Refuses the waiting reads that their clients will repeat at another member.
+  virtual void turn_reads_away() = 0;
   // A change of who is a member; returns when it is committed and applied here, or refused.
   virtual net::Awaitable<base::Result<void>> change(core::ConfigurationChange change) = 0;
   // Returns when a compaction up to `revision` has removed its records here, or after `limit`.
@@ -69,6 +72,7 @@ class ReplicaAccess {
   // The volume is almost full, the store has grown to its quota, or its index to its share of the memory: what needs more
   // space is refused, what gives some back is not.
   [[nodiscard]] virtual bool is_space_used_up() const = 0;
+  [[nodiscard]] virtual base::Symptom symptom() const = 0;
   // What the store may take.
   [[nodiscard]] virtual std::uint64_t quota_bytes() const = 0;
   // The next to expire first, as this member counts.

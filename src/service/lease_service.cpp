@@ -10,7 +10,6 @@
 #include "kv/command_codec.hpp"
 #include "kv/leases.hpp"
 #include "net/task_group.hpp"
-#include "service/damage.hpp"
 #include "service/guard.hpp"
 #include "service/kv/pair_reader.hpp"
 
@@ -180,8 +179,8 @@ net::Awaitable<Answer<pb::LeaseLeasesResponse>> LeaseService::leases(pb::LeaseLe
 // A client sends the renewals of all its leases over one stream, and does not wait for each answer. So they are read
 // while others are in the log.
 struct LeaseService::Renewing {
-  Renewing(std::set<Renewing*>& all, KeepAliveStream& from, net::Executor executor)
-      : streams(all), stream(from), tasks(executor), has_arrived(executor), has_room(executor) {
+  Renewing(std::set<Renewing*>& all, KeepAliveStream& from, const Caller& of, net::Executor executor)
+      : streams(all), stream(from), caller(of), tasks(executor), has_arrived(executor), has_room(executor) {
     streams.insert(this);
   }
   ~Renewing() { streams.erase(this); }
@@ -190,6 +189,7 @@ struct LeaseService::Renewing {
 
   std::set<Renewing*>& streams;
   KeepAliveStream& stream;
+  const Caller& caller;
   net::TaskGroup tasks;
   std::deque<kv::LeaseId> waiting;
   net::Event has_arrived;
@@ -202,7 +202,7 @@ net::Awaitable<StreamEnd> LeaseService::keep_alive(KeepAliveStream* stream, Call
   if (auto refused = co_await host_.guard().admit(&context->caller, any_user("LeaseKeepAlive", Reach::cluster))) {
     co_return std::move(*refused);
   }
-  Renewing renewing(streams_, *stream, co_await boost::asio::this_coro::executor);
+  Renewing renewing(streams_, *stream, context->caller, co_await boost::asio::this_coro::executor);
   renewing.tasks.spawn(read_renewals(&renewing));
   renewing.tasks.spawn(answer_renewals(&renewing, &context->caller));
   co_await renewing.tasks.join();
@@ -212,10 +212,16 @@ net::Awaitable<StreamEnd> LeaseService::keep_alive(KeepAliveStream* stream, Call
   co_return StreamEnd();
 }
 
-void LeaseService::end_keep_alives() {
+void LeaseService::for_each_keep_alive(const std::function<void(const Caller&)>& visit) const {
+  for (const Renewing* renewing : streams_) {
+    if (!renewing->tasks.is_cancelled()) visit(renewing->caller);
+  }
+}
+
+void LeaseService::end_keep_alives(const std::function<bool(const Caller&)>& is_chosen, const api::Status& refusal) {
   for (Renewing* renewing : streams_) {
-    if (renewing->tasks.is_cancelled()) continue;
-    renewing->refusal = to_be_repeated(refuse_for_damage());
+    if (renewing->tasks.is_cancelled() || !is_chosen(renewing->caller)) continue;
+    renewing->refusal = refusal;
     renewing->tasks.cancel();
   }
 }

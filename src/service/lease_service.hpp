@@ -2,6 +2,7 @@
 // left, the leader tells. Owned by Services; reactor thread.
 #pragma once
 
+#include <functional>
 #include <set>
 
 #include "api/encoded.hpp"
@@ -34,8 +35,9 @@ class LeaseService {
   net::Awaitable<Answer<pb::LeaseLeasesResponse>> leases(pb::LeaseLeasesRequest request, CallContext* context);
   // One answer for each request, in their order. Ends once the client sends no more.
   net::Awaitable<StreamEnd> keep_alive(KeepAliveStream* stream, CallContext* context);
-  // The store is damaged: the clients of these streams go on at another member.
-  void end_keep_alives();
+  void for_each_keep_alive(const std::function<void(const Caller&)>& visit) const;
+  // The clients of these streams are to go on at another member.
+  void end_keep_alives(const std::function<bool(const Caller&)>& is_chosen, const api::Status& refusal);
 
  private:
   struct Renewing;  // one stream

@@ -3,6 +3,7 @@
 #include "service/auth_service.hpp"
 #include "service/call/handlers.hpp"
 #include "service/cluster_service.hpp"
+#include "service/damage.hpp"
 #include "service/election_service.hpp"
 #include "service/lock_service.hpp"
 #include "service/maintenance_service.hpp"
@@ -20,6 +21,16 @@ void add_backup_metrics(status::Registry& registry, const BackupCounters& counte
       "whitewater_backup_verified_timestamp_seconds",
       "Up to when `whitewater backup` holds a verified backup, as it has last told this member; 0: it has not.",
       [&counters] { return static_cast<double>(counters.verified_unix_s); });
+}
+
+void add_diversion_metrics(status::Registry& registry, const Diversion& diversion) {
+  registry.counter_callback(
+      "whitewater_diverted_calls_total",
+      "Attempts of calls that this member has refused while it was sick, for their clients to repeat.",
+      [&diversion] { return static_cast<double>(diversion.calls()); });
+  registry.counter_callback("whitewater_diverted_connections_total",
+                            "Connections that this member has asked to connect anew while it was sick.",
+                            [&diversion] { return static_cast<double>(diversion.connections()); });
 }
 
 }  // namespace
@@ -40,10 +51,12 @@ struct Services::All {
         lock(turns, kv),
         election(turns, kv, watch),
         operators(context.host, context.view, auth, backup, context.registry, context.metrics),
+        diversion(streams(), options.watch.leader_timeout),
         dispatcher(context.tasks.executor(), rows(), std::bind_front(&OperatorService::page, &operators), context.host,
-                   context.metrics, clients) {}
+                   context.metrics, clients, diversion) {}
 
   std::vector<Row> rows();
+  Diversion::Streams streams();
 
   Host& host;
   Guard guard;
@@ -59,6 +72,7 @@ struct Services::All {
   LockService lock;
   ElectionService election;
   OperatorService operators;
+  Diversion diversion;
   Dispatcher dispatcher;
 };
 
@@ -119,9 +133,21 @@ std::vector<Row> Services::All::rows() {
   };
 }
 
+Diversion::Streams Services::All::streams() {
+  return {.for_each_watch =
+              [this](const Diversion::Visit& visit) {
+                watch.for_each_call([&](const Caller& caller, std::size_t) { visit(caller); });
+              },
+          .for_each_keep_alive = std::bind_front(&LeaseService::for_each_keep_alive, &lease),
+          .prepare_watches = std::bind_front(&WatchService::prepare_to_end, &watch),
+          .end_watches = std::bind_front(&WatchService::end_calls, &watch),
+          .end_keep_alives = std::bind_front(&LeaseService::end_keep_alives, &lease)};
+}
+
 Services::Services(const ServicesOptions& options, const ServicesContext& context)
     : all_(std::make_unique<All>(options, context)) {
   add_backup_metrics(context.registry, all_->backup.counters());
+  add_diversion_metrics(context.registry, all_->diversion);
 }
 
 Services::~Services() = default;
@@ -154,8 +180,17 @@ void Services::end_waits() { all_->turns.end_waits(); }
 bool Services::maybe_end_streams_for_damage() {
   if (!guard().state().is_store_damaged) return false;
   (void)all_->watch.maybe_give_up_store();
-  all_->lease.end_keep_alives();
+  all_->lease.end_keep_alives([](const Caller&) { return true; }, to_be_repeated(refuse_for_damage()));
   return true;
+}
+
+Services::Diverted Services::divert(bool is_allowed) {
+  ReplicaAccess* replica = all_->host.replica();
+  const base::Symptom symptom = is_allowed && replica != nullptr ? replica->symptom() : base::Symptom::none;
+  // Reads that came before the sickness was noticed. A write may have begun, so it has to wait for its outcome.
+  if (!all_->diversion.is_on() && !base::row_of(symptom).is_serving) replica->turn_reads_away();
+  auto connections = all_->diversion.look(net::now(), symptom);
+  return {all_->diversion.is_on(), std::move(connections)};
 }
 
 }  // namespace whitewater::service

@@ -58,6 +58,12 @@ class Services {
   // While the replica is_store_damaged(): ends the watches and keep-alives, and the waits of locks and elections. True if so.
   // Call it several times a second, and before a repaired store takes the damaged one's place.
   bool maybe_end_streams_for_damage();
+  struct Diverted {
+    bool is_on = false;  // this member is sick
+    std::vector<net::Dismissal> connections;
+  };
+  // As Diversion::look.
+  [[nodiscard]] Diverted divert(bool is_allowed);
 
  private:
   struct All;

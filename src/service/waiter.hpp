@@ -37,6 +37,8 @@ class Waiter {
   [[nodiscard]] virtual Prefetch prefetch() const { return {}; }
   // Whose turn the request takes. The member's own requests wait for none.
   [[nodiscard]] virtual base::Flow flow() const { return {}; }
+  // After a refusal its client asks another member.
+  [[nodiscard]] virtual bool is_repeated() const { return false; }
 
   // For whoever keeps waiters: `place` points to this one until it leaves.
   void wait_in(Waiter*& place) {

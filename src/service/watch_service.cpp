@@ -86,11 +86,11 @@ struct WatchService::Call : Hook {
     tasks.cancel();
     stream.abort();
   }
-  void end_for_damage() { end_for(refuse_for_damage()); }
+  void end_for_damage() { end_for(to_be_repeated(refuse_for_damage())); }
   void end_for(api::Status refusal) {
     unlink();
     if (tasks.is_cancelled()) return;
-    end = to_be_repeated(std::move(refusal));
+    end = std::move(refusal);
     is_within_message |= is_writing;
     tasks.cancel();
   }
@@ -101,6 +101,7 @@ struct WatchService::Call : Hook {
   net::Pacer::Signal news;
   net::Event taken;  // the client has taken a response
   net::ClientShare::Part memory;
+  bool requires_leader = false;
   bool is_writing = false;
   bool is_within_message = false;
   watch::ClientWatches watches;
@@ -137,6 +138,24 @@ void WatchService::for_each_call(const std::function<void(const Caller&, std::si
   for (const Call& call : calls_) visit(call.caller, call.watches.count());
 }
 
+void WatchService::prepare_to_end(const std::function<bool(const Caller&)>& is_chosen) {
+  if (maybe_give_up_store()) return;
+  for (Call& call : calls_) {
+    if (is_chosen(call.caller)) call.watches.prepare_to_resume(host_.replica()->store());
+  }
+}
+
+std::size_t WatchService::end_calls(const std::function<bool(const Caller&)>& is_chosen, const api::Status& refusal) {
+  std::size_t requiring_leader = 0;
+  for (auto next = calls_.begin(); next != calls_.end();) {
+    Call& call = *next++;
+    if (!is_chosen(call.caller)) continue;
+    requiring_leader += call.requires_leader ? 1 : 0;
+    call.end_for(refusal);
+  }
+  return requiring_leader;
+}
+
 void WatchService::on_revision(kv::Revision revision) {
   if (maybe_give_up_store()) return;
   hub_->on_revision(revision);
@@ -150,8 +169,8 @@ bool WatchService::maybe_give_up_store() {
   if (!replica.is_store_damaged() && !is_loading && replica.store().current_revision() >= hub_->revision())
     return false;
   while (!calls_.empty())
-    calls_.front().end_for(
-        host_.guard().refusal_of(calls::store | status::Obstacle::standby_loading).value_or(refuse_for_damage()));
+    calls_.front().end_for(to_be_repeated(
+        host_.guard().refusal_of(calls::store | status::Obstacle::standby_loading).value_or(refuse_for_damage())));
   hub_->forget_store();
   return true;
 }
@@ -200,10 +219,12 @@ net::Awaitable<StreamEnd> WatchService::watch(Stream* stream, CallContext* conte
   if (auto refused = co_await host_.guard().admit_stream()) {
     co_return context->requires_leader ? std::move(*refused) : to_be_repeated(std::move(*refused));
   }
-  if (context->requires_leader && !host_.guard().expects_leader()) co_return api::to_status(api::Error::no_leader);
+  if (context->requires_leader && !context->is_resumed && !host_.guard().expects_leader())
+    co_return api::to_status(api::Error::no_leader);
   if (auto refused = host_.guard().refusal_of(calls::login)) co_return std::move(*refused);
   (void)maybe_give_up_store();  // of the calls before this one
   Call call(executor_, *this, *stream, context->caller);
+  call.requires_leader = context->requires_leader;
   calls_.push_back(call);
   if (!call.hold(0)) co_return api::to_status(api::Error::too_many_requests);
   call.tasks.spawn(read_requests(&call));

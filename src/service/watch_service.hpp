@@ -53,6 +53,10 @@ class WatchService {
   [[nodiscard]] std::size_t recent_bytes() const;
   [[nodiscard]] std::size_t events_bytes() const;
   void for_each_call(const std::function<void(const Caller&, std::size_t watches)>& visit) const;
+  // A moment before end_calls(): see ClientWatches::prepare_to_resume.
+  void prepare_to_end(const std::function<bool(const Caller&)>& is_chosen);
+  // Their clients are to resume at another member. Returns how many of them required a leader.
+  std::size_t end_calls(const std::function<bool(const Caller&)>& is_chosen, const api::Status& refusal);
 
   // The replica's store has reached this revision (replica::Effects::revision).
   void on_revision(kv::Revision revision);
@@ -84,7 +88,7 @@ class WatchService {
   std::unique_ptr<watch::Hub> hub_;
   net::Pacer pacer_;
   boost::intrusive::list<Call, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>>
-      calls_;  // that have not been ended for damage
+      calls_;  // that have not been ended for damage or sickness
   boost::intrusive::list<Write, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>>
       writes_;                   // the oldest first
   std::size_t long_writes_ = 0;  // of them, those with more than a short message

@@ -9,6 +9,7 @@
 #include "status/damage_findings.hpp"
 #include "status/fields.hpp"
 #include "status/security.hpp"
+#include "status/sickness_findings.hpp"
 #include "status/standby_findings.hpp"
 
 namespace whitewater::status {
@@ -523,6 +524,7 @@ std::vector<Finding> diagnose(const DoctorInput& input) {
   const bool is_first = is_waiting_for_cluster(input) && !has_cause_of_its_own(input);
   if (is_first) findings.insert(findings.begin(), discovery.begin(), discovery.end());
   add_damage(input, findings);
+  add_sickness(input, findings);
   add_bootstrap(input, findings);
   add_peers(input, absent, findings);
   add_wanted(input, findings);

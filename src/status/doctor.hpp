@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/symptom.hpp"
 #include "repair/report.hpp"
 #include "status/health.hpp"
 #include "status/history.hpp"
@@ -83,6 +84,7 @@ struct DoctorInput {
     bool is_scaled_in = false;               // the StatefulSet has no place for it
     std::optional<std::int64_t> stopped_ms;  // since it said good-bye; nothing when it was heard again
     std::optional<std::int64_t> absent_ms;   // since discovery, which still names others, no longer names it
+    base::Symptom symptom = base::Symptom::none;
   };
   // Where etcd's users look first.
   struct EtcdPort {
@@ -134,6 +136,7 @@ struct DoctorInput {
   std::string stateful_set;  // that this member's pod is of, by its name; empty: its name has no ordinal
   std::optional<std::uint32_t> ordinal;
   HealthInput health;
+  base::Symptom symptom = base::Symptom::none;
   Bootstrap bootstrap;
   Discovery discovery;
   Disk disk;

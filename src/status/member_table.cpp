@@ -1,5 +1,7 @@
 #include "status/member_table.hpp"
 
+#include <algorithm>
+
 #include "base/number.hpp"
 #include "status/fields.hpp"
 
@@ -35,6 +37,10 @@ void fields(Fields& io, MemberRow& row) {
   io("removals", row.removals);
   io("peer_tls", row.peer_tls);
   io("version", row.version);
+  std::string symptom(base::row_of(row.symptom).name);
+  io.sparse("symptom", symptom);
+  const auto* known = std::ranges::find(base::symptoms, symptom, &base::SymptomRow::name);
+  if (known != base::symptoms.end()) row.symptom = known->symptom;
   io.raw("stats", row.stats);
 }
 

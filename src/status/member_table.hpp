@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/symptom.hpp"
+
 namespace whitewater::status {
 
 // Asks a member for its own row alone.
@@ -48,13 +50,14 @@ struct MemberRow {
   std::vector<FutureRemoval> removals;         // as the leader plans them, in its own row
   // off: no credentials. open: plain text too. closed: TLS alone. opening: open, but its disk does not say so yet.
   std::string peer_tls{};
-  std::string version{};      // of its executable; empty: an earlier one, which does not tell
+  std::string version{};  // of its executable; empty: an earlier one, which does not tell
+  base::Symptom symptom = base::Symptom::none;
   std::string stats{};        // MemberStats, as a JSON object; empty: not asked for, or not told
   bool is_scaled_in = false;  // the StatefulSet has no place for it; not part of the table
   // Its clock minus the asking member's; not part of the table.
   std::optional<std::int64_t> clock_offset_ms;
 };
-// A list and a newline. Every key but "stats" is always there; an ordinal that is not known is "".
+// A list and a newline. Every key but "stats" and "symptom" is always there; an ordinal that is not known is "".
 [[nodiscard]] std::string encode_member_table(std::span<const MemberRow> rows);
 // Nothing for a body that is no such table.
 [[nodiscard]] std::optional<std::vector<MemberRow>> parse_member_table(std::string_view body);

@@ -49,6 +49,8 @@ constexpr SnapshotRow snapshot_rows[] = {
      read_member<&ServerSnapshot::event_loop_stalls>},
     {"whitewater_disk_stalls_total", "Times that a write of the log took longer than the limit of disk_stall_ms.", true,
      read_member<&ServerSnapshot::disk_stalls>},
+    {"whitewater_sick_hand_overs_total", "Times that this leader began to hand over because a majority found it slow.",
+     true, read_member<&ServerSnapshot::sick_hand_overs>},
     {"etcd_server_proposals_committed_total", "The total number of consensus proposals committed.", false,
      read_member<&ServerSnapshot::proposals_committed>},
     {"etcd_server_proposals_applied_total", "The total number of consensus proposals applied.", false,
@@ -189,6 +191,14 @@ constexpr SnapshotRow snapshot_rows[] = {
      read_pass<&repair::Report::comparison, &repair::PassReport::read_bytes_total>},
 };
 
+void add_sickness_family(Registry& registry, const std::shared_ptr<ServerSnapshot>& snapshot) {
+  for (const base::SymptomRow& row : std::span(base::symptoms).subspan(1)) {
+    registry.gauge_callback("whitewater_sick", "1 for the symptom of a sick member; all are 0 while it is well.",
+                            [snapshot, &row] { return snapshot->symptom == row.symptom ? 1.0 : 0.0; },
+                            {{"symptom", std::string(row.name)}});
+  }
+}
+
 void add_damage_families(Registry& registry, const std::shared_ptr<ServerSnapshot>& snapshot) {
   using enum repair::Condition;
   for (const repair::Condition state : {mending, stuck, disputed, worn, left_alone}) {
@@ -324,6 +334,7 @@ ServerMetrics::ServerMetrics(Registry& registry, const ServerFacts& facts, std::
     }
   }
   add_damage_families(registry, snapshot);
+  add_sickness_family(registry, snapshot);
 }
 
 MethodMetrics& ServerMetrics::of(const api::Method& method) {

@@ -12,6 +12,7 @@
 
 #include "api/descriptors.hpp"
 #include "api/errors.hpp"
+#include "base/symptom.hpp"
 #include "base/time.hpp"
 #include "repair/report.hpp"
 #include "status/activity.hpp"
@@ -49,6 +50,8 @@ struct ServerSnapshot {
   std::uint64_t leader_changes = 0;
   std::uint64_t event_loop_stalls = 0;
   std::uint64_t disk_stalls = 0;
+  base::Symptom symptom = base::Symptom::none;
+  std::uint64_t sick_hand_overs = 0;
   std::uint64_t proposals_committed = 0;  // the commit index, as in etcd
   std::uint64_t proposals_applied = 0;    // the applied index
   std::uint64_t proposals_pending = 0;

@@ -136,6 +136,7 @@ function showMembers() {
     [h('strong', nameOf(member)), h('span.note', member.address)],
     [h(member.role === 'leader' ? 'strong' : 'span', member.role), !answers(member) && !member.votes && h('span.note', 'has no vote')],
     [member.healthy ? h('span.ok', 'ready') : h('span.problem', member.reason),
+      member.symptom && h('span.note.warning', `sick: ${member.symptom.replace('_', ' ')}`),
       member.removed_at > 0 && h('span.note', `removed at ${utc(member.removed_at)} if it stays silent`)],
     dataOf(member),
     lastRow(member).zone || '–',

@@ -83,6 +83,7 @@ void ClientWatches::create(const kv::Store& store, const api::WatchCreateRequest
   watch.id = choose_id(request.watch_id);
   watch.serial = ++last_serial_;
   watch.next = request.start_revision == 0 ? current + 1 : request.start_revision;
+  watch.resumes_at = request.start_revision == 0 ? current : request.start_revision;
   respond(current, {.watch_id = watch.id, .is_created = true});
   if (watch.next < store.compact_revision()) {
     respond(0, {.watch_id = watch.id, .is_canceled = true, .compact_revision = store.compact_revision()});
@@ -215,6 +216,7 @@ void ClientWatches::end_look(Group& group, kv::Revision upto) {
     while (!events.empty() && events.back()->kv.mod_revision > upto) events.pop_back();
     if (events.empty()) continue;
     watch->has_had_events = true;
+    watch->resumes_at = events.back()->kv.mod_revision + 1;
     respond_with_events(*watch, upto, std::move(events));
   }
   group.position = upto + 1;
@@ -284,6 +286,11 @@ void ClientWatches::maybe_tell_progress() {
   if (!is_progress_wanted_ || in_step_.position) return;
   is_progress_wanted_ = false;
   if (are_in_step()) respond(hub_.revision(), {.watch_id = no_watch});
+}
+
+void ClientWatches::prepare_to_resume(const kv::Store& store) {
+  const auto is_compacted = [&](const auto& one) { return one.second.resumes_at < store.compact_revision(); };
+  if (std::ranges::any_of(watches_, is_compacted)) on_request(store, api::WatchProgressRequest{});
 }
 
 void ClientWatches::on_progress_time() {

@@ -61,6 +61,9 @@ class ClientWatches final : public Follower {
   [[nodiscard]] bool all_of(const std::function<bool(const api::WatchCreateRequest&)>& predicate) const;
   // The client is told of the progress of every watch that asked for it and has had no event since the last call.
   void on_progress_time();
+  // A client resumes each watch behind the last revision that it was told. If that is compacted for one of them, the client is told
+  // the progress of all.
+  void prepare_to_resume(const kv::Store& store);
 
   // Does a bounded amount of work. Returns a response when there is one.
   [[nodiscard]] std::optional<Outgoing> take(const kv::Store& store, Room room = {});
@@ -86,6 +89,7 @@ class ClientWatches final : public Follower {
     std::uint64_t serial = 0;         // an id may be used again
     api::WatchCreateRequest request;  // key and range_end as they count
     kv::Revision next = 0;            // wants the changes from here on
+    kv::Revision resumes_at = 0;      // its client would, or later
     bool is_in_step = false;
     bool has_had_events = false;  // since the last on_progress_time()
     Events changes;               // of the piece that is looked at

@@ -63,6 +63,7 @@ def cluster(changes):
             all_series.append(series(f"whitewater_memory_share_{name}_bytes", pod, {"share": "index"}, f"{value}+0x{MINUTES}"))
         for state in ("mending", "stuck", "disputed", "worn", "left_alone"):
             all_series.append(series("whitewater_damage_state", pod, {"state": state}, changes.get((state, pod), f"0x{MINUTES}")))
+        all_series.append(series("whitewater_sick", pod, {"symptom": "slow"}, changes.get(("slow", pod), f"0x{MINUTES}")))
         version = changes.get(("version", pod), "0.1.0")
         all_series.append(series("whitewater_build_info", pod, {"version": version}, f"1+0x{MINUTES}"))
     return all_series
@@ -92,6 +93,7 @@ FIRING = {  # alert: the changes, and when it fires; not a minute earlier where 
     "WhitewaterMembersDiffer": ({("disputed", B): "1x60", ("disputed", C): "1x60"}, 1),
     "WhitewaterScrubOverdue": ({("whitewater_scrub_age_seconds", C): "173000"}, 60),
     "WhitewaterEventLoopStalls": ({("whitewater_event_loop_stalls_total", C): "0+1"}, 15),
+    "WhitewaterMemberSick": ({("slow", C): "1x60"}, 2),
     "WhitewaterSlowPeers": ({("etcd_network_peer_round_trip_time_seconds", C): 0.25}, 15),
     "WhitewaterSnapshotsFail": ({("whitewater_snapshots_failed_total", A): "0+1"}, 30),
     "WhitewaterLogFillsUp": ({("whitewater_log_segments_used", B): "220"}, 5),

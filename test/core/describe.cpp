@@ -33,6 +33,8 @@ struct Describer {
     return fmt::format("{}Vote {}", m.pre_vote ? "Pre" : "", m.granted ? "granted" : "refused");
   }
   std::string operator()(const TimeoutNow&) const { return "TimeoutNow"; }
+  std::string operator()(const Pulse& m) const { return fmt::format("Pulse round={} late={}", m.round, m.late.size()); }
+  std::string operator()(const PulseAnswer& m) const { return fmt::format("PulseAnswer round={}", m.round); }
   std::string operator()(const ForwardedProposals& m) const {
     return fmt::format("Forward count={}", m.proposals.size());
   }

@@ -288,6 +288,19 @@ TEST_CASE("leadership goes to no member that is about to end") {
   CHECK_FALSE(env.node.transfer_leadership(env.now));
 }
 
+TEST_CASE("leadership goes to a sick member only if no other can take it") {
+  SoloEnv env;
+  env.become_leader();
+  env.acknowledge(2);
+  env.acknowledge(3);
+  env.node.set_sick({NodeId(2)});
+  REQUIRE(env.node.transfer_leadership(env.now));
+  CHECK(find_body<TimeoutNow>(env.take().messages, 3) != nullptr);
+  env.node.set_leaving({NodeId(3)});
+  REQUIRE(env.node.transfer_leadership(env.now));
+  CHECK(find_body<TimeoutNow>(env.take().messages, 2) != nullptr);
+}
+
 TEST_CASE("leadership is transferred to a chosen member only if that keeps up with the log") {
   NodeOptions options = solo_options(1);
   options.promotion_lag_entries_max = 1;

@@ -72,7 +72,8 @@ struct StreamPort {
   using Function = net::Awaitable<service::StreamEnd> (EchoService::*)(EchoService::Stream*, service::CallContext*);
 
   StreamPort(net::Executor executor, Function function)
-      : dispatcher(executor, {service::row(method.name, echo, function)}, {}, host, metrics, clients), http(executor) {
+      : dispatcher(executor, {service::row(method.name, echo, function)}, {}, host, metrics, clients, diversion),
+        http(executor) {
     method.response = &api::message_type("etcdserverpb.PutResponse");
     http.handler.make_response = [this](net::HttpRequest request) {
       return gateway::open_json_stream(dispatcher, events, method, std::move(request.body), {});
@@ -88,6 +89,7 @@ struct StreamPort {
   status::Registry registry;
   status::ServerMetrics metrics{registry, {}, [] { return status::ServerSnapshot(); }};
   service::ClientMeter clients{host, nullptr};
+  service::Diversion diversion{{}, {}};
   service::Dispatcher dispatcher;
   api::JsonEventCache events;
   HttpPort http;

@@ -169,7 +169,10 @@ TEST_CASE("0012: a cluster that uses leases takes in nobody who does not know th
 }
 
 TEST_CASE("0012: only messages that hold a later command need a later protocol") {
-  for (const core::Message& message : samples::every_message()) CHECK(version_needed(message) == protocol_version_min);
+  for (const core::Message& message : samples::every_message()) {
+    CHECK(version_needed(message) ==
+          (core::is_of_pulse(message.body) ? protocol_version_pulses : protocol_version_min));
+  }
   auto append = samples::append(1, 3, 10);
   append.entries[1].type = core::EntryType{row_of(base::Feature::leases).entry_type};
   CHECK(version_needed(samples::message(append)) == row_of(base::Feature::leases).protocol);

@@ -102,9 +102,15 @@ TEST_CASE("bytes after a message are refused") {
   CHECK(decoded.error() == Errc::malformed);
 }
 
+TEST_CASE("a pulse with an unknown symptom is refused") {
+  auto bytes = encode_message(samples::message(core::Pulse{.symptom = base::Symptom::behind}));
+  ++bytes[bytes.size() - 6];
+  CHECK(decode(bytes).error() == Errc::malformed);
+}
+
 TEST_CASE("an unknown kind of message is refused as a newer version") {
   auto bytes = encode_message(samples::message(core::TimeoutNow{}));
-  for (const char kind : {'\0', '\x0d', '\xff'}) {
+  for (const char kind : {'\0', '\x0f', '\xff'}) {
     bytes[0] = kind;
     CHECK(decode(bytes).error() == Errc::unsupported_version);
   }

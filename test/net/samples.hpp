@@ -55,6 +55,9 @@ inline std::vector<core::Message> every_message() {
   add(VoteResponse{.pre_vote = true, .granted = false});
   add(VoteResponse{.pre_vote = false, .granted = true});
   add(TimeoutNow{});
+  add(Pulse{7, NodeId(3), {NodeId(2), NodeId(5)}, 600, 20, base::Symptom::behind, true, false});
+  add(Pulse{.round = 1, .is_in_preferred_zone = true});
+  add(PulseAnswer{7});
   add(ForwardedProposals{.proposals = {{.request = {NodeId(3), 4}, .payload = SharedBytes(std::string("one"))},
                                        {.request = {NodeId(3), 5}, .payload = SharedBytes()}}});
   add(ForwardRejected{.requests = {{NodeId(3), 4}, {NodeId(3), 5}}, .reason = base::Errc::too_many_requests});

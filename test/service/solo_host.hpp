@@ -52,6 +52,9 @@ class SoloReplica final : public ReplicaAccess {
     if (holds_barriers) return waiter.wait_in(held_barrier);
     waiter.on_outcome(base::Result<void>(barrier_outcome));
   }
+  void turn_reads_away() override {}
+  base::Symptom symptom() const override { return sickness; }
+  base::Symptom sickness = base::Symptom::none;
   bool is_store_damaged() const override { return is_damaged; }
   bool is_damaged = false;
   bool is_read_only() const override { return has_stopped_writing; }

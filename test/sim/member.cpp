@@ -575,7 +575,7 @@ void SimMember::receive(core::Message message) {
     const std::size_t from = message.from.value - 1;
     // The transport takes messages only from the run that counts.
     if (process_->runs.current(message.from) == world_.run_of(from)) process_->heard[from] = local_now();
-    watch_word(&message, [&] { process_->replica->on_message(local_now(), message); });
+    watch_word(&message, [&] { process_->fsm->on_message(local_now(), message); });
   });
 }
 
@@ -734,7 +734,8 @@ bool SimMember::read(std::function<void(ReadAnswer)> done) {
 }
 
 void SimMember::tick() {
-  watch_word(nullptr, [&] { process_->fsm->on_tick(local_now(), log_status()); });
+  watch_word(nullptr,
+             [&] { process_->fsm->on_tick(local_now(), log_status(), {.takes_pulses = world_.options.pulses != 0}); });
   if (!process_->replica->is_store_damaged()) gate_.follow(process_->replica->store(), world_.scheduler.now());
   if (world_.options.image_slice_units != 0) keep_image();
   give_after(base::microseconds(world_.options.tick_us), [this] { tick(); });

@@ -35,6 +35,7 @@ void Nemesis::start() {
   repeat(o.cut_interval_ms, &Nemesis::cut_log);
   repeat(o.edit_interval_ms, &Nemesis::edit_value);
   repeat(o.copy_call_interval_ms, &Nemesis::call_as_copy);
+  repeat(o.slow_links_interval_ms, &Nemesis::slow_links);
 }
 
 void Nemesis::repeat(std::uint64_t interval_ms, void (Nemesis::*fault)()) {
@@ -190,6 +191,15 @@ void Nemesis::pause_one() {
 
 void Nemesis::slow_one_disk() {
   members_[draw_member()]->slow_disk_down(base::microseconds(rng_.in_range(1, world_.options.slow_disk_ms_max * 1000)));
+}
+
+// Mostly those of the leader, and mostly for long enough that it hands over.
+void Nemesis::slow_links() {
+  const SimOptions& o = world_.options;
+  const std::size_t any = draw_member();
+  world_.network.slow_down(rng_.chance(2, 3) ? leader().value_or(any) : any,
+                           base::milliseconds(rng_.in_range(o.heartbeat_ms / 2, 2 * o.heartbeat_ms)),
+                           world_.scheduler.now() + base::milliseconds(rng_.in_range(1, 10 * o.election_timeout_ms)));
 }
 
 // Moves the clocks of some members at once, as when they share a host. Each jump is long enough to be noticed: a

@@ -55,6 +55,7 @@ class Nemesis {
   void partition();
   void pause_one();
   void slow_one_disk();
+  void slow_links();
   void jump_clocks();
   void disconnect_two();
   void transfer();

@@ -20,6 +20,8 @@ template <class Arrival>
 void Network::schedule(std::size_t from, std::size_t to, Arrival on_arrival) {
   Link& l = link(from, to);
   base::Duration arrival = scheduler_.now() + draw_delay();
+  if (!is_healed_ && scheduler_.now() < slow_.until && (from == slow_.member || to == slow_.member))
+    arrival += slow_.delay;
   if (options_.is_reordering == 0) arrival = l.last_arrival = std::max(arrival, l.last_arrival + base::Duration(1));
   scheduler_.after(arrival - scheduler_.now(),
                    [this, from, to, on_arrival = std::move(on_arrival), connection = l.connection] {

@@ -26,6 +26,8 @@ class Network {
   void set_blocked(std::size_t from, std::size_t to, bool blocked) { link(from, to).is_blocked = blocked; }
   // Until heal(), also beyond the end of a partition.
   void sever(std::size_t from, std::size_t to) { link(from, to).is_severed = true; }
+  // Until then, or until heal(), what the member sends and receives takes so much longer. One member at a time.
+  void slow_down(std::size_t member, base::Duration delay, base::Duration until) { slow_ = {member, delay, until}; }
   // Everything under way between the two is lost.
   void break_connection(std::size_t a, std::size_t b);
   // `from` has introduced itself to `to` over a new connection: what it sent before does not count any more.
@@ -46,6 +48,11 @@ class Network {
     std::uint64_t connection = 0;    // grows when it breaks
     base::Duration last_arrival{0};  // for links that keep their order
   };
+  struct Slow {
+    std::size_t member = 0;
+    base::Duration delay{0};
+    base::Duration until{0};
+  };
   Link& link(std::size_t from, std::size_t to) { return links_[from * members_max + to]; }
   [[nodiscard]] base::Duration draw_delay();
   [[nodiscard]] bool draw_drop(std::size_t from, std::size_t to);
@@ -57,6 +64,7 @@ class Network {
   base::Rng rng_;
   Deliver deliver_;
   std::vector<Link> links_;
+  Slow slow_;
   bool is_healed_ = false;
 };
 

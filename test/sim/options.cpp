@@ -44,6 +44,7 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(read_patience_ms);
   WW_OPTION(pipeline_us);
   WW_OPTION(promises);
+  WW_OPTION(pulses);
   WW_OPTION(store_delay_ms);
   WW_OPTION(promotion_lag_entries);
   WW_OPTION(segment_kib);
@@ -77,6 +78,7 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(pause_ms_max);
   WW_OPTION(slow_disk_interval_ms);
   WW_OPTION(slow_disk_ms_max);
+  WW_OPTION(slow_links_interval_ms);
   WW_OPTION(clock_jump_interval_ms);
   WW_OPTION(clock_jump_ms_max);
   WW_OPTION(disconnect_interval_ms);
@@ -296,6 +298,8 @@ SimOptions draw_options(std::uint64_t seed, std::uint64_t members) {
   draw_membership(rng, o);
   draw_later_additions(rng, o);
   draw_storm(rng, o);
+  o.pulses = maybe(rng, 35, 1, 1);
+  o.slow_links_interval_ms = o.pulses * maybe(rng, 70, 1000, 4000);
   return o;
 }
 

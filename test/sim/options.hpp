@@ -51,6 +51,7 @@ struct SimOptions {
   std::uint64_t read_patience_ms = 0;
   std::uint64_t pipeline_us = 0;
   std::uint64_t promises = 0;  // 1: all members know them
+  std::uint64_t pulses = 0;    // the same
   std::uint64_t store_delay_ms = 0;
   std::uint64_t promotion_lag_entries = 100;
 
@@ -95,6 +96,7 @@ struct SimOptions {
   std::uint64_t pause_ms_max = 500;
   std::uint64_t slow_disk_interval_ms = 0;
   std::uint64_t slow_disk_ms_max = 1000;
+  std::uint64_t slow_links_interval_ms = 0;  // all messages of one member take some heartbeat intervals longer
   std::uint64_t clock_jump_interval_ms = 0;
   std::uint64_t clock_jump_ms_max = 1000;  // forward, beyond half an election time-out
   std::uint64_t disconnect_interval_ms = 0;

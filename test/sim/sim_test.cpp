@@ -8,10 +8,10 @@ using namespace whitewater::sim;
 
 namespace {
 
-// A seed that has shown a fault keeps its order of events, which slices and users would change.
+// A seed that has shown a fault keeps its order of events, which slices, users and pulses would change.
 SimOptions options_as_found(std::uint64_t seed) {
   SimOptions options = draw_options(seed);
-  options.slice_units = 0;
+  options.slice_units = options.pulses = options.slow_links_interval_ms = 0;
   options.access_interval_ms = options.quota_interval_ms = 0;
   options.damage_interval_ms = options.edit_interval_ms = options.compares = options.cut_interval_ms = 0;
   return options;
@@ -92,6 +92,24 @@ TEST_CASE("S67, S69, S71: guards hold while members crash and users, permissions
     denied += result.clients.denied;
   }
   CHECK(denied > 100);
+}
+
+TEST_CASE("leaders with slow links hand over, and no other fault is needed for that; without a fault none does") {
+  for (const bool has_slow_links : {false, true}) {
+    std::uint64_t changes = 0;
+    for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+      SimOptions options = quiet_options(seed);
+      options.duration_ms = 6000;
+      options.pulses = 1;
+      options.slow_links_interval_ms = has_slow_links ? 2000 : 0;
+      const SimResult result = run_seed(options);
+      INFO("seed " << seed << ": " << result.message);
+      CHECK(result.kind == ExitClass::ok);
+      options.pulses = 0;
+      changes += result.elections > run_seed(options).elections ? 1 : 0;
+    }
+    CHECK((has_slow_links ? changes >= 6 : changes == 0));
+  }
 }
 
 TEST_CASE("S104: members agree on every refusal by a quota, with each other and with a model, while they crash") {

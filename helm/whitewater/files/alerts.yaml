@@ -110,6 +110,12 @@
   expr: increase(whitewater_event_loop_stalls_total{SELECTOR}[15m]) > 3
   labels: {severity: warning}
   summary: Member {{ $labels.pod }} got no CPU for half an election time-out, again and again
+- alert: WhitewaterMemberSick
+  # Most of the time, because a member that is slow by its load recovers whenever its clients have left.
+  expr: avg_over_time(whitewater_sick{SELECTOR}[5m]) > 0.5
+  for: 2m
+  labels: {severity: warning}
+  summary: "{{ $labels.pod }} is sick: {{ $labels.symptom }}"
 - alert: WhitewaterSlowPeers
   expr: histogram_quantile(0.99, sum by (namespace, pod, To, le) (rate(etcd_network_peer_round_trip_time_seconds_bucket{SELECTOR}[5m]))) > 0.15
   for: 10m

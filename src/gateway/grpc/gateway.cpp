@@ -3,6 +3,7 @@
 #include <array>
 
 #include "api/http_routes.hpp"
+#include "base/crc32c.hpp"
 #include "gateway/context.hpp"
 #include "gateway/grpc/reflection.hpp"
 #include "net/refusals.hpp"
@@ -33,6 +34,8 @@ service::CallContext grpc_context_of(const net::Http2Stream& stream) {
   service::CallContext context = context_of(stream.headers(), stream.origin());
   context.is_cancelled_at_deadline = true;
   context.needs_size = true;
+  context.caller.repeats_calls = !stream.headers().get("client-api-version").empty() &&
+                                 stream.headers().get("user-agent").find("grpc-go") != std::string_view::npos;
   return context;
 }
 
@@ -48,6 +51,12 @@ api::RequestOrRefusal decode(const api::Method& method, const GrpcCall::Message&
   if (!message) return message.error();
   if (!*message) return api::Status{api::GrpcCode::internal, "the request holds no message"};
   return api::decode_request(method, **message);
+}
+
+api::RequestOrRefusal decode_unary(const api::Method& method, const GrpcCall::Message& message,
+                                   service::CallContext& context) {
+  if (context.caller.repeats_calls && message && *message) context.request_crc = base::crc32c(**message);
+  return decode(method, message);
 }
 
 void write_copy(GrpcCall& call, const service::Reply<api::Response>& reply) {
@@ -170,7 +179,7 @@ class GrpcGateway::UnaryTask final : public net::Http2Task, private service::Pen
         method_(method),
         context_(grpc_context_of(stream)),
         call_(stream, gateway.watchdog_, gateway.bodies_, gateway.message_bytes_max_, context_.deadline),
-        request_(decode(method, *call_.read_arrived())) {}
+        request_(decode_unary(method, *call_.read_arrived(), context_)) {}
 
   void begin() override {
     if (!request_) {
@@ -247,7 +256,7 @@ net::Awaitable<void> GrpcGateway::serve_other(net::Http2Stream* stream) {
 net::Awaitable<void> GrpcGateway::serve_unary(net::Http2Stream* stream, const api::Method* method) {
   service::CallContext context = grpc_context_of(*stream);
   GrpcCall call(*stream, watchdog_, bodies_, message_bytes_max_, context.deadline);
-  auto request = decode(*method, co_await call.read());
+  auto request = decode_unary(*method, co_await call.read(), context);
   if (!request) co_return call.end(refuse(*method, request.error()));
   context.clock.received = stream->received_at();
   context.request_bytes = call.begin_work(!method->may_wait_long);

@@ -26,6 +26,7 @@ constexpr base::Duration refused_pause = base::milliseconds(5);
 constexpr base::Duration overfed_pause = base::milliseconds(1);
 constexpr int overfed_pauses_max = 100;
 constexpr base::Duration stall_look_interval = base::milliseconds(200);
+constexpr base::Duration waiting_look_interval = base::milliseconds(50);
 constexpr std::uint64_t resets_burst = 10'000;
 constexpr std::uint64_t resets_per_second = 1'000;
 constexpr std::int32_t frame_bytes_max = 16 << 10;  // the default of the protocol, which the settings keep
@@ -421,7 +422,20 @@ Awaitable<void> Http2Connection::serve_rest(Http2Stream* stream, std::unique_ptr
   if (own_rest.valid()) co_await Awaitable<void>(std::move(own_rest));
 }
 
+// A client that sends a request without having heard the server is not the one that was sent away.
+Awaitable<void> Http2Connection::keep_waiting(std::shared_ptr<const Reconnects::Wait> wait) {
+  const base::Instant since = now();
+  const auto is_wanted = [this] {
+    return is_stopping_ || nghttp2_session_get_last_proc_stream_id(session_.get()) != 0;
+  };
+  while (!is_wanted() && server_.options_.reconnects->lasts(*wait, since, now()))
+    co_await sleep_for(waiting_look_interval);
+}
+
 Awaitable<void> Http2Connection::write_loop() {
+  if (Reconnects* reconnects = server_.options_.reconnects; reconnects != nullptr && origin() != nullptr) {
+    if (auto wait = reconnects->on_connection(origin()->address, now())) co_await keep_waiting(std::move(wait));
+  }
   while (is_held_) {
     is_writer_awake_ = false;
     co_await has_output_.wait();

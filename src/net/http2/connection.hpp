@@ -26,6 +26,7 @@ class Http2Connection : public Http2Server::Hook {
 
   // `head`: what was read already.
   Awaitable<void> run(std::string head);
+  [[nodiscard]] const Origin* origin() const { return stream_.origin().get(); }
   void end_hold();
   void begin_drain();
   void end_streams();
@@ -46,6 +47,7 @@ class Http2Connection : public Http2Server::Hook {
   // Whether the requests that have come still wait.
   [[nodiscard]] bool stays_held();
   void turn_away();
+  Awaitable<void> keep_waiting(std::shared_ptr<const Reconnects::Wait> wait);
   Awaitable<void> read_loop();
   Awaitable<void> write_loop();
   Awaitable<void> serve(Http2Stream* stream);

@@ -1,5 +1,7 @@
 #include "net/http2/server.hpp"
 
+#include <map>
+
 #include "base/assert.hpp"
 #include "net/http2/connection.hpp"
 
@@ -38,6 +40,17 @@ void Http2Server::set_holding(bool is_holding) {
 void Http2Server::begin_drain() {
   if (std::exchange(is_draining_, true)) return;
   for (Http2Connection& connection : connections_) connection.begin_drain();
+}
+
+void Http2Server::dismiss(const std::vector<Dismissal>& dismissals) {
+  std::map<const Origin*, bool> has_other_endpoints;
+  for (const Dismissal& one : dismissals) has_other_endpoints[one.origin.get()] = one.has_other_endpoints;
+  for (Http2Connection& connection : connections_) {
+    const auto found = has_other_endpoints.find(connection.origin());
+    if (found == has_other_endpoints.end()) continue;
+    if (found->second) options_.reconnects->expect(found->first->address, now());
+    connection.begin_drain();
+  }
 }
 
 void Http2Server::end_streams() {

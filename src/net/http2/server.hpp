@@ -6,8 +6,10 @@
 #include <boost/intrusive/list.hpp>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "net/event.hpp"
+#include "net/http2/reconnects.hpp"
 #include "net/http2/stream.hpp"
 #include "net/memory_share.hpp"
 #include "net/stream_handler.hpp"
@@ -36,6 +38,7 @@ struct Http2ServerOptions {
   base::Duration end_timeout = base::seconds(2);     // for the last answers when the server stops
   base::Duration hold_timeout = base::seconds(7);    // for the requests of a connection that is held back
   ClientShare* clients = nullptr;                    // counts streams and the buffers of connections
+  Reconnects* reconnects = nullptr;                  // needed for dismiss()
 };
 
 // Any thread may read the shared ones.
@@ -67,6 +70,8 @@ class Http2Server final : public StreamHandler {
   void set_holding(bool is_holding);
   // Tells every client to open its next requests on another connection.
   void begin_drain();
+  // The same for those of these connections that are this server's.
+  void dismiss(const std::vector<Dismissal>& dismissals);
   // From here on new connections are served as before begin_drain().
   void end_drain() { is_draining_ = false; }
   // After begin_drain(): cancels the endless streams, takes no new ones, and closes each connection with its last answer.

@@ -85,6 +85,7 @@ Hello make_hello(const LocalIdentity& self, Channel channel, base::NodeId receiv
 }
 
 std::uint16_t version_needed(const core::Message& message) {
+  if (core::is_of_pulse(message.body)) return protocol_version_pulses;
   std::uint16_t needed = protocol_version_min;
   const auto note = [&](core::EntryType type, const base::SharedBytes& payload) {
     needed = std::max(needed, base::feature_with(&base::FeatureRow::entry_type, static_cast<unsigned>(type)).protocol);

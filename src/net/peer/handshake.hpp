@@ -24,7 +24,7 @@ namespace whitewater::net {
 
 // base/features.hpp and rpc/kinds.hpp have the versions of commands and of calls.
 inline constexpr std::uint16_t protocol_version_min = 1;
-inline constexpr std::uint16_t protocol_version_max = 11;
+inline constexpr std::uint16_t protocol_version_max = 12;
 // From this version on heartbeats tell what each member has acknowledged, and the copy of a member is told that it is
 // one.
 inline constexpr std::uint16_t protocol_version_testimony = 2;
@@ -36,6 +36,8 @@ inline constexpr std::uint16_t protocol_version_promises = 6;
 inline constexpr std::uint16_t protocol_version_log_ends = 9;
 // From this version on a connection of the discovery channel stays open after a call.
 inline constexpr std::uint16_t protocol_version_kept_calls = 10;
+// From this version on a member sends and answers pulses.
+inline constexpr std::uint16_t protocol_version_pulses = 12;
 // host:port, as the configuration will hold it.
 inline constexpr std::size_t advertised_address_bytes_max = core::member_name_bytes_max;
 inline constexpr std::size_t refusal_text_bytes_max = 512;

@@ -34,6 +34,8 @@ enum class Kind : std::uint8_t {
   read_index_request = 10,
   read_index_response = 11,
   forwarded_change = 12,
+  pulse = 13,
+  pulse_answer = 14,
 };
 
 constexpr std::size_t head_bytes = 1 + 8 + 8 + 8;
@@ -75,6 +77,8 @@ struct BodySize {
   }
   std::size_t operator()(const core::ReadIndexRequest&) const { return 8; }
   std::size_t operator()(const core::ReadIndexResponse&) const { return 8 + 1 + 8; }
+  std::size_t operator()(const core::Pulse& body) const { return 2 * 8 + 2 * 4 + 2 + 4 + 8 * body.late.size(); }
+  std::size_t operator()(const core::PulseAnswer&) const { return 8; }
 };
 
 std::uint8_t flags(bool first, bool second = false) {
@@ -176,6 +180,21 @@ class Encoder {
     writer().u8(flags(body.refused));
     u64(body.index.value);
   }
+  void operator()(const core::Pulse& body) {
+    head(Kind::pulse);
+    u64(body.round);
+    u64(body.leader.value);
+    writer().u32(body.write_age_ms);
+    writer().u32(body.lag_ms);
+    writer().u8(static_cast<std::uint8_t>(body.symptom));
+    writer().u8(flags(body.is_busy, body.is_in_preferred_zone));
+    writer().u32(static_cast<std::uint32_t>(body.late.size()));
+    for (const NodeId member : body.late) u64(member.value);
+  }
+  void operator()(const core::PulseAnswer& body) {
+    head(Kind::pulse_answer);
+    u64(body.round);
+  }
 
  private:
   ByteWriter writer() { return ByteWriter(sink_.inline_bytes()); }
@@ -253,6 +272,11 @@ class Decoder {
         return true;
       case Kind::read_index_response:
         return read_index_response(out.emplace<core::ReadIndexResponse>());
+      case Kind::pulse:
+        return pulse(out.emplace<core::Pulse>());
+      case Kind::pulse_answer:
+        out = core::PulseAnswer{.round = reader_.u64()};
+        return true;
     }
     return false;
   }
@@ -355,6 +379,22 @@ class Decoder {
     body.tag = reader_.u64();
     body.refused = (flag_bits(1) & 1U) != 0;
     body.index = index();
+    return true;
+  }
+  bool pulse(core::Pulse& body) {
+    body.round = reader_.u64();
+    body.leader = NodeId(reader_.u64());
+    body.write_age_ms = reader_.u32();
+    body.lag_ms = reader_.u32();
+    const auto symptom = reader_.u8();
+    const auto bits = flag_bits(2);
+    const auto count = this->count(8);
+    if (symptom >= base::symptoms.size() || count > 2 * core::configuration_members_max) refuse(Errc::malformed);
+    if (refusal_) return true;
+    body.symptom = static_cast<base::Symptom>(symptom);
+    body.is_busy = (bits & 1U) != 0;
+    body.is_in_preferred_zone = (bits & 2U) != 0;
+    for (std::size_t i = 0; i < count; ++i) body.late.emplace_back(reader_.u64());
     return true;
   }
 

@@ -41,7 +41,8 @@ ClientServers::ClientServers(Context& context, const net::Executor& executor, ne
             {.streams_max = static_cast<std::uint32_t>(context.options.max_concurrent_streams),
              .stream_window_bytes = stream_window_bytes(context),
              .hold_timeout = base::milliseconds(context.options.request_timeout_ms),
-             .clients = &context.clients}) {}
+             .clients = &context.clients,
+             .reconnects = &context.reconnects}) {}
 
 net::HttpServerCounters ClientServers::traffic() const {
   net::HttpServerCounters sum = http.counters();
@@ -63,8 +64,8 @@ void ClientServers::make_room(bool ends_idle) {
       http.end_idle_since(since, idle_ended_at_once_max) + http2.end_idle_since(since, idle_ended_at_once_max);
 }
 
-void ClientServers::set_draining(bool is_draining) {
-  is_draining ? http.begin_drain() : http.end_drain();
+void ClientServers::set_draining(bool is_draining, bool is_sick) {
+  is_draining || is_sick ? http.begin_drain() : http.end_drain();
   is_draining ? http2.begin_drain() : http2.end_drain();
 }
 

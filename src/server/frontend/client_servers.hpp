@@ -15,8 +15,8 @@ struct ClientServers {
 
   // While the share of the connections is crowded. With `ends_idle`, some connections that nobody uses make room for new ones.
   void make_room(bool ends_idle);
-  // Answers tell their clients to go elsewhere.
-  void set_draining(bool is_draining);
+  // Answers tell their clients to go elsewhere. A sick member says so only in HTTP/1.1.
+  void set_draining(bool is_draining, bool is_sick);
   // Of both protocols, but for the counts of requests. Any thread.
   [[nodiscard]] net::HttpServerCounters traffic() const;
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/small_file.hpp"
+#include "base/outside_file.hpp"
 #include "discovery/dns/guesses.hpp"
 #include "net/refusals.hpp"
 #include "net/server_tls.hpp"
@@ -72,7 +72,7 @@ Frontend::Frontend(Context& context, base::NodeId node, service::Services& servi
       gate_(gate),
       client_tls_(watch_client_tls(context.options, context.sink)),
       servers_(context, context.executor, context.watchdog, services.boundary()) {
-  const auto hosts = base::read_small_file(context.options.hosts_file, discovery::hosts_file_bytes_max);
+  const auto hosts = base::read_outside_file(context.options.hosts_file, discovery::hosts_file_bytes_max);
   listener_ = std::make_unique<net::Listener>(context.executor, listen_addresses(context.options, hosts.text),
                                               net::ListenerHandlers{members, &servers_.http, &servers_.http2},
                                               context.sink, listener_options());
@@ -172,6 +172,7 @@ void Frontend::start() {
 // member that has caught up once goes on serving without a leader, as etcd's do: its store is of use for serializable reads.
 net::Awaitable<void> Frontend::keep_channels_away() {
   for (bool holds = true;; co_await net::sleep_for(holds ? catch_up_poll_interval : damage_poll_interval)) {
+    divert_clients();
     const bool is_damaged = services_.maybe_end_streams_for_damage();
     if (holds != services_.guard().serves_clients()) continue;
     holds = !holds;
@@ -183,6 +184,17 @@ net::Awaitable<void> Frontend::keep_channels_away() {
       servers.http2.end_drain();
     });
   }
+}
+
+void Frontend::divert_clients() {
+  const service::Services::Diverted diverted = services_.divert(context_.options.divert_clients);
+  if (!diverted.connections.empty()) {
+    at_all_servers(
+        [connections = diverted.connections](ClientServers& servers) { servers.http2.dismiss(connections); });
+  }
+  if (diverted.is_on == std::exchange(is_sick_, diverted.is_on)) return;
+  set_draining(is_draining_);
+  if (!is_sick_) context_.reconnects.end_all(net::now());
 }
 
 std::string Frontend::exhausted_share() {
@@ -218,7 +230,8 @@ net::Awaitable<void> Frontend::watch_overload() {
 
 void Frontend::set_draining(bool is_draining) {
   is_draining_ = is_draining;
-  at_all_servers([is_draining](ClientServers& servers) { servers.set_draining(is_draining); });
+  at_all_servers(
+      [is_draining, is_sick = is_sick_](ClientServers& servers) { servers.set_draining(is_draining, is_sick); });
 }
 
 net::Awaitable<bool> Frontend::finish_requests(base::Duration limit, std::size_t staying,

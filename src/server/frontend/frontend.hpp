@@ -56,6 +56,7 @@ class Frontend {
   [[nodiscard]] net::ListenerOptions listener_options();
   void make_threads(service::Services& services);
   net::Awaitable<void> keep_channels_away();
+  void divert_clients();
   void move_client(net::MovedConnection connection);
   // Has each thread do this with its servers.
   void at_all_servers(const std::function<void(ClientServers&)>& work);
@@ -76,6 +77,7 @@ class Frontend {
   std::vector<std::unique_ptr<NetworkThread>> threads_;
   std::string overload_;
   bool is_draining_ = false;
+  bool is_sick_ = false;  // and diverts its clients
 };
 
 }  // namespace whitewater::server

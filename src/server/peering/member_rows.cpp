@@ -97,6 +97,8 @@ void add_standing(const Peering& peering, const std::vector<status::MemberRow>& 
     row.is_scaled_in = ordinal && is_sibling && !replicas->has_place(*ordinal);
   }
   if (row.role != "unreachable") return;
+  // Its pulses arrive also when it is too slow for a question.
+  row.symptom = peering.member->replica.fsm().sickness().symptom_of(base::NodeId(row.id));
   if (!row.votes) row.without_vote_since = peering.member->membership.history().without_vote_since(row.id);
   for (const status::MemberRow& other : rows) {
     if (other.role != "leader") continue;

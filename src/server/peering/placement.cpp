@@ -24,7 +24,7 @@ std::set<base::NodeId> preferred_leaders(const Peering& peering, const std::vect
   std::set<base::NodeId> preferred;
   for (const core::Member& voter : peering.member->replica.node().configuration().voters) {
     const status::MemberRow* row = row_of(rows, voter.id);
-    const bool is_there = row != nullptr && row->zone == zone;
+    const bool is_there = row != nullptr && row->zone == zone && row->symptom == base::Symptom::none;
     if (is_there && row->healthy && row->preferred_leader_zone == zone) preferred.insert(voter.id);
   }
   return preferred;

@@ -41,6 +41,9 @@ replica::MemberOptions member_options(const Peering& peering) {
   member.quota_bytes = options.quota_backend_bytes;
   member.index_bytes_max = peering.context.budget.index_bytes;
   member.auto_compaction = {.period = retention->time, .revisions = retention->revisions};
+  // The delays of a healthy machine do not shrink with the time-outs.
+  member.sickness_heartbeat_min = base::milliseconds(100);
+  member.sickness_timeout_min = base::seconds(1);
   return member;
 }
 

@@ -119,6 +119,7 @@ status::MemberRow row_of(const Facts& facts) {
     row.leader = replica.leader.value;
     row.votes = state == status::Standing::voter;
     row.removals = replica.removals;
+    row.symptom = replica.symptom;
   }
   row.reason = unreadiness_of(facts);
   row.healthy = row.reason.empty();
@@ -202,6 +203,8 @@ status::ServerSnapshot metrics_of(const Facts& facts, const Usage& usage) {
   metrics.leader_changes = replica.counters.leader_changes;
   metrics.event_loop_stalls = replica.stalls;
   metrics.disk_stalls = replica.counters.disk_stalls;
+  metrics.symptom = replica.symptom;
+  metrics.sick_hand_overs = replica.counters.sick_hand_overs;
   metrics.proposals_committed = replica.committed.value;
   metrics.proposals_applied = replica.applied.value;
   metrics.proposals_pending = replica.proposals_pending;

@@ -89,6 +89,7 @@ struct Facts {
     kv::Revision compact_revision = 0;
     kv::StoreCounters store;
     replica::MemberCounters counters;
+    base::Symptom symptom = base::Symptom::none;
     std::uint64_t stalls = 0;
     std::uint64_t proposals_pending = 0;
     std::uint64_t proposals_failed = 0;

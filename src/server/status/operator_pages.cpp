@@ -88,6 +88,7 @@ status::DoctorInput::Peer peer_facts(const Parts& parts, status::MemberRow row) 
   peer.reason = std::move(row.reason);
   peer.clock_offset_ms = row.clock_offset_ms;
   peer.votes = row.votes;
+  peer.symptom = row.symptom;
   peer.is_scaled_in = row.is_scaled_in;
   if (parts.peering->member) {
     peer.stopped_ms = to_ms(parts.peering->member->membership.stopped_for(base::NodeId(row.id)));
@@ -114,6 +115,7 @@ status::DoctorInput OperatorPages::doctor_facts(std::vector<status::MemberRow> r
   facts.ordinal = discovery::ordinal_of(options.name);
   if (facts.ordinal) facts.stateful_set = discovery::stem_of(options.name);
   facts.health = health();
+  if (parts_.peering->member) facts.symptom = parts_.peering->member->replica.symptom();
   facts.max_voters = options.max_voters;
   facts.bootstrap = bootstrap_facts(parts_);
   facts.discovery = parts_.peering->search->facts(parts_.peering->member != nullptr);

@@ -46,6 +46,7 @@ Facts::Replica replica_facts(const Parts& parts) {
   facts.compact_revision = store.compact_revision();
   facts.store = store.counters();
   facts.counters = member.replica.fsm().counters();
+  facts.symptom = member.replica.symptom();
   facts.stalls = replica.stalls().stalls;
   facts.proposals_pending = replica.pending_proposals() + member.replica.queued_writes();
   facts.proposals_failed = replica.proposals_failed();

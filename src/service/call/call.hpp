@@ -38,6 +38,8 @@ struct Caller {
   // Another site's page has sent the request over a connection with a certificate. `origin` lacks what that proves.
   bool borrows_certificate = false;
   base::Flow flow{};  // set by the dispatcher
+  // Its client is etcd's Go library, which repeats refused calls and opens ended streams again.
+  bool repeats_calls = false;
 };
 
 [[nodiscard]] inline bool is_member(const Caller& caller) { return caller.origin && caller.origin->is_member; }
@@ -45,12 +47,15 @@ struct Caller {
 struct CallContext {
   StageClock clock;
   std::optional<base::Instant> deadline;  // as the caller states it
+  std::optional<base::Duration> timeout;  // what the deadline was made of
   Caller caller;
   bool requires_leader = false;  // metadata "hasleader": a stream ends while there is none
+  bool is_resumed = false;       // such a stream may begin without one, because this member has just ended it
   // The gateway does that itself, which is cheaper than a timer for each call. Otherwise the dispatcher does.
   bool is_cancelled_at_deadline = false;
   bool needs_size = false;        // of a long answer, before its first byte
   std::size_t request_bytes = 0;  // of a unary call, as it was received
+  std::uint32_t request_crc = 0;  // of the same bytes, if its caller repeats_calls
   bool is_remote = false;         // the gateway is on a network thread
 };
 

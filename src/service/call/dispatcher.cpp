@@ -11,13 +11,14 @@
 namespace whitewater::service {
 
 Dispatcher::Dispatcher(net::Executor replica_thread, std::vector<Row> rows, PageHandler pages, Host& host,
-                       status::ServerMetrics& metrics, ClientMeter& clients)
+                       status::ServerMetrics& metrics, ClientMeter& clients, Diversion& diversion)
     : replica_thread_(std::move(replica_thread)),
       rows_(api::methods().size()),
       pages_(std::move(pages)),
       host_(host),
       metrics_(metrics),
-      clients_(clients) {
+      clients_(clients),
+      diversion_(diversion) {
   for (Row& row : rows) {
     const api::Method* method = api::find_method(row.method);
     WW_ASSERT(method != nullptr);
@@ -29,7 +30,9 @@ Dispatcher::Dispatcher(net::Executor replica_thread, std::vector<Row> rows, Page
 std::unique_ptr<PendingCall> Dispatcher::open(const api::Method& method, api::Request& request, CallContext& context) {
   net::assert_thread(replica_thread_);
   clients_.on_call(context.caller, metrics_.call_kind(method));
-  if (auto refused = refusal_of(method, context)) {
+  auto refused = refusal_of(method, context);
+  if (!refused && diversion_.is_on()) refused = diversion_.refusal_of(method, request, context);
+  if (refused) {
     return std::make_unique<UnaryCall>(metrics_, method, context.caller, nullptr,
                                        std::make_unique<CoroutineCall>(std::move(*refused)));
   }
@@ -47,7 +50,7 @@ net::Awaitable<StreamEnd> Dispatcher::stream(const api::Method* method, ClientSt
   clients_.on_call(context->caller, metrics_.call_kind(*method));
   const ClientMeter::OpenStream open(clients_, context->caller);
   if (auto refused =
-          open.is_admitted() ? refusal_of(*method, *context) : api::to_status(api::Error::too_many_requests)) {
+          open.is_admitted() ? refusal_of_stream(*method, *context) : api::to_status(api::Error::too_many_requests)) {
     counted.code = refused->code;
     co_return std::move(*refused);
   }
@@ -83,7 +86,7 @@ void Dispatcher::note_refusal(const api::Method& method, api::GrpcCode code) {
 
 // A client that asks for a leader does not want to wait for one.
 bool Dispatcher::lacks_wanted_leader(const CallContext& context) {
-  return context.requires_leader && !host_.guard().expects_leader();
+  return context.requires_leader && !context.is_resumed && !host_.guard().expects_leader();
 }
 
 std::optional<api::Status> Dispatcher::refusal_of(const api::Method& method, const CallContext& context) {
@@ -91,6 +94,14 @@ std::optional<api::Status> Dispatcher::refusal_of(const api::Method& method, con
   if (auto refused = host_.guard().judge_certificate(context.caller, method.name)) return refused;
   if (lacks_wanted_leader(context)) return api::to_status(api::Error::no_leader);
   if (context.caller.borrows_certificate) return host_.guard().judge_borrower(context.caller, method.name);
+  return std::nullopt;
+}
+
+std::optional<api::Status> Dispatcher::refusal_of_stream(const api::Method& method, CallContext& context) {
+  context.is_resumed = diversion_.may_be_resumed(method, context);
+  if (auto refused = refusal_of(method, context)) return refused;
+  if (auto refused = diversion_.refusal_of_stream(method, context)) return refused;
+  if (context.is_resumed) diversion_.on_resumed();
   return std::nullopt;
 }
 

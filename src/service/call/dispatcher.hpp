@@ -1,6 +1,6 @@
 // Dispatcher: what holds for every call, whatever its method and protocol: its deadline, "hasleader", a borrowed
-// certificate, its client, and the metrics. Then it calls the method's handler. It knows no method. Owned by Services; the
-// replica's thread.
+// certificate, its client, a sickness, and the metrics. Then it calls the method's handler. It knows no method. Owned by
+// Services; the replica's thread.
 #pragma once
 
 #include <functional>
@@ -9,6 +9,7 @@
 
 #include "service/call/boundary.hpp"
 #include "service/call/client_meter.hpp"
+#include "service/call/diversion.hpp"
 #include "service/host.hpp"
 #include "status/server_metrics.hpp"
 
@@ -28,7 +29,7 @@ class Dispatcher final : public Boundary {
  public:
   // The references outlive it. A method without a row is refused as unimplemented.
   Dispatcher(net::Executor replica_thread, std::vector<Row> rows, PageHandler pages, Host& host,
-             status::ServerMetrics& metrics, ClientMeter& clients);
+             status::ServerMetrics& metrics, ClientMeter& clients, Diversion& diversion);
 
   [[nodiscard]] std::unique_ptr<PendingCall> open(const api::Method& method, api::Request& request,
                                                   CallContext& context) override;
@@ -39,6 +40,7 @@ class Dispatcher final : public Boundary {
  private:
   [[nodiscard]] bool lacks_wanted_leader(const CallContext& context);
   [[nodiscard]] std::optional<api::Status> refusal_of(const api::Method& method, const CallContext& context);
+  [[nodiscard]] std::optional<api::Status> refusal_of_stream(const api::Method& method, CallContext& context);
 
   net::Executor replica_thread_;
   std::vector<Row> rows_;  // by api::Method::index
@@ -46,6 +48,7 @@ class Dispatcher final : public Boundary {
   Host& host_;
   status::ServerMetrics& metrics_;
   ClientMeter& clients_;
+  Diversion& diversion_;
 };
 
 }  // namespace whitewater::service

@@ -1,0 +1,34 @@
+// Symptom: why a member that runs serves its clients much worse than the others do (docs/decisions/0026). Pure.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace whitewater::base {
+
+// The numbers are those of the peer protocol.
+enum class Symptom : std::uint8_t { none, cut_off, slow, slow_link, disk_stalled, behind };
+
+struct SymptomRow {
+  Symptom symptom;
+  std::string_view name;  // in metrics and JSON
+  std::string_view text;  // follows the member's name
+  bool is_serving;        // its calls are late, but they are answered
+};
+
+// In the order of Symptom.
+inline constexpr auto symptoms = std::to_array<SymptomRow>({
+    {Symptom::none, "", "is well", true},
+    {Symptom::cut_off, "cut_off", "is cut off from the majority or from its leader", false},
+    {Symptom::slow, "slow", "answers the other members much later than they answer each other", true},
+    {Symptom::slow_link, "slow_link", "has a much slower link to the leader than the other members have", true},
+    {Symptom::disk_stalled, "disk_stalled", "has a disk that stands still while those of the others write", false},
+    {Symptom::behind, "behind", "applies the writes much later than the other members do", false},
+});
+
+[[nodiscard]] constexpr const SymptomRow& row_of(Symptom symptom) {
+  return symptoms.at(static_cast<std::size_t>(symptom));
+}
+
+}  // namespace whitewater::base

@@ -1,0 +1,251 @@
+#include "replica/sickness_fsm.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "core/quorum.hpp"
+
+namespace whitewater::replica {
+namespace {
+
+using base::Symptom;
+
+constexpr std::size_t samples_max = 16;
+// A member is late when so many of these pulses were. A throttled process answers some at once.
+constexpr std::size_t late_samples_min = 6;
+// "Clearly worse" than the others.
+constexpr int worse_factor = 4;
+// Pulses leave twice in a heartbeat interval while something is suspicious, and else once in so many intervals.
+constexpr int calm_heartbeats = 5;
+constexpr int fresh_heartbeats = 4 * calm_heartbeats;
+// Rounds are sent only while this process runs, so its own pause makes no peer silent.
+constexpr std::uint64_t silent_rounds_min = 8;
+// A longer route becomes the usual one by a millisecond in a minute.
+constexpr int ageing_divisor = 60'000;
+// In election time-outs.
+constexpr int recovery_timeouts = 5;
+constexpr int hand_over_pause_timeouts_min = 10;
+constexpr int hand_over_pause_timeouts_max = 600;
+constexpr int calm_timeouts = 60;
+
+bool contains(const std::vector<core::NodeId>& members, core::NodeId member) {
+  return std::ranges::find(members, member) != members.end();
+}
+
+std::uint32_t in_ms(base::Duration time) {
+  return static_cast<std::uint32_t>(std::min<std::uint64_t>(base::whole_ms(time), UINT32_MAX));
+}
+
+}  // namespace
+
+void SicknessFsm::on_tick(base::Instant now, const core::Configuration& configuration, const OwnState& own) {
+  now_ = now;
+  follow(configuration);
+  note_leader(own.leader);
+  late_ = find_late(configuration);
+  take_cause(own.has_caught_up && !peers_.empty() ? find_cause(configuration, own) : Symptom::none);
+  // Calm rounds at even intervals could always meet a throttled process while it runs.
+  const base::Duration calm = calm_heartbeats * heartbeat_interval_ - static_cast<int>(round_ % 4) * margin();
+  if (now - round_sent_ >= (is_suspicious(own) ? heartbeat_interval_ / 2 : calm)) send_round(own);
+}
+
+void SicknessFsm::stop() {
+  peers_.clear();
+  late_.clear();
+  symptom_ = cause_ = Symptom::none;
+}
+
+void SicknessFsm::follow(const core::Configuration& configuration) {
+  if (!configuration.contains(self_)) return peers_.clear();
+  for (const auto* members : {&configuration.voters, &configuration.outgoing, &configuration.learners}) {
+    for (const core::Member& member : *members) {
+      if (member.id != self_ && !peers_.contains(member.id)) peers_[member.id].usual = heartbeat_interval_;
+    }
+  }
+  std::erase_if(peers_, [&](const auto& peer) { return !configuration.contains(peer.first); });
+  for (auto& [id, peer] : peers_) {
+    if (now_ - peer.heard > fresh_heartbeats * heartbeat_interval_) peer.pulse.reset();
+  }
+}
+
+void SicknessFsm::on_message(base::Instant now, const core::Message& message) {
+  now_ = now;
+  const auto* pulse = std::get_if<core::Pulse>(&message.body);
+  if (pulse != nullptr) messages_.push_back({self_, message.from, {}, core::PulseAnswer{pulse->round}});
+  const auto found = peers_.find(message.from);
+  if (found == peers_.end()) return;
+  Peer& peer = found->second;
+  if (pulse == nullptr) return on_answer(peer, std::get<core::PulseAnswer>(message.body).round);
+  // A member that has started again may run in another zone now.
+  if (pulse->round < std::exchange(peer.last_round, pulse->round)) peer.usual = heartbeat_interval_;
+  peer.pulse = *pulse;
+  peer.heard = now;
+}
+
+void SicknessFsm::on_answer(Peer& peer, std::uint64_t round) const {
+  peer.unanswered_rounds = 0;
+  // A connection keeps the order, so earlier pulses without an answer were lost with a connection.
+  std::erase_if(peer.samples, [&](const Sample& sample) { return sample.round < round && !sample.round_trip; });
+  const auto sample = std::ranges::find(peer.samples, round, &Sample::round);
+  if (sample == peer.samples.end() || sample->round_trip) return;
+  sample->round_trip = now_ - sample->sent;
+  peer.usual = std::min(peer.usual, *sample->round_trip);
+}
+
+void SicknessFsm::send_round(const OwnState& own) {
+  const base::Duration ageing = (now_ - std::exchange(round_sent_, now_)) / ageing_divisor;
+  const core::Pulse pulse{.round = ++round_,
+                          .leader = own.leader,
+                          .late = late_,
+                          .write_age_ms = in_ms(own.write_age),
+                          .lag_ms = in_ms(own.lag),
+                          .symptom = symptom_,
+                          .is_busy = own.is_busy,
+                          .is_in_preferred_zone = own.is_in_preferred_zone};
+  for (auto& [id, peer] : peers_) {
+    // No distance explains more than a heartbeat interval: the manual asks for one of at least the round trip.
+    peer.usual = std::min(peer.usual + ageing, heartbeat_interval_);
+    if (peer.unanswered_rounds++ == 0) peer.unanswered_since = now_;
+    if (peer.samples.size() == samples_max) peer.samples.pop_front();
+    peer.samples.push_back({round_, now_});
+    messages_.push_back({self_, id, {}, pulse});
+  }
+}
+
+base::Duration SicknessFsm::delay_of(const Peer& peer, const Sample& sample) const {
+  return std::max(sample.round_trip.value_or(now_ - sample.sent) - peer.usual, base::Duration(0));
+}
+
+base::Duration SicknessFsm::delay_of(const Peer& peer) const {
+  std::array<base::Duration, samples_max> delays{};
+  std::ranges::transform(peer.samples, delays.begin(), [&](const Sample& sample) { return delay_of(peer, sample); });
+  std::ranges::nth_element(delays, delays.end() - late_samples_min);
+  return delays[samples_max - late_samples_min];
+}
+
+bool SicknessFsm::is_silent(const Peer& peer) const {
+  return peer.unanswered_rounds >= silent_rounds_min && now_ - peer.unanswered_since >= election_timeout_;
+}
+
+// A member that is simply away keeps nobody busy.
+bool SicknessFsm::is_suspicious(const OwnState& own) const {
+  if (cause_ != Symptom::none || std::max(own.write_age, own.lag) > heartbeat_interval_) return true;
+  const auto is_there = [&](core::NodeId id) { return peers_.contains(id) && !is_silent(peers_.at(id)); };
+  return std::ranges::any_of(peers_, [&](const auto& item) {
+    const Peer& peer = item.second;
+    const auto is_late = [&](const Sample& sample) { return delay_of(peer, sample) > margin() + peer.usual / 2; };
+    return (!is_silent(peer) && std::ranges::any_of(peer.samples, is_late)) ||
+           (peer.pulse && std::ranges::any_of(peer.pulse->late, is_there));
+  });
+}
+
+// Those who answer clearly later than the peers with which this member is a majority.
+std::vector<core::NodeId> SicknessFsm::find_late(const core::Configuration& configuration) const {
+  std::vector<core::NodeId> late;
+  for (const auto& [id, peer] : peers_) {
+    // Work delays a member too, and the work would only move to another one.
+    const bool is_busy = peer.pulse && peer.pulse->is_busy;
+    const base::Duration delay = delay_of(peer);
+    if (delay <= std::max(is_busy ? heartbeat_interval_ : margin(), peer.usual / 2)) continue;
+    const auto is_better = [&](core::NodeId other) {
+      return other == self_ || worse_factor * delay_of(peers_.at(other)) < delay;
+    };
+    if (core::is_quorum(configuration, is_better)) late.push_back(id);
+  }
+  return late;
+}
+
+template <class Predicate>
+bool SicknessFsm::does_majority_say(const core::Configuration& configuration, Predicate holds) const {
+  return core::is_quorum(configuration, [&](core::NodeId id) {
+    return id != self_ && peers_.at(id).pulse && holds(id, *peers_.at(id).pulse);
+  });
+}
+
+Symptom SicknessFsm::find_cause(const core::Configuration& configuration, const OwnState& own) const {
+  if (!core::is_quorum(configuration, [&](core::NodeId id) { return id == self_ || !is_silent(peers_.at(id)); })) {
+    return Symptom::cut_off;
+  }
+  const auto is_worst = [&](base::Duration time, std::uint32_t core::Pulse::* of_other) {
+    return time > election_timeout_ / 2 && does_majority_say(configuration, [&](core::NodeId, const auto& pulse) {
+             return worse_factor * base::milliseconds(pulse.*of_other) < time;
+           });
+  };
+  if (is_worst(own.write_age, &core::Pulse::write_age_ms)) return Symptom::disk_stalled;
+  if (does_majority_say(configuration, [&](core::NodeId, const auto& pulse) { return contains(pulse.late, self_); })) {
+    return Symptom::slow;
+  }
+  for (const core::NodeId late : late_) {
+    if (const Symptom link = judge_link_to_leader(configuration, late); link != Symptom::none) return link;
+  }
+  return is_worst(own.lag, &core::Pulse::lag_ms) ? Symptom::behind : Symptom::none;
+}
+
+// This member finds `leader` late. That is this member's trouble if a majority follows that leader and does not.
+Symptom SicknessFsm::judge_link_to_leader(const core::Configuration& configuration, core::NodeId leader) const {
+  const auto is_content = [&](core::NodeId id) {
+    if (id == self_ || id == leader) return id == leader;
+    const auto& pulse = peers_.at(id).pulse;
+    return pulse && pulse->leader == leader && !contains(pulse->late, leader);
+  };
+  if (!core::is_quorum(configuration, is_content)) return Symptom::none;
+  return is_silent(peers_.at(leader)) ? Symptom::cut_off : Symptom::slow_link;
+}
+
+// One long pause or one slow write is no sickness. A member that is late by its load is well as soon as its clients have left,
+// so it takes them back only after a while.
+void SicknessFsm::take_cause(Symptom cause) {
+  if ((cause == Symptom::none) != (std::exchange(cause_, cause) == Symptom::none)) cause_changed_ = now_;
+  const base::Duration lasted = now_ - cause_changed_;
+  if (cause == Symptom::none) {
+    if (!base::row_of(symptom_).is_serving || lasted >= recovery_timeouts * election_timeout_) symptom_ = cause;
+    return;
+  }
+  // Silence has lasted for an election time-out already.
+  const bool is_alone = cause == Symptom::cut_off && late_.empty();
+  if (is_alone || symptom_ != Symptom::none || lasted >= election_timeout_ * 3 / 2) symptom_ = cause;
+}
+
+Symptom SicknessFsm::symptom_of(core::NodeId member) const {
+  if (member == self_) return symptom_;
+  const auto peer = peers_.find(member);
+  return peer != peers_.end() && peer->second.pulse ? peer->second.pulse->symptom : Symptom::none;
+}
+
+std::set<core::NodeId> SicknessFsm::sick_peers() const {
+  std::set<core::NodeId> sick;
+  for (const auto& [id, peer] : peers_) {
+    if (symptom_of(id) != Symptom::none) sick.insert(id);
+  }
+  return sick;
+}
+
+std::vector<std::set<core::NodeId>> SicknessFsm::successors(base::Instant now) const {
+  const bool has_lasted = cause_ == Symptom::slow && now - cause_changed_ >= election_timeout_ * 3 / 2;
+  if (leader_ != self_ || !has_lasted || now < next_hand_over_) return {};
+  std::set<core::NodeId> preferred;
+  std::set<core::NodeId> healthy;
+  for (const auto& [id, peer] : peers_) {
+    if (!peer.pulse || peer.pulse->symptom != Symptom::none || !contains(peer.pulse->late, self_)) continue;
+    healthy.insert(id);
+    if (peer.pulse->is_in_preferred_zone) preferred.insert(id);
+  }
+  return {preferred, healthy};
+}
+
+// Every member counts the hand-overs, so the pause grows also where the sickness follows the leadership.
+void SicknessFsm::note_leader(core::NodeId leader) {
+  if (leader.is_zero() || leader == leader_) return;
+  if (symptom_of(std::exchange(leader_, leader)) == Symptom::slow) on_hand_over(now_);
+}
+
+void SicknessFsm::on_hand_over(base::Instant now) {
+  if (now < next_hand_over_) return;
+  const bool was_calm = now > next_hand_over_ + calm_timeouts * election_timeout_;
+  hand_over_pause_ = std::clamp<base::Duration>(was_calm ? base::Duration(0) : 2 * hand_over_pause_,
+                                                hand_over_pause_timeouts_min * election_timeout_,
+                                                hand_over_pause_timeouts_max * election_timeout_);
+  next_hand_over_ = now + hand_over_pause_;
+}
+
+}  // namespace whitewater::replica
