@@ -18,7 +18,7 @@ class ApiServer:
     def __init__(self, folder, host):
         self.program = os.environ.get("WHITEWATER_KUBE_APISERVER")
         if not self.program:
-            raise Skip("WHITEWATER_KUBE_APISERVER names no kube-apiserver; ./dev standby-test runs this")
+            raise Skip("WHITEWATER_KUBE_APISERVER names no kube-apiserver; ./dev standby-test and sickness-test fetch one")
         self.folder, self.host, self.process = folder, host, None
         (folder / "tokens").write_text("token,admin,1,system:masters\n")
         if not (folder / "accounts.key").exists():

@@ -3,12 +3,18 @@ members passes the hub, which can drop it for one pair and one direction, silent
 iproute2. The namespaces belong to a running process; those of a process that is gone are removed by the next run.
 
 Nothing else of the machine's network is touched: no link leads out of the hub."""
+import collections
 import contextlib
+import fcntl
 import os
 import pathlib
 import re
+import select
 import shutil
+import struct
 import subprocess
+import threading
+import time
 
 import harness
 from harness import LIBC, Cluster, Skip, check
@@ -18,6 +24,7 @@ PATH = os.environ.get("PATH", "") + ":/usr/sbin:/sbin"
 FOLDER = pathlib.Path("/run/netns")
 PREFIX = "whitewater-it"
 HUB_ADDRESS = "10.90.0.1"
+TUNSETIFF, IFF_TUN, IFF_NO_PI = 0x400454CA, 0x1, 0x1000
 
 
 def start_ticks(pid):
@@ -59,6 +66,16 @@ def why_not():
     if not shutil.which("ip", path=PATH):
         return "iproute2 is missing; ./dev install brings it"
     return None
+
+
+def delay_packets(device, seconds, is_over):
+    """Gives each packet of a TUN device back to the kernel later. Not every kernel has netem."""
+    waiting = collections.deque()
+    while not is_over.is_set():
+        if select.select([device], [], [], max(0, waiting[0][0] - time.monotonic()) if waiting else 0.05)[0]:
+            waiting.append((time.monotonic() + seconds, os.read(device, 1 << 16)))
+        while waiting and waiting[0][0] <= time.monotonic():
+            os.write(device, waiting.popleft()[1])
 
 
 class Network:
@@ -133,12 +150,33 @@ class Network:
     @contextlib.contextmanager
     def dropped(self, *ways):
         """Every packet from a member to another is dropped for each (from, to) in `ways`, until the end of the block."""
-        rules = [f"from {source.address} to {target.address} blackhole" for source, target in ways]
+        rules = [f"from {source.address} to {target.address} priority 100 blackhole" for source, target in ways]
         try:
             ip("-n", self.hub, lines=[f"rule add {rule}" for rule in rules])
             yield
         finally:
             ip("-n", self.hub, lines=[f"rule del {rule}" for rule in rules])
+
+    @contextlib.contextmanager
+    def delayed(self, seconds, *ways):
+        """As dropped(), but these packets arrive so much later. Dropping goes first. One delay at a time."""
+        rules = [f"from {source.address} to {target.address} iif m{source.ordinal} priority 32765 table 1" for source, target in ways]
+        if not os.access("/dev/net/tun", os.W_OK):
+            raise Skip("delayed packets need /dev/net/tun")
+        is_over = threading.Event()
+        with open("/dev/net/tun", "r+b", buffering=0) as device:
+            fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", b"slow", IFF_TUN | IFF_NO_PI))
+            for name in ("all", "slow"):  # the packets come back from another side than their sender's
+                pathlib.Path(f"/proc/sys/net/ipv4/conf/{name}/rp_filter").write_text("0")
+            ip("-n", self.hub, lines=["link set slow txqueuelen 10000 up", "route add default dev slow table 1", *(f"rule add {rule}" for rule in rules)])
+            thread = threading.Thread(target=delay_packets, args=(device.fileno(), seconds, is_over), daemon=True)
+            thread.start()
+            try:
+                yield
+            finally:
+                ip("-n", self.hub, lines=[f"rule del {rule}" for rule in rules])
+                is_over.set()
+                thread.join()
 
 
 @contextlib.contextmanager

@@ -4,7 +4,7 @@
 
 # What test/compat/deployments runs.
 install_applications() {
-  local package pins=test/compat/deployments/testdata/npm
+  local package
   local -a missing=()
   # Any version will do. The service of a PostgreSQL that is already here must stay on.
   compgen -G '/usr/lib/postgresql/*/bin/pg_ctl' >/dev/null || missing+=(postgresql)
@@ -19,6 +19,11 @@ install_applications() {
     step "Installing the applications: ${missing[*]} (the programs; their services are kept off)"
     add_packages "${missing[@]}"
   fi
+  fetch_npm_etcd3
+}
+
+fetch_npm_etcd3() {
+  local pins=test/compat/deployments/testdata/npm
   cmp -s "$pins/package-lock.json" .deps/npm/installed && return 0
   step "Fetching npm's etcd3 into .deps/npm"
   mkdir -p .deps/npm

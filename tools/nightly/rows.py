@@ -53,6 +53,7 @@ def all_rows(root: pathlib.Path) -> list[Row]:
         Row("upgrade-688f752d", "./dev upgrade-test --from 688f752d", 10),
         Row("backup", "./dev backup-test", 20, (S3,)),
         Row("standby", "./dev standby-test", 60, (NAMESPACES, KUBE_APISERVER)),
+        Row("sickness", "./dev sickness-test", 15, (NAMESPACES, DEVICES, KUBE_APISERVER)),
         Row("compat", "./dev compat --jobs 3", 45, (NAMESPACES,)),
         Row("endure", "./dev endure", 25),
         Row("nemesis", "./dev nemesis --minutes 30 --network-threads 0", 35, (NAMESPACES,)),

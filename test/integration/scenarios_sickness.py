@@ -1,0 +1,251 @@
+"""A member that is sick but stays: its clients and its leadership go to the others, and nobody fares worse than without that."""
+import contextlib
+import os
+import subprocess
+import time
+
+import kube_apiservers
+import netns
+from browser import Browser
+from disk import Disk
+from etcd_programs import Etcdctl, endpoints
+from harness import DEFAULTS, RAFT_PORT, ROOT, Cluster, Skip, b64, check, metric, wait_for
+from mending import LiveOptions
+from scenarios_doctor import check_found, doctor
+from scenarios_etcd_clients import PYTHON
+from scenarios_network import term
+from scenarios_ui import page_at
+from weather import THROTTLE, Clients, between, errors_of, percentile_ms, stuttering
+
+LINK_SECONDS = 0.2
+# Some of these begin at each member.
+STREAMS = ("-watchers", "6", "-sessions", "6", "-ttl", "6")
+LIGHT = ("-rate", "60")
+
+
+@contextlib.contextmanager
+def started(context, environment=DEFAULTS):
+    """A cluster, its network, its leader and its followers."""
+    with netns.cluster(context, environment=environment) as (cluster, network):
+        cluster.start()
+        leader = cluster.leader()
+        yield cluster, network, leader, [member for member in cluster.members if member is not leader]
+
+
+def ways_of(cluster, member):
+    return [way for other in cluster.members if other is not member for way in ((member, other), (other, member))]
+
+
+def symptom_of(member):
+    lines = member.get("/metrics", timeout=20).body.decode().splitlines()
+    return next((line.split('"')[1] for line in lines if line.startswith("whitewater_sick{") and line.endswith(" 1")), None)
+
+
+def wait_sick(member, symptom):
+    """Returns the time from which its clients must be elsewhere."""
+    wait_for(f"{member.name} has the symptom {symptom}", lambda: symptom_of(member) == symptom, 30, interval=0.1)
+    return time.time() + 1
+
+
+def count_puts(member):
+    lines = member.get("/metrics", timeout=20).body.decode().splitlines()
+    return sum(float(line.split()[-1]) for line in lines if line.startswith("grpc_server_handled_total{") and '"Put"' in line and '"OK"' in line)
+
+
+def check_unhurt(clients, since):
+    check(not errors_of(between(clients.calls, since)), f"calls fail: {errors_of(between(clients.calls, since))[:3]}")
+    check(not clients.ends, f"watches or leases have ended: {clients.ends}")
+    check(all(seen >= clients.puts for seen in clients.seen), f"of {clients.puts} puts the watchers have seen {clients.seen}")
+
+
+def check_clients_leave(context, cluster, sick, symptom, fault):
+    """The clients end while the fault lasts, so only a watch that has moved has seen every put."""
+    with contextlib.ExitStack() as harm:
+        with Clients(endpoints(cluster.members), *LIGHT, *STREAMS) as clients:
+            wait_for("the member has its share of the puts", lambda: count_puts(sick) > 5, 30)
+            began = time.time()
+            harm.enter_context(fault)
+            since = wait_sick(sick, symptom)
+            time.sleep(2)
+            puts = count_puts(sick)
+            time.sleep(6)  # the leases' time
+            check(count_puts(sick) == puts, "the sick member still takes puts")
+            check(metric(sick, "etcd_debugging_mvcc_watcher_total") == 0, "the sick member still has watches")
+        check_unhurt(clients, since)
+    context.figure(f"{symptom}: noticed after, failed calls, p99 afterwards",
+                   f"{since - 1 - began:.1f} s, {len(errors_of(clients.calls))}, {percentile_ms(between(clients.calls, since), 0.99):.0f} ms")
+    wait_for("the member is well again", lambda: symptom_of(sick) is None, 30, interval=0.1)
+
+
+def scenario_cut_off(context):
+    """S134: the calls, watches and keep-alives of clients with all endpoints leave a leader that is cut off."""
+    with started(context) as (cluster, network, leader, _):
+        check_clients_leave(context, cluster, leader, "cut_off", network.dropped(*ways_of(cluster, leader)))
+
+
+def scenario_slow_links(context):
+    """They leave a follower whose links are slow, and come back when it is well."""
+    with started(context) as (cluster, network, _, (sick, _)):
+        check_clients_leave(context, cluster, sick, "slow", network.delayed(LINK_SECONDS, *ways_of(cluster, sick)))
+        with Clients(endpoints(cluster.members), *LIGHT):
+            with network.delayed(LINK_SECONDS, *ways_of(cluster, sick)):
+                before = metric(sick, "whitewater_diverted_connections_total")
+                wait_for("both clients are sent away", lambda: metric(sick, "whitewater_diverted_connections_total") >= before + 2, 30, interval=0.1)
+                puts = count_puts(sick)
+            wait_for("the member has its share of the puts again", lambda: count_puts(sick) > puts + 5, 30, interval=0.1)
+
+
+def scenario_disk_stands_still(context):
+    """S136: they leave a follower whose disk stands still. So nothing that it writes from time to time holds its thread up."""
+    with contextlib.ExitStack() as stack:
+        disks = [stack.enter_context(Disk(context.folder, f"disk-{i}")) for i in range(3)]
+        cluster = stack.enter_context(Cluster(context, environment={**DEFAULTS, "WHITEWATER_POD_UID": "one"}))
+        for disk, member in zip(disks, cluster.members):
+            disk.attach(member)
+        cluster.start()
+        sick = cluster.members[cluster.leader().ordinal - 1]
+        check_clients_leave(context, cluster, sick, "disk_stalled", disks[sick.ordinal].frozen())
+
+
+def scenario_one_endpoint(context):
+    """S134: a client whose only endpoint is slow loses no call, no lease and no watch, not even one whose revision is compacted."""
+    with started(context) as (cluster, network, leader, (sick, _)):
+        with Clients(endpoints([sick]), *LIGHT, "-watchers", "1", "-idle-watchers", "1", "-sessions", "1", "-require-leader") as clients:
+            revision = max(cluster.put("a", "b", via=leader) for _ in range(3))
+            check(sick.ask("/v3/kv/compaction", {"revision": revision}).status == 200, "the history is compacted")
+            with network.delayed(LINK_SECONDS, *ways_of(cluster, sick)):
+                wait_sick(sick, "slow")
+                time.sleep(8)
+                check(metric(sick, "whitewater_diverted_calls_total") > 0, "the member has not tried to send the client away")
+                check(Etcdctl([sick]).out("put", "c", "d") == "OK", "a new client is served")
+        check_unhurt(clients, 0)
+
+
+def scenario_no_leader(context):
+    """S134: while no member reaches another for five seconds, calls wait as ever. Calls that require a leader keep their error."""
+    with started(context) as (cluster, network, leader, _):
+        patient = ("-rate", "20", "-timeout", "30s", "-watchers", "2", "-sessions", "2", "-ttl", "20")
+        with Clients(endpoints(cluster.members), *patient) as of_all, Clients(endpoints([leader]), *patient) as of_one, \
+                Clients(endpoints([leader]), "-rate", "1", "-watchers", "1", "-require-leader") as strict:
+            began = time.time()
+            with network.dropped(*{way for member in cluster.members for way in ways_of(cluster, member)}):
+                for member in cluster.members:
+                    wait_sick(member, "cut_off")
+                wait_for("the watch that requires a leader ends", lambda: metric(leader, "whitewater_diverted_connections_total") > 0, 10)
+                time.sleep(max(0, began + 6.5 - time.time()))
+            cluster.leader()
+        for clients in (of_all, of_one):
+            early = [call for call in clients.calls if call.error and call.ms < 6900]
+            check(not early and not clients.ends, f"before the member's own time-out: {early[:3]}, {clients.ends}")
+        check([end.error for end in strict.ends] == ["watch: etcdserver: no leader"], f"the watch that requires a leader: {strict.ends}")
+        check(strict.ends[0].began > began + 3, f"it has ended after {strict.ends[0].began - began:.1f} s")
+
+
+def scenario_rescue(context):
+    """S135: a member that is cut off answers serializable reads and its status, while it sends other clients of that address away."""
+    with started(context) as (cluster, network, _, (sick, _)):
+        cluster.put("a", "b", via=sick)
+        with Clients(endpoints(cluster.members), *LIGHT) as clients, network.dropped(*ways_of(cluster, sick)):
+            since = wait_sick(sick, "cut_off")
+            for _ in range(30):
+                check(Etcdctl([sick]).out("get", "a", "--consistency=s").split() == ["a", "b"], "a serializable read")
+                check(sick.address in Etcdctl([sick]).out("endpoint", "status"), "the status")
+                check(Etcdctl(cluster.members).out("put", "c", "d") == "OK", "a put with all endpoints")
+            report = doctor(cluster, sick, expect=1)[0]
+            check_found(report, "warning", "sickness", f"{sick.name} is sick: it is cut off")
+        check_unhurt(clients, since)
+
+
+def scenario_throttled_leader(context):
+    """A throttled leader hands over into its zone, and gets the leadership back only when it is well. doctor and the page name it."""
+    with Cluster(context, environment={**DEFAULTS, "WHITEWATER_PREFERRED_LEADER_ZONE": "near"}) as cluster, Browser(context) as browser:
+        for member, zone in zip(cluster.members, ("far", "near", "near")):
+            member.environment = {"WHITEWATER_ZONE": zone}
+        cluster.start()
+        far, *near = cluster.members
+        sick = wait_for("a member of the preferred zone leads", lambda: (leader := cluster.leader_now()) in near and leader, 60)
+        with stuttering(sick.process.pid, *THROTTLE):
+            wait_for("the leader hands over", lambda: metric(sick, "whitewater_sick_hand_overs_total") > 0, 60, interval=0.2)
+            check(cluster.other_leader(sick) in near, "the leadership has left its zone")
+            wait_for("the others know", lambda: any(row.get("symptom") == "slow" and row["name"] == sick.name for row in far.table()), 30)
+            check_found(doctor(cluster, far, expect=0)[0], "warning", "sickness", f"{sick.name} is sick: it answers the other members much later")
+            browser.open(page_at(far))
+            browser.wait_text("#members", "sick: slow")
+            browser.save_screenshot(context.folder / "sick.png")
+
+
+def scenario_preferred_zone_waits(context):
+    """The only member of the preferred zone hands over while its links are slow, and leads again when it is well."""
+    with netns.cluster(context, environment={**DEFAULTS, "WHITEWATER_PREFERRED_LEADER_ZONE": "near"}) as (cluster, network):
+        for member, zone in zip(cluster.members, ("near", "far", "far")):
+            member.environment = {"WHITEWATER_ZONE": zone}
+        cluster.start()
+        near, *far = cluster.members
+        wait_for("the preferred member leads", lambda: cluster.leader_now() is near, 60)
+        with network.delayed(LINK_SECONDS / 2, *ways_of(cluster, near)):
+            before = term(cluster.other_leader(near, 30))
+            time.sleep(12)  # the leader looks at the zones every 10 s
+            check(term(far[0]) == before, "the leadership has gone back to the sick member")
+        wait_for("the preferred member leads again", lambda: cluster.leader_now() is near, 60)
+
+
+def scenario_may_be_turned_off(context):
+    """With divert_clients false a sick member refuses nothing. The option changes while it runs."""
+    with netns.cluster(context, environment=DEFAULTS) as (cluster, network):
+        options = LiveOptions(cluster, divert_clients=False)
+        cluster.start()
+        sick = cluster.members[cluster.leader().ordinal - 1]
+        with Clients(endpoints(cluster.members), *LIGHT), network.delayed(LINK_SECONDS, *ways_of(cluster, sick)):
+            wait_sick(sick, "slow")
+            puts = count_puts(sick)
+            wait_for("it takes puts", lambda: count_puts(sick) > puts + 10, 30, interval=0.1)
+            check(metric(sick, "whitewater_diverted_calls_total") == 0, "it has refused a call")
+            options.replace()
+            wait_for("it refuses calls", lambda: metric(sick, "whitewater_diverted_calls_total") > 0, 30, interval=0.1)
+
+
+def check_other_library(context, command, environment):
+    """`command` takes an endpoint and a number of seconds. It keeps a watch and a lease, makes calls, and fails if one of them does."""
+    with started(context) as (cluster, network, _, (sick, _)):
+        with subprocess.Popen([*command, f"{sick.address}:{RAFT_PORT}", "10"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                              env=environment) as client:
+            check(client.stdout.readline() == "ready\n", "the client does not begin")
+            with network.delayed(LINK_SECONDS, *ways_of(cluster, sick)):
+                output = client.communicate(timeout=90)[0]
+        check(client.returncode == 0, output)
+        check(metric(sick, "whitewater_diverted_connections_total") > 0, "the client was not asked to connect anew")
+        check(metric(sick, "whitewater_diverted_calls_total") == 0, "a call was refused")
+        check(sick.ask("/v3/kv/range", {"key": b64("sick")}).json["count"] == "1", "the client has not written")
+
+
+def scenario_python(context):
+    """S134: Python's etcd3 repeats nothing, so a slow member refuses it nothing. It survives being asked to connect anew."""
+    if subprocess.run([PYTHON, "-c", "import etcd3"], capture_output=True).returncode != 0:
+        raise Skip(f"{PYTHON} has no library etcd3; ./dev install brings it (python3-etcd3)")
+    check_other_library(context, [PYTHON, "-B", ROOT / "test/compat/etcd3_at_sick_member.py"], {"PATH": "/usr/bin:/bin"})
+
+
+def scenario_node(context):
+    """The same with npm's etcd3."""
+    if not os.environ.get("NODE_PATH"):
+        raise Skip("NODE_PATH names no folder with npm's etcd3; ./dev sickness-test runs this")
+    check_other_library(context, ["node", ROOT / "test/compat/deployments/testdata/npm/at_sick_member.js"], os.environ)
+
+
+def scenario_kube_apiserver(context):
+    """No request to a real kube-apiserver fails from three seconds after a member was cut off, and its watch misses nothing."""
+    with kube_apiservers.ApiServer(context.folder, netns.HUB_ADDRESS) as server, started(context) as (cluster, network, leader, _):
+        server.start(",".join(f"http://{member.address}:{RAFT_PORT}" for member in cluster.members))
+        with network.dropped(*ways_of(cluster, leader)):
+            time.sleep(3)
+            began, longest = time.monotonic(), 0
+            with kube_apiservers.Controller([server]) as controller:
+                while (asked := time.monotonic()) < began + 40:
+                    for path in ("/readyz/etcd", "/api/v1/namespaces", "/api/v1/secrets?limit=1", "/api/v1/namespaces/default"):
+                        status, body = server.ask("GET", path)
+                        check(status == 200, f"{path}: {status} {body[:200]}")
+                    longest = max(longest, time.monotonic() - asked)
+                controller.check()
+            check(metric(leader, "etcd_debugging_mvcc_watcher_total") == 0, "the member still has watches")
+        context.figure("objects created, longest round of four reads", f"{len(controller.created)}, {longest * 1000:.0f} ms")
+        context.figure("lines of kube-apiserver about repeated calls", sum("retrying of unary" in line for line in server.process.lines()))
