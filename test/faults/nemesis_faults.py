@@ -17,6 +17,7 @@ from etcd_programs import endpoints
 from harness import Failure, Member, Process, b64
 from mending import id_of
 from stage import FOUNDERS, LOG_MEGABYTES, MEMBERS_MAX, PROGRESS_SECONDS, Stage, names
+from weather import PAUSES, THROTTLE, stuttering
 
 Steps = Iterator[None]
 NO_ANSWER = (OSError, http.client.HTTPException)
@@ -115,6 +116,24 @@ def partition(stage: Stage, rng: random.Random) -> Steps:
         stage.now.cuts = set(map(frozenset, ways))
         yield
     stage.now.cuts = set()
+
+
+def sick(stage: Stage, rng: random.Random) -> Steps:
+    """One member stays, but serves badly. It lasts until the member has noticed. Nothing is promised of a process that hardly runs."""
+    kind, seconds = rng.choice(("throttle", "pauses", "slow links", "slow link", "disk")), rng.uniform(3, 6)
+    victim, *others = shuffled(stage, rng, stage.members)
+    if victim not in stage.present():
+        return
+    stage.note(f"sick: {victim.name}, {kind}")
+    if kind.startswith("slow"):
+        with stage.network.delayed(0.1, *both_ways([victim], others if kind == "slow links" else others[:1])):
+            stage.sleep(seconds)
+            yield
+        return
+    # Later faults would wait for a frozen disk, and would take a stuttering process for a paused one.
+    with stage.frozen(victim) if kind == "disk" else stuttering(victim.process.pid, *(THROTTLE if kind == "throttle" else PAUSES)):
+        stage.sleep(seconds)
+    yield
 
 
 def reset(stage: Stage, rng: random.Random) -> Steps:
@@ -388,6 +407,7 @@ FAULTS = [
     Fault("stop", 1, stop, "SIGTERM for one member"),
     Fault("pause", 3, pause, "SIGSTOP for any number of members"),
     Fault("partition", 4, partition, "packets are dropped: of a minority, in one direction, on some links, or on all"),
+    Fault("sick", 4, sick, "one member is throttled, pauses again and again, has slow links, or has a disk that stands still"),
     Fault("reset", 2, reset, "the connections of some members are reset, those of their clients too"),
     Fault("transfer", 2, transfer, "the leader is told to hand over, to any member"),
     Fault("compact", 3, compact, "a compaction, and defragmentations"),

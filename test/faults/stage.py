@@ -117,6 +117,7 @@ class Stage:
     def __init__(self, trial: Trial, clients_program: pathlib.Path) -> None:
         self.trial, self.clients_program = trial, clients_program
         self.started: set[Member] = set()  # these must not end by themselves
+        self.disk_of: dict[Member, Disk] = {}
         self.volumes: dict[Member, pathlib.Path] = {}
         self.options: dict[Member, LiveOptions] = {}
         self.copies: dict[str, list[pathlib.Path]] = {}  # of data directories, by the member's id
@@ -169,6 +170,7 @@ class Stage:
     def _give_volume(self, member: Member) -> None:
         disk = self.disks.enter_context(Disk(self.trial.folder, f"volume-{member.ordinal}", VOLUME_MEGABYTES, make=("mkfs.ext4", "-qF", "-m0")))
         disk.attach(member)
+        self.disk_of[member] = disk
         # It is mounted for the member alone. The descriptor outlasts the disk's helper, which ends when it is not used.
         root = os.open(f"/proc/{disk.helper.pid}/root{disk.folder}", os.O_RDONLY | os.O_CLOEXEC)
         self.disks.callback(os.close, root)
@@ -176,6 +178,9 @@ class Stage:
         folder = self.cluster.folder / f"{member.name}-options"
         folder.mkdir()
         self.options[member] = LiveOptions(types.SimpleNamespace(folder=folder, environment=member.environment))
+
+    def frozen(self, member: Member) -> contextlib.AbstractContextManager:
+        return self.disk_of[member].frozen()
 
     def data(self, member: Member) -> pathlib.Path:
         return self.volumes[member] / member.data_dir.name

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -30,7 +31,7 @@ const (
 
 type attempt func(context.Context, *client.RecordingClient) error
 
-// Two callers and a watcher of all keys at each member, and what they have recorded.
+// Two callers and a watcher of all keys at each member, the same with all endpoints, and what they have recorded.
 type clients struct {
 	endpoints []string
 	ids       identity.Provider
@@ -51,11 +52,13 @@ func newClients(endpoints []string) *clients {
 	c := &clients{endpoints: endpoints, ids: identity.NewIDProvider(), began: time.Now(), watched: map[string]*atomic.Int64{}}
 	c.calling, c.stopCallers = context.WithCancel(context.Background())
 	c.watching, c.stopWatchers = context.WithCancel(context.Background())
-	for _, endpoint := range endpoints {
+	for _, endpoint := range append(slices.Clone(endpoints), c.all()) {
 		c.watched[endpoint] = &atomic.Int64{}
 	}
 	return c
 }
+
+func (c *clients) all() string { return strings.Join(c.endpoints, ",") }
 
 // Lends a new client to `use`, and keeps and returns its record.
 func (c *clients) with(endpoints []string, use func(*client.RecordingClient)) report.ClientReport {
@@ -126,7 +129,8 @@ func (c *clients) begin(first string) error {
 		return err
 	}
 	limiter, ambiguous := rate.NewLimiter(rate.Limit(*callRate), 10), traffic.NewConcurrencyLimiter(ambiguousMax)
-	for _, endpoint := range c.endpoints {
+	// A sick member refuses the calls of a client with several endpoints, which repeats them. None may take effect twice.
+	for _, endpoint := range append(slices.Clone(c.endpoints), c.all()) {
 		for _, kind := range []traffic.Traffic{traffic.EtcdPutDeleteLease, traffic.Kubernetes} {
 			c.callers.Go(func() { c.call(endpoint, kind, limiter, ambiguous) })
 		}
@@ -145,7 +149,7 @@ func (l *heldLease) RemoveLeaseID(int)          { l.id = 0 }
 func (c *clients) call(endpoint string, kind traffic.Traffic, limiter *rate.Limiter, ambiguous traffic.ConcurrencyLimiter) {
 	var lease heldLease
 	for c.calling.Err() == nil {
-		record := c.with([]string{endpoint}, func(recording *client.RecordingClient) {
+		record := c.with(strings.Split(endpoint, ","), func(recording *client.RecordingClient) {
 			beginning, stop := context.WithTimeout(c.calling, stint)
 			defer stop()
 			// Some calls of the traffic have no time-out. No deadline: the limiter would stop waiting before it.
@@ -163,7 +167,7 @@ func (c *clients) call(endpoint string, kind traffic.Traffic, limiter *rate.Limi
 func (c *clients) watch(endpoint string) {
 	last, next := c.watched[endpoint], int64(2)
 	for ; c.watching.Err() == nil; time.Sleep(retryPause) {
-		c.with([]string{endpoint}, func(recording *client.RecordingClient) {
+		c.with(strings.Split(endpoint, ","), func(recording *client.RecordingClient) {
 			ctx, cancel := context.WithCancel(c.watching)
 			defer cancel()
 			silence := time.AfterFunc(stint, cancel)
