@@ -99,6 +99,11 @@ class Run:
             time.sleep(0.25)
             self.poll()
 
+    def check_never_logged(self, text):
+        """No fault here slows a member down."""
+        for member in self.cluster.members:
+            check(not (lines := [line for line in member.process.lines() if text in line]), f"false alarm of {member.name}: {lines[:1]}")
+
     def leader(self):
         def probe():
             leaders = [member for member in self.cluster.members if says_metric(member, "etcd_server_is_leader 1")]
@@ -170,6 +175,7 @@ class Run:
         self.clients = start_program(cluster.folder / "clients.log", "endure", str(cluster.folder / "plan.json"))
         try:
             wait_for("the end of the calm phase", lambda: self.poll() or READY_FOR_FAULTS in self.lines, seconds + VERDICT_SECONDS_MAX, 0.25)
+            self.check_never_logged("this member is sick")
             self.disturb(plan["FaultSeconds"])
             self.clients.child.send_signal(signal.SIGUSR1)
             wait_for("the end of the faults", lambda: self.poll() or READY_FOR_DAMAGE in self.lines, VERDICT_SECONDS_MAX, 0.25)
@@ -183,6 +189,7 @@ class Run:
                 bit_flips.flip_in_turn(cluster.members, plan["DamageSeconds"], self.sleep, self.show)
             self.clients.child.send_signal(signal.SIGUSR1)
             wait_for("the clients' verdict", self.poll, VERDICT_SECONDS_MAX, 0.25)
+            self.check_never_logged("a majority finds this leader slow")
         finally:
             self.clients.kill()
 
