@@ -22,7 +22,7 @@ sys.dont_write_bytecode = True
 from tables import markdown, programs, rounds  # noqa: E402
 from tables.clusters import ETCD, REPO, Options, output_of, say  # noqa: E402
 from tables.results import ROUNDS_MIN, Result, Row  # noqa: E402
-from tables.rows import TOPICS, damage, disturbances, internals, size, store  # noqa: E402
+from tables.rows import TOPICS, damage, disturbances, internals, sickness, size, store  # noqa: E402
 
 PAGE, README = REPO / "docs" / "performance.md", REPO / "README.md"
 SOURCES = ("src", "bench", "cmake", "CMakeLists.txt", "CMakePresets.json")
@@ -81,6 +81,9 @@ def parse(words: list[str]) -> tuple[Options, list[Row]]:
                                      (disturbances.SLOW_DISK, os.geteuid() != 0, "only root can freeze a disk"),
                                      *((row, not (options.only or options.record), "it takes minutes and 10 GB; --only Damage measures it")
                                        for row in damage.REPAIR_ROWS),
+                                     *((row, "Sick" not in options.only, "it takes 20 minutes; --only Sick measures it")
+                                       for row in sickness.TOPIC.rows),
+                                     *((row, os.geteuid() != 0, "only root can freeze a disk") for row in sickness.DISK_ROWS),
                                      (store.TENFOLD_START, not (options.only or options.record), "it takes minutes; --only 'Many keys' measures it"),
                                      *((row, options.before or "Size" not in options.only, "it takes half an hour; --only Size measures it")
                                        for row in size.TOPIC.rows),

@@ -91,13 +91,13 @@ class Result:
         if self.peer == BEFORE:
             return change_of(self.ratios(), is_more_better=row.figure == PER_SECOND)
         values = self.values(OURS) if row.is_absolute or not row.peer else self.ratios()
-        if row.must is None or not values:
+        if (row.must is None and row.aim is None) or not values:
             return ""
         value = statistics.median(values)
         for name, target in (("aim", row.aim), ("must", row.must)):
             if target is not None and (value >= target if row.figure == PER_SECOND else value <= target):
                 return name
-        return "missed"
+        return "" if row.must is None else "missed"
 
 
 def interval_of(ratios: Sequence[float]) -> tuple[float, float] | None:

@@ -1,16 +1,32 @@
 """Relays in front of members, on loopback. They delay what passes, as a network between zones does. Like a service mesh they accept
-connections for a member that has ended, and can reset those of one that lives."""
-import collections
+connections for a member that has ended, and can reset those of one that lives. They can also slow down or cut the links of one member."""
 import contextlib
+import heapq
+import itertools
+import os
+import pathlib
 import select
 import socket
 import struct
 import threading
 import time
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 Address = tuple[str, int]
 RESET_ON_CLOSE = struct.pack("ii", 1, 0)
+
+
+def is_dialled_by(pid: int, accepted: socket.socket) -> bool:
+    """All members dial from 127.0.0.1, so only the kernel's tables tell them apart."""
+    with contextlib.suppress(OSError):
+        ends = [f"{socket.inet_aton(host)[::-1].hex().upper()}:{port:04X}" for host, port in (accepted.getpeername(), accepted.getsockname())]
+        rows = map(str.split, pathlib.Path("/proc/net/tcp").read_text().splitlines())
+        names = {f"socket:[{row[9]}]" for row in rows if row[1:3] == ends}
+        for link in pathlib.Path(f"/proc/{pid}/fd").iterdir():
+            with contextlib.suppress(OSError):
+                if os.readlink(link) in names:
+                    return True
+    return False
 
 
 class Relays(threading.Thread):
@@ -22,7 +38,11 @@ class Relays(threading.Thread):
         self.targets = {socket.create_server(address): target for address, target in routes.items()}
         self.partners: dict[socket.socket, socket.socket] = {}
         self.reading: set[socket.socket] = set()
-        self.due: collections.deque[tuple[float, socket.socket, bytes]] = collections.deque()  # no bytes: the end
+        self.due: list[tuple[float, int, socket.socket, bytes]] = []  # a heap; no bytes: the end
+        self.numbers = itertools.count()
+        self.last_due: dict[socket.socket, float] = {}  # a connection keeps its order when a delay ends
+        self.harm: tuple[str, int, float | None] | None = None
+        self.is_harmed: dict[socket.socket, bool] = {}
         self.is_reset_wanted = self.is_stopping = False
 
     def __enter__(self) -> "Relays":
@@ -39,17 +59,36 @@ class Relays(threading.Thread):
         """Resets every connection, and drops what is on its way."""
         self.is_reset_wanted = True
 
+    @contextlib.contextmanager
+    def harmed(self, host: str, pid: int, seconds: float | None) -> Iterator[None]:
+        """What the member at this host sends and receives takes so much longer. None: it waits until the block ends."""
+        self.is_harmed = {}
+        self.harm = host, pid, seconds
+        try:
+            yield
+        finally:
+            self.harm = None
+
+    def _further_delay(self, end: socket.socket) -> float | None:
+        if not (harm := self.harm):
+            return 0
+        if (is_harmed := self.is_harmed.get(end)) is None:
+            ends = (end, self.partners[end])
+            is_harmed = self.is_harmed[end] = any(one.getsockname()[0] == harm[0] or is_dialled_by(harm[1], one) for one in ends)
+        return harm[2] if is_harmed else 0
+
     def run(self) -> None:
         while not self.is_stopping:
             wait = max(0, self.due[0][0] - time.monotonic()) if self.due else 0.02
-            for one in select.select([*self.targets, *self.reading], [], [], wait)[0]:
+            passing = [one for one in self.reading if self._further_delay(one) is not None]
+            for one in select.select([*self.targets, *passing], [], [], wait)[0]:
                 self._accept(one) if one in self.targets else self._read(one)
             if self.is_reset_wanted:
                 self.is_reset_wanted = False
                 for one in list(self.partners):
                     self._close(one, is_reset=True)
             while self.due and self.due[0][0] <= time.monotonic():
-                self._deliver(*self.due.popleft()[1:])
+                self._deliver(*heapq.heappop(self.due)[2:])
 
     def _accept(self, listener: socket.socket) -> None:
         near = listener.accept()[0]
@@ -69,7 +108,8 @@ class Relays(threading.Thread):
             data = source.recv(1 << 16)
         if not data:
             self.reading.remove(source)
-        self.due.append((time.monotonic() + self.delay, self.partners[source], data))
+        due = self.last_due[source] = max(self.last_due.get(source, 0), time.monotonic() + self.delay + (self._further_delay(source) or 0))
+        heapq.heappush(self.due, (due, next(self.numbers), self.partners[source], data))
 
     def _deliver(self, target: socket.socket, data: bytes) -> None:
         with contextlib.suppress(OSError):
@@ -81,6 +121,7 @@ class Relays(threading.Thread):
         for one in (end, self.partners[end]) if end in self.partners else ():
             del self.partners[one]
             self.reading.discard(one)
+            self.last_due.pop(one, None)
             if is_reset:
                 one.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, RESET_ON_CLOSE)
             one.close()

@@ -14,13 +14,13 @@ REQUESTS = {"put": PUT, "linearizable read": READ}
 PLACES = ("a follower", "the leader")
 
 
-def add_relays(cluster: Cluster) -> None:
+def add_relays(cluster: Cluster, round_trip_ms: float = ROUND_TRIP_MS) -> None:
     """The members know each other only by the addresses of their relays."""
     sys.path.append(str(REPO / "test/integration"))
     from relay import Relays  # type: ignore[import]
     is_etcd = cluster.system.name == ETCD
     port = ETCD_PEER_PORT if is_etcd else PORT
-    cluster.enter_context(Relays({(host, RELAY_PORT): (host, port) for host in cluster.hosts}, ROUND_TRIP_MS / 1000))
+    cluster.parts["relays"] = cluster.enter_context(Relays({(host, RELAY_PORT): (host, port) for host in cluster.hosts}, round_trip_ms / 1000))
     for host, command in zip(cluster.hosts, cluster.commands):
         for flag in ("--initial-cluster", "--initial-advertise-peer-urls") if is_etcd else ("--peers",):
             at = command.index(flag) + 1
