@@ -1,13 +1,13 @@
 #include "base/outside_file.hpp"
 
-#include <pthread.h>
-
 #include <condition_variable>
 #include <deque>
 #include <map>
 #include <mutex>
 #include <optional>
-#include <thread>
+
+#include "base/detached_thread.hpp"
+#include "base/small_file.hpp"
 
 namespace whitewater::base {
 namespace {
@@ -44,7 +44,7 @@ class Readers {
 
   void ask(File& file, std::function<FileText()> read) {
     if (idle_threads_ == 0) {
-      std::thread([this] { work(); }).detach();
+      start_detached("outside-files", [this] { work(); });
     } else {
       --idle_threads_;
     }
@@ -54,7 +54,6 @@ class Readers {
   }
 
   [[noreturn]] void work() {
-    ::pthread_setname_np(::pthread_self(), "outside-files");
     std::unique_lock lock(mutex_);
     while (true) {
       asked_.wait(lock, [this] { return !jobs_.empty(); });

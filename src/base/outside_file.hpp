@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "base/small_file.hpp"
+#include "base/file_text.hpp"
 #include "base/time.hpp"
 
 namespace whitewater::base {

@@ -6,14 +6,11 @@
 #include <string>
 #include <string_view>
 
+#include "base/file_text.hpp"
+
 namespace whitewater::base {
 
 // The text of a regular file of at most `bytes_max`; otherwise `problem` says why not.
-struct FileText {
-  std::string text;
-  std::string problem;
-  bool operator==(const FileText&) const = default;
-};
 [[nodiscard]] FileText read_small_file(const std::string& path, std::size_t bytes_max);
 
 // Makes the names in a folder durable. 0 or an errno.

@@ -8,7 +8,6 @@
 #include <string>
 
 #include "base/log_line.hpp"
-#include "base/small_file.hpp"
 #include "discovery/dns/resolver.hpp"
 #include "discovery/peer_source.hpp"
 #include "discovery/peers_file.hpp"

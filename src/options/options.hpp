@@ -14,8 +14,8 @@
 #include <variant>
 #include <vector>
 
+#include "base/file_text.hpp"
 #include "base/log_line.hpp"
-#include "base/small_file.hpp"
 #include "log/strategy.hpp"
 #include "net/reactor_choice.hpp"
 

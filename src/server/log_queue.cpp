@@ -1,32 +1,16 @@
 #include "server/log_queue.hpp"
 
-#include <pthread.h>
-
 #include <condition_variable>
-#include <csignal>
 #include <deque>
 #include <mutex>
-#include <thread>
 #include <utility>
 
+#include "base/detached_thread.hpp"
+
 namespace whitewater::server {
-namespace {
-
-// Signals are for the other threads. A pipe without a reader then fails the write, and does not end the member.
-void start_without_signals(std::function<void()> work) {
-  sigset_t all;
-  sigset_t before;
-  ::sigfillset(&all);
-  ::pthread_sigmask(SIG_SETMASK, &all, &before);
-  std::thread(std::move(work)).detach();
-  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
-}
-
-}  // namespace
 
 struct LogQueue::Shared {
   void work() {
-    ::pthread_setname_np(::pthread_self(), "log-lines");
     std::unique_lock lock(mutex);
     while (true) {
       changed.wait(lock, [this] { return is_closed || !lines.empty(); });
@@ -72,7 +56,7 @@ LogQueue::LogQueue(std::function<bool(const std::string&)> write,
     : shared_(std::make_shared<Shared>()) {
   shared_->write = std::move(write);
   shared_->tell_dropped = std::move(tell_dropped);
-  start_without_signals([shared = shared_] { shared->work(); });
+  base::start_detached("log-lines", [shared = shared_] { shared->work(); });
 }
 
 LogQueue::~LogQueue() {
