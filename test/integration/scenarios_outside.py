@@ -10,7 +10,7 @@ import time
 from certificates import Authority
 from disk import CLONE_NEWNS, PATH
 from harness import DEFAULTS, LIBC, RAFT_PORT, Cluster, Skip, b64, check, metric, wait_for
-from scenarios_doctor import doctor, findings
+from scenarios_doctor import check_found, doctor
 
 # Each is an audit line, which no limit leaves out. Together they are more than a pipe and the queue hold.
 AUDIT_LINES = 4000
@@ -120,5 +120,5 @@ def scenario_mount_hangs(context):
                 return {name for name in ("options.json", certificate.relative_to(folder), "peers") for line in leader.process.lines()
                         if str(folder / name) in line and "its mount hangs" in line}
             wait_for("the log names the files", lambda: len(hanging_files()) == 3, 60, interval=0.2)
-            check(any("its mount hangs" in one["text"] for one in findings(doctor(cluster, leader, expect=1)[0], "problem", "options")), "doctor says so")
+            check_found(doctor(cluster, leader, expect=1)[0], "problem", "options", "its mount hangs")
             check(leader.stop(30) == 0, "the member ends in order")

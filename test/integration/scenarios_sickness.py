@@ -126,18 +126,18 @@ def scenario_no_leader(context):
     with started(context) as (cluster, network, leader, _):
         patient = ("-rate", "20", "-timeout", "30s", "-watchers", "2", "-sessions", "2", "-ttl", "20")
         with Clients(endpoints(cluster.members), *patient) as of_all, Clients(endpoints([leader]), *patient) as of_one, \
-                Clients(endpoints([leader]), "-rate", "1", "-watchers", "1", "-require-leader") as strict:
+                Clients(endpoints([leader]), "-rate", "1", "-watchers", "1", "-sessions", "1", "-ttl", "30", "-require-leader") as strict:
             began = time.time()
             with network.dropped(*{way for member in cluster.members for way in ways_of(cluster, member)}):
                 for member in cluster.members:
                     wait_sick(member, "cut_off")
-                wait_for("the watch that requires a leader ends", lambda: metric(leader, "whitewater_diverted_connections_total") > 0, 10)
                 time.sleep(max(0, began + 6.5 - time.time()))
             cluster.leader()
         for clients in (of_all, of_one):
             early = [call for call in clients.calls if call.error and call.ms < 6900]
             check(not early and not clients.ends, f"before the member's own time-out: {early[:3]}, {clients.ends}")
-        check([end.error for end in strict.ends] == ["watch: etcdserver: no leader"], f"the watch that requires a leader: {strict.ends}")
+        check([end.error for end in strict.ends] [:1] == ["watch: etcdserver: no leader"], f"of those that require a leader: {strict.ends}")
+        check(not between(strict.ends[1:], 0, began + 7), f"a lease that requires a leader is given up early: {strict.ends}")
         check(strict.ends[0].began > began + 3, f"it has ended after {strict.ends[0].began - began:.1f} s")
 
 

@@ -75,7 +75,8 @@ class Clients:
         self.command = [str(fetch() / "weather"), "-endpoints", endpoints, *flags]
 
     def __enter__(self) -> "Clients":
-        self.child = subprocess.Popen(self.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=ENVIRONMENT)
+        self.child = subprocess.Popen(self.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                                      env=ENVIRONMENT)
         assert self.child.stdout
         line = self.child.stdout.readline()
         if line != "ready\n":

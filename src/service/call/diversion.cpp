@@ -11,6 +11,8 @@ namespace {
 constexpr std::string_view watch_method = "/etcdserverpb.Watch/Watch";
 constexpr std::string_view keep_alive_method = "/etcdserverpb.Lease/LeaseKeepAlive";
 constexpr base::Duration resume_time = base::seconds(1);
+// A renewal waits so long for a leader by default. The words "no leader" end some keep-alives for good, so they must not come earlier.
+constexpr base::Duration renewal_time = base::seconds(7);
 
 // The only words after which etcd's Go client repeats a write.
 api::Status refuse_call() { return {api::GrpcCode::unavailable, "there is no connection available"}; }
@@ -90,8 +92,9 @@ std::optional<api::Status> Diversion::refusal_of_stream(const api::Method& metho
 }
 
 bool Diversion::may_be_resumed(const api::Method& method, const CallContext& context) const {
-  return resumable_ > 0 && context.requires_leader && context.caller.repeats_calls && method.name == watch_method &&
-         net::now() < resumable_until_;
+  if (!context.requires_leader || !context.caller.repeats_calls) return false;
+  if (method.name == keep_alive_method) return fsm_ && !is_serving_ && net::now() - began_ < renewal_time;
+  return resumable_ > 0 && method.name == watch_method && net::now() < resumable_until_;
 }
 
 }  // namespace whitewater::service

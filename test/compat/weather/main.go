@@ -30,7 +30,7 @@ var (
 	idleWatchers  = flag.Int("idle-watchers", 0, "the same for a key that nobody writes")
 	sessions      = flag.Int("sessions", 0, "further clients, each of which only keeps a lease alive")
 	ttl           = flag.Int("ttl", 5, "of these leases, in seconds")
-	requireLeader = flag.Bool("require-leader", false, "for the watches")
+	requireLeader = flag.Bool("require-leader", false, "for the watches and the leases")
 )
 
 // A call, or the way of one put to a watcher.
@@ -84,12 +84,15 @@ func connect(number int) *clientv3.Client {
 	return client
 }
 
-func (r *report) watch(ctx context.Context, client *clientv3.Client, prefix string, seen *int) {
-	watched := ctx
+func ofStreams(ctx context.Context) context.Context {
 	if *requireLeader {
-		watched = clientv3.WithRequireLeader(ctx)
+		return clientv3.WithRequireLeader(ctx)
 	}
-	responses := client.Watch(watched, prefix, clientv3.WithPrefix())
+	return ctx
+}
+
+func (r *report) watch(ctx context.Context, client *clientv3.Client, prefix string, seen *int) {
+	responses := client.Watch(ofStreams(ctx), prefix, clientv3.WithPrefix())
 	go func() {
 		for response := range responses {
 			if response.Err() != nil && ctx.Err() == nil {
@@ -105,7 +108,7 @@ func (r *report) watch(ctx context.Context, client *clientv3.Client, prefix stri
 }
 
 func (r *report) hold(ctx context.Context, client *clientv3.Client) {
-	session, err := concurrency.NewSession(client, concurrency.WithTTL(*ttl))
+	session, err := concurrency.NewSession(client, concurrency.WithTTL(*ttl), concurrency.WithContext(ofStreams(context.Background())))
 	if err != nil {
 		log.Fatal(err)
 	}
