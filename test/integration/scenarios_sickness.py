@@ -136,7 +136,7 @@ def scenario_no_leader(context):
         for clients in (of_all, of_one):
             early = [call for call in clients.calls if call.error and call.ms < 6900]
             check(not early and not clients.ends, f"before the member's own time-out: {early[:3]}, {clients.ends}")
-        check([end.error for end in strict.ends] [:1] == ["watch: etcdserver: no leader"], f"of those that require a leader: {strict.ends}")
+        check([end.error for end in strict.ends[:1]] == ["watch: etcdserver: no leader"], f"of those that require a leader: {strict.ends}")
         check(not between(strict.ends[1:], 0, began + 7), f"a lease that requires a leader is given up early: {strict.ends}")
         check(strict.ends[0].began > began + 3, f"it has ended after {strict.ends[0].began - began:.1f} s")
 
