@@ -1,6 +1,7 @@
 """Relays in front of members, on loopback. They delay what passes, as a network between zones does. Like a service mesh they accept
 connections for a member that has ended, and can reset those of one that lives. They can also slow down or cut the links of one member."""
 import contextlib
+import ctypes
 import heapq
 import itertools
 import os
@@ -14,18 +15,18 @@ from collections.abc import Iterator, Mapping
 
 Address = tuple[str, int]
 RESET_ON_CLOSE = struct.pack("ii", 1, 0)
+LIBC, PIDFD_GETFD = ctypes.CDLL(None), 438
 
 
 def is_dialled_by(pid: int, accepted: socket.socket) -> bool:
-    """All members dial from 127.0.0.1, so only the kernel's tables tell them apart."""
-    with contextlib.suppress(OSError):
-        ends = [f"{socket.inet_aton(host)[::-1].hex().upper()}:{port:04X}" for host, port in (accepted.getpeername(), accepted.getsockname())]
-        rows = map(str.split, pathlib.Path("/proc/net/tcp").read_text().splitlines())
-        names = {f"socket:[{row[9]}]" for row in rows if row[1:3] == ends}
+    """All members dial from 127.0.0.1, so this looks at copies of that process's sockets. Reading /proc/net/tcp would stall the other links."""
+    with contextlib.suppress(OSError), open(os.pidfd_open(pid)) as process:
         for link in pathlib.Path(f"/proc/{pid}/fd").iterdir():
             with contextlib.suppress(OSError):
-                if os.readlink(link) in names:
-                    return True
+                if os.readlink(link).startswith("socket:") and (copy := LIBC.syscall(PIDFD_GETFD, process.fileno(), int(link.name), 0)) >= 0:
+                    with socket.socket(fileno=copy) as one:
+                        if (one.getsockname(), one.getpeername()) == (accepted.getpeername(), accepted.getsockname()):
+                            return True
     return False
 
 
@@ -36,6 +37,7 @@ class Relays(threading.Thread):
         super().__init__(daemon=True)
         self.delay = round_trip_seconds / 2
         self.targets = {socket.create_server(address): target for address, target in routes.items()}
+        self.addresses = set(routes)
         self.partners: dict[socket.socket, socket.socket] = {}
         self.reading: set[socket.socket] = set()
         self.due: list[tuple[float, int, socket.socket, bytes]] = []  # a heap; no bytes: the end
@@ -73,8 +75,8 @@ class Relays(threading.Thread):
         if not (harm := self.harm):
             return 0
         if (is_harmed := self.is_harmed.get(end)) is None:
-            ends = (end, self.partners[end])
-            is_harmed = self.is_harmed[end] = any(one.getsockname()[0] == harm[0] or is_dialled_by(harm[1], one) for one in ends)
+            accepted = end if end.getsockname() in self.addresses else self.partners[end]
+            is_harmed = self.is_harmed[end] = accepted.getsockname()[0] == harm[0] or is_dialled_by(harm[1], accepted)
         return harm[2] if is_harmed else 0
 
     def run(self) -> None:

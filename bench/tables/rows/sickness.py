@@ -63,7 +63,9 @@ def measure(case: Case, cluster: Cluster) -> Run:
 
 
 def rows_of(case: Case) -> list[Row]:
-    prepare = add_disks if "disk" in case.fault else functools.partial(add_relays, round_trip_ms=0)
+    def prepare(cluster: Cluster) -> None:
+        add_disks(cluster) if "disk" in case.fault else add_relays(cluster, round_trip_ms=0)
+
     setup = Setup(prepare=prepare, is_fresh=True, rounds=few_rounds)
     row = functools.partial(Row, setup=setup, step=functools.partial(measure, case), is_absolute=True)
     must = row(f"{case.name}: p99 from 10 s on, ms", figure="p99_ms", must=100 if case.has_all_endpoints else None)
