@@ -121,24 +121,35 @@ def scenario_one_endpoint(context):
         check_unhurt(clients, 0)
 
 
-def scenario_no_leader(context):
-    """S134: while no member reaches another for five seconds, calls wait as ever. Calls that require a leader keep their error."""
+def go_without_leader(context, seconds):
+    """Returns when the streams that require a leader have ended, and how."""
     with started(context) as (cluster, network, leader, _):
-        patient = ("-rate", "20", "-timeout", "30s", "-watchers", "2", "-sessions", "2", "-ttl", "20")
+        patient = ("-rate", "20", "-timeout", "30s", "-watchers", "2", "-sessions", "2", "-ttl", "40")
         with Clients(endpoints(cluster.members), *patient) as of_all, Clients(endpoints([leader]), *patient) as of_one, \
-                Clients(endpoints([leader]), "-rate", "1", "-watchers", "1", "-sessions", "1", "-ttl", "30", "-require-leader") as strict:
+                Clients(endpoints([leader]), "-rate", "1", "-watchers", "1", "-sessions", "4", "-ttl", "40", "-require-leader") as strict:
             began = time.time()
             with network.dropped(*{way for member in cluster.members for way in ways_of(cluster, member)}):
                 for member in cluster.members:
                     wait_sick(member, "cut_off")
-                time.sleep(max(0, began + 6.5 - time.time()))
+                time.sleep(max(0, began + seconds - time.time()))
             cluster.leader()
-        for clients in (of_all, of_one):
-            early = [call for call in clients.calls if call.error and call.ms < 6900]
-            check(not early and not clients.ends, f"before the member's own time-out: {early[:3]}, {clients.ends}")
-        check([end.error for end in strict.ends[:1]] == ["watch: etcdserver: no leader"], f"of those that require a leader: {strict.ends}")
-        check(not between(strict.ends[1:], 0, began + 7), f"a lease that requires a leader is given up early: {strict.ends}")
-        check(strict.ends[0].began > began + 3, f"it has ended after {strict.ends[0].began - began:.1f} s")
+    for clients in (of_all, of_one):
+        early = [call for call in clients.calls if call.error and call.ms < 6900]
+        check(not early and not clients.ends, f"before the member's own time-out: {early[:3]}, {clients.ends}")
+    ends = [(end.began - began, end.error) for end in strict.ends]
+    check(all(after > (3 if error.startswith("watch") else 7) for after, error in ends), f"streams that require a leader end early: {ends}")
+    return ends
+
+
+def scenario_no_leader(context):
+    """S134: while no member reaches another for five seconds, calls wait as ever, and no stream ends before its time."""
+    go_without_leader(context, 5)
+
+
+def scenario_no_leader_for_long(context):
+    """A watch that requires a leader keeps its error."""
+    ends = go_without_leader(context, 11)
+    check(any(error == "watch: etcdserver: no leader" for _, error in ends), f"the watch has not ended so: {ends}")
 
 
 def scenario_rescue(context):

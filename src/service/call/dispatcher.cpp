@@ -101,7 +101,7 @@ std::optional<api::Status> Dispatcher::refusal_of_stream(const api::Method& meth
   context.is_resumed = diversion_.may_be_resumed(method, context);
   if (auto refused = refusal_of(method, context)) return refused;
   if (auto refused = diversion_.refusal_of_stream(method, context)) return refused;
-  if (context.is_resumed) diversion_.on_resumed();
+  if (context.is_resumed) diversion_.on_resumed(method);
   return std::nullopt;
 }
 

@@ -12,6 +12,7 @@ constexpr std::string_view watch_method = "/etcdserverpb.Watch/Watch";
 constexpr std::string_view keep_alive_method = "/etcdserverpb.Lease/LeaseKeepAlive";
 constexpr base::Duration resume_time = base::seconds(1);
 // A renewal waits so long for a leader by default. The words "no leader" end some keep-alives for good, so they must not come earlier.
+// That holds also during the election that follows the sickness.
 constexpr base::Duration renewal_time = base::seconds(7);
 
 // The only words after which etcd's Go client repeats a write.
@@ -91,9 +92,13 @@ std::optional<api::Status> Diversion::refusal_of_stream(const api::Method& metho
   return refuse_stream();
 }
 
+void Diversion::on_resumed(const api::Method& method) {
+  if (method.name == watch_method) --resumable_;
+}
+
 bool Diversion::may_be_resumed(const api::Method& method, const CallContext& context) const {
   if (!context.requires_leader || !context.caller.repeats_calls) return false;
-  if (method.name == keep_alive_method) return fsm_ && !is_serving_ && net::now() - began_ < renewal_time;
+  if (method.name == keep_alive_method) return !is_serving_ && net::now() - began_ < renewal_time;
   return resumable_ > 0 && method.name == watch_method && net::now() < resumable_until_;
 }
 

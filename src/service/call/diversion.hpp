@@ -40,7 +40,7 @@ class Diversion {
   [[nodiscard]] std::optional<api::Status> refusal_of_stream(const api::Method& method, const CallContext& context);
   // A stream that requires a leader does without one for a while. One that this member has ended must get that time too.
   [[nodiscard]] bool may_be_resumed(const api::Method& method, const CallContext& context) const;
-  void on_resumed() { --resumable_; }
+  void on_resumed(const api::Method& method);
 
   // Refused calls and streams, and ended connections.
   [[nodiscard]] std::uint64_t calls() const { return calls_; }
