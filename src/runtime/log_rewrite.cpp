@@ -78,16 +78,18 @@ void write_log_beside(const log::DataDir& directory, const std::string& folder, 
   const std::uint32_t old_bytes = log::SegmentFiles::open_damaged(dir, options.direct_io).segment_bytes();
   if (old_bytes >= log::log_segment_bytes_min) options.segment_bytes = old_bytes;
   options.dir = folder;
-  if (!spare_slots.empty() && is_short_of_space(dir, options.segment_bytes, entries)) {
+  const bool is_short = is_short_of_space(dir, options.segment_bytes, entries);
+  if (is_short && !spare_slots.empty()) {
     sink.warn("log", "the volume is too full for a second log: old segment files that are not needed go first",
               {{"files", spare_slots.size()}});
     cut_spare_files(dir, spare_slots);
   }
   try {
     log::write_new_log(options, hard_state, base, entries);
-  } catch (const base::FatalError&) {
+  } catch (const base::FatalError& error) {
     std::error_code ignored;
     std::filesystem::remove_all(folder, ignored);  // it may have filled the volume
+    if (is_short && error.code() != base::ExitCode::usage) throw NoRoomForLog(error);
     throw;
   }
   sink.info("log", "a new log was written beside the old one",

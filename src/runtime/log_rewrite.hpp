@@ -12,6 +12,11 @@
 
 namespace whitewater::runtime {
 
+// The new log could not be written on a volume that was short of space. The old log is still in its place.
+struct NoRoomForLog : base::FatalError {
+  explicit NoRoomForLog(const base::FatalError& cause) : FatalError(cause) {}
+};
+
 // `base` is the index and term of the entry before the first. The new log has the old one's segment size; that of the
 // options only if no file tells it. If the volume is short of space, the files of `spare_slots` (log::spare_slots) are
 // cut down to their first blocks beforehand. An earlier version refuses the directory during the exchange.

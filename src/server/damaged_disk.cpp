@@ -187,8 +187,10 @@ void mend_or_refuse(Disk& disk, Parting parting, const options::Options& options
     std::optional<repair::NewLog> log = disk.damaged_log->salvage.mend_alone();
     const bool is_whole = log.has_value();
     if (!log && parting.is_forced) log = disk.damaged_log->salvage.rest();
-    if (log) take_new_log(disk, *log, options, store_options, sink);
-    if (is_whole) disk.findings.push_back({repair::Part::log, sentence, true});
+    const auto no_room = log ? take_new_log(disk, *log, options, store_options, sink) : std::nullopt;
+    // Only a member that stays among others has a repair that can wait for room.
+    if (no_room && (parting.is_forced || parting.is_copy || is_alone(disk, options))) throw base::FatalError(*no_room);
+    if (is_whole && !no_room) disk.findings.push_back({repair::Part::log, sentence, true});
   }
   if (!disk.damaged_log && !disk.damaged_store) return;
   const std::string sentence = disk.damaged_store ? disk.damaged_store->sentence : disk.damaged_log->sentence;
@@ -204,19 +206,29 @@ void mend_or_refuse(Disk& disk, Parting parting, const options::Options& options
   disk.findings.push_back({differs ? repair::Part::difference : repair::Part::store, sentence});
 }
 
-void take_new_log(Disk& disk, const repair::NewLog& log, const options::Options& options,
-                  const kv::RocksdbOptions& store_options, base::LogSink& sink) {
+std::optional<base::FatalError> take_new_log(Disk& disk, const repair::NewLog& log, const options::Options& options,
+                                             const kv::RocksdbOptions& store_options, base::LogSink& sink) {
   const std::vector<log::Slot> spare =
       log::spare_slots(disk.damaged_log->salvage.log(), std::min(log.base.index, disk.stored));
+  std::string sentence = std::move(disk.damaged_log->sentence);
+  const base::ExitCode code = disk.damaged_log->code;
+  const bool has_leader = disk.damaged_log->has_leader;
   disk.damaged_log.reset();
   if (!disk.identity->directory().identity_damage().empty()) disk.identity->recreate();
-  runtime::rewrite_log(disk.identity->directory(), log_options(disk, options), log.hard_state,
-                       {log.base.index, log.base.term}, log.entries, sink, spare);
+  try {
+    runtime::rewrite_log(disk.identity->directory(), log_options(disk, options), log.hard_state,
+                         {log.base.index, log.base.term}, log.entries, sink, spare);
+  } catch (const runtime::NoRoomForLog& error) {
+    do_without_log(disk, std::move(sentence), code);
+    disk.damaged_log->has_leader = has_leader;
+    return error;
+  }
   open_log(disk, options, store_options, sink);
   if (disk.damaged_log) {
     throw base::FatalError(base::ExitCode::disk, "a log that was just written does not read back: " +
                                                      disk.damaged_log->sentence + ". Check the disk");
   }
+  return std::nullopt;
 }
 
 }  // namespace whitewater::server

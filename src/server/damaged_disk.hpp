@@ -26,8 +26,11 @@ struct Parting {
 void mend_or_refuse(Disk& disk, Parting parting, const options::Options& options,
                     const kv::RocksdbOptions& store_options, base::LogSink& sink);
 
-// Writes the new log in the place of the damaged one, and opens it.
-void take_new_log(Disk& disk, const repair::NewLog& log, const options::Options& options,
-                  const kv::RocksdbOptions& store_options, base::LogSink& sink);
+// Writes the new log in the place of the damaged one, and opens it. If the volume has no room for it, the disk keeps
+// its damaged log, and this returns the error.
+[[nodiscard]] std::optional<base::FatalError> take_new_log(Disk& disk, const repair::NewLog& log,
+                                                           const options::Options& options,
+                                                           const kv::RocksdbOptions& store_options,
+                                                           base::LogSink& sink);
 
 }  // namespace whitewater::server

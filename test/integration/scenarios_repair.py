@@ -390,6 +390,37 @@ def scenario_nearly_full_volume(context: "Context") -> None:
         ledger.check(member)
 
 
+def scenario_log_on_a_full_volume(context: "Context") -> None:
+    """S137: without room for a new log the member stays up, answers the others, and heals once there is room."""
+    def is_advised() -> bool:
+        check_runs(member)
+        reply = others[0].get("/whitewater/doctor")
+        return reply is not None and b"no room for a new log" in reply.body and b"free space on the damaged" in reply.body
+
+    environment = {**NOT_SCRUBBING, **SMALL_LOG, "WHITEWATER_LOG_BUDGET_BYTES": "8MiB"}  # its one spare file makes too little room
+    with Disk(context.folder, "volume", 192, make=("mkfs.ext4", "-qF", "-m0")) as disk, Cluster(context, environment=environment) as cluster:
+        member, *others = cluster.members
+        disk.attach(member)
+        cluster.start()
+        ledger = Ledger()
+        values = ledger.write(member, "key", 30, size_bytes=200, per_entry=1)
+        stop_all([member])
+        volume = pathlib.Path(f"/proc/{disk.helper.pid}/root{disk.folder}")
+        with open(volume / "other", "wb") as file:
+            os.posix_fallocate(file.fileno(), 0, (space := os.statvfs(volume)).f_bavail * space.f_frsize - MIB // 4)
+        with mended(member):
+            flip(in_log(volume / "data", values[5]))
+            member.start()
+            wait_for("doctor at another member says to make room", is_advised, 30, interval=0.1)
+            ledger.write(others[0], "meanwhile", 10)
+            attempts = len(repair_lines(member, "No space left"))
+            time.sleep(PATIENCE_SECONDS)
+            check(len(repair_lines(member, "No space left")) <= attempts + 1, "it tries again and again")
+            check("has a leader" in run(context, "force-new-cluster", "--data-dir", volume / "data", code=4), "it is forced beside a majority")
+            (volume / "other").unlink()
+        ledger.check(member)
+
+
 def scenario_wrong_value_does_not_spread(context: "Context") -> None:
     """One member has a wrong value with right checksums. No backup and no new member gets it, and `whitewater check` mends it."""
     with Cluster(context, 4, expect=3, environment={**SMALL_LOG, **NOT_SCRUBBING}) as cluster:

@@ -1,5 +1,6 @@
 #include "server/repair/log_repair.hpp"
 
+#include "base/remedies.hpp"
 #include "log/volume.hpp"
 #include "repair/log_repair_fsm.hpp"
 #include "server/damaged_disk.hpp"
@@ -8,6 +9,8 @@ namespace whitewater::server {
 namespace {
 
 constexpr base::Duration log_survey_pause = base::milliseconds(250);
+constexpr base::Duration room_wait_max = base::milliseconds(60'000);
+constexpr std::uint64_t room_step_bytes = 1UL << 20;
 
 // It reads on the reactor's thread, which no replica needs yet.
 net::Awaitable<repair::Answer> answer_from_salvage(Disk* disk, Repairs* repairs, base::NodeId asker,
@@ -20,6 +23,14 @@ net::Awaitable<repair::Answer> answer_from_salvage(Disk* disk, Repairs* repairs,
 bool lacks_room_for_two_stores(const Disk& disk) {
   const log::VolumeSpace volume = log::volume_space(disk.identity->directory().path());
   return volume.spare_bytes() < disk.damaged_log->salvage.survey().store_bytes;
+}
+
+net::Awaitable<void> survey_members(DamagedLog* log, Questions* questions, repair::LogRepairFsm* fsm) {
+  if (fsm->surveys().round != 0) co_await net::sleep_for(log_survey_pause);
+  if (log->salvage.has_decayed()) throw DiskChanged{};
+  questions->learn_members(fsm->surveys(), true);
+  fsm->on_surveys(co_await questions->survey([fsm](base::NodeId member) { return fsm->question_for(member); }));
+  log->has_leader = std::ranges::any_of(fsm->surveys().of, [](const auto& item) { return item.second.is_leader; });
 }
 
 // Until it says what is to become of the log.
@@ -37,27 +48,48 @@ net::Awaitable<repair::LogRepairFsm::Action> decide(Disk* disk, Repairs* repairs
       continue;
     }
     if (!std::holds_alternative<repair::LogRepairFsm::AskAll>(action)) co_return action;
-    if (fsm.surveys().round != 0) co_await net::sleep_for(log_survey_pause);
-    if (log.salvage.has_decayed()) throw DiskChanged{};
-    questions.learn_members(fsm.surveys(), true);
-    fsm.on_surveys(co_await questions.survey([&fsm](base::NodeId member) { return fsm.question_for(member); }));
-    log.has_leader = std::ranges::any_of(fsm.surveys().of, [](const auto& item) { return item.second.is_leader; });
+    co_await survey_members(&log, &questions, &fsm);
+  }
+}
+
+std::uint64_t free_bytes_for_log(const Disk& disk) {
+  return log::volume_space(disk.identity->directory().log_dir()).free_bytes;
+}
+
+// Each attempt reads the whole log, so the next one waits until more is free than `too_few_bytes`.
+// The surveys go on, because `force-new-cluster` is refused while the others have a leader.
+net::Awaitable<void> wait_for_room(Disk* disk, Repairs* repairs, std::uint64_t too_few_bytes) {
+  const Questions::Answering answering(repairs->questions(), std::bind_front(answer_from_salvage, disk, repairs));
+  repairs->book().on_standing(
+      {repair::Condition::mending, "it has no room for a new log; " + std::string(base::remedy_volume_full)});
+  repair::LogRepairFsm fsm = disk->damaged_log->salvage.begin_repair(true);
+  const base::Instant end = net::now() + room_wait_max;
+  while (net::now() < end && free_bytes_for_log(*disk) < too_few_bytes + room_step_bytes) {
+    co_await survey_members(disk->damaged_log.get(), &repairs->questions(), &fsm);
   }
 }
 
 }  // namespace
 
 net::Awaitable<void> mend_log(Context* context, Disk* disk, Repairs* repairs) {
-  const repair::LogRepairFsm::Action outcome = co_await decide(disk, repairs);
   const std::string sentence = disk->damaged_log->sentence;
-  if (const auto* rejoin = std::get_if<repair::LogRepairFsm::Rejoin>(&outcome)) {
-    context->sink.warn("repair", "a majority is ready without this member, so it joins again as a new one",
-                       {{"old_data", rejoin->keeps_old_data ? "kept until it has caught up" : "deleted"}});
-    runtime::give_up_identity(disk->identity->directory().path(), sentence, rejoin->keeps_old_data);
-    throw DiskChanged{};
-  }
   const bool had_damaged_store = disk->damaged_store.has_value();
-  take_new_log(*disk, std::get<repair::NewLog>(outcome), context->options, store_options(*context), context->sink);
+  while (true) {
+    repair::LogRepairFsm::Action outcome = co_await decide(disk, repairs);
+    if (const auto* rejoin = std::get_if<repair::LogRepairFsm::Rejoin>(&outcome)) {
+      context->sink.warn("repair", "a majority is ready without this member, so it joins again as a new one",
+                         {{"old_data", rejoin->keeps_old_data ? "kept until it has caught up" : "deleted"}});
+      runtime::give_up_identity(disk->identity->directory().path(), sentence, rejoin->keeps_old_data);
+      throw DiskChanged{};
+    }
+    const std::uint64_t free_bytes = free_bytes_for_log(*disk);
+    const auto no_room = take_new_log(*disk, std::get<repair::NewLog>(outcome), context->options,
+                                      store_options(*context), context->sink);
+    if (!no_room) break;
+    context->sink.warn("repair", no_room->what());
+    outcome = {};  // its entries may take much memory
+    co_await wait_for_room(disk, repairs, free_bytes);
+  }
   DamageBook& book = repairs->book();
   // If the store has yet to follow, the two count as one repair.
   if (!disk->damaged_store) book.on_mended(repair::Part::log, sentence);
