@@ -10,6 +10,7 @@ namespace {
 
 constexpr base::Duration invited_poll_interval = base::milliseconds(20);
 constexpr base::Duration proof_poll_interval = base::milliseconds(5);
+constexpr base::Duration restart_poll_interval = base::milliseconds(20);
 constexpr const char* kept_place_reason = "member add, by command, before it runs";
 constexpr base::Duration steady_after = base::seconds(5);  // etcd's
 
@@ -70,6 +71,17 @@ bool set_peer_urls(cluster::MemberAttributes& row, const options::Options& optio
 
 service::ReplicaAccess* ProcessHost::replica() {
   return parts_.peering->member ? &parts_.peering->member->replica : nullptr;
+}
+
+bool ProcessHost::is_restarting() const {
+  return !parts_.peering->member && parts_.disk.identity->bootstrap().state == founding::MemberState::member &&
+         !parts_.disk.damaged_log && parts_.context.condition.foreign_data.empty() &&
+         !parts_.context.condition.is_stopping;
+}
+
+net::Awaitable<void> ProcessHost::await_restart() {
+  const base::Instant give_up = net::now() + base::milliseconds(parts_.context.options.request_timeout_ms);
+  while (is_restarting() && net::now() < give_up) co_await net::sleep_for(restart_poll_interval);
 }
 
 std::string ProcessHost::reason_without_replica() {

@@ -13,6 +13,8 @@ class ProcessHost final : public service::Host {
   explicit ProcessHost(Parts& parts) : parts_(parts) {}
 
   service::ReplicaAccess* replica() override;
+  bool is_restarting() const override;
+  net::Awaitable<void> await_restart() override;
   std::string reason_without_replica() override;
   service::Guard& guard() override;
   service::SpaceAlarm& space_alarm() override { return space_alarm_; }

@@ -100,6 +100,10 @@ class Host {
 
   // Null until this process belongs to a cluster; from then on always the same.
   [[nodiscard]] virtual ReplicaAccess* replica() = 0;
+  // There is none yet, but this process is a member whose start needs only moments more.
+  [[nodiscard]] virtual bool is_restarting() const = 0;
+  // Returns when is_restarting() has ended, or after the request time-out.
+  virtual net::Awaitable<void> await_restart() = 0;
   // Why there is none, for an operator.
   [[nodiscard]] virtual std::string reason_without_replica() = 0;
   [[nodiscard]] virtual Guard& guard() = 0;

@@ -1,10 +1,11 @@
 """What a restart costs the clients: the longest time without an acknowledged write, planned and unplanned.
 WHITEWATER_RESTART_ROUNDS says how often every member is restarted (1)."""
 import os
+import signal
 import time
 
 import netns
-from harness import DEFAULTS, check
+from harness import DEFAULTS, Cluster, b64, check, wait_for
 from load import GapWriter, Load
 from scenarios_network import ms
 
@@ -51,3 +52,23 @@ def scenario_rolling_restart(context):
         context.figure("election time-out", f"{DEFAULTS['WHITEWATER_ELECTION_TIMEOUT_MS']} ms")
         context.figure("the machine's own longest pause", ms(writer.longest_pause[0]))
         print(f"    {load.verify()}")
+
+
+def scenario_first_calls_wait_for_the_start(context):
+    """A client that connects as soon as a restarted member listens is served. A frozen member makes that start last an election
+    time-out, because it does not answer the introduction."""
+    calls = {"/v3/kv/put": {"key": b64("k"), "value": b64("v")}, "/v3/kv/range": {"key": b64("k")},
+             "/v3/lease/keepalive": {"ID": "1"}}
+    with Cluster(context, environment=DEFAULTS) as cluster:
+        cluster.start()
+        leader = cluster.leader()
+        restarted, frozen = (member for member in cluster.members if member is not leader)
+        for path, message in calls.items():
+            restarted.kill()
+            frozen.process.child.send_signal(signal.SIGSTOP)
+            restarted.start()
+            wait_for("the member listens", lambda: restarted.get("/livez"), 20, interval=0.005)
+            reply = restarted.call(path, message, timeout=30)
+            frozen.process.child.send_signal(signal.SIGCONT)
+            check(reply.status == 200 and "error" not in reply.json, f"{path}: {reply}")
+            cluster.wait_ready()

@@ -124,6 +124,8 @@ class SoloReplica final : public ReplicaAccess {
 class SoloHost final : public Host {
  public:
   ReplicaAccess* replica() override { return solo.get(); }
+  bool is_restarting() const override { return false; }
+  net::Awaitable<void> await_restart() override { co_return; }
   std::string reason_without_replica() override { return "waits for peers"; }
   Guard& guard() override { return *own_guard; }
   SpaceAlarm& space_alarm() override { return alarm; }

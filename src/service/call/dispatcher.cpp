@@ -37,11 +37,23 @@ std::unique_ptr<PendingCall> Dispatcher::open(const api::Method& method, api::Re
                                        std::make_unique<CoroutineCall>(std::move(*refused)));
   }
   context.clock.parsed = net::now();
-  auto served = std::get<UnaryHandler>(rows_[method.index].handler)(method, request, context);
+  auto served = host_.is_restarting()
+                    ? std::make_unique<CoroutineCall>(serve_after_restart(&method, &request, &context))
+                    : serve(method, request, context);
   if (needs_timer(context)) {
     served = std::make_unique<CoroutineCall>(run_until(*context.deadline, await_outcome(std::move(served))));
   }
   return std::make_unique<UnaryCall>(metrics_, method, context.caller, &context.clock, std::move(served));
+}
+
+std::unique_ptr<PendingCall> Dispatcher::serve(const api::Method& method, api::Request& request, CallContext& context) {
+  return std::get<UnaryHandler>(rows_[method.index].handler)(method, request, context);
+}
+
+net::Awaitable<OutcomeOrRefusal> Dispatcher::serve_after_restart(const api::Method* method, api::Request* request,
+                                                                 CallContext* context) {
+  co_await host_.await_restart();
+  co_return co_await await_outcome(serve(*method, *request, *context));
 }
 
 net::Awaitable<StreamEnd> Dispatcher::stream(const api::Method* method, ClientStream* client, CallContext* context) {
@@ -54,6 +66,7 @@ net::Awaitable<StreamEnd> Dispatcher::stream(const api::Method* method, ClientSt
     counted.code = refused->code;
     co_return std::move(*refused);
   }
+  if (host_.is_restarting()) co_await host_.await_restart();
   const auto& handler = std::get<StreamHandler>(rows_[method->index].handler);
   StreamEnd end = co_await within_deadline(*context, handler(method, client, context));
   counted.code = end ? api::GrpcCode::ok : end.error().code;

@@ -1,6 +1,6 @@
 // Dispatcher: what holds for every call, whatever its method and protocol: its deadline, "hasleader", a borrowed
-// certificate, its client, a sickness, and the metrics. Then it calls the method's handler. It knows no method. Owned by
-// Services; the replica's thread.
+// certificate, its client, a sickness, a restart, and the metrics. Then it calls the method's handler. It knows no method.
+// Owned by Services; the replica's thread.
 #pragma once
 
 #include <functional>
@@ -38,6 +38,10 @@ class Dispatcher final : public Boundary {
   void note_refusal(const api::Method& method, api::GrpcCode code) override;
 
  private:
+  [[nodiscard]] std::unique_ptr<PendingCall> serve(const api::Method& method, api::Request& request,
+                                                   CallContext& context);
+  net::Awaitable<OutcomeOrRefusal> serve_after_restart(const api::Method* method, api::Request* request,
+                                                       CallContext* context);
   [[nodiscard]] bool lacks_wanted_leader(const CallContext& context);
   [[nodiscard]] std::optional<api::Status> refusal_of(const api::Method& method, const CallContext& context);
   [[nodiscard]] std::optional<api::Status> refusal_of_stream(const api::Method& method, CallContext& context);
