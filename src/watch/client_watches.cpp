@@ -13,6 +13,8 @@ constexpr std::int64_t no_watch = -1;  // the id in a refusal, and in the progre
 // A revision is given to the watches one after the other when it has more events for each of them, beyond a piece.
 constexpr std::size_t events_per_watch = 2;
 constexpr std::size_t removals_per_turn = 500;
+// Of the groups that catch up, the oldest has the other turns.
+constexpr std::uint64_t turns_per_turn_of_second = 4;
 // Protobuf's libraries take no message of 2 GiB.
 constexpr std::size_t message_bytes_max = 1UL << 30;
 
@@ -26,11 +28,7 @@ bool is_empty(const kv::KeyRange& range) {
 }  // namespace
 
 ClientWatches::ClientWatches(Hub& hub, ClientOptions options, std::function<void()> on_news)
-    : hub_(hub),
-      options_(options),
-      on_news_(std::move(on_news)),
-      in_step_(hub.options().seed),
-      in_past_(hub.options().seed) {
+    : hub_(hub), options_(options), on_news_(std::move(on_news)), in_step_(hub.options().seed) {
   ++hub_.counts().clients;
 }
 
@@ -43,8 +41,8 @@ ClientWatches::~ClientWatches() {
 }
 
 bool ClientWatches::remove_some() {
-  look_again(in_step_);
-  look_again(in_past_);
+  drop_look(in_step_);
+  for (Group& group : in_past_) drop_look(group);
   for (std::size_t i = 0; i < removals_per_turn && !watches_.empty(); ++i) remove(watches_.begin()->second);
   return !watches_.empty();
 }
@@ -126,28 +124,30 @@ void ClientWatches::respond(kv::Revision header_revision, api::WatchResponse res
 }
 
 void ClientWatches::add(Watch& watch) {
-  watch.is_in_step = watch.next > hub_.revision();
-  if (watch.is_in_step) {
-    in_step_.watches.add(watch.range(), &watch);
+  if (watch.next > hub_.revision()) {
+    watch.group = &in_step_;
     hub_.follow(watch.range(), this);
-    return;
+  } else {
+    watch.group = &group_in_past(watch.next);
+    ++hub_.counts().behind;
   }
-  ++hub_.counts().behind;
-  in_past_.watches.add(watch.range(), &watch);
-  look_again(in_past_);
-  if (in_past_.position && *in_past_.position <= watch.next) return;
-  // The others read what they know already once more, and leave it out.
-  if (in_past_.position) {
-    for (auto& [id, other] : watches_) {
-      if (!other.is_in_step && &other != &watch) other.next = std::max(other.next, *in_past_.position);
-    }
+  watch.group->watches.add(watch.range(), &watch);
+}
+
+// The oldest group that has yet to read this revision. Only a group that has not begun goes back for it.
+ClientWatches::Group& ClientWatches::group_in_past(kv::Revision next) {
+  std::erase_if(in_past_, [](const Group& group) { return !group.position; });
+  for (Group& group : in_past_) {
+    if (!group.has_begun) group.position = std::min(*group.position, next);
+    if (group.look ? group.look->piece.upto < next : *group.position <= next) return group;
   }
-  in_past_.position = watch.next;
+  in_past_.emplace_back(hub_.options().seed).position = next;
+  return in_past_.back();
 }
 
 void ClientWatches::remove(Watch& watch) {
-  Group& group = watch.is_in_step ? in_step_ : in_past_;
-  if (watch.is_in_step) {
+  Group& group = *watch.group;
+  if (&group == &in_step_) {
     hub_.unfollow(watch.range(), this);
   } else {
     --hub_.counts().behind;
@@ -162,6 +162,17 @@ void ClientWatches::remove(Watch& watch) {
     group.look.reset();
   }
   watches_.erase(watch.id);
+}
+
+bool ClientWatches::read_in_past(const kv::Store& store, bool has_room) {
+  std::erase_if(in_past_, [](const Group& group) { return !group.position; });
+  if (in_past_.empty()) return false;
+  const bool is_for_second = in_past_.size() > 1 && ++turns_in_past_ % turns_per_turn_of_second == 0;
+  Group& group = *std::next(in_past_.begin(), is_for_second ? 1 : 0);
+  const bool has_read = read_on(store, group, has_room);
+  group.has_begun |= has_read;
+  if (group.position && *group.position > hub_.revision()) join_those_in_step(group);
+  return has_read;
 }
 
 bool ClientWatches::read_on(const kv::Store& store, Group& group, bool has_room) {
@@ -225,7 +236,7 @@ void ClientWatches::end_look(Group& group, kv::Revision upto) {
 void ClientWatches::select_from_long(Group& group, kv::Revision revision) {
   const std::shared_ptr<LongRevision> slices = hub_.long_revision(revision);
   for (const auto& [id, watch] : watches_) {
-    if (watch.is_in_step != (&group == &in_step_) || watch.next > revision) continue;
+    if (watch.group != &group || watch.next > revision) continue;
     respond_with_events(watch, revision, {});
     waiting_.back().selection = std::make_unique<Selection>(Selection{slices, watch.request});
   }
@@ -241,8 +252,7 @@ void ClientWatches::respond_with_events(const Watch& watch, kv::Revision upto, E
                       .serial = watch.serial});
 }
 
-// A new watch may want a change that was looked at already.
-void ClientWatches::look_again(Group& group) {
+void ClientWatches::drop_look(Group& group) {
   if (!group.look) return;
   for (Watch* watch : group.look->concerned) watch->changes.clear();
   group.look.reset();
@@ -252,7 +262,7 @@ void ClientWatches::cancel_compacted(const kv::Store& store, Group& group) {
   const kv::Revision start = store.history_start();
   for (auto next = watches_.begin(); next != watches_.end();) {
     Watch& watch = (next++)->second;
-    if (watch.is_in_step != (&group == &in_step_) || std::max(watch.next, *group.position) >= start) continue;
+    if (watch.group != &group || std::max(watch.next, *group.position) >= start) continue;
     respond(0, {.watch_id = watch.id, .is_canceled = true, .compact_revision = store.compact_revision()});
     remove(watch);
     if (!group.position) return;  // that was the last one
@@ -260,20 +270,20 @@ void ClientWatches::cancel_compacted(const kv::Store& store, Group& group) {
   group.position = start;
 }
 
-void ClientWatches::join_those_in_step() {
+void ClientWatches::join_those_in_step(Group& group) {
   for (auto& [id, watch] : watches_) {
-    if (watch.is_in_step) continue;
-    in_past_.watches.remove(watch.range(), &watch);
+    if (watch.group != &group) continue;
+    group.watches.remove(watch.range(), &watch);
     --hub_.counts().behind;
-    watch.next = std::max(watch.next, *in_past_.position);
+    watch.next = std::max(watch.next, *group.position);
     add(watch);
-    WW_ASSERT(watch.is_in_step);
+    WW_ASSERT(watch.group == &in_step_);
   }
-  in_past_.position.reset();
+  group.position.reset();
 }
 
 bool ClientWatches::is_in_step(const Watch& watch) const {
-  return watch.is_in_step && hub_.revision() >= watch.request.start_revision;
+  return watch.group == &in_step_ && hub_.revision() >= watch.request.start_revision;
 }
 
 bool ClientWatches::are_in_step() const {
@@ -303,7 +313,10 @@ void ClientWatches::on_progress_time() {
   on_news_();
 }
 
-bool ClientWatches::has_work() const { return !waiting_.empty() || in_step_.position || in_past_.position; }
+bool ClientWatches::has_work() const {
+  return !waiting_.empty() || in_step_.position ||
+         std::ranges::any_of(in_past_, [](const Group& group) { return group.position.has_value(); });
+}
 
 std::optional<Outgoing> ClientWatches::take(const kv::Store& store, Room room) {
   WW_ASSERT(!is_broken_);
@@ -313,8 +326,7 @@ std::optional<Outgoing> ClientWatches::take(const kv::Store& store, Room room) {
     hub_.catch_up(store);
     bool has_read = in_step_.position && read_on(store, in_step_, room.for_piece);
     if (in_step_.position && *in_step_.position > hub_.revision()) in_step_.position.reset();
-    has_read |= in_past_.position && read_on(store, in_past_, room.for_piece);
-    if (in_past_.position && *in_past_.position > hub_.revision()) join_those_in_step();
+    has_read |= read_in_past(store, room.for_piece);
     maybe_tell_progress();
     lacks_room_ = !has_read && waiting_.empty() && has_work();
   }
@@ -326,9 +338,11 @@ std::optional<Outgoing> ClientWatches::take(const kv::Store& store, Room room) {
 
 void ClientWatches::count_lists(std::size_t handed_out) {
   std::size_t count = handed_out + waiting_events_;
-  for (const Group* group : {&in_step_, &in_past_}) {
-    if (group->look) count += group->look->piece.changes.size() + group->look->events;
-  }
+  const auto add_look = [&count](const Group& group) {
+    if (group.look) count += group.look->piece.changes.size() + group.look->events;
+  };
+  add_look(in_step_);
+  std::ranges::for_each(in_past_, add_look);
   hub_.pool().lent_bytes() -= std::exchange(lists_bytes_, count * sizeof(api::SharedEvent));
   hub_.pool().lent_bytes() += lists_bytes_;
 }

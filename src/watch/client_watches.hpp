@@ -2,8 +2,8 @@
 // responses come out in order, one at a time, as fast as the client takes them. What it has not taken yet is a revision
 // to read on from, and the responses of one piece of history.
 //
-// Watches that are in step follow the hub. One that begins in the past reads the history first, together with the
-// others that do, so that it does not hold up those in step.
+// Watches that are in step follow the hub. One that begins in the past reads the history first, in a group with others.
+// A group that has begun never goes back, so a new watch holds up neither those in step nor those that catch up.
 //
 // Pure; owned by the stream's call, on the replica's thread.
 #pragma once
@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <list>
 #include <map>
 #include <optional>
 #include <string>
@@ -77,20 +78,23 @@ class ClientWatches final : public Follower {
   bool remove_some();
   // take() has more to do, although it may have returned nothing.
   [[nodiscard]] bool has_work() const;
-  // Responses that wait to be taken. A client that asks for more than it takes is to be read more slowly.
+  // Cutting the stream off would free memory.
+  [[nodiscard]] bool holds_events() const { return lists_bytes_ > 0; }
   [[nodiscard]] std::size_t count() const { return watches_.size(); }
+  // Responses that wait to be taken. A client that asks for more than it takes is to be read more slowly.
   [[nodiscard]] std::size_t waiting_count() const { return waiting_.size(); }
 
   void on_change(kv::Revision revision) override;
 
  private:
+  struct Group;
   struct Watch {
     std::int64_t id = 0;
     std::uint64_t serial = 0;         // an id may be used again
     api::WatchCreateRequest request;  // key and range_end as they count
     kv::Revision next = 0;            // wants the changes from here on
     kv::Revision resumes_at = 0;      // its client would, or later
-    bool is_in_step = false;
+    Group* group = nullptr;
     bool has_had_events = false;  // since the last on_progress_time()
     Events changes;               // of the piece that is looked at
 
@@ -118,6 +122,7 @@ class ClientWatches final : public Follower {
     WatchedRanges<Watch> watches;
     std::optional<kv::Revision> position;  // the next revision to read; none: there is nothing to read
     std::optional<Look> look;
+    bool has_begun = false;
   };
   // A response that is made when the client takes it, because a previous value is read from the store.
   struct Waiting {
@@ -135,17 +140,19 @@ class ClientWatches final : public Follower {
   [[nodiscard]] std::int64_t choose_id(std::int64_t wanted);
   void respond(kv::Revision header_revision, api::WatchResponse response);
   void add(Watch& watch);
+  [[nodiscard]] Group& group_in_past(kv::Revision next);
   void remove(Watch& watch);
 
-  // False for want of room.
+  // Both are false for want of room.
+  bool read_in_past(const kv::Store& store, bool has_room);
   bool read_on(const kv::Store& store, Group& group, bool has_room);
   void end_look(Group& group, kv::Revision upto);
   void select_from_long(Group& group, kv::Revision revision);
   void respond_with_events(const Watch& watch, kv::Revision upto, Events events);
   void look_on(Group& group);
-  void look_again(Group& group);
+  void drop_look(Group& group);
   void cancel_compacted(const kv::Store& store, Group& group);
-  void join_those_in_step();
+  void join_those_in_step(Group& group);
   // It follows the hub, and its first revision has come.
   [[nodiscard]] bool is_in_step(const Watch& watch) const;
   [[nodiscard]] bool are_in_step() const;  // all, and there are some
@@ -164,7 +171,8 @@ class ClientWatches final : public Follower {
   std::size_t watches_bytes_ = 0;
   std::int64_t next_id_ = 0;
   Group in_step_;
-  Group in_past_;
+  std::list<Group> in_past_;  // the oldest first. The first two read, and a third collects watches until one has ended
+  std::uint64_t turns_in_past_ = 0;
   std::deque<Waiting> waiting_;
   std::optional<Delivery> delivery_;  // of the first that waits
   std::size_t waiting_events_ = 0;

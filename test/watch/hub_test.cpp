@@ -1,6 +1,7 @@
 // What the hub tells its followers, and what it keeps for them.
 #include "watch/hub.hpp"
 
+#include <ranges>
 #include <thread>
 
 #include "kv/store_harness.hpp"
@@ -163,6 +164,32 @@ TEST_CASE("S81: many watches of one stream do not each hold a list of a revision
     REQUIRE(hub.pool().lent_bytes() < 300'000);
   }
   CHECK(hub.counts().events == 250'000);
+}
+
+TEST_CASE("S139: new watches from an old revision hold back neither an older watch nor each other") {
+  kv::test::StoreHarness harness;
+  constexpr int pieces = 100;
+  for (int i = 0; i < 10 * pieces; ++i) harness.put("k" + std::to_string(i), "v");
+  Hub hub({.piece = {.changes = 10}});
+  ClientWatches watches(hub, {}, [] {});
+  watches.on_request(harness.store(), api::WatchCreateRequest{.key = "k", .range_end = "l", .start_revision = 2});
+  std::map<std::int64_t, std::size_t> events;
+  const auto take_a_piece = [&] {
+    do {
+      if (const auto outgoing = watches.take(harness.store()))
+        events[outgoing->response.watch_id] += outgoing->response.events.size();
+    } while (watches.waiting_count() > 0);
+  };
+  for (int turn = 0; turn < 2 * pieces; ++turn) {
+    take_a_piece();
+    take_a_piece();
+    watches.on_request(harness.store(), api::WatchCreateRequest{.key = "k0", .start_revision = 2});
+  }
+  CHECK(events[0] == 10 * pieces);
+  CHECK(events[1] == 1);
+  for (int turn = 0; turn < 10 * pieces && watches.has_work(); ++turn) take_a_piece();
+  CHECK(hub.counts().behind == 0);
+  CHECK(std::ranges::count(events | std::views::values, 1U) == 2 * pieces);
 }
 
 }  // namespace
