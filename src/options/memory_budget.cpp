@@ -17,14 +17,14 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
   };
   MemoryBudget budget;
   budget.recent_changes_bytes = part(64, 32 * mib);
-  budget.events_bytes = memory / 64;
   budget.watch_response_bytes = std::min(memory / 32 * 3, 64 * mib);
   // Requests and answers come in floods, and are copied on their way. So they may borrow less than connections.
   budget.bodies = {.guaranteed_bytes = part(32, 256 * mib), .pool_eighths = 4, .bytes_max = 1024 * mib};
   budget.answers = {.guaranteed_bytes = memory / 16, .pool_eighths = 4};
   budget.connections = {.guaranteed_bytes = memory / 16, .pool_eighths = 7};
+  budget.events = {.guaranteed_bytes = memory / 64, .pool_eighths = 4};
   const std::uint64_t clients_bytes = memory / 8 * 3;
-  budget.pool_bytes_min = clients_bytes - budget.recent_changes_bytes - budget.events_bytes -
+  budget.pool_bytes_min = clients_bytes - budget.recent_changes_bytes - budget.events.guaranteed_bytes -
                           budget.bodies.guaranteed_bytes - budget.answers.guaranteed_bytes -
                           budget.connections.guaranteed_bytes;
   budget.proposals_bytes = part(32, 64 * mib);
@@ -53,8 +53,8 @@ std::string describe(const MemoryBudget& budget) {
   const auto size = [](std::size_t bytes) { return std::to_string(bytes / mib) + "MiB"; };
   return "request bodies " + size(budget.bodies.guaranteed_bytes) + ", answers " +
          size(budget.answers.guaranteed_bytes) + ", connections " + size(budget.connections.guaranteed_bytes) +
-         ", a pool for these of " + size(budget.pool_bytes_min) + " to " + size(budget.pool_bytes(0)) +
-         ", changes for watches " + size(budget.recent_changes_bytes) + " + " + size(budget.events_bytes) +
+         ", events " + size(budget.events.guaranteed_bytes) + ", a pool for these of " + size(budget.pool_bytes_min) +
+         " to " + size(budget.pool_bytes(0)) + ", changes for watches " + size(budget.recent_changes_bytes) +
          ", waiting writes " + size(budget.proposals_bytes) + ", uncommitted log " + size(budget.uncommitted_bytes) +
          ", log cache " + size(budget.entry_cache_bytes) + ", store " + size(budget.overlay_bytes) + " + " +
          std::to_string(budget.write_buffers) + " x " + size(budget.write_buffer_bytes) + ", cache " +

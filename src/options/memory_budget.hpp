@@ -20,10 +20,10 @@ struct MemoryBudget {
   net::ShareTerms bodies;                // requests that are being received or handled
   net::ShareTerms answers;               // answers that are being made or sent
   net::ShareTerms connections;           // clients' connections, streams and watches
-  std::size_t pool_bytes_min = 0;        // for these three, while the index is full
+  net::ShareTerms events;                // older changes and previous values on their way to watchers
+  std::size_t pool_bytes_min = 0;        // for these four, while the index is full
   std::size_t watch_response_bytes = 0;  // with previous values; a longer one comes in fragments
   std::size_t recent_changes_bytes = 0;  // of the store, for all watches together
-  std::size_t events_bytes = 0;          // older changes and previous values on their way to watchers
   std::size_t proposals_bytes = 0;       // own clients' writes that wait for commit
   std::size_t uncommitted_bytes = 0;     // of the log; on a follower, what its disk does not hold yet
   std::size_t entry_cache_bytes = 0;     // of the log, for followers

@@ -74,10 +74,11 @@ service::ServicesOptions services_options(Context& context) {
           .watch = {.max_request_bytes = options.max_request_bytes,
                     .whole_bytes_max = budget.watch_response_bytes,
                     .recent_bytes_max = budget.recent_changes_bytes,
-                    .events_bytes_max = budget.events_bytes,
+                    .events = budget.events,
                     .progress_interval = base::milliseconds(options.watch_progress_interval_ms),
                     .seed = context.run.value,
-                    .clients = &context.clients},
+                    .clients = &context.clients,
+                    .pool = &context.pool},
           .election_timeout = base::milliseconds(options.election_timeout_ms),
           .seed = context.run.value};
 }

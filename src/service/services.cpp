@@ -162,7 +162,10 @@ net::Awaitable<Guard::Refusal> Services::enable_with_root(std::string password) 
 }
 void Services::set_backup_rate(std::uint64_t bytes_per_s) { all_->backup.set_rate(bytes_per_s); }
 std::int64_t Services::backup_verified_unix_s() const { return all_->backup.counters().verified_unix_s; }
-void Services::keep_house() { all_->backup.keep_house(); }
+void Services::keep_house() {
+  all_->backup.keep_house();
+  all_->watch.keep_house();
+}
 
 void Services::end_sample(base::Duration length) {
   all_->watch.for_each_call(

@@ -121,8 +121,9 @@ WatchService::WatchService(net::Executor executor, WatchOptions options, Host& h
       options_(options),
       host_(host),
       rng_(options.seed),
-      hub_(std::make_unique<watch::Hub>(
-          watch::HubOptions{.recent_bytes_max = options.recent_bytes_max, .seed = options.seed})),
+      events_(options.events, options.pool),
+      hub_(std::make_unique<watch::Hub>(watch::HubOptions{
+          .recent_bytes_max = options.recent_bytes_max, .seed = options.seed, .lent_bytes = &events_.held_bytes})),
       pacer_(executor) {}
 
 WatchService::~WatchService() {
@@ -132,7 +133,13 @@ WatchService::~WatchService() {
 
 const watch::WatchCounts& WatchService::counts() const { return hub_->counts(); }
 std::size_t WatchService::recent_bytes() const { return hub_->recent_bytes(); }
-std::size_t WatchService::events_bytes() const { return hub_->pool().lent_bytes(); }
+
+// Events that have borrowed from the pool give way to connections too.
+void WatchService::keep_house() {
+  const bool has_borrowed = events_bytes() > events_.guaranteed_bytes();
+  const bool lacks_room = options_.clients != nullptr && options_.clients->is_exhausted();
+  if (has_borrowed && (lacks_room || events_bytes() > events_bytes_max())) evict(net::stall_limit);
+}
 
 void WatchService::for_each_call(const std::function<void(const Caller&, std::size_t watches)>& visit) const {
   for (const Call& call : calls_) visit(call.caller, call.watches.count());
@@ -179,7 +186,8 @@ void WatchService::advance() {
   if (maybe_give_up_store()) return;
   hub_->advance(host_.replica()->store());
   const std::size_t overdraft_bytes = std::max(overdraft_bytes_min, 4 * options_.max_request_bytes);
-  if (events_bytes() > options_.events_bytes_max + overdraft_bytes) evict(overdraft_stall_limit);
+  if (events_bytes() > overdraft_bytes && events_bytes() - overdraft_bytes > events_bytes_max())
+    evict(overdraft_stall_limit);
   if (!hub_->has_news()) return;
   is_advance_posted_ = true;
   boost::asio::post(executor_, [this] {
@@ -190,7 +198,7 @@ void WatchService::advance() {
 
 // Calls that wait with a part hold pieces themselves. So one part at a time is always allowed, or none might ever finish.
 watch::Room WatchService::room() const {
-  const bool has_room = events_bytes() < options_.events_bytes_max;
+  const bool has_room = events_bytes() < events_.guaranteed_bytes() || events_bytes() < events_bytes_max();
   return {.for_piece = has_room, .for_part = has_room || long_writes_ == 0};
 }
 
@@ -201,6 +209,7 @@ void WatchService::evict(base::Duration patience) {
   std::size_t evicted = 0;
   for (auto next = writes_.begin(); next != writes_.end() && evicted < evictions_per_look;) {
     Write& write = *next++;
+    if (!write.call.watches.holds_events()) continue;
     if (write.call.stream.stalled_for() < patience && now - write.began < slow_write_limit) continue;
     write.unlink();
     ++evicted;

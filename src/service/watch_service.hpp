@@ -24,14 +24,15 @@ struct Room;
 namespace whitewater::service {
 
 struct WatchOptions {
-  std::size_t max_request_bytes = 1'572'864;              // KvOptions: responses are cut into fragments by it
-  std::size_t whole_bytes_max = 64UL << 20;               // of a response whose client has not asked for fragments
-  std::size_t recent_bytes_max = 32UL << 20;              // of recent changes, kept for all watches together
-  std::size_t events_bytes_max = 32UL << 20;              // of other events and previous values on their way to clients
+  std::size_t max_request_bytes = 1'572'864;  // KvOptions: responses are cut into fragments by it
+  std::size_t whole_bytes_max = 64UL << 20;   // of a response whose client has not asked for fragments
+  std::size_t recent_bytes_max = 32UL << 20;  // of recent changes, kept for all watches together
+  net::ShareTerms events = {32UL << 20};      // for other events and previous values on their way to clients
   base::Duration progress_interval = base::seconds(600);  // and up to a tenth more
   base::Duration leader_timeout = base::seconds(3);       // how long a call that requires a leader does without
   std::uint64_t seed = 0;                                 // not to be known by clients
   net::ClientShare* clients = nullptr;                    // counts streams and watches; outlives the service
+  net::MemoryPool* pool = nullptr;                        // lends to `events`; outlives the service
 };
 
 class WatchService {
@@ -51,7 +52,10 @@ class WatchService {
 
   [[nodiscard]] const watch::WatchCounts& counts() const;
   [[nodiscard]] std::size_t recent_bytes() const;
-  [[nodiscard]] std::size_t events_bytes() const;
+  [[nodiscard]] std::size_t events_bytes() const { return events_.held_bytes; }
+  [[nodiscard]] std::size_t events_bytes_max() const { return events_.bytes_max(); }
+  // Once a second.
+  void keep_house();
   void for_each_call(const std::function<void(const Caller&, std::size_t watches)>& visit) const;
   // A moment before end_calls(): see ClientWatches::prepare_to_resume.
   void prepare_to_end(const std::function<bool(const Caller&)>& is_chosen);
@@ -71,7 +75,7 @@ class WatchService {
 
   void advance();
   [[nodiscard]] watch::Room room() const;
-  // Ends the calls whose clients have taken none of their events for `patience`.
+  // Ends the calls that hold events, and whose clients have taken none for `patience`.
   void evict(base::Duration patience);
   net::Awaitable<void> wait_for_room();
   net::Awaitable<void> write(Call* call, watch::Outgoing outgoing);
@@ -85,6 +89,7 @@ class WatchService {
   WatchOptions options_;
   Host& host_;
   base::Rng rng_;
+  net::MemoryPool::Account events_;
   std::unique_ptr<watch::Hub> hub_;
   net::Pacer pacer_;
   boost::intrusive::list<Call, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>>

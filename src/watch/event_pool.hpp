@@ -19,7 +19,9 @@ using Events = std::vector<api::SharedEvent>;
 
 class EventPool {
  public:
-  explicit EventPool(std::size_t previous_bytes_max) : previous_bytes_max_(previous_bytes_max) {}
+  // `lent_bytes` outlives the pool; null: the pool keeps that count itself.
+  explicit EventPool(std::size_t previous_bytes_max, base::SharedCount* lent_bytes = nullptr)
+      : lent_bytes_(lent_bytes != nullptr ? *lent_bytes : own_lent_bytes_), previous_bytes_max_(previous_bytes_max) {}
   ~EventPool();
   EventPool(const EventPool&) = delete;
   EventPool& operator=(const EventPool&) = delete;
@@ -59,7 +61,8 @@ class EventPool {
   [[nodiscard]] api::SharedEvent share(kv::Change change);
   void keep_previous(api::SharedEvent previous);
 
-  base::SharedCount lent_bytes_;
+  base::SharedCount own_lent_bytes_;
+  base::SharedCount& lent_bytes_;
   std::mutex mutex_;  // for `entries_`
   boost::intrusive::multiset<Entry, boost::intrusive::compare<Order>, boost::intrusive::constant_time_size<false>>
       entries_;

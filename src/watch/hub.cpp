@@ -18,7 +18,9 @@ constexpr std::size_t recent_bytes_per_previous_byte = 32;
 }  // namespace
 
 Hub::Hub(HubOptions options)
-    : options_(options), pool_(options.recent_bytes_max / recent_bytes_per_previous_byte), followers_(options.seed) {}
+    : options_(options),
+      pool_(options.recent_bytes_max / recent_bytes_per_previous_byte, options.lent_bytes),
+      followers_(options.seed) {}
 
 Hub::~Hub() {
   forget_all(revision_);

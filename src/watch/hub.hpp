@@ -32,7 +32,8 @@ struct HubOptions {
   std::size_t recent_bytes_max = 32UL << 20;  // of changes that are kept for followers
   // What is read without a break, and what a client may hold that does not take it.
   kv::HistoryLimits piece = {.changes = 1000, .bytes = 128UL << 10};
-  std::uint64_t seed = 0;  // WatchedRanges
+  std::uint64_t seed = 0;                   // WatchedRanges
+  base::SharedCount* lent_bytes = nullptr;  // EventPool
 };
 
 // The changes of some whole revisions.

@@ -47,7 +47,7 @@ def scenario_limits_of_sizing(context):
             line = wait_for("the shares are logged", lambda: next((one for one in member.process.lines() if "waiting writes" in one), None), 30)
             member.kill()
             member.log.write_text("")
-            pattern = r"connections (\d+)MiB, a pool for these of (\d+)MiB to (\d+)MiB.* index (\d+)MiB"
+            pattern = r"connections (\d+)MiB, .*a pool for these of (\d+)MiB to (\d+)MiB.* index (\d+)MiB"
             guaranteed, *pools, index = map(int, re.search(pattern, line).groups())
             check(number(row["Index"]) == index, f"{row}: {line}")
             for pool, column in zip(pools, ("Connections with TLS and a watch, beside a full index", "beside an empty one")):

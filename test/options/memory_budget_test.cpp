@@ -45,7 +45,7 @@ class Kernel {
 
 std::uint64_t of_clients(const MemoryBudget& budget) {
   return budget.bodies.guaranteed_bytes + budget.answers.guaranteed_bytes + budget.connections.guaranteed_bytes +
-         budget.pool_bytes_min + budget.recent_changes_bytes + budget.events_bytes;
+         budget.pool_bytes_min + budget.recent_changes_bytes + budget.events.guaranteed_bytes;
 }
 
 std::uint64_t sum(const MemoryBudget& budget) {

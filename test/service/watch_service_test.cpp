@@ -484,7 +484,7 @@ TEST_CASE("what watches take is counted, and where memory is short new ones are 
 
 TEST_CASE("S81: a paused watcher is cut off when another needs the memory of its events, and not before") {
   run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
-    Watching watching(executor, {.recent_bytes_max = 1000, .events_bytes_max = 100'000});
+    Watching watching(executor, {.recent_bytes_max = 1000, .events = {100'000}});
     FakeStream paused(executor);
     watching.begin();
     watching.spawn(watching.call(&paused));
@@ -506,6 +506,37 @@ TEST_CASE("S81: a paused watcher is cut off when another needs the memory of its
     CHECK(watching.end.error().code == api::GrpcCode::unavailable);
     CHECK(watching.clients.evictions().count == 1);
     CHECK(watching.service.events_bytes() == 0);
+    co_await watching.stop();
+  });
+}
+
+TEST_CASE("S140: a paused watcher stays while the pool has room for its events, and goes when that room is gone") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    net::MemoryPool pool(2'000'000);
+    const WatchOptions options{
+        .recent_bytes_max = 1000, .events = {.guaranteed_bytes = 50'000, .pool_eighths = 4}, .pool = &pool};
+    Watching watching(executor, options);
+    FakeStream paused(executor);
+    watching.begin();
+    watching.spawn(watching.call(&paused));
+    const std::string large(100'000, 'x');
+    for (const char* key : {"a", "b"}) co_await watching.put(key, large);
+    paused.send(WatchCreateRequest{.key = "a", .prev_kv = true});
+    watching.client.send(WatchCreateRequest{.key = "b", .prev_kv = true});
+    co_await paused.line();
+    co_await watching.client.line();
+    paused.set_slow(true);
+    co_await watching.erase("a");
+    CHECK(co_await eventually([&] { return pool.lent_bytes() > 0; }));
+    co_await watching.erase("b");
+    CHECK((co_await watching.client.line() == "0 @5: b deleted before b=" + large));
+    watching.service.keep_house();
+    CHECK(watching.clients.evictions().count == 0);
+    pool.set_bytes(0);
+    CHECK(co_await eventually([&] {
+      watching.service.keep_house();
+      return watching.has_ended;
+    }));
     co_await watching.stop();
   });
 }

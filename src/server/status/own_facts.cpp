@@ -139,7 +139,7 @@ std::vector<status::MemoryShare> memory_shares(const Parts& parts) {
           {"connections", context.clients.held_bytes(), context.clients.bytes_max()},
           {"bodies", context.bodies.held_bytes(), context.bodies.bytes_max()},
           {"answers", context.answers.held_bytes(), context.answers.bytes_max()},
-          {"events", watch.events_bytes(), budget.events_bytes},
+          {"events", watch.events_bytes(), watch.events_bytes_max()},
           {"recent_changes", watch.recent_bytes(), budget.recent_changes_bytes},
           {"pool", context.pool.lent_bytes(), context.pool.bytes()}};
 }
