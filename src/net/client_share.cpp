@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <vector>
 
 #include "base/assert.hpp"
 
@@ -11,6 +10,7 @@ namespace {
 
 constexpr std::size_t newcomer_bytes = 128UL << 10;  // a connection with TLS and a few streams
 constexpr std::size_t modest_connections_max = 64;
+constexpr std::size_t modest_parts = 64;  // of the share; a modest connection holds at most one
 
 std::string client_name(const Origin* origin) {
   if (origin == nullptr || origin->address.empty()) return "a local process";
@@ -59,11 +59,11 @@ bool ClientShare::admits(const Connection& connection, Use use, std::size_t more
   if (is_below(total_bytes, 3, 4)) return true;
   const std::size_t bound = bytes_max();
   if (connection.origin && connection.origin->is_member) return true;
-  const std::size_t modest_bytes = bound / 64;
+  const std::size_t modest = bound / modest_parts;
   if (use == Use::call) {
-    return connection.call_bytes == 0 || (total_bytes <= bound && connection.call_bytes + more_bytes <= modest_bytes);
+    return connection.call_bytes == 0 || (total_bytes <= bound && connection.call_bytes + more_bytes <= modest);
   }
-  if (connection.bytes + more_bytes > modest_bytes) return false;
+  if (connection.bytes + more_bytes > modest) return false;
   if (total_bytes <= bound / 8 * 7) return true;
   return total_bytes <= bound / 16 * 15 && connection.group->second.bytes + more_bytes <= bound / 8;
 }
@@ -84,23 +84,34 @@ std::string ClientShare::describe_largest() const {
          ")";
 }
 
+// They are given up outside of the lock, because the last owner of a connection takes it.
+std::vector<std::pair<std::size_t, std::shared_ptr<ClientShare::Connection>>> ClientShare::open_connections() const {
+  std::vector<std::pair<std::size_t, std::shared_ptr<Connection>>> open;
+  const std::scoped_lock lock(mutex_);
+  open.reserve(connections_.size());
+  for (const auto& [origin, known] : connections_) {
+    if (auto connection = known.lock()) open.emplace_back(std::size_t{connection->bytes}, connection);
+  }
+  return open;
+}
+
+std::size_t ClientShare::modest_bytes() const {
+  const std::size_t bound = bytes_max() / modest_parts;
+  std::size_t sum = 0;
+  for (const auto& [bytes, connection] : open_connections()) sum += bytes <= bound ? bytes : 0;
+  return sum;
+}
+
 std::size_t ClientShare::dismiss_overdraft(base::Instant now) {
   std::size_t overdraft_bytes = account_.overdraft_bytes();
   if (overdraft_bytes == 0) return 0;
-  // Their sizes change meanwhile. And the last owner of a connection takes the lock.
-  std::vector<std::pair<std::size_t, std::shared_ptr<Connection>>> open;
-  {
-    const std::scoped_lock lock(mutex_);
-    for (const auto& [origin, known] : connections_) {
-      if (auto connection = known.lock()) open.emplace_back(std::size_t{connection->bytes}, connection);
-    }
-  }
+  auto open = open_connections();
   std::ranges::sort(open, std::greater(), [](const auto& one) { return one.first; });
   std::size_t count = 0;
   for (const auto& [bytes, connection] : open) {
     if (overdraft_bytes == 0) break;
     overdraft_bytes -= std::min(overdraft_bytes, bytes);
-    if (!connection->is_dismissed.exchange(true)) on_evicted(connection->origin.get(), now);
+    if (!connection->is_dismissed.exchange(true)) on_evicted(connection->origin.get(), now, true);
     ++count;
   }
   return count;
@@ -112,9 +123,9 @@ bool ClientShare::Part::is_one_of_many() const {
   return connection_ && connection_->group->second.connections > modest_connections_max;
 }
 
-void ClientShare::on_evicted(const Origin* origin, base::Instant now) {
+void ClientShare::on_evicted(const Origin* origin, base::Instant now, bool is_dismissed) {
   const std::scoped_lock lock(mutex_);
-  evictions_ = {evictions_.count + 1, client_name(origin), now};
+  evictions_ = {evictions_.count + 1, client_name(origin), now, is_dismissed};
 }
 
 ClientShare::Evictions ClientShare::evictions() const {

@@ -17,6 +17,7 @@
 #include <mutex>
 #include <string>
 #include <unordered_map>
+#include <vector>
 
 #include "base/shared_count.hpp"
 #include "base/time.hpp"
@@ -74,6 +75,8 @@ class ClientShare {
   [[nodiscard]] bool is_crowded() const { return !is_below(held_bytes(), 2, 3); }
   // Connections may use larger buffers than they need, and stay open without use.
   [[nodiscard]] bool has_spare_room() const { return is_below(held_bytes(), 13, 16); }
+  // What the connections hold that have at most 1/64 of the share each. It looks at every connection.
+  [[nodiscard]] std::size_t modest_bytes() const;
   // When the index has taken back memory that connections hold: marks the largest ones, until the others fit. Returns how many.
   std::size_t dismiss_overdraft(base::Instant now);
   // Not even a client from a new address is sure to get a connection.
@@ -81,13 +84,14 @@ class ClientShare {
   // The certificate or address that holds most, and what for; empty when there is no client.
   [[nodiscard]] std::string describe_largest() const;
 
-  // Calls that were ended because their client took nothing while others needed the memory.
+  // Calls that were ended because their client took nothing while others needed the memory, and dismissed connections.
   struct Evictions {
     std::uint64_t count = 0;
     std::string last_client;
     base::Instant last_at;
+    bool was_last_dismissed = false;
   };
-  void on_evicted(const Origin* origin, base::Instant now);
+  void on_evicted(const Origin* origin, base::Instant now, bool is_dismissed = false);
   [[nodiscard]] Evictions evictions() const;
 
  private:
@@ -101,6 +105,8 @@ class ClientShare {
   using Groups = std::map<std::string, Group>;
 
   [[nodiscard]] std::shared_ptr<Connection> connection_of(const std::shared_ptr<const Origin>& origin);
+  // With their sizes, which change meanwhile.
+  [[nodiscard]] std::vector<std::pair<std::size_t, std::shared_ptr<Connection>>> open_connections() const;
   [[nodiscard]] bool admits(const Connection& connection, Use use, std::size_t more_bytes) const;
 
   [[nodiscard]] bool is_below(std::size_t bytes, std::size_t parts, std::size_t of) const {

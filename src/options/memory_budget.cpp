@@ -49,6 +49,24 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
   return budget;
 }
 
+std::size_t pool_for_connections(const MemoryBudget& budget, std::size_t held_bytes) {
+  const net::ShareTerms& terms = budget.connections;
+  const std::size_t share_bytes = held_bytes / 4 * 5;  // see net::ClientShare::has_spare_room
+  return (share_bytes - std::min(share_bytes, terms.guaranteed_bytes)) / terms.pool_eighths * 8;
+}
+
+MemoryDivision divide_memory(const MemoryBudget& budget, const MemoryDivision& before, std::size_t index_used_bytes,
+                             std::size_t modest_connections_bytes) {
+  const std::size_t lent = budget.pool_bytes(index_used_bytes);
+  const std::size_t kept = std::clamp(pool_for_connections(budget, modest_connections_bytes), budget.pool_bytes_min,
+                                      std::max(before.kept_pool_bytes, lent));
+  // The index can pass its limit, because a member applies whatever the others have taken.
+  const std::size_t free = budget.pool_bytes_min + budget.index_bytes - std::min(index_used_bytes, budget.index_bytes);
+  return {.pool_bytes = std::clamp(kept, lent, free),
+          .index_bytes_max = budget.index_bytes - (kept - budget.pool_bytes_min),
+          .kept_pool_bytes = kept};
+}
+
 std::string describe(const MemoryBudget& budget) {
   const auto size = [](std::size_t bytes) { return std::to_string(bytes / mib) + "MiB"; };
   return "request bodies " + size(budget.bodies.guaranteed_bytes) + ", answers " +

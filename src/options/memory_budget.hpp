@@ -1,6 +1,6 @@
 // How a member divides the memory that it may use: what clients, the log, the store and the index of the keys may
 // each hold. The shares, the pool from which the clients borrow, and a reserve for the process add up to the memory.
-// Pure. Called once, at the start; any thread.
+// Pure; any thread.
 #pragma once
 
 #include <algorithm>
@@ -45,6 +45,20 @@ struct MemoryBudget {
 // Every share is a part of `memory_bytes`. From 4 GiB on only the clients' shares, the reserve and the index
 // grow, because a busy member cannot use more of the others. 0: not known, treated as plenty.
 [[nodiscard]] MemoryBudget share_memory(std::uint64_t memory_bytes);
+
+// How the index and the pool share their memory at one moment.
+struct MemoryDivision {
+  std::size_t pool_bytes = 0;
+  std::size_t index_bytes_max = 0;
+  std::size_t kept_pool_bytes = 0;  // so much of the pool the index does not take back
+};
+// The pool with which connections that hold so much still have room to spare.
+[[nodiscard]] std::size_t pool_for_connections(const MemoryBudget& budget, std::size_t held_bytes);
+// A growing index does not take back what modest connections need: it is full earlier instead. Connections get no more than the
+// index has lent already, so they alone never fill it.
+[[nodiscard]] MemoryDivision divide_memory(const MemoryBudget& budget, const MemoryDivision& before,
+                                           std::size_t index_used_bytes, std::size_t modest_connections_bytes);
+
 // "request bodies 8MiB, answers 16MiB, ...": for the log.
 [[nodiscard]] std::string describe(const MemoryBudget& budget);
 

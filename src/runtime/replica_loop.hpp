@@ -89,7 +89,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   [[nodiscard]] bool is_store_damaged() const override { return fsm_.replica().is_store_damaged(); }
   [[nodiscard]] bool is_read_only() const override { return fsm_.replica().is_read_only(); }
   [[nodiscard]] bool is_space_used_up() const override {
-    return fsm_.is_volume_full() || fsm_.is_quota_used_up() || fsm_.is_index_full();
+    return fsm_.is_volume_full() || fsm_.is_quota_used_up() || fsm_.is_index_full() || is_other_index_full_;
   }
   [[nodiscard]] base::Symptom symptom() const override { return fsm_.sickness().symptom(); }
   [[nodiscard]] std::uint64_t quota_bytes() const override { return fsm_.quota_bytes(); }
@@ -97,6 +97,10 @@ class ReplicaLoop final : public service::ReplicaAccess {
     return fsm_.lessor().by_expiry(fsm_.replica().store().leases());
   }
 
+  void set_index_room(std::uint64_t bytes_max, bool is_other_index_full) {
+    fsm_.set_index_bytes_max(bytes_max);
+    is_other_index_full_ = is_other_index_full;
+  }
   // A write that this member appends as the leader of `term`, or nobody does. It waits for no turn.
   void begin_write_as_leader(base::Term term, std::string command, service::Waiter<service::WriteOutcome>& waiter);
   [[nodiscard]] bool has_lease(kv::LeaseId lease) const { return store().leases().find(lease) != nullptr; }
@@ -206,6 +210,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   std::size_t requests_ = 0;  // since the last drive()
   bool is_drive_posted_ = false;
   bool is_driving_ = false;
+  bool is_other_index_full_ = false;
   bool holds_clients_back_ = false;
 };
 

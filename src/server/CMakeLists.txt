@@ -7,7 +7,7 @@ ww_library(ww_server ASIO COLD
           frontend/client_servers.cpp frontend/frontend.cpp frontend/listen_addresses.cpp frontend/network_thread.cpp
           status/facts.cpp status/operator_pages.cpp status/own_facts.cpp status/top_reports.cpp
           status/usage.cpp
-          peering/introduce.cpp peering/joining.cpp peering/log_beginning.cpp
+          peering/index_room.cpp peering/introduce.cpp peering/joining.cpp peering/log_beginning.cpp
           peering/member_gate.cpp peering/own_attributes.cpp peering/peer_calls.cpp peering/peer_search.cpp
           peering/member_rows.cpp peering/peering.cpp peering/placement.cpp peering/running_member.cpp
           repair/damage_book.cpp repair/log_repair.cpp repair/questions.cpp repair/repairs.cpp repair/scrub.cpp

@@ -70,7 +70,6 @@ net::Awaitable<void> watch_member(Parts* parts) {
     if (discovery::KubernetesSource* kubernetes = parts->peering->search->kubernetes()) {
       kubernetes->set_role(member.replica.replica().is_leader() ? "leader" : "follower");
     }
-    parts->context.pool.set_bytes(parts->context.budget.pool_bytes(member.replica.store().index_bytes()));
     const core::Node& node = member.replica.node();
     // Entry 2, the first leader's no-op, is committed: a majority has started, so no founder needs the founding set any
     // more.

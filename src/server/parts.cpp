@@ -94,6 +94,8 @@ void on_member(Parts& parts, const std::string& root_password) {
   }
   tasks.spawn(parts.standby->run());
   tasks.spawn(parts.turn_meter.run());
+  tasks.spawn(parts.index_room->divide());
+  tasks.spawn(parts.index_room->tell_others());
   tasks.spawn(watch_member(&parts));
   tasks.spawn(keep_notes(&parts));
   if (!root_password.empty()) tasks.spawn(enable_auth(&parts, root_password));
@@ -124,11 +126,12 @@ Parts::Parts(net::Executor executor, options::ConfigWatch& watched, About about,
   disk = open_disk(options, store_options(context),
                    {{"reactor", net::reactor_name()}, {"reactor_reason", context.about.reactor_reason}}, sink);
   sink.info("server", "memory: " + describe(context.budget), {{"memory_mib", options.memory_bytes >> 20}});
-  context.pool.set_bytes(context.budget.pool_bytes(disk.store->index_bytes()));
   context.rng = base::Rng(context.rng.next() ^ node().value);
   const std::string root_password = disk.store->auth().was_ever_enabled() ? "" : read_root_password(options);
   make_metrics(*this);
   peering = std::make_unique<Peering>(context, disk, peering_hooks(*this, root_password));
+  index_room = std::make_unique<IndexRoom>(*peering);
+  peering->dispatcher.serve(rpc::index_full, std::bind_front(&IndexRoom::answer, index_room.get()));
   services = std::make_unique<service::Services>(
       of_services,
       service::ServicesContext{host, pages, context.registry, *context.metrics, context.answers, context.tasks, sink});

@@ -11,6 +11,7 @@
 #include "options/config_watch.hpp"
 #include "server/ending.hpp"
 #include "server/frontend/frontend.hpp"
+#include "server/peering/index_room.hpp"
 #include "server/peering/peering.hpp"
 #include "server/process_host.hpp"
 #include "server/restore_inbox.hpp"
@@ -38,6 +39,7 @@ struct Parts {
   RestoreInbox inbox{context, disk};
   Ending ending{*this};
   std::unique_ptr<Peering> peering;
+  std::unique_ptr<IndexRoom> index_room;
   std::unique_ptr<standby::Member> standby;  // once there is a replica
   std::unique_ptr<service::Services> services;
   std::unique_ptr<TopReports> top;

@@ -101,7 +101,6 @@ constexpr CheckRow check_rows[] = {
     {"applied", members_subject,
      "wait while the numbers grow; when they stand still, look at the disk here and at the network to the leader"},
     {"disk", disk_subject, "look at the volume and its node (`iostat`)"},
-    {"space", disk_subject, "look at the volume (`df`), and at `whitewater members` for a member that is away"},
     {"not_draining", "process", "it was asked to stop or to drain; a restart makes it ready again"},
 };
 
@@ -164,6 +163,10 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
     } else if (result.name == "data_corruption") {
       finding.about = damage_subject;
       finding.next_step = damage_step(in.damage.own);
+    } else if (result.name == "space") {
+      finding.about = disk_subject;
+      finding.text = in.health.space_error;
+      finding.next_step = in.health.space_step;
     } else if (const CheckRow* row = row_of(result.name)) {
       finding.about = row->about;
       finding.next_step = row->next_step;
@@ -200,6 +203,13 @@ void add_clients(const DoctorInput& in, Findings& findings) {
          std::string(crowd_step)});
   }
   if (in.clients.evicted.empty()) return;
+  if (in.clients.was_dismissed) {
+    findings.push_back(
+        {Severity::warning, clients_subject,
+         "a connection of " + in.clients.evicted + " was closed: the index of the keys needed its memory",
+         "`whitewater top` names the prefix that grows, and the clients that hold most", true});
+    return;
+  }
   findings.push_back(
       {Severity::warning, clients_subject,
        "a call of " + in.clients.evicted + " was cut off: that client took nothing while others needed the memory",

@@ -110,9 +110,10 @@ struct DoctorInput {
     bool bypasses_certificates = false;  // clients with TLS need one, and plain text is served too
   };
   struct Clients {
-    bool is_crowded = false;  // large clients are refused, or will be soon
-    std::string largest;      // the client that holds most, and what for
-    std::string evicted;      // the last client that was cut off for standing still; empty: none lately
+    bool is_crowded = false;     // large clients are refused, or will be soon
+    std::string largest;         // the client that holds most, and what for
+    std::string evicted;         // the last client that was cut off for standing still; empty: none lately
+    bool was_dismissed = false;  // not for that, but because the index needed its memory
   };
   struct Quotas {
     std::size_t near = 0;     // of the limits by prefix, those that are used to 80 % or more

@@ -128,7 +128,9 @@ Text check_disk(const HealthInput& in) { return late_write(in, in.disk_stall_lim
 
 // Not part of readiness: the log fills on all members at about the same time, and without ready members reads would end
 // with the writes.
-Text check_space(const HealthInput& in) { return in.space_error; }
+Text check_space(const HealthInput& in) {
+  return in.space_step.empty() ? in.space_error : in.space_error + ". Next: " + in.space_step;
+}
 
 Text check_proof(const HealthInput& in) { return in.proof_error ? *in.proof_error : Text("not done"); }
 

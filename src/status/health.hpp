@@ -58,6 +58,7 @@ struct HealthInput {
   std::string overload;   // why not even a small request of a new client is served; empty: it is
   // Why there is no room for writes. They are refused while reads go on (etcd's alarm NOSPACE). Empty: there is room.
   std::string space_error;
+  std::string space_step;   // what cures it
   std::string fatal;        // the error that will end this process at its next write; empty: none
   std::string store_error;  // a local read fails for another cause than damage; empty: it works
   // What is damaged and where (etcd's alarm CORRUPT); empty: nothing. Everybody may read it, so it names no key. Damage

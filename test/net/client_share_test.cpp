@@ -66,6 +66,7 @@ TEST_CASE("S106: when the index takes its memory back, the largest connections g
   ClientShare::Part modest(&share, connection_from("10.0.0.1"), Use::watches);
   REQUIRE(leaker.try_hold(share_bytes / 2));
   REQUIRE(modest.try_hold(50'000));
+  CHECK(share.modest_bytes() == 50'000);
   CHECK(share.dismiss_overdraft({}) == 0);
   pool.set_bytes(share_bytes / 4);
   CHECK(share.dismiss_overdraft({}) == 1);

@@ -166,3 +166,34 @@ TEST_CASE("without a readable control group the machine's memory counts") {
   CHECK(kernel.limit() >= 64 * mib);
   CHECK(find_memory_limit("/nowhere") == kernel.limit());
 }
+
+TEST_CASE("S141: a growing index is full before it takes what modest connections hold") {
+  const MemoryBudget budget = share_memory(256 * mib);
+  const auto grow = [&](std::size_t held_bytes) {
+    MemoryDivision division = divide_memory(budget, {}, 0, held_bytes);
+    std::size_t index = 0;
+    for (; index < division.index_bytes_max; index += mib)
+      division = divide_memory(budget, division, index, held_bytes);
+    CHECK(held_bytes <= budget.connections.limit(division.pool_bytes) / 16 * 13);
+    CHECK(index + division.pool_bytes <= budget.index_bytes + budget.pool_bytes_min + mib);
+    return division;
+  };
+  CHECK(grow(40 * mib).index_bytes_max == budget.index_bytes);
+  const MemoryDivision crowded = grow(80 * mib);
+  CHECK(crowded.index_bytes_max < budget.index_bytes / 2);
+  CHECK(divide_memory(budget, crowded, crowded.index_bytes_max, 0).index_bytes_max == budget.index_bytes);
+  // What the other members have taken is applied all the same.
+  const MemoryDivision overrun = divide_memory(budget, crowded, budget.index_bytes, 80 * mib);
+  CHECK(overrun.pool_bytes == budget.pool_bytes_min);
+  CHECK(overrun.index_bytes_max == crowded.index_bytes_max);
+}
+
+TEST_CASE("S141: connections alone do not fill the index") {
+  const MemoryBudget budget = share_memory(256 * mib);
+  for (const std::size_t index : {0 * mib, 40 * mib, 80 * mib}) {
+    MemoryDivision division = divide_memory(budget, {}, index, 0);
+    for (int look = 0; look < 10; ++look)
+      division = divide_memory(budget, division, index, budget.connections.limit(division.pool_bytes));
+    CHECK(division.index_bytes_max >= index + (budget.index_bytes - index) / 4);
+  }
+}

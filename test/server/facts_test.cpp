@@ -124,11 +124,11 @@ TEST_CASE("damage makes a member not ready, and never fails the probes that woul
 TEST_CASE("a full volume or log is reported with the next step, and reads go on") {
   Facts facts = healthy();
   facts.log.is_full = true;
-  CHECK(health_of(facts).space_error.find("--log-budget-bytes") != std::string::npos);
+  CHECK(health_of(facts).space_step.find("--log-budget-bytes") != std::string::npos);
   facts.replica->is_quota_used_up = true;
-  CHECK(health_of(facts).space_error.find("--quota-backend-bytes") != std::string::npos);
+  CHECK(health_of(facts).space_step.find("--quota-backend-bytes") != std::string::npos);
   facts.replica->is_volume_full = true;
-  CHECK(health_of(facts).space_error.find("Enlarge it") != std::string::npos);
+  CHECK(health_of(facts).space_step.find("enlarge the volume") != std::string::npos);
 }
 
 TEST_CASE("the quota is the option's, or else the volume's size") {

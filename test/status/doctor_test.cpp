@@ -128,6 +128,7 @@ TEST_CASE("a member that is not ready always has a problem with a next step") {
       break;
     case 8:
       health.space_error = "full";
+      health.space_step = "delete";
       break;
     case 9:
       health.is_draining = true;

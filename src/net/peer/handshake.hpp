@@ -24,7 +24,7 @@ namespace whitewater::net {
 
 // base/features.hpp and rpc/kinds.hpp have the versions of commands and of calls.
 inline constexpr std::uint16_t protocol_version_min = 1;
-inline constexpr std::uint16_t protocol_version_max = 12;
+inline constexpr std::uint16_t protocol_version_max = 13;
 // From this version on heartbeats tell what each member has acknowledged, and the copy of a member is told that it is
 // one.
 inline constexpr std::uint16_t protocol_version_testimony = 2;

@@ -278,7 +278,7 @@ void Frontend::add_facts(status::DoctorInput& facts) const {
   const net::ClientShare::Evictions evictions = context_.clients.evictions();
   const bool is_recent = net::now() - evictions.last_at < eviction_report_time;
   facts.clients = {context_.clients.is_crowded(), context_.clients.describe_largest(),
-                   is_recent ? evictions.last_client : ""};
+                   is_recent ? evictions.last_client : "", evictions.was_last_dismissed};
   facts.etcd_port = etcd_port_;
   if (client_tls_) facts.certificate = client_tls_->state();
   const net::PortCredentials credentials{.has_client_tls = client_tls_ != nullptr,

@@ -17,22 +17,40 @@ status::Standing state_of(const Facts& facts) {
   return status::Standing::none;
 }
 
-std::string space_error_of(const Facts& facts) {
-  if (facts.replica->is_volume_full) {
-    return "the volume is almost full: writes are refused. Enlarge it, or delete keys and compact: `whitewater del`, "
-           "/v3/kv/compaction";
+struct Shortage {
+  std::string error;
+  std::string step;
+};
+
+Shortage shortage_of(const Facts& facts) {
+  const Facts::Replica& replica = *facts.replica;
+  const std::string make_room =
+      "`whitewater top` names the prefix that grows. Stop its writer (`whitewater quota set PREFIX --keys N`), delete what "
+      "nobody needs (`whitewater del --prefix PREFIX`), and compact up to the revision that `whitewater status` then shows "
+      "(`whitewater compaction REVISION`). If the keys are needed, ";
+  if (replica.is_volume_full) {
+    return {"the volume is almost full: writes are refused",
+            "look whether other files fill it (`df`, `du`). Else " + make_room + "enlarge the volume"};
   }
-  if (facts.replica->is_quota_used_up) {
-    return "the store has used up its quota: writes are refused. Delete keys and compact (`whitewater del`, `whitewater "
-           "compaction`), or raise --quota-backend-bytes";
+  if (replica.is_quota_used_up) {
+    return {"the store has used up its quota: writes are refused", make_room + "raise --quota-backend-bytes"};
   }
-  if (facts.replica->index_bytes >= facts.replica->index_bytes_max) {
-    return "the index of the keys has used up its memory: writes are refused. Delete keys and compact (`whitewater del`, "
-           "`whitewater compaction`), or give the members more memory";
+  const std::string index_step = make_room + "give the members more memory";
+  if (replica.index_bytes >= replica.index_bytes_max) {
+    const std::uint64_t lent_mib = replica.index_bytes_of_clients >> 20;
+    const std::string lent =
+        lent_mib == 0 ? "" : " (clients' connections keep " + std::to_string(lent_mib) + " MiB of its share)";
+    return {"the index of the keys has used up its memory" + lent + ": writes are refused", index_step};
+  }
+  if (!replica.member_with_full_index.empty()) {
+    return {
+        "the index of the keys has used up its memory at " + replica.member_with_full_index + ": writes are refused",
+        index_step};
   }
   if (!facts.log.is_full) return {};
-  return "the log's size budget is used up: a member is away or the store cannot flush; bring the member back or raise "
-         "--log-budget-bytes";
+  return {
+      "the log's size budget is used up: a member is away or the store cannot flush",
+      "`whitewater members` shows a member that is away: bring it back. Else look at the volume (`df`), or raise --log-budget-bytes"};
 }
 
 bool is_damaged(const Facts& facts) { return facts.damage.condition != repair::Condition::whole; }
@@ -80,7 +98,9 @@ status::HealthInput health_of(const Facts& facts) {
   input.applied_index = replica.applied.value;
   input.committed_index = replica.known_committed.value;
   input.event_loop_gap_ms = milliseconds_of(replica.event_loop_gap);
-  input.space_error = space_error_of(facts);
+  Shortage shortage = shortage_of(facts);
+  input.space_error = std::move(shortage.error);
+  input.space_step = std::move(shortage.step);
   return input;
 }
 

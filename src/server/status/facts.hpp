@@ -82,7 +82,9 @@ struct Facts {
     bool is_quota_used_up = false;
     std::uint64_t index_bytes = 0;
     std::uint64_t index_bytes_max = UINT64_MAX;
-    base::Duration uncompacted_time{0};  // since the last compaction, or since this member began
+    std::uint64_t index_bytes_of_clients = 0;  // of its share, which connections keep
+    std::string member_with_full_index;        // another one
+    base::Duration uncompacted_time{0};        // since the last compaction, or since this member began
     bool compacts_automatically = false;
     std::optional<kv::BackendFailure> failure;  // unless it is damage, it ends this process with its next write
     kv::Revision revision = 0;

@@ -38,7 +38,9 @@ Facts::Replica replica_facts(const Parts& parts) {
   facts.is_volume_full = member.replica.fsm().is_volume_full();
   facts.is_quota_used_up = member.replica.fsm().is_quota_used_up();
   facts.index_bytes = store.index_bytes();
-  facts.index_bytes_max = parts.context.budget.index_bytes;
+  facts.index_bytes_max = parts.index_room->bytes_max();
+  facts.index_bytes_of_clients = parts.context.budget.index_bytes - facts.index_bytes_max;
+  facts.member_with_full_index = parts.index_room->full_member();
   facts.uncompacted_time = member.replica.fsm().uncompacted_time();
   facts.compacts_automatically = member.replica.fsm().compacts_automatically();
   facts.failure = store.failure();
@@ -134,7 +136,7 @@ std::vector<status::MemoryShare> memory_shares(const Parts& parts) {
   const options::MemoryBudget& budget = context.budget;
   const kv::Store* store = parts.peering->member ? &parts.peering->member->replica.store() : nullptr;
   const service::WatchService& watch = parts.services->watch();
-  return {{"index", store != nullptr ? store->index_bytes() : 0, budget.index_bytes},
+  return {{"index", store != nullptr ? store->index_bytes() : 0, parts.index_room->bytes_max()},
           {"records", store != nullptr ? store->persisted_records()->cached_bytes() : 0, budget.record_cache_bytes},
           {"connections", context.clients.held_bytes(), context.clients.bytes_max()},
           {"bodies", context.bodies.held_bytes(), context.bodies.bytes_max()},
