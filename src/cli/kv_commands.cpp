@@ -102,12 +102,21 @@ int run_txn(const Line& line) {
   return finish(line, format_answer(line.output, response_in<etcdserverpb::TxnResponse>(body), body));
 }
 
-int run_compact(const Line& line) {
-  etcdserverpb::CompactionRequest request;
-  request.set_revision(read_signed("REVISION", line.words[0], "a number"));
-  request.set_physical(line.is_on("--physical"));
+// By Status, which a member also answers when clients have taken all of its connections.
+std::int64_t current_revision(const Line& line, const client::Target& target) {
   const std::string body =
-      body_of(line, call(connect(line), writing("/etcdserverpb.KV/Compact"), request), safe_to_repeat);
+      body_of(line, call(target, reading("/etcdserverpb.Maintenance/Status"), etcdserverpb::StatusRequest()));
+  return response_in<etcdserverpb::StatusResponse>(body).header().revision();
+}
+
+int run_compact(const Line& line) {
+  const bool is_current = line.words[0] == "current";
+  etcdserverpb::CompactionRequest request;
+  if (!is_current) request.set_revision(read_signed("REVISION", line.words[0], "a number"));
+  const client::Target target = connect(line);
+  if (is_current) request.set_revision(current_revision(line, target));
+  request.set_physical(line.is_on("--physical"));
+  const std::string body = body_of(line, call(target, writing("/etcdserverpb.KV/Compact"), request), safe_to_repeat);
   (void)response_in<etcdserverpb::CompactionResponse>(body);
   return finish(
       line, (line.output == Output::json ? body : "compacted revision " + std::to_string(request.revision())) + "\n");
@@ -124,8 +133,8 @@ Command compact_command(const std::string& name) {
       {name,
        "Removes the history before a revision.",
        "Values that are current stay. Watches and reads of earlier revisions are refused afterwards.\n"
-       "Example:\n  whitewater " +
-           name + " 1000",
+       "Examples:\n  whitewater " +
+           name + " 1000\n  whitewater " + name + " current       (the whole history)",
        run_compact,
        {{"REVISION"}},
        {{"--physical", "", "wait until the history is gone from the disk"}}});

@@ -2,7 +2,7 @@ find_package(OpenSSL REQUIRED COMPONENTS SSL)
 
 # Pure: frames, messages, handshake, protocol sniffing, send queue, snapshot transfer's decisions, HTTP text. No Asio.
 ww_library(ww_net
-  SOURCES client_share.cpp port_policy.cpp sniff.cpp
+  SOURCES client_share.cpp operator_reserve.cpp port_policy.cpp sniff.cpp
           http/message.cpp
           peer/frame.cpp peer/frame_batch.cpp peer/handshake.cpp peer/handshake_codec.cpp peer/message_codec.cpp
           peer/run_table.cpp peer/send_queue.cpp peer/snapshot_fsm.cpp peer/snapshot_message.cpp

@@ -196,7 +196,8 @@ Awaitable<void> Reception::receive(Stream stream, std::optional<Head> known, Por
   if (!stream.is_encrypted()) stream.note_origin(false, policy.api == ClientApi::grpc);
   // Also where plain text is refused: by this answer a member learns that this one has no credentials yet.
   if (head->protocol == Protocol::tls) co_return co_await serve_client(std::move(stream), std::move(*head));
-  const Admission admission = admit(policy, arrival_of(stream, *head));
+  const Arrival arrival = arrival_of(stream, *head);
+  const Admission admission = admit(policy, arrival);
   if (admission == Admission::peer && handlers_.peer != nullptr) {
     const base::Counted peers(counters_.peer_connections);
     co_await handlers_.peer->serve(std::move(stream), std::move(head->bytes));
@@ -205,6 +206,11 @@ Awaitable<void> Reception::receive(Stream stream, std::optional<Head> known, Por
   ClientShare::Part memory(options_.clients, stream.origin(), ClientShare::Use::connection);
   const bool is_full = counters_.client_connections >= counters_.client_connections_max ||
                        !memory.try_hold(connection_bytes(head->protocol, stream.is_encrypted()));
+  if (is_full && admission == Admission::client && head->protocol == Protocol::http2 && options_.reserve != nullptr) {
+    const std::string& from = stream.origin()->address;
+    stream.put_on_reserve(options_.reserve->take(from, arrival.is_loopback || from.empty(), now()));
+    if (stream.reserve_place() != nullptr) co_return co_await serve_client(std::move(stream), std::move(*head));
+  }
   if (is_full || admission != Admission::client) {
     co_return co_await serve_restricted(std::move(stream), std::move(*head), admission, policy, is_full);
   }
@@ -226,14 +232,25 @@ Arrival Reception::arrival_of(const Stream& stream, const Head& head) const {
   return arrival;
 }
 
+// The count of the few connections to which this one belongs; null: there is no room for it.
+base::SharedCount* Reception::room_beyond_limit(const Head& head, const PortPolicy& policy) const {
+  const RequestLine line = request_line_of(head.bytes);
+  const auto is = [&](const auto& kind) {
+    return head.protocol == Protocol::http1 && kind && kind(line.method, line.target);
+  };
+  base::SharedCount* count = policy.audience == Audience::monitoring || is(options_.is_probe)
+                                 ? &counters_.probe_connections
+                             : is(options_.is_cure) ? &counters_.cure_connections
+                                                    : nullptr;
+  return count != nullptr && *count < options_.probe_connections_max ? count : nullptr;
+}
+
 // For a client beyond the limit, or one that the policy does not admit in full: a part, or the reason why not.
 Awaitable<void> Reception::serve_restricted(Stream stream, Head head, Admission admission, PortPolicy policy,
                                             bool is_full) {
   const RequestLine line = request_line_of(head.bytes);
   const bool is_http1 = head.protocol == Protocol::http1;
-  const bool is_probe = is_http1 && options_.is_probe && options_.is_probe(line.method, line.target);
-  const bool has_reserve = (policy.audience == Audience::monitoring || is_probe) &&
-                           counters_.probe_connections < options_.probe_connections_max;
+  base::SharedCount* const room = is_full ? room_beyond_limit(head, policy) : &counters_.client_connections;
   std::string answer;
   if (admission == Admission::wrong_port ||
       (admission == Admission::needs_tls && policy.audience == Audience::members)) {
@@ -244,12 +261,12 @@ Awaitable<void> Reception::serve_restricted(Stream stream, Head head, Admission 
     ++counters_.refused_unknown;
     ++count_of(RefusalKind::connection_not_admitted);
     answer = plain_answer("403 Forbidden", "clients need TLS here: use https://\n", line.method);
-  } else if (is_full && !has_reserve) {
+  } else if (room == nullptr) {
     ++counters_.refused_full;
     ++count_of(RefusalKind::connection_limit);
     answer = plain_answer("503 Service Unavailable", "too many connections\n", line.method);
   } else {
-    const base::Counted served(is_full ? counters_.probe_connections : counters_.client_connections);
+    const base::Counted served(*room);
     if (admission == Admission::each_request && !is_full) {
       stream.judge_requests_by([this, policy](std::string_view method, std::string_view target) {
         const Arrival next{Protocol::http1, Handshake::of_member, options_.page_of(method, target)};

@@ -35,6 +35,9 @@ struct ListenerOptions {
   // clients must not be taken for dead.
   std::function<bool(std::string_view method, std::string_view target)> is_probe;
   std::size_t probe_connections_max = 16;
+  // The same for the calls that cure a full member, with as many connections of their own.
+  std::function<bool(std::string_view method, std::string_view target)> is_cure;
+  OperatorReserve* reserve = nullptr;  // for those calls over HTTP/2; outlives the connections
   // What TLS needs, for each connection anew. Empty: a client that speaks TLS is told that this port does not.
   std::function<SharedContext()> tls;
   std::function<SharedContext()> member_tls;  // the same for members
@@ -63,6 +66,7 @@ struct ListenerCounters {
   base::SharedCount client_connections_max;
   base::SharedCount peer_connections;   // now
   base::SharedCount probe_connections;  // now, beyond the clients' limit
+  base::SharedCount cure_connections;   // the same
 };
 
 // Handlers outlive the listener; a null one refuses its protocol.
@@ -99,6 +103,7 @@ class Reception {
   [[nodiscard]] bool prefers_http1(const PortPolicy& policy) const;
   void note_failed_tls(bool is_of_member, const std::string& cause, const std::string& from);
   Awaitable<void> receive(Stream stream, std::optional<Head> known, PortPolicy policy);
+  [[nodiscard]] base::SharedCount* room_beyond_limit(const Head& head, const PortPolicy& policy) const;
   Awaitable<void> serve_restricted(Stream stream, Head head, Admission admission, PortPolicy policy, bool is_full);
   Awaitable<void> serve_client(Stream stream, Head head);
   Awaitable<void> refuse(Stream stream, std::string text);

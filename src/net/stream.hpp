@@ -13,6 +13,7 @@
 #include <string_view>
 #include <utility>
 
+#include "net/operator_reserve.hpp"
 #include "net/origin.hpp"
 #include "net/socket.hpp"
 #include "net/tls_engine.hpp"
@@ -69,6 +70,9 @@ class Stream {
   [[nodiscard]] std::string_view refusal_of(std::string_view method, std::string_view target) const {
     return connection_->judge ? connection_->judge(method, target) : std::string_view();
   }
+  // The listener has let the client in for the calls that this place admits.
+  void put_on_reserve(std::unique_ptr<OperatorReserve::Place> place) { connection_->place = std::move(place); }
+  [[nodiscard]] OperatorReserve::Place* reserve_place() const { return connection_->place.get(); }
   // The other side's credential is trusted no more, and TlsReview ends the connection in a moment.
   [[nodiscard]] bool is_withdrawn() const { return connection_->open.is_withdrawn; }
   void on_withdrawn_call(std::function<void()> call) { connection_->open.on_withdrawn = std::move(call); }
@@ -96,6 +100,7 @@ class Stream {
     std::optional<TlsEngine> tls;
     OpenTls open;
     RequestJudge judge;
+    std::unique_ptr<OperatorReserve::Place> place;
     bool allows_one_request = false;
   };
 

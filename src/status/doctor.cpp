@@ -382,7 +382,7 @@ void add_history(const DoctorInput& in, Findings& findings) {
              std::to_string(in.history.index_bytes_max >> 20) + " MiB of memory, for " +
              std::to_string(in.history.keys) + " keys and " + std::to_string(in.history.revisions) +
              " revisions; a full index refuses writes",
-         "compact (`whitewater compaction REVISION`) and set --auto-compaction-retention: deleted keys take memory until "
+         "compact (`whitewater compaction current`) and set --auto-compaction-retention: deleted keys take memory until "
          "they are compacted. If the keys are needed, give every member more memory"});
   }
   if (!is_unattended(in.history)) return;

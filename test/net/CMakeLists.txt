@@ -1,7 +1,7 @@
 # Pure: no reactor.
 ww_test(test_net
   SOURCES client_share_test.cpp frame_test.cpp handshake_test.cpp run_table_test.cpp http_message_test.cpp message_codec_test.cpp reactor_probe_test.cpp
-          send_queue_test.cpp sniff_test.cpp snapshot_message_test.cpp snapshot_fsm_test.cpp
+          operator_reserve_test.cpp send_queue_test.cpp sniff_test.cpp snapshot_message_test.cpp snapshot_fsm_test.cpp
   LINK ww_net ww_net_probe)
 # On the reactor, once per backend.
 ww_test(test_net_io EACH_REACTOR

@@ -311,8 +311,10 @@ void Http2Connection::shrink() {
 }
 
 bool Http2Connection::end_if_idle(base::Instant since) {
-  if (!streams_.empty() || used_at_ > since || is_stopping_ || is_closing_ || is_held_) return false;
-  if (!buffers_.part().is_one_of_many()) return false;
+  if (!streams_.empty() || is_stopping_ || is_closing_ || is_held_) return false;
+  const bool has_outstayed = stream_.reserve_place() != nullptr ? now() - used_at_ > OperatorReserve::idle_time_max
+                                                                : used_at_ <= since && buffers_.part().is_one_of_many();
+  if (!has_outstayed) return false;
   end_streams();
   return true;
 }
@@ -509,6 +511,8 @@ void Http2Connection::on_request_head(Http2Stream& stream) {
     reset(stream, NGHTTP2_PROTOCOL_ERROR);
   } else if (is_stopping_) {
     reset(stream, NGHTTP2_REFUSED_STREAM);  // nothing was done, so the client may ask another member
+  } else if (stream_.reserve_place() != nullptr && !stream_.reserve_place()->admits(stream.path_)) {
+    leave_reserve(stream);
   } else {
     // Short answers that this client leaves unread must not take the room of other clients' short answers.
     const MemoryShare& answers = server_.answers_;
@@ -517,6 +521,16 @@ void Http2Connection::on_request_head(Http2Stream& stream) {
     if (is_hoarding || !stream.memory_.try_hold(Http2Stream::own_bytes + stream.head_bytes_)) stream.refuse();
     starting_.push_back(&stream);
   }
+}
+
+// The GOAWAY says that this request has not begun, so its client repeats it on another connection.
+void Http2Connection::leave_reserve(Http2Stream& stream) {
+  ++count_of(RefusalKind::connection_limit);
+  is_stopping_ = stream.is_reset_ = true;
+  static constexpr std::string_view reason = "too many connections";
+  nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, std::max(stream.id_ - 2, 0), NGHTTP2_NO_ERROR,
+                        to_bytes(reason), reason.size());
+  wake_writer();
 }
 
 void Http2Connection::on_body(Http2Stream& stream, std::string_view bytes) {

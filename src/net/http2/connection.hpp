@@ -32,7 +32,7 @@ class Http2Connection : public Http2Server::Hook {
   void end_streams();
   // Memory is short: frees what an idle connection can do without, and ends one that the share has dismissed.
   void shrink();
-  // Ends the connection in order if it has had no request since then. False: it stays.
+  // Ends the connection in order if it has had no request since then, or for a moment on the OperatorReserve. False: it stays.
   bool end_if_idle(base::Instant since);
 
  private:
@@ -70,6 +70,7 @@ class Http2Connection : public Http2Server::Hook {
     if (!std::exchange(is_writer_awake_, true)) has_output_.notify();
   }
   void on_request_head(Http2Stream& stream);
+  void leave_reserve(Http2Stream& stream);
   void on_body(Http2Stream& stream, std::string_view bytes);
   void on_closed(Http2Stream& stream, std::uint32_t error);
   void on_handled(Http2Stream& stream);

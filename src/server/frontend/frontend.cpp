@@ -1,6 +1,7 @@
 #include "server/frontend/frontend.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "base/outside_file.hpp"
 #include "discovery/dns/guesses.hpp"
@@ -45,6 +46,21 @@ bool is_probe(std::string_view method, std::string_view target) {
                           status::DoorPage, status::TopPage, status::StandbyPage>(status::route(method, target, {}));
 }
 
+// What the runbooks of a full member call, by `whitewater` or by etcdctl.
+bool is_curing_method(std::string_view name) {
+  static constexpr std::array<std::string_view, 8> names{
+      "/etcdserverpb.KV/DeleteRange",     "/etcdserverpb.KV/Compact",        "/etcdserverpb.Lease/LeaseRevoke",
+      "/etcdserverpb.Maintenance/Status", "/etcdserverpb.Maintenance/Alarm", "/etcdserverpb.Maintenance/Defragment",
+      "/etcdserverpb.Cluster/MemberList", "/etcdserverpb.Auth/Authenticate"};
+  return std::ranges::find(names, name) != names.end();
+}
+
+bool is_cure(std::string_view method, std::string_view target) {
+  const status::Route route = status::route(method, target, {});
+  if (const auto* called = std::get_if<const api::Method*>(&route)) return is_curing_method((*called)->name);
+  return status::leads_to<status::QuotaRequest, status::StatusPage, status::MemberTablePage>(route);
+}
+
 std::unique_ptr<WatchedTls> watch_client_tls(const options::Options& options, base::LogSink& sink) {
   const options::TlsFiles files{options.cert_file, options.key_file, options.trusted_ca_file, options.client_crl_file};
   if (files.empty()) return nullptr;
@@ -70,6 +86,7 @@ Frontend::Frontend(Context& context, base::NodeId node, service::Services& servi
     : context_(context),
       services_(services),
       gate_(gate),
+      reserve_(is_curing_method),
       client_tls_(watch_client_tls(context.options, context.sink)),
       servers_(context, context.executor, context.watchdog, services.boundary()) {
   const auto hosts = base::read_outside_file(context.options.hosts_file, discovery::hosts_file_bytes_max);
@@ -151,6 +168,8 @@ net::ListenerOptions Frontend::listener_options() {
       listener.unsniffed_connections_max,
       std::min(context_.options.max_connections / 4, context_.budget.reserve_bytes / silent_connection_bytes));
   listener.is_probe = is_probe;
+  listener.is_cure = is_cure;
+  listener.reserve = &reserve_;
   if (client_tls_) listener.tls = [this] { return client_tls_->context(); };
   if (gate_.tls()) listener.member_tls = [this] { return gate_.tls(); };
   listener.page_of = [this](std::string_view method, std::string_view target) {

@@ -68,6 +68,7 @@ class Frontend {
   Context& context_;
   service::Services& services_;
   const net::PeerGate& gate_;
+  net::OperatorReserve reserve_;
   std::unique_ptr<WatchedTls> client_tls_;
   std::atomic<bool> accepts_plain_peers_ = false;  // the gate's word, for the network threads
   ClientServers servers_;                          // with network threads: for members and the local door alone

@@ -26,8 +26,8 @@ Shortage shortage_of(const Facts& facts) {
   const Facts::Replica& replica = *facts.replica;
   const std::string make_room =
       "`whitewater top` names the prefix that grows. Stop its writer (`whitewater quota set PREFIX --keys N`), delete what "
-      "nobody needs (`whitewater del --prefix PREFIX`), and compact up to the revision that `whitewater status` then shows "
-      "(`whitewater compaction REVISION`). If the keys are needed, ";
+      "nobody needs (`whitewater del --prefix PREFIX`), and drop the history (`whitewater compaction current`). "
+      "If the keys are needed, ";
   if (replica.is_volume_full) {
     return {"the volume is almost full: writes are refused",
             "look whether other files fill it (`df`, `du`). Else " + make_room + "enlarge the volume"};

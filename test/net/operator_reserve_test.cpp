@@ -1,0 +1,47 @@
+#include "net/operator_reserve.hpp"
+
+#include <string>
+#include <vector>
+
+#include "catch.hpp"
+
+namespace whitewater::net {
+namespace {
+
+bool is_delete(std::string_view path) { return path == "delete"; }
+
+TEST_CASE("S142: a crowd from elsewhere leaves places for the member's own machine") {
+  OperatorReserve reserve(is_delete);
+  std::vector<std::unique_ptr<OperatorReserve::Place>> places;
+  const auto take_all = [&](bool is_local) {
+    for (int i = 0; i < 100; ++i) {
+      if (auto place = reserve.take("10.0.0." + std::to_string(i), is_local, {})) places.push_back(std::move(place));
+    }
+    return places.size();
+  };
+  CHECK(take_all(false) == OperatorReserve::remote_places_max);
+  CHECK(take_all(true) == OperatorReserve::places_max);
+  places.clear();
+  CHECK(take_all(false) == OperatorReserve::remote_places_max);
+}
+
+TEST_CASE("S142: an address that uses the reserve for other calls has to wait, and one that cures does not") {
+  OperatorReserve reserve(is_delete);
+  const auto count_trials = [&](std::string_view address, base::Instant now,
+                                const std::vector<std::string_view>& paths) {
+    int count = 0;
+    for (; count < 100; ++count) {
+      const auto place = reserve.take(address, false, now);
+      if (!place) break;
+      for (const std::string_view path : paths) CHECK(place->admits(path) == is_delete(path));
+    }
+    return count;
+  };
+  CHECK(count_trials("10.0.0.1", {}, {"delete", "watch"}) == OperatorReserve::trials_max);
+  CHECK(count_trials("10.0.0.2", {}, {}) == OperatorReserve::trials_max);
+  CHECK(count_trials("10.0.0.3", {}, {"delete"}) == 100);
+  CHECK(count_trials("10.0.0.1", {OperatorReserve::trial_interval}, {"watch"}) == 1);
+}
+
+}  // namespace
+}  // namespace whitewater::net
