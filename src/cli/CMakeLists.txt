@@ -6,7 +6,7 @@ ww_library(ww_cli COLD
           access_commands.cpp campaign_fsm.cpp data_flags.cpp election_view.cpp etcdctl_print.cpp kv_commands.cpp lease_commands.cpp
           lease_keeper.cpp lock_commands.cpp membership_commands.cpp status_commands.cpp txn_text.cpp watch_commands.cpp watch_fsm.cpp
           watch_loop.cpp snapshot_download.cpp check_commands.cpp check_fsm.cpp
-          quota_commands.cpp quota_table.cpp standby_commands.cpp standby_report.cpp top_commands.cpp top_report.cpp
+          fitted_table.cpp quota_commands.cpp quota_table.cpp standby_commands.cpp standby_report.cpp top_commands.cpp top_report.cpp
           backup_commands.cpp continuous_backup.cpp force_new_cluster.cpp increment_source.cpp restore_push.cpp
           snapshot_keeper.cpp snapshot_restore.cpp snapshot_status.cpp snapshot_verification.cpp
   LINK ww_backup ww_client ww_core_types ww_kv ww_log_io ww_restored_data ww_version)

@@ -7,6 +7,7 @@
 
 #include "base/ids.hpp"
 #include "base/text.hpp"
+#include "base/utf8.hpp"
 
 namespace whitewater::cli {
 
@@ -16,9 +17,20 @@ std::string escape_controls(std::string_view text) {
 
 namespace {
 
-std::size_t width_of(std::string_view text) {
-  return static_cast<std::size_t>(
-      std::count_if(text.begin(), text.end(), [](char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }));
+struct Character {
+  std::size_t bytes;
+  std::size_t columns;
+};
+
+// East Asian scripts and emoji take two columns of a terminal.
+Character first_character(std::string_view text) {
+  static constexpr std::pair<std::uint32_t, std::uint32_t> wide[] = {
+      {0x1100, 0x115F}, {0x2E80, 0xA4CF}, {0xAC00, 0xD7A3}, {0xF900, 0xFAFF}, {0xFF00, 0xFF60}, {0x1F300, 0x3FFFD}};
+  const std::size_t bytes = static_cast<unsigned char>(text.front()) < 0x80 ? 0 : base::utf8_sequence_length(text);
+  if (bytes == 0) return {1, 1};
+  const std::uint32_t point = base::code_point_of(text.substr(0, bytes));
+  const auto holds = [point](const auto& range) { return point >= range.first && point <= range.second; };
+  return {bytes, std::ranges::any_of(wide, holds) ? 2U : 1U};
 }
 
 void append_row(std::string& out, const std::vector<std::string>& cells, const std::vector<std::size_t>& widths) {
@@ -48,6 +60,23 @@ std::string standing_text(const status::MemberRow& member) {
 std::string or_dash(const std::string& text) { return text.empty() ? "-" : text; }
 
 }  // namespace
+
+std::size_t width_of(std::string_view text) {
+  std::size_t columns = 0;
+  for (; !text.empty(); text.remove_prefix(first_character(text).bytes)) columns += first_character(text).columns;
+  return columns;
+}
+
+std::string_view cut_to_width(std::string_view text, std::size_t columns) {
+  std::size_t size = 0;
+  while (size < text.size()) {
+    const Character next = first_character(text.substr(size));
+    if (next.columns > columns) break;
+    columns -= next.columns;
+    size += next.bytes;
+  }
+  return text.substr(0, size);
+}
 
 std::string format_table(const std::vector<std::string>& header, const std::vector<std::vector<std::string>>& rows) {
   std::vector<std::size_t> widths;

@@ -30,4 +30,9 @@ namespace whitewater::cli {
 
 [[nodiscard]] std::string format_members(Output output, const std::vector<status::MemberRow>& members);
 
+// In columns of a terminal.
+[[nodiscard]] std::size_t width_of(std::string_view text);
+// The longest beginning that fits.
+[[nodiscard]] std::string_view cut_to_width(std::string_view text, std::size_t columns);
+
 }  // namespace whitewater::cli

@@ -18,7 +18,7 @@ const char* state_of(const kv::QuotaUse& use) {
 
 }  // namespace
 
-std::string format_quotas(Output output, const std::vector<kv::QuotaUse>& quotas) {
+Table quota_table(const std::vector<kv::QuotaUse>& quotas) {
   std::vector<Words> rows;
   for (const kv::QuotaUse& use : quotas) {
     const kv::Quota& quota = use.quota;
@@ -29,7 +29,12 @@ std::string format_quotas(Output output, const std::vector<kv::QuotaUse>& quotas
     rows.push_back({base::key_text(quota.prefix), keys, bytes, fmt::format("{:.0f} %", std::floor(100 * use.ratio())),
                     std::to_string(use.refusals), state_of(use)});
   }
-  return format_rows(output, {"QUOTA", "KEYS", "BYTES", "USED", "REFUSED", "STATE"}, rows);
+  return {{"QUOTA", "KEYS", "BYTES", "USED", "REFUSED", "STATE"}, std::move(rows), {5, 2, 1}};
+}
+
+std::string format_quotas(Output output, const std::vector<kv::QuotaUse>& quotas) {
+  const Table table = quota_table(quotas);
+  return format_rows(output, table.header, table.rows);
 }
 
 }  // namespace whitewater::cli

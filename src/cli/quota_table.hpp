@@ -4,11 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "cli/command.hpp"
+#include "cli/fitted_table.hpp"
 #include "kv/prefix_use.hpp"
 
 namespace whitewater::cli {
 
+[[nodiscard]] Table quota_table(const std::vector<kv::QuotaUse>& quotas);
 [[nodiscard]] std::string format_quotas(Output output, const std::vector<kv::QuotaUse>& quotas);
 
 }  // namespace whitewater::cli

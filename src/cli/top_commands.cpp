@@ -1,10 +1,11 @@
-// `whitewater top`: asks one endpoint who uses the cluster, once or again and again. Blocking; the calling thread.
+// `whitewater top`: asks a member who uses the cluster, once or again and again. Blocking; the calling thread.
 #include <fmt/format.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <ctime>
+#include <ranges>
 
 #include "cli/ask.hpp"
 #include "cli/client_flags.hpp"
@@ -20,14 +21,16 @@ namespace whitewater::cli {
 namespace {
 
 constexpr std::chrono::milliseconds top_interval(2000);
-constexpr std::size_t screen_rows_default = 24;
-// Four tables share the screen, beside their heads and the quotas.
-constexpr std::size_t top_tables = 4;
-constexpr std::size_t top_head_rows = 14;
 
-std::size_t screen_rows() {
+struct Screen {
+  std::size_t lines = 24;
+  std::size_t columns = 80;
+};
+
+Screen screen_size() {
   winsize size{};
-  return ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_row > 0 ? size.ws_row : screen_rows_default;
+  const bool is_known = ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_row > 0 && size.ws_col > 0;
+  return is_known ? Screen{size.ws_row, size.ws_col} : Screen();
 }
 
 std::uint64_t top_rows(const Line& line, bool is_live) {
@@ -38,16 +41,7 @@ std::uint64_t top_rows(const Line& line, bool is_live) {
       throw is_not("--rows", line.text("--rows"), fmt::format("a number from 1 to {}", rows_max));
     return *rows;
   }
-  if (!is_live) return status::TopPage().rows;
-  return std::clamp<std::uint64_t>((std::max(screen_rows(), top_head_rows) - top_head_rows) / top_tables, 2, rows_max);
-}
-
-client::Outcome ask_for_top(const Line& line, const client::Target& target, std::uint64_t rows) {
-  std::string path = fmt::format("{}?rows={}&prefix=", status::TopPage::path, rows);
-  for (const char byte : line.words.empty() ? std::string() : line.words.front()) {
-    path += fmt::format("%{:02X}", static_cast<unsigned char>(byte));
-  }
-  return with_hint_for_earlier(client::call(target, {.path = path, .path_beside = path}, target.deadline()), "top");
+  return std::clamp<std::uint64_t>(is_live ? screen_size().lines / 2 : 0, status::TopPage().rows, rows_max);
 }
 
 status::Top top_in(const std::string& body) {
@@ -56,12 +50,31 @@ status::Top top_in(const std::string& body) {
   return std::move(*top);
 }
 
+// A member that is damaged or has not caught up answers without prefixes. Its answer counts only if no later endpoint has them.
+client::Outcome ask_for_top(const Line& line, const client::Target& target, std::uint64_t rows) {
+  std::string path = fmt::format("{}?rows={}&prefix=", status::TopPage::path, rows);
+  for (const char byte : line.words.empty() ? std::string() : line.words.front()) {
+    path += fmt::format("%{:02X}", static_cast<unsigned char>(byte));
+  }
+  const client::Request request{.path = path, .path_beside = path};
+  const auto deadline = target.deadline();
+  const auto has_prefixes = [](const client::Outcome& outcome) {
+    return outcome.is_done() && top_in(outcome.body).keys;
+  };
+  client::Outcome first = client::call(target, request, deadline);
+  if (!first.is_done() || has_prefixes(first)) return with_hint_for_earlier(std::move(first), "top");
+  for (const client::Endpoint& endpoint : target.endpoints | std::views::drop(1)) {
+    if (client::Outcome next = client::call({{endpoint}}, request, deadline); has_prefixes(next)) return next;
+  }
+  return first;
+}
+
 // From the upper left corner. Long lines are cut at the edge, and what does not fit below is left out.
-bool paint(std::string_view text) {
+bool paint(std::string_view text, Screen size) {
   std::string screen = "\x1b[?7l\x1b[H";
-  for (std::size_t left = screen_rows(); left > 1 && !text.empty(); --left) {
+  for (std::size_t left = size.lines; left > 1 && !text.empty(); --left) {
     const std::string_view row = text.substr(0, text.find('\n'));
-    screen.append("\x1b[K").append(row).append("\n");
+    screen.append("\x1b[K").append(cut_to_width(row, size.columns)).append("\n");
     text.remove_prefix(std::min(text.size(), row.size() + 1));
   }
   return print(screen + "\x1b[J\x1b[?7h");
@@ -72,14 +85,19 @@ int watch_top(const Line& line, const client::Target& target, std::string body) 
   const SignalStop signals(work_stop(), SignalStop::Second::ends_process);
   std::time_t answered_at = std::time(nullptr);
   std::string problem;
-  if (!print(std::string(screen_rows(), '\n')))
+  if (!print(std::string(screen_size().lines, '\n')))
     return CliExit::failure;  // what the terminal shows scrolls up, and is not lost
   while (true) {
     const status::Top top = top_in(body);
     const std::string head = problem.empty()
                                  ? fmt::format("whitewater top at {}; Ctrl-C ends it\n", time_text(answered_at))
                                  : fmt::format("OUT OF DATE since {}: {}\n", time_text(answered_at), problem);
-    if (!paint(head + format_top(top, top_rows(line, true)))) return CliExit::failure;
+    const Screen screen = screen_size();
+    const Width width{screen.columns, true};
+    const std::string tables = line.has("--rows")
+                                   ? format_top(top, top_rows(line, true), width)
+                                   : format_top_screen(top, std::max<std::size_t>(screen.lines, 2) - 2, width);
+    if (!paint(head + tables, screen)) return CliExit::failure;
     pause_for(top_interval);
     if (is_stopped()) return CliExit::ok;
     client::Outcome outcome = ask_for_top(line, target, top_rows(line, true));
@@ -91,13 +109,16 @@ int watch_top(const Line& line, const client::Target& target, std::string body) 
 }
 
 int run_top(const Line& line) {
-  const bool is_live = line.output != Output::json && !line.is_on("--once") && ::isatty(STDOUT_FILENO) == 1;
+  const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
+  const bool is_live = line.output != Output::json && !line.is_on("--once") && is_terminal;
   const std::uint64_t rows = top_rows(line, is_live);
   const client::Target target = connect(line);
   std::string body = body_of(line, ask_for_top(line, target, rows));
   if (is_live) return watch_top(line, target, std::move(body));
   const status::Top top = top_in(body);
-  return finish(line, line.output == Output::json ? body : format_top(top, rows));
+  return finish(line, line.output == Output::json
+                          ? body
+                          : format_top(top, rows, is_terminal ? Width{screen_size().columns} : Width()));
 }
 
 }  // namespace
@@ -116,7 +137,7 @@ Commands top_commands() {
        .arguments = {{"[PREFIX]", "look only at the keys that begin with it"}},
        .flags =
            {{.name = "--rows", .value = "N", .help = "rows of each table; by default 10, or what fits the terminal"},
-            {.name = "--once", .help = "print one report, also in a terminal"}},
+            {.name = "--once", .help = "print one report, also in a terminal; it shortens no prefix"}},
        .shows_table = true})};
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <ranges>
 
 #include "base/host_port.hpp"
 #include "base/text.hpp"
@@ -29,34 +30,67 @@ std::string byte_rate_cell(std::optional<double> per_minute) {
   return (rate < 0 ? "-" : "") + describe_bytes(static_cast<std::uint64_t>(std::ceil(std::abs(rate))));
 }
 
-std::string prefix_table(const std::vector<status::Top::Prefix>& ranking, const std::string& title) {
-  std::vector<Words> rows;
-  rows.reserve(ranking.size());
-  for (const status::Top::Prefix& row : ranking) {
-    rows.push_back({row.prefix.empty() ? "(all keys)" : row.prefix, std::to_string(row.alive.keys),
-                    bytes_cell(row.alive.bytes), describe_bytes(row.stored_bytes), rate_cell(row.new_keys),
-                    byte_rate_cell(row.new_bytes), rate_cell(row.writes), rate_cell(row.reads)});
+using Ranking = std::vector<status::Top::Prefix>;
+
+// Whether longer prefixes of the ranking make up half of this one.
+bool is_explained(const status::Top::Prefix& row, const Ranking& ranking) {
+  const auto is_below = [](const auto& one, const auto& other) {
+    return one.prefix != other.prefix && one.prefix.starts_with(other.prefix);
+  };
+  std::uint64_t score = 0;
+  for (const status::Top::Prefix& inner : ranking) {
+    const auto is_between = [&](const auto& middle) { return is_below(inner, middle) && is_below(middle, row); };
+    if (is_below(inner, row) && std::ranges::none_of(ranking, is_between)) score += inner.score;
   }
-  if (rows.empty()) return "";
-  return "\n" + format_table(
-                    {title, "KEYS", "BYTES", "WITH HISTORY", "NEW KEYS/S", "NEW BYTES/S", "WRITES/S", "READS/S"}, rows);
+  return score > row.score / 2;
 }
 
-std::string prefix_tables(const status::Top::Keys& keys, std::size_t quotas_max) {
+// "/" and "/registry/" are sums, and would take the few rows of a small terminal from the culprits.
+Ranking most_telling(const Ranking& whole, std::size_t rows_max) {
+  Ranking rows;
+  std::size_t spare = whole.size() - std::min(whole.size(), rows_max);
+  for (const status::Top::Prefix& row : whole) {
+    if (spare > 0 && is_explained(row, whole)) {
+      --spare;
+    } else if (rows.size() < rows_max) {
+      rows.push_back(row);
+    }
+  }
+  return rows;
+}
+
+std::string prefix_table(const Ranking& ranking, const std::string& title, std::vector<std::size_t> spare_columns,
+                         Width width) {
+  if (ranking.empty()) return "";
+  Table table{{title, "KEYS", "BYTES", "WITH HISTORY", "NEW KEYS/S", "NEW BYTES/S", "WRITES/S", "READS/S", "TRIED/S",
+               "TRAFFIC/S"},
+              {},
+              std::move(spare_columns)};
+  for (const status::Top::Prefix& row : ranking) {
+    table.rows.push_back({row.prefix.empty() ? "(all keys)" : row.prefix, std::to_string(row.alive.keys),
+                          bytes_cell(row.alive.bytes), describe_bytes(row.stored_bytes), rate_cell(row.new_keys),
+                          byte_rate_cell(row.new_bytes), rate_cell(row.writes), rate_cell(row.calls.reads),
+                          rate_cell(row.calls.tried_writes), byte_rate_cell(row.calls.bytes)});
+  }
+  return "\n" + format_fitted(table, width);
+}
+
+std::string prefix_tables(const status::Top::Keys& keys, std::size_t rows_max, Width width) {
   const status::Top::Prefix& all = keys.total;
   std::string text = fmt::format("{} keys{}: {}, with their history {}\n", all.alive.keys,
                                  all.prefix.empty() ? "" : " below " + all.prefix, bytes_cell(all.alive.bytes),
                                  describe_bytes(all.stored_bytes));
-  if (keys.window_ms == 0) {
-    text +=
-        "Growth and writes are not known now: this member has just started, or the history has just been compacted.\n";
-  }
-  text += prefix_table(keys.largest, "LARGEST") + prefix_table(keys.growing, "FASTEST-GROWING") +
-          prefix_table(keys.busiest, "BUSIEST");
+  if (keys.window_ms == 0) text += "Growth and writes are not known so soon after a start or a compaction.\n";
+  // Each table keeps the columns by which it is ordered.
+  text += prefix_table(most_telling(keys.largest, rows_max), "LARGEST", {9, 8, 7, 6, 5, 4, 2, 1}, width) +
+          prefix_table(most_telling(keys.growing, rows_max), "FASTEST-GROWING", {9, 8, 7, 6, 3, 2, 1, 4}, width) +
+          prefix_table(most_telling(keys.busiest, rows_max), "BUSIEST", {5, 4, 3, 2, 1, 6}, width);
   std::vector<kv::QuotaUse> quotas = keys.quotas;
   std::ranges::sort(quotas, std::greater(), &kv::QuotaUse::ratio);
-  if (quotas.size() > quotas_max) quotas.resize(quotas_max);
-  return quotas.empty() ? text : text + "\n" + format_quotas(Output::table, quotas);
+  if (quotas.size() > rows_max) quotas.resize(rows_max);
+  if (!quotas.empty()) text += "\n" + format_fitted(quota_table(quotas), width);
+  const bool has_escapes = text.find("\\x") != std::string::npos;
+  return has_escapes ? text + "\\xNN stands for a byte. Other commands take such a prefix with --escaped.\n" : text;
 }
 
 std::string address_cell(const status::ClientName& who) {
@@ -64,10 +98,11 @@ std::string address_cell(const status::ClientName& who) {
   return who.port == 0 ? who.address : describe(base::HostPort{who.address, who.port});
 }
 
-// A client's name is not trusted to leave the terminal alone.
-std::string client_table(const status::Top& top) {
+// A client's name is not trusted to leave the terminal alone. The list has the busiest of each measure, so it may be longer than
+// the others.
+std::string client_table(const status::Top& top, std::size_t rows_max, Width width) {
   std::vector<Words> rows;
-  for (const status::TopClient& client : top.clients) {
+  for (const status::TopClient& client : top.clients | std::views::take(rows_max)) {
     const status::ClientCounts& counts = client.counts;
     rows.push_back({client.who.name.empty() ? "-" : base::key_text(client.who.name), address_cell(client.who),
                     std::to_string(counts.connections), rate_cell(counts.calls.writes), rate_cell(counts.calls.reads),
@@ -75,24 +110,38 @@ std::string client_table(const status::Top& top) {
                     byte_rate_cell(counts.sent_bytes), std::to_string(counts.watches)});
   }
   if (rows.empty()) return "\nNo client has called lately.\n";
-  return "\n" + format_table({"CLIENT", "FROM", "CONNS", "WRITES/S", "READS/S", "OTHER/S", "REFUSED/S", "IN/S", "OUT/S",
-                              "WATCHES"},
-                             rows);
+  const Words header{"CLIENT",  "FROM",      "CONNS", "WRITES/S", "READS/S",
+                     "OTHER/S", "REFUSED/S", "IN/S",  "OUT/S",    "WATCHES"};
+  return "\n" + format_fitted({header, std::move(rows), {5, 7, 2, 9, 6}}, width);
+}
+
+std::string without_prefixes(const status::Top& top) {
+  if (top.obstacle.empty())
+    return "No prefixes: they are shown to root (--user root), by a member that has caught up and serves the JSON API.\n";
+  return fmt::format("No prefixes from {}: {}\n", base::key_text(top.member), base::key_text(top.obstacle));
+}
+
+std::string format_tables(const status::Top& top, std::size_t rows_max, std::size_t clients_max, Width width) {
+  std::string text = top.keys ? prefix_tables(*top.keys, rows_max, width) : without_prefixes(top);
+  text += client_table(top, clients_max, width);
+  for (const auto& [member, reason] : top.missing) {
+    text +=
+        fmt::format("Without the clients and calls of {}, which {}.\n", base::key_text(member), base::key_text(reason));
+  }
+  return text;
 }
 
 }  // namespace
 
-std::string format_top(const status::Top& top, std::size_t quotas_max) {
-  std::string text =
-      top.keys
-          ? prefix_tables(*top.keys, quotas_max)
-          : "No prefixes: they are shown to root (--user root), by a member that has caught up and serves the JSON API.\n";
-  text += client_table(top);
-  for (const auto& [member, reason] : top.missing) {
-    text +=
-        fmt::format("Without the clients and reads of {}, which {}.\n", base::key_text(member), base::key_text(reason));
+std::string format_top(const status::Top& top, std::size_t rows_max, Width width) {
+  return format_tables(top, rows_max, top.clients.size(), width);
+}
+
+std::string format_top_screen(const status::Top& top, std::size_t lines, Width width) {
+  for (std::size_t rows = std::max<std::size_t>(lines / 2, 1);; --rows) {
+    std::string text = format_tables(top, rows, rows, width);
+    if (rows == 1 || static_cast<std::size_t>(std::ranges::count(text, '\n')) <= lines) return text;
   }
-  return text;
 }
 
 }  // namespace whitewater::cli

@@ -4,11 +4,14 @@
 #include <cstddef>
 #include <string>
 
+#include "cli/fitted_table.hpp"
 #include "status/top.hpp"
 
 namespace whitewater::cli {
 
-// Of the quotas it shows the fullest.
-[[nodiscard]] std::string format_top(const status::Top& top, std::size_t quotas_max);
+// At most so many rows of each table. Of the quotas it shows the fullest.
+[[nodiscard]] std::string format_top(const status::Top& top, std::size_t rows_max, Width width = {});
+// With as many rows as these lines hold.
+[[nodiscard]] std::string format_top_screen(const status::Top& top, std::size_t lines, Width width);
 
 }  // namespace whitewater::cli

@@ -3,13 +3,14 @@
 #include <array>
 
 #include "base/codec.hpp"
-#include "rpc/kinds.hpp"
-#include "status/read_samples.hpp"
+#include "status/call_samples.hpp"
 
 namespace whitewater::cluster {
 namespace {
 
 constexpr std::size_t client_address_bytes_max = 64;
+// Of all keys together, so that the answer fits into a frame of 256 KiB. Long keys lose their ends if there are many.
+constexpr std::size_t keys_bytes_max = 128UL << 10;
 
 template <class Counts>
 auto numbers_of(Counts& counts) {
@@ -19,8 +20,8 @@ auto numbers_of(Counts& counts) {
 
 }  // namespace
 
-std::string encode(const status::MemberUsage& usage) {
-  std::string out = rpc::usage.answer_head();
+std::string encode(rpc::Kind kind, const status::MemberUsage& usage) {
+  std::string out = kind.answer_head();
   base::ByteWriter writer(out);
   writer.u16(static_cast<std::uint16_t>(usage.clients.size()));
   for (const status::ClientLoad& client : usage.clients) {
@@ -29,16 +30,20 @@ std::string encode(const status::MemberUsage& usage) {
     writer.u16(client.who.port);
     for (const std::uint64_t* number : numbers_of(client.counts)) writer.u64(*number);
   }
-  writer.u16(static_cast<std::uint16_t>(usage.reads.size()));
-  for (const kv::KeyReads& reads : usage.reads) {
-    writer.blob(reads.key);
-    writer.u64(reads.per_minute);
+  writer.u16(static_cast<std::uint16_t>(usage.loads.size()));
+  for (const kv::KeyLoad& load : usage.loads) {
+    writer.blob(std::string_view(load.key).substr(0, keys_bytes_max / usage.loads.size()));
+    writer.u64(load.per_minute.reads);
+    if (kind == rpc::usage) continue;
+    writer.u64(load.per_minute.tried_writes);
+    writer.u64(load.per_minute.bytes);
   }
   return out;
 }
 
 base::Result<status::MemberUsage> decode_usage(std::string_view bytes) {
-  const std::string head = rpc::usage.answer_head();
+  const rpc::Kind kind = bytes.starts_with(rpc::load.answer_head()) ? rpc::load : rpc::usage;
+  const std::string head = kind.answer_head();
   if (!bytes.starts_with(head)) return base::Errc::malformed;
   base::ByteReader reader(bytes.substr(head.size()));
   status::MemberUsage usage;
@@ -50,9 +55,12 @@ base::Result<status::MemberUsage> decode_usage(std::string_view bytes) {
     for (std::uint64_t* number : numbers_of(client.counts)) *number = reader.u64();
   }
   for (std::size_t left = reader.u16(); left > 0 && reader.ok(); --left) {
-    kv::KeyReads& reads = usage.reads.emplace_back();
-    reads.key = reader.blob(status::ReadSamples::key_bytes_max);
-    reads.per_minute = reader.u64();
+    kv::KeyLoad& load = usage.loads.emplace_back();
+    load.key = reader.blob(status::CallSamples::key_bytes_max);
+    load.per_minute.reads = reader.u64();
+    if (kind == rpc::usage) continue;
+    load.per_minute.tried_writes = reader.u64();
+    load.per_minute.bytes = reader.u64();
   }
   if (!reader.at_end()) return base::Errc::malformed;
   return usage;

@@ -1,6 +1,7 @@
 #include "kv/prefix_survey.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <functional>
 #include <utility>
 
@@ -23,8 +24,8 @@ KeyUsage rounded_usage(const IndexEntry& entry, const RecordMark& mark) {
 PrefixSurvey::PrefixSurvey(SurveyOrder order)
     : order_(std::move(order)), cursor_(order_.prefix), path_(order_.prefix), folders_{{path_.size(), {}, {}}} {
   WW_ASSERT(order_.rows_max > 0);
-  std::erase_if(order_.reads, [&](const KeyReads& reads) { return !reads.key.starts_with(order_.prefix); });
-  std::ranges::sort(order_.reads, {}, &KeyReads::key);
+  std::erase_if(order_.loads, [&](const KeyLoad& load) { return !load.key.starts_with(order_.prefix); });
+  std::ranges::sort(order_.loads, {}, &KeyLoad::key);
 }
 
 bool PrefixSurvey::walk_some(const KeyIndex& index, WorkBudget& budget) {
@@ -35,18 +36,18 @@ bool PrefixSurvey::walk_some(const KeyIndex& index, WorkBudget& budget) {
       cursor_ = entry.key();
       return false;
     }
-    while (next_reads_ < order_.reads.size() && order_.reads[next_reads_].key <= entry.key()) add_next_reads();
+    while (next_load_ < order_.loads.size() && order_.loads[next_load_].key <= entry.key()) add_next_load();
     add(entry.key(), tally_of(entry, budget));
   }
-  while (next_reads_ < order_.reads.size()) add_next_reads();
+  while (next_load_ < order_.loads.size()) add_next_load();
   return true;
 }
 
-void PrefixSurvey::add_next_reads() {
-  const KeyReads& reads = order_.reads[next_reads_++];
+void PrefixSurvey::add_next_load() {
+  const KeyLoad& load = order_.loads[next_load_++];
   PrefixTally tally;
-  tally.reads_per_minute = reads.per_minute;
-  add(reads.key, tally);
+  tally.per_minute = load.per_minute;
+  add(load.key, tally);
 }
 
 PrefixTally PrefixSurvey::tally_of(const IndexEntry& entry, WorkBudget& budget) const {
@@ -71,9 +72,11 @@ PrefixSurvey::Scores PrefixSurvey::scores_of(const PrefixTally& tally) const {
   constexpr auto head_bytes = static_cast<std::int64_t>(record_size_bytes(false, 0, 0));
   const double minutes = std::chrono::duration<double, std::ratio<60>>(order_.window).count();
   const double writes_per_minute = minutes > 0 ? static_cast<double>(tally.writes) / minutes : 0;
+  // One call may store many records, and the end of a lease stores some without a call.
+  CallLoad load = tally.per_minute;
+  load.tried_writes = std::max(load.tried_writes, static_cast<std::uint64_t>(std::ceil(writes_per_minute)));
   return {static_cast<double>(tally.stored_bytes),
-          static_cast<double>(tally.growth.bytes + tally.growth.keys * head_bytes),
-          writes_per_minute + static_cast<double>(tally.reads_per_minute)};
+          static_cast<double>(tally.growth.bytes + tally.growth.keys * head_bytes), load.cost()};
 }
 
 void PrefixSurvey::add(std::string_view key, const PrefixTally& tally) {
@@ -94,11 +97,11 @@ void PrefixSurvey::close_folder() {
   const Scores scores = scores_of(folder.tally);
   for (std::size_t i = 0; i < scores.size(); ++i) {
     if (!folders_.empty()) folders_.back().best_child[i] = std::max(folders_.back().best_child[i], scores[i]);
-    std::vector<Ranked>& ranking = rankings_[i];
+    std::vector<PrefixRow>& ranking = rankings_[i];
     if (scores[i] <= 0 || folder.best_child[i] >= dominant_share * scores[i]) continue;
     if (ranking.size() == order_.rows_max && scores[i] <= ranking.back().score) continue;
-    const auto place = std::ranges::upper_bound(ranking, scores[i], std::greater(), &Ranked::score);
-    ranking.insert(place, {scores[i], {path_, folder.tally}});
+    const auto place = std::ranges::upper_bound(ranking, scores[i], std::greater(), &PrefixRow::score);
+    ranking.insert(place, {path_, folder.tally, scores[i]});
     if (ranking.size() > order_.rows_max) ranking.pop_back();
   }
   if (folders_.empty()) return;
@@ -110,13 +113,7 @@ PrefixRankings PrefixSurvey::take_rankings() {
   while (folders_.size() > 1) close_folder();
   const PrefixTally total = folders_.at(0).tally;
   close_folder();
-  const auto rows_of = [](std::vector<Ranked>& ranking) {
-    std::vector<PrefixRow> rows;
-    rows.reserve(ranking.size());
-    for (Ranked& ranked : ranking) rows.push_back(std::move(ranked.row));
-    return rows;
-  };
-  return {total, rows_of(rankings_[0]), rows_of(rankings_[1]), rows_of(rankings_[2])};
+  return {total, std::move(rankings_[0]), std::move(rankings_[1]), std::move(rankings_[2])};
 }
 
 }  // namespace whitewater::kv

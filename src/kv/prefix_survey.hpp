@@ -22,7 +22,7 @@ struct SurveyOrder {
   // Growth and writes count from this revision, which was current so long ago. No time: they are not counted.
   Revision since = 0;
   base::Duration window{0};
-  std::vector<KeyReads> reads{};  // in any order
+  std::vector<KeyLoad> loads{};  // in any order
 };
 
 class PrefixSurvey {
@@ -43,24 +43,20 @@ class PrefixSurvey {
     PrefixTally tally;
     Scores best_child{};
   };
-  struct Ranked {
-    double score = 0;
-    PrefixRow row;
-  };
 
   [[nodiscard]] PrefixTally tally_of(const IndexEntry& entry, WorkBudget& budget) const;
   [[nodiscard]] Scores scores_of(const PrefixTally& tally) const;
-  void add_next_reads();
+  void add_next_load();
   // Keys come in ascending order.
   void add(std::string_view key, const PrefixTally& tally);
   void close_folder();
 
   SurveyOrder order_;
-  std::size_t next_reads_ = 0;
+  std::size_t next_load_ = 0;
   std::string cursor_;
   std::string path_;             // the prefix of the innermost open folder
   std::vector<Folder> folders_;  // that are open, the outermost first
-  std::array<std::vector<Ranked>, 3> rankings_;
+  std::array<std::vector<PrefixRow>, 3> rankings_;
 };
 
 }  // namespace whitewater::kv

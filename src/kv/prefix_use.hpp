@@ -53,11 +53,32 @@ struct QuotaUse {
   }
 };
 
-// How often a key is read. For a range it is the key at which that begins.
-struct KeyReads {
+// What clients ask of some keys.
+struct CallLoad {
+  std::uint64_t reads = 0;
+  std::uint64_t tried_writes = 0;  // also those that fail or are refused
+  std::uint64_t bytes = 0;         // of the pairs that are read, or are to be written
+
+  // Roughly the CPU time, in reads of a small key.
+  [[nodiscard]] double cost() const {
+    constexpr double reads_per_write = 3;
+    constexpr double bytes_per_read = 4096;
+    return static_cast<double>(reads) + static_cast<double>(tried_writes) * reads_per_write +
+           static_cast<double>(bytes) / bytes_per_read;
+  }
+  void operator+=(const CallLoad& more) {
+    reads += more.reads;
+    tried_writes += more.tried_writes;
+    bytes += more.bytes;
+  }
+  bool operator==(const CallLoad&) const = default;
+};
+
+// A range counts for the key at which it begins.
+struct KeyLoad {
   std::string key;
-  std::uint64_t per_minute = 0;
-  bool operator==(const KeyReads&) const = default;
+  CallLoad per_minute;
+  bool operator==(const KeyLoad&) const = default;
 };
 
 struct PrefixTally {
@@ -65,20 +86,21 @@ struct PrefixTally {
   std::uint64_t stored_bytes = 0;  // of all records, as the store's own quota counts them
   KeyUsage growth;                 // since an earlier revision
   std::uint64_t writes = 0;        // since that revision
-  std::uint64_t reads_per_minute = 0;
+  CallLoad per_minute;
 
   void operator+=(const PrefixTally& more) {
     alive += more.alive;
     stored_bytes += more.stored_bytes;
     growth += more.growth;
     writes += more.writes;
-    reads_per_minute += more.reads_per_minute;
+    per_minute += more.per_minute;
   }
 };
 
 struct PrefixRow {
   std::string prefix;
   PrefixTally tally;
+  double score = 0;  // by which its list is ordered
 };
 
 // In each list the first row has most.

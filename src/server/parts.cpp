@@ -137,7 +137,9 @@ Parts::Parts(net::Executor executor, options::ConfigWatch& watched, About about,
       service::ServicesContext{host, pages, context.registry, *context.metrics, context.answers, context.tasks, sink});
   top = std::make_unique<TopReports>(options.name, std::bind_front(&PeerSearch::name_at, peering->search.get()), host,
                                      *services, peering->rpc);
-  peering->dispatcher.serve(rpc::usage, std::bind_front(&TopReports::answer, top.get()));
+  for (const rpc::Kind kind : {rpc::usage, rpc::load}) {
+    peering->dispatcher.serve(kind, std::bind_front(&TopReports::answer, top.get(), kind));
+  }
   add_share_metrics(*this);
   add_quota_metrics(*this);
   add_standby_metrics(*this);

@@ -171,7 +171,7 @@ void Services::end_sample(base::Duration length) {
   all_->watch.for_each_call(
       [this](const Caller& caller, std::size_t count) { all_->clients.add_watches(caller, count); });
   all_->clients.end_sample(length);
-  all_->kv.read_samples().end_sample(length);
+  all_->kv.samples().end_sample(length);
 }
 
 std::vector<status::ClientLoad> Services::busiest_clients(std::size_t count) const {

@@ -28,14 +28,15 @@ Top::Keys top_keys(const std::string& prefix, const kv::PrefixRankings& rankings
            static_cast<std::int64_t>(per_minute(static_cast<std::uint64_t>(std::abs(count)), window));
   };
   const auto row = [&](const kv::PrefixRow& one) {
-    const auto& [alive, stored_bytes, growth, writes, reads] = one.tally;
+    const auto& [alive, stored_bytes, growth, writes, calls] = one.tally;
     return Top::Prefix{base::key_text(one.prefix),
                        alive,
                        stored_bytes,
                        rate(growth.keys),
                        rate(growth.bytes),
                        rate(static_cast<std::int64_t>(writes)),
-                       reads};
+                       calls,
+                       static_cast<std::uint64_t>(one.score)};
   };
   Top::Keys keys{window / base::milliseconds(1), row({prefix, rankings.total}), {}, {}, {}, std::move(quotas)};
   std::ranges::transform(rankings.largest, std::back_inserter(keys.largest), row);
@@ -52,7 +53,10 @@ void fields(Fields& io, Top::Prefix& row) {
   io("new_keys_per_minute", row.new_keys);
   io("new_bytes_per_minute", row.new_bytes);
   io("writes_per_minute", row.writes);
-  io("reads_per_minute", row.reads);
+  io("reads_per_minute", row.calls.reads);
+  io("tried_writes_per_minute", row.calls.tried_writes);
+  io("bytes_per_minute", row.calls.bytes);
+  io.sparse("score", row.score);
 }
 
 void fields(Fields& io, Top::Keys& keys) {
@@ -89,6 +93,7 @@ void fields(Fields& io, Top& top) {
   io.require(io("clients", top.clients));
   io("missing", top.missing);
   io("prefixes", top.keys);
+  io.sparse("obstacle", top.obstacle);
 }
 
 std::string encode_top(const Top& top) { return to_json(top) + '\n'; }

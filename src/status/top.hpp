@@ -15,7 +15,7 @@ namespace whitewater::status {
 // What only one member knows.
 struct MemberUsage {
   std::vector<ClientLoad> clients;
-  std::vector<kv::KeyReads> reads;
+  std::vector<kv::KeyLoad> loads;
 };
 
 struct TopClient : ClientLoad {
@@ -29,7 +29,8 @@ struct Top {
     std::uint64_t stored_bytes;
     // Rates for a minute. Nothing: not known.
     std::optional<std::int64_t> new_keys, new_bytes, writes;
-    std::uint64_t reads;
+    kv::CallLoad calls;
+    std::uint64_t score;  // by which its list is ordered; 0 from an earlier version
   };
   struct Keys {
     std::int64_t window_ms;  // over which growth and writes were counted; zero: they are not known
@@ -44,8 +45,9 @@ struct Top {
 
   std::string member;  // that answers
   std::vector<TopClient> clients;
-  std::vector<Missing> missing;  // members whose clients and reads are not counted
-  std::optional<Keys> keys;      // nothing: the caller may not see their names
+  std::vector<Missing> missing;  // members whose clients and calls are not counted
+  std::optional<Keys> keys;      // nothing: the caller may not see their names, or this member does not know them
+  std::string obstacle;          // why it does not; empty: it does
 };
 
 // Adds up the clients of all members, and keeps the busiest; see busiest_of().

@@ -252,11 +252,13 @@ function showClients() {
 }
 
 function showPrefixes() {
+  if (usage?.obstacle) return fill('prefixes', h('p.note', 'Open this page at another member to see them: ', withCode(usage.obstacle)));
   if (!usage?.prefixes) return fill('prefixes', h('p.note', 'The names of keys are shown to root, by a member that has caught up and serves the JSON API.'));
   const {largest, growing, busiest, quotas} = usage.prefixes;
-  const ranking = (title, rows) => rows.length > 0 && table([title, 'Keys', 'Bytes', 'With history', 'New keys', 'New bytes', 'Writes', 'Reads'],
+  const ranking = (title, rows) => rows.length > 0 && table([title, 'Keys', 'Bytes', 'With history', 'New keys', 'New bytes', 'Writes', 'Tried', 'Reads', 'Traffic'],
     rows.map(row => [h('code', row.prefix || '(all keys)'), number(row.keys), bytes(row.bytes), bytes(row.stored_bytes), perSecond(row.new_keys_per_minute),
-      bytesPerSecond(row.new_bytes_per_minute), perSecond(row.writes_per_minute), perSecond(row.reads_per_minute)]));
+      bytesPerSecond(row.new_bytes_per_minute), perSecond(row.writes_per_minute), perSecond(row.tried_writes_per_minute),
+      perSecond(row.reads_per_minute), bytesPerSecond(row.bytes_per_minute)]));
   const limits = quotas.map(quota => [[h('code', quota.prefix), quota.warn_only && h('span.note', 'only warns')],
     gauge('keys', quota.keys, quota.keys_max, {format: number}), gauge('bytes', quota.bytes, quota.bytes_max), number(quota.refusals)]);
   fill('prefixes', largest.length === 0 && h('p', 'No keys.'), ranking('Largest', largest), ranking('Fastest-growing', growing), ranking('Busiest', busiest),

@@ -40,8 +40,11 @@ TEST_CASE("the calls between members have their recorded bytes") {
   add("attributes", cluster::encode_attributes({{one, run, 4, "m1", {"http://m1:1"}, {"m1:2"}, true, 5}}));
   add("assign", cluster::encode_assignment(two));
   add("usage", rpc::usage.head());
-  add("usage-answer",
-      cluster::encode(status::MemberUsage{{{{"app", "::1", 9}, {{1, 2, 3}, 4, 5, 6, 7, 8}}}, {{"/a", 60}}}));
+  const status::MemberUsage usage{{{{"app", "::1", 9}, {{1, 2, 3}, 4, 5, 6, 7, 8}}}, {{"/a", {60, 61, 62}}}};
+  add("usage-answer", cluster::encode(rpc::usage, usage));
+  add("load", rpc::load.head());
+  add("load-answer", cluster::encode(rpc::load, usage));
+  add("index-full", rpc::index_full.head());
   add("standby-order", standby::encode(status::StandbyOrder{status::StandbyOrder::Action::promote, 7, true}));
   add("standby-order-answer", standby::encode(status::StandbyLeader{.source_version = "3.6.0"}));
   add("forwarded", standby::encode(standby::ForwardedQuestion{5, 2, {7, 8}}));

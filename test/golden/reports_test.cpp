@@ -53,7 +53,7 @@ std::string standby_reports() {
 }
 
 std::string top_reports() {
-  const kv::PrefixTally tally{{1, 2000}, 3000, {-4, -5000}, 6, 7000};
+  const kv::PrefixTally tally{{1, 2000}, 3000, {-4, -5000}, 6, {7000, 8000, 9000}};
   const kv::PrefixRankings rankings{tally, {{"/a\xff", tally}}, {{"", {}}}, {}};
   const std::vector<kv::QuotaUse> quotas{{{"/a\xff", 10}, {9, 2}, 3}, {{"/b", kv::Quota::no_limit, 5, true}}};
   status::Top top{.member = "m1"};

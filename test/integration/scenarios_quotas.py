@@ -126,6 +126,49 @@ def scenario_top_names_the_runaway(context):
         wait_for("top tells who is missing", lambda: f"of {third.name}, which does not answer" in ask(context, asked, "top"), 20, 0.5)
 
 
+def scenario_top_finds_lists_conflicts_and_refusals(context):
+    """Beside small reads, top names large lists, compare-and-swaps that fail, and writes that a quota refuses. Its prefixes can be used."""
+    with Cluster(context, environment=DEFAULTS) as cluster:
+        cluster.start()
+        asked, loaded, _ = cluster.members
+        refused = "/caf\u00e9\t/"
+        for i in range(20):
+            cluster.put(f"/pods/{i}", "v" * 100_000)
+        cluster.put(refused + "only", "")
+        ask(context, asked, "quota", "set", refused, "--keys", "1")
+        client = loaded.client()
+        stale = {"compare": [{"key": b64("/widgets/a"), "target": "MOD", "mod_revision": 1}],
+                 "success": [{"request_put": {"key": b64("/widgets/a")}}]}
+
+        def culprits():
+            client.call("/v3/kv/range", {"key": b64("/pods/"), "range_end": b64("/pods0")})
+            for _ in range(30):
+                client.call("/v3/kv/txn", stale)
+                client.call("/v3/kv/put", {"key": b64(refused + "more")})
+                client.call("/v3/kv/range", {"key": b64("/calm/a")})
+            rows = {row["prefix"]: row for row in json.loads(ask(context, asked, "top", "--output", "json"))["prefixes"]["busiest"]}
+            return list(rows)[-1:] == ["/calm/"] and "/widgets/" in rows and len(rows) == 5 and rows
+        rows = wait_for("top ranks the small reads last", culprits, 40)
+        check(rows["/widgets/"]["tried_writes_per_minute"] > 0 == rows["/widgets/"]["writes_per_minute"], rows)
+        check(rows["/pods/"]["bytes_per_minute"] > 500_000 * rows["/pods/"]["reads_per_minute"] > 0, rows)
+        printed = next(prefix for prefix in rows if prefix.startswith("/caf\u00e9"))
+        check(ask(context, asked, "del", "--prefix", "--escaped", printed).strip() == "1", f"{printed} is not taken back")
+
+
+def scenario_top_asks_the_next_endpoint(context):
+    """A member that cannot tell the prefixes says why, and top takes them from the next endpoint."""
+    with Cluster(context, count=4, expect=3, environment=DEFAULTS) as cluster:
+        *members, stranger = cluster.members
+        cluster.dns.serve(range(3))
+        cluster.start(members)
+        cluster.put("/app/a", "1")
+        stranger.environment = {"SERVICE_NAME": "elsewhere"}
+        stranger.start()
+        wait_for("the stranger answers", lambda: stranger.get("/livez"), 20)
+        check("not in a cluster" in ask(context, stranger, "top"), "the cause is not told")
+        check("/app/" in run(context, "top", "--endpoints", f"{stranger.address},{members[0].address}"), "the second endpoint is not asked")
+
+
 def scenario_flood(context):
     """Beside 4,000 puts of 8 kB at once at a small follower, nobody is refused, and a client keeps a lease of 3 s."""
     # A put waits behind 4,000 others, which takes a busy machine longer than the default time-out.

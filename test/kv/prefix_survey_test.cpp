@@ -50,13 +50,21 @@ TEST_CASE("a prefix that is rewritten is busy and large by its history, and one 
   fill(h, "jobs/", 20);
   h.erase("gone/", "gone0");
   const PrefixRankings found =
-      survey_of(h, {.since = since, .window = base::seconds(60), .reads = {{"unwritten/key", 50}}});
+      survey_of(h, {.since = since, .window = base::seconds(60), .loads = {{"unwritten/key", {.reads = 150}}}});
   CHECK(names_of(found.growing) == Names{"jobs/"});
   CHECK(found.growing[0].tally.growth.keys == 20);
   CHECK(found.total.growth.keys == 11);
   CHECK(names_of(found.busiest) == Names{"", "leases/", "unwritten/", "jobs/", "gone/"});
   CHECK(found.busiest[1].tally.writes == 100);
   CHECK(names_of(found.largest) == Names{"", "leases/", "jobs/", "gone/"});
+}
+
+TEST_CASE("large lists and failing writes are busier than small reads") {
+  StoreHarness h;
+  const std::vector<KeyLoad> loads{{"calm/a", {.reads = 600, .bytes = 60'000}},
+                                   {"lists/", {.reads = 60, .bytes = 60'000'000}},
+                                   {"widgets/a", {.tried_writes = 2000}}};
+  CHECK(names_of(survey_of(h, {.loads = loads}).busiest) == Names{"", "lists/", "widgets/", "calm/"});
 }
 
 TEST_CASE("a key of nothing but separators opens a bounded number of prefixes") {

@@ -2,7 +2,7 @@
 #include "status/busy_clients.hpp"
 
 #include "catch.hpp"
-#include "status/read_samples.hpp"
+#include "status/call_samples.hpp"
 #include "status/top.hpp"
 
 using namespace whitewater;
@@ -58,17 +58,31 @@ TEST_CASE("a client of several members is one row") {
 }
 
 TEST_CASE("a bounded sample of the reads tells the rate of each key") {
-  status::ReadSamples reads;
+  status::CallSamples reads;
   for (std::size_t i = 0; i < 2 * status::recent_samples; ++i) {
     for (int k = 0; k < 30'000; ++k) reads.on_read(k < 10'000 ? "hot" : std::string(1000, 'c') + std::to_string(k));
     reads.end_sample(sample);
   }
   std::uint64_t hot = 0;
-  for (const kv::KeyReads& one : reads.recent()) {
-    hot += one.key == "hot" ? one.per_minute : 0;
-    CHECK(one.key.size() <= status::ReadSamples::key_bytes_max);
+  for (const kv::KeyLoad& one : reads.recent()) {
+    hot += one.key == "hot" ? one.per_minute.reads : 0;
+    CHECK(one.key.size() <= status::CallSamples::key_bytes_max);
   }
   CHECK(hot > 160'000);
   CHECK(hot < 240'000);
-  CHECK(reads.recent().size() <= status::ReadSamples::keys_max);
+  CHECK(reads.recent().size() <= status::CallSamples::keys_per_sample * status::recent_samples);
+}
+
+TEST_CASE("a few large lists are not lost among many small calls") {
+  status::CallSamples calls;
+  for (int k = 0; k < 300'000; ++k) {
+    k % 2 == 0 ? calls.on_read("small") : calls.on_write("small", 10);
+    if (k % 100'000 == 0) calls.on_answer("list", 20'000'000);
+  }
+  calls.end_sample(base::seconds(60));
+  const std::vector<kv::KeyLoad> loads = calls.recent();
+  REQUIRE(loads.size() == 2);
+  CHECK(loads[0] == kv::KeyLoad{"list", {.bytes = 60'000'000}});
+  CHECK(loads[1].per_minute.tried_writes > 120'000);
+  CHECK(loads[1].per_minute.tried_writes < 180'000);
 }

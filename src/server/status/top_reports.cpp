@@ -37,11 +37,11 @@ void TopReports::take_sample(base::Instant now) {
 }
 
 status::MemberUsage TopReports::own_usage() const {
-  return {services_.busiest_clients(cluster::told_clients_max), services_.kv().read_samples().recent()};
+  return {services_.busiest_clients(cluster::told_clients_max), services_.kv().samples().recent()};
 }
 
-net::Awaitable<std::string> TopReports::answer(rpc::Request /*request*/) const {
-  co_return cluster::encode(own_usage());
+net::Awaitable<std::string> TopReports::answer(rpc::Kind kind, rpc::Request /*request*/) const {
+  co_return cluster::encode(kind, own_usage());
 }
 
 net::Awaitable<std::string> TopReports::get(status::TopPage page) {
@@ -55,8 +55,11 @@ net::Awaitable<std::string> TopReports::get(status::TopPage page) {
   top.member = own_name_;
   Usages usages{{top.member, own_usage()}};
   if (const service::ReplicaAccess* replica = host_.replica()) {
-    for (const auto& [member, answer] :
-         co_await rpc_.call_all(rpc::usage, &replica->node(), rpc::usage.head(), usage_timeout)) {
+    for (auto& [member, answer] :
+         co_await rpc_.call_all(rpc::load, &replica->node(), rpc::load.head(), usage_timeout)) {
+      if (!answer && answer.error() == base::Errc::unsupported_version) {
+        answer = co_await rpc_.call(rpc::usage, member, rpc::usage.head(), usage_timeout);
+      }
       if (auto usage = answer & cluster::decode_usage) {
         usages.emplace_back(name_at_(member.name), std::move(*usage));
       } else {
@@ -68,10 +71,11 @@ net::Awaitable<std::string> TopReports::get(status::TopPage page) {
   top.clients = status::merge_clients(usages, page.rows);
   const base::Instant survey_began = net::now();
   if (page.may_name_keys) {
-    std::vector<kv::KeyReads> reads;
-    for (const auto& [member, usage] : usages) reads.insert(reads.end(), usage.reads.begin(), usage.reads.end());
-    top.keys = co_await survey(page, std::move(reads));
+    std::vector<kv::KeyLoad> loads;
+    for (const auto& [member, usage] : usages) loads.insert(loads.end(), usage.loads.begin(), usage.loads.end());
+    top.keys = co_await survey(page, std::move(loads));
   }
+  if (const auto refusal = host_.guard().refusal_of(status::calls::client)) top.obstacle = refusal->reason;
   const base::Duration lifetime =
       std::max(report_lifetime_min, report_lifetime_per_survey_time * (net::now() - survey_began));
   kept = {std::move(page), encode_top(top), net::now() + lifetime};
@@ -79,7 +83,7 @@ net::Awaitable<std::string> TopReports::get(status::TopPage page) {
 }
 
 net::Awaitable<std::optional<status::Top::Keys>> TopReports::survey(status::TopPage page,
-                                                                    std::vector<kv::KeyReads> reads) {
+                                                                    std::vector<kv::KeyLoad> loads) {
   if (!has_store()) co_return std::nullopt;
   // A snapshot may bring another store between two slices.
   const auto store = [this]() -> const kv::Store& { return host_.replica()->store(); };
@@ -90,7 +94,7 @@ net::Awaitable<std::optional<status::Top::Keys>> TopReports::survey(status::TopP
   const auto oldest = std::ranges::find_if(moments_, is_known);
   const Moment since = oldest != moments_.end() ? *oldest : Moment{net::now(), 0};
   const base::Duration window = is_known(since) ? net::now() - since.time : base::Duration(0);
-  kv::PrefixSurvey survey({page.prefix, page.rows, since.revision, window, std::move(reads)});
+  kv::PrefixSurvey survey({page.prefix, page.rows, since.revision, window, std::move(loads)});
   for (kv::WorkBudget budget; !store().survey_some(survey, budget); budget = kv::WorkBudget()) {
     co_await boost::asio::post(net::use_awaitable);
     if (!has_store()) co_return std::nullopt;

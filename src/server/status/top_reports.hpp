@@ -1,4 +1,4 @@
-// TopReports: makes status::Top. The prefixes come from this member's index, and the clients and reads from every member.
+// TopReports: makes status::Top. The prefixes come from this member's index, and the clients and calls from every member.
 // All who ask the same share one report for a while, so its cost does not grow with them. Owned by the Parts; the
 // replica's thread.
 #pragma once
@@ -25,8 +25,8 @@ class TopReports {
 
   // Once in each status::sample_interval. The first call only begins a sample.
   void take_sample(base::Instant now);
-  // The handler of rpc::usage.
-  [[nodiscard]] net::Awaitable<std::string> answer(rpc::Request request) const;
+  // The handler of rpc::usage and rpc::load.
+  [[nodiscard]] net::Awaitable<std::string> answer(rpc::Kind kind, rpc::Request request) const;
   // As JSON.
   net::Awaitable<std::string> get(status::TopPage page);
 
@@ -44,7 +44,7 @@ class TopReports {
   [[nodiscard]] status::MemberUsage own_usage() const;
   // Clients may be told of it.
   [[nodiscard]] bool has_store() const;
-  net::Awaitable<std::optional<status::Top::Keys>> survey(status::TopPage page, std::vector<kv::KeyReads> reads);
+  net::Awaitable<std::optional<status::Top::Keys>> survey(status::TopPage page, std::vector<kv::KeyLoad> loads);
 
   std::string own_name_;
   NameAt name_at_;

@@ -12,6 +12,7 @@
 #include "service/host.hpp"
 #include "service/kv/pair_reader.hpp"
 #include "service/kv/txn_reader.hpp"
+#include "status/call_samples.hpp"
 
 namespace whitewater::service {
 
@@ -28,6 +29,7 @@ struct KvState {
   net::MemoryShare& answers;  // counts what answers hold while they are made
   TxnReader txns{answers};
   std::uint64_t calls = 0;  // that reached the replica
+  status::CallSamples samples{};
 };
 
 // How the pairs of a range are given out.

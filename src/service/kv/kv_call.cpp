@@ -1,9 +1,24 @@
 #include "service/kv/kv_call.hpp"
 
+#include <algorithm>
+
 #include "service/kv/range_chunks.hpp"
 #include "service/kv/read_pacer.hpp"
 
 namespace whitewater::service {
+namespace {
+
+// The request is gone by now, so a range counts for what its first and its last key have in common.
+void sample_ranges(status::CallSamples& samples, const kv::TxnResponse& txn) {
+  for (const kv::ResponseOp& response : txn.responses) {
+    const auto* range = std::get_if<kv::RangeResponse>(&response.op);
+    if (range == nullptr || range->kvs.empty()) continue;
+    const std::string& first = range->kvs.front().key;
+    samples.on_answer({first.begin(), std::ranges::mismatch(first, range->kvs.back().key).in1}, pairs_bytes(*range));
+  }
+}
+
+}  // namespace
 
 void KvCall::begin(Listener& listener) {
   listener_ = &listener;
@@ -96,7 +111,10 @@ void KvCall::answer(kv::CommandResponse& response) {
     outcome_.emplace(Outcome{{make_header(kv_.host, one.header_revision), std::move(one)}});
   };
   if (auto* put = std::get_if<kv::PutResponse>(&response)) return answer_with(*put);
-  if (auto* txn = std::get_if<kv::TxnResponse>(&response)) return answer_with(*txn);
+  if (auto* txn = std::get_if<kv::TxnResponse>(&response)) {
+    sample_ranges(kv_.samples, *txn);
+    return answer_with(*txn);
+  }
   if (auto* erased = std::get_if<kv::DeleteRangeResponse>(&response)) return answer_with(*erased);
   answer_with(std::get<kv::CompactionResponse>(response));
 }
@@ -116,6 +134,7 @@ void KvCall::try_key(const kv::RangeRequest& request) {
   }
   if (pairs.size_bytes() > uncounted_answer_bytes && !memory_.try_hold(pairs.size_bytes())) return;
   if (pairs.has_unread()) pairs.read_from(store.pin_uncompacted(), kv::Caching::fill);
+  kv_.samples.on_answer(request.key, pairs.size_bytes());
   const kv::RangeResponse summary = read.summary();
   std::string end;
   api::append_range_end(summary, end);

@@ -33,6 +33,23 @@ Reply<api::Response> stream_message(api::EncodedPairs range) {
   return {{}, std::move(range)};
 }
 
+// A transaction counts with what it means to do: its first branch, or the second if that is empty. Nested ones do not count.
+template <class Request>
+void sample(status::CallSamples& samples, const Request& request, bool is_nested = false) {
+  if constexpr (std::is_same_v<Request, kv::RangeRequest>) {
+    samples.on_read(request.key);
+  } else if constexpr (std::is_same_v<Request, kv::PutRequest>) {
+    samples.on_write(request.key, request.key.size() + request.value.size());
+  } else if constexpr (std::is_same_v<Request, kv::DeleteRangeRequest>) {
+    samples.on_write(request.key, 0);
+  } else if constexpr (std::is_same_v<Request, kv::TxnRequest>) {
+    if (is_nested) return;
+    for (const kv::RequestOp& operation : request.success.empty() ? request.failure : request.success) {
+      std::visit([&](const auto& one) { sample(samples, one, true); }, operation.op);
+    }
+  }
+}
+
 }  // namespace
 
 std::unique_ptr<PendingCall> KvService::make_call(api::Request& request, CallContext& context, RangeForm form) {
@@ -42,18 +59,10 @@ std::unique_ptr<PendingCall> KvService::make_call(api::Request& request, CallCon
   const auto write = [&](auto& what) {
     return std::make_unique<KvCall>(state_, context, std::in_place_type<WriteFsm>, std::move(what));
   };
-  if (auto* range = std::get_if<kv::RangeRequest>(&request)) {
-    read_samples_.on_read(range->key);
-    return read(*range, form);
-  }
+  std::visit([this](const auto& one) { sample(state_.samples, one); }, request);
+  if (auto* range = std::get_if<kv::RangeRequest>(&request)) return read(*range, form);
   if (auto* put = std::get_if<kv::PutRequest>(&request)) return write(*put);
-  if (auto* txn = std::get_if<kv::TxnRequest>(&request)) {
-    if (!kv::is_read_only(*txn)) return write(*txn);
-    for (const kv::RequestOp& operation : txn->success) {
-      if (const auto* range = std::get_if<kv::RangeRequest>(&operation.op)) read_samples_.on_read(range->key);
-    }
-    return read(*txn);
-  }
+  if (auto* txn = std::get_if<kv::TxnRequest>(&request)) return kv::is_read_only(*txn) ? read(*txn) : write(*txn);
   if (auto* erase = std::get_if<kv::DeleteRangeRequest>(&request)) return write(*erase);
   return write(std::get<kv::CompactionRequest>(request));
 }

@@ -7,7 +7,6 @@
 
 #include "service/call/boundary.hpp"
 #include "service/kv/actions.hpp"
-#include "status/read_samples.hpp"
 
 namespace whitewater::service {
 
@@ -34,7 +33,7 @@ class KvService {
   void set_max_txn_ops(std::size_t count) { state_.options.max_txn_ops = count; }
   // Calls that reached the replica.
   [[nodiscard]] std::uint64_t calls() const { return state_.calls; }
-  [[nodiscard]] status::ReadSamples& read_samples() { return read_samples_; }
+  [[nodiscard]] status::CallSamples& samples() { return state_.samples; }
 
  private:
   [[nodiscard]] std::unique_ptr<PendingCall> make_call(api::Request& request, CallContext& context, RangeForm form);
@@ -42,7 +41,6 @@ class KvService {
   net::Awaitable<Answer<Response>> call(api::Request request, CallContext* context);
 
   KvState state_;
-  status::ReadSamples read_samples_;
 };
 
 }  // namespace whitewater::service

@@ -10,4 +10,7 @@ namespace whitewater::service {
 net::Awaitable<OutcomeOrRefusal> read_range(KvState* kv, kv::RangeRequest request, RangeForm form,
                                             const CallContext* context);
 
+// Of its keys and values.
+[[nodiscard]] std::size_t pairs_bytes(const kv::RangeResponse& range);
+
 }  // namespace whitewater::service
