@@ -5,7 +5,7 @@
 #include "api/json/writer.hpp"
 #include "base/assert.hpp"
 #include "base/error.hpp"
-#include "base/text.hpp"
+#include "base/utf8.hpp"
 
 namespace whitewater::api {
 namespace {

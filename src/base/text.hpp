@@ -36,9 +36,4 @@ namespace whitewater::base {
   return out;
 }
 
-// A key in printable ASCII. No two keys get the same text, and none can steer a terminal.
-[[nodiscard]] inline std::string key_text(std::string_view key) {
-  return hex_escaped(key, [](unsigned char c) { return c >= ' ' && c <= '~' && c != '\\'; });
-}
-
 }  // namespace whitewater::base

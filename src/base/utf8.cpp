@@ -1,5 +1,10 @@
 #include "base/utf8.hpp"
 
+#include <algorithm>
+#include <utility>
+
+#include "base/text.hpp"
+
 namespace whitewater::base {
 
 std::size_t utf8_sequence_length(std::string_view text) {
@@ -27,6 +32,27 @@ std::uint32_t code_point_of(std::string_view sequence) {
   std::uint32_t point = sequence.size() == 1 ? lead : lead & (0x7fU >> sequence.size());
   for (const char c : sequence.substr(1)) point = (point << 6) | (static_cast<unsigned char>(c) & 0x3fU);
   return point;
+}
+
+bool is_printable(std::uint32_t point) {
+  static constexpr std::pair<std::uint32_t, std::uint32_t> unprintable[] = {
+      {0x00, 0x1F},     {0x7F, 0xA0},     {0xAD, 0xAD},     {0x1680, 0x1680},   {0x180E, 0x180E},
+      {0x2000, 0x200F}, {0x2028, 0x202F}, {0x205F, 0x206F}, {0x3000, 0x3000},   {0xE000, 0xF8FF},
+      {0xFEFF, 0xFEFF}, {0xFFF0, 0xFFFB}, {0xFFFE, 0xFFFF}, {0xE0000, 0xE00FF}, {0xF0000, 0x10FFFF}};
+  return std::ranges::none_of(unprintable,
+                              [&](const auto& range) { return point >= range.first && point <= range.second; });
+}
+
+std::string key_text(std::string_view key) {
+  std::string text;
+  while (!key.empty()) {
+    const std::size_t size = static_cast<unsigned char>(key.front()) < 0x80 ? 1 : utf8_sequence_length(key);
+    const std::string_view sequence = key.substr(0, std::max<std::size_t>(size, 1));
+    const bool is_plain = size != 0 && sequence != "\\" && is_printable(code_point_of(sequence));
+    text += is_plain ? std::string(sequence) : hex_escaped(sequence, [](unsigned char) { return false; });
+    key.remove_prefix(sequence.size());
+  }
+  return text;
 }
 
 }  // namespace whitewater::base

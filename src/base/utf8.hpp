@@ -1,8 +1,9 @@
-// The rules of UTF-8 that JSON and quoted texts share. Pure, any thread.
+// The rules of UTF-8 that JSON, quoted texts and printed keys share. Pure, any thread.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 namespace whitewater::base {
@@ -12,5 +13,12 @@ namespace whitewater::base {
 [[nodiscard]] std::size_t utf8_sequence_length(std::string_view text);
 // Of a whole well-formed sequence, or of one byte up to 0x7f.
 [[nodiscard]] std::uint32_t code_point_of(std::string_view sequence);
+// Not so: controls, blanks other than the space, marks without a shape, and private use. Code points that Unicode has not
+// assigned count as printable.
+[[nodiscard]] bool is_printable(std::uint32_t point);
+
+// A key as people read it: a backslash, and each byte of what is not printable, becomes \xNN. No two keys get the same text,
+// and none can steer a terminal.
+[[nodiscard]] std::string key_text(std::string_view key);
 
 }  // namespace whitewater::base

@@ -143,6 +143,11 @@ Flag with_variable(const char* name, const char* value, const char* variable, co
   return {.name = name, .value = value, .help = help, .variable = variable};
 }
 
+Flags key_flags(const Command& command) {
+  if (std::ranges::none_of(command.arguments, &Argument::is_key)) return {};
+  return {{"--escaped", "", "keys are written as top and the tables print them: \\xNN is a byte"}};
+}
+
 }  // namespace
 
 Flags client_flags() {
@@ -183,13 +188,13 @@ Flag& flag_in(Flags& flags, std::string_view name) {
 }
 
 Command client_command(Command command) {
-  command.flags = client_flags() + command.flags;
+  command.flags = client_flags() + command.flags + key_flags(command);
   return command;
 }
 
 Command etcdctl_command(Command command) {
   command.style = Style::etcdctl;
-  command.flags = client_flags() + Flags{write_out_flag()} + command.flags;
+  command.flags = client_flags() + Flags{write_out_flag()} + command.flags + key_flags(command);
   flag_in(command.flags, "--output").help = "simple, or json: the API's own answer";
   return command;
 }

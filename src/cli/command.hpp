@@ -76,6 +76,7 @@ using Flags = std::vector<Flag>;
 struct Argument {
   std::string name;  // "KEY", "[RANGE_END]", any number: "[COMMAND...]", only behind "--": "[-- COMMAND...]"
   std::string help{};
+  bool is_key = false;  // or a prefix. Its command has the flag --escaped
 };
 using Arguments = std::vector<Argument>;
 
@@ -126,8 +127,9 @@ struct Line {
   const Command* command = nullptr;
   Process process{};
   bool wants_help = false;
-  Words words{};  // the arguments that are no flags
-  Words child{};  // "[-- COMMAND...]"
+  Words words{};       // the arguments that are no flags
+  std::string note{};  // for standard error, before the command runs
+  Words child{};       // "[-- COMMAND...]"
   std::map<std::string, FlagValue, std::less<>> values{};
   client::Target target{};  // from the flags of the client; connect() completes it
   Output output = Output::simple;

@@ -108,6 +108,7 @@ int run_command_line(const Words& arguments, const Process& process) {
   const auto parsed = parse_line(command_table(), arguments, process);
   if (const auto* text = std::get_if<CliText>(&parsed)) return show(*text);
   const Line& line = std::get<Line>(parsed);
+  if (!line.note.empty()) complain(CliExit::ok, line.note);
   try {
     return line.command->run(line);
   } catch (const WrongLine& wrong) {

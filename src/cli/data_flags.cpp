@@ -14,8 +14,8 @@ using etcdserverpb::RangeRequest;
 
 Command range_row(const char* name, const Flags& flags) {
   return {.name = name,
-          .arguments = {{"KEY", "key, or the prefix with --prefix"},
-                        {"[RANGE_END]", "with --range: every key from KEY on, and before this one"}},
+          .arguments = {{"KEY", "key, or the prefix with --prefix", true},
+                        {"[RANGE_END]", "with --range: every key from KEY on, and before this one", true}},
           .flags = Flags{{"--prefix", "", "every key that starts with KEY"},
                          {"--from-key", "", "every key from KEY on"},
                          {"--range", "", "confirms that RANGE_END is meant"}} +
@@ -58,7 +58,7 @@ void read_range(const Line& line, Request& request) {
 
 Command put_row() {
   return {.name = "put",
-          .arguments = {{"KEY", "key to write"}, {"[VALUE]", "value, or - for standard input"}},
+          .arguments = {{"KEY", "key to write", true}, {"[VALUE]", "value, or - for standard input"}},
           .flags = {{"--lease", "ID", "the key is deleted when this lease ends (whitewater lease grant)"},
                     {"--prev-kv", "", "print the key and the value before this write"},
                     {"--ignore-value", "", "keep the value; for a change of the lease"},

@@ -1,4 +1,5 @@
 // The commands put, get, del, txn and compact. The flags of the first three are in data_flags.cpp, which txn shares.
+#include "base/utf8.hpp"
 #include "cli/ask.hpp"
 #include "cli/client_flags.hpp"
 #include "cli/data_flags.hpp"
@@ -34,8 +35,8 @@ std::string format_range(const Line& line, const etcdserverpb::RangeResponse& ra
   if (line.output == Output::table) {
     std::vector<Words> rows;
     for (const auto& kv : range.kvs()) {
-      rows.push_back({kv.key(), kv.value(), std::to_string(kv.version()), std::to_string(kv.create_revision()),
-                      std::to_string(kv.mod_revision())});
+      rows.push_back({base::key_text(kv.key()), kv.value(), std::to_string(kv.version()),
+                      std::to_string(kv.create_revision()), std::to_string(kv.mod_revision())});
     }
     return format_table({"KEY", "VALUE", "VERSION", "CREATED", "MODIFIED"}, rows);
   }

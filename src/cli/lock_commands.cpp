@@ -191,7 +191,7 @@ Commands lock_commands() {
                "  whitewater lock backup       (prints its key once it is held)\n"
                "The exit code is that of the command. The lock works together with that of etcd's clients.",
                run_lock,
-               {{"NAME"}, {"[COMMAND...]"}},
+               {{"NAME", "", true}, {"[COMMAND...]"}},
                {ttl}}),
           long_etcdctl_command(
               {"elect",
@@ -199,7 +199,7 @@ Commands lock_commands() {
                "Examples:\n  whitewater elect scheduler \"$HOSTNAME\"\n"
                "  whitewater elect --listen scheduler       (prints each one who wins)",
                run_elect,
-               {{"NAME"}, {"[PROPOSAL]"}},
+               {{"NAME", "", true}, {"[PROPOSAL]"}},
                {{"--listen", "", "only watch who wins", "-l"}}})};
 }
 

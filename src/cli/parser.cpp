@@ -4,7 +4,9 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "cli/client_flags.hpp"
+#include "cli/quoted_text.hpp"
 #include "options/command_line.hpp"
 #include "options/value.hpp"
 
@@ -55,6 +57,23 @@ void take_flags(CLI::App& app, WordSpan arguments, Line& line) {
   }
   for (auto& [name, value] : line.values) value.is_given = value.is_given || app.count(name) > 0;
   for (const std::string& word : app.remaining()) line.words.push_back(word);
+}
+
+// Without the flag a backslash is part of the key, as in etcdctl.
+void read_escaped_keys(Line& line) {
+  if (!line.values.contains("--escaped")) return;
+  const Arguments& arguments = line.command->arguments;
+  for (std::size_t i = 0; i < std::min(arguments.size(), line.words.size()); ++i) {
+    if (!arguments[i].is_key) continue;
+    const std::string name(base::trimmed(arguments[i].name, "[]"));
+    std::optional<std::string> key = unescape(line.words[i]);
+    if (line.is_on("--escaped")) {
+      if (!key) throw is_not(name, line.words[i], "a key with escapes such as \\x00; a backslash is \\x5c");
+      line.words[i] = std::move(*key);
+    } else if (key && *key != line.words[i] && base::key_text(*key) == line.words[i]) {
+      line.note = name + " is taken letter by letter. If its \\xNN stands for a byte, add --escaped";
+    }
+  }
 }
 
 const Command* find_command(const CommandTable& table, const std::string& name) {
@@ -159,6 +178,7 @@ Line parse_arguments(const Command& command, WordSpan behind, const Process& pro
     if (flag.is_required && !line.has(flag.name)) throw WrongLine{flag.name + " is required"};
   }
   if (command.counts_words) check_word_count(line);
+  read_escaped_keys(line);
   read_client_flags(line);
   return line;
 }

@@ -1,7 +1,7 @@
 // `whitewater quota`: limits on the keys of a prefix. Blocking; the calling thread.
 #include <algorithm>
 
-#include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "cli/ask.hpp"
 #include "cli/client_flags.hpp"
 #include "cli/families.hpp"
@@ -95,7 +95,7 @@ Commands quota_commands() {
                    "before 1.3.0.\nExamples:\n  whitewater quota set /registry/events/ --keys 200000 --bytes 500MiB\n"
                    "  whitewater quota set /jobs/ --keys 10000 --warn-only",
                .run = run_quota_set,
-               .arguments = {{"PREFIX"}},
+               .arguments = {{"PREFIX", "", true}},
                .flags = limits,
                .shows_table = true}),
           client_command({.name = "quota list",
@@ -106,7 +106,7 @@ Commands quota_commands() {
                           .summary = "Removes the quota of a prefix. Its keys stay.",
                           .examples = "Example:\n  whitewater quota remove /jobs/",
                           .run = run_quota_remove,
-                          .arguments = {{"PREFIX"}}})};
+                          .arguments = {{"PREFIX", "", true}}})};
 }
 
 }  // namespace whitewater::cli

@@ -4,7 +4,7 @@
 
 #include <cmath>
 
-#include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "cli/print.hpp"
 
 namespace whitewater::cli {

@@ -16,17 +16,6 @@ constexpr std::string_view escaped_as = "abfnrtv\\\"";
 constexpr std::string_view escape_of = "\a\b\f\n\r\t\v\\\"";
 constexpr std::uint32_t code_point_max = 0x10FFFF;
 
-// Blanks other than the space, marks without a shape, and private use. Code points that Unicode has not assigned count as
-// printable here.
-bool is_printable(std::uint32_t point) {
-  static constexpr std::pair<std::uint32_t, std::uint32_t> unprintable[] = {
-      {0x00, 0x1F},     {0x7F, 0xA0},     {0xAD, 0xAD},     {0x1680, 0x1680},   {0x180E, 0x180E},
-      {0x2000, 0x200F}, {0x2028, 0x202F}, {0x205F, 0x206F}, {0x3000, 0x3000},   {0xE000, 0xF8FF},
-      {0xFEFF, 0xFEFF}, {0xFFF0, 0xFFFB}, {0xFFFE, 0xFFFF}, {0xE0000, 0xE00FF}, {0xF0000, code_point_max}};
-  return std::ranges::none_of(unprintable,
-                              [&](const auto& range) { return point >= range.first && point <= range.second; });
-}
-
 void append_utf8(std::string& out, std::uint32_t point) {
   const auto tail = [&](int shift) { out.push_back(static_cast<char>(0x80 | ((point >> shift) & 0x3F))); };
   if (point < 0x80) {
@@ -86,7 +75,7 @@ std::string quote(std::string_view text) {
     const auto escape = escape_of.find(text.front());
     if (escape != std::string_view::npos) {
       out.append("\\").push_back(escaped_as[escape]);
-    } else if (is_printable(point)) {
+    } else if (base::is_printable(point)) {
       out.append(sequence);
     } else if (size <= 1) {
       out.append(base::hex_escaped(sequence, [](unsigned char) { return false; }));
@@ -113,6 +102,20 @@ std::optional<Unquoted> unquote(std::string_view line, std::size_t begin) {
     }
   }
   return std::nullopt;
+}
+
+std::optional<std::string> unescape(std::string_view text) {
+  std::string bytes;
+  while (!text.empty()) {
+    const char c = text.front();
+    text.remove_prefix(1);
+    if (c != '\\') {
+      bytes.push_back(c);
+    } else if (!take_escape(text, bytes)) {
+      return std::nullopt;
+    }
+  }
+  return bytes;
 }
 
 std::optional<std::vector<std::string>> split_words(std::string_view line) {

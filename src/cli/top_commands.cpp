@@ -134,7 +134,7 @@ Commands top_commands() {
            "  kubectl exec -it whitewater-0 -- whitewater top\n"
            "  whitewater top --output json | jq -r '.prefixes.growing[0].prefix'",
        .run = run_top,
-       .arguments = {{"[PREFIX]", "look only at the keys that begin with it"}},
+       .arguments = {{"[PREFIX]", "look only at the keys that begin with it", true}},
        .flags =
            {{.name = "--rows", .value = "N", .help = "rows of each table; by default 10, or what fits the terminal"},
             {.name = "--once", .help = "print one report, also in a terminal; it shortens no prefix"}},

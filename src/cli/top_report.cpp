@@ -8,7 +8,7 @@
 #include <ranges>
 
 #include "base/host_port.hpp"
-#include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "cli/print.hpp"
 #include "cli/quota_table.hpp"
 

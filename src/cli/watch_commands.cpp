@@ -143,7 +143,7 @@ Commands watch_commands() {
            "revision 7 first)\n  whitewater watch greeting -- sh -c 'echo $ETCD_WATCH_EVENT_TYPE $ETCD_WATCH_KEY'\n"
            "When its member stops, the watch goes on at the next endpoint; no event is lost or repeated.",
        .run = run_watch_command,
-       .arguments = {{"KEY"}, {"[RANGE_END]"}, {"[-- COMMAND...]"}},
+       .arguments = {{"KEY", "", true}, {"[RANGE_END]", "", true}, {"[-- COMMAND...]"}},
        .flags = {{"--prefix", "", "every key that starts with KEY"},
                  {"--rev", "N", "begin with the changes of this revision; 0: from now on"},
                  {"--prev-kv", "", "print the key and the value before each change, too"},

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "kv/quota_table.hpp"
 
 namespace whitewater::replica {

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "kv/command_codec.hpp"
 #include "kv/quota_table.hpp"
 #include "service/guard.hpp"

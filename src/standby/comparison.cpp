@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/text.hpp"
+#include "base/utf8.hpp"
 
 namespace whitewater::standby {
 namespace {

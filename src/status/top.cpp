@@ -1,6 +1,6 @@
 #include "status/top.hpp"
 
-#include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "status/quotas.hpp"
 
 namespace whitewater::status {

@@ -1,5 +1,6 @@
 #include <set>
 
+#include "base/utf8.hpp"
 #include "catch.hpp"
 #include "cli/data_flags.hpp"
 #include "run_command.hpp"
@@ -291,4 +292,31 @@ TEST_CASE("each row of the table has a name of its own, a summary, a help and a 
     CHECK_FALSE(help.is_error);
     for (const Flag& flag : command.flags) CHECK(help.text.find(flag.name) != std::string::npos);
   }
+}
+
+TEST_CASE("every command takes a key as top prints it") {
+  using whitewater::base::key_text;
+  const std::string readable = "/caf\u00e9/\u8a2d\u5b9a: x/";
+  CHECK(key_text(readable) == readable);
+  std::string key = "\\x41\u202e";
+  for (int byte = 0; byte < 256; ++byte) key += static_cast<char>(byte);
+  const std::string printed = key_text(key);
+  for (Words words : std::vector<Words>{{"get"},
+                                        {"del"},
+                                        {"watch"},
+                                        {"top"},
+                                        {"lock"},
+                                        {"quota", "set"},
+                                        {"quota", "remove"},
+                                        {"role", "grant-permission", "r", "read"}}) {
+    INFO(words.front());
+    words.push_back(printed);
+    CHECK(command_of(words).words.back() == printed);
+    CHECK(command_of(words).note.find("--escaped") != std::string::npos);
+    words.emplace_back("--escaped");
+    CHECK(command_of(words).words.back() == key);
+  }
+  CHECK(command_of({"put", "--escaped", "\\x00", "\\x00"}).words == Words{std::string(1, '\0'), "\\x00"});
+  CHECK(command_of({"get", "dev-disk-by\\x2duuid"}).note.empty());
+  CHECK(text_of({"del", "--escaped", "a\\"}).text.find("a backslash is") != std::string::npos);
 }

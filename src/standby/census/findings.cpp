@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "base/text.hpp"
+#include "base/utf8.hpp"
 
 namespace whitewater::standby {
 

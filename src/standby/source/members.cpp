@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "api/proto/rpc.pb.h"
-#include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "net/http/client.hpp"
 #include "net/race.hpp"
 #include "standby/census/readers.hpp"

@@ -5,7 +5,7 @@
 
 #include "api/proto/auth.pb.h"
 #include "api/request.hpp"
-#include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "kv/leases.hpp"
 
 namespace whitewater::standby {
