@@ -34,7 +34,7 @@ WrongLine is_not(std::string_view name, const std::string& text, std::string_vie
 }
 
 std::optional<std::int64_t> read_int64(std::string_view text) {
-  const auto count = options::parse_count(text);
+  const auto count = options::parse_amount(text);
   if (!count || *count > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max())) return std::nullopt;
   return static_cast<std::int64_t>(*count);
 }

@@ -51,9 +51,9 @@ std::uint64_t quota_limit(const Line& line, std::string_view flag,
 
 int run_quota_set(const Line& line) {
   if (!line.has("--keys") && !line.has("--bytes")) throw WrongLine{"a quota needs --keys N, --bytes SIZE, or both"};
-  const kv::Quota quota{quota_prefix(line), quota_limit(line, "--keys", options::parse_count, "a number of keys"),
-                        quota_limit(line, "--bytes", options::parse_bytes, "a size, such as 500MiB"),
-                        line.is_on("--warn-only")};
+  const kv::Quota quota{
+      quota_prefix(line), quota_limit(line, "--keys", options::parse_amount, "a number of keys, such as 500 or 10k"),
+      quota_limit(line, "--bytes", options::parse_bytes, "a size, such as 500MiB"), line.is_on("--warn-only")};
   QuotaAnswer answer = ask_for_quotas(line, kv::ChangeQuota{quota});
   if (line.output == Output::json) return finish(line, answer.json);
   std::erase_if(answer.quotas, [&](const kv::QuotaUse& use) { return use.quota.prefix != quota.prefix; });
@@ -82,7 +82,7 @@ int run_quota_remove(const Line& line) {
 
 Commands quota_commands() {
   const Flags limits{
-      {.name = "--keys", .value = "N", .help = "keys that may begin with the prefix"},
+      {.name = "--keys", .value = "N", .help = "keys that may begin with the prefix, such as 10k"},
       {.name = "--bytes", .value = "SIZE", .help = "what these keys and their values may take, such as 500MiB"},
       {.name = "--warn-only", .help = "refuse nothing; the log, doctor and the metrics still tell"}};
   return {{"quota", "Limits what the keys of a prefix may take. Where auth is enabled it needs root."},

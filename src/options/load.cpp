@@ -45,7 +45,7 @@ std::string set_value(const OptionRow& row, Options& options, std::string_view t
         } else if constexpr (std::is_same_v<T, std::uint64_t>) {
           const auto number = row.unit == OptionUnit::bytes          ? parse_bytes(text)
                               : row.unit == OptionUnit::milliseconds ? parse_milliseconds(text)
-                                                                     : parse_count(text);
+                                                                     : parse_amount(text);
           if (!number) {
             return "\"" + std::string(text) + "\" is not a " + (is_fraction(text) ? "whole " : "") +
                    "number; it takes " + describe_type(row);

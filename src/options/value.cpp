@@ -130,6 +130,23 @@ std::optional<std::uint64_t> parse_count(std::string_view text) {
   return parse_with_unit(text, units);
 }
 
+std::optional<std::uint64_t> parse_amount(std::string_view text) {
+  static constexpr std::array<Unit, 4> units{{{"", 1}, {"k", 1000}, {"m", 1'000'000}, {"g", 1'000'000'000}}};
+  constexpr std::size_t group_digits = 3;
+  text = base::trimmed(text);
+  if (text.ends_with('m')) return std::nullopt;  // a thousandth in Kubernetes, and a minute elsewhere
+  // Only before whole groups: "1,5" is a fraction in many countries.
+  std::string digits(text.substr(0, count_digits(text)));
+  const bool has_groups = !digits.empty() && digits.size() <= group_digits && digits.front() != '0';
+  text.remove_prefix(digits.size());
+  while (has_groups && (text.starts_with(',') || text.starts_with('_')) &&
+         count_digits(text.substr(1)) == group_digits) {
+    digits += text.substr(1, group_digits);
+    text.remove_prefix(1 + group_digits);
+  }
+  return parse_with_unit(digits.append(text), units);
+}
+
 bool is_fraction(std::string_view text) {
   text = base::trimmed(text);
   const auto number = take_decimal(text);

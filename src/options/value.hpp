@@ -21,6 +21,8 @@ namespace whitewater::options {
 // A whole number of up to 64 bits, in any way to write it: "1000", "1000.0", "1e+03". With a unit the product has to be
 // whole: "1.5s" is 1500 ms.
 [[nodiscard]] std::optional<std::uint64_t> parse_count(std::string_view text);
+// A count of things as people type it: also "10k", "1.5M", "10,000" and "10_000".
+[[nodiscard]] std::optional<std::uint64_t> parse_amount(std::string_view text);
 // A number that is not whole: "1000.5". For the error message.
 [[nodiscard]] bool is_fraction(std::string_view text);
 // A count of bytes with an optional unit: B, K/Ki/KiB, M/Mi/MiB, G/Gi/GiB, T/Ti/TiB (1024) or KB, MB, GB, TB (1000).

@@ -84,3 +84,14 @@ TEST_CASE("the nearest name is offered only when it is near") {
   CHECK_FALSE(nearest_name(std::string(1000, 'x'), names));
   CHECK_FALSE(nearest_name("x", {}));
 }
+
+TEST_CASE("counts are read as people type them, and nothing that is ambiguous") {
+  for (const char* text : {"10000", "10k", "10K", "10,000", "10_000", "0.01M", "1e4", " 10 k "})
+    CHECK(parse_amount(text) == 10'000U);
+  CHECK(parse_amount("1,234,567") == 1'234'567U);
+  for (const char* text :
+       {"", "k", "1,5", "1,5k", "0,500", "1000,000", "1,0000", "10m", "10Ki", "1.0001k", "-1k", "99999999999G"}) {
+    INFO(text);
+    CHECK(!parse_amount(text));
+  }
+}
