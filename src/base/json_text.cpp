@@ -1,6 +1,7 @@
 #include "base/json_text.hpp"
 
 #include <algorithm>
+#include <boost/json/parse.hpp>
 #include <boost/json/parser.hpp>
 #include <boost/nowide/utf/utf.hpp>
 #include <iterator>
@@ -125,6 +126,23 @@ JsonText parse_json(std::string_view text, std::size_t depth_max) {
   if (error == json::error::too_deep) return {{}, describe(text, {read, "lists and objects are nested too deep"})};
   if (!error) return {{}, describe(text, {read, "the JSON is over before this: delete what follows"})};
   return {{}, describe(text, read < text.size() ? fault_at(text, read) : fault_of_end(text))};
+}
+
+std::set<std::string> repeated_keys(std::string_view text) {
+  std::set<std::string> seen;
+  std::set<std::string> repeated;
+  int depth = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] == '{' || text[at] == '[') ++depth;
+    if (text[at] == '}' || text[at] == ']') --depth;
+    if (text[at] != '"') continue;
+    const std::size_t begin = at++;
+    while (text[at] != '"') at += text[at] == '\\' ? 2 : 1;
+    if (depth != 1 || text[text.find_first_not_of(blanks, at + 1)] != ':') continue;
+    const std::string key(json::parse(text.substr(begin, at + 1 - begin)).get_string());
+    if (!seen.insert(key).second) repeated.insert(key);
+  }
+  return repeated;
 }
 
 }  // namespace whitewater::base

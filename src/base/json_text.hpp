@@ -5,6 +5,7 @@
 
 #include <boost/json/value.hpp>
 #include <cstddef>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -20,5 +21,7 @@ struct JsonText {
 };
 // `text` as to_utf8 gives it. Lists and objects may be nested `depth_max` deep.
 [[nodiscard]] JsonText parse_json(std::string_view text, std::size_t depth_max);
+// The keys that the outermost object has more than once; a parsed object keeps only the last value. `text` is valid JSON.
+[[nodiscard]] std::set<std::string> repeated_keys(std::string_view text);
 
 }  // namespace whitewater::base

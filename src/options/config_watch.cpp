@@ -1,5 +1,6 @@
 #include "options/config_watch.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <utility>
 
@@ -22,6 +23,7 @@ ConfigWatch::ConfigWatch(OptionInputs inputs, LoadedOptions loaded, base::LogSin
       path_(std::move(loaded.config_path)),
       options_(std::move(loaded.options)),
       sink_(sink),
+      warnings_(std::move(loaded.warnings)),
       is_reloadable_(!path_.empty() && !is_stream(path_)) {}
 
 base::FileText ConfigWatch::read() const {
@@ -72,6 +74,10 @@ void ConfigWatch::take_found() {
 }
 
 void ConfigWatch::take(const LoadedOptions& loaded) {
+  for (const std::string& warning : loaded.warnings) {
+    if (std::ranges::find(warnings_, warning) == warnings_.end()) sink_.warn("options", warning);
+  }
+  warnings_ = loaded.warnings;
   std::vector<std::string> changes;
   std::vector<std::string> waiting;
   for (const OptionRow& row : option_table()) {

@@ -45,8 +45,9 @@ class ConfigWatch {
   std::string path_;
   Options options_;
   base::LogSink& sink_;
-  bool is_reloadable_;            // as at the start: a file that is gone since is a problem
-  OptionInputs::FileText found_;  // as the last look() found it
+  std::vector<std::string> warnings_;  // that were logged
+  bool is_reloadable_;                 // as at the start: a file that is gone since is a problem
+  OptionInputs::FileText found_;       // as the last look() found it
   OptionInputs::FileText taken_;
   std::vector<std::function<void(const Options&)>> observers_;
   std::string problem_;

@@ -169,7 +169,8 @@ void apply_file(const std::string& text, LoadedOptions& loaded) {
     return;
   }
   constexpr std::size_t depth_max = 4;  // an object of values and lists
-  const auto [document, problem_of_file] = base::parse_json(base::to_utf8(text), depth_max);
+  const std::string utf8 = base::to_utf8(text);
+  const auto [document, problem_of_file] = base::parse_json(utf8, depth_max);
   if (!problem_of_file.empty()) {
     loaded.errors.push_back(path + ": not valid JSON: " + problem_of_file);
     return;
@@ -177,6 +178,10 @@ void apply_file(const std::string& text, LoadedOptions& loaded) {
   if (!document.is_object()) {
     loaded.errors.push_back(path + ": must hold one JSON object, {\"option_name\": value, ...}");
     return;
+  }
+  for (const std::string& key : base::repeated_keys(utf8)) {
+    loaded.warnings.push_back(
+        (path + ": ").append(key).append(" stands more than once, and only its last value counts: delete the others"));
   }
   const auto names = names_of([](const OptionRow& row) { return std::string(row.name); });
   for (const auto& [key, value] : document.get_object()) {

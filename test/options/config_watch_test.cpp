@@ -138,3 +138,14 @@ TEST_CASE("a variable or a flag still overrides the file after a change") {
   CHECK(rig.changes == 0);
   CHECK(rig.watch->options().log_level == base::LogLevel::error);
 }
+
+TEST_CASE("a key that stands twice is told once, and its last value counts") {
+  Rig rig(R"({"bootstrap_token": "\"bootstrap_token\": [", "zone": "zone"})");
+  const std::string twice =
+      R"({"max_txn_ops": 200, "bootstrap_token": "\"bootstrap_token\": [", "zone": "zone", "max_txn_op\u0073" : 300})";
+  rig.write(twice);
+  rig.write(twice + " ");
+  CHECK(rig.watch->options().max_txn_ops == 300);
+  REQUIRE(rig.sink.lines.size() == 2);
+  CHECK(contains(rig.sink.lines[0].message, "max_txn_ops stands more than once"));
+}
