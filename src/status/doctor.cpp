@@ -437,6 +437,21 @@ void add_doubles(const DoctorInput& in, Findings& findings) {
   }
 }
 
+// Damage, a sickness and a missing leader have findings of their own.
+void add_unready_peers(const DoctorInput& in, Findings& findings) {
+  if (!in.health.is_leader_known) return;
+  for (const auto& peer : in.peers) {
+    const auto is_damaged = [&](const repair::MemberReport& other) {
+      return other.name == peer.name && other.report && other.report->condition != repair::Condition::whole;
+    };
+    if (!peer.is_reachable || peer.is_ready || peer.symptom != base::Symptom::none ||
+        std::ranges::any_of(in.damage.others, is_damaged))
+      continue;
+    findings.push_back({Severity::warning, members_subject, peer.name + " is not ready: " + peer.reason,
+                        "`whitewater doctor --endpoints " + peer.address + "` has the next step"});
+  }
+}
+
 void add_peers(const DoctorInput& in, const AbsentMembers& absent, Findings& findings) {
   for (const auto& peer : in.peers) {
     const bool is_told = std::find(absent.members.begin(), absent.members.end(), &peer) != absent.members.end();
@@ -448,6 +463,7 @@ void add_peers(const DoctorInput& in, const AbsentMembers& absent, Findings& fin
     findings.push_back({Severity::warning, members_subject, peer.name + " (" + peer.address + "): " + peer.reason,
                         look + "; a member that stays away is replaced by a new one of its name"});
   }
+  add_unready_peers(in, findings);
   add_doubles(in, findings);
   for (const auto& peer : in.peers) {
     const std::int64_t offset = peer.clock_offset_ms.value_or(0);
@@ -564,6 +580,7 @@ void fields(Fields& io, Finding& finding) {
   io("about", finding.about);
   io("text", finding.text);
   io("next_step", finding.next_step);
+  io.sparse("can_wait", finding.can_wait);
 }
 
 void fields(Fields& io, Diagnosis& diagnosis) {

@@ -77,7 +77,7 @@ struct DoctorInput {
     std::string address;
     std::string role;  // "leader", "follower", "learner", ... by its own word
     bool is_reachable = false;
-    std::string reason;                           // why not reachable
+    std::string reason;                           // why not reachable, or not ready
     std::optional<std::int64_t> clock_offset_ms;  // its clock minus this one's, to about 250 ms
     bool votes = true;
     std::optional<std::uint32_t> ordinal;    // of the own StatefulSet
@@ -85,6 +85,7 @@ struct DoctorInput {
     std::optional<std::int64_t> stopped_ms;  // since it said good-bye; nothing when it was heard again
     std::optional<std::int64_t> absent_ms;   // since discovery, which still names others, no longer names it
     base::Symptom symptom = base::Symptom::none;
+    bool is_ready = true;
   };
   // Where etcd's users look first.
   struct EtcdPort {

@@ -4,6 +4,7 @@ import {plot, swatch} from './plot.js';
 
 const POLL_MS = 2000, TIMEOUT_MS = 5000, LOGIN_TIMEOUT_MS = 20000, STALE_MS = 6000;
 const MINUTES = 5, POINTS = 101, TOP_POLL_MS = 6000, CERTIFICATE_DAYS_MIN = 21;
+const RECENT_SAMPLES = 5, FAILURES_MIN = 10;
 const BACKUP_AGE_MAX_S = 300; // as in the alert WhitewaterBackupTooOld
 // These shares are caches. They are full when all is well.
 const CACHES = ['records', 'recent_changes'];
@@ -76,15 +77,33 @@ function findLeader() {
   return overview.members.find(member => member.role === 'leader' && member.term === term);
 }
 
+// Members at which many calls have failed in their newest samples. Reads must not hide that most writes are refused.
+function failingMembers() {
+  return overview.members.filter(({stats}) => {
+    const sum = name => (stats?.samples?.[name] ?? []).slice(-RECENT_SAMPLES).reduce((a, b) => a + b, 0);
+    return sum('failures') > Math.max(FAILURES_MIN, sum('writes') / 2, sum('reads') / 100);
+  });
+}
+
+// The state, the headline and the note of the tile that says whether anything needs the operator now.
+function verdict() {
+  const found = severity => overview.doctor.findings.filter(finding => finding.severity === severity);
+  const problems = found('problem'), urgent = found('warning').filter(finding => !finding.can_wait), failing = failingMembers();
+  const brief = ({text}) => withCode(text.replace(/ \([^\s()]+:\d+\)/g, '')); // a member's address would fill the tile
+  if (problems.length) return ['problem', count(problems.length, 'problem'), brief(problems[0])];
+  if (urgent.length) return ['warning', count(urgent.length, 'warning'), brief(urgent[0])];
+  if (failing.length) return ['warning', 'Many calls fail', `at ${failing.map(nameOf).join(', ')}: see the clients below`];
+  return ['ok', 'No problem', found('warning').length ? `${count(found('warning').length, 'warning')} that can wait` : 'doctor finds nothing'];
+}
+
 function showSummary() {
   const {voters, voters_answering: answering, failure_tolerance: tolerance, members, doctor} = overview;
   const tile = (state, text, note) => h(`p.${state}`, h('strong', text), h('span.note', note));
   const leader = findLeader(), majority = Math.floor(voters / 2) + 1;
   const reach = `${answering} of ${count(voters, 'voter')} ${answering === 1 ? 'answers' : 'answer'}, ${majority} needed`;
-  const found = severity => doctor.findings.filter(finding => finding.severity === severity).length;
   const ready = members.filter(member => member.healthy).length;
   const headline = leader ? `${nameOf(leader)} leads` : voters ? 'No leader' : 'No cluster yet';
-  const {standby} = overview, hasStandby = standby && (standby.endpoints !== '' || standby.is_fenced);
+  const {standby} = overview, hasStandby = Boolean(standby?.endpoints || standby?.is_fenced);
   const standbyState = doctor.findings.find(finding => finding.about === 'standby')?.severity ?? 'ok';
   document.title = `${headline} · Whitewater`;
   fill('summary',
@@ -92,8 +111,7 @@ function showSummary() {
     voters > 0 && (answering < majority ? tile('problem', 'No majority', reach) :
       tile(tolerance ? 'ok' : 'warning', `${tolerance ? count(tolerance, 'member') : 'No member'} may fail`, reach)),
     tile(ready === members.length ? 'ok' : ready ? 'warning' : 'problem', `${ready} of ${members.length} ready`, 'to serve clients'),
-    tile(found('problem') ? 'problem' : found('warning') ? 'warning' : 'ok',
-      found('problem') ? count(found('problem'), 'problem') : 'No problem', count(found('warning'), 'warning')),
+    tile(...verdict()),
     hasStandby && tile(standbyState, standby.is_fenced ? 'Fenced' : standby.promoted_revision ? 'Promoted' : 'Standby',
       standby.problem ? 'has a problem: see the findings' : standby.summary));
 }
@@ -377,7 +395,7 @@ async function logIn(event) {
   try {
     const body = JSON.stringify({name: user.value, password: password.value});
     const answer = await (await fetch('whitewater/login', {method: 'POST', body, signal: AbortSignal.timeout(LOGIN_TIMEOUT_MS)})).json();
-    if (!answer.token) return fill('refusal', answer.message);
+    if (!answer.token) return fill('refusal', withCode(answer.reason ?? answer.message));
     setToken(answer.token);
   } catch {
     return fill('refusal', `${location.host} does not answer. Try again, or open this page at another member.`);

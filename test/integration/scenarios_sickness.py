@@ -14,7 +14,7 @@ from mending import LiveOptions
 from scenarios_doctor import check_found, doctor
 from scenarios_etcd_clients import PYTHON
 from scenarios_network import term
-from scenarios_ui import page_at
+from scenarios_ui import check_agrees_with_doctor, page_at
 from weather import THROTTLE, Clients, between, errors_of, percentile_ms, stuttering
 
 LINK_SECONDS = 0.2
@@ -182,7 +182,7 @@ def scenario_throttled_leader(context):
             check_found(doctor(cluster, far, expect=0)[0], "warning", "sickness", f"{sick.name} is sick: it answers the other members much later")
             browser.open(page_at(far))
             browser.wait_text("#members", "sick: slow")
-            browser.save_screenshot(context.folder / "sick.png")
+            check_agrees_with_doctor(browser, far, "a sick member", "is sick")
 
 
 def scenario_preferred_zone_waits(context):

@@ -1,18 +1,22 @@
 """The cluster page, /ui, in a real browser; and who gets its data."""
 import concurrent.futures
+import functools
 import json
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import time
 
 from browser import DOWN, ENTER, TAB, Browser
 from certificates import Authority
-from harness import DEFAULTS, RAFT_PORT, Client, Cluster, b64, check, metric, wait_for
+from harness import DEFAULTS, RAFT_PORT, Client, Cluster, Failure, b64, check, metric, wait_for
 from kubernetes_api import KubernetesCluster
 from scenarios_auth import PASSWORD, ROOT, log_in, put_with, with_root
+from scenarios_majority import damage_store
 from scenarios_members_tls import command, make_secret, wait_closed
+from scenarios_repair import NOT_SCRUBBING, fill_tables
 from standbys import Source, Standby
 
 MARKUP = "<script>document.title='ran'</script><img src=x>"
@@ -50,6 +54,86 @@ def check_shows_nothing(browser, cluster):
     markup = browser.value("document.documentElement.outerHTML")
     told = [member.name for member in cluster.members if member.name in markup]
     check(not told and browser.text("main") == "", f"without a login the document holds {told}")
+
+
+def check_agrees_with_doctor(browser, member, state, headline):
+    """The page has every finding of doctor, and is headed by the most urgent. WHITEWATER_SCREENSHOTS names a folder for its pictures."""
+    def steady(text):
+        return re.sub(r"\([^\s()]+:\d+\)|[\d\s`]", "", text)
+
+    def agrees():
+        nonlocal seen
+        findings = [one for one in member.get("/whitewater/doctor").json["findings"] if one["severity"] != "ok"]
+        urgent = [one for one in findings if not one.get("can_wait")]
+        summary, listed = (steady(browser.text(part)) for part in ("#summary", "#findings"))
+        texts = [steady(one["text"]) for one in findings]
+        seen = (summary, texts)
+        is_headed = texts[0] in summary and "Noproblem" not in summary if urgent else "Noproblem" in summary or "callsfail" in summary
+        return is_headed and headline in browser.text("#summary") and all(text in listed for text in texts)
+    seen = None
+    try:
+        wait_for(f"the page and doctor agree: {state}", agrees, 40, 0.3)
+    except Failure as failure:
+        raise Failure(f"{failure}: {seen}") from None
+    check(("Standby" in browser.text("#summary")) == ("standby" in state), f"{state}: {browser.text('#summary')}")
+    if folder := os.environ.get("WHITEWATER_SCREENSHOTS"):
+        browser.save_screenshot(pathlib.Path(folder) / f"{state}.png")
+
+
+def scenario_page_agrees_with_doctor(context):
+    """In one state after the other, the page is headed by what doctor finds most urgent."""
+    options = context.folder / "options.json"
+    options.write_text("{}")
+    environment = {**DEFAULTS, "WHITEWATER_CONFIG": str(options), "WHITEWATER_QUOTA_BACKEND_BYTES": "4MiB"}
+    with Cluster(context, environment=environment) as cluster, Browser(context) as browser:
+        viewed, second, third = cluster.members
+        for member in cluster.members:
+            member.environment = {"WHITEWATER_NODE_NAME": member.name}
+        agrees = functools.partial(check_agrees_with_doctor, browser, viewed)
+        viewed.start()
+        wait_for("the member answers", lambda: viewed.get("/livez"), 20)
+        browser.open(page_at(viewed))
+        agrees("no cluster", "No cluster yet")
+        cluster.start([second, third])
+        agrees("well", "No problem")
+
+        command(context, viewed, "quota", "set", "/jobs/", "--keys", "1")
+        cluster.put("/jobs/a", "")
+        agrees("a full prefix", "where writes are refused")
+        command(context, viewed, "quota", "set", "/jobs/", "--keys", "100", "--bytes", "1k")
+
+        def fails_at_another_member():
+            for _ in range(20):
+                second.call("/v3/kv/put", {"key": b64("/jobs/b"), "value": b64(bytes(2000))})
+            return f"at {second.name}" in browser.text("#summary")
+        wait_for("the page tells of the refused writes", fails_at_another_member, 30, 0.2)
+        agrees("refused writes", "Many calls fail")
+
+        for i in range(5):
+            viewed.call("/v3/kv/put", {"key": b64("large"), "value": b64(bytes([i]) * 2**20)})
+        agrees("a full store", "used up its quota")
+        command(context, viewed, "compaction", "current")
+        options.write_text("{")
+        agrees("a wrong options file", "the next start fails")
+        options.write_text("{}")
+        command(context, third, "drain")
+        agrees("another member is not ready", f"{third.name} is not ready")
+        third.kill()
+        agrees("a dead member", third.name)
+        second.kill()
+        agrees("no majority", "a majority is needed")
+
+
+def scenario_page_agrees_about_damage(context):
+    """The page is headed by a member's damage, at that member and at another."""
+    with Cluster(context, environment={**NOT_SCRUBBING, "WHITEWATER_AUTO_REPAIR": "false"}) as cluster, Browser(context) as browser:
+        damaged, whole, _ = cluster.members
+        _, values = fill_tables(cluster)
+        cluster.start()
+        damage_store(damaged, values[50])
+        for member, state, headline in ((damaged, "damage of its own", "CORRUPT"), (whole, "damage at another member", damaged.name)):
+            browser.open(page_at(member))
+            check_agrees_with_doctor(browser, member, state, headline)
 
 
 def scenario_leader_is_killed(context):
@@ -173,10 +257,13 @@ def scenario_standby_is_shown(context):
         standby.start()
         browser.open(page_at(standby.members[0]))
         browser.wait_text("#summary > .ok:last-child", "ms behind")
+        check_agrees_with_doctor(browser, standby.members[0], "a standby", "ms behind")
         source.kill()
         browser.wait_text("#summary > .problem:last-child", "see the findings")
+        check_agrees_with_doctor(browser, standby.members[0], "a standby without its source", "problem")
         wait_for("the promotion", lambda: standby.attempt("promote", "--force").returncode == 0, 30)
         browser.wait_text("#summary > .warning:last-child", "Promoted")
+        check_agrees_with_doctor(browser, standby.members[0], "promoted", "Promoted")
         check_no_errors(browser)
 
 

@@ -87,6 +87,7 @@ status::DoctorInput::Peer peer_facts(const Parts& parts, status::MemberRow row) 
   peer.is_reachable = row.role != "unreachable";
   peer.reason = std::move(row.reason);
   peer.clock_offset_ms = row.clock_offset_ms;
+  peer.is_ready = row.healthy;
   peer.votes = row.votes;
   peer.symptom = row.symptom;
   peer.is_scaled_in = row.is_scaled_in;
