@@ -24,7 +24,16 @@ Pass::Pass(PaceOptions options, base::Instant now, const PassStart& start)
 }
 
 std::optional<base::Instant> Pass::due_at() const {
-  return is_on() || is_hurried_ ? std::optional(due_at_) : std::nullopt;
+  if (!is_on() && !is_hurried_) return std::nullopt;
+  return is_resting_ ? std::max(due_at_, began_at_ + rest()) : due_at_;
+}
+
+base::Duration Pass::rest() const {
+  const double paid_seconds =
+      static_cast<double>(report_.done_bytes * options_.rest_factor) / static_cast<double>(options_.rate_bytes);
+  const double seconds =
+      std::min(std::max(paid_seconds, seconds_of(options_.rest_min)), seconds_of(options_.interval) * interval_share);
+  return std::chrono::duration_cast<base::Duration>(std::chrono::duration<double>(seconds));
 }
 
 void Pass::start_over(base::Instant now, std::uint64_t total_bytes) {
@@ -33,7 +42,7 @@ void Pass::start_over(base::Instant now, std::uint64_t total_bytes) {
   report_.done_bytes = 0;
   report_.total_bytes = total_bytes;
   began_at_ = due_at_ = now;
-  is_resumed_ = false;
+  is_resumed_ = is_resting_ = false;
 }
 
 bool Pass::begin(base::Instant now, std::uint64_t total_bytes) {
@@ -70,7 +79,7 @@ void Pass::end(base::Instant now) {
   report_.total_bytes = report_.done_bytes;
   ended_at_ = now;
   // A resumed pass has not seen what happened to its beginning while the member was stopped.
-  if (!is_resumed_) due_at_ = std::max(due_at_, began_at_ + std::min(options_.rest, options_.interval / 2));
+  is_resting_ = !is_resumed_;
 }
 
 PassReport Pass::report(base::Instant now) const {

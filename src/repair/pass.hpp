@@ -13,7 +13,9 @@ namespace whitewater::repair {
 struct PaceOptions {
   std::uint64_t rate_bytes = 1UL << 20;            // a second; 0: only hurried passes run
   base::Duration interval = base::seconds(86400);  // a pass ends at least this often
-  base::Duration rest = base::seconds(10);         // from the beginning of one pass to that of the next, at least
+  // From the beginning of one pass to that of the next, unless `interval` allows less.
+  base::Duration rest_min = base::seconds(3600);
+  std::uint64_t rest_factor = 128;  // and so many times what the pass takes at its rate
 };
 
 // What an earlier process has left.
@@ -47,12 +49,14 @@ class Pass {
 
  private:
   void start_over(base::Instant now, std::uint64_t total_bytes);
+  [[nodiscard]] base::Duration rest() const;
 
   PaceOptions options_;
   PassReport report_;
   std::optional<std::uint64_t> resumed_bytes_;
   bool is_hurried_ = false;
   bool is_resumed_ = false;
+  bool is_resting_ = false;
   base::Instant began_at_;
   base::Instant ended_at_;
   base::Instant due_at_;

@@ -31,6 +31,20 @@ TEST_CASE("a pass reads at its rate, and faster if it would not end within its i
   CHECK(time_of_pass(large, 500'000 * mib) < base::seconds(86400));
 }
 
+TEST_CASE("S143: a store is read once after a start, and then rarely, but twice within the interval") {
+  const auto rest_after = [](std::uint64_t bytes, base::Duration new_interval = base::seconds(86400)) {
+    Pass pass({}, {}, {});
+    CHECK(pass.due_at() == base::Instant{});
+    (void)time_of_pass(pass, bytes);
+    pass.set_options({.interval = new_interval});
+    return pass.due_at().value() - base::Instant{};
+  };
+  CHECK(rest_after(mib) == base::seconds(3600));
+  CHECK(100 * mib / static_cast<std::uint64_t>(rest_after(100 * mib) / base::seconds(1)) <= 10'000);
+  CHECK(rest_after(10'000 * mib) == base::seconds(43200));
+  CHECK(rest_after(mib, base::seconds(60)) == base::seconds(30));
+}
+
 TEST_CASE("without a rate only a hurried pass runs, and it does not wait") {
   Pass pass({.rate_bytes = 0}, {}, {});
   CHECK(!pass.due_at());

@@ -18,7 +18,7 @@ constexpr base::Duration unanswered_pause = base::milliseconds(20);
 // Small, so that a store of a run has many ranges and pieces.
 repair::RepairOptions repair_options(const SimOptions& o) {
   repair::RepairOptions options;
-  options.comparison.pace = {.rate_bytes = 32UL << 10, .rest = base::seconds(1)};
+  options.comparison.pace = {.rate_bytes = 32UL << 10, .rest_min = base::seconds(1), .rest_factor = 1};
   options.comparison.interval = base::milliseconds(300);
   options.comparison.patience = base::milliseconds(1500);
   options.comparison.proof_age_max = base::seconds(5);

@@ -49,7 +49,9 @@ def puts_with(cluster: Cluster, is_scrubbing: bool) -> Run:
         time.sleep(1.5)
         return is_as_wanted_since(before)
 
-    write_options(cluster, {} if is_scrubbing else {"scrub_rate_bytes": 0})
+    # A pass takes half of this interval at the default rate, so no rest follows it.
+    interval_ms = max(1000, 2000 * int(json.loads(cluster.ask(0, "/v3/maintenance/status", {}))["dbSizeInUse"]) >> 20)
+    write_options(cluster, {"scrub_interval_ms": interval_ms} if is_scrubbing else {"scrub_rate_bytes": 0})
     cluster.wait_for(f"scrub and comparison to {'read' if is_scrubbing else 'rest'} on all members", has_switched, 30)
     before = read_bytes()
     run = PUTS(cluster)
@@ -125,4 +127,4 @@ SCRUB_ROWS = [Row("scrub and comparison: puts a second, 64 x 1", SCRUBBED, besid
 REPAIR_ROWS = [Row("repair of 2 GB: 1,000 puts a second, p99, ms", TWO_GB, beside_repair, "p99_ms", 2, peer=CALM),
                Row("repair of 2 GB: until whole, s", TWO_GB, beside_repair, "seconds", 60, peer=CALM, is_absolute=True)]
 TOPIC = Topic("Damage", [*SCRUB_ROWS, *REPAIR_ROWS],
-              """Scrub and comparison read all the time, at their default rate. The repair begins when a read meets a flipped bit on a follower.""")
+              """Scrub and comparison read without a rest, at their default rate. The repair begins when a read meets a flipped bit on a follower.""")

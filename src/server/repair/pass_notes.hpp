@@ -21,7 +21,7 @@ namespace whitewater::server {
           note.is_running ? std::optional(note.done_bytes) : std::nullopt};
 }
 
-// A small store has a new pass every few seconds. Its note changes only now and then, so that an idle disk stays idle.
+// The time of day is rounded, and passes may be frequent. The note changes only now and then, so that an idle disk stays idle.
 [[nodiscard]] inline runtime::PassNote note_of(const repair::Pass& pass, const runtime::PassNote& before,
                                                std::uint64_t major, std::uint64_t minor) {
   constexpr std::int64_t precision_seconds = 60;
