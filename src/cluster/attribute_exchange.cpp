@@ -9,7 +9,7 @@ namespace whitewater::cluster {
 namespace {
 
 constexpr const char* attributes_name = "attributes";
-constexpr base::Duration swap_interval = base::milliseconds(50);
+constexpr base::Duration swap_interval = base::milliseconds(100);
 constexpr base::Duration settle_poll_interval = base::milliseconds(10);
 constexpr base::Duration settle_limit = base::seconds(1);
 constexpr base::Duration publishing_time = base::seconds(10);
@@ -57,7 +57,7 @@ net::Awaitable<void> AttributeExchange::look() {
       if (stamp && !std::exchange(partners_[member.id].is_busy, true)) tasks_.spawn(swap_with(member, *stamp));
     }
     store();
-    co_await net::sleep_for(swap_interval);
+    co_await net::sleep_aligned(swap_interval);
   }
 }
 

@@ -54,7 +54,7 @@ void Membership::on_base(const core::Configuration& configuration) {
 
 net::Awaitable<void> Membership::run() {
   while (true) {
-    co_await net::sleep_for(look_interval);
+    co_await net::sleep_aligned(look_interval);
     const core::Node& node = member_.node();
     auto decision = fsm_.on_look(net::now(), node);
     if (const std::string& how = fsm_.removal().how(); !how.empty()) {

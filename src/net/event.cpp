@@ -40,11 +40,13 @@ void Event::resume_now() {
 }
 
 Awaitable<bool> Event::wait_for(base::Duration limit) {
-  const auto notified = [](Event* event) -> Awaitable<base::Result<void>> {
-    co_await event->wait();
-    co_return base::Result<void>();
-  };
-  co_return (co_await with_timeout(notified(this), limit)).has_value();
+  if (std::exchange(is_notified_, false)) co_return true;
+  // Without an exception for the time-out, which an idle member meets several times a second.
+  const auto state = co_await asio::this_coro::cancellation_state;
+  Within token = within(limit);
+  const auto [error] = co_await asio::async_initiate<Within, void(error_code)>(Initiation{this}, token);
+  if (error && state.cancelled() != asio::cancellation_type::none) throw_cancelled();
+  co_return !error;
 }
 
 Awaitable<void> Event::wait() {

@@ -8,6 +8,11 @@
 #include "net/timer.hpp"
 
 namespace whitewater::net {
+namespace {
+
+thread_local base::Instant alignment;
+
+}  // namespace
 
 base::Instant now() {
   timespec time{};
@@ -22,6 +27,16 @@ Awaitable<void> sleep_for(base::Duration duration) {
   timer.expires_after(duration);
   co_await timer.async_wait(use_awaitable);
 }
+
+base::Duration until_aligned(base::Duration interval) {
+  const base::Duration rest = interval - (now() - alignment) % interval;
+  // The alignment has moved a little, and the work of this interval is done.
+  return rest < interval / 8 ? rest + interval : rest;
+}
+
+void align_to_now() { alignment = now(); }
+
+Awaitable<void> sleep_aligned(base::Duration interval) { return sleep_for(until_aligned(interval)); }
 
 void throw_cancelled() { throw boost::system::system_error(asio::error::operation_aborted); }
 

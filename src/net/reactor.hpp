@@ -51,6 +51,13 @@ inline void assert_thread(const Executor& owner) {
 
 // Suspends for `duration`; throws operation_aborted when the coroutine is cancelled.
 Awaitable<void> sleep_for(base::Duration duration);
+// For work that recurs while a member is idle. Every wake-up costs far more than such work, so these sleeps end at whole
+// multiples of their interval, and those of 100, 200 and 500 ms wake the thread together. A sleep may be shorter, or an
+// eighth longer.
+[[nodiscard]] base::Duration until_aligned(base::Duration interval);
+Awaitable<void> sleep_aligned(base::Duration interval);
+// The multiples count from here. For a heartbeat, which wakes the thread anyway.
+void align_to_now();
 
 // "10.0.0.1:8090", "[::1]:8090".
 [[nodiscard]] std::string describe(const Endpoint& endpoint);

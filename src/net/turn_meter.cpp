@@ -10,6 +10,7 @@ namespace whitewater::net {
 namespace {
 
 constexpr base::Duration meter_interval = base::milliseconds(10);
+constexpr base::Duration idle_interval = base::milliseconds(100);
 // After so much work the very next turn is measured, so that a run of long turns is not added up.
 constexpr base::Duration busy_time_min = base::milliseconds(1);
 
@@ -26,14 +27,22 @@ Awaitable<void> TurnMeter::run() {
   // The turn that starts the meter still belongs to the start of its owner.
   co_await asio::post(use_awaitable);
   base::Duration before = thread_cpu_time();
+  base::Instant busy_at = now();
   for (base::Duration turn{0};; before += turn) {
-    if (turn >= busy_time_min) {
+    const base::Instant began = now();
+    const bool is_idle = began - busy_at > idle_interval;
+    const base::Duration pause = until_aligned(is_idle ? idle_interval : meter_interval);
+    if (!is_idle && turn >= busy_time_min) {
       co_await asio::post(use_awaitable);
     } else {
-      co_await sleep_for(meter_interval);
+      co_await sleep_for(pause);
     }
     turn = thread_cpu_time() - before;
-    longest_ = std::max(longest_, turn);
+    const base::Instant ended = now();
+    if (turn >= busy_time_min && 2 * turn >= ended - began) busy_at = ended;
+    // A long pause may have held many turns. The last of them has delayed this look.
+    const base::Duration delay = std::max(ended - began - pause, base::Duration(0));
+    longest_ = std::max(longest_, is_idle ? std::min(turn, meter_interval + delay) : turn);
   }
 }
 

@@ -3,7 +3,8 @@
 // by the server; its reactor's thread.
 //
 // The meter takes its own turn every 10 ms and reads the thread's clock, so a request costs it nothing. Its value is an
-// upper bound: it may include up to 10 ms of earlier turns, and the turn in which the meter's timer is delivered.
+// upper bound: it may include up to 10 ms of earlier turns, and the turn in which the meter's timer is delivered. A thread
+// that mostly rests is looked at every 100 ms, so the first 90 ms of the turn that ends its rest may not be counted.
 #pragma once
 
 #include "net/reactor.hpp"

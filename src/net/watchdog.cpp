@@ -11,7 +11,7 @@ Watchdog::~Watchdog() { WW_ASSERT_MSG(armed_.empty(), "a Watchdog outlives the c
 
 Awaitable<void> Watchdog::run() {
   for (;;) {
-    co_await sleep_for(watchdog_tick);
+    co_await sleep_aligned(watchdog_tick);
     on_tick(now());
   }
 }

@@ -44,9 +44,14 @@ void SicknessFsm::on_tick(base::Instant now, const core::Configuration& configur
   note_leader(own.leader);
   late_ = find_late(configuration);
   take_cause(own.has_caught_up && !peers_.empty() ? find_cause(configuration, own) : Symptom::none);
+  if (now - round_sent_ >= round_pause(own)) send_round(own);
+  round_pause_ = round_pause(own);
+}
+
+base::Duration SicknessFsm::round_pause(const OwnState& own) const {
   // Calm rounds at even intervals could always meet a throttled process while it runs.
   const base::Duration calm = calm_heartbeats * heartbeat_interval_ - static_cast<int>(round_ % 4) * margin();
-  if (now - round_sent_ >= (is_suspicious(own) ? heartbeat_interval_ / 2 : calm)) send_round(own);
+  return is_suspicious(own) ? heartbeat_interval_ / 2 : calm;
 }
 
 void SicknessFsm::stop() {

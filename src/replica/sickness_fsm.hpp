@@ -31,13 +31,17 @@ class SicknessFsm {
   SicknessFsm(core::NodeId self, base::Duration heartbeat_interval, base::Duration election_timeout)
       : self_(self), heartbeat_interval_(heartbeat_interval), election_timeout_(election_timeout) {}
 
-  // At least twice in each heartbeat interval.
+  // Once in each heartbeat interval, and at next_round().
   void on_tick(base::Instant now, const core::Configuration& configuration, const OwnState& own);
   // A Pulse or a PulseAnswer.
   void on_message(base::Instant now, const core::Message& message);
   // While a member of an earlier version is there, nobody is judged.
   void stop();
 
+  // When the next pulses are due. None while nobody is judged.
+  [[nodiscard]] std::optional<base::Instant> next_round() const {
+    return peers_.empty() ? std::nullopt : std::optional(round_sent_ + round_pause_);
+  }
   [[nodiscard]] std::vector<core::Message> take_messages() { return std::exchange(messages_, {}); }
   // Whom this leader is to hand over to now, the better choice first. Empty: it leads on.
   [[nodiscard]] std::vector<std::set<core::NodeId>> successors(base::Instant now) const;
@@ -73,6 +77,7 @@ class SicknessFsm {
   [[nodiscard]] base::Duration delay_of(const Peer& peer, const Sample& sample) const;
   [[nodiscard]] base::Duration delay_of(const Peer& peer) const;
   [[nodiscard]] bool is_silent(const Peer& peer) const;
+  [[nodiscard]] base::Duration round_pause(const OwnState& own) const;
   [[nodiscard]] bool is_suspicious(const OwnState& own) const;
   [[nodiscard]] std::vector<core::NodeId> find_late(const core::Configuration& configuration) const;
   [[nodiscard]] base::Symptom find_cause(const core::Configuration& configuration, const OwnState& own) const;
@@ -90,6 +95,7 @@ class SicknessFsm {
   std::map<core::NodeId, Peer> peers_;
   std::uint64_t round_ = 0;
   base::Instant round_sent_;
+  base::Duration round_pause_{0};
   std::vector<core::NodeId> late_;
   std::vector<core::Message> messages_;
 

@@ -21,6 +21,7 @@ namespace {
 constexpr std::size_t batch_requests_max = 64;
 constexpr base::Duration tick_interval_min = base::milliseconds(1);
 constexpr base::Duration tick_interval_max = base::milliseconds(25);
+constexpr base::Duration resting_tick_interval_max = base::milliseconds(100);
 constexpr base::Duration housekeeping_interval = base::milliseconds(200);
 constexpr base::Duration leader_poll_interval = base::milliseconds(5);
 constexpr base::Duration defragment_poll_interval = base::milliseconds(20);
@@ -45,6 +46,12 @@ std::optional<log::LogReset> reset_of(const core::Persist& persist) {
   return log::LogReset{persist.reset->first.next(), persist.reset->term};
 }
 
+void align_with_heartbeat(const core::Message& message) {
+  const auto* heartbeat = std::get_if<core::Heartbeat>(&message.body);
+  // Only the periodic ones carry this list.
+  if (heartbeat != nullptr && !heartbeat->acknowledged.empty()) net::align_to_now();
+}
+
 }  // namespace
 
 ReplicaLoop::ReplicaLoop(net::Executor executor, replica::MemberOptions options, core::NodeStart start,
@@ -57,7 +64,7 @@ ReplicaLoop::ReplicaLoop(net::Executor executor, replica::MemberOptions options,
       data_dir_(std::move(data_dir)),
       sender_(sender),
       sink_(sink),
-      tick_interval_(std::min(tick_interval_max, options.replica.node.heartbeat_interval / 2)),
+      heartbeat_interval_(options.replica.node.heartbeat_interval),
       request_timeout_(options.replica.request_timeout),
       tick_timer_(executor),
       log_descriptor_(executor, ::dup(log.completion_fd())),
@@ -76,11 +83,20 @@ net::Awaitable<void> ReplicaLoop::run() {
   co_await tasks.join();
 }
 
+base::Instant ReplicaLoop::plan_tick(base::Instant now) const {
+  const bool rests =
+      has_caught_up() && !node().leader().is_zero() && store().applied_index() >= node().log().last_index();
+  const base::Duration interval = rests ? std::min(resting_tick_interval_max, heartbeat_interval_)
+                                        : std::min(tick_interval_max, heartbeat_interval_ / 2);
+  const base::Instant regular = now + net::until_aligned(std::max(interval, tick_interval_min));
+  return std::max(now + tick_interval_min,
+                  std::min({regular, replica().next_deadline(), fsm_.sickness().next_round().value_or(regular)}));
+}
+
 net::Awaitable<void> ReplicaLoop::tick_loop() {
   while (true) {
     const base::Instant now = net::now();
-    next_tick_ = std::clamp(replica().next_deadline(), now + tick_interval_min,
-                            now + std::max(tick_interval_, tick_interval_min));
+    next_tick_ = plan_tick(now);
     tick_timer_.expires_after(next_tick_ - now);
     // drive() cuts this short. After a cancellation of the coroutine the next await throws.
     const auto [interrupted] = co_await tick_timer_.async_wait(net::as_result);
@@ -160,7 +176,7 @@ net::Awaitable<void> ReplicaLoop::housekeeping_loop() {
     } else if (pause) {
       co_await net::sleep_for(*pause);
     } else {
-      co_await log_pressed_.wait_for(housekeeping_interval);
+      co_await log_pressed_.wait_for(net::until_aligned(housekeeping_interval));
     }
     const base::Instant now = net::now();
     pause = base::or_terminate([&] { return fsm_.compact_some(now, now < compaction_awaited_until_); });
@@ -171,7 +187,10 @@ net::Awaitable<void> ReplicaLoop::housekeeping_loop() {
 }
 
 net::Awaitable<void> ReplicaLoop::image_loop() {
-  while (true) co_await net::sleep_for(base::or_terminate([this] { return fsm_.keep_image(net::now()); }));
+  while (true) {
+    const base::Duration pause = base::or_terminate([this] { return fsm_.keep_image(net::now()); });
+    co_await (pause < tick_interval_max ? net::sleep_for(pause) : net::sleep_aligned(pause));
+  }
 }
 
 void ReplicaLoop::keep_house() {
@@ -184,6 +203,7 @@ void ReplicaLoop::keep_house() {
 
 void ReplicaLoop::on_message(core::Message message) {
   net::assert_thread(executor_);
+  align_with_heartbeat(message);
   base::or_terminate([&] { fsm_.on_message(net::now(), std::move(message)); });
 }
 
@@ -223,6 +243,7 @@ void ReplicaLoop::drive() {
 void ReplicaLoop::perform(replica::MemberEffects effects) {
   // Messages first, because their way is longer than that of the own write. Those that depend on it are not among them.
   for (core::Message& message : effects.send) {
+    align_with_heartbeat(message);
     const std::vector<core::RequestId> requests = requests_in(message);
     if (!sender_.send(std::move(message))) fsm_.replica().on_unsent(requests);
   }

@@ -153,6 +153,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
 
  private:
   net::Awaitable<void> tick_loop();
+  [[nodiscard]] base::Instant plan_tick(base::Instant now) const;
   net::Awaitable<void> log_loop();
   net::Awaitable<void> slice_loop();
   net::Awaitable<void> housekeeping_loop();
@@ -187,7 +188,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   std::string data_dir_;
   MessageSender& sender_;
   base::LogSink& sink_;
-  base::Duration tick_interval_;
+  base::Duration heartbeat_interval_;
   base::Duration request_timeout_;
   ReplicaObservers observers_;
 

@@ -57,7 +57,7 @@ void StoreExchange::discard_damaged() { replaced_.push_back({member_()->take_dam
 
 net::Awaitable<void> StoreExchange::run() {
   while (true) {
-    co_await net::sleep_for(retire_interval);
+    co_await net::sleep_aligned(retire_interval);
     if (!replaced_.empty() && !is_reading_()) {
       // A damaged store stays until its successor has caught up with it, unless that is damaged in turn.
       const bool is_catching_up = member_()->is_store_damaged() && !member_()->node().is_store_damaged();

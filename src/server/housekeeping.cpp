@@ -88,7 +88,7 @@ net::Awaitable<void> watch_member(Parts* parts) {
     // As in etcd: from the moment at which it serves clients, and also as a learner.
     if (!is_announced && member.replica.has_caught_up()) is_announced = notify_systemd("READY=1");
     log_readiness(*parts, own, last_failing);
-    co_await net::sleep_for(watch_interval);
+    co_await net::sleep_aligned(watch_interval);
   }
 }
 
@@ -103,7 +103,7 @@ net::Awaitable<void> keep_notes(Parts* parts) {
       notes.end_storing(co_await worker.run(notes.begin_storing(std::move(acknowledged))));
     }
     if (member.takes_part() && !pod_uid.empty()) co_await worker.run([&] { parts->disk.identity->note_run(pod_uid); });
-    co_await net::sleep_for(note_interval);
+    co_await net::sleep_aligned(note_interval);
   }
 }
 

@@ -41,11 +41,11 @@ void make_room_for_connections(const options::Options& options, base::LogSink& s
 }
 
 net::Awaitable<void> watch_config(options::ConfigWatch* config) {
-  constexpr base::Duration hangup_interval = base::milliseconds(100);
-  constexpr int hangups_per_look = 10;
+  constexpr base::Duration hangup_interval = base::milliseconds(200);
+  constexpr int hangups_per_look = 5;
   net::WorkerThread worker("options-file");
   for (int turn = 1;; turn = turn % hangups_per_look + 1) {
-    co_await net::sleep_for(hangup_interval);
+    co_await net::sleep_aligned(hangup_interval);
     const bool is_asked = take_hangup();
     if (!is_asked && (turn != hangups_per_look || !config->is_reloadable())) continue;
     base::FileText text = co_await worker.run([config] { return config->read(); });

@@ -18,7 +18,7 @@ namespace {
 
 // The old cluster's id, the member's id and a random number; then the report. Exists until the member is renamed.
 constexpr const char* forcing_name = "forcing";
-constexpr base::Duration look_for_request_interval = base::milliseconds(250);
+constexpr base::Duration look_for_request_interval = base::milliseconds(500);
 constexpr const char* has_majority =
     "this member has a leader, so its cluster has a majority. `whitewater member remove` takes lost members out";
 // A majority that runs elects a leader in less.
@@ -254,7 +254,7 @@ std::optional<runtime::CopiedCluster> plan_new_cluster(Disk& disk, const options
 net::Awaitable<void> watch_for_new_cluster(Peering* peering) {
   const Disk& disk = peering->disk;
   while (true) {
-    co_await net::sleep_for(look_for_request_interval);
+    co_await net::sleep_aligned(look_for_request_interval);
     if (is_disk_late(disk) || !is_new_cluster_requested(disk)) continue;
     const std::string refusal = co_await refusal_of_new_cluster(peering);
     if (!is_new_cluster_requested(disk)) continue;  // the command has given up

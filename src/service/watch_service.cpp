@@ -339,7 +339,7 @@ net::Awaitable<void> WatchService::tell_progress(Call* call) {
 net::Awaitable<void> WatchService::watch_leader(Call* call) {
   base::Instant last_seen = net::now();
   while (net::now() - last_seen < options_.leader_timeout) {
-    co_await net::sleep_for(leader_look_interval);
+    co_await net::sleep_aligned(leader_look_interval);
     if (host_.guard().expects_leader()) last_seen = net::now();
   }
   call->end = api::to_status(api::Error::no_leader);

@@ -253,6 +253,27 @@ TEST_CASE("an event wakes its waiter once per notification, and keeps one that c
   });
 }
 
+TEST_CASE("a limited wait for an event tells a notification from its time-out, and throws when it is cancelled") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    Event event(executor);
+    CHECK_FALSE(co_await event.wait_for(base::milliseconds(1)));
+    event.notify();
+    CHECK(co_await event.wait_for(base::seconds(3600)));
+    std::vector<bool> results;
+    const auto wait_twice = [&]() -> Awaitable<void> {
+      for (int i = 0; i < 2; ++i) results.push_back(co_await event.wait_for(base::seconds(3600)));
+    };
+    TaskGroup group(executor);
+    group.spawn(wait_twice());
+    CHECK(co_await eventually([&] { return event.has_waiter(); }));
+    event.notify();
+    CHECK(co_await eventually([&] { return results.size() == 1 && event.has_waiter(); }));
+    group.cancel();
+    co_await group.join();
+    CHECK(results == std::vector{true});
+  });
+}
+
 TEST_CASE("a notification and a cancellation at once end the waiter exactly once") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     for (int round = 0; round < 200; ++round) {

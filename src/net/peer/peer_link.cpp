@@ -247,7 +247,7 @@ Awaitable<void> PeerLink::read_loop(FrameStream* stream) {
 Awaitable<void> PeerLink::ping_loop() {
   for (;;) {
     const auto before = now();
-    co_await sleep_for(options_.ping_interval);
+    co_await sleep_aligned(options_.ping_interval);
     const auto time = now();
     // If this process stalled, the peer was not silent: its answers may be waiting in the socket.
     if (time - before > options_.ping_interval + options_.idle_timeout / 2) last_heard_ = time;

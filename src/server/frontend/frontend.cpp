@@ -22,7 +22,7 @@ constexpr base::Duration damage_poll_interval = base::milliseconds(100);
 constexpr base::Duration last_answer_time = base::milliseconds(250);
 // A client that has just connected sends its first request at once, unless its machine is busy.
 constexpr base::Duration first_request_time = base::seconds(2);
-constexpr base::Duration overload_look_interval = base::milliseconds(250);
+constexpr base::Duration overload_look_interval = base::milliseconds(200);
 // Longer than stalled clients may hold memory, so that only what the member cannot mend makes it unready.
 constexpr base::Duration overload_time_min = base::seconds(3);
 constexpr base::Duration eviction_report_time = base::seconds(600);
@@ -190,7 +190,7 @@ void Frontend::start() {
 // etcd's Go client gives every member that has answered its connection a share of the calls, whatever becomes of them. A
 // member that has caught up once goes on serving without a leader, as etcd's do: its store is of use for serializable reads.
 net::Awaitable<void> Frontend::keep_channels_away() {
-  for (bool holds = true;; co_await net::sleep_for(holds ? catch_up_poll_interval : damage_poll_interval)) {
+  for (bool holds = true;; co_await net::sleep_aligned(holds ? catch_up_poll_interval : damage_poll_interval)) {
     divert_clients();
     const bool is_damaged = services_.maybe_end_streams_for_damage();
     if (holds != services_.guard().serves_clients()) continue;
@@ -238,7 +238,7 @@ void Frontend::make_room() {
 net::Awaitable<void> Frontend::watch_overload() {
   base::Instant had_room_at = net::now();
   while (true) {
-    co_await net::sleep_for(overload_look_interval);
+    co_await net::sleep_aligned(overload_look_interval);
     make_room();
     const std::string share = exhausted_share();
     const base::Instant now = net::now();

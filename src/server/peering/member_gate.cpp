@@ -10,7 +10,7 @@
 namespace whitewater::server {
 namespace {
 
-constexpr base::Duration follow_interval = base::milliseconds(50);
+constexpr base::Duration follow_interval = base::milliseconds(100);
 constexpr base::Duration learn_interval = base::seconds(2);
 constexpr base::Duration opening_limit = base::seconds(8);
 constexpr base::Duration distrust_line_interval = base::seconds(60);
@@ -161,7 +161,7 @@ net::Awaitable<void> MemberGate::run() {
       if (wants_to_close()) (void)co_await close();
     }
     if (judges_by_hosts()) co_await learn_members();
-    co_await net::sleep_for(follow_interval);
+    co_await net::sleep_aligned(follow_interval);
   }
 }
 

@@ -97,7 +97,7 @@ net::Awaitable<void> Repairs::look_loop() {
       co_await scrub_->run_on_thread([path = disk_.identity->directory().path()] { runtime::forget_old_member(path); });
       book_.on_mended(repair::Part::log, std::exchange(old_member_damage_, {}));
     }
-    co_await net::sleep_for(repair_look_interval);
+    co_await net::sleep_aligned(repair_look_interval);
   }
 }
 

@@ -89,7 +89,8 @@ net::Awaitable<void> Scrub::run() {
     }
     const base::Duration wait = pass_.due_at().value_or(net::now() + scrub_look_interval) - net::now();
     if (!may_read || wait > base::Duration(0)) {
-      co_await woken_.wait_for(may_read ? std::min(wait, scrub_look_interval) : scrub_look_interval);
+      const base::Duration until_look = net::until_aligned(scrub_look_interval);
+      co_await woken_.wait_for(may_read ? std::min(wait, until_look) : until_look);
       continue;
     }
     if (!pass_.is_running() && !pass_.begin(net::now(), total_bytes())) start_over();
