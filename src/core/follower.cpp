@@ -67,11 +67,18 @@ void Node::on_append(const Message& message, AppendRequest request) {
     if (entry.index <= log_.last_index()) truncate_log(entry.index);
     append_to_log(std::move(entry));
   }
+  // A second answer for the same entries would only wake the leader. Should the first be lost, the leader asks again
+  // after a heartbeat, and that request has no news.
+  const bool is_notice =
+      request.entries.empty() && last_new == accepted_ &&
+      std::min(std::max(request.commit, request.promised), last_new) > std::max(committed_, promised_);
   // The commit index moves no further than the entries that this message proves to match (hazard S22).
   set_committed(std::min(std::max(request.commit, committed_), std::max(last_new, committed_)));
   promiser_ = message.from;
   promised_ = std::max(promised_, std::min(request.promised, last_new));
   commit_promised();
+  if (is_notice) return;
+  accepted_ = last_new;
   send_after_persist(message.from, hard_state_.term, AppendResponse{false, last_new, Index(0), Term(0)});
 }
 

@@ -358,6 +358,7 @@ void Node::on_snapshot_sent(base::Instant now, NodeId peer, Index index) {
 
 void Node::on_peer_connected(NodeId peer) {
   forget_promise_of(peer);
+  if (peer == promiser_) accepted_ = {};
   const auto found = progress_.find(peer);
   if (role_ != Role::leader || found == progress_.end()) return;
   note_acknowledged();

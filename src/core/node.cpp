@@ -226,7 +226,7 @@ void Node::set_term(Term term) {
   if (term == hard_state_.term) return;
   hard_state_ = {term, NodeId{}};
   heard_leader_ = false;
-  promised_ = {};
+  promised_ = accepted_ = {};
 }
 
 void Node::become_follower(Term term, NodeId leader) {

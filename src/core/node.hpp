@@ -463,6 +463,7 @@ class Node {
   bool do_all_know_promises_ = false;
   Index promised_;   // the highest promise of this term: a leader's own, or its leader's to a follower
   NodeId promiser_;  // that leader; a follower forgets `leader_` after evidence or a time-out
+  Index accepted_;   // the last index that a follower has confirmed in this term, on this connection
 
   base::Instant failover_end_;
   base::Instant next_failover_;

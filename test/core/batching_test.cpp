@@ -67,6 +67,24 @@ TEST_CASE("entries gather only while the leader's disk and the follower are both
   SECTION("enough has gathered") { CHECK(entries_to(3, env.propose(std::string(100, 'x'))) == 3); }
 }
 
+TEST_CASE("S144: a follower does not answer a mere notice of a commit, but every append that may ask for its answer") {
+  SoloEnv env({.id = 2, .hard_state = {}, .log = {}});
+  const auto is_answered = [&](std::uint64_t term, std::uint64_t commit) {
+    const Output output = env.receive(1, term, AppendRequest{Index(4), Term(1), Index(commit), {}});
+    return find_body<AppendResponse>(output.after_persist) != nullptr;
+  };
+  env.receive(1, 1, AppendRequest{Index(0), Term(0), Index(0), make_log({1, 1, 1, 1})});
+  env.persist_all();
+  CHECK_FALSE(is_answered(1, 1));
+  CHECK(env.node.committed() == Index(1));
+  SECTION("it has no news, so the first answer was lost") { CHECK(is_answered(1, 1)); }
+  SECTION("it is of a new term") { CHECK(is_answered(2, 2)); }
+  SECTION("the connection is new") {
+    env.node.on_peer_connected(NodeId(1));
+    CHECK(is_answered(1, 2));
+  }
+}
+
 TEST_CASE("the commit index of a single write reaches every follower at once") {
   BusyLeader env;
   env.burst();
