@@ -81,6 +81,13 @@ class Http2Client {
     co_await flush();
   }
 
+  // Each has 8 bytes. They leave in one write.
+  Awaitable<void> ping(std::vector<std::string> pings) {
+    for (std::string& payload : pings) nghttp2_submit_ping(session_, NGHTTP2_FLAG_NONE, bytes(payload));
+    co_await flush();
+  }
+
+  [[nodiscard]] const std::vector<std::string>& answered_pings() const { return answered_pings_; }
   const Answer& answer(std::int32_t id) { return answers_[id]; }
   [[nodiscard]] bool has_goaway() const { return has_goaway_; }
   // What the server still lets this client send on the connection.
@@ -148,6 +155,8 @@ class Http2Client {
   }
   static int on_frame(nghttp2_session*, const nghttp2_frame* frame, void* user) {
     if (frame->hd.type == NGHTTP2_GOAWAY) self(user).has_goaway_ = true;
+    if (frame->hd.type == NGHTTP2_PING)
+      self(user).answered_pings_.emplace_back(std::begin(frame->ping.opaque_data), std::end(frame->ping.opaque_data));
     return 0;
   }
 
@@ -165,6 +174,7 @@ class Http2Client {
   std::vector<std::unique_ptr<Request>> requests_;
   std::map<std::int32_t, Answer> answers_;
   std::map<std::int32_t, std::size_t> unconsumed_;
+  std::vector<std::string> answered_pings_;
   bool has_goaway_ = false;
   std::size_t padding_bytes_ = 0;
 };

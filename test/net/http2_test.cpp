@@ -168,6 +168,35 @@ TEST_CASE("an answer waits for the client's window and holds one part in memory"
   });
 }
 
+TEST_CASE("the ping by which Go's gRPC sizes its window waits until much is sent, and every other ping does not") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    using Pings = std::vector<std::string>;
+    const std::string window = "\x02\x04\x10\x10\x09\x0e\x07\x07";
+    const std::string alive = "is alive";
+    const Pings both = {window, alive};
+    PathHandler handler;
+    Http2Rig rig(executor, handler);
+    const auto client = co_await rig.connect();
+    const auto has_answers = [&](std::size_t count) {
+      return client->until([&, count] { return client->answered_pings().size() == count; });
+    };
+    co_await client->ping(both);
+    CHECK(co_await has_answers(2));
+    const auto large = co_await client->ask("/large");
+    co_await client->until([&] { return client->answer(large).body.size() == 65535; });
+    co_await client->ping(both);
+    CHECK(co_await has_answers(4));
+    // The next part of the answer ends the wait.
+    co_await client->ping(Pings(1, window));
+    co_await client->open_window(large);
+    co_await client->until([&] { return client->answer(large).body.size() == 2 * 65535; });
+    co_await client->ping(Pings(1, alive));
+    CHECK(co_await has_answers(6));
+    CHECK(client->answered_pings() == Pings{alive, window, window, alive, window, alive});
+    co_await rig.stop();
+  });
+}
+
 TEST_CASE("a reset stream cancels its handler at once, and the others go on") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     PathHandler handler;

@@ -30,6 +30,11 @@ constexpr base::Duration waiting_look_interval = base::milliseconds(50);
 constexpr std::uint64_t resets_burst = 10'000;
 constexpr std::uint64_t resets_per_second = 1'000;
 constexpr std::int32_t frame_bytes_max = 16 << 10;  // the default of the protocol, which the settings keep
+// Go's gRPC sizes its window by a ping that follows the first data after the last ping's answer. At an ordinary rate that
+// is a ping for each message. So the answer waits until half a default window is sent: less tells the client nothing.
+constexpr std::array<std::uint8_t, 8> window_ping = {2, 4, 16, 16, 9, 14, 7, 7};
+constexpr std::size_t window_sample_bytes = 32UL << 10;
+constexpr base::Duration window_ping_delay_max = base::milliseconds(200);
 
 std::string_view view(const std::uint8_t* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
@@ -126,6 +131,8 @@ struct Http2Connection::Callbacks {
   }
 
   static int on_frame(nghttp2_session* session, const nghttp2_frame* frame, void* user) {
+    if (frame->hd.type == NGHTTP2_PING)
+      return connection_of(user).on_ping(frame->ping) ? 0 : NGHTTP2_ERR_CALLBACK_FAILURE;
     if (frame->hd.type != NGHTTP2_HEADERS && frame->hd.type != NGHTTP2_DATA) return 0;
     Http2Stream* stream = stream_of(session, frame->hd.stream_id);
     if (stream == nullptr) return 0;
@@ -177,6 +184,7 @@ Http2Connection::Http2Connection(Http2Server& server, Stream stream)
       deadline_(server.watchdog_, [this] { abort_connection(stream_.socket()); }),
       stall_look_(server.watchdog_, [this] { look_for_stalls(); }),
       hold_limit_(server.watchdog_, [this] { turn_away(); }),
+      window_ping_(server.watchdog_, [this] { answer_window_ping(); }),
       buffers_(server.options_.clients, stream_),
       has_output_(stream_.get_executor()),
       tasks_(stream_.get_executor()) {
@@ -191,6 +199,7 @@ Http2Connection::Http2Connection(Http2Server& server, Stream stream)
   nghttp2_session_callbacks_set_on_frame_send_callback(callbacks, Callbacks::on_sent);
   nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, Callbacks::on_close);
   nghttp2_option_set_no_auto_window_update(options, 1);
+  nghttp2_option_set_no_auto_ping_ack(options, 1);
   nghttp2_option_set_no_closed_streams(options, 1);
   // A client that gives up many calls, each at its own deadline, is no flood.
   nghttp2_option_set_stream_reset_rate_limit(options, resets_burst, resets_per_second);
@@ -467,6 +476,8 @@ Awaitable<void> Http2Connection::write_loop() {
     server_.counters_.sent_bytes += size;
     stream_.count(&Traffic::sent_bytes, size);
     out_.clear();
+    sampled_bytes_ += size;
+    if (window_ping_.is_linked() && sampled_bytes_ >= window_sample_bytes) answer_window_ping();
     if (!error) continue;
     abort_connection(stream_.socket());
     stop();
@@ -521,6 +532,25 @@ void Http2Connection::on_request_head(Http2Stream& stream) {
     if (is_hoarding || !stream.memory_.try_hold(Http2Stream::own_bytes + stream.head_bytes_)) stream.refuse();
     starting_.push_back(&stream);
   }
+}
+
+bool Http2Connection::on_ping(const nghttp2_ping& ping) {
+  if ((ping.hd.flags & NGHTTP2_FLAG_ACK) != 0) return true;
+  if (std::ranges::equal(ping.opaque_data, window_ping) && !window_ping_.is_linked()) {
+    if (sampled_bytes_ < window_sample_bytes) {
+      window_ping_.arm(window_ping_delay_max);
+      return true;
+    }
+    sampled_bytes_ = 0;
+  }
+  return nghttp2_submit_ping(session_.get(), NGHTTP2_FLAG_ACK, ping.opaque_data) == 0;
+}
+
+void Http2Connection::answer_window_ping() {
+  window_ping_.disarm();
+  sampled_bytes_ = 0;
+  nghttp2_submit_ping(session_.get(), NGHTTP2_FLAG_ACK, window_ping.data());
+  wake_writer();
 }
 
 // The GOAWAY says that this request has not begun, so its client repeats it on another connection.

@@ -70,6 +70,9 @@ class Http2Connection : public Http2Server::Hook {
     if (!std::exchange(is_writer_awake_, true)) has_output_.notify();
   }
   void on_request_head(Http2Stream& stream);
+  // False: the client floods the connection with pings.
+  [[nodiscard]] bool on_ping(const nghttp2_ping& ping);
+  void answer_window_ping();
   void leave_reserve(Http2Stream& stream);
   void on_body(Http2Stream& stream, std::string_view bytes);
   void on_closed(Http2Stream& stream, std::uint32_t error);
@@ -85,6 +88,7 @@ class Http2Connection : public Http2Server::Hook {
   Deadline deadline_;
   Deadline stall_look_;            // armed while a stream may have output
   Deadline hold_limit_;            // armed once a request waits for the end of the hold
+  Deadline window_ping_;           // armed while a client's measurement of its window waits for the answer
   base::Instant progress_at_;      // when the client last took bytes of any answer
   base::Instant used_at_ = now();  // when its last stream ended
   BufferAccount buffers_;
@@ -94,6 +98,7 @@ class Http2Connection : public Http2Server::Hook {
   std::vector<Http2Stream*> starting_;  // their heads came with the bytes that were read last
   std::size_t stream_changes_ = 0;      // streams that those bytes have opened or closed
   std::size_t refused_streams_ = 0;
+  std::size_t sampled_bytes_ = 0;  // sent since the last answer to a window ping
   std::size_t unread_bytes_ = 0;
   std::size_t work_bytes_ = 0;    // of the requests that are in work
   std::size_t unsent_bytes_ = 0;  // in the buffers of the streams
