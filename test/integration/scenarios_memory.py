@@ -1,5 +1,6 @@
 """A member in a container: it stays within the memory that it may use, whatever clients hold."""
 import collections
+import contextlib
 import http.client
 import json
 import os
@@ -7,9 +8,13 @@ import pathlib
 import socket
 import time
 
+import kube_apiservers
+from disk import Disk
 from harness import DEFAULTS, RAFT_PORT, Cluster, Skip, b64, check, skip_under_sanitizer, wait_for
 
 LIMITS_MIB = (128, 256)  # the least, and what the Helm chart asks for
+SMALLEST_MEMORY_MIB, SMALLEST_VOLUME_MIB = 128, 32
+COMPACTIONS_A_DAY = 288
 CLIENTS = 200
 GROUPS = pathlib.Path("/sys/fs/cgroup/memory")
 
@@ -143,3 +148,29 @@ def check_unfinished_requests(context, limit_mib):
         check(member.is_running(), "the member runs")
         check(any("memory: " in line and str(limit_mib) in line for line in member.process.lines()), "the log names the memory and its shares")
         context.figure("highest of the control group, files included", f"{group.peak_mib()} MiB")
+
+
+def scenario_smallest_control_plane(context):
+    """A real kube-apiserver runs on the smallest size of docs/sizing.md, through the writes of an idle day and a crash."""
+    environment = {**DEFAULTS, "WHITEWATER_BOOTSTRAP_SINGLE": "true", "WHITEWATER_MEMORY_BYTES": f"{SMALLEST_MEMORY_MIB}MiB"}
+    with kube_apiservers.ApiServer(context.folder, "127.0.0.1") as server, MemoryGroup(SMALLEST_MEMORY_MIB) as group, \
+            Disk(context.folder, "volume", SMALLEST_VOLUME_MIB) as disk, Cluster(context, count=1, environment=environment) as cluster:
+        member = cluster.members[0]
+        member.before_exec.append(group.enter)
+        disk.attach(member)
+        cluster.start()
+        server.start(f"http://{member.address}:{RAFT_PORT}")
+        with contextlib.closing(member.client()) as client:
+            for _ in range(COMPACTIONS_A_DAY):
+                for _ in range(10):  # in place of 300 renewals of 1 kB
+                    answer = client.call("/v3/kv/put", {"key": b64("lease"), "value": b64(os.urandom(15_000).hex())})
+                    check(answer.status == 200, f"a put: {answer}")
+                client.call("/v3/kv/compaction", {"revision": int(answer.json["header"]["revision"]) - 10})
+        check(member.is_ready(), member.readiness())
+        context.figure("resident MiB", resident_mib(member))
+        member.kill()
+        cluster.start()
+        wait_for("kube-apiserver is ready again", lambda: server.ask("GET", kube_apiservers.OBJECTS)[0] == 200, 60)
+        with kube_apiservers.Controller([server]) as controller:
+            wait_for("500 objects", lambda: len(controller.created) + len(controller.failures) >= 500, 120)
+            controller.check()
