@@ -109,8 +109,8 @@ class MemberFsm {
   [[nodiscard]] bool is_quota_used_up() const {
     return quota_bytes_ != 0 && replica_.store().record_bytes() >= quota_bytes_;
   }
-  // The index of the keys has grown to its share of the memory.
   void set_index_bytes_max(std::uint64_t bytes) { index_bytes_max_ = bytes; }
+  // The index of the keys has grown to its share of the memory.
   [[nodiscard]] bool is_index_full() const { return replica_.store().index_bytes() >= index_bytes_max_; }
   // What the store may take: its quota, or else its volume.
   [[nodiscard]] std::uint64_t quota_bytes() const { return quota_bytes_ != 0 ? quota_bytes_ : volume_bytes_; }
