@@ -41,7 +41,7 @@ set(grpc_sources
   net/backend/socket net/backend/timer net/backend/asio_sources net/timeout
   net/asio_ssl_sources net/event net/reactor net/socket_util net/stream net/task_group net/tls_engine net/watchdog
   net/tls_review net/http/message net/client_share net/http2/connection net/http2/frame_buffer net/http2/reconnects
-  net/http2/server net/http2/stream)
+  net/http2/server net/http2/stream net/operator_reserve)
 list(TRANSFORM grpc_sources PREPEND "${CMAKE_SOURCE_DIR}/src/")
 list(TRANSFORM grpc_sources APPEND ".cpp")
 add_library(fuzz_grpc STATIC ${grpc_sources})
