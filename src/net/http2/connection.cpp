@@ -45,6 +45,11 @@ std::uint8_t* to_bytes(std::string_view text) {
   return const_cast<std::uint8_t*>(reinterpret_cast<const std::uint8_t*>(text.data()));
 }
 
+// Ends the connection in order. Its client knows that no request after `last_stream` has begun.
+void submit_goaway(nghttp2_session* session, std::int32_t last_stream, std::string_view reason) {
+  nghttp2_submit_goaway(session, NGHTTP2_FLAG_NONE, last_stream, NGHTTP2_NO_ERROR, to_bytes(reason), reason.size());
+}
+
 nghttp2_nv to_nv(const Http2Field& field) {
   return {to_bytes(field.name), to_bytes(field.value), field.name.size(), field.value.size(), NGHTTP2_NV_FLAG_NONE};
 }
@@ -272,8 +277,7 @@ void Http2Connection::turn_away() {
   ++count_of(RefusalKind::connection_not_caught_up);
   starting_.clear();
   is_stopping_ = true;
-  static constexpr std::string_view reason = "this member has not caught up";
-  nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, 0, NGHTTP2_NO_ERROR, to_bytes(reason), reason.size());
+  submit_goaway(session_.get(), 0, "this member has not caught up");
   end_hold();
 }
 
@@ -557,9 +561,7 @@ void Http2Connection::answer_window_ping() {
 void Http2Connection::leave_reserve(Http2Stream& stream) {
   ++count_of(RefusalKind::connection_limit);
   is_stopping_ = stream.is_reset_ = true;
-  static constexpr std::string_view reason = "too many connections";
-  nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, std::max(stream.id_ - 2, 0), NGHTTP2_NO_ERROR,
-                        to_bytes(reason), reason.size());
+  submit_goaway(session_.get(), std::max(stream.id_ - 2, 0), "too many connections");
   wake_writer();
 }
 
@@ -628,9 +630,7 @@ void Http2Connection::end_streams() {
     stream.is_server_stopping_ = true;
     if (stream.is_endless_) stream.cancel_handler();
   }
-  const std::int32_t last = nghttp2_session_get_last_proc_stream_id(session_.get());
-  static constexpr std::string_view reason = "graceful_stop";
-  nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, last, NGHTTP2_NO_ERROR, to_bytes(reason), reason.size());
+  submit_goaway(session_.get(), nghttp2_session_get_last_proc_stream_id(session_.get()), "graceful_stop");
   wake_writer();
 }
 
