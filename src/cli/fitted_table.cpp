@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "base/assert.hpp"
 #include "cli/print.hpp"
 
 namespace whitewater::cli {
@@ -35,8 +36,10 @@ std::string format_fitted(const Table& table, Width width) {
     const std::size_t used = std::reduce(widths.begin(), widths.end()) - column_gap;
     return used - std::min(used, width.columns);
   };
-  for (const std::size_t spare : table.spare_columns) {
-    if (excess() > 0) widths.at(spare) = 0;
+  for (const std::string& spare : table.spare_columns) {
+    const auto column = std::ranges::find(table.header, spare);
+    WW_ASSERT(column != table.header.end());
+    if (excess() > 0) widths[static_cast<std::size_t>(column - table.header.begin())] = 0;
   }
   const std::size_t whole_name = widths.front() - column_gap;
   const std::size_t name_columns = std::max(whole_name - std::min(whole_name, excess()), name_columns_min);

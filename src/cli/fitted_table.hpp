@@ -13,7 +13,7 @@ namespace whitewater::cli {
 struct Table {
   Words header;
   std::vector<Words> rows{};
-  std::vector<std::size_t> spare_columns{};  // in the order in which they are left out
+  Words spare_columns{};  // by their headers, in the order in which they are left out
 };
 
 struct Width {

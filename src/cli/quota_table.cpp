@@ -29,7 +29,7 @@ Table quota_table(const std::vector<kv::QuotaUse>& quotas) {
     rows.push_back({base::key_text(quota.prefix), keys, bytes, fmt::format("{:.0f} %", std::floor(100 * use.ratio())),
                     std::to_string(use.refusals), state_of(use)});
   }
-  return {{"QUOTA", "KEYS", "BYTES", "USED", "REFUSED", "STATE"}, std::move(rows), {5, 2, 1}};
+  return {{"QUOTA", "KEYS", "BYTES", "USED", "REFUSED", "STATE"}, std::move(rows), {"STATE", "BYTES", "KEYS"}};
 }
 
 std::string format_quotas(Output output, const std::vector<kv::QuotaUse>& quotas) {

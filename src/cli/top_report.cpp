@@ -59,8 +59,7 @@ Ranking most_telling(const Ranking& whole, std::size_t rows_max) {
   return rows;
 }
 
-std::string prefix_table(const Ranking& ranking, const std::string& title, std::vector<std::size_t> spare_columns,
-                         Width width) {
+std::string prefix_table(const Ranking& ranking, const std::string& title, Words spare_columns, Width width) {
   if (ranking.empty()) return "";
   Table table{{title, "KEYS", "BYTES", "WITH HISTORY", "NEW KEYS/S", "NEW BYTES/S", "WRITES/S", "READS/S", "TRIED/S",
                "TRAFFIC/S"},
@@ -82,9 +81,14 @@ std::string prefix_tables(const status::Top::Keys& keys, std::size_t rows_max, W
                                  describe_bytes(all.stored_bytes));
   if (keys.window_ms == 0) text += "Growth and writes are not known so soon after a start or a compaction.\n";
   // Each table keeps the columns by which it is ordered.
-  text += prefix_table(most_telling(keys.largest, rows_max), "LARGEST", {9, 8, 7, 6, 5, 4, 2, 1}, width) +
-          prefix_table(most_telling(keys.growing, rows_max), "FASTEST-GROWING", {9, 8, 7, 6, 3, 2, 1, 4}, width) +
-          prefix_table(most_telling(keys.busiest, rows_max), "BUSIEST", {5, 4, 3, 2, 1, 6}, width);
+  text += prefix_table(most_telling(keys.largest, rows_max), "LARGEST",
+                       {"TRAFFIC/S", "TRIED/S", "READS/S", "WRITES/S", "NEW BYTES/S", "NEW KEYS/S", "BYTES", "KEYS"},
+                       width);
+  text += prefix_table(most_telling(keys.growing, rows_max), "FASTEST-GROWING",
+                       {"TRAFFIC/S", "TRIED/S", "READS/S", "WRITES/S", "WITH HISTORY", "BYTES", "KEYS", "NEW KEYS/S"},
+                       width);
+  text += prefix_table(most_telling(keys.busiest, rows_max), "BUSIEST",
+                       {"NEW BYTES/S", "NEW KEYS/S", "WITH HISTORY", "BYTES", "KEYS", "WRITES/S"}, width);
   std::vector<kv::QuotaUse> quotas = keys.quotas;
   std::ranges::sort(quotas, std::greater(), &kv::QuotaUse::ratio);
   if (quotas.size() > rows_max) quotas.resize(rows_max);
@@ -112,7 +116,7 @@ std::string client_table(const status::Top& top, std::size_t rows_max, Width wid
   if (rows.empty()) return "\nNo client has called lately.\n";
   const Words header{"CLIENT",  "FROM",      "CONNS", "WRITES/S", "READS/S",
                      "OTHER/S", "REFUSED/S", "IN/S",  "OUT/S",    "WATCHES"};
-  return "\n" + format_fitted({header, std::move(rows), {5, 7, 2, 9, 6}}, width);
+  return "\n" + format_fitted({header, std::move(rows), {"OTHER/S", "IN/S", "CONNS", "WATCHES", "REFUSED/S"}}, width);
 }
 
 std::string without_prefixes(const status::Top& top) {
