@@ -63,7 +63,11 @@ std::string or_dash(const std::string& text) { return text.empty() ? "-" : text;
 
 std::size_t width_of(std::string_view text) {
   std::size_t columns = 0;
-  for (; !text.empty(); text.remove_prefix(first_character(text).bytes)) columns += first_character(text).columns;
+  while (!text.empty()) {
+    const Character next = first_character(text);
+    columns += next.columns;
+    text.remove_prefix(next.bytes);
+  }
   return columns;
 }
 
