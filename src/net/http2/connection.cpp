@@ -540,14 +540,14 @@ void Http2Connection::on_request_head(Http2Stream& stream) {
 
 bool Http2Connection::on_ping(const nghttp2_ping& ping) {
   if ((ping.hd.flags & NGHTTP2_FLAG_ACK) != 0) return true;
-  if (std::ranges::equal(ping.opaque_data, window_ping) && !window_ping_.is_linked()) {
-    if (sampled_bytes_ < window_sample_bytes) {
-      window_ping_.arm(window_ping_delay_max);
-      return true;
-    }
-    sampled_bytes_ = 0;
+  if (!std::ranges::equal(ping.opaque_data, window_ping) || window_ping_.is_linked())
+    return nghttp2_submit_ping(session_.get(), NGHTTP2_FLAG_ACK, ping.opaque_data) == 0;
+  if (sampled_bytes_ < window_sample_bytes) {
+    window_ping_.arm(window_ping_delay_max);
+  } else {
+    answer_window_ping();
   }
-  return nghttp2_submit_ping(session_.get(), NGHTTP2_FLAG_ACK, ping.opaque_data) == 0;
+  return true;
 }
 
 void Http2Connection::answer_window_ping() {
