@@ -156,10 +156,16 @@ struct TablesOnDisk {
   std::vector<Table> tables;
 };
 
-// Another store with the same history, and so with tables of the same names and sizes. Its values differ.
+// Another store with the same history, and so with tables of the same sizes. Its values differ. The numbers of its files may
+// differ too, because RocksDB's background threads draw them.
 void put_foreign_table(const Table& table) {
   static const TablesOnDisk other(2);
-  overwrite(table.path, 0, read_file(other.options.directory + "/" + fs::path(table.path).filename().string()));
+  const auto distance = [&](const Table& one) {
+    return std::max(one.size_bytes, table.size_bytes) - std::min(one.size_bytes, table.size_bytes);
+  };
+  const std::string foreign = read_file(std::ranges::min_element(other.tables, {}, distance)->path);
+  REQUIRE_FALSE(read_file(table.path).starts_with(foreign));
+  overwrite(table.path, 0, foreign);
 }
 
 enum class Harm : std::uint8_t { first_block, middle_block, last_block, zeroes, index, cut, deleted, foreign };
