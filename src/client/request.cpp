@@ -48,10 +48,10 @@ ServerAnswer judge_answer(bool is_write, unsigned status, std::string_view body)
   if (status == 200) return {AnswerMeaning::success, ""};
   const auto [message, reason] = refusal_of(status, body);
   ServerAnswer answer{AnswerMeaning::refused, reason.empty() ? message : message + ": " + reason};
-  // These refusals come before anything is proposed, and a member with a leader can still serve the request.
-  static constexpr std::string_view refused_here_only[] = {"etcdserver: no leader", "etcdserver: not leader",
-                                                           "etcdserver: too many requests",
-                                                           "etcdserver: authentication is being enabled; try again"};
+  // These refusals come before anything is proposed, and another member can still serve the request.
+  static constexpr std::string_view refused_here_only[] = {
+      "etcdserver: no leader", "etcdserver: not leader", "etcdserver: too many requests",
+      "etcdserver: authentication is being enabled; try again", "HTTP 503: too many connections"};
   if (std::find(std::begin(refused_here_only), std::end(refused_here_only), message) != std::end(refused_here_only)) {
     answer.meaning = AnswerMeaning::try_another;
   } else if (message == "etcdserver: unhealthy cluster") {

@@ -23,6 +23,7 @@ TEST_CASE("a write's answer is a refusal only where nothing can have been change
     CHECK(judge(is_write, 503, "etcdserver: no leader") == AnswerMeaning::try_another);
     CHECK(judge(is_write, 429, "etcdserver: too many requests") == AnswerMeaning::try_another);
     CHECK(judge(is_write, 400, "etcdserver: not leader") == AnswerMeaning::try_another);
+    CHECK(judge_answer(is_write, 503, "too many connections\n").meaning == AnswerMeaning::try_another);
   }
   for (const char* message :
        {"etcdserver: request timed out", "etcdserver: leader changed", "etcdserver: server stopped",
