@@ -192,5 +192,27 @@ TEST_CASE("S139: new watches from an old revision hold back neither an older wat
   CHECK(std::ranges::count(events | std::views::values, 1U) == 2 * pieces);
 }
 
+TEST_CASE("S54: a watch that comes while a piece is looked at gets all of that piece") {
+  kv::test::StoreHarness harness;
+  constexpr std::size_t changes = 30;
+  for (std::size_t i = 0; i < changes; ++i) harness.put("k", "v");
+  Hub hub({.piece = {.changes = 10}});
+  ClientWatches watches(hub, {.changes_per_turn = 3}, [] {});
+  std::map<std::int64_t, std::size_t> events;
+  const auto take = [&](int turns) {
+    for (int turn = 0; turn < turns; ++turn) {
+      if (const auto outgoing = watches.take(harness.store()))
+        events[outgoing->response.watch_id] += outgoing->response.events.size();
+    }
+  };
+  const api::WatchCreateRequest from_the_start{.key = "k", .start_revision = 2};
+  watches.on_request(harness.store(), from_the_start);
+  take(GENERATE(range(0, 8)));
+  watches.on_request(harness.store(), from_the_start);
+  take(100);
+  CHECK(events[0] == changes);
+  CHECK(events[1] == changes);
+}
+
 }  // namespace
 }  // namespace whitewater::watch
