@@ -105,7 +105,7 @@ def scenario_advice_without_a_free_connection(context):
             for words in (("status",), ("members",), ("alarm", "list"), ("lease", "revoke", leases[0])):
                 run(context, *words, "--endpoints", member.address)
             follow_the_advice(context, member, "used up its quota")
-            check("too many connections" in run(context, "put", "a", "b", "--endpoints", member.address, code=5), "a put gets in")
+            check("too many connections" in run(context, "put", "a", "b", "--endpoints", member.address, code=4), "a put gets in")
         wait_for("a free connection", lambda: member.call("/v3/kv/range", {"key": b64("a")}).status == 200, 20)
         run_away(member, 20, 10_000)
         with without_connections(member):
