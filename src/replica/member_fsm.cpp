@@ -109,6 +109,8 @@ void MemberFsm::on_message(base::Instant now, core::Message message) {
 void MemberFsm::on_tick(base::Instant now, const LogStatus& log, ProcessStatus process) {
   watch_disk(log.oldest_write_age);
   replica_.on_tick(now);
+  // First, or the pause between two ticks would count as lag.
+  note_catch_up(now);
   watch_sickness(log.oldest_write_age, process);
   count_leases();
   if (replica_.is_store_damaged()) return;
@@ -119,8 +121,11 @@ void MemberFsm::on_tick(base::Instant now, const LogStatus& log, ProcessStatus p
   compaction_pace_.on_time(now, replica_.store().counters().puts + replica_.store().counters().deletes);
   const kv::Revision compacted = replica_.store().compact_revision();
   if (compacted != std::exchange(seen_compaction_, compacted)) compacted_at_ = now;
+}
+
+void MemberFsm::note_catch_up(base::Instant now) {
   const core::Node& node = replica_.node();
-  if (node.leader().is_zero()) return;
+  if (node.leader().is_zero() || replica_.is_store_damaged()) return;
   const core::Index applied = replica_.store().applied_index();
   // An earlier run may have applied promised entries, which the leader does not call committed yet.
   const bool is_as_far_as_before = applied >= std::min(log_end_at_start_, node.log().last_index());

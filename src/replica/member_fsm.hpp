@@ -121,6 +121,7 @@ class MemberFsm {
   void propose_compaction(base::Instant now);
   void on_compaction_done(const ProposalDone& done);
   void watch_disk(base::Duration write_age);
+  void note_catch_up(base::Instant now);
   void watch_sickness(base::Duration write_age, ProcessStatus process);
   void hand_over_if_sick();
   void watch_volume(const VolumeStatus& volume);

@@ -98,6 +98,30 @@ TEST_CASE("S71: a follower has not caught up before it has applied an entry of i
   CHECK(fsm.catch_up().has_caught_up());
 }
 
+// Its ticks follow the leader's heartbeats. Pulses at those ticks would always meet a throttled leader while it runs.
+TEST_CASE("S145: a follower at rest sends calm rounds of pulses, however far apart its ticks are") {
+  base::Instant now{base::seconds(100)};
+  const ReplicaOptions options = Solo::options();
+  MemberFsm fsm({.replica = options}, test::founded(3, now),
+                std::make_unique<kv::Store>(std::make_unique<kv::MemoryBackend>()));
+  std::uint64_t rounds = 0;
+  for (int tick = 0; tick < 50; ++tick) {
+    now = now + options.node.heartbeat_interval + base::milliseconds(1);
+    fsm.on_message(now, {core::NodeId(2), core::NodeId(1), core::Term(5), core::Heartbeat{}});
+    fsm.on_tick(now, roomy_log, {.takes_pulses = true});
+    const MemberEffects effects = fsm.take_effects(false);
+    if (effects.persist) fsm.replica().on_persisted(now, effects.persist->token);
+    for (const core::Message& message : effects.send) {
+      const auto* pulse = std::get_if<core::Pulse>(&message.body);
+      if (pulse == nullptr) continue;
+      rounds = pulse->round;
+      CHECK(pulse->leader == core::NodeId(2));
+      fsm.on_message(now, {message.to, message.from, {}, core::PulseAnswer{pulse->round}});
+    }
+  }
+  CHECK(rounds == 10);
+}
+
 TEST_CASE("followers are waited for until half of the log's budget is in use, and nobody at three quarters") {
   CHECK(pressure_of({40, 9, 64, false, {}}) == LogPressure::low);
   CHECK(pressure_of({40, 8, 64, false, {}}) == LogPressure::high);
