@@ -9,9 +9,6 @@
 namespace whitewater::backup {
 namespace {
 
-// A running backup leaves no longer silence without a note that nothing has changed.
-constexpr auto silence_max = std::chrono::seconds(2);
-
 [[noreturn]] void refuse_choice(const InputFolder& folder, const Catalog& catalog, std::string text) {
   for (const base::ClusterId cluster : catalog.all_clusters()) {
     const BackupFile& last = catalog.last(cluster);
@@ -76,10 +73,10 @@ base::ClusterId cluster_with(const InputFolder& folder, const Catalog& catalog,
 }
 
 Moment moment_of(const InputFolder& folder, const Catalog& catalog, const std::vector<base::ClusterId>& clusters,
-                 Time time) {
+                 Time time, const Progress& progress) {
   std::vector<Moment> moments;
   for (const base::ClusterId cluster : clusters) {
-    const Moments found = moments_at(folder, catalog, cluster, time);
+    const Moments found = moments_at(folder, catalog, cluster, time, progress);
     if (found.is_ambiguous) refuse_clock(folder, cluster, found);
     moments.insert(moments.end(), found.found.begin(), found.found.end());
   }
@@ -98,7 +95,7 @@ Moment moment_of(const InputFolder& folder, const Catalog& catalog, const std::v
 
 // Empty: the backup is known to have been up to date at that time.
 std::string doubt_about(const Moment& moment, Time time) {
-  if (moment.is_quiet || time - moment.time <= silence_max) return {};
+  if (moment.is_current_at(time)) return {};
   if (!moment.next_time) {
     return fmt::format(
         "the backup of this cluster ends at {}, before that time. Writes in between, if any, are missing",
@@ -160,7 +157,7 @@ Choice choose_state(const InputFolder& folder, const Catalog& catalog, const Tar
   Goal goal{target.revision};
   base::ClusterId cluster = clusters.back();
   if (target.time) {
-    const Moment moment = moment_of(folder, catalog, clusters, *target.time);
+    const Moment moment = moment_of(folder, catalog, clusters, *target.time, progress);
     goal.cursor = moment.at;
     cluster = moment.at.cluster;
     if (std::string doubt = doubt_about(moment, *target.time); !doubt.empty())

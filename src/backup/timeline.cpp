@@ -66,12 +66,16 @@ class Timeline {
 
 }  // namespace
 
-Moments moments_at(const InputFolder& folder, const Catalog& catalog, base::ClusterId cluster, Time time) {
+Moments moments_at(const InputFolder& folder, const Catalog& catalog, base::ClusterId cluster, Time time,
+                   const Progress& progress) {
+  std::uint64_t done_bytes = 0;
   Timeline timeline(time, catalog.fulls(cluster));
   for (const BackupFile& file : catalog.files()) {
     if (file.at.cluster != cluster || file.kind == BackupFile::Kind::full) continue;
     timeline.on_damage(read_changes(folder, file, [&](Time received, const Increment& increment) {
       timeline.on_increment(file, received, increment);
+      for (const kv::RecordWrite& record : increment.records) done_bytes += record.bytes.size();
+      progress("looking for the time", done_bytes, 0);
       return true;
     }));
   }

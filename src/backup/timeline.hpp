@@ -18,6 +18,13 @@ struct Moment {
   kv::Revision next_revision = 0;
   bool is_quiet = false;   // nothing has changed until next_time
   std::string obstacle{};  // the gap or the damage that follows; empty: none
+
+  // The backup is known to have been up to date at this time, which lies before next_time.
+  [[nodiscard]] bool is_current_at(Time wanted) const {
+    // A running backup leaves no longer silence without a note that nothing has changed.
+    constexpr auto silence_max = std::chrono::seconds(2);
+    return is_quiet || wanted - time <= silence_max;
+  }
 };
 
 struct Moments {
@@ -26,6 +33,7 @@ struct Moments {
   // The clock has gone back across the time, so it has shown that time more than once or has skipped it.
   bool is_ambiguous = false;
 };
-[[nodiscard]] Moments moments_at(const InputFolder& folder, const Catalog& catalog, base::ClusterId cluster, Time time);
+[[nodiscard]] Moments moments_at(const InputFolder& folder, const Catalog& catalog, base::ClusterId cluster, Time time,
+                                 const Progress& progress);
 
 }  // namespace whitewater::backup

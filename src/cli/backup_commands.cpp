@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <charconv>
-#include <csignal>
 #include <filesystem>
 
 #include "backup/etcd_records.hpp"
@@ -98,32 +96,11 @@ void save_snapshot(const BackupCommand& command) {
   if (!done.had_leader) std::fputs("That member has no leader, so the file may lack the latest writes.\n", stderr);
 }
 
-int exit_for(base::ExitCode code) {
-  switch (code) {
-    case base::ExitCode::usage:
-      return CliExit::usage;
-    case base::ExitCode::network:
-      return CliExit::unreachable;
-    case base::ExitCode::data_directory:
-    case base::ExitCode::corrupt:
-    case base::ExitCode::newer_format:
-      return CliExit::refused;
-    default:
-      return CliExit::failure;
-  }
-}
-
 int run_work(void (*work)(const BackupCommand&), const BackupCommand& command) {
-  (void)std::signal(SIGPIPE, SIG_IGN);
-  const SignalStop on_signal(work_stop(), SignalStop::Second::ends_process);
-  try {
+  return run_long_work([&] {
     work(command);
     return 0;
-  } catch (const base::FatalError& error) {
-    return complain(exit_for(error.code()), error.what());
-  } catch (const std::filesystem::filesystem_error& error) {
-    return complain(CliExit::failure, error.what());
-  }
+  });
 }
 
 // Also in days, such as 7d.
@@ -143,15 +120,6 @@ kv::Revision read_revision(const Line& line, std::string_view flag) {
   const kv::Revision revision = read_int64(line.text(flag)).value_or(0);
   if (revision <= 0 || revision > backup::revision_max) throw is_not(flag, line.text(flag), "a number from 1 on");
   return revision;
-}
-
-base::ClusterId read_cluster(const Line& line) {
-  const std::string& text = line.text("--cluster");
-  std::uint64_t id = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), id, 16);
-  if (error != std::errc() || end != text.data() + text.size())
-    throw is_not("--cluster", text, "a cluster's id as `snapshot status` prints it");
-  return base::ClusterId(id);
 }
 
 BackupCommand with_path(const std::string& path) {
@@ -189,7 +157,7 @@ int run_snapshot_restore(const Line& line) {
                    "a time with its zone, such as 2026-03-01T12:00:00Z or 2026-03-01T13:00+01:00");
     }
   }
-  if (line.has("--cluster")) command.target.cluster = read_cluster(line);
+  if (line.has("--cluster")) command.target.cluster = read_cluster_id(line);
   if (line.has("--bump-revision")) {
     command.revisions.bump = read_revision(line, "--bump-revision");
   } else if (!line.is_on("--keep-revisions")) {

@@ -51,6 +51,12 @@ std::int64_t read_lease_id(std::string_view name, const std::string& text) {
   return *id;
 }
 
+base::ClusterId read_cluster_id(const Line& line) {
+  const auto id = base::parse_number<std::uint64_t>(line.text("--cluster"), 16);
+  if (!id) throw is_not("--cluster", line.text("--cluster"), "a cluster's id as `snapshot status` prints it");
+  return base::ClusterId(*id);
+}
+
 std::uint32_t read_member_count(const Line& line, std::string_view flag) {
   constexpr std::uint64_t members_max = 64;
   const auto members = options::parse_count(line.text(flag));

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/ids.hpp"
 #include "client/endpoint.hpp"
 
 namespace whitewater::options {
@@ -152,6 +153,7 @@ void check_word_count(const Line& line);
 [[nodiscard]] std::int64_t read_signed(std::string_view name, const std::string& text, std::string_view kind,
                                        int etcdctl_exit = EtcdctlExit::error);
 [[nodiscard]] std::int64_t read_lease_id(std::string_view name, const std::string& text);
+[[nodiscard]] base::ClusterId read_cluster_id(const Line& line);  // of --cluster
 [[nodiscard]] std::uint32_t read_member_count(const Line& line, std::string_view flag);
 
 }  // namespace whitewater::cli

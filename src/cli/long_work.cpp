@@ -4,8 +4,11 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
+#include <filesystem>
 
 #include "base/assert.hpp"
+#include "cli/output.hpp"
 #include "cli/print.hpp"
 
 namespace whitewater::cli {
@@ -13,6 +16,21 @@ namespace {
 
 constexpr auto terminal_interval = std::chrono::milliseconds(250);
 constexpr auto line_interval = std::chrono::seconds(5);
+
+int exit_for(base::ExitCode code) {
+  switch (code) {
+    case base::ExitCode::usage:
+      return CliExit::usage;
+    case base::ExitCode::network:
+      return CliExit::unreachable;
+    case base::ExitCode::data_directory:
+    case base::ExitCode::corrupt:
+    case base::ExitCode::newer_format:
+      return CliExit::refused;
+    default:
+      return CliExit::failure;
+  }
+}
 
 }  // namespace
 
@@ -25,14 +43,26 @@ void check_not_stopped() {
   if (is_stopped()) throw base::FatalError(base::ExitCode::failure, "interrupted");
 }
 
+int run_long_work(const std::function<int()>& work) {
+  (void)std::signal(SIGPIPE, SIG_IGN);
+  const SignalStop on_signal(work_stop(), SignalStop::Second::ends_process);
+  try {
+    return work();
+  } catch (const base::FatalError& error) {
+    return complain(exit_for(error.code()), error.what());
+  } catch (const std::filesystem::filesystem_error& error) {
+    return complain(CliExit::failure, error.what());
+  }
+}
+
 ProgressLine::ProgressLine() : is_terminal_(::isatty(STDERR_FILENO) == 1) {}
 
-backup::Progress ProgressLine::callback() {
-  return [this](const char* step, std::uint64_t done_bytes, std::uint64_t total_bytes) {
+backup::Progress ProgressLine::callback(std::string (*describe)(std::uint64_t)) {
+  return [this, describe](const char* step, std::uint64_t done, std::uint64_t total) {
     check_not_stopped();
     if (!is_due()) return;
-    const std::string of = total_bytes == 0 ? "" : " of " + describe_size(total_bytes);
-    show(fmt::format("{}: {}{}\n", step, describe_size(done_bytes), of));
+    if (done == 0 && total == 0) return show(fmt::format("{}\n", step));
+    show(fmt::format("{}: {}{}\n", step, describe(done), total == 0 ? "" : " of " + describe(total)));
   };
 }
 

@@ -6,6 +6,7 @@
 
 #include "backup/input.hpp"
 #include "cli/command.hpp"
+#include "cli/print.hpp"
 #include "cli/stop.hpp"
 
 namespace whitewater::cli {
@@ -18,6 +19,9 @@ void check_not_stopped();
 // Ends early when the work is to stop.
 inline void pause_for(std::chrono::milliseconds time) { work_stop().wait(time); }
 
+// A signal stops the work, and base::FatalError ends it with a message. Returns the exit code.
+[[nodiscard]] int run_long_work(const std::function<int()>& work);
+
 // One line that changes on a terminal; elsewhere a line every few seconds. Short work shows nothing.
 class ProgressLine {
  public:
@@ -27,7 +31,7 @@ class ProgressLine {
   ProgressLine& operator=(const ProgressLine&) = delete;
 
   // Also calls check_not_stopped(). Valid while this object lives.
-  [[nodiscard]] backup::Progress callback();
+  [[nodiscard]] backup::Progress callback(std::string (*describe)(std::uint64_t) = describe_size);
   // Several lines in the place of the one, each with its line feed.
   void show(std::string lines);
   // Before anything else is printed.

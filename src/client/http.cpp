@@ -17,7 +17,7 @@
 namespace whitewater::client {
 namespace {
 
-HttpAnswer read_reply(Socket& socket, Clock::time_point deadline) {
+HttpAnswer read_reply(Socket& socket, std::size_t bytes_max, Clock::time_point deadline) {
   ResponseParser parser;
   std::vector<char> chunk(read_bytes);
   while (!parser.is_done()) {
@@ -36,8 +36,8 @@ HttpAnswer read_reply(Socket& socket, Clock::time_point deadline) {
       parser.on_end();
       if (!parser.is_done()) return HttpProblem{true, "the connection was closed in the middle of the answer"};
     }
-    std::string problem = parser.take({chunk.data(), got.bytes});
-    if (parser.body().size() > answer_bytes_max) problem = "body limit exceeded";
+    const std::string problem = parser.take({chunk.data(), got.bytes});
+    if (parser.body().size() > bytes_max) return HttpProblem{true, std::string(answer_too_long), true};
     if (!problem.empty()) return HttpProblem{true, "the answer is not HTTP (" + problem + ")"};
   }
   return HttpReply{parser.status(), std::move(parser.body())};
@@ -47,7 +47,7 @@ HttpAnswer converse(Socket& socket, const std::string& host, const Request& requ
   const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - Clock::now()).count();
   const std::string timeout = "Grpc-Timeout: " + std::to_string(std::max<long long>(left, 1)) + "m";
   if (auto problem = send_all(socket, request_text(host, request, timeout), deadline)) return std::move(*problem);
-  return read_reply(socket, deadline);
+  return read_reply(socket, request.answer_bytes_max, deadline);
 }
 
 }  // namespace

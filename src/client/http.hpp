@@ -22,8 +22,8 @@ struct HttpProblem {
 };
 using HttpAnswer = std::variant<HttpReply, HttpProblem>;
 
-// Answers over this are refused; a range of everything is printed in one piece.
-inline constexpr std::size_t answer_bytes_max = 1UL << 30;
+// The problem of an answer over the request's limit.
+inline constexpr std::string_view answer_too_long = "the answer is too long for this command";
 inline constexpr std::size_t read_bytes = 64UL << 10;
 
 // `field`: one more line of the header.

@@ -9,6 +9,9 @@
 
 namespace whitewater::client {
 
+// Answers over this are refused; a range of everything is printed in one piece.
+inline constexpr std::size_t answer_bytes_max = 1UL << 30;
+
 struct Request {
   std::string path;
   std::string body{};  // empty: GET
@@ -16,6 +19,7 @@ struct Request {
   std::string token{};  // of a login
   // While the member takes no logins, its Unix socket gives the same answer to a GET of this path. Empty: it does not.
   std::string path_beside{};
+  std::size_t answer_bytes_max = client::answer_bytes_max;
 };
 
 enum class AnswerMeaning : std::uint8_t {
