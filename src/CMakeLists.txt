@@ -1,6 +1,6 @@
 # In the order of the layers: each folder may use those above it (tools/check_layers.py checks the includes, the linker
 # the rest).
-set(WHITEWATER_FOLDERS base core log kv backup replica repair net rpc discovery founding api ui status auth watch service gateway options runtime cluster standby client cli etcd server)
+set(WHITEWATER_FOLDERS base core log kv backup replica repair net rpc discovery founding api ui status auth watch service gateway options runtime cluster standby client undo cli etcd server)
 foreach(folder ${WHITEWATER_FOLDERS})
   add_subdirectory(${folder})
 endforeach()

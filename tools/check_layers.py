@@ -53,6 +53,8 @@ MAY_INCLUDE = {
     "standby/source": {"api", "base", "kv", "net", "net/http", "net/http2", "options", "standby", "standby/census"},
     "standby/loop": {"api", "backup", "base", "cluster", "kv", "net", "rpc", "runtime", "service", "standby", "standby/source", "status"},
     "client": {"api", "api/json", "base", "net", "net/http", "options", "status"},
+    "undo": {"api", "backup", "base", "client", "kv", "options", "status"},
+    "cli/undo": {"api/json", "backup", "base", "cli", "options", "undo"},
     "cli": {"api", "api/json", "backup", "base", "client", "core", "discovery", "discovery/kubernetes", "kv", "log", "net", "options", "repair",
             "runtime", "status"},
     "etcd": {"api", "backup", "base", "log", "net", "options"},

@@ -24,6 +24,11 @@ Data
   lock NAME           wait for a lock, then run a command or hold it until Ctrl-C
   elect NAME VALUE    the same for an office that shows its holder; --listen
 
+Mistakes
+  history SELECTION   the changes of some keys with revision and time, and their bursts
+  diff SELECTION      what was added, changed and deleted --since a point
+  undo SELECTION      bring keys back as they were at a point (--to), while the cluster goes on
+
 Cluster
   members             the members: name, id, role, term, commit index, address, log strategy, reactor
   member add ADDRESS  ask a process to join; member remove NAME, member promote NAME
@@ -94,9 +99,9 @@ const CommandTable& command_table() {
   static const CommandTable table = [] {
     CommandTable made{{}, overview};
     for (const auto family :
-         {kv_commands, watch_commands, lease_commands, lock_commands, status_commands, check_commands, top_commands,
-          quota_commands, membership_commands, access_commands, backup_commands, standby_commands, release_commands,
-          local_commands, log_commands, help_commands}) {
+         {kv_commands, watch_commands, undo_commands, lease_commands, lock_commands, status_commands, check_commands,
+          top_commands, quota_commands, membership_commands, access_commands, backup_commands, standby_commands,
+          release_commands, local_commands, log_commands, help_commands}) {
       for (Command& command : family()) made.commands.push_back(std::move(command));
     }
     return made;

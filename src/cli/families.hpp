@@ -8,6 +8,7 @@ namespace whitewater::cli {
 
 [[nodiscard]] Commands kv_commands();          // put, get, del, txn, compact
 [[nodiscard]] Commands watch_commands();       // watch
+[[nodiscard]] Commands undo_commands();        // history, diff, undo; in the folder undo
 [[nodiscard]] Commands lease_commands();       // lease
 [[nodiscard]] Commands lock_commands();        // lock, elect
 [[nodiscard]] Commands status_commands();      // members, status, doctor, alarm

@@ -1,0 +1,19 @@
+// The plan of an undo and what became of it, as text and as JSON. Pure.
+#pragma once
+
+#include <boost/json/object.hpp>
+
+#include "undo/plan.hpp"
+
+namespace whitewater::cli {
+
+// At most `listed_max` keys of each list are named.
+[[nodiscard]] std::string format_plan(const undo::Plan& plan, std::size_t listed_max);
+// Their number, `why`, and their names.
+[[nodiscard]] std::string format_left(const std::vector<std::string>& keys, std::string_view why,
+                                      std::size_t listed_max);
+
+[[nodiscard]] boost::json::object json_of_plan(const undo::Plan& plan, std::size_t listed_max);
+[[nodiscard]] boost::json::array json_of_keys(const std::vector<std::string>& keys);
+
+}  // namespace whitewater::cli

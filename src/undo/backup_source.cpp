@@ -1,0 +1,252 @@
+#include "undo/backup_source.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "backup/chain.hpp"
+#include "backup/timeline.hpp"
+
+namespace whitewater::undo {
+namespace {
+
+using backup::BackupFile;
+using backup::format_time;
+
+kv::Revision read_records(const backup::History& history, const Observer& observer, const char* step,
+                          const backup::History::Visit& visit) {
+  std::uint64_t done_bytes = 0;
+  return history.read([&](kv::RecordId id, const kv::RecordView& record) {
+    visit(id, record);
+    observer.on_bytes(step, done_bytes += record.key.size() + record.value.size(), history.size_bytes());
+  });
+}
+
+// A backup is ordered by revisions, so each question reads all of it.
+class BackupState final : public State {
+ public:
+  BackupState(std::shared_ptr<const backup::History> history, kv::Revision revision, const Observer& observer)
+      : history_(std::move(history)), revision_(revision), observer_(observer) {}
+
+  void list(const Selection& selection, const VisitKey& visit) const override {
+    read_records(*history_, observer_, "looking for the keys", [&](kv::RecordId id, const kv::RecordView& record) {
+      if (id.main > revision_ || !selection.matches(record.key)) return;
+      visit(record.key, record.tombstone ? kv::RecordId() : id);
+    });
+  }
+
+  void read(std::vector<Wanted> wanted, const Visit& visit) const override {
+    if (wanted.empty()) return;
+    std::ranges::sort(wanted, {}, &Wanted::id);
+    auto next = wanted.begin();
+    read_records(*history_, observer_, "reading their values", [&](kv::RecordId id, const kv::RecordView& record) {
+      if (next != wanted.end() && next->id == id && next->key == record.key) visit((next++)->tag, id, record);
+    });
+    // Otherwise a key would count as missing at the point, and be deleted.
+    if (next != wanted.end())
+      throw base::FatalError(base::ExitCode::corrupt, history_->name() + " has changed while it was read: try again");
+  }
+
+ private:
+  std::shared_ptr<const backup::History> history_;
+  kv::Revision revision_;
+  const Observer& observer_;
+};
+
+// Returns the part of the span behind the snapshot's revision.
+Span read_snapshot(const backup::SnapshotFile& file, kv::Revision revision, Span span, const Observer& observer,
+                   const VisitChange& visit, const FillSpan& fill) {
+  const Span held{std::max(span.after, file.compacted()), std::min(span.until, revision)};
+  if (held.is_empty()) return span;
+  if (held.after > span.after) fill({span.after, held.after});
+  read_records(file, observer, "reading a snapshot's history", [&](kv::RecordId id, const kv::RecordView& record) {
+    if (held.holds(id.main)) visit(Change::of(id.main, record));
+  });
+  return {held.until, span.until};
+}
+
+class FileSource final : public BackupSource {
+ public:
+  FileSource(std::shared_ptr<backup::SnapshotFile> file, const Observer& observer)
+      : file_(std::move(file)),
+        observer_(observer),
+        end_(read_records(*file_, observer, "checking the keys", [](kv::RecordId, const kv::RecordView&) {})) {}
+
+  [[nodiscard]] const std::string& name() const override { return file_->name(); }
+  [[nodiscard]] kv::Revision end() const override { return end_; }
+  [[nodiscard]] Dated revision_at(backup::Time, std::optional<kv::Revision>) const override {
+    throw base::FatalError(base::ExitCode::usage, fmt::format("a time needs the folder of `whitewater backup`. {} {}",
+                                                              name(), describe_reach()));
+  }
+  [[nodiscard]] std::unique_ptr<State> state_at(kv::Revision revision) const override {
+    if (revision < file_->compacted() || revision > end_) {
+      throw base::FatalError(base::ExitCode::corrupt,
+                             fmt::format("{} lacks revision {}. It {}", name(), revision, describe_reach()));
+    }
+    return std::make_unique<BackupState>(file_, revision, observer_);
+  }
+  void read_increments(Span span, const VisitChange&, const FillSpan& fill) const override { fill(span); }
+  void read_snapshots(Span span, const VisitChange& visit, const FillSpan& fill) const override {
+    const Span rest = read_snapshot(*file_, end_, span, observer_, visit, fill);
+    if (!rest.is_empty()) fill(rest);
+  }
+
+ private:
+  [[nodiscard]] std::string describe_reach() const {
+    return fmt::format("holds the revisions {} to {}; the point `end` is the last one",
+                       std::max<kv::Revision>(file_->compacted(), 1), end_);
+  }
+
+  std::shared_ptr<backup::SnapshotFile> file_;
+  const Observer& observer_;
+  kv::Revision end_;
+};
+
+class FolderSource final : public BackupSource {
+ public:
+  FolderSource(std::unique_ptr<backup::InputFolder> folder, base::ClusterId cluster, const Observer& observer)
+      : folder_(std::move(folder)),
+        catalog_(folder_->list()),
+        cluster_(cluster),
+        fulls_(catalog_.fulls(cluster)),
+        observer_(observer) {
+    for (const BackupFile& file : catalog_.files()) {
+      if (file.at.cluster != cluster) continue;
+      if (file.kind != BackupFile::Kind::full) changes_.push_back(file);
+      end_ = std::max(end_, file.at.revision());
+    }
+    if (changes_.empty()) return;
+    (void)read_changes(*folder_, changes_.back(), [&](backup::Time, const backup::Increment& increment) {
+      end_ = std::max(end_, increment.to.revision());
+      return true;
+    });
+  }
+
+  [[nodiscard]] const std::string& name() const override { return folder_->name(); }
+  [[nodiscard]] kv::Revision end() const override { return end_; }
+  [[nodiscard]] Dated revision_at(backup::Time time, std::optional<kv::Revision> present) const override;
+  [[nodiscard]] std::unique_ptr<State> state_at(kv::Revision revision) const override;
+  void read_increments(Span span, const VisitChange& visit, const FillSpan& fill) const override;
+  void read_snapshots(Span span, const VisitChange& visit, const FillSpan& fill) const override;
+
+ private:
+  // Null, with a note, if it is damaged.
+  [[nodiscard]] std::unique_ptr<backup::SnapshotFile> open(const BackupFile& full) const {
+    try {
+      return open_full(*folder_, full, observer_.on_bytes);
+    } catch (const backup::UnusableSnapshot& error) {
+      observer_.on_note(error.what());
+      return nullptr;
+    }
+  }
+  [[nodiscard]] auto first_full_after(kv::Revision revision) const {
+    return std::ranges::find_if(fulls_, [&](const BackupFile& full) { return full.at.revision() > revision; });
+  }
+
+  std::unique_ptr<backup::InputFolder> folder_;
+  backup::Catalog catalog_;
+  base::ClusterId cluster_;
+  std::vector<BackupFile> fulls_;
+  std::vector<BackupFile> changes_;
+  const Observer& observer_;
+  kv::Revision end_ = 1;
+};
+
+Dated FolderSource::revision_at(backup::Time time, std::optional<kv::Revision> present) const {
+  const backup::Moments moments = moments_at(*folder_, catalog_, cluster_, time, observer_.on_bytes);
+  if (moments.found.empty()) {
+    const BackupFile& first = catalog_.first(cluster_);
+    return {1, fmt::format("{} begins later, with revision {} at {}", name(), first.at.revision(),
+                           format_time(first.time))};
+  }
+  const backup::Moment& moment = moments.found.front();
+  const kv::Revision revision = moment.at.revision();
+  if (moments.is_ambiguous) {
+    return {revision, fmt::format("the clock of the backup has gone back across that time, which may mean revision {} "
+                                  "or a later one",
+                                  revision)};
+  }
+  // A running backup notes a quiet time only when it ends.
+  const bool is_unchanged = revision == (moment.next_time ? moment.next_revision : present.value_or(0));
+  if (is_unchanged || (moment.obstacle.empty() ? moment.is_current_at(time) : moment.time == time)) return {revision};
+  const std::string next =
+      moment.next_time ? fmt::format("and revision {} at {}", moment.next_revision, format_time(*moment.next_time))
+                       : "and nothing since";
+  return {revision, fmt::format("{} has a gap at that time: it received revision {} at {}, {}", name(), revision,
+                                format_time(moment.time), next)};
+}
+
+std::unique_ptr<State> FolderSource::state_at(kv::Revision revision) const {
+  const auto later = first_full_after(revision);
+  std::string nearest;
+  for (auto full = std::reverse_iterator(later); full != fulls_.rend(); ++full) {
+    const backup::Reach reach = reach_of(*folder_, catalog_, *full, {revision});
+    if (reach.end.revision() < revision) {
+      nearest = fmt::format(". It leads only to revision {} of {}{}{}", reach.end.revision(), format_time(reach.time),
+                            reach.obstacle.empty() ? "" : ": ", reach.obstacle);
+      break;
+    }
+    auto snapshot = open(*full);
+    if (!snapshot) continue;
+    return std::make_unique<BackupState>(
+        std::make_shared<backup::Chain>(*folder_, catalog_, *full, std::move(snapshot), backup::Goal{revision}),
+        revision, observer_);
+  }
+  // The next snapshot may still have it in its history.
+  if (auto snapshot = later == fulls_.end() ? nullptr : open(*later)) {
+    if (snapshot->compacted() <= revision)
+      return std::make_unique<BackupState>(std::move(snapshot), revision, observer_);
+    nearest += fmt::format(". The next revision that it holds is {}", snapshot->compacted());
+  }
+  backup::refuse_folder(*folder_, fmt::format("has a gap at revision {}{}", revision,
+                                              nearest.empty() ? ": no whole snapshot leads there" : nearest));
+}
+
+void FolderSource::read_increments(Span span, const VisitChange& visit, const FillSpan& fill) const {
+  const kv::Revision last = std::min(span.until, end_);
+  kv::RecordId done{span.after, kv::record_sub_meta};
+  const auto on_increment = [&](backup::Time time, const backup::Increment& increment) {
+    if (const kv::Revision begin = std::min(increment.from.position.main, last); increment.from.position > done) {
+      if (begin > done.main) fill({done.main, begin});
+      done = {begin, kv::record_sub_meta};
+    }
+    for (const auto& [id, bytes] : increment.records) {
+      if (id <= done || id.main > last) continue;
+      const auto record = kv::decode_record(bytes);
+      if (!record) backup::refuse_folder(*folder_, "holds a record that does not decode");
+      visit(Change::of(id.main, *record, time));
+    }
+    done = std::max(done, std::min(increment.to.position, {last, kv::record_sub_meta}));
+    return done < kv::RecordId{last, kv::record_sub_meta};
+  };
+  for (std::size_t i = 0; i < changes_.size() && done < kv::RecordId{last, kv::record_sub_meta}; ++i) {
+    if (i + 1 < changes_.size() && changes_[i + 1].at.revision() < span.after) continue;
+    observer_.on_count("reading the files of changes", i, changes_.size());
+    if (const std::string damage = read_changes(*folder_, changes_[i], on_increment); !damage.empty())
+      observer_.on_note(damage);
+  }
+  if (done.main < span.until) fill({done.main, span.until});
+}
+
+void FolderSource::read_snapshots(Span span, const VisitChange& visit, const FillSpan& fill) const {
+  for (auto full = first_full_after(span.after); full != fulls_.end() && !span.is_empty(); ++full) {
+    const auto snapshot = open(*full);
+    if (snapshot) span = read_snapshot(*snapshot, full->at.revision(), span, observer_, visit, fill);
+    if (snapshot && full->at.revision() >= span.until) break;
+  }
+  if (!span.is_empty()) fill(span);
+}
+
+}  // namespace
+
+std::unique_ptr<BackupSource> BackupSource::of_folder(std::unique_ptr<backup::InputFolder> folder,
+                                                      base::ClusterId cluster, const Observer& observer) {
+  return std::make_unique<FolderSource>(std::move(folder), cluster, observer);
+}
+
+std::unique_ptr<BackupSource> BackupSource::of_file(std::shared_ptr<backup::SnapshotFile> file,
+                                                    const Observer& observer) {
+  return std::make_unique<FileSource>(std::move(file), observer);
+}
+
+}  // namespace whitewater::undo

@@ -1,0 +1,186 @@
+#include "undo/bursts.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+namespace whitewater::undo {
+namespace {
+
+// Beyond this, neighbours are joined.
+constexpr std::size_t ticks_max = 1UL << 16;
+constexpr std::size_t first_key_bytes_max = 200;
+constexpr int bursts_max = 5;   // of one kind
+constexpr int thresholds = 40;  // each is twice the one before
+constexpr double burst_changes_min = 10;
+constexpr double density_ratio_min = 3;
+// The logarithm of the likelihood ratio. Chance stays below it in millions of changes.
+constexpr double evidence_min = 20;
+// A burst needs something to stand out from: the rest of the history has at least this part of its length.
+constexpr double rest_length_min = 0.1;
+// A change belongs to the burst beside it if it is near, and the rest of the history would rarely come that close.
+constexpr std::int64_t neighbour_ms_max = 10'000;
+constexpr kv::Revision neighbour_revisions_max = 100;
+constexpr double neighbour_chance_max = 0.05;
+
+// Finds the bursts of one kind, the strongest first.
+class BurstSearch {
+ public:
+  // The revisions together are one unit long. So is the time, in which a revision without one takes an even share.
+  BurstSearch(const std::vector<Stretch>& ticks, kv::Revision revisions, const Stretch::End& last)
+      : ticks_(ticks),
+        is_taken_(ticks.size()),
+        continues_(ticks.size()),
+        per_revision_(1 / static_cast<double>(revisions)),
+        per_ms_((1 - static_cast<double>(last.untimed) * per_revision_) /
+                static_cast<double>(std::max<std::int64_t>(last.elapsed_ms, 1))),
+        length_(distance({last.revision - revisions}, last)) {
+    for (const Stretch& tick : ticks) count_ += static_cast<double>(tick.count);
+  }
+
+  std::vector<Stretch> find() {
+    for (int left = bursts_max; left > 0 && take_burst();) --left;
+    // A mistake may begin slowly, and a point that is too late would leave its first keys out.
+    for (std::size_t i = 1; i < ticks_.size(); ++i) {
+      if (is_taken_[i - 1] && is_near_previous(i)) is_taken_[i] = continues_[i] = true;
+    }
+    for (std::size_t i = ticks_.size(); i-- > 1;) {
+      if (is_taken_[i] && is_near_previous(i)) is_taken_[i - 1] = continues_[i] = true;
+    }
+    std::vector<Stretch> bursts;
+    for (std::size_t i = 0; i < ticks_.size(); ++i) {
+      if (is_taken_[i]) (continues_[i] ? bursts.back() : bursts.emplace_back()).append(ticks_[i]);
+    }
+    return bursts;
+  }
+
+ private:
+  struct Run {
+    std::size_t first = 0;
+    std::size_t last = 0;
+    double count = 0;
+  };
+
+  [[nodiscard]] double distance(const Stretch::End& from, const Stretch::End& to) const {
+    return static_cast<double>(to.revision - from.revision + to.untimed - from.untimed) * per_revision_ +
+           static_cast<double>(to.elapsed_ms - from.elapsed_ms) * per_ms_;
+  }
+  [[nodiscard]] double length_of(const Run& run) const {
+    return distance(ticks_[run.first].first, ticks_[run.last].last) + per_revision_;
+  }
+  [[nodiscard]] double density_beside(const Run& run) const {
+    return (count_ - run.count + 0.5) / (length_ - length_of(run));
+  }
+
+  // The run that has most changes beyond this density (Kadane's algorithm).
+  [[nodiscard]] Run densest(double density) const {
+    const auto surplus_of = [&](const Run& run) {
+      return run.count == 0 ? -HUGE_VAL : run.count - density * length_of(run);
+    };
+    Run best;
+    Run open;
+    for (std::size_t i = 0; i < ticks_.size(); ++i) {
+      const Run alone{i, i, is_taken_[i] ? 0 : static_cast<double>(ticks_[i].count)};
+      const Run joined{open.first, i, open.count + alone.count};
+      open = open.count > 0 && alone.count > 0 && surplus_of(joined) >= surplus_of(alone) ? joined : alone;
+      if (surplus_of(open) > surplus_of(best)) best = open;
+    }
+    return best;
+  }
+
+  [[nodiscard]] double evidence_of(const Run& run) const {
+    if (run.count < burst_changes_min || length_of(run) * (1 + rest_length_min) > length_) return 0;
+    const double expected = count_ * length_of(run) / length_;
+    if (run.count <= expected || run.count / length_of(run) < density_ratio_min * density_beside(run)) return 0;
+    const double rest = count_ - run.count;
+    return run.count * std::log(run.count / expected) + (rest > 0 ? rest * std::log(rest / (count_ - expected)) : 0);
+  }
+
+  bool take_burst() {
+    Run best;
+    for (int power = 0; power < thresholds; ++power) {
+      const Run run = densest(std::ldexp(count_ / length_, power));
+      if (evidence_of(run) > evidence_of(best)) best = run;
+    }
+    if (evidence_of(best) < evidence_min) return false;
+    count_ -= best.count;
+    length_ -= length_of(best);
+    for (std::size_t i = best.first; i <= best.last; ++i) {
+      is_taken_[i] = true;
+      continues_[i] = i > best.first;
+    }
+    return true;
+  }
+
+  [[nodiscard]] bool is_near_previous(std::size_t i) const {
+    const Stretch::End& from = ticks_[i - 1].last;
+    const Stretch::End& to = ticks_[i].first;
+    const bool is_near = from.time && to.time ? to.elapsed_ms - from.elapsed_ms <= neighbour_ms_max
+                                              : to.revision - from.revision <= neighbour_revisions_max;
+    return is_near && distance(from, to) * count_ / length_ <= neighbour_chance_max;
+  }
+
+  const std::vector<Stretch>& ticks_;
+  std::vector<bool> is_taken_;   // by a burst
+  std::vector<bool> continues_;  // the burst of the tick before
+  double per_revision_;
+  double per_ms_;
+  double length_;     // outside the bursts that are taken
+  double count_ = 0;  // the same
+};
+
+void join_neighbours(std::vector<Stretch>& ticks) {
+  std::vector<Stretch> joined((ticks.size() + 1) / 2);
+  for (std::size_t i = 0; i < ticks.size(); ++i) joined[i / 2].append(ticks[i]);
+  ticks = std::move(joined);
+}
+
+}  // namespace
+
+void Stretch::append(const Stretch& later) {
+  if (count == 0) {
+    *this = later;
+    return;
+  }
+  count += later.count;
+  last = later.last;
+}
+
+void Tally::add(const Change& change) {
+  if (first_revision_ == 0) first_revision_ = change.revision;
+  if (change.time && latest_.time) {
+    latest_.elapsed_ms += std::max<std::int64_t>((*change.time - *latest_.time).count(), 0);
+  } else if (latest_.revision != 0) {
+    latest_.untimed += change.revision - latest_.revision;
+  }
+  latest_.revision = change.revision;
+  latest_.time = change.time;
+
+  std::vector<Stretch>& ticks = ticks_.at(static_cast<std::size_t>(change.kind));
+  if (!ticks.empty() && ticks.back().last.revision == change.revision) {
+    ticks.back().append({.count = 1, .last = latest_});
+    return;
+  }
+  if (ticks.size() == ticks_max) join_neighbours(ticks);
+  ticks.push_back({change.kind, 1, latest_, latest_, std::string(change.key.substr(0, first_key_bytes_max))});
+}
+
+std::vector<Stretch> Tally::totals() const {
+  std::vector<Stretch> totals;
+  for (const std::vector<Stretch>& ticks : ticks_) {
+    if (!ticks.empty()) totals.emplace_back();
+    for (const Stretch& tick : ticks) totals.back().append(tick);
+  }
+  return totals;
+}
+
+std::vector<Stretch> Tally::bursts() const {
+  std::vector<Stretch> bursts;
+  for (const std::vector<Stretch>& ticks : ticks_) {
+    const kv::Revision revisions = latest_.revision - first_revision_ + 1;
+    for (Stretch& burst : BurstSearch(ticks, revisions, latest_).find()) bursts.push_back(std::move(burst));
+  }
+  std::ranges::sort(bursts, {}, [](const Stretch& burst) { return std::pair(burst.first.revision, burst.kind); });
+  return bursts;
+}
+
+}  // namespace whitewater::undo

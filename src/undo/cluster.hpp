@@ -1,0 +1,93 @@
+// Cluster: the live Whitewater or etcd, over the JSON API. It stays with the endpoint that has answered last, outlasts an
+// election, and never mixes the answers of two clusters. Blocks the calling thread. A failure leaves as base::FatalError:
+// a Refusal where the server has said no, else with the code `network`.
+#pragma once
+
+#include <memory>
+
+#include "api/errors.hpp"
+#include "api/proto/rpc.pb.h"
+#include "client/call.hpp"
+#include "undo/state.hpp"
+
+namespace whitewater::undo {
+
+struct Refusal : base::FatalError {
+  explicit Refusal(const std::string& what) : FatalError(base::ExitCode::corrupt, what) {}
+
+  [[nodiscard]] bool says(std::string_view words) const {
+    return std::string_view(what()).find(words) != std::string_view::npos;
+  }
+  [[nodiscard]] bool is(api::Error error) const { return says(api::error_row(error).message); }
+  // The request or its answer: fewer keys at a time may pass.
+  [[nodiscard]] bool is_too_large() const;
+};
+
+// Requests may have this many operations, unless the members' --max-txn-ops is lower.
+inline constexpr std::size_t txn_ops_default = 128;
+
+// As the API writes a range.
+template <class Request>
+void set_range(Request& request, const KeyRange& range) {
+  request.set_key(range.begin.empty() ? std::string(1, '\0') : range.begin);
+  request.set_range_end(range.end.empty() ? std::string(1, '\0') : range.end);
+}
+[[noreturn]] void refuse_reading(const KeyRange& range);
+
+class Cluster {
+ public:
+  // Asks each endpoint at most once. The user must be allowed to read `probe_key`. `observer` outlives it.
+  Cluster(client::Target target, std::string probe_key, const Observer& observer);
+
+  [[nodiscard]] base::ClusterId id() const { return id_; }
+  // When this object was made.
+  [[nodiscard]] kv::Revision revision() const { return revision_; }
+  [[nodiscard]] const Observer& observer() const { return observer_; }
+
+  // No compaction has removed the state at this revision.
+  [[nodiscard]] bool reaches(kv::Revision revision);
+  // The oldest revision that it reaches.
+  [[nodiscard]] kv::Revision history_start();
+  // Zero: each answer is the newest. Valid while this object lives.
+  [[nodiscard]] std::unique_ptr<State> state_at(kv::Revision revision);
+  // Visits the changes of `span` in their order: those within `range`, and maybe others.
+  void read_changes(const KeyRange& range, Span span, const VisitChange& visit);
+
+  // A write is sent again when its outcome is unknown, so it must be guarded.
+  template <class Response>
+  [[nodiscard]] Response ask(client::Method method, const client::Message& request) {
+    return response_of<Response>(send(client::request_of(method, request)));
+  }
+  [[nodiscard]] std::string send(client::Request request);
+  // After a pause. The next write first asks whether its endpoint still serves this cluster.
+  void doubt_endpoint() { is_endpoint_checked_ = false; }
+
+ private:
+  using Attempt = std::function<client::Outcome(const client::Endpoint&)>;
+
+  // Goes from endpoint to endpoint while the problem may pass, for the target's time-out.
+  [[nodiscard]] std::string persist(const Attempt& attempt);
+  [[nodiscard]] client::Outcome call_at(const client::Endpoint& endpoint, const client::Request& request) const;
+  [[nodiscard]] client::Outcome check_endpoint(const client::Endpoint& endpoint);
+  [[nodiscard]] client::Request probe_at(kv::Revision revision) const;
+  void check_header(const etcdserverpb::ResponseHeader& header) const;
+
+  template <class Response>
+  [[nodiscard]] Response response_of(const std::string& body) const {
+    std::optional<Response> response = client::message_in<Response>(body);
+    if (!response || !response->has_header())
+      throw base::FatalError(base::ExitCode::failure, "the answer is not that of etcd's API");
+    check_header(response->header());
+    return std::move(*response);
+  }
+
+  client::Target target_;
+  std::string probe_key_;
+  const Observer& observer_;
+  std::size_t current_ = 0;  // of the endpoints
+  bool is_endpoint_checked_ = false;
+  base::ClusterId id_;
+  kv::Revision revision_ = 0;  // zero: no endpoint has answered yet
+};
+
+}  // namespace whitewater::undo

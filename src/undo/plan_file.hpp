@@ -1,0 +1,43 @@
+// The file in which an undo saves its plan before it writes: each key with the value that it overwrites and the value that
+// it writes. So the undo can be finished or taken back without the history. Pure; little-endian. A file that cannot be
+// used leaves as base::FatalError.
+//
+// File: the line "whitewater undo", u8 format (1); the values; the index; u64 offset and u32 CRC-32C of the index.
+// Index: u64 cluster id, u64 revision of the point, u64 number of steps; the steps in the order of their keys.
+// Step: u32 key size, u64 create revision, the side before, the side after, the key.
+// Side: u64 mod revision (0: the key does not exist), u64 offset and u32 size of the value, 16 bytes of its SHA-256.
+#pragma once
+
+#include "backup/input.hpp"
+#include "undo/difference.hpp"
+
+namespace whitewater::undo {
+
+struct SavedPlan {
+  base::ClusterId cluster;
+  kv::Revision point = 0;
+  std::vector<Difference> steps;
+};
+
+class PlanWriter {
+ public:
+  // `append` gets the file in pieces.
+  explicit PlanWriter(std::function<void(std::string_view)> append);
+
+  // Returns the value's offset.
+  [[nodiscard]] std::uint64_t add_value(std::string_view value);
+  void finish(base::ClusterId cluster, kv::Revision point, const std::vector<Difference>& steps);
+
+ private:
+  void add(std::string_view bytes);
+
+  std::function<void(std::string_view)> append_;
+  std::string pending_;
+  std::uint64_t size_bytes_ = 0;
+};
+
+[[nodiscard]] SavedPlan read_plan(const backup::Input& file);
+// Replaces `out` with the value, and checks its digest.
+void read_saved_value(const backup::Input& file, const Side& side, std::string& out);
+
+}  // namespace whitewater::undo

@@ -1,0 +1,101 @@
+#include "undo/point.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "backup/catalog.hpp"
+#include "backup/etcd_records.hpp"
+#include "base/number.hpp"
+#include "base/text.hpp"
+#include "options/value.hpp"
+
+namespace whitewater::undo {
+namespace {
+
+using std::chrono::days;
+using std::chrono::milliseconds;
+
+constexpr std::size_t date_bytes = 10;
+constexpr const char* no_point =
+    "is no point: write a revision, a time such as 14:05 or 2026-03-01T14:05Z, or 10m for ten minutes ago";
+
+// Commas stand between groups of three digits, so that 1,5 is no revision.
+std::optional<kv::Revision> revision_in(std::string text) {
+  const bool is_grouped = text.find(',') != std::string::npos;
+  for (std::size_t i = 0; is_grouped && i < text.size(); ++i) {
+    if ((text[i] == ',') != ((text.size() - i) % 4 == 0)) return std::nullopt;
+  }
+  if (text.starts_with(',')) return std::nullopt;
+  std::erase(text, ',');
+  return base::is_digits(text) ? base::parse_number<kv::Revision>(text) : std::nullopt;
+}
+
+std::optional<milliseconds> age_in(std::string text) {
+  std::erase(text, ' ');
+  if (text.ends_with("ago")) text.resize(text.size() - 3);
+  for (const std::string_view unit :
+       {"seconds", "second", "secs", "sec", "minutes", "minute", "mins", "min", "hours", "hour", "days", "day"}) {
+    if (const auto at = text.find(unit); at != std::string::npos) text.erase(at + 1, unit.size() - 1);
+  }
+  days whole_days{0};
+  if (const auto at = text.find('d'); at != std::string::npos) {
+    const auto count = base::parse_number<std::uint16_t>(std::string_view(text).substr(0, at));
+    if (!count) return std::nullopt;
+    whole_days = days(*count);
+    text = "0s" + text.substr(at + 1);
+  }
+  const auto rest = options::parse_duration(text);
+  return rest ? std::optional(whole_days + std::chrono::floor<milliseconds>(*rest)) : std::nullopt;
+}
+
+// The moments that a date with its time may mean. A local clock shows some times twice, and skips others.
+std::optional<std::set<Time>> moments_of(std::string text, const LocalClock& clock) {
+  if (text.ends_with("utc")) text.replace(text.size() - 3, 3, "z");
+  if (const auto with_zone = backup::parse_time(text)) return std::set{*with_zone};
+  const auto shown = backup::parse_time(text + "z");
+  if (!shown) return std::nullopt;
+  std::set<Time> moments;
+  for (const Time near : {*shown - days(1), *shown + days(1)}) {
+    const std::chrono::seconds offset = clock.offset_at(near);
+    if (clock.offset_at(*shown - offset) == offset) moments.insert(*shown - offset);
+  }
+  return moments;
+}
+
+// A time without a day is the last one that has passed.
+std::optional<std::set<Time>> moments_in(std::string text, const LocalClock& clock) {
+  std::vector<int> days_back{-1, 0, 1, 2};
+  for (const auto& [word, back] : {std::pair<std::string_view, int>{"today ", 0}, {"yesterday ", 1}}) {
+    if (!text.starts_with(word)) continue;
+    text.erase(0, word.size());
+    days_back = {back};
+  }
+  if (text.find(':') == 1) text.insert(0, "0");
+  if (text.find(':') != 2) return moments_of(text.size() == date_bytes ? text + " 00:00" : text, clock);
+  std::optional<std::set<Time>> moments;
+  for (const int back : days_back) {
+    const Time day = clock.now + clock.offset_at(clock.now) - days(back);
+    moments = moments_of(backup::format_time(day).substr(0, date_bytes) + " " + text, clock);
+    if (!moments || (moments->empty() ? back >= 0 : *moments->begin() <= clock.now)) break;
+  }
+  return moments;
+}
+
+}  // namespace
+
+std::variant<Point, std::string> parse_point(std::string_view text, const LocalClock& clock) {
+  const std::string word = options::folded(text);
+  if (word == "end") return Point(EndOfBackup{});
+  if (const auto revision = revision_in(word)) {
+    if (*revision < 1 || *revision > backup::revision_max) return "is no revision: they count from 1";
+    return Point(*revision);
+  }
+  if (const auto age = age_in(word)) return Point(clock.now - *age);
+  const auto moments = moments_in(word, clock);
+  if (!moments) return no_point;
+  if (moments->size() != 1) return "falls into a change of the clocks: add the zone, as in 02:30+01:00";
+  if (*moments->begin() > clock.now) return "is in the future: it is now " + backup::format_time(clock.now);
+  return Point(*moments->begin());
+}
+
+}  // namespace whitewater::undo

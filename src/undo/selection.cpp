@@ -1,0 +1,79 @@
+#include "undo/selection.hpp"
+
+#include <algorithm>
+
+#include "base/assert.hpp"
+
+namespace whitewater::undo {
+namespace {
+
+std::string end_of_prefix(std::string prefix) {
+  while (prefix.ends_with('\xff')) prefix.pop_back();
+  if (!prefix.empty()) prefix.back() = static_cast<char>(static_cast<unsigned char>(prefix.back()) + 1);
+  return prefix;
+}
+
+// Each piece takes its first place, which leaves most room for those behind it. So nothing is tried twice.
+bool matches_segment(const std::vector<std::string>& pieces, std::string_view text, bool may_go_on) {
+  if (!text.starts_with(pieces.front())) return false;
+  text.remove_prefix(pieces.front().size());
+  for (std::size_t i = 1; i < pieces.size(); ++i) {
+    if (i + 1 == pieces.size() && !may_go_on) return text.ends_with(pieces[i]);
+    const std::size_t at = text.find(pieces[i]);
+    if (at == std::string_view::npos) return false;
+    text.remove_prefix(at + pieces[i].size());
+  }
+  return may_go_on || text.empty();
+}
+
+}  // namespace
+
+Pattern::Pattern(const std::vector<std::string>& pieces, bool is_prefix) : segments_(1), is_prefix_(is_prefix) {
+  WW_ASSERT(!pieces.empty());
+  for (const std::string& piece : pieces) {
+    segments_.back().emplace_back();
+    for (const char byte : piece) {
+      if (byte == '/') {
+        segments_.emplace_back(1);
+      } else {
+        segments_.back().back() += byte;
+      }
+    }
+  }
+  const bool is_key = pieces.size() == 1 && !is_prefix;
+  range_ = {pieces.front(), is_key ? pieces.front() + '\0' : end_of_prefix(pieces.front())};
+}
+
+bool Pattern::matches(std::string_view key) const {
+  for (std::size_t i = 0; i + 1 < segments_.size(); ++i) {
+    const std::size_t slash = key.find('/');
+    if (slash == std::string_view::npos || !matches_segment(segments_[i], key.substr(0, slash), false)) return false;
+    key.remove_prefix(slash + 1);
+  }
+  const std::size_t slash = key.find('/');
+  if (slash != std::string_view::npos && !is_prefix_) return false;
+  return matches_segment(segments_.back(), key.substr(0, slash), is_prefix_);
+}
+
+bool Selection::matches(std::string_view key) const {
+  const auto has_key = [key](const Pattern& pattern) { return pattern.matches(key); };
+  return std::ranges::any_of(included, has_key) && std::ranges::none_of(excluded, has_key);
+}
+
+std::vector<KeyRange> Selection::ranges() const {
+  std::vector<KeyRange> all(included.size());
+  std::ranges::transform(included, all.begin(), &Pattern::range);
+  std::ranges::sort(all, {}, &KeyRange::begin);
+  std::vector<KeyRange> apart;
+  for (KeyRange& range : all) {
+    if (!apart.empty() && apart.back().end.empty()) break;
+    if (apart.empty() || range.begin > apart.back().end) {
+      apart.push_back(std::move(range));
+    } else if (range.end.empty() || range.end > apart.back().end) {
+      apart.back().end = std::move(range.end);
+    }
+  }
+  return apart;
+}
+
+}  // namespace whitewater::undo
