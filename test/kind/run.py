@@ -2,7 +2,7 @@
 """Runs a suite of the folder suites on the cluster that KUBECONFIG names. `./dev kind` calls it.
 
 usage: test/kind/run.py SUITE [ARGUMENT...]    readme, discovery, chart, tls, backup, control-plane, move,
-                                               takeover-chart, takeover-kubeadm or bench; each has --help
+                                               takeover-chart, takeover-kubeadm, undo-chart, undo-kubeadm or bench; each has --help
        test/kind/run.py prepare | clean        loads the image into the nodes; removes what suites have left in the cluster"""
 import argparse
 import importlib
@@ -16,7 +16,8 @@ import docker_images  # noqa: E402
 import examples  # noqa: E402
 from kube import OURS, Failure, Kube  # noqa: E402
 
-SUITES = ("readme", "discovery", "chart", "tls", "backup", "control-plane", "move", "takeover-chart", "takeover-kubeadm", "bench")
+SUITES = ("readme", "discovery", "chart", "tls", "backup", "control-plane", "move", "takeover-chart", "takeover-kubeadm", "undo-chart",
+          "undo-kubeadm", "bench")
 
 
 def on_sigterm(*_):

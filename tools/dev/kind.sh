@@ -7,7 +7,7 @@
 kind_name=whitewater
 kind_config=$run_dir/kind/kubeconfig # of the cluster that is ours; its presence says that there is one
 
-kind_usage="kind: up, down, test readme, test discovery, test chart, test tls, test backup, test control-plane, test move, test takeover-chart, test takeover-kubeadm, or bench (each test and bench tell more with --help)"
+kind_usage="kind: up, down, test readme, test discovery, test chart, test tls, test backup, test control-plane, test move, test takeover-chart, test takeover-kubeadm, test undo-chart, test undo-kubeadm, or bench (each test and bench tell more with --help)"
 
 require_tool() { # NAME WHERE
   command -v "$1" >/dev/null || die "$1 is missing: $2"
@@ -61,7 +61,7 @@ kind_run() {
     *" --help "* | *" -h "* | *" --list "*) exec python3 test/kind/run.py "$@" ;;
   esac
   require_docker
-  [ "$1" = readme ] || [ "$1" = control-plane ] || [ "$1" = move ] || [ "$1" = takeover-kubeadm ] || use_cluster
+  [ "$1" = readme ] || [ "$1" = control-plane ] || [ "$1" = move ] || [[ $1 = *-kubeadm ]] || use_cluster
   [ "$1" != discovery ] || build_judge
   if [ "$1" = backup ] && command -v micromamba >/dev/null; then fetch_s3_programs "$PWD/.deps/s3"; fi
   python3 test/kind/run.py "$@"
@@ -69,7 +69,7 @@ kind_run() {
 
 kind_test() {
   case "${1:-}" in
-    readme | discovery | chart | tls | backup | control-plane | move | takeover-chart | takeover-kubeadm) kind_run "$@" ;;
+    readme | discovery | chart | tls | backup | control-plane | move | takeover-chart | takeover-kubeadm | undo-chart | undo-kubeadm) kind_run "$@" ;;
     *) die "$kind_usage" ;;
   esac
 }

@@ -66,8 +66,9 @@ def all_rows(root: pathlib.Path) -> list[Row]:
         Row("arm64", "./dev arm64-test", 45, (NAMESPACES, DEBIAN, EMULATION)),
         Row("package", f"{ON_CLUSTER} && ./dev package --check", 45, (DOCKER, COMPOSE, CLUSTER)),
         *(Row(f"kind-{suite}", f"{ON_CLUSTER} && ./dev kind test {suite}", 40, (DOCKER, CLUSTER)) for suite in ("discovery", "chart", "tls")),
-        Row("kind-takeover-chart", f"{ON_CLUSTER} && ./dev kind test takeover-chart", 15, (DOCKER, CLUSTER)),
+        *(Row(f"kind-{suite}", f"{ON_CLUSTER} && ./dev kind test {suite}", 15, (DOCKER, CLUSTER)) for suite in ("takeover-chart", "undo-chart")),
         Row("kind-backup", f"{ON_CLUSTER} && ./dev kind test backup", 20, (DOCKER, CLUSTER, S3)),
-        *(Row(f"kind-{suite}", f"{IMAGES} && ./dev kind test {suite}", 30, (DOCKER,)) for suite in ("move", "control-plane", "takeover-kubeadm")),
+        *(Row(f"kind-{suite}", f"{IMAGES} && ./dev kind test {suite}", 30, (DOCKER,))
+          for suite in ("move", "control-plane", "takeover-kubeadm", "undo-kubeadm")),
         *(Row(f"mutate-{path.stem}", f"./dev install && tools/mutate {path.stem}", 10) for path in sorted(root.glob("test/mutations/*.json"))),
     ]
