@@ -22,7 +22,7 @@ sys.dont_write_bytecode = True
 from tables import markdown, programs, rounds  # noqa: E402
 from tables.clusters import ETCD, REPO, Options, output_of, say  # noqa: E402
 from tables.results import ROUNDS_MIN, Result, Row  # noqa: E402
-from tables.rows import TOPICS, damage, disturbances, internals, sickness, size, store  # noqa: E402
+from tables.rows import TOPICS, damage, disturbances, internals, sickness, size, store, undo  # noqa: E402
 
 PAGE, README = REPO / "docs" / "performance.md", REPO / "README.md"
 SOURCES = ("src", "bench", "cmake", "CMakeLists.txt", "CMakePresets.json")
@@ -46,7 +46,7 @@ def parse(words: list[str]) -> tuple[Options, list[Row]]:
     add("--seconds", type=float, default=1.5, metavar="S", help="of one run; some rows take a multiple (1.5)")
     add("--keys", type=int, default=1_000_000, metavar="N", help="of the topic Many keys (1000000)")
     add("--backup-keys", type=int, default=100_000, metavar="N", help="of the topic Backups, which needs 20 kB of free space for each (100000)")
-    add("--size-scale", type=float, default=1, metavar="F", help="of the topic Size, which needs 55 GB of free space at 1 (1)")
+    add("--size-scale", type=float, default=1, metavar="F", help="of the topics Size and Undo, which need 55 GB of free space at 1 (1)")
     add("--heartbeat-rounds", type=int, default=1, metavar="N", help="(1)")
     add("--heartbeat-rate", type=int, default=10_000, metavar="N", help="a second (10000)")
     add("--heartbeat-seconds", type=float, default=300, metavar="S", help="(300); 0 leaves the heartbeats out")
@@ -87,6 +87,8 @@ def parse(words: list[str]) -> tuple[Options, list[Row]]:
                                      (store.TENFOLD_START, not (options.only or options.record), "it takes minutes; --only 'Many keys' measures it"),
                                      *((row, options.before or "Size" not in options.only, "it takes half an hour; --only Size measures it")
                                        for row in size.TOPIC.rows),
+                                     *((row, options.before or "Undo" not in options.only, "it takes 20 minutes; --only Undo measures it")
+                                       for row in undo.TOPIC.rows),
                                      *((row, options.before and not options.only, "an earlier build may have no scrub; --only Damage measures it")
                                        for row in damage.SCRUB_ROWS)):
         if is_left_out and row in rows:

@@ -176,7 +176,8 @@ class Page(Case):
         self.assertRegex(page, r"\| put, 64 × 1 \| 3,0\d0 \| 1,0\d0 \| [23]\.\d\d \(2\.9\d to 3\.0\d\) \| 7.00 \| 7.00 \|")
         self.assertIn("1,000,000 keys", page)
         self.assertEqual([f"## {topic.name}\n" in page for topic in TOPICS],
-                         [topic.name not in ("Steady", "Zones and failover", "Floods", "Sick members", "Size", "Internals") for topic in TOPICS])
+                         [topic.name not in ("Steady", "Zones and failover", "Floods", "Sick members", "Undo", "Size", "Internals")
+                          for topic in TOPICS])
         self.assertEqual(readme.count("3.0 times"), len(markdown.HEADLINES))
 
     def test_a_row_with_errors_is_not_recorded(self):
