@@ -147,8 +147,9 @@ def scenario_top_finds_lists_conflicts_and_refusals(context):
                 client.call("/v3/kv/put", {"key": b64(refused + "more")})
                 client.call("/v3/kv/range", {"key": b64("/calm/a")})
             rows = {row["prefix"]: row for row in json.loads(ask(context, asked, "top", "--output", "json"))["prefixes"]["busiest"]}
-            # The stored writes are unknown for some seconds after a start.
-            return list(rows)[-1:] == ["/calm/"] and "writes_per_minute" in rows.get("/widgets/", {}) and len(rows) == 5 and rows
+            # The stored writes are unknown for some seconds after a start, and the sample may hold none of the few lists yet.
+            is_known = "writes_per_minute" in rows.get("/widgets/", {}) and rows.get("/pods/", {}).get("reads_per_minute")
+            return list(rows)[-1:] == ["/calm/"] and is_known and len(rows) == 5 and rows
         rows = wait_for("top ranks the small reads last", culprits, 40)
         check(rows["/widgets/"]["tried_writes_per_minute"] > 0 == rows["/widgets/"]["writes_per_minute"], rows)
         check(rows["/pods/"]["bytes_per_minute"] > 500_000 * rows["/pods/"]["reads_per_minute"] > 0, rows)
