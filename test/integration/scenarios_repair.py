@@ -509,6 +509,19 @@ def scenario_check_finds_cold_damage(context: "Context") -> None:
         ledger.check(*cluster.members)
 
 
+def scenario_check_asks_a_new_member(context: "Context") -> None:
+    """`whitewater check` has the result of a member that has only just joined."""
+    with Cluster(context, 6, expect=3, environment=NOT_SCRUBBING) as cluster:
+        cluster.dns.serve(range(3))
+        cluster.start(cluster.members[:3])
+        cluster.dns.serve(range(6))
+        for asked, new in zip(cluster.members, cluster.members[3:]):
+            cluster.start([new])
+            wait_for("the asked member reaches it", lambda: any(new.name in row["name"] and row["healthy"] for row in asked.table()), 20)
+            said = run(context, "check", "--endpoints", endpoints([asked]))
+            check(new.name in said, f"{new.name} is left out: {said}")
+
+
 def scenario_scrub_goes_on_after_a_restart(context: "Context") -> None:
     """A member never runs long enough to read its store. A pass of the scrub ends all the same."""
     with Cluster(context, count=1, environment={**NOT_SCRUBBING, **SINGLE}) as cluster:

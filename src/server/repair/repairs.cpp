@@ -331,6 +331,11 @@ std::vector<repair::MemberReport> Repairs::reports_of(const std::map<base::NodeI
 std::vector<repair::MemberReport> Repairs::reports() { return reports_of(questions_.last_surveys()); }
 
 net::Awaitable<std::vector<repair::MemberReport>> Repairs::check(bool begins) {
+  // A member that has joined since the last survey would be left out, or be listed as silent without being asked.
+  if (fsm_) {
+    look();
+    questions_.learn_members(fsm_->surveys(), fsm_->asks_beyond_configuration());
+  }
   const repair::SurveyQuestion question{.begins_check = begins};
   const auto surveys = co_await questions_.survey([question](base::NodeId) { return question; },
                                                   fsm_ ? replica().node().configuration() : core::Configuration());
