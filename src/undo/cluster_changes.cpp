@@ -17,6 +17,9 @@ class Replay {
   Replay(const KeyRange& range, Span span, const VisitChange& visit, const Observer& observer)
       : range_(range), span_(span), visit_(visit), observer_(observer), revision_(span.after + 1) {}
 
+  // The next stream begins there.
+  [[nodiscard]] auto position() const { return std::pair(revision_, events_); }
+
   [[nodiscard]] client::Outcome run_at(const client::Endpoint& endpoint, const client::Target& target) {
     const auto failed = [&](const std::string& problem) {
       return client::Outcome{client::Fate::unreachable, "", describe(endpoint) + ": " + problem, true};
@@ -90,11 +93,18 @@ class Replay {
 void Cluster::read_changes(const KeyRange& range, Span span, const VisitChange& visit) {
   const auto is_allowed = [&](const KeyRange& watched) {
     Replay replay(watched, span, visit, observer_);
+    bool is_over = false;
+    // A broken stream that has got ahead counts as an answer, so the time-out begins anew.
+    const Attempt attempt = [&](const client::Endpoint& endpoint) {
+      const auto before = replay.position();
+      client::Outcome outcome = check_endpoint(endpoint);
+      if (outcome.is_done()) outcome = replay.run_at(endpoint, target_);
+      is_over = outcome.is_done();
+      if (!is_over) doubt_endpoint();
+      return replay.position() == before ? outcome : client::Outcome();
+    };
     try {
-      (void)persist([&](const client::Endpoint& endpoint) {
-        client::Outcome checked = check_endpoint(endpoint);
-        return checked.is_done() ? replay.run_at(endpoint, target_) : checked;
-      });
+      while (!is_over) (void)persist(attempt);
       return true;
     } catch (const Refusal& refusal) {
       if (!refusal.is(api::Error::permission_denied)) throw;
