@@ -141,8 +141,7 @@ void BackupFolder::add_full(OutputFile& part, const BackupFile& full) {
 
 // The oldest go first, so that after a stop in between the folder still ends there, and the next start moves the rest.
 std::string BackupFolder::set_aside(const Cursor& end) {
-  std::string aside =
-      directory_.name() + "/until-" + base::to_hex(end.cluster) + "-i" + std::to_string(end.index.value);
+  std::string aside = directory_.name() + "/" + aside_name(end);
   (void)lock_folder(aside);
   const Catalog found = catalog();
   for (const BackupFile& file : found.files()) {

@@ -17,6 +17,7 @@ namespace {
 namespace chrono = std::chrono;
 
 constexpr std::array<std::string_view, 3> file_endings{".db", ".changes", ".open"};  // by BackupFile::Kind
+constexpr std::string_view aside_prefix = "until-";
 
 // Reads a text from its front. After a mistake ok() stays false.
 class TextScanner {
@@ -107,10 +108,27 @@ std::optional<Time> parse_time(std::string_view text) {
   return is_east ? *time - offset : *time + offset;
 }
 
-std::string BackupFile::name() const {
+std::string time_stamp(Time time) {
   std::string stamp = format_time(time);
   std::erase_if(stamp, [](char c) { return c == '-' || c == ':'; });
-  return fmt::format("{}-{:016x}-r{}-i{}{}", stamp, at.cluster.value, at.revision(), at.index.value,
+  return stamp;
+}
+
+std::string aside_name(const Cursor& end) {
+  return fmt::format("{}{:016x}-i{}", aside_prefix, end.cluster.value, end.index.value);
+}
+
+// The cluster's id is enough, so a copy may have another ending.
+bool is_aside_name(std::string_view name) {
+  if (!name.starts_with(aside_prefix)) return false;
+  TextScanner in(name.substr(aside_prefix.size()));
+  in.number(16, 16);
+  in.expect("-");
+  return in.ok();
+}
+
+std::string BackupFile::name() const {
+  return fmt::format("{}-{:016x}-r{}-i{}{}", time_stamp(time), at.cluster.value, at.revision(), at.index.value,
                      file_endings.at(static_cast<std::size_t>(kind)));
 }
 

@@ -27,6 +27,12 @@ struct BackupFile {
   [[nodiscard]] static std::optional<BackupFile> of_name(std::string_view name);
 };
 
+// Of the folder within a backup's folder that keeps a history which the cluster has given up.
+[[nodiscard]] std::string aside_name(const Cursor& end);
+[[nodiscard]] bool is_aside_name(std::string_view name);
+
+// As the names of files have it: 20260301T120000.000Z.
+[[nodiscard]] std::string time_stamp(Time time);
 // As RFC 3339 has it, in UTC: 2026-03-01T12:00:00.000Z.
 [[nodiscard]] std::string format_time(Time time);
 // RFC 3339; the seconds may be left out, and a blank may stand for the T. The zone is needed.

@@ -27,14 +27,16 @@ namespace {
 Sources::Sources(Cluster* cluster, const BackupChoice& choice, const Observer& observer)
     : cluster_(cluster), observer_(observer) {
   if (choice.path.empty()) return;
-  if (std::error_code error; std::filesystem::is_directory(choice.path, error)) {
+  std::error_code error;
+  const bool is_folder = std::filesystem::is_directory(choice.path, error);
+  if (is_folder) {
     open_folder(choice);
   } else {
     open_file(choice);
   }
-  // A backup sets a history aside there when the members have gone back to older disks. Its revisions were given anew.
-  if (std::filesystem::canonical(choice.path).string().find("/until-") != std::string::npos)
-    kinship_ = Kinship::foreign;
+  // The members have gone back to older disks, and have given the revisions of that history anew.
+  const std::filesystem::path path = std::filesystem::canonical(choice.path);
+  if (backup::is_aside_name((is_folder ? path : path.parent_path()).filename().string())) kinship_ = Kinship::foreign;
 }
 
 void Sources::open_folder(const BackupChoice& choice) {

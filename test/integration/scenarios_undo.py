@@ -2,12 +2,13 @@
 import collections
 import datetime
 import random
+import shutil
 import time
 from base64 import b64decode
 
-from backups import start_backup
-from harness import Cluster, b64, check, wait_for
-from undoing import FULLY, Keys, Proxy, etcd, whitewater
+from backups import start_backup, wipe
+from harness import Cluster, b64, check, slowdown, wait_for
+from undoing import FULLY, SINGLE, Keys, Proxy, etcd, whitewater
 
 EVERY_KEY = ("--prefix", "")
 SEEDS = range(1, 7)
@@ -163,7 +164,7 @@ def scenario_wrong_lines(context):
 
 
 def scenario_large_values(context):
-    """Large values behind small ones make the pages smaller. A watch that is cut off within a revision repeats no change."""
+    """Large values behind small ones make the pages smaller."""
     with whitewater(context) as keys:
         keys.put_all({f"k/a{i:03}": "small" for i in range(250)})
         for i in range(40):
@@ -171,11 +172,44 @@ def scenario_large_values(context):
         point, values = keys.mistake(0)
         check(keys.json("undo", "k/", "--to", point, "--yes")["written"] == 290 and keys.values() == values, "values are missing")
 
-        since = keys.revision()
-        for i in range(30):
+
+def scenario_broken_streams(context):
+    """A watch that is cut off within a revision repeats no change. `history` outlasts --timeout only while it gets ahead."""
+    with whitewater(context) as keys, Proxy(keys.endpoints) as proxy:
+        for i in range(45):
             keys.put(b"long/%d" % i + b"x" * 200_000, "")
+        words = ("history", "long/", "--since", keys.revision(), "--timeout", f"{2 * slowdown()}s")
         keys.delete("long/")
-        with Proxy(keys.endpoints) as proxy:
-            proxy.watch_lines = 1
-            report = keys.json("history", "long/", "--since", since + 30, endpoints=proxy.endpoint)
-            check(report["count"] == 30 and proxy.counts["watch"] > 2, f"{report['count']} changes in {proxy.counts}")
+        proxy.watch_lines, proxy.before = 1, lambda kind, _: kind == "watch" and time.sleep(1.1 * slowdown())
+        report = keys.json(*words, endpoints=proxy.endpoint)
+        check(report["count"] == 45 and proxy.counts["watch"] > 3, f"{report['count']} changes in {proxy.counts}")
+
+        proxy.counts, proxy.before = {}, lambda *_: proxy.counts.clear()  # each stream ends at the same line
+        keys.run(*words, endpoints=proxy.endpoint, code=3)
+
+
+def scenario_history_set_aside(context):
+    """Members that go back to older disks give revisions anew. Only in the folder that the backup then sets aside do they mean other keys."""
+    with Cluster(context, count=1, environment=SINGLE) as cluster:
+        cluster.start()
+        member = cluster.members[0]
+        keys = Keys(context, member.address)
+        member.stop()
+        shutil.copytree(member.data_dir, context.folder / "copy")
+        cluster.start()
+        for _ in range(9):
+            keys.put("k/a", "given up")
+        folder = keys.back_up("until-friday")
+        wipe([member])
+        (context.folder / "copy").rename(member.data_dir)
+        cluster.start()
+        keys.put("k/b", "new")
+        keys.back_up(folder.name)
+        keys.put("k/c", "not backed up")
+        keys.delete("k/")
+        keys.says("from the cluster's history", "undo", "k/", "--to", 3, "--from", folder, "--dry-run")
+        aside, = folder.glob("until-*")
+        for source in (aside, f"{aside}/", next(aside.glob("*.db"))):
+            keys.run("undo", "k/", "--to", 3, "--from", source, "--yes")
+            check(keys.values() == {b"k/a": b"given up"}, f"{source} gives {keys.values()}")
+            keys.delete("k/")

@@ -45,11 +45,8 @@ class Draft {
   // Returns the path. It replaces no earlier plan, whatever the clock says.
   [[nodiscard]] std::string keep() {
     std::string path;
-    for (backup::Time time = time_of_day(); path.empty() || fs::exists(path); time += std::chrono::milliseconds(1)) {
-      std::string stamp = backup::format_time(time);
-      std::erase_if(stamp, [](char c) { return c == '-' || c == ':'; });
-      path = folder_ / ("undo-" + stamp + ".plan");
-    }
+    for (backup::Time time = time_of_day(); path.empty() || fs::exists(path); time += std::chrono::milliseconds(1))
+      path = folder_ / ("undo-" + backup::time_stamp(time) + ".plan");
     with_advice([&] { file_->rename(path); });
     return path;
   }
