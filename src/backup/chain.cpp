@@ -39,11 +39,6 @@ std::string follow(const InputFolder& folder, const std::vector<BackupFile>& fil
   return damage.empty() ? obstacle : damage;
 }
 
-bool is_reached(const Goal& goal, const Reach& reach) {
-  if (goal.cursor) return reach.end.revision() >= goal.cursor->revision() && reach.end.index >= goal.cursor->index;
-  return goal.revision ? reach.end.revision() >= *goal.revision : reach.obstacle.empty();
-}
-
 }  // namespace
 
 void refuse_folder(const InputFolder& folder, const std::string& what) {
@@ -106,18 +101,12 @@ std::unique_ptr<SnapshotFile> open_full(const InputFolder& folder, const BackupF
 }
 
 Chain::Chain(const InputFolder& folder, const Catalog& catalog, const BackupFile& full,
-             std::unique_ptr<SnapshotFile> snapshot, Goal goal)
+             std::unique_ptr<SnapshotFile> snapshot, Reach reach)
     : folder_(folder),
       full_(full),
       changes_(catalog.changes_after(full)),
-      reach_(reach_of(folder, catalog, full, goal)),
-      snapshot_(std::move(snapshot)) {
-  if (is_reached(goal, reach_)) return;
-  const kv::Revision reached = reach_.end.revision();
-  refuse_folder(folder, fmt::format("leads in cluster {} only to revision {} of {}{}{}. --revision {} restores that",
-                                    base::to_hex(full.at.cluster), reached, format_time(reach_.time),
-                                    reach_.obstacle.empty() ? "" : ": ", reach_.obstacle, reached));
-}
+      reach_(std::move(reach)),
+      snapshot_(std::move(snapshot)) {}
 
 kv::Revision Chain::compacted() const { return std::max(snapshot_->compacted(), reach_.compacted); }
 

@@ -1,6 +1,6 @@
 // Chain: a full snapshot of a backup folder and the increments that continue it without a gap, up to a goal. Pure; reads
 // through InputFolder, also while the backup goes on. It does not choose the snapshot: choice.hpp does. What cannot be
-// restored leaves as base::FatalError (corrupt) with what can.
+// read leaves as base::FatalError (corrupt).
 #pragma once
 
 #include <optional>
@@ -46,9 +46,9 @@ struct UnusableSnapshot : base::FatalError {
 
 class Chain final : public History {
  public:
-  // `folder` outlives it. `snapshot` is open_full() of `full`.
+  // `folder` outlives it. `snapshot` is open_full() of `full`, and `reach` its reach_of().
   Chain(const InputFolder& folder, const Catalog& catalog, const BackupFile& full,
-        std::unique_ptr<SnapshotFile> snapshot, Goal goal);
+        std::unique_ptr<SnapshotFile> snapshot, Reach reach);
 
   [[nodiscard]] const BackupFile& full() const { return full_; }
   [[nodiscard]] const Reach& reach() const { return reach_; }

@@ -107,13 +107,28 @@ std::string doubt_about(const Moment& moment, Time time) {
       format_time(moment.time), format_time(*moment.next_time), moment.next_revision);
 }
 
+bool is_reached(const Goal& goal, const Reach& reach) {
+  if (goal.cursor) return reach.end.revision() >= goal.cursor->revision() && reach.end.index >= goal.cursor->index;
+  return goal.revision ? reach.end.revision() >= *goal.revision : reach.obstacle.empty();
+}
+
+Reach reach_or_refuse(const InputFolder& folder, const Catalog& catalog, const BackupFile& full, const Goal& goal) {
+  Reach reach = reach_of(folder, catalog, full, goal);
+  if (is_reached(goal, reach)) return reach;
+  const kv::Revision reached = reach.end.revision();
+  refuse_folder(folder, fmt::format("leads in cluster {} only to revision {} of {}{}{}. --revision {} restores that",
+                                    base::to_hex(full.at.cluster), reached, format_time(reach.time),
+                                    reach.obstacle.empty() ? "" : ": ", reach.obstacle, reached));
+}
+
 std::unique_ptr<Chain> open_chain(const InputFolder& folder, const Catalog& catalog, std::vector<BackupFile> fulls,
                                   const Goal& goal, const Progress& progress, std::vector<std::string>& warnings) {
   std::string damage;
   for (; !fulls.empty(); fulls.pop_back()) {
     try {
       auto snapshot = open_full(folder, fulls.back(), progress);
-      auto chain = std::make_unique<Chain>(folder, catalog, fulls.back(), std::move(snapshot), goal);
+      auto chain = std::make_unique<Chain>(folder, catalog, fulls.back(), std::move(snapshot),
+                                           reach_or_refuse(folder, catalog, fulls.back(), goal));
       if (!damage.empty()) warnings.push_back(damage + "The restore begins with " + fulls.back().name() + " instead");
       return chain;
     } catch (const UnusableSnapshot& error) {

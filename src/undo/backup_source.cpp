@@ -189,8 +189,7 @@ std::unique_ptr<State> FolderSource::state_at(kv::Revision revision) const {
     auto snapshot = open(*full);
     if (!snapshot) continue;
     return std::make_unique<BackupState>(
-        std::make_shared<backup::Chain>(*folder_, catalog_, *full, std::move(snapshot), backup::Goal{revision}),
-        revision, observer_);
+        std::make_shared<backup::Chain>(*folder_, catalog_, *full, std::move(snapshot), reach), revision, observer_);
   }
   // The next snapshot may still have it in its history.
   if (auto snapshot = later == fulls_.end() ? nullptr : open(*later)) {
