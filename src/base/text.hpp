@@ -25,6 +25,13 @@ namespace whitewater::base {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
+// The first key behind all keys with this prefix. Empty if there is none.
+[[nodiscard]] inline std::string end_of_prefix(std::string prefix) {
+  while (prefix.ends_with('\xff')) prefix.pop_back();
+  if (!prefix.empty()) prefix.back() = static_cast<char>(static_cast<unsigned char>(prefix.back()) + 1);
+  return prefix;
+}
+
 // For keys and names, which may hold any bytes: each byte that is not plain becomes \xNN.
 [[nodiscard]] inline std::string hex_escaped(std::string_view text, bool (*is_plain)(unsigned char)) {
   constexpr std::string_view digits = "0123456789abcdef";

@@ -39,7 +39,7 @@ std::string problem_of(const client::Outcome& outcome, std::string_view if_unkno
   if (outcome.fate == client::Fate::unknown && !if_unknown.empty())
     return outcome.problem + "\n  " + std::string(if_unknown);
   if (outcome.fate != client::Fate::unreachable || outcome.is_explained) return outcome.problem;
-  return outcome.problem + "\n  Is a member running there? --endpoints or WHITEWATER_ENDPOINTS names others.";
+  return outcome.problem + client::advice_on_endpoints;
 }
 
 std::string body_of(const Line& line, client::Outcome outcome, std::string_view if_unknown) {

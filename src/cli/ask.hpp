@@ -11,10 +11,10 @@
 
 namespace whitewater::cli {
 
+using client::not_etcds_answer;
 using client::reading;
 using client::writing;
 
-inline constexpr const char* not_etcds_answer = "the answer is not that of etcd's API";
 inline constexpr const char* safe_to_repeat = "It may or may not have been done; it is safe to repeat the command.";
 
 // The line's target, ready for calls: checks the files of TLS, and reads the password's file or asks the terminal.

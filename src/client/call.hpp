@@ -9,6 +9,11 @@
 
 namespace whitewater::client {
 
+inline constexpr const char* not_etcds_answer = "the answer is not that of etcd's API";
+// Follows the problem when nobody has answered.
+inline constexpr const char* advice_on_endpoints =
+    "\n  Is a member running there? --endpoints or WHITEWATER_ENDPOINTS names others.";
+
 enum class Fate : std::uint8_t {
   done,
   unreachable,  // no endpoint could be connected to, or a read found none that answers

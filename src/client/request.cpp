@@ -36,12 +36,9 @@ Refusal refusal_of(unsigned status, std::string_view body) {
 }  // namespace
 
 std::string prefix_range_end(std::string_view prefix) {
-  std::string end(prefix);
-  if (end == std::string_view("\0", 1)) return end;  // the whole store
-  while (!end.empty() && static_cast<unsigned char>(end.back()) == 0xFF) end.pop_back();
-  if (end.empty()) return std::string(1, '\0');
-  end.back() = static_cast<char>(static_cast<unsigned char>(end.back()) + 1);
-  return end;
+  const std::string whole_store(1, '\0');
+  const std::string end = base::end_of_prefix(std::string(prefix));
+  return prefix == whole_store || end.empty() ? whole_store : end;
 }
 
 ServerAnswer judge_answer(bool is_write, unsigned status, std::string_view body) {

@@ -119,8 +119,7 @@ std::string Cluster::persist(const Attempt& attempt) {
       doubt_endpoint();
       observer_.on_count("waiting for the cluster", 0, 0);
     }
-    if (revision_ == 0 && !is_explained)
-      problems += "\n  Is a member running there? --endpoints or WHITEWATER_ENDPOINTS names others.";
+    if (revision_ == 0 && !is_explained) problems += client::advice_on_endpoints;
     if (revision_ == 0 || client::Clock::now() >= deadline) throw base::FatalError(base::ExitCode::network, problems);
     std::this_thread::sleep_for(backoff.take_wait());
   }

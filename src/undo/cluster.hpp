@@ -75,8 +75,7 @@ class Cluster {
   template <class Response>
   [[nodiscard]] Response response_of(const std::string& body) const {
     std::optional<Response> response = client::message_in<Response>(body);
-    if (!response || !response->has_header())
-      throw base::FatalError(base::ExitCode::failure, "the answer is not that of etcd's API");
+    if (!response || !response->has_header()) throw base::FatalError(base::ExitCode::failure, client::not_etcds_answer);
     check_header(response->header());
     return std::move(*response);
   }

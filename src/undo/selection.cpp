@@ -3,15 +3,10 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "base/text.hpp"
 
 namespace whitewater::undo {
 namespace {
-
-std::string end_of_prefix(std::string prefix) {
-  while (prefix.ends_with('\xff')) prefix.pop_back();
-  if (!prefix.empty()) prefix.back() = static_cast<char>(static_cast<unsigned char>(prefix.back()) + 1);
-  return prefix;
-}
 
 // Each piece takes its first place, which leaves most room for those behind it. So nothing is tried twice.
 bool matches_segment(const std::vector<std::string>& pieces, std::string_view text, bool may_go_on) {
@@ -41,7 +36,7 @@ Pattern::Pattern(const std::vector<std::string>& pieces, bool is_prefix) : segme
     }
   }
   const bool is_key = pieces.size() == 1 && !is_prefix;
-  range_ = {pieces.front(), is_key ? pieces.front() + '\0' : end_of_prefix(pieces.front())};
+  range_ = {pieces.front(), is_key ? pieces.front() + '\0' : base::end_of_prefix(pieces.front())};
 }
 
 bool Pattern::matches(std::string_view key) const {
