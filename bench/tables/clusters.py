@@ -40,6 +40,12 @@ def b64(text: str) -> str:
     return base64.b64encode(text.encode()).decode()
 
 
+def memory_mib_of(pid: int, field: str) -> float:
+    """A field of /proc/PID/status."""
+    status = pathlib.Path(f"/proc/{pid}/status").read_text()
+    return int(status.partition(f"{field}:")[2].split()[0]) / 1024
+
+
 def output_of(*command: object, seconds_max: float = LONG_SECONDS, folder: pathlib.Path | None = None) -> str:
     words = [str(word) for word in command]
     done = subprocess.run(words, capture_output=True, text=True, timeout=seconds_max, cwd=folder)
@@ -185,9 +191,7 @@ class Cluster(contextlib.ExitStack):
         self.wait_for("a linearizable read", lambda: '"kvs"' in self.ask(0, "/v3/kv/range", {"key": b64(key)}), LONG_SECONDS)
 
     def memory_mib(self, member: int, field: str) -> float:
-        """A field of /proc/PID/status."""
-        status = pathlib.Path(f"/proc/{self.processes[member].pid}/status").read_text()
-        return int(status.partition(f"{field}:")[2].split()[0]) / 1024
+        return memory_mib_of(self.processes[member].pid, field)
 
     def cpu_seconds(self) -> float:
         """What the running members have used so far."""

@@ -3,12 +3,11 @@ import contextlib
 import json
 import os
 import pathlib
-import re
 import shutil
 import subprocess
 import time
 
-from tables.clusters import ETCD, OURS, Cluster, Failed, Setup, b64, few_rounds, output_of, say
+from tables.clusters import ETCD, OURS, Cluster, Failed, Setup, b64, few_rounds, memory_mib_of, output_of, say
 from tables.load import FILL, fill
 from tables.results import Row, Run, Topic
 from tables.rows.damage import await_idle_stores
@@ -50,18 +49,18 @@ def delete_and_undo(cluster: Cluster, scale: float) -> dict[str, float]:
     report, saved = cluster.folder / "report", cluster.folder / "saved"
     command = [str(program(cluster)), "undo", "/registry/", "--to", "end", "--from", str(cluster.folder / "backup"), "--yes",
                "--save-in", str(saved), "--output", "json", "--endpoints", cluster.address(leader)]
-    began, peak_kib = time.monotonic(), 0
+    began, peak_mib = time.monotonic(), 0.0
     with report.open("w") as output, subprocess.Popen(command, stdout=output, stderr=subprocess.DEVNULL) as undo:
         while undo.poll() is None and time.monotonic() - began < HOUR_SECONDS:
-            with contextlib.suppress(OSError):
-                peak_kib = max([peak_kib, *map(int, re.findall(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{undo.pid}/status").read_text()))])
+            with contextlib.suppress(OSError, IndexError):  # it has just ended
+                peak_mib = max(peak_mib, memory_mib_of(undo.pid, "VmHWM"))
             time.sleep(0.02)
         undo.kill()
     seconds = time.monotonic() - began
     if undo.returncode != 0 or json.loads(report.read_text())["written"] != round(LOST_KEYS * scale):
         raise Failed(f"undo ended with {undo.returncode}: {report.read_text()[:300]}")
     shutil.rmtree(saved)
-    return {"seconds": seconds, "mib": peak_kib / 1024}
+    return {"seconds": seconds, "mib": peak_mib}
 
 
 def from_one_gigabyte(cluster: Cluster) -> Run:
