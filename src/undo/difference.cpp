@@ -4,20 +4,9 @@
 #include <boost/unordered/unordered_flat_map.hpp>
 
 #include "base/sha256.hpp"
-#include "base/utf8.hpp"
 
 namespace whitewater::undo {
 namespace {
-
-bool is_text(std::string_view value) {
-  for (std::size_t at = 0; at < value.size();) {
-    const auto byte = static_cast<unsigned char>(value[at]);
-    const std::size_t size = byte < 0x80 ? 1 : base::utf8_sequence_length(value.substr(at));
-    if (byte == 0 || size == 0) return false;
-    at += size;
-  }
-  return true;
-}
 
 // The keys that may differ, as far as their revisions tell. Only these are sorted.
 Differences list_both(const Comparison& comparison, const Selection& selection) {
@@ -73,8 +62,7 @@ Side Side::of(kv::RecordId id, const kv::RecordView& record) {
   return {.id = id,
           .digest = digest_of(record.value),
           .value_bytes = static_cast<std::uint32_t>(record.value.size()),
-          .is_leased = record.lease != 0,
-          .is_text = undo::is_text(record.value)};
+          .is_leased = record.lease != 0};
 }
 
 Differences compare(const Comparison& comparison, const Selection& selection) {

@@ -18,7 +18,7 @@ struct Side {
   std::uint64_t saved_at = 0;  // where the plan's file has the value
   std::uint32_t value_bytes = 0;
   bool is_leased = false;
-  bool is_text = false;  // UTF-8 without a zero byte
+  bool is_text = false;  // only a diff finds that out
 
   [[nodiscard]] static Side of(kv::RecordId id, const kv::RecordView& record);
   [[nodiscard]] bool exists() const { return id.main != 0; }

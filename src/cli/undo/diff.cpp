@@ -19,6 +19,17 @@ using undo::Side;
 // Of the texts that are in memory together. A backup is read once for each such page.
 constexpr std::size_t page_text_bytes = 64UL << 20;
 
+// UTF-8 without a zero byte.
+bool is_text(std::string_view value) {
+  for (std::size_t at = 0; at < value.size();) {
+    const auto byte = static_cast<unsigned char>(value[at]);
+    const std::size_t size = byte < 0x80 ? 1 : base::utf8_sequence_length(value.substr(at));
+    if (byte == 0 || size == 0) return false;
+    at += size;
+  }
+  return true;
+}
+
 bool is_of_texts(const Difference& one) {
   return (one.from.is_text || !one.from.exists()) && (one.to.is_text || !one.to.exists());
 }
@@ -139,7 +150,9 @@ int show_diff(const Line& line) {
     since = session->sources().state_at(since_point);
     until = state_until(*session, until_point);
     if (until_point && until.revision < since.revision) throw WrongLine{"--until is before --since"};
-    found = compare({*since.state, *until.state, since.shares_revisions && until.shares_revisions}, selection);
+    const auto note_text = [](const Difference&, Side& side, std::string_view value) { side.is_text = is_text(value); };
+    found =
+        compare({*since.state, *until.state, since.shares_revisions && until.shares_revisions, note_text}, selection);
   });
   DiffReport(line, since, until, console).print(found.keys);
   if (!found.has_found_keys) console.note(nothing_selected);

@@ -165,8 +165,9 @@ int Undo::run_saved(const std::string& flag) {
 }
 
 std::optional<int> Undo::present(undo::Cluster& cluster, const std::string& title) {
-  json_.insert({{"plan", json_of_plan(plan_, listed_max_)},
-                {"written", 0},
+  // With --all it would hold an object for each key.
+  if (line_.output == Output::json) json_["plan"] = json_of_plan(plan_, listed_max_);
+  json_.insert({{"written", 0},
                 {"overtaken", json_of_keys(plan_.overtaken)},
                 {"too_large", boost::json::array()},
                 {"obstacles", boost::json::array()}});
