@@ -95,7 +95,7 @@ void LogPlanner::on_release(Index upto) {
   released_ = std::max(released_, std::min(upto, last_index_));
   advance_first_live();
   // The oldest segment has held a longer end that was replaced. Only further entries can release it.
-  if (is_full() && released_.next() >= last_index_ && live_.front().max_index > last_index_) {
+  if (!live_.empty() && is_full() && released_.next() >= last_index_ && live_.front().max_index > last_index_) {
     limits_.segments_max = std::max(limits_.segments_max, std::min(slots_ + 1, segment_files_max));
   }
   pump();

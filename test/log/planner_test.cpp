@@ -226,6 +226,16 @@ TEST_CASE("S11 a log counts on segments to come until the disk refuses one") {
   CHECK_FALSE(rig.planner().stalled_for_space());
 }
 
+TEST_CASE("S156: a new log that is full before its first header is written takes a release") {
+  LogRig rig;
+  std::uint64_t count = 0;
+  while (count < 1000 && !rig.planner().is_full()) rig.append_entry(++count, 1, std::string(3000, 'v'));
+  REQUIRE(rig.planner().is_full());
+  rig.planner().on_release(Index(count));
+  rig.complete_all();
+  CHECK(rig.planner().durable_token() == count);
+}
+
 TEST_CASE("appends past the last free block wait and go out when segments are released") {
   // Intent: a log without any space holds back instead of failing, and the marker block frees it.
   auto limits = LogRig::small_limits();
