@@ -10,5 +10,7 @@ inline constexpr std::string_view remedy_volume_full = "its volume is almost ful
 inline constexpr std::string_view remedy_reads_again = "reading all data again, to see whether the error lasts";
 inline constexpr std::string_view remedy_alone = "there is no other member to mend it from";
 inline constexpr std::string_view remedy_needs_restart = "all data reads back whole, but its disk fails too often";
+// The only remedy of a member that counts as whole: it serves on.
+inline constexpr std::string_view remedy_log_file = "it makes that log file anew once its store holds the entries";
 
 }  // namespace whitewater::base

@@ -98,7 +98,8 @@ void CheckFsm::on_reports(const std::vector<repair::MemberReport>& reports, Cloc
 }
 
 void CheckFsm::on_report(const repair::Report& report, Course& course, CheckedMember& member) const {
-  const bool is_whole = report.condition == repair::Condition::whole;
+  const repair::Condition condition = status::condition_of(report);
+  const bool is_whole = condition == repair::Condition::whole;
   // A repair may begin and end between two reports.
   const bool has_new_repair =
       report.repairs_total > course.last.repairs_total || report.repairs_in_a_day > course.last.repairs_in_a_day;
@@ -109,7 +110,7 @@ void CheckFsm::on_report(const repair::Report& report, Course& course, CheckedMe
   }
   if (course.passes == CheckResult::running) course.passes = judge_passes(report, course);
   course.last = report;
-  if (report.condition == repair::Condition::mending) {
+  if (condition == repair::Condition::mending) {
     member.result = CheckResult::running;
     member.text = status::damage_text(report);
   } else if (!is_whole) {

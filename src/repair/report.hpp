@@ -43,7 +43,7 @@ struct PassReport {
 struct Report {
   Condition condition = Condition::whole;
   std::string damage;  // what and where, a sentence without a full stop; while whole: the last one that was mended
-  std::string remedy;  // what the repair does now, or what is missing; empty while whole
+  std::string remedy;  // what the repair does now, or what is missing; while whole, see base::remedy_log_file
   std::uint64_t copied_bytes = 0;  // of a store that is being copied
   std::uint64_t store_bytes = 0;   // what that copy will take; 0: none is under way
   std::uint32_t repairs_in_a_day = 0;

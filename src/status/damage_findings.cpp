@@ -16,6 +16,7 @@ constexpr std::pair<std::string_view, std::string_view> steps_by_remedy[] = {
      "do not restart it: it serves what it can read, and would not start with lasting damage. Once its disk works, "
      "`whitewater check` reads all data again. Only if that still finds damage: keep the disk, and restore the backup "
      "elsewhere. The runbook WhitewaterMemberDamaged has the steps"},
+    {base::remedy_log_file, "wait: it serves meanwhile. Look at its disk and the kernel's log (`dmesg`)"},
     {base::remedy_needs_restart, "look at its disk and the kernel's log (`dmesg`), then restart it. No data is lost"}};
 
 bool says(const repair::Report& report, std::string_view remedy) {
@@ -80,6 +81,10 @@ void add_scrub(const DoctorInput::Damage& damage, std::vector<Finding>& findings
 
 }  // namespace
 
+repair::Condition condition_of(const repair::Report& report) {
+  return says(report, base::remedy_log_file) ? repair::Condition::mending : report.condition;
+}
+
 std::string damage_text(const repair::Report& report) {
   std::string text = report.damage.empty() ? "its data is damaged" : report.damage;
   text.append("; ").append(state_text(report.condition));
@@ -119,7 +124,7 @@ std::string damage_step(const repair::Report& report) {
 void add_damage(const DoctorInput& input, std::vector<Finding>& findings) {
   for (const repair::MemberReport& other : input.damage.others) {
     if (!other.report) continue;
-    const repair::Condition condition = other.report->condition;
+    const repair::Condition condition = condition_of(*other.report);
     if (condition == repair::Condition::whole) {
       add_repairs(other.name, *other.report, findings);
       continue;
@@ -129,6 +134,11 @@ void add_damage(const DoctorInput& input, std::vector<Finding>& findings) {
                         other.name + ": " + damage_text(*other.report), damage_step(*other.report)});
   }
   if (!input.health.damage.empty()) return;
+  if (says(input.damage.own, base::remedy_log_file)) {
+    findings.push_back(
+        {Severity::warning, damage_subject, damage_text(input.damage.own), damage_step(input.damage.own)});
+    return;
+  }
   add_repairs("this member", input.damage.own, findings);
   add_scrub(input.damage, findings);
 }

@@ -13,6 +13,8 @@ namespace whitewater::status {
 
 inline constexpr const char* damage_subject = "damage";
 
+// For the operator: a member that serves with a damaged log file reports `whole`, and is being mended.
+[[nodiscard]] repair::Condition condition_of(const repair::Report& report);
 // Of a member that is not whole: what is damaged, and what the repair does or lacks.
 [[nodiscard]] std::string damage_text(const repair::Report& report);
 [[nodiscard]] std::string damage_step(const repair::Report& report);

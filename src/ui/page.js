@@ -140,7 +140,9 @@ const CONDITIONS = {whole: 'whole', mending: 'being mended', stuck: 'repair is s
 function dataOf(member) {
   const {report, earlier_version: isEarlier} = overview.damage.find(one => one.id === member.id) ?? {};
   if (!report) return isEarlier ? 'earlier version' : '–';
-  const {condition, damage, remedy, scrub, repairs_in_a_day: repairs} = report, isWhole = condition === 'whole';
+  const {damage, remedy, scrub, repairs_in_a_day: repairs} = report;
+  // A member that serves with a damaged log file reports `whole`, with a remedy.
+  const condition = report.condition === 'whole' && remedy ? 'mending' : report.condition, isWhole = condition === 'whole';
   return [h(`span.${isWhole ? 'ok' : condition === 'mending' ? 'warning' : 'problem'}`, CONDITIONS[condition] ?? condition),
     !isWhole && h('span.note', damage), !isWhole && h('span.note', remedy),
     report.store_bytes > 0 && h('span.note', `${bytes(report.copied_bytes)} of ${bytes(report.store_bytes)} copied`),

@@ -1,6 +1,7 @@
 // `whitewater check`: when it is over, what it says of each member, and whom it asks.
 #include "cli/check_fsm.hpp"
 
+#include "base/remedies.hpp"
 #include "catch.hpp"
 #include "cli/run_command.hpp"
 #include "status/damage_reports.hpp"
@@ -102,6 +103,17 @@ TEST_CASE("a check follows a repair to its end") {
     CHECK_THAT(c.next().text, contains_text("revision 7 is missing"));
     CHECK_FALSE(c.check.has_passed());
   }
+}
+
+TEST_CASE("S155: a check waits for a member that serves with a damaged log file") {
+  Checking c;
+  c.reports = ended_reports();
+  c.second().damage = "a batch";
+  c.second().remedy = base::remedy_log_file;
+  CHECK(c.next().result == CheckResult::running);
+  c.second().remedy.clear();
+  c.second().repairs_total = 1;
+  CHECK(c.next().text == "damage was found and mended: a batch");
 }
 
 TEST_CASE("a repair between two reports is told, and one before the check is not") {

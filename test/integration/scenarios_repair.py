@@ -504,9 +504,23 @@ def scenario_check_finds_cold_damage(context: "Context") -> None:
             flip(in_table(first.data_dir, values[50]))
             flip(in_log(second.data_dir, values[50]))
             flip(Place(third.data_dir / "identity", 20))
-            run(context, "check", "--endpoints", endpoints([third]))
+            said = run(context, "check", "--endpoints", endpoints([third]))
+            check(said.count("damage was found and mended") == 3, f"a member's damage is not told: {said}")
             check([state_of(member) for member in cluster.members] == ["whole"] * 3, "the command has ended before all were whole")
         ledger.check(*cluster.members)
+
+
+def scenario_check_tells_of_a_damaged_log(context: "Context") -> None:
+    """A member serves on with a damaged log file. `whitewater check` follows its repair all the same, also while a member is away."""
+    with Cluster(context, environment=NOT_SCRUBBING) as cluster:
+        cluster.start()
+        leader = cluster.leader()
+        next(member for member in cluster.members if member is not leader).kill()
+        cluster.put("key", "only in the log", via=leader)
+        wait_for("the leader's log has the value", lambda: damage.find(b"only in the log", leader.data_dir.glob("log/*")), 20)
+        flip(in_log(leader.data_dir, b"only in the log"))
+        said = subprocess.run([context.binary, "check", "--endpoints", endpoints([leader])], capture_output=True, text=True, timeout=60).stdout
+        check(re.search(rf"{leader.name}\S* +\w+ +mended ", said), f"the damage is not told: {said}")
 
 
 def scenario_check_asks_a_new_member(context: "Context") -> None:

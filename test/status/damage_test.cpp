@@ -127,6 +127,18 @@ TEST_CASE("a repair on a full volume is a problem at the other members too, and 
   CHECK_THAT(about_damage(other)[0].next_step, contains_text("free space"));
 }
 
+TEST_CASE("S155: a damaged log file is a warning at its member and at the others, though that member serves") {
+  DoctorInput own = scrubbed_member();
+  own.damage.own.damage = "a batch";
+  own.damage.own.remedy = base::remedy_log_file;
+  DoctorInput other = scrubbed_member();
+  other.damage.others = {{base::NodeId(2), "ww-2", own.damage.own}};
+  for (const DoctorInput& input : {own, other}) {
+    CHECK(about_damage(input)[0].severity == Severity::warning);
+    CHECK_THAT(about_damage(input)[0].text, contains_text("a batch; it is being mended"));
+  }
+}
+
 TEST_CASE("a single member's steps name no other member, and a restore only for damage that lasts") {
   for (const std::string_view remedy : {base::remedy_reads_again, base::remedy_alone, base::remedy_needs_restart}) {
     INFO(remedy);

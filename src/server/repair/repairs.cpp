@@ -129,6 +129,7 @@ void Repairs::look() {
     if (failure->is_damage) on_scrub_finding(repair::Part::store, failure->text);
   }
   if (lone_damage_ && standing.condition == repair::Condition::whole) standing = lone_standing();
+  if (is_log_damaged_ && standing.condition == repair::Condition::whole) standing.remedy = base::remedy_log_file;
   book_.on_standing(standing);
 }
 
