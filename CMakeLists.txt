@@ -1,9 +1,10 @@
 cmake_minimum_required(VERSION 3.25)
 include(cmake/choose_compiler.cmake)
-project(whitewater VERSION 1.10.0 LANGUAGES C CXX)
+project(whitewater VERSION 1.10.1 LANGUAGES C CXX)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(compiler)      # the compilers that work, and why the others are refused
+include(hardening)     # what makes a fault of memory hard to exploit
 include(profile)       # profile-guided optimisation of the release
 include(dependencies)  # every third-party library, as an imported target
 include(targets)       # ww_library, ww_test, ww_bench

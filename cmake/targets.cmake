@@ -31,7 +31,7 @@ endfunction()
 ww_pch(plain HEADERS ${WHITEWATER_PCH_STANDARD})
 ww_pch(asio HEADERS ${WHITEWATER_PCH_STANDARD} ${WHITEWATER_PCH_ASIO})
 # Tests are built without optimisation, against optimised libraries: most of their time was the compiler's.
-set(WHITEWATER_TEST_OPTIONS -O0 $<$<CONFIG:Release>:-g0>)
+set(WHITEWATER_TEST_OPTIONS -O0 -U_FORTIFY_SOURCE $<$<CONFIG:Release>:-g0>)
 set(WHITEWATER_COLD_OPTIONS $<$<CONFIG:Release>:-O1>
   "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:Clang>>:SHELL:-mllvm -inline-threshold=25 -mllvm -inlinehint-threshold=25>")
 function(ww_test_pch)

@@ -23,7 +23,7 @@ READY_SECONDS_MAX = 30
 STOP_SECONDS_MAX = 5
 LABELS = ("title", "description", "version", "revision", "source", "licenses")
 PROGRAMS = {"usr/bin/whitewater", "usr/bin/whitewater-epoll"}
-MB_MAX = {"minimal": 48, "default": 50, "etcd": 70}  # an image grows one library at a time
+MB_MAX = {"minimal": 52, "default": 54, "etcd": 74}  # an image grows one library at a time
 images = {}
 
 

@@ -30,7 +30,7 @@ class RocksdbLog final : public rocksdb::Logger {
   }
 
   using Logger::Logv;
-  void Logv(const char* format, std::va_list arguments) override {
+  [[gnu::format(printf, 2, 0)]] void Logv(const char* format, std::va_list arguments) override {
     if (file_ == nullptr) return;
     const std::lock_guard lock(mutex_);
     if (std::ftell(file_) > bytes_max && ::ftruncate(::fileno(file_), 0) == 0) std::rewind(file_);
