@@ -1,9 +1,11 @@
-// Snapshot files, increments and etcd's WAL. Each is refused, or gives a store that opens and whose own snapshot gives
+// Snapshot files, increments, etcd's WAL and the stream of a restore. Each is refused, or gives a store that opens and whose own snapshot gives
 // the same store again.
+#include "backup/catalog.hpp"
 #include "backup/etcd_records.hpp"
 #include "backup/etcd_wal.hpp"
 #include "backup/increment.hpp"
 #include "backup/random_store.hpp"
+#include "backup/restore_receiver.hpp"
 #include "backup/snapshot_file.hpp"
 #include "base/sha256.hpp"
 #include "fuzz/fuzz.hpp"
@@ -14,7 +16,7 @@ namespace {
 using namespace backup;
 using namespace backup::test;
 
-enum class Reader : std::uint8_t { snapshot, increment, wal, count };
+enum class Reader : std::uint8_t { snapshot, increment, wal, restore, count };
 
 // The file is too long for the fuzzer to get far by itself. So an input is a list of changes to a real one.
 const std::string& real_database() {
@@ -54,13 +56,33 @@ void fuzz_snapshot(Choices choices) {
   WW_ASSERT(restore_from(export_of(*store), 0)->hash() == store->hash());
 }
 
+std::string restore_stream(const kv::Store& store) {
+  const SnapshotFile file(std::make_unique<MemoryFile>(export_of(store)), Digest::optional, no_progress);
+  std::string stream;
+  Restore(file, {}, no_progress).write([&](std::string_view frame) { stream += frame; });
+  return stream;
+}
+
+void fuzz_restore(std::string_view stream) {
+  const auto disk = std::make_shared<kv::MemoryDisk>();
+  {
+    RestoreReceiver receiver(std::make_unique<kv::MemoryBackend>(disk));
+    receiver.add(stream);
+    if (receiver.step() != RestoreReceiver::State::done) return;
+  }
+  kv::Store(std::make_unique<kv::MemoryBackend>(disk)).check_invariants();
+}
+
 }  // namespace
 
 void fuzz_one(std::string_view input) {
   Choices choices(input);
   const auto reader = static_cast<Reader>(choices.u8() % static_cast<unsigned>(Reader::count));
   if (reader == Reader::snapshot) return fuzz_snapshot(choices);
+  if (reader == Reader::restore) return fuzz_restore(choices.rest());
   const std::string bytes(choices.rest());
+  (void)BackupFile::of_name(bytes);
+  (void)is_aside_name(bytes);
   MemoryFolder folder;
   folder.files = {{"0.wal", bytes}};
   (void)refusal_of([&] {
@@ -80,10 +102,11 @@ std::vector<std::string> fuzz_seeds() {
   RandomStore source(1);
   source.apply(kv::GrantLease{1, 10});
   source.apply(kv::PutRequest{"k", "v", 1});
+  source.persist();
   const Cursor cursor = Cursor::after(base::ClusterId(1), 1, base::Index(1));
   return {"\0\0\x01"s, "\0\x01\x01\x01\x10\0\0x"s,
           "\x01" + std::get<std::string>(make_increment(source.store, cursor.cluster, cursor, 999)),
-          "\x02\x04\0\0\0\0\0\0\x84\x08\x04\x10\0\0\0\0\0"s};
+          "\x02\x04\0\0\0\0\0\0\x84\x08\x04\x10\0\0\0\0\0"s, "\x03" + restore_stream(source.store)};
 }
 
 }  // namespace whitewater::fuzz

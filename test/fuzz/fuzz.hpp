@@ -17,6 +17,15 @@ namespace whitewater::fuzz {
 void fuzz_one(std::string_view input);
 [[nodiscard]] std::vector<std::string> fuzz_seeds();
 
+// If the bytes decode, the value comes back the same from its own encoding.
+void check_round_trip(std::string_view bytes, const auto& decode, const auto& encode) {
+  const auto value = decode(bytes);
+  if (!value) return;
+  const std::string encoded = encode(*value);
+  const auto again = decode(encoded);
+  WW_ASSERT_MSG(again.has_value() && encode(*again) == encoded, "a value changes on its way through its encoding");
+}
+
 // Takes decisions off the front of an input; at its end they are zero and bytes are missing.
 class Choices {
  public:

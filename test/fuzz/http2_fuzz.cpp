@@ -1,14 +1,8 @@
 // A client's HTTP/2 connection, served by the server's own code over a socket pair: any bytes at all, and gRPC messages
 // that are cut into frames anywhere. Whatever comes, the connection ends and gives back all that it held, what it sends
 // are whole frames, and the messages that arrive are those that a straightforward reader of gRPC's framing finds.
-#include <sys/socket.h>
-#include <unistd.h>
-
-#include <array>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-
-#include "fuzz/fuzz.hpp"
+#include "fuzz/connection.hpp"
+#include "fuzz/http2_frames.hpp"
 #include "gateway/grpc/call.hpp"
 #include "net/http2/server.hpp"
 
@@ -16,33 +10,8 @@ namespace whitewater::fuzz {
 namespace {
 
 constexpr std::string_view preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-constexpr std::size_t frame_head_bytes = 9;
 constexpr std::size_t frame_bytes_max = 16384;
 constexpr std::size_t message_head_bytes = 5;
-// Turns of the reactor for one input: many times what any takes.
-constexpr int turns_max = 100'000;
-
-enum FrameType : std::uint8_t { data = 0, headers = 1, settings = 4 };
-enum FrameFlag : std::uint8_t { end_stream = 1, end_headers = 4 };
-
-std::string frame(FrameType type, std::uint8_t flags, std::uint8_t stream, std::string_view payload) {
-  std::string out(frame_head_bytes, '\0');
-  out[0] = static_cast<char>(payload.size() >> 16);
-  out[1] = static_cast<char>(payload.size() >> 8);
-  out[2] = static_cast<char>(payload.size());
-  out[3] = static_cast<char>(type);
-  out[4] = static_cast<char>(flags);
-  out[8] = static_cast<char>(stream);
-  return out.append(payload);
-}
-
-std::string field(std::string_view name, std::string_view value) {
-  std::string out(1, '\0');  // a literal that no table keeps
-  out += static_cast<char>(name.size());
-  out += name;
-  out += static_cast<char>(value.size());
-  return out.append(value);
-}
 
 std::string request_head(std::uint8_t stream) {
   return frame(headers, end_headers, stream,
@@ -111,47 +80,21 @@ void check_frames(std::string_view sent) {
   }
 }
 
-// Sends `bytes` to a server of its own, in pieces that it takes one after the other, and closes that side. What its
-// handler has heard.
+// What the handler of a new server has heard of `bytes`.
 std::deque<Heard> serve(std::string_view bytes, std::size_t piece_bytes) {
   net::IoContext context(1);
   net::Watchdog watchdog;
   net::MemoryShare bodies;
   net::MemoryShare answers;
   Echo echo(watchdog, bodies);
-  std::array<int, 2> ends{};
-  WW_ASSERT(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, ends.data()) == 0);
   {
     net::Http2Server server(context.get_executor(), echo, watchdog, bodies, answers);
-    auto socket = net::TcpSocket::adopt(context.get_executor(), base::UniqueFd(ends[0])).value();
-    bool has_ended = false;
-    boost::asio::co_spawn(context, server.serve(net::Stream(std::move(socket)), {}),
-                          [&](const std::exception_ptr& failure) {
-                            WW_ASSERT(failure == nullptr);
-                            has_ended = true;
-                          });
-    for (; !bytes.empty() && !has_ended; context.poll()) {
-      const std::string_view piece = bytes.substr(0, piece_bytes);
-      // A server that has given up takes no more.
-      (void)::send(ends[1], piece.data(), piece.size(), MSG_NOSIGNAL);
-      bytes.remove_prefix(piece.size());
-    }
-    ::shutdown(ends[1], SHUT_WR);
-    int turns = 0;
-    while (!has_ended && ++turns < turns_max) context.run_one();
-    WW_ASSERT_MSG(has_ended, "the connection does not end");
+    check_frames(converse(context, server, bytes, piece_bytes));
     WW_ASSERT(server.counters().open_connections == 0);
     WW_ASSERT(server.counters().open_streams == 0);
   }
   WW_ASSERT_MSG(bodies.held_bytes() == 0, "the memory of requests is given back");
   WW_ASSERT_MSG(answers.held_bytes() == 0, "the memory of answers is given back");
-  std::string sent;
-  std::array<char, 65536> buffer;
-  for (ssize_t size = 0; (size = ::recv(ends[1], buffer.data(), buffer.size(), 0)) > 0;) {
-    sent.append(buffer.data(), static_cast<std::size_t>(size));
-  }
-  ::close(ends[1]);
-  check_frames(sent);
   return echo.heard();
 }
 

@@ -1,5 +1,6 @@
 // gRPC's messages: a request in protobuf is what a straightforward decoder makes of the same bytes, and the long answers
-// that are written in parts are messages of protobuf. The first byte chooses.
+// that are written in parts are messages of protobuf. A compressed message inflates alike in steps of any size. The first
+// byte chooses.
 #include <fmt/format.h>
 
 #include "api/message_size.hpp"
@@ -7,6 +8,7 @@
 #include "api/request.hpp"
 #include "api/response.hpp"
 #include "fuzz/fuzz.hpp"
+#include "gateway/grpc/gzip.hpp"
 
 namespace whitewater::fuzz {
 namespace {
@@ -329,17 +331,31 @@ void check_events(Choices& choices) {
   WW_ASSERT_MSG(message.SerializeAsString() == bytes, "the parts are what protobuf makes of the message");
 }
 
+std::optional<std::string> inflated(std::string_view compressed, std::size_t step_bytes) {
+  gateway::GzipReader reader(compressed);
+  std::string out;
+  auto step = gateway::GzipReader::Step::more;
+  while (step == gateway::GzipReader::Step::more) step = reader.inflate_into(out, out.size() + step_bytes);
+  return step == gateway::GzipReader::Step::end ? std::optional(out) : std::nullopt;
+}
+
+void check_gzip(Choices& choices) {
+  const std::size_t step_bytes = 1 + choices.u8();
+  WW_ASSERT(inflated(choices.rest(), step_bytes) == inflated(choices.rest(), 4096));
+}
+
 }  // namespace
 
 void fuzz_one(std::string_view input) {
   Choices choices(input);
-  const std::uint8_t kind = choices.u8() % 6;
+  const std::uint8_t kind = choices.u8() % 7;
   if (kind == 0) check_request<kv::RangeRequest>("Range", choices.rest());
   if (kind == 1) check_request<kv::PutRequest>("Put", choices.rest());
   if (kind == 2) check_request<kv::DeleteRangeRequest>("DeleteRange", choices.rest());
   if (kind == 3) check_request<kv::TxnRequest>("Txn", choices.rest());
   if (kind == 4) check_range(choices);
   if (kind == 5) check_events(choices);
+  if (kind == 6) check_gzip(choices);
 }
 
 std::vector<std::string> fuzz_seeds() {
@@ -363,6 +379,7 @@ std::vector<std::string> fuzz_seeds() {
   txn.add_failure()->mutable_request_txn()->add_success()->mutable_request_delete_range()->set_key("a");
   // The operation has its true length. The put in it claims 256 MiB, and its key 128 MiB.
   const std::string overlong_txn = "\x12\x0b\x12\x80\x80\x80\x80\x01\x0a\x80\x80\x80\x40";
+  const std::string abc_in_gzip("\x1f\x8b\x08\0\0\0\0\0\0\x03KLJ\x06\0\xc2\x41\x24\x35\x03\0\0\0", 23);
   const std::string pair("\1k\1v\7\1\1\1\1\1\1\1\1", 13);
   return {std::string(1, '\0') + range.SerializeAsString(),
           "\1" + put.SerializeAsString(),
@@ -370,7 +387,8 @@ std::vector<std::string> fuzz_seeds() {
           "\3" + txn.SerializeAsString(),
           "\3" + overlong_txn,
           "\4" + std::string(11, '\1') + pair + pair,
-          "\5\1\1\1\1" + pair + pair};
+          "\5\1\1\1\1" + pair + pair,
+          "\6\1" + abc_in_gzip};
 }
 
 }  // namespace whitewater::fuzz

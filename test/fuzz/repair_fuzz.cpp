@@ -6,10 +6,7 @@ namespace whitewater::fuzz {
 
 void fuzz_one(std::string_view input) {
   if (const auto question = repair::decode_question(input)) WW_ASSERT(repair::encode(*question) == input);
-  if (const auto answer = repair::decode_answer(input)) {
-    const auto again = repair::decode_answer(repair::encode(*answer));
-    WW_ASSERT(again.has_value() && repair::encode(*again) == repair::encode(*answer));
-  }
+  check_round_trip(input, repair::decode_answer, [](const repair::Answer& answer) { return repair::encode(answer); });
 }
 
 std::vector<std::string> fuzz_seeds() {

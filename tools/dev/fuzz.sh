@@ -1,19 +1,19 @@
 # shellcheck shell=bash
-# The step `fuzz` of ./dev test: builds the targets of test/fuzz and runs each for a bounded time from its own seeds, with a
-# fixed random seed, as many at once as there are processors. Sourced by ./dev.
+# The targets of test/fuzz: the step `fuzz` of ./dev test runs each for seconds with a fixed random seed, and ./dev fuzz for minutes.
+# Sourced by ./dev.
 
-# The same inputs everywhere, fewer of them on a slow machine: what nobody has seen yet is for longer runs by hand.
+# The same inputs everywhere, fewer of them on a slow machine: what nobody has seen yet is for ./dev fuzz.
 fuzz_runs=300000
 fuzz_seconds_all=80 # of processor time, divided among the targets
 fuzz_rss_mb=1024
 fuzz_malloc_mb=32 # one allocation: a frame or a chunk at its bound is 5 MiB
 
-# fuzz_target NAME FOLDER SECONDS: one line, and how to replay it when it fails.
+# fuzz_target NAME FOLDER OPTION...: one line, and how to replay it when it fails.
 fuzz_target() {
-  local name=$1 folder=$2 seconds=$3 program=build/fuzz/test/fuzz/$1 log=$2/$1.log runs
+  local name=$1 folder=$2 program=build/fuzz/test/fuzz/$1 log=$2/$1.log runs
   mkdir -p "$folder/$name"
   "$program" "--write-seeds=$folder/$name" || return 1
-  if "$program" -seed=1 -runs="$fuzz_runs" -max_total_time="$seconds" -max_len=4096 -timeout=60 -rss_limit_mb="$fuzz_rss_mb" \
+  if "$program" "${@:3}" -max_len=4096 -timeout=60 -rss_limit_mb="$fuzz_rss_mb" \
     -malloc_limit_mb="$fuzz_malloc_mb" -print_final_stats=1 "-artifact_prefix=$folder/$name-" "$folder/$name" >"$log" 2>&1; then
     runs=$(sed -n 's/^stat::number_of_executed_units: *//p' "$log")
     say "$name: $runs inputs"
@@ -25,24 +25,49 @@ fuzz_target() {
   return 1
 }
 
-fuzz_tests() {
-  local folder=build/fuzz/runs program failed=0
-  local -a programs pids=()
-  rm -rf "$folder"
-  mkdir -p "$folder"
-  mapfile -t programs < <(find build/fuzz/test/fuzz -maxdepth 1 -name 'fuzz_*' -type f -executable | sort)
-  [ ${#programs[@]} -gt 0 ] || {
-    say "no fuzz target was built"
-    return 1
-  }
-  for program in "${programs[@]}"; do
+# fuzz_each FOLDER SECONDS 'OPTION...' NAME...: as many at once as there are processors.
+fuzz_each() {
+  local name pid failed=0
+  local -a pids=()
+  for name in "${@:4}"; do
     if [ ${#pids[@]} -ge "$(nproc)" ]; then
       wait "${pids[0]}" || failed=1
       pids=("${pids[@]:1}")
     fi
-    fuzz_target "${program##*/}" "$folder" $((fuzz_seconds_all / ${#programs[@]})) &
+    # shellcheck disable=SC2086 # several options
+    fuzz_target "fuzz_$name" "$1" -max_total_time="$2" $3 &
     pids+=($!)
   done
-  for program in "${pids[@]}"; do wait "$program" || failed=1; done
+  for pid in "${pids[@]}"; do wait "$pid" || failed=1; done
   return "$failed"
+}
+
+fuzz_names() { find test/fuzz -name '*_fuzz.cpp' | sed 's|.*/||; s|_fuzz.cpp$||' | sort; }
+
+fuzz_tests() {
+  local -a names
+  mapfile -t names < <(fuzz_names)
+  rm -rf build/fuzz/runs
+  fuzz_each build/fuzz/runs $((fuzz_seconds_all / ${#names[@]})) "-seed=1 -runs=$fuzz_runs" "${names[@]}"
+}
+
+fuzz_command() {
+  local minutes=10
+  local -a names=()
+  while [ $# -gt 0 ]; do
+    if [ "$1" = --minutes ]; then
+      require_number "fuzz --minutes" "${2:-}" 1 10000
+      minutes=$2
+      shift
+    else
+      [ -f "test/fuzz/$1_fuzz.cpp" ] || die "usage: ./dev fuzz [--minutes N] [TARGET...]. The targets: $(fuzz_names | xargs)"
+      names+=("$1")
+    fi
+    shift
+  done
+  [ ${#names[@]} -gt 0 ] || mapfile -t names < <(fuzz_names)
+  install_packages
+  build_targets fuzz "${names[@]/#/fuzz_}"
+  step "Fuzzing for $minutes min each: ${names[*]}"
+  fuzz_each build/fuzz/corpus $((60 * minutes)) "" "${names[@]}"
 }
