@@ -5,6 +5,7 @@ With --errors one disk fails or turns read-only: writes must go on, and the memb
 an unreadable sector, which must heal without a person."""
 import base64
 import contextlib
+import dataclasses
 import fcntl
 import http.client
 import random
@@ -18,6 +19,7 @@ from typing import NamedTuple
 import damage
 from harness import Cluster, Member, b64, check, wait_for
 from mending import Ledger, answer, mended, pairs_of, stop_all
+from scenarios_snapshot import fill, installed
 from trial import Trial, last_words, say
 from volatile_disk import BLOCK_BYTES, VolatileDisk, enter_own_namespace
 
@@ -100,8 +102,21 @@ def on_volatile_disks(trial: Trial) -> Iterator[tuple[Cluster, dict[Member, Vola
         yield cluster, dict(zip(cluster.members, disks))
 
 
-def run_cuts(trial: Trial, count: int, is_lying: bool) -> None:
+def send_snapshot(cluster: Cluster, rng: random.Random) -> None:
+    """Returns as soon as a follower has installed one."""
+    leader = cluster.leader()
+    away = rng.choice([member for member in cluster.members if member is not leader])
+    away.kill()
+    fill(cluster, leader, 32, rng)
+    before = installed(away)
+    away.start()
+    wait_for(f"{away.name} installs a snapshot", lambda: installed(away) > before, 120, interval=0.002)
+
+
+def run_cuts(trial: Trial, count: int, is_lying: bool, after_snapshots: bool) -> None:
     rng = random.Random(trial.seed)
+    if after_snapshots:
+        trial = dataclasses.replace(trial, flags=(*trial.flags, "--log-budget-bytes=16MiB"))
     with on_volatile_disks(trial) as (cluster, disks):
         writers = Writers(cluster, trial.seed)
         for number in range(1, count + 1):
@@ -110,6 +125,8 @@ def run_cuts(trial: Trial, count: int, is_lying: bool) -> None:
                 if number % 2 == 0:
                     rng.choice(cluster.members).ask("/v3/kv/compaction", {"revision": writers.revisions[-2 * WRITERS]})
                 time.sleep(rng.uniform(0, 1))
+                if after_snapshots:
+                    send_snapshot(cluster, rng)
                 if is_lying:
                     for disk in disks.values():
                         disk.order("lie")

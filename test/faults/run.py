@@ -41,13 +41,14 @@ def read_arguments(words: list[str]) -> argparse.Namespace:
     kind = of_power.add_mutually_exclusive_group()
     kind.add_argument("--errors", action="store_true", help="failing disks instead of cuts")
     kind.add_argument("--cuts", type=count_up_to(1000), default=10, metavar="N", help="(10)")
+    of_power.add_argument("--after-snapshots", action="store_true", help="each cut comes just after a follower has installed a snapshot")
     of_power.add_argument("--lying", action="store_true", help="the control, which must fail: the disks ignore the flushes of the last second")
     end = words.index("--") if "--" in words else len(words)
     arguments = parser.parse_args(words[:end], argparse.Namespace(flags=tuple(words[end + 1:]), list=False))
     if arguments.build_dir and not (arguments.build_dir / "bin/whitewater").is_file():
         parser.error(f"{arguments.build_dir}/bin/whitewater does not exist; without --build-dir it is built")
-    if arguments.command == "power" and arguments.errors and arguments.lying:
-        parser.error("--lying is the control of the cuts, and does not go with --errors")
+    if arguments.command == "power" and arguments.errors and (arguments.lying or arguments.after_snapshots):
+        parser.error("--lying and --after-snapshots are for the cuts, and do not go with --errors")
     if arguments.command == "matrix":
         try:
             cases = [case for case in matrix.CASES if re.search(arguments.only, str(case))]
@@ -76,7 +77,7 @@ def main() -> int:
             elif arguments.errors:
                 power.run_errors(trial)
             else:
-                power.run_cuts(trial, arguments.cuts, arguments.lying)
+                power.run_cuts(trial, arguments.cuts, arguments.lying, arguments.after_snapshots)
         say("faults: passed")
     except Failure as failure:
         say(f"faults: FAILED with --seed {trial.seed}: {failure}\ndata and logs stay in {trial.folder}")

@@ -27,5 +27,5 @@ def scenario_sample_of_the_matrix(context: "Context") -> None:
 
 
 def scenario_one_power_cut(context: "Context") -> None:
-    """All three disks lose their caches at once under writes, and no acknowledged write is lost."""
-    faults(context, "power", "--cuts", "1")
+    """All three disks lose their caches at once under writes, just after one has installed a snapshot. No acknowledged write is lost."""
+    faults(context, "power", "--cuts", "1", "--after-snapshots")
