@@ -32,6 +32,11 @@ class Tables(unittest.TestCase):
             report.write({"gateway": {"version": "v1", "listed": ["TestA", "TestB"], "functions": functions}}, page)
             self.assertEqual(before, page.read_text())
 
+    def test_the_explanation_of_a_skip_excuses_no_failure(self):
+        tests = {"apply.TestApplyStatus/pods": {"outcome": "failed", "reason": "why"}}
+        failures = report.unexplained_failures({"apiserver": {"functions": {"Test": {"tests": tests}}}})
+        self.assertEqual(["apiserver/apply.TestApplyStatus/pods: why"], failures)
+
     def test_only_a_known_fault_of_a_test_is_no_failure_of_the_run(self):
         tests = {name: {"outcome": outcome, "reason": "why"}
                  for name, outcome in (("TestA", "failed"), ("TestB", "skipped"), ("TestListContinuation", "failed"))}

@@ -10,12 +10,13 @@ SECTIONS = [("| Tests of | Version | Passed | Failed | Skipped | Whitewater's co
             ("## Failed\n\n| Test | Reason |\n|---|---|", r"\| (\w+): `"),
             ("## Skipped\n\n| Reason | Tests |\n|---|---|", r"\|.* \| (\w+): `")]
 
-LOG_LINES = re.compile(r"\s+(logger|testing|leak|feature_gate)\.go:\d+: ")
-# Why a test fails or is skipped, where its own words do not say it: "suite/test".
-EXPLAINED = [
-    (r"etcd/Test(Downgrade|MoveLeader|Snapshot)With\w+Auth", "etcd skips it itself"),
-    (r"kubernetes/TestListContinuation$", "counts a read of Kubernetes' compactor, which runs beside the test, when that comes early"),
-]
+LOG_LINES = re.compile(r"\s+(logger|testing|leak|feature_gate)\.go:\d+: |\s+\S+\.go:\d+: [IWE]\d{4} ")
+# Why a test is skipped or fails, where its own words do not say it: "suite/test". A failure that is explained here fails no run.
+EXPLAINED = {
+    "skipped": [(r"etcd/Test(Downgrade|MoveLeader|Snapshot)With\w+Auth", "etcd skips it itself"),
+                (r"apiserver/(apidefinitions|apply)\.Test\w+/", "the test goes over all resources, and leaves out those that it does not apply to")],
+    "failed": [(r"kubernetes/TestListContinuation$", "counts a read of Kubernetes' compactor, which runs beside the test, when that comes early")],
+}
 
 MESSAGE = re.compile(r"\s+[\w./]+\.go:\d+: (?:---> Test failed: )?(.*\S)")
 
@@ -61,7 +62,8 @@ def outcomes(function, events):
             continue
         # What a test does before its subtests, it does for them.
         own = [line for name, part in lines.items() if (test + "/").startswith(name + "/") for line in part]
-        found[test]["reason"] = reason_of(own)[:300]
+        # The last message of a skipped test says why.
+        found[test]["reason"] = reason_of(own[::-1] if action == "skip" else own)[:300]
     return found
 
 
@@ -71,7 +73,7 @@ def count(results, suite, outcome):
 
 def tests_with(results, outcome):
     """Rows (suite, test, reason)."""
-    return [(suite, name, explain(suite, name, test.get("reason", ""))) for suite, part in results.items() for function in part["functions"].values()
+    return [(suite, name, explain(f"{suite}/{name}", test)) for suite, part in results.items() for function in part["functions"].values()
             for name, test in function["tests"].items() if test["outcome"] == outcome]
 
 
@@ -85,12 +87,13 @@ def cell(text):
     return re.sub(r"\s+", " ", text).replace("|", "\\|")
 
 
-def explain(suite, name, reason):
-    return next((text for pattern, text in EXPLAINED if re.match(pattern, f"{suite}/{name}")), reason)
+def explain(name, test):
+    return next((text for pattern, text in EXPLAINED[test["outcome"]] if re.match(pattern, name)), test.get("reason", ""))
 
 
 def unexplained_failures(results):
-    return [f"{suite}/{name}: {reason}" for suite, name, reason in tests_with(results, "failed") if reason not in dict(EXPLAINED).values()]
+    known = dict(EXPLAINED["failed"]).values()
+    return [f"{suite}/{name}: {reason}" for suite, name, reason in tests_with(results, "failed") if reason not in known]
 
 
 def is_complete(part):

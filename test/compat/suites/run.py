@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
-"""Runs tests that others wrote for etcd against Whitewater: etcd's tests/common and curl tests, and Kubernetes' storage tests.
-Their sources are copied from Go's module cache into build/compat and get one file of testdata each. test/compat/robustness, which
-imports etcd's traffic and model, is built in place. So is test/compat/deployments, which runs real applications: one that fails is
-run again on the real etcd, as the control. Every test function runs in a process of its own, so that one that hangs or
-crashes spoils no other. Results go to build/compat/results.json after each test, and from there into docs/compatibility.md.
+"""Runs tests that others wrote for etcd against Whitewater: etcd's tests/common and curl tests, and Kubernetes' storage and
+integration tests. Their sources are copied from Go's module cache into build/compat, and some get a file of testdata.
+test/compat/robustness, which imports etcd's traffic and model, is built in place. So is test/compat/deployments, which runs real
+applications. An application or an integration test that fails is run again on the real etcd, as the control.
+
+Every test function runs in a process of its own, so that one that hangs or crashes spoils no other. Results go to
+build/compat/results.json after each test, and from there into docs/compatibility.md.
 
 usage: test/compat/suites/run.py [--only REGEX] [--resume] [--jobs N] [--build-dir build/release]
 
@@ -34,8 +36,16 @@ NODE_MODULES = ROOT / ".deps/npm/node_modules"
 TEST_SECONDS_MAX = 900
 # etcd's tests all use the same ports.
 OWN_NETWORK = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "-"]
+# Kubernetes' integration tests dial addresses of services, and take any etcd that listens at 127.0.0.1:2379. So they always get a
+# network of their own. An API server wants a default route there, which leads nowhere.
+ROUTED_NETWORK = ["unshare", "--map-root-user", "--net", "sh", "-c",
+                  "ip link set lo up && ip link add name near type veth peer name far && ip link set near up && ip link set far up && "
+                  'ip address add 192.0.2.2/24 dev near && ip route add default via 192.0.2.1 && exec "$@"', "-"]
+KUBERNETES = "v1.37.2"
+STAGING = "v0" + KUBERNETES.removeprefix("v1")  # the same release of k8s.io/apiserver, k8s.io/api and the others
 
-Suite = collections.namedtuple("Suite", "name module version package tags ours arguments names has_control", defaults=[False])
+Suite = collections.namedtuple("Suite", "name module version package tags ours arguments names has_control network", defaults=[False, []])
+Function = collections.namedtuple("Function", "program folder prefix name")
 
 
 def pinned(module):
@@ -49,8 +59,10 @@ SUITES = [
           ("cluster_cases_test.go", "common/whitewater_cases_test.go"), ["-bin-dir", str(FOLDER / "bin")], "."),
     Suite("gateway", "go.etcd.io/etcd/tests/v3", pinned("go.etcd.io/etcd/server/v3"), "e2e", "e2e", None,
           ["-bin-dir", str(FOLDER / "bin")], "^TestCurl|CipherSuites"),
-    Suite("kubernetes", "k8s.io/apiserver", "v0.37.0", "pkg/storage/etcd3", "",
+    Suite("kubernetes", "k8s.io/apiserver", STAGING, "pkg/storage/etcd3", "",
           ("test_server.go", "pkg/storage/etcd3/testserver/test_server.go"), [], "."),
+    *(Suite(name, "k8s.io/kubernetes", KUBERNETES, f"test/integration/{package}", "", None, [], ".", has_control=True, network=ROUTED_NETWORK)
+      for name, package in (("apiserver", "apiserver/..."), ("storage_paths", "etcd"), ("garbage_collector", "garbagecollector"))),
     Suite("robustness", None, pinned("go.etcd.io/etcd/tests/v3"), "robustness", "", None, [], "."),
     Suite("applications", None, pinned("go.etcd.io/etcd/client/v3"), "deployments", "", None, [], ".", has_control=True),
 ]
@@ -58,10 +70,14 @@ SUITES = [
 
 def go(*arguments, folder=ROOT):
     done = subprocess.run(["go", *arguments], cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
-                          env={**os.environ, "GOFLAGS": "-mod=mod", "GOTOOLCHAIN": "local"})
+                          env={**os.environ, "GOFLAGS": "-mod=mod", "GOTOOLCHAIN": "local", "GOWORK": "off"})
     if done.returncode != 0:
         sys.exit(f"compat: go {' '.join(arguments)} failed:\n{done.stderr[-3000:]}")
     return done.stdout
+
+
+def download(module, version):
+    return json.loads(go("mod", "download", "-json", f"{module}@{version}", folder="/"))["Dir"]
 
 
 def copy_module(suite):
@@ -69,15 +85,19 @@ def copy_module(suite):
     copy = FOLDER / f"{suite.module.replace('/', '-')}-{suite.version}"
     if not copy.exists():
         print(f"Fetching {suite.module} {suite.version}", flush=True)
-        source = json.loads(go("mod", "download", "-json", f"{suite.module}@{suite.version}", folder="/"))["Dir"]
         part = copy.with_suffix(".part")
         shutil.rmtree(part, ignore_errors=True)
-        shutil.copytree(source, part, copy_function=shutil.copyfile)
+        shutil.copytree(download(suite.module, suite.version), part, copy_function=shutil.copyfile)
         for folder, _, _ in os.walk(part):
             os.chmod(folder, 0o755)
-        # etcd's modules name each other by folders of its repository, which are not here. Their versions are published.
-        replaced = [f"-dropreplace={entry['Old']['Path']}" for entry in json.loads(go("mod", "edit", "-json", folder=part))["Replace"] or []]
-        go("mod", "edit", "-toolchain=none", *replaced, folder=part)
+        # The modules of one repository name each other by its folders, which are not here. Their releases are published, but
+        # Kubernetes' own go.mod asks for none.
+        siblings = [entry["Old"]["Path"] for entry in json.loads(go("mod", "edit", "-json", folder=part))["Replace"] or []]
+        edits = [f"-replace={path}={path}@{STAGING}" if suite.version == KUBERNETES else f"-dropreplace={path}" for path in siblings]
+        go("mod", "edit", "-toolchain=none", *edits, folder=part)
+        if suite.version == KUBERNETES:  # the test of the storage paths reads its testdata
+            (part / "staging/src/k8s.io").mkdir(parents=True)
+            (part / "staging/src/k8s.io/api").symlink_to(download("k8s.io/api", STAGING))
         part.rename(copy)
     if suite.ours:
         shutil.copyfile(TESTDATA / suite.ours[0], copy / suite.ours[1])
@@ -85,21 +105,32 @@ def copy_module(suite):
 
 
 def prepare(suite):
-    """The program of the suite's tests, and the folder that it runs in."""
+    """The suite's test functions, by their names. One of a folder below the suite's has that folder's name and a dot before its own."""
     copy = copy_module(suite) if suite.module else ROOT / "test/compat"
     print(f"Building the tests of {suite.module or 'test/compat'}/{suite.package} {suite.version} (some minutes the first time)", flush=True)
-    program = FOLDER / f"{suite.name}.test"
-    go("test", "-c", "-tags", suite.tags, "-o", str(program), f"./{suite.package}", folder=copy)
-    return program, copy / suite.package
+    programs, packages = FOLDER / "programs" / suite.name, ["-tags", suite.tags, f"./{suite.package}"]
+    go("test", "-c", "-vet=off", "-ldflags=-w", "-o", f"{programs}/", *packages, folder=copy)
+    functions = {}
+    for folder in map(pathlib.Path, go("list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}{{.Dir}}{{end}}", *packages, folder=copy).splitlines()):
+        program = programs / f"{folder.name}.test"
+        prefix = "" if folder == copy / suite.package.removesuffix("/...") else f"{folder.name}."
+        listed = subprocess.run([*suite.network, program, *suite.arguments, "-test.list", suite.names], cwd=folder, env=environment(REAL_ETCD),
+                                stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True, check=True)
+        functions |= {prefix + name: Function(program, folder, prefix, name) for name in listed.stdout.split() if name.startswith("Test")}
+    return functions
 
 
-def run_test(suite, program, folder, name, etcd, launcher):
+def environment(etcd):
+    return {**os.environ, "WHITEWATER_ETCD": str(etcd), "PATH": f"{etcd.parent}:{os.environ['PATH']}", "RESULTS_DIR": str(FOLDER / "logs"),
+            "REAL_ETCD": str(REAL_ETCD), "NODE_PATH": str(NODE_MODULES)}
+
+
+def run_test(suite, function, etcd, launcher):
     """What became of the function and of each of its subtests, with the server `etcd`."""
     started = time.monotonic()
-    process = subprocess.Popen([*launcher, program, *suite.arguments, "-test.run", f"^{name}$", "-test.v=test2json"], cwd=folder, text=True,
-                               errors="replace", stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True,
-                               env={**os.environ, "WHITEWATER_ETCD": str(etcd), "RESULTS_DIR": str(FOLDER / "logs"),
-                                    "REAL_ETCD": str(REAL_ETCD), "NODE_PATH": str(NODE_MODULES)})
+    process = subprocess.Popen([*launcher, function.program, *suite.arguments, "-test.run", f"^{function.name}$", "-test.v=test2json"],
+                               cwd=function.folder, env=environment(etcd), text=True, errors="replace",
+                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True)
     try:
         output, _ = process.communicate(timeout=TEST_SECONDS_MAX)
     except subprocess.TimeoutExpired:
@@ -107,24 +138,29 @@ def run_test(suite, program, folder, name, etcd, launcher):
         output = process.communicate()[0] + f"\n{report.NO_END} {TEST_SECONDS_MAX} s\n"
     (FOLDER / "logs").mkdir(exist_ok=True)
     suffix = "control.log" if etcd == REAL_ETCD else "log"
-    (FOLDER / "logs" / f"{suite.name}.{name}.{suffix}").write_text(output.replace("\x16", ""))
+    (FOLDER / "logs" / f"{suite.name}.{function.prefix}{function.name}.{suffix}").write_text(output.replace("\x16", ""))
     events = subprocess.run(["go", "tool", "test2json"], input=output, stdout=subprocess.PIPE, text=True, check=True).stdout
-    return {"seconds": round(time.monotonic() - started, 1), "tests": report.outcomes(name, map(json.loads, events.splitlines()))}
+    tests = report.outcomes(function.name, map(json.loads, events.splitlines()))
+    return {"seconds": round(time.monotonic() - started, 1), "tests": {function.prefix + test: found for test, found in tests.items()}}
 
 
-def run_with_control(suite, program, folder, name, etcd, launcher):
+def run_with_control(suite, function, etcd, launcher):
     """As run_test. The reason of a failure also says what became of the same test on the real etcd."""
-    result = run_test(suite, program, folder, name, etcd, launcher)
+    result = run_test(suite, function, etcd, launcher)
     failed = {test: found for test, found in result["tests"].items() if found["outcome"] == "failed"}
     if failed and suite.has_control:
-        control = run_test(suite, program, folder, name, REAL_ETCD, launcher)["tests"]
+        control = run_test(suite, function, REAL_ETCD, launcher)["tests"]
         for test, found in failed.items():
             found["reason"] += f" (on etcd: {control.get(test, {}).get('outcome', 'no result')})"
             print(f"{suite.name}/{test}: {found['reason']}", flush=True)
+        result["fails_on_etcd"] = all(control.get(test, {}).get("outcome") == "failed" for test in failed)
     return result
 
 
-def save(results):
+def note(results, suite, name, result):
+    counts = collections.Counter(test["outcome"] for test in result["tests"].values())
+    print(f"{suite.name}/{name}: {', '.join(f'{count} {outcome}' for outcome, count in sorted(counts.items()))} in {result['seconds']} s", flush=True)
+    results[suite.name]["functions"][name] = result
     part = RESULTS.with_suffix(".part")
     part.write_text(json.dumps(results, indent=1, sort_keys=True) + "\n")
     part.rename(RESULTS)
@@ -166,22 +202,18 @@ def main():
     for suite in SUITES:
         if options.only and not re.match(options.only.partition("/")[0] or ".", suite.name):
             continue
-        program, folder = prepare(suite)
-        listed = subprocess.run([program, *suite.arguments, "-test.list", suite.names],
-                                cwd=folder, stdout=subprocess.PIPE, text=True, check=True)
-        names = [name for name in listed.stdout.split() if name.startswith("Test")]
+        functions = prepare(suite)
         of_suite = results.setdefault(suite.name, {"version": suite.version, "functions": {}})["functions"]
-        results[suite.name]["listed"] = names
-        names = [name for name in names if re.search(options.only, f"{suite.name}/{name}") and not (options.resume and name in of_suite)]
-        launcher = OWN_NETWORK if options.jobs > 1 else []
-        running = {pool.submit(run_with_control, suite, program, folder, name, etcd, launcher): name for name in names}
+        results[suite.name]["listed"] = list(functions)
+        names = [name for name in functions if re.search(options.only, f"{suite.name}/{name}") and not (options.resume and name in of_suite)]
+        launcher = suite.network or (OWN_NETWORK if options.jobs > 1 else [])
+        running = {pool.submit(run_with_control, suite, functions[name], etcd, launcher): name for name in names}
         for done in concurrent.futures.as_completed(running):
-            name = running[done]
-            of_suite[name] = {**done.result(), "commit": commit}
-            counts = collections.Counter(test["outcome"] for test in of_suite[name]["tests"].values())
-            print(f"{suite.name}/{name}: {', '.join(f'{count} {outcome}' for outcome, count in sorted(counts.items()))}"
-                  f" in {of_suite[name]['seconds']} s", flush=True)
-            save(results)
+            note(results, suite, running[done], {**done.result(), "commit": commit})
+        # What fails on both servers beside other tests may only lack CPU time.
+        for name in names if options.jobs > 1 else ():
+            if of_suite[name].get("fails_on_etcd"):
+                note(results, suite, name, {**run_with_control(suite, functions[name], etcd, launcher), "commit": commit})
     report.write(results, ROOT / "docs/compatibility.md")
     if failed := report.unexplained_failures(results):
         sys.exit("\n".join([*failed, f"compat: {len(failed)} failed; their output is in {(FOLDER / 'logs').relative_to(ROOT)}"]))
