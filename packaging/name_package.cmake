@@ -14,6 +14,6 @@ set(CPACK_PACKAGE_FILE_NAME "whitewater-${CPACK_PACKAGE_VERSION}-linux-${CPACK_W
 
 # Whoever builds the package maintains it, and says so in Debian's usual variables.
 set(CPACK_DEBIAN_PACKAGE_MAINTAINER "Local build <root@localhost>")
-if(DEFINED ENV{DEBFULLNAME} AND DEFINED ENV{DEBEMAIL})
+if(NOT "$ENV{DEBFULLNAME}" STREQUAL "" AND NOT "$ENV{DEBEMAIL}" STREQUAL "")
   set(CPACK_DEBIAN_PACKAGE_MAINTAINER "$ENV{DEBFULLNAME} <$ENV{DEBEMAIL}>")
 endif()

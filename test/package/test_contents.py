@@ -1,12 +1,22 @@
 """The Debian package and the archive in build/package-test, without installing them. `./dev test --only package` builds them and runs it."""
 import os
 import pathlib
+import platform
 import re
 import subprocess
+import sys
 import tempfile
 import unittest
 
-PACKAGES = pathlib.Path(__file__).resolve().parents[2] / "build/package-test"
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT))
+from tools.release import sbom  # noqa: E402
+
+PACKAGES = ROOT / "build/package-test"
+# Instructions, and how often a program has them at least.
+IN_CODE = {"x86_64": {"targets of indirect branches (endbr64)": ("f30f1efa", 500),
+                      "probes of large stack frames (sub rsp, 4096; mov [rsp], 0)": ("4881ec0010000048c7042400000000", 1)},
+           "aarch64": {"signed return addresses (paciasp)": ("3f2303d5", 500)}}
 SECONDS_MAX = 1800  # ./dev test runs this at the lowest priority, so it may wait for all of its scenarios
 
 
@@ -36,6 +46,27 @@ class DebianPackage(Unpacked):
 
     def test_lintian_finds_nothing(self):
         self.assertEqual([], re.findall(r"^[EW]: .*", output("lintian", "--fail-on", "error,warning", self.package), re.MULTILINE))
+
+    def test_the_programs_are_hardened(self):
+        """By what each flag of cmake/hardening.cmake leaves in a stripped program."""
+        in_headers = {"position independence": r"Flags:.* PIE", "early binding": r"BIND_NOW", "read-only relocations": r"GNU_RELRO",
+                      "a stack that cannot be executed": r"GNU_STACK.* RW ", "the stack protector": r"__stack_chk_fail",
+                      "fortified calls": r"__(memcpy|memset|snprintf|fprintf|read)_chk", "the library's assertions": r"__glibcxx_assert_fail"}
+        programs = list((self.root / "usr/libexec/whitewater").iterdir())
+        self.assertEqual(3, len(programs))
+        for program in programs:
+            with self.subTest(program.name):
+                headers = output("readelf", "--wide", "--segments", "--dynamic", "--dyn-syms", program)
+                missing = [what for what, pattern in in_headers.items() if not re.search(pattern, headers)]
+                code = program.read_bytes()
+                # The C library's start code has a few of these.
+                missing += [what for what, (instructions, least) in IN_CODE[platform.machine()].items()
+                            if code.count(bytes.fromhex(instructions)) < least]
+                self.assertEqual([], missing)
+
+    def test_no_program_holds_the_path_of_the_clone(self):
+        for program in (self.root / "usr/libexec/whitewater").iterdir():
+            self.assertEqual([], re.findall(re.escape(os.fsencode(ROOT)) + rb"/[!-~]*", program.read_bytes()), program.name)
 
     def test_only_whitewater_gets_into_path(self):
         self.assertEqual(["usr/bin/whitewater"], [os.fspath(path.relative_to(self.root)) for path in self.root.glob("**/*bin/*")])
@@ -73,6 +104,15 @@ class Archive(Unpacked):
     def test_the_libraries_have_their_licenses(self):
         names = {path.name.partition("_")[0] for path in (self.root / "share/doc/whitewater/libraries").iterdir()}
         self.assertLessEqual({"libc6", "libstdc++6", "liburing2"}, names)
+
+    def test_the_bill_of_materials_has_each_library_in_its_version(self):
+        described = sbom.describe([self.package], ROOT / "build/release", "1.2.3", "abc", "2026-01-01T00:00:00Z")
+        components = {component["bom-ref"]: component for component in described["components"]}
+        held, = (entry["dependsOn"] for entry in described["dependencies"] if entry["ref"] == self.package.name)
+        listed = {f"{components[one]['name']}_{components[one]['version']}".replace(":", "-") for one in held}
+        bundled = {path.name for path in (self.root / "share/doc/whitewater/libraries").iterdir() if path.is_file()}
+        self.assertLessEqual(bundled, listed)
+        self.assertEqual({"boost", "libcli11-dev"}, {name.partition("_")[0] for name in listed - bundled})
 
 
 if __name__ == "__main__":

@@ -89,6 +89,8 @@ check_kind() { python_tests test/kind/test_kind.py; }
 
 check_chart() { tools/fetch_helm .deps && python_tests test/chart/run.py; }
 
+check_workflows() { go tool -C tools/actionlint actionlint && say "actionlint: no findings"; }
+
 # What can be told without Docker. `./dev package --check` installs them.
 check_packages() { (pack deb build/package-test && pack archive build/package-test) && python_tests test/package/test_contents.py; }
 
@@ -117,6 +119,7 @@ patient_checks() {
   [ "$quick" = 1 ] || run_step tidy check_with_commands tools/check_tidy
   run_step package check_packages
   run_step chart check_chart
+  run_step workflows check_workflows
   run_step go tools/check_go # by now the scenarios have compiled what it needs
 }
 
@@ -181,7 +184,7 @@ run_tests() {
       ;;
     unit) build_targets release ;;
     package) build_product product ;;
-    go | tools | chart | seccomp) install_go ;;
+    go | workflows | tools | chart | seccomp) install_go ;;
     shellcheck | python | layers | format | kind | headers | tidy | fuzz) ;;
     *) die "test: no step \"$only_step\"; ./dev help lists them" ;;
   esac

@@ -91,6 +91,9 @@ fonts-dejavu-core: the text of that page
 dpkg-dev: finds the dependencies of the Debian package
 file: the same
 lintian: check of the Debian package and its man page
+openssh-client: ssh-keygen signs a release
+mkdocs: builds the manual as a site
+mkdocs-material: its theme
 LIST
 }
 

@@ -22,6 +22,15 @@ It also has two forms that Docker compiles from a git URL of the last commit, in
   --image NAME        check this image and the chart with it, instead of compiling one
   --archive-on IMAGE  run the archive on this distribution, such as alpine:3; otherwise on a root with a static busybox alone"
 
+# normalize FILE: packs a .tar.gz again without the order, owners, umask and times of this machine, so that two builds are equal.
+normalize() {
+  local folder time=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
+  folder=$(mktemp -d)
+  tar -xzf "$1" -C "$folder"
+  (cd "$folder" && tar -c --format=gnu --sort=name --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX --mtime="@$time" -- *) | gzip -9n >"$1"
+  rm -rf "$folder"
+}
+
 # pack deb|archive DIR: replaces the earlier package of this form there.
 pack() {
   local generator=TGZ pattern='whitewater-*.tar.gz' log=$log_dir/package-$1.log
@@ -39,6 +48,7 @@ pack() {
   }
   grep '^bundle:' "$log" >&2 || true
   rm -rf "$2/_CPack_Packages"
+  [ "$1" = deb ] || normalize "$2"/whitewater-*-linux-*.tar.gz
 }
 
 pack_chart() {
@@ -52,6 +62,7 @@ pack_chart() {
   rm -f "$package_dir"/whitewater-*.tgz
   step "Packing the form chart into $package_dir"
   "$helm" package helm/whitewater --destination "$package_dir" >/dev/null
+  normalize "$package_dir"/whitewater-*.tgz
 }
 
 package_command() {

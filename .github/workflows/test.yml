@@ -1,0 +1,36 @@
+name: test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: test-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      image: debian:12
+      # The scenarios make network namespaces, loop devices and FUSE mounts. /tmp holds the members' data, and must be no overlay.
+      options: --privileged --init
+      volumes: [/dev:/dev, /tmp]
+    steps:
+      # Without git the checkout has no history, which some tests read.
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git && git config --global safe.directory '*'
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: ./dev test
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs
+          path: build/logs

@@ -1,0 +1,1 @@
+"""Python packages behind commands of ./dev."""

@@ -1,0 +1,1 @@
+"""./dev release: all that is published of a version."""
