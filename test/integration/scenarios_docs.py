@@ -1,11 +1,22 @@
-"""The reference pages against the executable. test/tools/test_docs.py holds their names to the sources."""
+"""The reference pages against the executable, and the manual as a site. test/tools/test_docs.py holds their names to the sources."""
+import functools
+import http.server
 import pathlib
 import re
+import shutil
 import subprocess
+import threading
+import urllib.parse
 
 import harness
+from browser import Browser
 from harness import Cluster, check, wait_for
 from manual import code, differences, rows
+
+
+class QuietHandler(http.server.SimpleHTTPRequestHandler):
+    def log_message(self, *_):
+        pass
 
 
 def help_of(context, *command):
@@ -97,3 +108,36 @@ def scenario_types_and_labels_of_metrics(context):
             return {"whitewater_autopilot_changes_total", "etcd_network_peer_round_trip_time_seconds"} <= set(real)
         wait_for("a change of the members and a round trip are counted", has_late_families, 20, interval=0.2)
     check_agree("monitoring.md", documented, real.items())
+
+
+def scenario_site(context):
+    """The manual as a site: each link and anchor resolves, each table is one, nothing is loaded from elsewhere, and the search finds a page."""
+    if not shutil.which("mkdocs"):
+        raise harness.Skip("mkdocs is missing; ./dev install brings it")
+    site = context.folder / "site"
+    built = subprocess.run([harness.ROOT / "tools/build_site", "--into", site], capture_output=True, text=True, timeout=300)
+    check(built.returncode == 0, built.stderr)
+    pages = {page: page.read_text() for page in site.rglob("*.html") if page.name != "404.html"}
+    missing = [page for page in (harness.ROOT / "docs").rglob("*.md")
+               if (site / page.relative_to(harness.ROOT)).with_name("index.html" if page.stem == "README" else f"{page.stem}.html") not in pages]
+    check(not missing, f"the site lacks {missing}")
+    for page, text in pages.items():
+        check(not re.search(r"^(<p>)?\|? ?-{3} ?\|", text, re.MULTILINE), f"{page} shows a table as text")
+        check(not re.search(r'<(script|link|img)[^>]+(src|href)="(https?:)?//', text), f"{page} loads from elsewhere")
+        for name, anchor in set(re.findall(r'(?:href|src)="(?![a-z]+:)([^"#]*)#?([^"]*)"', text)):
+            target = (page.parent / name).resolve() if name else page
+            check(target.exists() and (not anchor or f'id="{urllib.parse.unquote(anchor)}"' in pages[target]), f"{page}: {name}#{anchor}")
+    serve = functools.partial(QuietHandler, directory=context.folder)
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), serve) as server, Browser(context) as browser:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        try:
+            browser.open(f"http://127.0.0.1:{server.server_port}/site/index.html")
+            browser.wait_text("article table", "Puts a second")
+            browser.value("document.querySelector('.md-search__input').focus()")
+            browser.wait_text(".md-search-result__meta", "Type to start searching", 60)
+            browser.press("scrub")
+            browser.wait_text(".md-search-result", "Damage and repair", 60)
+            errors = browser.errors()
+            check(not errors, f"the browser reports: {errors}")
+        finally:
+            server.shutdown()
