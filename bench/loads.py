@@ -103,11 +103,11 @@ def commit_to_record() -> str:
     """Also checks, before the long run, that its figures can be written."""
     if changed := output_of("git", "status", "--porcelain", "--", *SOURCES, folder=REPO):
         sys.exit(f"bench: --record names the commit that it measures, so commit these changes first:\n{changed}")
-    for path in (PAGE, README):
-        try:
-            markdown.with_part(path.read_text(), "")
-        except ValueError as error:
-            sys.exit(f"bench: {path}: {error}; put them around the figures")
+    try:
+        markdown.with_part(PAGE.read_text(), "")
+        markdown.with_headlines(README.read_text(), "", [])
+    except ValueError as error:
+        sys.exit(f"bench: {PAGE.name} or {README.name} cannot take the figures: {error}")
     return output_of("git", "rev-parse", "--short=8", "HEAD", folder=REPO).strip()
 
 
@@ -127,8 +127,8 @@ def machine_ticks() -> list[int]:
 def record(commit: str, conditions: str, results: list[Result], options: Options) -> None:
     etcd = f"etcd {output_of(options.systems[ETCD].binary, '--version').split()[2]}"
     heading = f"One run at commit `{commit}`, beside {etcd}. {conditions}"
-    for path, part in ((PAGE, markdown.page_part(heading, TOPICS, results, vars(options))), (README, markdown.readme_part(etcd, results))):
-        path.write_text(markdown.with_part(path.read_text(), part))
+    PAGE.write_text(markdown.with_part(PAGE.read_text(), markdown.page_part(heading, TOPICS, results, vars(options))))
+    README.write_text(markdown.with_headlines(README.read_text(), etcd, results))
     say("Wrote docs/performance.md and README.md" + (", without the rows that had errors" if any(one.troubles() for one in results) else ""))
 
 

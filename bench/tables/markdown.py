@@ -10,7 +10,11 @@ from tables.results import CONFIDENCE, PER_SECOND, ROUNDS_MIN, Result, Topic, ch
 VERDICTS = {"aim": "aim met", "must": "must met", "missed": "**missed**", "gain": "**gain**", "loss": "**loss**", "ERRORS": "**ERRORS**"}
 CPU_COLUMNS = {"members_us": "3 members", "main_us": "leader's main thread", "network_us": "its network threads",
                "other_us": "its other threads", "followers_us": "2 followers", "generator_us": "load generator"}
-HEADLINES = {"put, 64 x 1": "puts on 64 connections", "linearizable read, 64 x 1": "linearizable reads", "list of 60 MB": "lists of 60 MB"}
+# The lines of the README's table, by the rows that fill them.
+HEADLINES = {"put, 64 x 1": "Puts a second, on 64 connections", "linearizable read, 64 x 1": "Linearizable reads a second, on 64 connections",
+             "put, p99, ms": "One client's put, p99, ms", "no write after kill -9 of the leader, ms": "No write after `kill -9` of the leader, ms",
+             "start of all members to the first read, s": "Start with a million keys, s",
+             "a member's resident memory, MiB": "A member's memory with a million keys, MiB"}
 BEGIN, END = "<!-- ./dev bench --record writes from here -->", "<!-- to here -->"
 
 
@@ -31,7 +35,8 @@ def spread(values: Sequence[float], bounds: tuple[float, float] | None = None) -
 
 
 def table(head: Sequence[str], lines: Sequence[Sequence[str]]) -> str:
-    return "".join(f"| {' | '.join(cells)} |\n" for cells in (head, ["---"] * len(head), *lines)) if lines else ""
+    first, *others = (f"| {' | '.join(cells)} |\n" for cells in (head, *lines))
+    return "".join([first, "|---" * len(head) + "|\n", *others]) if lines else ""
 
 
 def comparison(results: Sequence[Result]) -> tuple[list[str], list[list[str]]]:
@@ -87,28 +92,40 @@ def paragraph(text: str) -> str:
     return textwrap.fill(" ".join(text.split()), 132, break_on_hyphens=False) + "\n"
 
 
+def page_table(results: Sequence[Result]) -> str:
+    head, lines = comparison(results)
+    if all(one.row.figure == PER_SECOND and one.peer == ETCD for one in results):
+        head = ["Per second", *head[1:], "CPU, µs", "etcd's"]
+        lines = [[*line, *(number(one.median(name, "members_us")) for name in (OURS, ETCD))] for line, one in zip(lines, results)]
+    return table(head, lines).replace(" x ", " × ")
+
+
 def page_part(heading: str, topics: Sequence[Topic], results: Sequence[Result], options: Mapping[str, object]) -> str:
     """For users: no targets, and no row that had errors."""
     parts = [paragraph(heading)]
     for topic in topics:
         if topic.method and (own := [one for one in results if one.row in topic.rows and one.verdict() != "ERRORS"]):
-            head, lines = comparison(own)
-            if all(one.row.figure == PER_SECOND and one.peer == ETCD for one in own):
-                head = ["Per second", *head[1:], "CPU, µs", "etcd's"]
-                lines = [[*line, *(number(one.median(name, "members_us")) for name in (OURS, ETCD))] for line, one in zip(lines, own)]
-            parts += [f"## {topic.name}\n", paragraph(topic.method.format_map(options)), table(head, lines).replace(" x ", " × ")]
+            # A column holds the figures of one peer. A row without a peer goes into the first table.
+            peers = list(dict.fromkeys(one.peer for one in own if one.peer)) or [""]
+            tables = [page_table([one for one in own if (one.peer or peers[0]) == peer]) for peer in peers]
+            parts += [f"## {topic.name}\n", paragraph(topic.method.format_map(options)), *tables]
     return "\n" + "\n".join(parts) + "\n"
 
 
-def readme_part(etcd: str, results: Sequence[Result]) -> str:
-    ratios = {one.row.name: statistics.median(one.ratios()) for one in results if one.row.name in HEADLINES and one.verdict() != "ERRORS"}
-    figures = ", ".join(f"{ratios[name]:.1f} times the {words}" for name, words in HEADLINES.items() if name in ratios)
-    return paragraph(f"Per second, beside {etcd} on the same machine: {figures}.") if figures else ""
+def with_headlines(readme: str, etcd: str, results: Sequence[Result]) -> str:
+    """Fills the README's table. A row that had errors leaves its cells empty, so that no figure of another run stays."""
+    cells = {HEADLINES[one.row.name]: f"{number(one.median(OURS))} | {number(one.median(ETCD))}"
+             for one in results if one.row.name in HEADLINES and one.verdict() != "ERRORS"}
+    for line in HEADLINES.values():
+        readme, count = re.subn(rf"(?m)^\| {re.escape(line)} \|.*", f"| {line} | {cells.get(line, '|')} |", readme)
+        if not count:
+            raise ValueError(f'its table lacks the line "{line}"')
+    return re.sub(r"\| Whitewater \| etcd[^|]*\|", f"| Whitewater | {etcd} |", readme, count=1)
 
 
 def with_part(text: str, part: str) -> str:
     """Replaces what stands between the two marks."""
     text, count = re.subn(f"(?s){re.escape(BEGIN)}\n.*{re.escape(END)}", lambda _: f"{BEGIN}\n{part}{END}", text)
     if not count:
-        raise ValueError(f'the lines "{BEGIN}" and "{END}" are missing')
+        raise ValueError(f'the lines "{BEGIN}" and "{END}" are missing; put them around the figures')
     return text

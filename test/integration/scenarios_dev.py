@@ -2,6 +2,7 @@
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import time
@@ -62,6 +63,20 @@ def cli(context, *arguments, code=0):
     done = subprocess.run([str(context.binary), *arguments], capture_output=True, text=True, timeout=40)
     check(done.returncode == code, f"whitewater {' '.join(arguments)}: exit {done.returncode}, expected {code}\n{done.stdout}{done.stderr}")
     return done.stdout
+
+
+def scenario_transcript_of_the_readme(context):
+    """The README's commands print what the README shows, but for ids, offsets, times and the clone's folder."""
+    def steady(text):
+        return re.sub(r"\b[0-9a-f]{16}\b|offset \d+|\S*/\.run/|undo-\S+", " ", text).split("\n")
+    shown = re.search(r"(?s)```console\n(.*?)```", (ROOT / "README.md").read_text())[1].replace("127.8.90.", f"{NET}.")
+    script = "".join(f"echo {shlex.quote(line)}\n{line[2:]}\n" for line in shown.splitlines() if line.startswith("$ "))
+    with Dev(context) as dev:
+        dev.up()
+        (dev.folder / "build/release").mkdir(parents=True)
+        (dev.folder / "build/release/bin").symlink_to(context.build_dir / "bin")
+        done = subprocess.run(["bash", "-ec", script], cwd=dev.folder, capture_output=True, text=True, timeout=100)
+    check(done.returncode == 0 and steady(done.stdout) == steady(shown), f"exit code {done.returncode}:\n{done.stdout}\n{done.stderr}")
 
 
 def scenario_up_status_up_down(context):

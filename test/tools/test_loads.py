@@ -5,6 +5,7 @@ import itertools
 import math
 import pathlib
 import random
+import re
 import sys
 import tempfile
 import unittest
@@ -16,7 +17,7 @@ from tables import markdown, rounds  # noqa: E402
 from tables.clusters import Failed, Setup, System  # noqa: E402
 from tables.load import Load  # noqa: E402
 from tables.results import PER_SECOND, ROUNDS_MIN, Peer, Result, Row, Run, Topic, compare_answers, interval_of  # noqa: E402
-from tables.rows import TOPICS  # noqa: E402
+from tables.rows import TOPICS, store  # noqa: E402
 
 PAGE_WORDS_MAX = 1500
 LOAD = Load("", answer_bytes_min=100)
@@ -169,19 +170,28 @@ class Page(Case):
 
     def test_a_recording_replaces_the_figures_and_keeps_the_rest(self):
         page, readme = self.record()
-        for text, path in ((page, loads.PAGE), (readme, loads.README)):
-            self.assertEqual(markdown.with_part(text, ""), markdown.with_part(path.read_text(), ""))
+        self.assertEqual(markdown.with_part(page, ""), markdown.with_part(loads.PAGE.read_text(), ""))
+        self.assertEqual(markdown.with_headlines(readme, "etcd", []), markdown.with_headlines(loads.README.read_text(), "etcd", []))
         self.assertEqual(page.count("One run at commit"), 1)
         self.assertIn("commit `0123abcd`, beside etcd 3.7.3. Machine: a small one.", page)
         self.assertRegex(page, r"\| put, 64 × 1 \| 3,0\d0 \| 1,0\d0 \| [23]\.\d\d \(2\.9\d to 3\.0\d\) \| 7.00 \| 7.00 \|")
         self.assertIn("1,000,000 keys", page)
         self.assertEqual([f"## {topic.name}\n" in page for topic in TOPICS],
-                         [topic.name not in ("Steady", "Zones and failover", "Floods", "Sick members", "Undo", "Size", "Internals")
+                         [topic.name not in ("Steady", "Zones", "Floods", "Sick members", "Undo", "Size", "Internals")
                           for topic in TOPICS])
-        self.assertEqual(readme.count("3.0 times"), len(markdown.HEADLINES))
+        self.assertIn("| Whitewater | etcd 3.7.3 |", readme)
+        self.assertEqual(len(re.findall(r"\| 3,0\d0 \| 1,0\d0 \|\n", readme)), len(markdown.HEADLINES))
+
+    def test_no_figure_of_ours_stands_in_the_column_of_etcd(self):
+        tables = re.findall(r"(?:^\|.*\n)+", self.record()[0], re.MULTILINE)
+        head, = (table.splitlines()[0] for table in tables if "ten times the keys" in table)
+        self.assertEqual(f"|  | Whitewater | {store.TENFOLD_START.peer.name} | ratio (range) |", head)
 
     def test_a_row_with_errors_is_not_recorded(self):
-        self.assertNotIn("of 60 MB", "".join(self.record(broken="list of 60 MB")))
+        page, readme = self.record(broken="put, 64 x 1")
+        self.assertNotIn("| put, 64 × 1 |", page)
+        self.assertIn("| Puts a second, on 64 connections | | |", readme)
 
     def test_a_page_without_the_marks_is_refused(self):
         self.assertRaises(ValueError, markdown.with_part, "# Performance\n", "figures")
+        self.assertRaises(ValueError, markdown.with_headlines, "# Whitewater\n", "etcd", [])

@@ -1,5 +1,6 @@
 """The rows of ./dev bench, one topic in each file. docs/internals/benchmarks.md says how to add one."""
-from tables.rows import backup, damage, disturbances, floods, internals, latency, sickness, size, steady, store, throughput, tls, undo, zones
+from tables.rows import (backup, damage, disturbances, failover, floods, internals, latency, sickness, size, steady, store, throughput, tls, undo,
+                         zones)
 
-TOPICS = (throughput.TOPIC, latency.TOPIC, steady.TOPIC, zones.TOPIC, store.TOPIC, tls.TOPIC, disturbances.TOPIC, floods.TOPIC,
-          sickness.TOPIC, backup.TOPIC, undo.TOPIC, damage.TOPIC, size.TOPIC, internals.TOPIC)
+TOPICS = (throughput.TOPIC, latency.TOPIC, steady.TOPIC, zones.TOPIC, failover.TOPIC, store.TOPIC, tls.TOPIC, disturbances.TOPIC,
+          floods.TOPIC, sickness.TOPIC, backup.TOPIC, undo.TOPIC, damage.TOPIC, size.TOPIC, internals.TOPIC)

@@ -1,8 +1,6 @@
-"""What a cluster across zones costs: requests in round trips between members, and the pause when the leader's process ends."""
+"""What a cluster across zones costs: requests in round trips between members."""
 import json
 import sys
-import threading
-import time
 
 from tables.clusters import ETCD, ETCD_PEER_PORT, PORT, REPO, Cluster, Setup, output_of
 from tables.load import PUT, READ, SMALL_DATA, background, command_line, troubles_of
@@ -45,28 +43,9 @@ def round_trips_beside_writes(cluster: Cluster) -> Run:
         return round_trips(cluster)
 
 
-def failover(cluster: Cluster) -> Run:
-    """etcd fails the writes that were with its old leader. Whitewater must not."""
-    leader = cluster.leader()
-    command = f"{PUT} --rate 2000 --connections 8 --streams 512 --warmup 0 --seconds 3.5"
-    line = command_line(cluster, command, sorted(cluster.processes.keys() - {leader}), timeout_ms=3000)
-    kill = threading.Timer(0.5, cluster.stop, [leader], {"is_killed": True})
-    kill.start()
-    try:
-        output = json.loads(output_of(*line))
-    finally:
-        kill.join()
-    cluster.start()
-    cluster.wait_for("the old leader", lambda: cluster.ask(leader, "/v3/kv/range", {"key": "AA=="}))
-    time.sleep(1)
-    return Run({"ms": output["gaps"][0]["ms"]}, [] if cluster.system.name == ETCD else troubles_of({**output, "dropped": 0}), output)
-
-
 ZONES = Setup(SMALL_DATA.replace("--streams 4", "--streams 128"), prepare=add_relays)
-FAILOVER = Setup(rounds=lambda options: int(options.rounds) * (1 if options.before else 4))
-TOPIC = Topic("Zones and failover", [
+TOPIC = Topic("Zones", [
     *(Row(f"{name} at {place}{beside}", ZONES, step, f"{name} at {place}", must if place == PLACES[0] else 1.35, 1.1, is_absolute=True)
       for beside, step, must in (("", round_trips, 1.25), (", beside 1,000 puts a second", round_trips_beside_writes, 1.35))
       for place in PLACES for name in REQUESTS),
-    Row("no write after kill -9 of the leader, ms", FAILOVER, failover, "ms", 100, 30, is_absolute=True),
 ])
