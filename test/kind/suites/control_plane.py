@@ -152,6 +152,17 @@ def run_on_own_nodes(name, steps, plane, keeps_nodes):
             remove_nodes()
 
 
+def run_suite(parser, name, steps, plane):
+    """The whole of `main` for a suite without options of its own."""
+    arguments = parser.parse_args()
+    if arguments.list:
+        print("\n".join(steps))
+        return 0
+    docker_images.require(STORE_IMAGE)
+    remove_nodes()
+    return run_on_own_nodes(name, steps, plane, arguments.keep)
+
+
 def main(parser):
     parser.add_argument("--etcd", action="store_true", help="the control: the same steps on the real etcd of the node image")
     parser.add_argument("--clean", action="store_true", help="only remove the nodes of an earlier run")

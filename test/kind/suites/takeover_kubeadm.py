@@ -9,7 +9,7 @@ import control_plane
 import docker_images
 import pages
 from kube import Failure, check, say, wait_for
-from kubeadm_node import Node, remove_nodes
+from kubeadm_node import Node
 
 PAGE = docker_images.ROOT / "docs/takeover-kubeadm.md"
 IMAGE = f"{control_plane.REPOSITORY}/etcd:3.6.5-0"
@@ -103,10 +103,4 @@ STEPS = {"born-on-etcd": (born_on_etcd, 1800), "follow": (follow, 900), "move-ap
 
 
 def main(parser: argparse.ArgumentParser) -> int:
-    arguments = parser.parse_args()
-    if arguments.list:
-        print("\n".join(STEPS))
-        return 0
-    docker_images.require(control_plane.STORE_IMAGE)
-    remove_nodes()
-    return control_plane.run_on_own_nodes("takeover-kubeadm", STEPS, Plane(is_etcd=True), arguments.keep)
+    return control_plane.run_suite(parser, "takeover-kubeadm", STEPS, Plane(is_etcd=True))

@@ -8,7 +8,7 @@ import deleted_namespace
 import docker_images
 import pages
 from kube import wait_for
-from kubeadm_node import CONFIG, remove_nodes
+from kubeadm_node import CONFIG
 
 
 def operator_of(plane: control_plane.ControlPlane) -> deleted_namespace.Operator:
@@ -34,10 +34,4 @@ STEPS = {"init": (init, 1200), "undo": (undo, 900)}
 
 
 def main(parser: argparse.ArgumentParser) -> int:
-    arguments = parser.parse_args()
-    if arguments.list:
-        print("\n".join(STEPS))
-        return 0
-    docker_images.require(control_plane.STORE_IMAGE)
-    remove_nodes()
-    return control_plane.run_on_own_nodes("undo-kubeadm", STEPS, control_plane.ControlPlane(is_etcd=False), arguments.keep)
+    return control_plane.run_suite(parser, "undo-kubeadm", STEPS, control_plane.ControlPlane(is_etcd=False))
