@@ -58,6 +58,8 @@ def scenario_doctor_of_a_healthy_member(context):
         check(text.startswith("whitewater-0 (") and "): ready\n" in text, text)
 
         cluster.members[2].kill()
+        cluster.other_leader(cluster.members[2], among=cluster.members[:2])
+        cluster.wait_ready(cluster.members[:2])
         report = wait_for("the member that is away", lambda: next(
             (one for one in doctor(cluster, cluster.members[0], expect=0) if findings(one, "warning", "members")), None), 30)
         check_found(report, "warning", "members", "whitewater-2 (")
