@@ -3,15 +3,14 @@ import concurrent.futures
 import contextlib
 import http.client
 import json
-import os
 import random
-import signal
 import threading
 import time
 
 from harness import FAST, RAFT_PORT, Cluster, b64, check, unb64, wait_for
 from load import Load
 from mending import answer, answer_at_once, start_all, stop_all
+from scenarios_copies import frozen
 from scenarios_etcd_membership import found, servers
 from scenarios_snapshot import SMALL_LOG, check_same, fill, installed
 
@@ -66,15 +65,6 @@ def outrun(cluster, member):
     fill(cluster, cluster.leader(among=[other for other in cluster.members if other is not member]), 40, random.Random(1))
 
 
-@contextlib.contextmanager
-def paused(member):
-    os.kill(member.process.pid, signal.SIGSTOP)
-    try:
-        yield
-    finally:
-        os.kill(member.process.pid, signal.SIGCONT)
-
-
 def scenario_follower_paused_under_reads(context):
     """A follower is paused while its reads wait for the leader, and the leader changes meanwhile. No read is stale."""
     with Cluster(context) as cluster:
@@ -84,7 +74,7 @@ def scenario_follower_paused_under_reads(context):
             others = [member for member in cluster.members if member is not follower]
             load.add_readers(follower, 6, timeout=30)
             for _ in range(3):
-                with paused(follower):
+                with frozen([follower]):
                     leader = cluster.leader(among=others)
                     target = answer(next(member for member in others if member is not leader), "maintenance/status")["header"]["member_id"]
                     leader.ask("/v3/maintenance/transfer-leadership", {"targetID": target})
@@ -105,7 +95,7 @@ def scenario_future_watch_over_a_snapshot(context):
         start = 170  # beyond the snapshot
         with watch(behind, key=b64("big/"), range_end=b64("big0"), start_revision=start, progress_notify=True) as next_result:
             check(next_result().get("created"), "the watch is not created")
-            with paused(behind):
+            with frozen([behind]):
                 outrun(cluster, behind)
             wait_for(f"{behind.name} installs a snapshot", lambda: installed(behind), 30)
             written = [cluster.put("big/small", "v") for _ in range(20)]
@@ -205,7 +195,7 @@ def scenario_defragmentation_during_a_snapshot(context):
         cluster.start()
         cluster.put("before", "1")
         behind, statuses = follower_of(cluster), []
-        with paused(behind):
+        with frozen([behind]):
             outrun(cluster, behind)
         with repeated(*[lambda: statuses.append(behind.call("/v3/maintenance/defragment", {}, timeout=60).status)] * 2):
             wait_for(f"{behind.name} installs a snapshot", lambda: installed(behind), 60)
