@@ -55,7 +55,7 @@ def all_rows(root: pathlib.Path) -> list[Row]:
         Row("sickness", "./dev sickness-test", 15, (NAMESPACES, DEVICES, KUBE_APISERVER)),
         Row("compat", "./dev compat --jobs 3", 80, (NAMESPACES,)),
         Row("endure", "./dev endure", 25),
-        Row("nemesis", "./dev nemesis --minutes 15 --network-threads 0 && ./dev nemesis --minutes 15 --network-threads 2", 35, (NAMESPACES,)),
+        Row("nemesis", "./dev nemesis --minutes 30 --network-threads 0 && ./dev nemesis --minutes 30 --network-threads 2", 70, (NAMESPACES,)),
         Row("model", "./dev model", 10),
         Row("faults-matrix", "./dev faults matrix --jobs 3", 20),
         Row("faults-power", "./dev faults power --cuts 20 && ./dev faults power --cuts 20 --after-snapshots -- --network-threads 2 && "
