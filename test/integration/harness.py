@@ -455,10 +455,14 @@ class Cluster:
                 continue
         return None
 
+    def first_running(self):
+        """Whom a scenario asks that names no member. Any member may lead, so the one that it has killed may be the first."""
+        return next((member for member in self.members if member.is_running()), self.members[0])
+
     def put(self, key, value, via=None, seconds=30):
         """The revision of the write. What an election refuses is tried again within the bound; where the outcome is unknown, the
         key is read first, so that the write happens once."""
-        member = via or self.members[0]
+        member = via or self.first_running()
         deadline = time.monotonic() + seconds
         while True:
             try:
@@ -480,7 +484,7 @@ class Cluster:
             time.sleep(0.05)
 
     def get(self, key, via=None, **more):
-        reply = (via or self.members[0]).ask("/v3/kv/range", {"key": b64(key), **more})
+        reply = (via or self.first_running()).ask("/v3/kv/range", {"key": b64(key), **more})
         check(reply.status == 200, f"get {key}: {reply}")
         kvs = reply.json.get("kvs", [])
         return unb64(kvs[0].get("value", "")) if kvs else None
