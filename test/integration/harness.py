@@ -456,7 +456,7 @@ class Cluster:
         return None
 
     def first_running(self):
-        """Whom a scenario asks that names no member. Any member may lead, so the one that it has killed may be the first."""
+        """The default member of put and get. A scenario that kills the leader or a follower may have killed the first member."""
         return next((member for member in self.members if member.is_running()), self.members[0])
 
     def put(self, key, value, via=None, seconds=30):
