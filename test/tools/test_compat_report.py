@@ -41,3 +41,11 @@ class Tables(unittest.TestCase):
         tests = {name: {"outcome": outcome, "reason": "why"}
                  for name, outcome in (("TestA", "failed"), ("TestB", "skipped"), ("TestListContinuation", "failed"))}
         self.assertEqual(["kubernetes/TestA: why"], report.unexplained_failures({"kubernetes": {"functions": {"Test": {"tests": tests}}}}))
+
+    def test_a_failure_in_a_crowd_is_listed_and_only_a_failure_alone_fails_the_run(self):
+        functions = {name: {"tests": {name: {"outcome": outcome, "reason": "alone"}}, "failed_in_crowd": {name: {"reason": "crowded"}}}
+                     for name, outcome in (("TestA", "passed"), ("TestB", "failed"))}
+        part = {"version": "v1", "functions": functions}
+        self.assertEqual(["apiserver/TestB: alone"], report.unexplained_failures({"apiserver": part}))
+        self.assertEqual(["| apiserver: `TestB` | alone |", "| apiserver: `TestA` | Passed alone, and counts so. Beside other tests: crowded |"],
+                         report.rows("apiserver", part)[1])

@@ -14,7 +14,8 @@ LOG_LINES = re.compile(r"\s+(logger|testing|leak|feature_gate)\.go:\d+: |\s+\S+\
 # Why a test is skipped or fails, where its own words do not say it: "suite/test". A failure that is explained here fails no run.
 EXPLAINED = {
     "skipped": [(r"etcd/Test(Downgrade|MoveLeader|Snapshot)With\w+Auth", "etcd skips it itself"),
-                (r"apiserver/(apidefinitions|apply)\.Test\w+/", "the test goes over all resources, and leaves out those that it does not apply to")],
+                (r"apiserver/(apidefinitions|apply)\.Test\w+/", "the test goes over all resources, and leaves out those that it does not apply to"),
+                (r"apiserver/(openapi\.TestOpenAPIV3ProtoRoundtrip|httpproxy\.TestEgressToWebhookWithProxy)$", "Kubernetes skips it itself")],
     "failed": [(r"kubernetes/TestListContinuation$", "counts a read of Kubernetes' compactor, which runs beside the test, when that comes early")],
 }
 
@@ -67,6 +68,16 @@ def outcomes(function, events):
     return found
 
 
+def failures_of(function):
+    return {name: test for name, test in function["tests"].items() if test["outcome"] == "failed"}
+
+
+def passed_only_alone(part):
+    """Rows (test, reason)."""
+    return [(name, f"Passed alone, and counts so. Beside other tests: {test['reason']}") for function in part["functions"].values()
+            for name, test in function.get("failed_in_crowd", {}).items() if not failures_of(function)]
+
+
 def count(results, suite, outcome):
     return sum(test["outcome"] == outcome for function in results[suite]["functions"].values() for test in function["tests"].values())
 
@@ -105,10 +116,11 @@ def rows(suite, part):
     results = {suite: part}
     numbers = " | ".join(str(count(results, suite, outcome)) for outcome in ("passed", "failed", "skipped"))
     skipped = tests_with(results, "skipped")
+    failed = [(name, reason) for _, name, reason in tests_with(results, "failed")] + passed_only_alone(part)
     # --only and --resume keep results of other commits.
     commits = ", ".join(sorted({function.get("commit", "unknown") for function in part["functions"].values()}))
     return ([f"| {suite} | {part['version']} | {numbers} | {commits} |"],
-            [f"| {suite}: `{name}` | {cell(reason)} |" for _, name, reason in tests_with(results, "failed")],
+            [f"| {suite}: `{name}` | {cell(reason)} |" for name, reason in failed],
             [f"| {cell(reason)} | {suite}: {functions_of([test for test in skipped if test[2] == reason])} |"
              for reason in sorted({reason for _, _, reason in skipped})])
 

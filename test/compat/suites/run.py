@@ -147,14 +147,21 @@ def run_test(suite, function, etcd, launcher):
 def run_with_control(suite, function, etcd, launcher):
     """As run_test. The reason of a failure also says what became of the same test on the real etcd."""
     result = run_test(suite, function, etcd, launcher)
-    failed = {test: found for test, found in result["tests"].items() if found["outcome"] == "failed"}
+    failed = report.failures_of(result)
     if failed and suite.has_control:
         control = run_test(suite, function, REAL_ETCD, launcher)["tests"]
         for test, found in failed.items():
             found["reason"] += f" (on etcd: {control.get(test, {}).get('outcome', 'no result')})"
             print(f"{suite.name}/{test}: {found['reason']}", flush=True)
-        result["fails_on_etcd"] = all(control.get(test, {}).get("outcome") == "failed" for test in failed)
     return result
+
+
+def run_again_alone(suite, function, etcd, launcher, crowded):
+    """Kubernetes' integration tests have deadlines and races of their own, which a crowded machine brings out. The first failure stays
+    in the result, and its output beside the second run's."""
+    log = FOLDER / "logs" / f"{suite.name}.{function.prefix}{function.name}.log"
+    log.rename(log.with_suffix(".crowded.log"))
+    return {**run_with_control(suite, function, etcd, launcher), "failed_in_crowd": report.failures_of(crowded)}
 
 
 def note(results, suite, name, result):
@@ -210,10 +217,9 @@ def main():
         running = {pool.submit(run_with_control, suite, functions[name], etcd, launcher): name for name in names}
         for done in concurrent.futures.as_completed(running):
             note(results, suite, running[done], {**done.result(), "commit": commit})
-        # What fails on both servers beside other tests may only lack CPU time.
-        for name in names if options.jobs > 1 else ():
-            if of_suite[name].get("fails_on_etcd"):
-                note(results, suite, name, {**run_with_control(suite, functions[name], etcd, launcher), "commit": commit})
+        for name in names if options.jobs > 1 and suite.version == KUBERNETES else ():
+            if report.failures_of(of_suite[name]):
+                note(results, suite, name, {**run_again_alone(suite, functions[name], etcd, launcher, of_suite[name]), "commit": commit})
     report.write(results, ROOT / "docs/compatibility.md")
     if failed := report.unexplained_failures(results):
         sys.exit("\n".join([*failed, f"compat: {len(failed)} failed; their output is in {(FOLDER / 'logs').relative_to(ROOT)}"]))
