@@ -9,7 +9,7 @@ import pathlib
 import re
 import resource
 
-from harness import DEFAULTS, RAFT_PORT, Cluster, Skip, b64, check, check_memory, metric, wait_for
+from harness import DEFAULTS, RAFT_PORT, Cluster, Skip, b64, check, check_memory, metric, slowdown, wait_for
 from raw_grpc import RawGrpc, field
 from scenarios_memory import MemoryGroup, resident_mib
 
@@ -21,7 +21,9 @@ INTERNAL_ERROR = 2
 
 
 def shares(member):
-    found = re.findall(r'^whitewater_memory_share_used_bytes{share="(\w+)"} (\S+)', member.get("/metrics").body.decode(), re.M)
+    # Under ASan, the end of 2,500 connections takes a member 5 s of CPU time instead of 0.4 s.
+    metrics = member.get("/metrics", timeout=5 * slowdown()).body.decode()
+    found = re.findall(r'^whitewater_memory_share_used_bytes{share="(\w+)"} (\S+)', metrics, re.M)
     return {name: float(value) for name, value in found}
 
 
