@@ -13,7 +13,7 @@ from etcd_programs import endpoints  # noqa: E402
 from harness import DEFAULTS, ROOT, Cluster, Process  # noqa: E402
 from scenarios_ui import page_at, with_secret  # noqa: E402
 
-PROGRAMS = ROOT / "build/release/bin"
+BUILD = ROOT / "build/release"
 
 
 def main(context):
@@ -21,7 +21,7 @@ def main(context):
         cluster.start()
         leader = cluster.leader()
         followers = [member for member in cluster.members if member is not leader]
-        loads = [Process([PROGRAMS / "whitewater-load", kind, "--endpoints", endpoints(followers), "--protocol", "grpc", "--connections", "8",
+        loads = [Process([BUILD / "bench/whitewater-load", kind, "--endpoints", endpoints(followers), "--protocol", "grpc", "--connections", "8",
                           "--streams", "32", "--rate", rate, "--seconds", "330"], context.folder / f"{kind}.log", {})
                  for kind, rate in (("put", "2000"), ("range", "5000"))]
         try:
@@ -38,4 +38,4 @@ def main(context):
 
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory(prefix="whitewater-") as folder:
-        main(types.SimpleNamespace(binary=PROGRAMS / "whitewater", folder=pathlib.Path(folder)))
+        main(types.SimpleNamespace(binary=BUILD / "bin/whitewater", folder=pathlib.Path(folder)))
