@@ -125,6 +125,10 @@ def environment(etcd):
             "REAL_ETCD": str(REAL_ETCD), "NODE_PATH": str(NODE_MODULES)}
 
 
+def log_of(suite, function, suffix="log"):
+    return FOLDER / "logs" / f"{suite.name}.{function.prefix}{function.name}.{suffix}"
+
+
 def run_test(suite, function, etcd, launcher):
     """What became of the function and of each of its subtests, with the server `etcd`."""
     started = time.monotonic()
@@ -137,8 +141,7 @@ def run_test(suite, function, etcd, launcher):
         os.killpg(process.pid, signal.SIGKILL)
         output = process.communicate()[0] + f"\n{report.NO_END} {TEST_SECONDS_MAX} s\n"
     (FOLDER / "logs").mkdir(exist_ok=True)
-    suffix = "control.log" if etcd == REAL_ETCD else "log"
-    (FOLDER / "logs" / f"{suite.name}.{function.prefix}{function.name}.{suffix}").write_text(output.replace("\x16", ""))
+    log_of(suite, function, "control.log" if etcd == REAL_ETCD else "log").write_text(output.replace("\x16", ""))
     events = subprocess.run(["go", "tool", "test2json"], input=output, stdout=subprocess.PIPE, text=True, check=True).stdout
     tests = report.outcomes(function.name, map(json.loads, events.splitlines()))
     return {"seconds": round(time.monotonic() - started, 1), "tests": {function.prefix + test: found for test, found in tests.items()}}
@@ -159,8 +162,7 @@ def run_with_control(suite, function, etcd, launcher):
 def run_again_alone(suite, function, etcd, launcher, crowded):
     """Kubernetes' integration tests have deadlines and races of their own, which a crowded machine brings out. The first failure stays
     in the result, and its output beside the second run's."""
-    log = FOLDER / "logs" / f"{suite.name}.{function.prefix}{function.name}.log"
-    log.rename(log.with_suffix(".crowded.log"))
+    log_of(suite, function).rename(log_of(suite, function, "crowded.log"))
     return {**run_with_control(suite, function, etcd, launcher), "failed_in_crowd": report.failures_of(crowded)}
 
 
