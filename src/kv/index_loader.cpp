@@ -51,8 +51,7 @@ LoadedIndexes scan(const Backend& backend, const StoreMeta& meta) {
 
 // The backend has finished a compaction since the image was made.
 void forget_erased(KeyIndex& keys, Revision compacted) {
-  KeptTombstones& kept = keys.kept_tombstones();
-  for (std::vector<RecordId> ids; !(ids = kept.obsolete(compacted, forgotten_per_step)).empty();) kept.forget(ids);
+  keys.kept_tombstones().forget_below(compacted);
   std::string cursor;
   for (bool has_more = true; has_more;) {
     std::vector<ObsoleteRecords> obsolete;

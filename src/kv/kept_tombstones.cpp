@@ -48,4 +48,10 @@ void KeptTombstones::forget(std::span<const RecordId> ids) {
   }
 }
 
+void KeptTombstones::forget_below(Revision compacted) {
+  const auto first_kept = revisions_.lower_bound(compacted);
+  for (auto it = revisions_.begin(); it != first_kept; ++it) record_bytes_ -= it->second.record_bytes;
+  revisions_.erase(revisions_.begin(), first_kept);
+}
+
 }  // namespace whitewater::kv

@@ -24,6 +24,9 @@ class KeptTombstones {
   [[nodiscard]] std::vector<RecordId> obsolete(Revision compacted, std::size_t count_max) const;
   // The backend has erased what obsolete() returned.
   void forget(std::span<const RecordId> ids);
+  // The backend has erased all of the revisions below `compacted`. The time does not depend on their count, which an
+  // image only claims.
+  void forget_below(Revision compacted);
 
   // Zero when there is none.
   [[nodiscard]] Revision newest_revision() const { return revisions_.empty() ? 0 : revisions_.rbegin()->first; }

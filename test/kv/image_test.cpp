@@ -3,6 +3,7 @@
 
 #include "base/codec.hpp"
 #include "base/crc32c.hpp"
+#include "base/protobuf.hpp"
 #include "kv/auth_table.hpp"
 #include "kv/check.hpp"
 #include "kv/leases.hpp"
@@ -33,6 +34,16 @@ void finish_image(Store& store) {
 void make_image(Store& store) {
   REQUIRE(store.begin_image());
   finish_image(store);
+}
+
+// One block, with the right checksum.
+std::string image_of(std::string_view payload) {
+  std::string image;
+  base::ByteWriter writer(image);
+  writer.u32(static_cast<std::uint32_t>(payload.size()));
+  writer.u32(base::crc32c(payload));
+  writer.bytes(payload);
+  return image;
 }
 
 std::string records_of(const MemoryDisk& disk) {
@@ -222,13 +233,29 @@ TEST_CASE("any flipped bit or cut in an image leads to a scan; with a right chec
       REQUIRE(one.restart() == "it is damaged");
       REQUIRE(one.h->show(everything()) == "a=v ab=v");
     }
-    const std::string payload = flipped.substr(image_block_head_bytes);
-    base::ByteWriter writer(one.disk->image);
-    writer.u32(static_cast<std::uint32_t>(payload.size()));
-    writer.u32(base::crc32c(payload));
-    writer.bytes(payload);
+    one.disk->image = image_of(flipped.substr(image_block_head_bytes));
     one.restart();
   }
+}
+
+TEST_CASE("S157: a start does not count through the erased tombstones that an image claims") {
+  Restartable one;
+  const Revision claimed = one.h->put("a", "v").header_revision;
+  const Revision point = one.h->put("b", "v").header_revision;
+  make_image(one.store());
+  std::string payload = one.disk->image.substr(image_block_head_bytes);
+  const std::size_t end_item = payload.size() - 2;
+  REQUIRE(payload[end_item] == static_cast<char>(ImageItem::end));
+  std::string run(1, static_cast<char>(ImageItem::kept_tombstones));
+  for (const Revision field : {claimed, Revision{0}, Revision{record_sub_lease}, Revision{100}})
+    base::append_varint(run, static_cast<std::uint64_t>(field));
+  for (int i = 0; i < 1000; ++i) payload.insert(end_item, run);
+  one.h->compact(point);
+  one.h->compact_physically();
+  one.disk->image = image_of(payload);
+  REQUIRE(one.restart().empty());
+  REQUIRE(one.store().opening().image);
+  one.check_against_scan();
 }
 
 TEST_CASE("the last image stays until the store has flushed what the next one needs, and also if the next one fails") {
