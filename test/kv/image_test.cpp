@@ -6,6 +6,7 @@
 #include "base/protobuf.hpp"
 #include "kv/auth_table.hpp"
 #include "kv/check.hpp"
+#include "kv/kept_tombstones.hpp"
 #include "kv/leases.hpp"
 #include "kv/remains.hpp"
 #include "kv/rocksdb/backend.hpp"
@@ -256,6 +257,15 @@ TEST_CASE("S157: a start does not count through the erased tombstones that an im
   REQUIRE(one.restart().empty());
   REQUIRE(one.store().opening().image);
   one.check_against_scan();
+}
+
+TEST_CASE("S157: tombstones are forgotten by revision, and those of the compacted revision stay") {
+  KeptTombstones kept;
+  kept.add({4, 0}, 100, 3);
+  kept.add({5, 1}, 10);
+  kept.forget_below(5);
+  CHECK(kept.obsolete(6, 10) == std::vector<RecordId>{{5, 1}});
+  CHECK(kept.record_bytes() == 10);
 }
 
 TEST_CASE("the last image stays until the store has flushed what the next one needs, and also if the next one fails") {
