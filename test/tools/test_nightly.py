@@ -113,6 +113,11 @@ class Runs(unittest.TestCase):
         self.commit("source")
         self.check(self.start([GOOD], "--list"), 0, "1 commits ago", "runs")
 
+    def test_a_row_that_writes_its_page_of_results_is_recorded(self):
+        pages = "docs/compatibility.md docs/internals/kubernetes-results.md"
+        self.check(self.start([Row("results", f"mkdir -p docs/internals && touch {pages}", 1)]), 0, "1 passed")
+        self.assertEqual(self.record()["results"].result, "passed")
+
     def test_a_commit_that_the_clone_lacks_is_stale(self):
         (self.root / RECORD).write_text("good 0123456789ab 1 passed 2026-01-01T00:00:00\n")
         self.check(self.start([GOOD], "--list"), 0, "not in this clone", "runs")

@@ -22,8 +22,8 @@ from .rows import Need, Row
 RECORD = "test/nightly.txt"
 LOGS = "build/logs/nightly"
 MINUTES = 480
-# A run writes these two itself, so they make no row stale and no work tree dirty.
-SOURCES = ["--", ".", f":!{RECORD}", ":!docs/compatibility.md"]
+# A run writes these files itself, so they make no row stale and no work tree dirty.
+SOURCES = ["--", ".", f":!{RECORD}", ":!docs/compatibility.md", ":!docs/internals/kubernetes-results.md"]
 
 
 class Refusal(Exception):

@@ -64,7 +64,8 @@ def all_rows(root: pathlib.Path) -> list[Row]:
         Row("arm64", "./dev arm64-test", 45, (NAMESPACES, DEBIAN, EMULATION)),
         Row("reproducible", "test/package/reproducible.py", 20, (DEBIAN,)),
         Row("package", f"{ON_CLUSTER} && ./dev package --check", 45, (DOCKER, COMPOSE, CLUSTER)),
-        *(Row(f"kind-{suite}", f"{ON_CLUSTER} && ./dev kind test {suite}", 40, (DOCKER, CLUSTER)) for suite in ("discovery", "chart", "tls")),
+        Row("kind-discovery", f"{ON_CLUSTER} && ./dev kind test discovery --record", 40, (DOCKER, CLUSTER)),
+        *(Row(f"kind-{suite}", f"{ON_CLUSTER} && ./dev kind test {suite}", 40, (DOCKER, CLUSTER)) for suite in ("chart", "tls")),
         *(Row(f"kind-{suite}", f"{ON_CLUSTER} && ./dev kind test {suite}", 15, (DOCKER, CLUSTER)) for suite in ("takeover-chart", "undo-chart")),
         Row("kind-backup", f"{ON_CLUSTER} && ./dev kind test backup", 20, (DOCKER, CLUSTER, S3)),
         *(Row(f"kind-{suite}", f"{IMAGES} && ./dev kind test {suite}", 30, (DOCKER,))
