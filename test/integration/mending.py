@@ -134,7 +134,8 @@ def stop_all(members: Iterable[Member]) -> None:
     for member in members:
         member.process.child.terminate()
     for member in members:
-        check(member.stop(30) == 0, f"{member.name} does not stop well: {member.last_lines()}")
+        code = member.wait_exit(30)  # no second SIGTERM: it would kill a member of an earlier version
+        check(code == 0, f"{member.name} stops with exit code {code}: {member.last_lines()}")
 
 
 def start_all(members: Iterable[Member]) -> None:
