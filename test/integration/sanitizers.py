@@ -14,6 +14,8 @@ UNFIT_SCENARIOS = {
     "clock.wall_clock_steps": "libfaketime and tcmalloc cannot be loaded before the sanitizer's runtime",
     "doctor.doctor_sees_another_clock": "libfaketime cannot be loaded before the sanitizer's runtime",
 }
+# The search for leaks first stops every thread, and a thread that waits for a hanging mount cannot be stopped.
+WITHOUT_LEAK_CHECK = {"outside.mount_hangs"}
 REPORT = re.compile(r"(ERROR|FATAL|WARNING): \w+Sanitizer|runtime error:|Sanitizer: CHECK failed")
 
 
@@ -41,6 +43,8 @@ def watching(scenario, build_dir):
     with tempfile.TemporaryDirectory(prefix="whitewater-reports-") as folder:
         os.chmod(folder, 0o1777)  # some members run as another user
         options = {f"{kind}_OPTIONS": f"{os.environ.get(f'{kind}_OPTIONS', '')}:log_path={folder}/report" for kind in ("ASAN", "UBSAN", "TSAN")}
+        if scenario in WITHOUT_LEAK_CHECK:
+            options["ASAN_OPTIONS"] += ":detect_leaks=0"
         options["UBSAN_OPTIONS"] += ":print_stacktrace=1"
         options["TSAN_OPTIONS"] += f":suppressions={shutil.copy(harness.ROOT / 'test/tsan.supp', folder)}"
         # The symbolizer would stop a member for seconds, also for a report that is then suppressed.
