@@ -18,5 +18,7 @@ add_compile_options("SHELL:-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3" -fstrict-flex-
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   add_compile_options(-fcf-protection=full)
 elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
-  add_compile_options(-mbranch-protection=standard)
+  # Without BTI: clang 19 does not mark the handlers of exceptions as targets of branches, and the unwinder of GCC 14 branches to them.
+  # On a processor with BTI the first exception would end the process (LLVM's issue 149267).
+  add_compile_options(-mbranch-protection=pac-ret)
 endif()
