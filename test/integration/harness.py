@@ -292,7 +292,7 @@ class Member:
         try:
             return self.process.child.wait(seconds)
         except subprocess.TimeoutExpired:
-            raise Failure(f"{self.name} still runs after {seconds} s; it was expected to refuse") from None
+            raise Failure(f"{self.name} still runs after {seconds} s; it was expected to end") from None
 
     def last_lines(self, count=3):
         return "\n".join(self.process.lines()[-count:]) if self.process else ""

@@ -12,6 +12,7 @@ import time
 from harness import DEFAULTS, FAST, NET, RAFT_PORT, Client, Cluster, Failure, NotConnected, b64, check, wait_for
 from kubernetes_api import KubernetesCluster
 from load import GapWriter, Load, StrictWriters
+from mending import stop_all
 from scenarios_copies import frozen
 from scenarios_doctor import doctor
 from scenarios_snapshot import SMALL_LOG, fill, installed
@@ -210,10 +211,7 @@ def scenario_stopped_members_are_told(context):
     with Cluster(context, environment={**FAST, **QUICK}) as cluster:
         cluster.start()
         one = cluster.members[0]
-        for member in cluster.members[1:]:
-            member.process.child.terminate()
-        for member in cluster.members[1:]:
-            check(member.wait_exit(30) == 0, member.last_lines())
+        stop_all(cluster.members[1:])
 
         wait_for("no leader any more", lambda: not one.is_ready(), 20)
 
