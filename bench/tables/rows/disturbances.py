@@ -39,7 +39,7 @@ def repeated(action: Callable[[], object]) -> Iterator[None]:
 def add_disks(cluster: Cluster) -> None:
     """Each member gets a file system of its own, which can be frozen. It is mounted only in the namespace of a helper process."""
     sys.path.append(str(REPO / "test/integration"))
-    from disk import Disk  # type: ignore[import]
+    from disk import Disk  # type: ignore
     for member, command in enumerate(cluster.commands):
         try:
             disk = cluster.enter_context(Disk(cluster.folder, f"disk-{member}", 1024, at=cluster.data_dir(member).parent))

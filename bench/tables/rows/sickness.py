@@ -23,7 +23,7 @@ class Case(NamedTuple):
 
 
 def strike(cluster: Cluster, member: int, fault: str) -> contextlib.AbstractContextManager[None]:
-    from weather import PAUSES, THROTTLE, in_turns, stuttering  # type: ignore[import]
+    from weather import PAUSES, THROTTLE, in_turns, stuttering  # type: ignore
     pid = cluster.processes[member].pid
     faults = {
         "cut off": lambda: cluster.parts["relays"].harmed(cluster.hosts[member], pid, None),
@@ -40,7 +40,7 @@ def strike(cluster: Cluster, member: int, fault: str) -> contextlib.AbstractCont
 def measure(case: Case, cluster: Cluster) -> Run:
     """A failed call counts with the time that it took. etcd fails some; Whitewater must not, once it has noticed."""
     sys.path.append(str(REPO / "test/integration"))
-    from harness import Failure, Skip  # type: ignore[import]
+    from harness import Failure, Skip  # type: ignore
     from weather import Clients, between, errors_of, percentile_ms
     cluster.leader()
     time.sleep(2)  # the members learn their usual round trips

@@ -15,7 +15,7 @@ PLACES = ("a follower", "the leader")
 def add_relays(cluster: Cluster, round_trip_ms: float = ROUND_TRIP_MS) -> None:
     """The members know each other only by the addresses of their relays."""
     sys.path.append(str(REPO / "test/integration"))
-    from relay import Relays  # type: ignore[import]
+    from relay import Relays  # type: ignore
     is_etcd = cluster.system.name == ETCD
     port = ETCD_PEER_PORT if is_etcd else PORT
     cluster.parts["relays"] = cluster.enter_context(Relays({(host, RELAY_PORT): (host, port) for host in cluster.hosts}, round_trip_ms / 1000))
