@@ -16,8 +16,12 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        debian: [12, 13]
     container:
-      image: debian:12
+      image: debian:${{ matrix.debian }}
       # The scenarios make network namespaces, loop devices and FUSE mounts. /tmp holds the members' data, and must be no overlay.
       options: --privileged --init
       volumes: [/dev:/dev, /tmp]
@@ -32,5 +36,5 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs
+          name: logs-debian-${{ matrix.debian }}
           path: build/logs
