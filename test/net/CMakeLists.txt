@@ -16,5 +16,5 @@ if(NOT CMAKE_CROSSCOMPILING)
   get_target_property(common_flags ww_boost INTERFACE_COMPILE_DEFINITIONS)
   list(TRANSFORM common_flags PREPEND -D)
   add_test(NAME test_same_asio COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/same_asio.py" "$<JOIN:${uring_flags}, >" "$<JOIN:${epoll_flags}, >"
-    "${CMAKE_CXX_COMPILER}" -std=c++20 -isystem "$<TARGET_PROPERTY:ww_boost,INTERFACE_INCLUDE_DIRECTORIES>" ${common_flags})
+    "${CMAKE_CXX_COMPILER}" -std=c++20 -I "$<TARGET_PROPERTY:ww_boost,INTERFACE_INCLUDE_DIRECTORIES>" ${common_flags})
 endif()
