@@ -8,7 +8,7 @@ target_compile_options(ww_linearizability PRIVATE ${WHITEWATER_COLD_OPTIONS})
 set_target_properties(ww_linearizability PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 # Static, so that it runs in the load pod of the Kubernetes tests, whose Debian may be another. Sanitizers need the shared libraries.
 if(NOT WHITEWATER_SANITIZER)
-  target_link_options(ww_linearizability PRIVATE -static)
+  target_link_options(ww_linearizability PRIVATE -static -Wno-unused-command-line-argument)  # -static overrides -pie
 endif()
 
 ww_test_library(ww_sim_lib
