@@ -17,7 +17,7 @@ from etcd_programs import ENVIRONMENT, Etcd, Etcdctl
 from harness import ROOT, Cluster, Process, Skip, b64, check, metric, skip_under_sanitizer, wait_for
 from scenarios_backup import ALONE, fill_megabytes
 from scenarios_backup_folder import restored, running, wait_backed_up
-from scenarios_clock import libfaketime
+from scenarios_clock import own_clock, set_clock
 
 VERIFIED = "whitewater_backup_verified_timestamp_seconds"
 ROUNDING_SECONDS = 2  # of that metric, and the way of the backup's report to the member
@@ -99,13 +99,10 @@ class Trial:
     def own_clock(self):
         """The environment of a process whose clock set_clock() moves."""
         skip_under_sanitizer("libfaketime cannot be loaded before the sanitizer's runtime")
-        self.set_clock("+0")
-        return {"LD_PRELOAD": libfaketime(), "FAKETIME_TIMESTAMP_FILE": str(self.home / "clock"), "FAKETIME_NO_CACHE": "1",
-                "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
+        return own_clock(self.home / "clock")
 
     def set_clock(self, offset):
-        (self.home / "next").write_text(offset)
-        (self.home / "next").rename(self.home / "clock")
+        set_clock(self.home / "clock", offset)
 
     def files(self, ending):
         return sorted(self.folder.glob(f"*{ending}"))

@@ -72,6 +72,18 @@ def libfaketime():
     return " ".join(map(str, found))
 
 
+def set_clock(path, offset):
+    """Replaces the file in one step. libfaketime reads it at every call, and ends the process if it is empty."""
+    path.with_suffix(".new").write_text(offset)
+    path.with_suffix(".new").rename(path)
+
+
+def own_clock(path):
+    """The environment of a process whose wall clock set_clock() moves."""
+    set_clock(path, "+0")
+    return {"LD_PRELOAD": libfaketime(), "FAKETIME_TIMESTAMP_FILE": str(path), "FAKETIME_NO_CACHE": "1", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
+
+
 def wall_clock_offset(member):
     """By how much the newest line of the member's log is ahead of this machine's clock, in seconds."""
     stamp = datetime.datetime.fromisoformat(json.loads(member.process.lines()[-1])["ts"].replace("Z", "+00:00"))
@@ -80,13 +92,10 @@ def wall_clock_offset(member):
 
 def scenario_wall_clock_steps(context):
     """The wall clock of the leader steps a day ahead, then as far back beyond the start, under load: nobody notices; reads stay linearizable."""
-    library = libfaketime()
     with netns.cluster(context, environment=LEASES) as (cluster, _):
         steps = {member: cluster.folder / f"{member.name}.clock" for member in cluster.members}
         for member, path in steps.items():
-            path.write_text("+0\n")
-            member.environment = {"LD_PRELOAD": str(library), "FAKETIME_TIMESTAMP_FILE": str(path), "FAKETIME_NO_CACHE": "1",
-                                  "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
+            member.environment = own_clock(path)
         cluster.start()
         leader = cluster.leader()
         follower = next(member for member in cluster.members if member is not leader)
@@ -97,7 +106,7 @@ def scenario_wall_clock_steps(context):
             size = min(DAY_SECONDS, int(time.clock_gettime(time.CLOCK_MONOTONIC) / 2))
             for step in (size, -size):
                 before = load.acknowledged_count
-                steps[leader].write_text(f"{step:+d}\n")
+                set_clock(steps[leader], f"{step:+d}")
                 wait_for("writes after the step", lambda: load.acknowledged_count > before + 50, 20)
                 # A restart of another member makes the leader write a line, which shows its clock.
                 follower.kill()
