@@ -141,7 +141,7 @@ show_apt_progress() {
   local line total="?" count=0 waits=0
   while IFS= read -r line; do
     case "$line" in
-      *" newly installed"*) [[ ! $line =~ ([0-9]+)\ newly ]] || total=${BASH_REMATCH[1]} ;;
+      *" newly installed"*) [[ ! $line =~ ([0-9]+)\ upgraded,\ ([0-9]+)\ newly ]] || total=$((BASH_REMATCH[1] + BASH_REMATCH[2])) ;;
       "Need to get "*) say "  $line" ;;
       *"Waiting for cache lock"*)
         [ "$waits" = 1 ] || say "  another program installs packages; waiting for it, at most 10 minutes"
