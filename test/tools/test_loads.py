@@ -6,6 +6,7 @@ import math
 import pathlib
 import random
 import re
+import shutil
 import sys
 import tempfile
 import unittest
@@ -14,10 +15,10 @@ import unittest.mock
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "bench"))
 import loads  # noqa: E402
 from tables import markdown, rounds  # noqa: E402
-from tables.clusters import Failed, Setup, System  # noqa: E402
+from tables.clusters import Cluster, Failed, Setup, System  # noqa: E402
 from tables.load import Load  # noqa: E402
 from tables.results import PER_SECOND, ROUNDS_MIN, Peer, Result, Row, Run, Topic, compare_answers, interval_of  # noqa: E402
-from tables.rows import TOPICS, store  # noqa: E402
+from tables.rows import TOPICS, damage, store  # noqa: E402
 
 PAGE_WORDS_MAX = 1500
 LOAD = Load("", answer_bytes_min=100)
@@ -145,6 +146,20 @@ class Rounds(Case):
         for words in ("--rounds 0", "--seconds nan", "--only (", "--only no-such-row", "--record --only put", "--before-flag --x"):
             with self.assertRaises(SystemExit, msg=words):
                 loads.parse(words.split())
+
+
+class Repair(Case):
+    def test_a_run_waits_until_the_replaced_store_is_gone(self):
+        """Otherwise the next bit is flipped in a table that no member reads."""
+        cluster = self.enterContext(Cluster(System("ours", self.folder), Setup(), unittest.mock.Mock(data_dir=self.folder)))
+        replaced = cluster.data_dir(1) / "store"
+        for folder in (*(cluster.data_dir(member) / "store-1" for member in range(3)), replaced):
+            folder.mkdir(parents=True)
+            (folder.parent / "store.current").touch()
+        sleeps = itertools.count()
+        with unittest.mock.patch("time.sleep", lambda _: next(sleeps) == 5 and shutil.rmtree(replaced)):
+            damage.await_idle_stores(cluster)
+        self.assertFalse(replaced.exists())
 
 
 class Page(Case):

@@ -81,12 +81,17 @@ def damage_a_record(cluster: Cluster, member: int) -> str:
 
 
 def await_idle_stores(cluster: Cluster) -> None:
-    """After the fill and after a copy, compactions go on for longer than the pause between two runs."""
+    """After the fill and after a copy, compactions go on for longer than the pause between two runs. So does the removal of a replaced
+    store, which takes little CPU."""
+    def have_one_store_each() -> bool:
+        return all(sum(path.is_dir() for path in cluster.data_dir(member).glob("store*")) == 1 for member in range(cluster.setup.members))
+
     def are_idle() -> bool:
         before = cluster.cpu_seconds()
         time.sleep(1)
         return cluster.cpu_seconds() - before < 0.25
 
+    cluster.wait_for("the removal of a replaced store", have_one_store_each, LONG_SECONDS)
     cluster.wait_for("idle members", are_idle, LONG_SECONDS)
 
 
