@@ -63,6 +63,7 @@ kind_run() {
   require_docker
   [ "$1" = readme ] || [ "$1" = control-plane ] || [ "$1" = move ] || [[ $1 = *-kubeadm ]] || use_cluster
   [ "$1" != discovery ] || build_judge
+  [[ $1 != bench || " $* " = *" --build-dir"* || " $* " = *" --clean "* ]] || build_preset release whitewater-load latency_profile
   if [ "$1" = backup ] && command -v micromamba >/dev/null; then fetch_s3_programs "$PWD/.deps/s3"; fi
   python3 test/kind/run.py "$@"
 }
