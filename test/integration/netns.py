@@ -6,6 +6,7 @@ Nothing else of the machine's network is touched: no link leads out of the hub."
 import collections
 import contextlib
 import fcntl
+import itertools
 import os
 import pathlib
 import re
@@ -42,6 +43,15 @@ def ip(*arguments, lines=None):
                           env={"PATH": PATH})
     check(done.returncode == 0, f"{' '.join(command)}: {done.stderr.strip()}")
     return done.stdout
+
+
+def nft(namespace, script):
+    """Applies a script of nftables in a namespace, as one transaction."""
+    if not shutil.which("nft", path=PATH):
+        raise Skip("nft is missing; ./dev install brings it (nftables)")
+    done = subprocess.run(["nsenter", f"--net={FOLDER / namespace}", "nft", "-f", "-"], input=script, capture_output=True, text=True, timeout=20,
+                          env={"PATH": PATH})
+    check(done.returncode == 0, f"nft: {done.stderr.strip()}")
 
 
 def enter(descriptor, kind):
@@ -91,6 +101,7 @@ class Network:
         self.dns_address = HUB_ADDRESS
         self.stack = contextlib.ExitStack()
         self.descriptors = []
+        self.table_numbers = itertools.count()
 
     @staticmethod
     def address(ordinal):
@@ -156,6 +167,44 @@ class Network:
             yield
         finally:
             ip("-n", self.hub, lines=[f"rule del {rule}" for rule in rules])
+
+    def lossy(self, percent, *ways):
+        """As dropped(), but for this percentage of the packets, which are drawn at random. It needs nftables."""
+        return self._filtered(f"numgen random mod 10000 < {round(percent * 100)}", ways)
+
+    def narrowed(self, largest_bytes, *ways):
+        """As dropped(), but only for larger packets, as on a path whose MTU is too small and that sends no ICMP. It needs nftables."""
+        return self._filtered(f"meta length > {largest_bytes}", ways)
+
+    @contextlib.contextmanager
+    def _filtered(self, condition, ways):
+        table = f"ip fault{next(self.table_numbers)}"
+        # A delayed packet passes the hub twice. The incoming interface picks its first passage.
+        rules = "".join(f'iifname "m{source.ordinal}" ip daddr {target.address} {condition} drop\n' for source, target in ways)
+        nft(self.hub, f"table {table} {{\nchain forward {{\ntype filter hook forward priority 0\n{rules}}}\n}}\n")
+        try:
+            yield
+        finally:
+            nft(self.hub, f"delete table {table}\n")
+
+    def balance(self, client, address, members):
+        """New connections from the client's namespace to `address` go to these members in turn, and are refused if there is none. Open
+        connections stay where they are. The address is translated at the client, as kube-proxy does it for a Service."""
+        turns = ", ".join(f"{turn} : {member.address}" for turn, member in enumerate(members))
+        translation = f"ip daddr {address} dnat to numgen inc mod {len(members)} map {{ {turns} }}" if members else ""
+        nft(self.names[client.ordinal], f"""add table ip service
+            flush table ip service
+            table ip service {{
+                chain translate {{
+                    type nat hook output priority -100
+                    {translation}
+                }}
+                chain refuse {{
+                    type filter hook output priority 0
+                    ct original ip daddr {address} ip daddr {address} meta l4proto tcp reject with tcp reset
+                }}
+            }}
+            """)
 
     @contextlib.contextmanager
     def delayed(self, seconds, *ways):

@@ -67,6 +67,7 @@ libbenchmark-dev: benchmarks
 nsd: a real authoritative DNS server for the tests of discovery (the program; its service is kept off)
 unbound: a real DNS cache in front of it, with its negative caching (the program; its service is kept off)
 iproute2: network namespaces whose links fail, for the integration tests
+nftables: links between them that lose packets, or only large ones
 e2fsprogs: a file system on a disk that can stop answering, for the integration tests
 btrfs-progs: a copy-on-write file system that is full, for the tests of the log
 mount: mounts that disk

@@ -22,6 +22,7 @@ COMPOSE = Need("Docker Compose", "docker compose version || command -v docker-co
 CLUSTER = Need("kubectl, and kind or KUBECONFIG", 'command -v kubectl && { command -v kind || [ -n "${KUBECONFIG:-}" ]; }')
 NAMESPACES = Need("root", '[ "$(id -u)" = 0 ] && unshare --mount --pid --net --fork true')
 DEVICES = Need("FUSE and loop devices", "[ -w /dev/fuse ] && [ -w /dev/loop-control ]")
+TUN = Need("TUN and loop devices", "[ -w /dev/net/tun ] && [ -w /dev/loop-control ]")
 DEBIAN = Need("Debian", "grep -qx ID=debian /etc/os-release")
 EMULATION = Need("x86-64 with Linux 6.7 or later",
                  '[ "$(uname -m)" = x86_64 ] && unshare --map-root-user --mount mount -t binfmt_misc binfmt_misc /proc/sys/fs/binfmt_misc')
@@ -53,6 +54,7 @@ def all_rows(root: pathlib.Path) -> list[Row]:
         Row("backup", "./dev backup-test", 20, (S3,)),
         Row("standby", "./dev standby-test", 60, (NAMESPACES, KUBE_APISERVER)),
         Row("sickness", "./dev sickness-test", 15, (NAMESPACES, DEVICES, KUBE_APISERVER)),
+        Row("clients", "./dev clients-test", 30, (NAMESPACES, TUN)),
         Row("compat", "./dev compat --jobs 3", 80, (NAMESPACES,)),
         Row("endure", "./dev endure", 25),
         Row("nemesis", "./dev nemesis --minutes 30 --network-threads 0 && ./dev nemesis --minutes 30 --network-threads 2", 70, (NAMESPACES,)),
