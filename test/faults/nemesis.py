@@ -2,7 +2,8 @@
 """Strikes real members with random faults that overlap, under etcd's robustness traffic (docs/internals/nemesis.md). Needs root.
 
 A round takes a new cluster through some episodes of up to three faults, and lasts about a minute. It passes if its history passes etcd's
-model, no member has ended unexpectedly, and the cluster has served whenever the guarantees promise that. The first failure ends the run.
+model, no member has ended unexpectedly, and the cluster has served, kept renewed leases and fed quiet watches whenever the guarantees
+promise that. The first failure ends the run.
 
 Exit code: 0 passed; 1 failed, and the evidence stays; 2 usage; 3 this machine cannot run it."""
 import argparse
@@ -23,11 +24,11 @@ sys.dont_write_bytecode = True
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "integration"))
 import netns  # noqa: E402
 from harness import ROOT, Failure, Skip, check  # noqa: E402
-from nemesis_faults import FAULTS, FIRST, Fault  # noqa: E402
+from nemesis_faults import FAULTS, FIRST, OUTLASTS_A_LEASE_SECONDS, Fault  # noqa: E402
 from stage import Stage  # noqa: E402
 from trial import CANNOT_RUN, Trial, build, count_up_to, say  # noqa: E402
 
-EPISODES = 6  # of a round
+EPISODES = 5  # of a round
 FAULTS_AT_ONCE = (1, 2, 2, 3, 3)
 VERDICT_LINES = 12  # that are printed
 
@@ -76,7 +77,8 @@ def play_episode(stage: Stage, seed: str, faults: list[Fault], struck: collectio
     """Each fault has its own random numbers, so what one of them meets does not change the others. A failure leaves the faults in place."""
     rng, active = random.Random(seed), []
     plan = [(fault, rng.choice((0, rng.uniform(0, 2))), rng.random()) for fault in draw(rng, faults)]
-    hold_seconds = rng.uniform(0.5, 3)
+    hold_seconds = OUTLASTS_A_LEASE_SECONDS if rng.random() < 0.1 else rng.uniform(0.5, 3)
+    stage.hold()
     for fault, seconds, ending_turn in plan:
         steps = unwind.enter_context(contextlib.closing(fault.steps(stage, random.Random(f"{seed} {fault.name}"))))
         if next(steps, "no victim") is None:
@@ -95,7 +97,8 @@ def play_episode(stage: Stage, seed: str, faults: list[Fault], struck: collectio
 
 
 def judge(stage: Stage) -> tuple[bool, str]:
-    has_passed, verdict = stage.clients.finish(sorted(stage.members, key=lambda member: member not in stage.now.promise()[0]))
+    serving = stage.now.promise()[0] - stage.now.unreachable
+    has_passed, verdict = stage.clients.finish(sorted(stage.members, key=lambda member: member not in serving))
     (stage.trial.folder / "verdict.txt").write_text(verdict + "\n")
     return has_passed, "\n".join(line[:300] for line in verdict.splitlines()[:VERDICT_LINES])
 
@@ -118,6 +121,7 @@ def play_round(stage: Stage, number: int, faults: list[Fault], end: float, struc
     check(has_passed, f"the history has not passed:\n{verdict}")
     stage.watch()
     struck["installed snapshots"] += stage.count_in_logs('"component":"snapshot","msg":"installed"')
+    struck.update(stage.checked)
     struck["repairs"] += stage.count_in_logs("whole again")
     stage.note(f"round {number} passed: {verdict}")
 

@@ -7,6 +7,7 @@ import pathlib
 import random
 import shutil
 import signal
+import time
 from collections.abc import Callable, Iterable, Iterator
 from typing import NamedTuple
 
@@ -16,13 +17,16 @@ from damage import Place
 from etcd_programs import endpoints
 from harness import Failure, Member, Process, b64
 from mending import id_of
-from stage import FOUNDERS, LOG_MEGABYTES, MEMBERS_MAX, PROGRESS_SECONDS, Stage, names
+from stage import FOUNDERS, LOG_MEGABYTES, MEMBERS_MAX, PROGRESS_SECONDS, Host, Stage, names
 from weather import PAUSES, THROTTLE, stuttering
 
 Steps = Iterator[None]
 NO_ANSWER = (OSError, http.client.HTTPException)
 BALLAST_BYTES = 256 << 10
 UNSETTLED_BATCHES = 4  # the last ones of a running member may still be on their way to the disk
+SMALL_MTU_BYTES = 1400
+DELAY_SECONDS = 0.1  # each way
+OUTLASTS_A_LEASE_SECONDS = 11  # of test/compat/nemesis/holders.go
 
 
 def shuffled(stage: Stage, rng: random.Random, members: Iterable[Member]) -> list[Member]:
@@ -39,7 +43,7 @@ def some(stage: Stage, rng: random.Random, members: Iterable[Member]) -> list[Me
     return shuffled(stage, rng, members)[:count]
 
 
-def both_ways(these: Iterable[Member], those: Iterable[Member]) -> list[tuple[Member, Member]]:
+def both_ways(these: Iterable[Member | Host], those: Iterable[Member | Host]) -> list[tuple[Member | Host, Member | Host]]:
     return [way for one in these for other in those for way in ((one, other), (other, one))]
 
 
@@ -47,6 +51,14 @@ def lagging(stage: Stage, members: list[Member]) -> contextlib.AbstractContextMa
     """For a moment these members hear nothing, so that the logs end in different places."""
     ways = [(other, one) for one in members for other in stage.members if other not in members and stage.now.are_linked((one, other))]
     return stage.network.dropped(*ways) if ways else contextlib.nullcontext()
+
+
+@contextlib.contextmanager
+def noted(condition: set, entries: Iterable) -> Iterator[None]:
+    """While the block lasts, the entries are in this set of stage.now, which no other fault changes meanwhile."""
+    condition.update(entries)
+    yield
+    condition.clear()
 
 
 def write_ballast(stage: Stage, member: Member, megabytes: int, rng: random.Random) -> None:
@@ -95,6 +107,7 @@ def pause(stage: Stage, rng: random.Random) -> Steps:
         stage.note(f"pause: {names(victims)}")
         stage.send(signal.SIGSTOP, *victims)
         stage.now.away |= set(victims)
+        stage.now.mute |= set(victims)
         yield
         stage.send(signal.SIGCONT, *victims)
         stage.now.away -= set(victims)
@@ -118,18 +131,62 @@ def partition(stage: Stage, rng: random.Random) -> Steps:
     stage.now.cuts = set()
 
 
+def small_mtu(stage: Stage, rng: random.Random) -> Steps:
+    """Heartbeats and votes pass, and large entries do not. The promise is the same as if these links were cut."""
+    victim, *others = shuffled(stage, rng, stage.members)
+    outward, inward = [(victim, other) for other in others], [(other, victim) for other in others]
+    text, ways = rng.choice([("leaves", outward), ("reaches", inward), ("leaves or reaches", outward + inward)])
+    stage.note(f"small-mtu: no large packet {text} {victim.name}{', which leads' if victim is stage.leader() else ''}")
+    with stage.network.narrowed(SMALL_MTU_BYTES, *ways), noted(stage.now.narrow, map(frozenset, ways)):
+        yield
+
+
+def client_loss(stage: Stage, rng: random.Random) -> Steps:
+    victims, percent = some(stage, rng, stage.members), rng.choice((1, 5))
+    stage.note(f"client-loss: {percent} % of the packets between the clients and {names(victims)}")
+    with stage.network.lossy(percent, *both_ways([stage.clients_host], victims)), noted(stage.now.lossy, victims):
+        yield
+
+
+def client_outage(stage: Stage, rng: random.Random) -> Steps:
+    """The next faults strike while it lasts, and it is then prolonged to its least length."""
+    victims, seconds = some(stage, rng, stage.members), rng.choice((rng.uniform(1, 4), rng.uniform(16, 20)))
+    stage.note(f"client-outage: the clients do not reach {names(victims)} for at least {seconds:.0f} s")
+    with stage.network.dropped(*both_ways([stage.clients_host], victims)), noted(stage.now.unreachable, victims):
+        end = time.monotonic() + seconds
+        yield
+        stage.sleep(end - time.monotonic())
+
+
+def client_delay(stage: Stage, rng: random.Random) -> Steps:
+    """Half of the time the whole network of one machine is slow, so its member turns sick while its clients are far away."""
+    victims, is_machine, seconds = some(stage, rng, stage.members), rng.random() < 0.5, rng.uniform(3, 6)
+    if stage.now.delayed:
+        return
+    victims, peers = (victims[:1], [member for member in stage.members if member is not victims[0]]) if is_machine else (victims, [])
+    stage.note(f"client-delay: between {names(victims)} and the clients{', and the other members too' if is_machine else ''}")
+    with stage.network.delayed(DELAY_SECONDS, *both_ways(victims, [stage.clients_host, *peers])), noted(stage.now.delayed, victims):
+        stage.sleep(seconds if is_machine else 0)
+        yield
+
+
 def sick(stage: Stage, rng: random.Random) -> Steps:
     """One member stays, but serves badly. It lasts until the member has noticed. Nothing is promised of a process that hardly runs."""
     kind, seconds = rng.choice(("throttle", "pauses", "slow links", "slow link", "disk")), rng.uniform(3, 6)
     victim, *others = shuffled(stage, rng, stage.members)
-    if victim not in stage.present():
+    if kind == "disk" and rng.random() < 0.5:
+        seconds = OUTLASTS_A_LEASE_SECONDS
+    if victim not in stage.present() or kind.startswith("slow") and stage.now.delayed:
         return
-    stage.note(f"sick: {victim.name}, {kind}")
+    stage.note(f"sick: {victim.name}, {kind}, {seconds:.0f} s")
     if kind.startswith("slow"):
-        with stage.network.delayed(0.1, *both_ways([victim], others if kind == "slow links" else others[:1])):
+        ways = both_ways([victim], others if kind == "slow links" else others[:1])
+        with stage.network.delayed(DELAY_SECONDS, *ways), noted(stage.now.delayed, [victim]):
             stage.sleep(seconds)
             yield
         return
+    if kind != "disk":
+        stage.now.interrupted.add(victim)
     # Later faults would wait for a frozen disk, and would take a stuttering process for a paused one.
     with stage.frozen(victim) if kind == "disk" else stuttering(victim.process.pid, *(THROTTLE if kind == "throttle" else PAUSES)):
         stage.sleep(seconds)
@@ -139,6 +196,7 @@ def sick(stage: Stage, rng: random.Random) -> Steps:
 def reset(stage: Stage, rng: random.Random) -> Steps:
     victims, times = some(stage, rng, stage.members), rng.randint(1, 8)
     stage.note(f"reset: all connections of {names(victims)}, {times} times")
+    stage.now.note_hang_up(victims)
     for _ in range(times):
         for member in victims:
             netns.ip("netns", "exec", stage.network.names[member.ordinal], "ss", "--kill", "--tcp", "state", "established")
@@ -279,6 +337,9 @@ def forgetting(stage: Stage, rng: random.Random, prepare: Callable[[Member], Non
     touching, crashes_all, lag_seconds = now.in_touch(), rng.random() < 0.7, rng.uniform(0, 0.3)
     if not touching or not now.are_linked(touching) or len(now.configurations) > 1 or now.full or now.jammed:
         return
+    # A member behind a small MTU may acknowledge writes that no holder has, and an outage keeps the clients from writing at the holders.
+    if now.narrow or now.unreachable:
+        return
     victim, *others = sorted(shuffled(stage, rng, touching), key=lambda member: member in now.bad_store)
     if others[0] in now.bad_store:
         return
@@ -342,7 +403,7 @@ def empty_disk(stage: Stage, rng: random.Random) -> Steps:
 
 def scale(stage: Stage, rng: random.Random) -> Steps:
     """The members change while the next faults strike."""
-    founders, extra = stage.cluster.members[:FOUNDERS], stage.cluster.members[FOUNDERS:]
+    founders, extra = stage.founders, stage.cluster.members[FOUNDERS:]
     stage.now.configurations = [{*founders, *more} for more in ([], extra[:1], extra[1:], extra)]
     yield from (grow if len(stage.members) == FOUNDERS else shrink)(stage, founders, extra)
 
@@ -407,6 +468,10 @@ FAULTS = [
     Fault("stop", 1, stop, "SIGTERM for one member"),
     Fault("pause", 3, pause, "SIGSTOP for any number of members"),
     Fault("partition", 4, partition, "packets are dropped: of a minority, in one direction, on some links, or on all"),
+    Fault("small-mtu", 3, small_mtu, "packets of over 1,400 bytes are dropped between one member and the others, in one direction or both"),
+    Fault("client-loss", 2, client_loss, "1 or 5 % of the packets between the clients and some members are dropped"),
+    Fault("client-outage", 3, client_outage, "the clients do not reach some members, half of the time for more than 15 s"),
+    Fault("client-delay", 2, client_delay, "the clients' links to some members take 100 ms each way, or all links of one member do"),
     Fault("sick", 4, sick, "one member is throttled, pauses again and again, has slow links, or has a disk that stands still"),
     Fault("reset", 2, reset, "the connections of some members are reset, those of their clients too"),
     Fault("transfer", 2, transfer, "the leader is told to hand over, to any member"),

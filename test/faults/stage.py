@@ -1,5 +1,6 @@
 """One round of ./dev nemesis: a new cluster under the clients of test/compat/nemesis, what the faults have done to it, and what the
 guarantees promise in that state."""
+import collections
 import contextlib
 import dataclasses
 import itertools
@@ -12,11 +13,12 @@ import subprocess
 import time
 import types
 from collections.abc import Callable, Iterable, Iterator
+from typing import NamedTuple
 
 import netns
 from disk import Disk
 from etcd_programs import ENVIRONMENT as CLIENTS_ENVIRONMENT, endpoints
-from harness import Failure, Member, check, wait_for
+from harness import Cluster, Failure, Member, check, wait_for
 from mending import LiveOptions, state_of
 from scenarios_membership import QUICK, roles, voters
 from trial import ENVIRONMENT, Trial, last_words, say
@@ -36,12 +38,19 @@ def names(members: Iterable[Member]) -> str:
     return ", ".join(sorted(member.name for member in members))
 
 
+class Host(NamedTuple):
+    """A namespace of the network in which no member runs."""
+    ordinal: int
+    address: str
+
+
 @dataclasses.dataclass
 class Condition:
     """What the faults have done to the members. Disks count as harmed until the cluster has settled."""
     configurations: list[set[Member]]  # the sets of voters that may be in force
     away: set[Member] = dataclasses.field(default_factory=set)  # ended or paused
     cuts: set[frozenset[Member]] = dataclasses.field(default_factory=set)  # pairs of which one does not hear the other
+    narrow: set[frozenset[Member]] = dataclasses.field(default_factory=set)  # pairs between which large packets are lost
     bad_log: set[Member] = dataclasses.field(default_factory=set)  # it is damaged, old or gone
     bad_store: set[Member] = dataclasses.field(default_factory=set)
     full: set[Member] = dataclasses.field(default_factory=set)  # its volume
@@ -49,9 +58,16 @@ class Condition:
     behind: set[Member] = dataclasses.field(default_factory=set)  # it may need a snapshot
     joining: set[Member] = dataclasses.field(default_factory=set)
     leaving: set[Member] = dataclasses.field(default_factory=set)
+    unreachable: set[Member] = dataclasses.field(default_factory=set)  # for the clients
+    lossy: set[Member] = dataclasses.field(default_factory=set)  # its link to the clients loses some packets
+    delayed: set[Member] = dataclasses.field(default_factory=set)  # some of its links; the network has one delay at a time
+    # These three sets only grow during an episode.
+    interrupted: set[Member] = dataclasses.field(default_factory=set)  # at some time it did not have to take renewals
+    mute: set[Member] = dataclasses.field(default_factory=set)  # at some time it could not send its clients away
+    hung_up: set[Member] = dataclasses.field(default_factory=set)  # it has ended connections, and the clients may have missed that
 
     def are_linked(self, members: Iterable[Member]) -> bool:
-        return not any(frozenset(pair) in self.cuts for pair in itertools.combinations(members, 2))
+        return not any(frozenset(pair) in self.cuts | self.narrow for pair in itertools.combinations(members, 2))
 
     def majorities(self) -> Iterator[set[Member]]:
         """Those that must serve: they run, reach each other and have whole logs, and one of them has a store for the others."""
@@ -77,14 +93,30 @@ class Condition:
         # The log of a member with a full volume may stop growing, and the others go on without it.
         return (serving - self.full, True) if serving - self.full else (serving, False)
 
+    def note_hang_up(self, members: Iterable[Member]) -> None:
+        """A reset is sent only once. If it is lost, a client without keep-alives waits on a dead connection, at etcd too."""
+        self.interrupted |= set(members)
+        self.hung_up |= set(members) & (self.unreachable | self.lossy | self.delayed)
+
+    def note_risks(self) -> None:
+        """Records what the present state excuses. With whole links an unharmed member takes renewals whenever the leases' time runs."""
+        self.note_hang_up(self.away | self.bad_store)  # a repair of the store can close the clients' connections
+        self.interrupted |= self.bad_log | self.full | self.jammed | self.behind | self.unreachable
+        self.mute |= self.unreachable
+        if self.cuts or self.narrow:
+            serving, of_each = self.promise()
+            self.interrupted |= set.union(*self.configurations) - (serving if of_each else set())
+
 
 class Clients:
     """The program test/compat/nemesis. It ends when its input does."""
 
-    def __init__(self, program: pathlib.Path, folder: pathlib.Path, members: list[Member], watch: Callable[[], None]) -> None:
+    def __init__(self, program: pathlib.Path, folder: pathlib.Path, namespace: str, members: list[Member], watch: Callable[[], None]) -> None:
         self.watch = watch
-        self.child = subprocess.Popen([program, "--endpoints", endpoints(members), f"--patience={PROGRESS_SECONDS}s"], stdin=subprocess.PIPE,
-                                      stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace", bufsize=1,
+        command = [shutil.which("ip", path=netns.PATH), "netns", "exec", namespace, program, "--endpoints", endpoints(members),
+                   f"--patience={PROGRESS_SECONDS}s"]
+        self.child = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                                      errors="replace", bufsize=1,
                                       env={**CLIENTS_ENVIRONMENT, "RESULTS_DIR": str(folder)}, start_new_session=True)
 
     def close(self) -> None:
@@ -96,7 +128,7 @@ class Clients:
         check(self.child.poll() is None, "the clients have ended")
         self.child.stdin.write(f"{words} {endpoints(members)}\n")
         wait_for(f"the clients' answer to `{words}`", lambda: self.watch() or select.select([self.child.stdout], [], [], 0.2)[0],
-                 2 * PROGRESS_SECONDS, interval=0)
+                 5 * PROGRESS_SECONDS, interval=0)
         answer = self.child.stdout.readline().strip()
         check(answer == "ok" or answer.startswith("failed: "), f"the clients have ended: {answer}")
         return "" if answer == "ok" else answer.removeprefix("failed: ")
@@ -112,7 +144,8 @@ class Clients:
 
 
 class Stage:
-    """A context manager. Each member has a network namespace and a volume. If the block fails, the trial's folder keeps the evidence."""
+    """A context manager. Each member has a network namespace and a volume. The clients share a further namespace, so faults on their links
+    spare the stage's own requests, which come from the hub. If the block fails, the trial's folder keeps the evidence."""
 
     def __init__(self, trial: Trial, clients_program: pathlib.Path) -> None:
         self.trial, self.clients_program = trial, clients_program
@@ -121,17 +154,22 @@ class Stage:
         self.volumes: dict[Member, pathlib.Path] = {}
         self.options: dict[Member, LiveOptions] = {}
         self.copies: dict[str, list[pathlib.Path]] = {}  # of data directories, by the member's id
+        self.checked: collections.Counter[str] = collections.Counter()  # the holders' leases and watches
 
     def __enter__(self) -> "Stage":
         with contextlib.ExitStack() as stack:
             self.disks = stack.enter_context(contextlib.ExitStack())
-            self.cluster, self.network = stack.enter_context(netns.cluster(self.trial, MEMBERS_MAX, expect=FOUNDERS, environment=OPTIONS))
-            self.members = self.cluster.members[:FOUNDERS]
+            self.network = stack.enter_context(netns.Network(MEMBERS_MAX + 1))
+            self.cluster = stack.enter_context(Cluster(self.trial, MEMBERS_MAX, expect=FOUNDERS, environment=OPTIONS, network=self.network))
+            self.clients_host = Host(MEMBERS_MAX, self.network.address(MEMBERS_MAX))
+            self.founders = self.cluster.members[:FOUNDERS]
+            self.members = list(self.founders)
             self.now = Condition([set(self.members)])
             self.cluster.dns.serve(range(FOUNDERS))
             self.start(*self.members)
             self.cluster.wait_ready(self.members)
-            self.clients = stack.enter_context(contextlib.closing(Clients(self.clients_program, self.trial.folder, self.cluster.members, self.watch)))
+            self.clients = Clients(self.clients_program, self.trial.folder, self.network.names[MEMBERS_MAX], self.cluster.members, self.watch)
+            stack.callback(self.clients.close)
             failure = self.clients.order("begin", self.members[:1])
             check(not failure, f"the first write: {failure}")
             self.stack = stack.pop_all()
@@ -210,6 +248,7 @@ class Stage:
         self.send(by, *members)
         self.started -= set(members)
         self.now.away |= set(members)
+        self.now.note_risks()
         for member in members:
             code = member.wait_exit(PROGRESS_SECONDS)
             check(code == (-by if by == signal.SIGKILL else 0) or self._was_removed(member), f"after {signal.Signals(by).name}, {last_words(member)}")
@@ -223,6 +262,7 @@ class Stage:
             if not member.is_running():
                 check(self._was_removed(member), last_words(member))
                 self.now.away.add(member)
+        self.now.note_risks()
 
     def sleep(self, seconds: float) -> None:
         end = time.monotonic() + seconds
@@ -252,7 +292,11 @@ class Stage:
         return None
 
     def expect(self, what: str, members: Iterable[Member], of_each: bool = True) -> None:
-        """`what` is "write" or "read"."""
+        """`what` is "write" or "read". Nothing can be asked of a member that the clients do not reach."""
+        members = set(members)
+        if members <= self.now.unreachable or members & self.now.unreachable and not of_each:
+            return
+        members -= self.now.unreachable
         failure = self.clients.order(f"{what} {'each' if of_each else 'any'}", members)
         check(not failure, f"no progress: no {what} for {PROGRESS_SECONDS} s, although {'each' if of_each else 'one'} of {names(members)} "
               f"must serve ({failure})")
@@ -263,20 +307,37 @@ class Stage:
         for what in () if not members else ("read",) if self.now.full else ("write", "read"):
             self.expect(what, members, of_each)
 
+    def hold(self) -> None:
+        """Before the faults of an episode, new clients of the founders begin to watch a quiet key and to renew a lease."""
+        failure = self.clients.order("hold", self.founders)
+        check(not failure, f"before the faults: {failure}")
+
+    def _check_holders(self, past: Condition) -> None:
+        """The client with all endpoints may have its streams at any founder."""
+        founders = set(self.founders)
+        for what, complaint, of_each, of_all in (
+                ("leases", "a renewed lease is lost", founders - past.interrupted, founders - past.interrupted and not founders & past.mute),
+                ("watches", "a quiet watch does not go on", founders - past.hung_up, not founders & past.hung_up)):
+            self.note(f"  {what} to check: at {names(of_each) or 'no single endpoint'}{', and with all' if of_all else ''}", is_shown=False)
+            self.checked[f"checked {what}"] += len(of_each) + bool(of_all)
+            failure = of_each and self.clients.order(f"{what} each", of_each) or of_all and self.clients.order(f"{what} all", self.founders)
+            check(not failure, f"{complaint}: {failure}")
+
     def _has_its_voters(self, member: Member) -> bool:
         with contextlib.suppress(Failure):
             return len(member.table()) == len(self.members) and roles(member) == voters(*range(len(self.members)))
         return False
 
     def settle(self) -> None:
-        """After all faults have ended: every member is whole, votes and serves."""
+        """After all faults have ended: every member is whole, votes and serves, and the holders have kept what was promised to them."""
         for member in self.members:
             self.wait(f"{member.name} is ready and whole, and sees {len(self.members)} voters",
                       lambda: member.is_ready() and state_of(member) == "whole" and self._has_its_voters(member))
         if self.now.bad_log or self.now.bad_store:
             self.check_disks()
-        self.now = Condition([set(self.members)])
+        past, self.now = self.now, Condition([set(self.members)])
         self.expect_progress()
+        self._check_holders(past)
 
     def check_disks(self) -> None:
         """Damage that nobody has read yet must not add to that of the next faults. A pass ends at the first damage, so it is repeated."""

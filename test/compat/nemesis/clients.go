@@ -27,6 +27,8 @@ const (
 	retryPause = 50 * time.Millisecond
 	// Deletes and revocations at the same time.
 	ambiguousMax = 3
+	// The value of a demanded write needs several packets of the full size.
+	probeBytes = 5000
 )
 
 type attempt func(context.Context, *client.RecordingClient) error
@@ -39,6 +41,9 @@ type clients struct {
 	watched   map[string]*atomic.Int64 // the last revision of each member's watcher
 	compacted int64
 
+	holders     map[string]*holder // by their endpoints
+	stopHolders context.CancelFunc
+
 	calling, watching         context.Context
 	stopCallers, stopWatchers context.CancelFunc
 	callers, watchers         sync.WaitGroup
@@ -50,6 +55,7 @@ type clients struct {
 func newClients(endpoints []string) *clients {
 	traffic.RequestTimeout = callMax
 	c := &clients{endpoints: endpoints, ids: identity.NewIDProvider(), began: time.Now(), watched: map[string]*atomic.Int64{}}
+	c.stopHolders = func() {}
 	c.calling, c.stopCallers = context.WithCancel(context.Background())
 	c.watching, c.stopWatchers = context.WithCancel(context.Background())
 	for _, endpoint := range append(slices.Clone(endpoints), c.all()) {
@@ -75,12 +81,13 @@ func (c *clients) with(endpoints []string, use func(*client.RecordingClient)) re
 	return record
 }
 
-// Repeats `try`, each time on a new connection and for at most `limit`, until it succeeds or the context ends.
+// Repeats `try`, each time on a new connection and for at most `limit`, until it succeeds or the context ends. Later attempts get a
+// third of the time that has passed, since a large answer takes many round trips on a slow link.
 func (c *clients) insist(ctx context.Context, endpoint string, limit time.Duration, try attempt) error {
-	err := ctx.Err()
+	err, began := ctx.Err(), time.Now()
 	for ; ctx.Err() == nil; time.Sleep(retryPause) {
 		c.with([]string{endpoint}, func(recording *client.RecordingClient) {
-			once, cancel := context.WithTimeout(ctx, limit)
+			once, cancel := context.WithTimeout(ctx, max(limit, time.Since(began)/3))
 			defer cancel()
 			err = try(once, recording)
 		})
@@ -92,7 +99,7 @@ func (c *clients) insist(ctx context.Context, endpoint string, limit time.Durati
 }
 
 func (c *clients) write(ctx context.Context, recording *client.RecordingClient) error {
-	_, err := recording.Put(ctx, "probe", strconv.Itoa(c.ids.NewRequestID()))
+	_, err := recording.Put(ctx, "probe", fmt.Sprintf("%0*d", probeBytes, c.ids.NewRequestID()))
 	return err
 }
 

@@ -19,11 +19,14 @@ import (
 )
 
 const orders = `orders on standard input, each answered by a line "ok" or "failed: why":
-  begin ENDPOINT            makes the first write, and starts the traffic
-  write each|any ENDPOINTS  each of these members, or one of them, acknowledges a write
-  read each|any ENDPOINTS   the same for a linearizable read
-  compact ENDPOINTS         compacts up to the newest revision that a watch has seen
-  finish ENDPOINTS          ends the traffic; the watches at these members must get all events. No answer: the history is judged
+  begin ENDPOINT              makes the first write, and starts the traffic
+  write each|any ENDPOINTS    each of these members, or one of them, acknowledges a write of 5 kB
+  read each|any ENDPOINTS     the same for a linearizable read
+  compact ENDPOINTS           compacts up to the newest revision that a watch has seen
+  hold ENDPOINTS              replaces the holders of a quiet watch and a lease: one for each endpoint, and one with all
+  leases each|all ENDPOINTS   the holder of each endpoint, or the one with all of them, still has its lease
+  watches each|all ENDPOINTS  the watches of these holders get a change that is made now
+  finish ENDPOINTS            ends the traffic; the watches at these members must get all events. No answer: the history is judged
 The exit code is 0 if the history has passed. Otherwise it is saved below RESULTS_DIR.`
 
 const (
@@ -90,6 +93,12 @@ func obey(t *testing.T, clients *clients) []string {
 			err = clients.demand(at, order == "read each", readAll)
 		case "compact":
 			err = clients.compact(at)
+		case "hold":
+			err = clients.hold(at)
+		case "leases each", "leases all":
+			err = clients.checkLeases(at, order == "leases each")
+		case "watches each", "watches all":
+			err = clients.checkWatches(at, order == "watches each")
 		case "finish":
 			return at
 		default:
