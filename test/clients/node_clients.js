@@ -1,7 +1,6 @@
 // The Node clients of ./dev clients-test, on npm's etcd3 at its defaults. The file table.py describes the plan that this program reads and
 // the report that it prints.
 "use strict";
-const { once } = require("events");
 const readline = require("readline");
 const { Etcd3 } = require("etcd3");
 
@@ -36,19 +35,26 @@ async function start(plan, client) {
   const outcome = { calls: [], watch: "", lock: "" };
   if (client.ttl) await hold(etcd, client, outcome);
   if (client.watches) await watch(etcd, plan.watch_key, outcome);
+  return { client, etcd, outcome };
+}
+
+function schedule(plan, { client, etcd, outcome }) {
   for (const [second, call] of client.deadline ? plan.calls.entries() : []) {
     outcome.calls.push("no answer");
     sleepUntil(plan.begin + client.offset + second).then(async () => (outcome.calls[second] = await perform(etcd, client, call)));
   }
-  return [client.name, outcome];
 }
 
 async function main() {
   console.log("loaded");
-  const plan = JSON.parse((await once(readline.createInterface({ input: process.stdin }), "line"))[0]);
-  const report = Object.fromEntries(await Promise.all(plan.clients.map((client) => start(plan, client))));
+  const lines = readline.createInterface({ input: process.stdin })[Symbol.asyncIterator]();
+  const plan = JSON.parse((await lines.next()).value);
+  const started = await Promise.all(plan.clients.map((client) => start(plan, client)));
   console.log("ready");
+  Object.assign(plan, JSON.parse((await lines.next()).value));
+  for (const one of started) schedule(plan, one);
   await sleepUntil(plan.end);
+  const report = Object.fromEntries(started.map(({ client, outcome }) => [client.name, outcome]));
   process.stdout.write(JSON.stringify(report) + "\n", () => process.exit(0));
 }
 

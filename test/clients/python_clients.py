@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 import etcd3
 
 TIMEOUT_SECONDS = 5  # of the requests of a client that has no deadline of its own
+LIFE_SECONDS_MAX = 900
 RETRY_SECONDS = 0.5  # after a renewal that has failed
 
 
@@ -125,9 +126,9 @@ class Json:
         spawn(listen)
 
 
-def renew(etcd, lease, ttl, end, outcome):
+def renew(etcd, lease, ttl, outcome):
     """Renews after a third of the TTL, as the libraries for Go and Node do by themselves."""
-    pause = ttl / 3
+    pause, end = ttl / 3, time.time() + LIFE_SECONDS_MAX
     while time.time() < end:
         time.sleep(pause)
         try:
@@ -168,14 +169,10 @@ def start(plan, client):
         lease = etcd.grant(client["ttl"])
         etcd.put(f"lock/{client['name']}", "held", lease)
         outcome["lock"] = "ok"
-        spawn(renew, etcd, lease, client["ttl"], plan["end"], outcome)
+        spawn(renew, etcd, lease, client["ttl"], outcome)
     if client["watches"]:
         tell("silent")
         etcd.watch(plan["watch_key"], tell)
-    if client["deadline"]:
-        etcd.set_timeout(client["deadline"])
-        outcome["calls"] = ["no answer"] * len(plan["calls"])
-        spawn(make_calls, etcd, plan, client, outcome["calls"])
     return etcd, outcome
 
 
@@ -185,6 +182,12 @@ def main():
     with ThreadPoolExecutor(len(plan["clients"])) as threads:
         started = list(threads.map(lambda client: start(plan, client), plan["clients"]))
     print("ready", flush=True)
+    plan.update(json.loads(sys.stdin.readline()))
+    for client, (etcd, outcome) in zip(plan["clients"], started):
+        if client["deadline"]:
+            etcd.set_timeout(client["deadline"])
+            outcome["calls"] = ["no answer"] * len(plan["calls"])
+            spawn(make_calls, etcd, plan, client, outcome["calls"])
     sleep_until(plan["end"])
     print(json.dumps({client["name"]: outcome for client, (_, outcome) in zip(plan["clients"], started)}), flush=True)
     os._exit(0)  # An orderly exit would wait for gRPC's threads.

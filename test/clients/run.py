@@ -89,7 +89,7 @@ def check_machine(arguments):
 
 def run_side(row, system, arguments, folder, barrier):
     """The whole life of a child process, which writes its result into `folder`."""
-    signal.signal(signal.SIGINT, signal.SIG_IGN)  # The parent ends its children by SIGTERM.
+    os.setsid()  # The terminal's signals reach only the parent, which ends its children by SIGTERM.
     LIBC.prctl(PR_SET_PDEATHSIG, signal.SIGTERM)
     try:
         with side.Side(row, arguments.servers[system], arguments.go_clients, threads_of(row, arguments), folder) as one:

@@ -24,11 +24,12 @@ PORT, PEER_PORT = 2379, 2380
 SERVICE_ADDRESS = "10.90.200.1"
 WATCH_KEY = "quiet"
 START_SECONDS_MAX = 90
-SETUP_SECONDS = 6  # from the plan to the first call
+SETUP_SECONDS = 4  # from the plan to the first call, unless the clients of either side need longer
 CALM_SECONDS = 2  # from the first call to the fault
 CHANGE_SECONDS = 5  # from the end of the fault to the change of the watched key
-STOP_SECONDS = 12  # from the start of the fault "slow-then-stop" to the stop
+STOP_SECONDS = 10  # from the start of the fault "slow-then-stop" to the stop
 LATE_SECONDS_MAX = 1  # A fault that begins or ends later than this leaves the run without a result.
+STARVATION_MAX = 20  # So do members that wait for a core so many times as long as they run.
 # The readiness probe of the Helm chart has these settings.
 PROBE_SECONDS, PROBE_FAILURES = 2, 3
 
@@ -42,7 +43,7 @@ def sleep_until(seconds):
 
 
 class Host:
-    """A namespace of the network, with a member or with the clients."""
+    """A namespace of the network, with a member or with the clients of one column."""
 
     def __init__(self, network, ordinal):
         self.ordinal, self.address, self.before_exec = ordinal, network.address(ordinal), []
@@ -66,14 +67,14 @@ class Host:
 
 
 class Program:
-    """A program of clients, which runs in the clients' namespace and plays some of the columns."""
+    """The clients of one column. They have an address of their own, because a member may judge a connection by the others of its address."""
 
-    def __init__(self, name, command, columns, host, folder):
+    def __init__(self, column, command, host, folder):
         def prepare():
             LIBC.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
             for step in host.before_exec:
                 step()
-        self.columns, self.log = columns, folder / f"{name}-clients.log"
+        self.column, self.log = column, folder / f"{column}-clients.log"
         with open(self.log, "wb") as log:
             self.child = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True, preexec_fn=prepare,
                                           env={"PATH": netns.PATH, "NODE_PATH": str(NODE_MODULES)}, start_new_session=True)
@@ -81,6 +82,9 @@ class Program:
     def close(self):
         self.child.kill()
         self.child.wait()
+
+    def tell(self, **message):
+        print(json.dumps(message), file=self.child.stdin, flush=True)
 
     def line(self, what, until):
         is_there = select.select([self.child.stdout], [], [], max(0, until - time.time()))[0]
@@ -98,8 +102,9 @@ class Side(contextlib.ExitStack):
         self.stopped = None
 
     def start_members(self):
-        self.network = self.enter_context(netns.Network(self.row.members + 1))
-        *self.members, self.clients = (Host(self.network, ordinal) for ordinal in range(self.row.members + 1))
+        self.network = self.enter_context(netns.Network(self.row.members + len(table.COLUMNS)))
+        self.members = [Host(self.network, ordinal) for ordinal in range(self.row.members)]
+        self.clients = {column: Host(self.network, ordinal) for ordinal, column in enumerate(table.COLUMNS, self.row.members)}
         self.victim, self.witness = self.members[0], self.members[-1]
         self.callback(shutil.rmtree, self.folder / "data", ignore_errors=True)
         for member in self.members:
@@ -138,9 +143,10 @@ class Side(contextlib.ExitStack):
         wait_for(f"a put of {key}", lambda: self.witness.ask("/v3/kv/put", {"key": b64(key), "value": b64("value")}, 2), 15, 0.2)
 
     def start_programs(self):
-        programs = (("go", [self.go_clients], table.COLUMNS[:3]), ("node", ["node", HERE / "node_clients.js"], ["node"]),
-                    ("python", [PYTHON, "-B", HERE / "python_clients.py"], ["python", "json"]))
-        self.programs = [self.enter_context(contextlib.closing(Program(*program, self.clients, self.folder))) for program in programs]
+        python = [PYTHON, "-B", HERE / "python_clients.py"]
+        commands = {"python": python, "json": python, "node": ["node", HERE / "node_clients.js"]}
+        self.programs = [self.enter_context(contextlib.closing(Program(column, commands.get(column, [self.go_clients]), host, self.folder)))
+                         for column, host in self.clients.items()]
         for program in self.programs:
             program.line("loading", time.time() + START_SECONDS_MAX)
 
@@ -151,7 +157,7 @@ class Side(contextlib.ExitStack):
         return [f"{SERVICE_ADDRESS}:{PORT}" if column == "go-balancer" else self.victim.endpoint]
 
     def balance(self, members):
-        self.network.balance(self.clients, SERVICE_ADDRESS, members)
+        self.network.balance(self.clients["go-balancer"], SERVICE_ADDRESS, members)
 
     def start_probes(self, end):
         """From now on the balancer follows the members' readiness, as a Service follows the kubelets' probes."""
@@ -181,9 +187,9 @@ class Side(contextlib.ExitStack):
 
     def ways(self):
         if self.row.links == "clients":
-            pairs = [(self.clients, member) for member in self.members]
+            pairs = [(client, member) for client in self.clients.values() for member in self.members]
         else:
-            pairs = [(self.victim, other) for other in self.members[1:] + [self.clients] * (self.row.links == "both")]
+            pairs = [(self.victim, other) for other in self.members[1:] + list(self.clients.values()) * (self.row.links == "both")]
         return pairs + [pair[::-1] for pair in pairs]
 
     @contextlib.contextmanager
@@ -215,19 +221,35 @@ class Side(contextlib.ExitStack):
         self.note(what)
         check(time.time() - due <= LATE_SECONDS_MAX, f"{what} {time.time() - due:.1f} s late; the machine is too busy for so many --jobs")
 
-    def play(self):
-        """Returns the reports of all clients. Every time counts from this call, which both sides make at the same moment."""
-        self.begin = time.time() + SETUP_SECONDS
+    def check_not_starved(self):
+        """On a machine that is too busy etcd loses many calls without any fault, and every cell would pass."""
+        ran = waited = 0
+        for member in self.members:
+            for file in pathlib.Path(f"/proc/{member.process.pid}/task").glob("*/schedstat"):
+                with contextlib.suppress(OSError):
+                    fields = file.read_text().split()
+                    ran, waited = ran + int(fields[0]), waited + int(fields[1])
+        text = f"the members have waited for a core {waited / max(ran, 1):.1f} times as long as they ran"
+        self.note(text)
+        check(waited <= STARVATION_MAX * ran, f"{text}; the machine is too busy for so many --jobs")
+
+    def play(self, meet):
+        """Returns the reports of all clients. The two sides take their locks at the same time, and begin their calls at the same time."""
+        meet()
+        earliest = time.time() + SETUP_SECONDS
+        calls = table.calls_of(CALM_SECONDS + self.row.seconds + self.row.recovery_seconds)
+        for program in self.programs:
+            clients = table.clients_of(program.column, self.endpoints_of(program.column), self.row.deadlines)
+            program.tell(calls=calls, watch_key=WATCH_KEY, clients=clients)
+        for program in self.programs:
+            program.line("opening the watches and taking the locks", earliest + START_SECONDS_MAX)
+        meet()
+        self.begin = max(earliest, time.time() + 1)
         strike = self.begin + CALM_SECONDS
         heal = strike + self.row.seconds
-        calls = table.calls_of(CALM_SECONDS + self.row.seconds + self.row.recovery_seconds)
         end = self.begin + len(calls) + max(self.row.deadlines)
         for program in self.programs:
-            clients = [client for column in program.columns for client in table.clients_of(column, self.endpoints_of(column), self.row.deadlines)]
-            print(json.dumps({"begin": self.begin, "end": end, "calls": calls, "watch_key": WATCH_KEY, "clients": clients}),
-                  file=program.child.stdin, flush=True)
-        for program in self.programs:
-            program.line("opening the watches and taking the locks", self.begin)
+            program.tell(begin=self.begin, end=end)
         self.start_probes(end)
         sleep_until(strike - 0.5)
         check(self.leader.leads(), "the leadership has moved before the fault")
@@ -246,6 +268,7 @@ class Side(contextlib.ExitStack):
         for name, outcome in report.items():
             if outcome["lock"] == "ok" and f"lock/{name}" not in held:
                 outcome["lock"] = "the key is gone, and its holder does not know"
+        self.check_not_starved()
         return report
 
     def held_locks(self):
@@ -254,12 +277,18 @@ class Side(contextlib.ExitStack):
         return {unb64(pair["key"]) for pair in reply.json.get("kvs", [])}
 
     def run(self, meet):
-        """`meet` returns when the other side is prepared too."""
+        """`meet` returns when the other side has called it too."""
         self.start_members()
         self.balance([self.victim])
         self.start_programs()
-        meet()
+        # This process carries the delayed packets and times the faults. At the usual priority a busy machine would add seconds to a
+        # delay. The members and the clients have been started, so they do not inherit the priority.
         try:
-            return self.play()
+            os.sched_setscheduler(0, os.SCHED_RR, os.sched_param(1))
+        except PermissionError:
+            with contextlib.suppress(PermissionError):
+                os.nice(-20)
+        try:
+            return self.play(meet)
         finally:
             self.check_members()

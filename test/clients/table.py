@@ -1,10 +1,10 @@
 """The rows, the columns and the judge of ./dev clients-test (docs/internals/clients-table.md). Nothing here starts a process.
 
 Each program of clients prints "loaded", and reads a plan as one line of JSON. It opens its watches, takes its locks and prints "ready".
-At the plan's end it prints a report as one line of JSON, and exits.
+A second line of JSON then gives it `begin` and `end`, in seconds since 1970. It makes its first call at `begin`. At `end` it prints a
+report as one line of JSON, and exits.
 
-A plan has these fields. Times are seconds since 1970.
-  begin, end   the time of the first call, and of the report
+A plan has these fields.
   calls        one entry for each second: its `kind` (put, get or txn), and for a put its `bytes`. Only Go tells txn from get
   watch_key    the key of all watches
   clients      for each its `name`, `column` and `endpoints`; the `deadline` of its calls, or 0 if it makes none; their `offset` within
@@ -52,6 +52,8 @@ ROWS = (
     *network_rows("loss-10", "loss", 30, 10, "clients", "members-leader", "both-follower"),
     *network_rows("outage-15s", "outage", 15, 0, "clients", "members-leader", "members-follower", "both-leader", "both-follower"),
     *network_rows("outage-45s", "outage", 45, 0, "clients", "members-follower", "both-leader", recovery_seconds=30),
+    # After five minutes etcd has lost its quiet watches too, so a shorter outage has to show that they last as long as there.
+    *network_rows("outage-2min", "outage", 120, 0, "clients", recovery_seconds=30),
     *network_rows("outage-5min", "outage", 300, 0, "clients", "both-follower", recovery_seconds=60),
     *network_rows("delay-100ms", "delay", 30, 0.1, "members-follower", "both-leader", "both-follower"),
     # A call takes two or three round trips here, so chance would decide whether it meets a deadline of one second.
@@ -135,7 +137,7 @@ def render(results):
     """The table as text, with a line for each run. `results` maps the name of a row to its runs."""
     lines = [["row", *COLUMNS]]
     for name, runs in results.items():
-        failed = {column for column, _ in failed_cells(runs)}
+        failed = {column for column, _ in failed_cells(runs) if not runs[-1].error}
         for number, run in enumerate(runs):
             marks = {column: " FAIL" if column in failed else " ?" for column, _ in run.excess()}
             cells = [f"{ours} : {etcds}{marks.get(column, '')}" for column, (ours, etcds) in run.cells.items()]

@@ -114,7 +114,7 @@ func perform(etcd *clientv3.Client, c client, one call) string {
 
 // The client learns its other endpoints only after it has opened its streams. The streams are therefore at the first endpoint in
 // every run, and not at the one that the library would draw.
-func start(p plan, c client, result *outcome) {
+func start(p plan, c client, result *outcome) *clientv3.Client {
 	etcd := must(clientv3.New(clientv3.Config{Endpoints: c.Endpoints[:1], Logger: zap.NewNop()}))
 	if c.TTL > 0 {
 		hold(etcd, c, result)
@@ -126,9 +126,10 @@ func start(p plan, c client, result *outcome) {
 		time.Sleep(500 * time.Millisecond) // The library opens the stream of renewals in the background.
 		etcd.SetEndpoints(c.Endpoints...)
 	}
-	if c.Deadline == 0 {
-		return
-	}
+	return etcd
+}
+
+func schedule(p plan, c client, etcd *clientv3.Client, result *outcome) {
 	result.Calls = make([]string, len(p.Calls))
 	for second, one := range p.Calls {
 		result.Calls[second] = "no answer"
@@ -142,18 +143,28 @@ func start(p plan, c client, result *outcome) {
 func main() {
 	fmt.Println("loaded")
 	var p plan
-	if err := json.NewDecoder(os.Stdin).Decode(&p); err != nil {
+	input := json.NewDecoder(os.Stdin)
+	if err := input.Decode(&p); err != nil {
 		log.Fatal(err)
 	}
+	started := make([]*clientv3.Client, len(p.Clients))
 	report := map[string]*outcome{}
 	var starting sync.WaitGroup
-	for _, c := range p.Clients {
+	for i, c := range p.Clients {
 		result := &outcome{Calls: []string{}}
 		report[c.Name] = result
-		starting.Go(func() { start(p, c, result) })
+		starting.Go(func() { started[i] = start(p, c, result) })
 	}
 	starting.Wait()
 	fmt.Println("ready")
+	if err := input.Decode(&p); err != nil {
+		log.Fatal(err)
+	}
+	for i, c := range p.Clients {
+		if c.Deadline > 0 {
+			schedule(p, c, started[i], report[c.Name])
+		}
+	}
 	sleepUntil(p.End)
 	mutex.Lock()
 	fmt.Println(string(must(json.Marshal(report))))
