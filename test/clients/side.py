@@ -29,7 +29,8 @@ CALM_SECONDS = 2  # from the first call to the fault
 CHANGE_SECONDS = 5  # from the end of the fault to the change of the watched key
 STOP_SECONDS = 10  # from the start of the fault "slow-then-stop" to the stop
 LATE_SECONDS_MAX = 1  # A fault that begins or ends later than this leaves the run without a result.
-STARVATION_MAX = 20  # So do members that wait for a core so many times as long as they run.
+# So do members that wait for a core so many times as long as they run, if less than this share of the machine's CPU is spare.
+STARVATION_MAX, SPARE_CPU_MIN = 20, 0.03
 # The readiness probe of the Helm chart has these settings.
 PROBE_SECONDS, PROBE_FAILURES = 2, 3
 
@@ -40,6 +41,12 @@ class Crash(Failure):
 
 def sleep_until(seconds):
     time.sleep(max(0, seconds - time.time()))
+
+
+def cpu_ticks():
+    """The machine's spare CPU time so far, which includes that of processes at a low priority, and its whole CPU time."""
+    user, nice, system, idle, iowait, *others = map(int, pathlib.Path("/proc/stat").read_text().split()[1:9])
+    return nice + idle + iowait, user + nice + system + idle + iowait + sum(others)
 
 
 class Host:
@@ -221,7 +228,7 @@ class Side(contextlib.ExitStack):
         self.note(what)
         check(time.time() - due <= LATE_SECONDS_MAX, f"{what} {time.time() - due:.1f} s late; the machine is too busy for so many --jobs")
 
-    def check_not_starved(self):
+    def check_not_starved(self, ticks_before):
         """On a machine that is too busy etcd loses many calls without any fault, and every cell would pass."""
         ran = waited = 0
         for member in self.members:
@@ -229,14 +236,15 @@ class Side(contextlib.ExitStack):
                 with contextlib.suppress(OSError):
                     fields = file.read_text().split()
                     ran, waited = ran + int(fields[0]), waited + int(fields[1])
-        text = f"the members have waited for a core {waited / max(ran, 1):.1f} times as long as they ran"
+        spare, whole = (now - before for now, before in zip(cpu_ticks(), ticks_before))
+        text = f"{spare / whole:.0%} of the CPU was spare, and the members have waited for a core {waited / max(ran, 1):.1f} times as long as they ran"
         self.note(text)
-        check(waited <= STARVATION_MAX * ran, f"{text}; the machine is too busy for so many --jobs")
+        check(waited <= STARVATION_MAX * ran or spare >= SPARE_CPU_MIN * whole, f"{text}; the machine is too busy for so many --jobs")
 
     def play(self, meet):
         """Returns the reports of all clients. The two sides take their locks at the same time, and begin their calls at the same time."""
         meet()
-        earliest = time.time() + SETUP_SECONDS
+        earliest, ticks = time.time() + SETUP_SECONDS, cpu_ticks()
         calls = table.calls_of(CALM_SECONDS + self.row.seconds + self.row.recovery_seconds)
         for program in self.programs:
             clients = table.clients_of(program.column, self.endpoints_of(program.column), self.row.deadlines)
@@ -268,7 +276,7 @@ class Side(contextlib.ExitStack):
         for name, outcome in report.items():
             if outcome["lock"] == "ok" and f"lock/{name}" not in held:
                 outcome["lock"] = "the key is gone, and its holder does not know"
-        self.check_not_starved()
+        self.check_not_starved(ticks)
         return report
 
     def held_locks(self):
