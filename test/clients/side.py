@@ -237,7 +237,7 @@ class Side(contextlib.ExitStack):
                     fields = file.read_text().split()
                     ran, waited = ran + int(fields[0]), waited + int(fields[1])
         spare, whole = (now - before for now, before in zip(cpu_ticks(), ticks_before))
-        text = f"{spare / whole:.0%} of the CPU was spare, and the members have waited for a core {waited / max(ran, 1):.1f} times as long as they ran"
+        text = f"{spare / whole:.0%} of the CPU was spare, and the members waited for a core {waited / max(ran, 1):.1f} times as long as they ran"
         self.note(text)
         check(waited <= STARVATION_MAX * ran or spare >= SPARE_CPU_MIN * whole, f"{text}; the machine is too busy for so many --jobs")
 
