@@ -54,6 +54,8 @@ constexpr Group groups[] = {
     {interpreted, "quota-backend-bytes", "what keys, values and history may take (the volume)"},
     {interpreted, "max-request-bytes, max-txn-ops", "up to 10 MiB (1.5 MiB); up to 32768 (128)"},
     {interpreted, "max-concurrent-streams", "of one connection, at most 32768"},
+    {interpreted, "grpc-keepalive-interval, grpc-keepalive-timeout",
+     "if one is given: ping a silent client (2h), and close its connection without an answer (20s); 0: no pings"},
     {interpreted, "watch-progress-notify-interval", "as 5s or 1m30s (10m)"},
     {interpreted, "initial-corrupt-check?",
      "after a start, serve no client until the store has been compared with the others"},
@@ -70,6 +72,7 @@ constexpr Group groups[] = {
      "pre-vote?, initial-election-tick-advance?, socket-reuse-address?, metrics, enable-lease-checkpoint?, "
      "enable-lease-checkpoint-persist?",
      "always on"},
+    {harmless, "grpc-keepalive-min-time", "clients may ping as often as they like"},
     {harmless,
      "backend-batch-interval, backend-batch-limit, backend-bbolt-freelist-type, bootstrap-defrag-threshold-megabytes, "
      "compaction-batch-limit, compaction-sleep-interval, max-snapshots, max-wals, snapshot-count, "
@@ -92,8 +95,6 @@ constexpr Group groups[] = {
     {warned, "wal-dir", "the Raft log is in the data directory; mount a second disk at its folder `log`"},
     {warned, "enable-v2?, enable-v2v3", "there is no v2 API, so its clients get 404, and v2 keys are not imported"},
     {warned, "unsafe-no-fsync?", "every write is synced"},
-    {warned, "grpc-keepalive-interval, grpc-keepalive-min-time, grpc-keepalive-timeout",
-     "TCP's keepalive finds dead clients, and clients may ping as often as they like"},
     {warned, "debug?, log-output, log-package-levels", "use --log-level and --log-outputs"},
     {warned, "enable-distributed-tracing?, enable-pprof?, max-learners, memory-mlock?, socket-reuse-port?",
      "Whitewater does not have it"},

@@ -80,6 +80,26 @@ void add_progress_interval(const Settings& settings, Translation& out) {
   out.add("watch-progress-interval-ms", std::to_string(wanted / 1ms));
 }
 
+// Without either flag nobody is pinged: TCP finds a dead client long before etcd's default of two hours.
+void add_keepalive(const Settings& settings, Translation& out) {
+  if (settings.value_of("grpc-keepalive-interval", "").empty() &&
+      settings.value_of("grpc-keepalive-timeout", "").empty())
+    return;
+  const auto read = [&](const std::string& flag, const char* unset) {
+    const std::string text = settings.value_of(flag, unset);
+    const auto time = parse_go_duration(text);
+    if (!time) out.refuse("--" + flag + ": \"" + text + "\" is no duration, such as 20s");
+    if (time > 24h) warn_of_value(out, flag, text, "is lowered to the most here, 24h");
+    return std::chrono::ceil<std::chrono::milliseconds>(std::min<std::chrono::nanoseconds>(time.value_or(0ns), 24h));
+  };
+  const auto interval = read("grpc-keepalive-interval", "2h");
+  const auto timeout = read("grpc-keepalive-timeout", "20s");
+  if (interval <= 0ms || timeout <= 0ms) return;
+  // gRPC raises a shorter interval to a second.
+  out.add("grpc-keepalive-interval-ms", std::to_string(std::max(interval, 1000ms).count()));
+  out.add("grpc-keepalive-timeout-ms", std::to_string(timeout.count()));
+}
+
 // No reading here drops history that etcd would have kept.
 void add_retention(const Settings& settings, Translation& out) {
   constexpr std::uint64_t hours_max = 100'000;
@@ -165,6 +185,7 @@ void add_values(const Settings& settings, Translation& out) {
   for (const NumberFlag& row : number_flags) add_number(settings, row, out);
   add_bcrypt_cost(settings, out);
   add_progress_interval(settings, out);
+  add_keepalive(settings, out);
   add_retention(settings, out);
   add_token(settings, out);
   add_cipher_suites(settings, out);

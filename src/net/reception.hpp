@@ -13,6 +13,7 @@
 #include "base/log_line.hpp"
 #include "base/shared_count.hpp"
 #include "base/unique_fd.hpp"
+#include "net/client_patience.hpp"
 #include "net/client_share.hpp"
 #include "net/port_policy.hpp"
 #include "net/silent_connections.hpp"
@@ -46,8 +47,8 @@ struct ListenerOptions {
   // connections never keep a member out.
   std::size_t unsniffed_connections_max = 512;
   int backlog = 1024;
-  base::Duration sniff_timeout = base::seconds(5);  // a half-open connection ends after it
-  base::Duration tls_timeout = base::seconds(10);   // for the handshake and the first bytes after it
+  base::Duration sniff_timeout = greeting_patience;  // a half-open connection ends after it
+  base::Duration tls_timeout = greeting_patience;    // for the handshake and the first bytes after it
   base::Duration refusal_write_timeout = base::seconds(1);
   base::Duration accept_pause = base::milliseconds(100);  // after EMFILE, ENOBUFS and the like
 };

@@ -8,6 +8,8 @@
 #include <array>
 #include <optional>
 
+#include "net/client_patience.hpp"
+#include "net/refusals.hpp"
 #include "net/timeout.hpp"
 
 namespace whitewater::net {
@@ -15,12 +17,23 @@ namespace {
 
 constexpr int keepalive_idle_s = 10;
 constexpr int keepalive_interval_s = 3;
-constexpr int keepalive_probes = 3;
+constexpr int client_keepalive_s = 30;  // as at etcd; it keeps the entries of NAT tables alive
+// Retransmissions back off up to two minutes by default, and an event would wait that long after an outage.
+constexpr int tcp_rto_max_ms_option = 44;  // TCP_RTO_MAX_MS, since Linux 6.15
+constexpr int client_retransmission_ms_max = 5000;
 constexpr std::size_t discard_buffer_bytes = 4096;
 
 // A failure is ignored: without the option the connection works, only its loss is noticed later.
 void set_option(TcpSocket& socket, int level, int name, int value) {
   (void)::setsockopt(socket.native_handle(), level, name, &value, sizeof value);
+}
+
+// With a user time-out the kernel ignores the number of probes.
+void set_keepalive(TcpSocket& socket, int idle_s, int interval_s, base::Duration user_timeout) {
+  set_option(socket, SOL_SOCKET, SO_KEEPALIVE, 1);
+  set_option(socket, IPPROTO_TCP, TCP_KEEPIDLE, idle_s);
+  set_option(socket, IPPROTO_TCP, TCP_KEEPINTVL, interval_s);
+  set_option(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(base::whole_ms(user_timeout)));
 }
 
 // Nothing for a Unix socket.
@@ -38,14 +51,25 @@ asio::ip::address in_own_form(const asio::ip::address& address) {
   return asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
 }
 
+void set_no_delay(TcpSocket& socket) { set_option(socket, IPPROTO_TCP, TCP_NODELAY, 1); }
+
 void set_stream_options(TcpSocket& socket, base::Duration user_timeout) {
-  set_option(socket, IPPROTO_TCP, TCP_NODELAY, 1);
-  set_option(socket, SOL_SOCKET, SO_KEEPALIVE, 1);
-  set_option(socket, IPPROTO_TCP, TCP_KEEPIDLE, keepalive_idle_s);
-  set_option(socket, IPPROTO_TCP, TCP_KEEPINTVL, keepalive_interval_s);
-  set_option(socket, IPPROTO_TCP, TCP_KEEPCNT, keepalive_probes);
-  const auto timeout_ms = std::chrono::duration_cast<std::chrono::milliseconds>(user_timeout).count();
-  set_option(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(timeout_ms));
+  set_no_delay(socket);
+  set_keepalive(socket, keepalive_idle_s, keepalive_interval_s, user_timeout);
+}
+
+void set_client_options(TcpSocket& socket) {
+  set_no_delay(socket);
+  set_keepalive(socket, client_keepalive_s, client_keepalive_s, client_patience);
+  set_option(socket, IPPROTO_TCP, tcp_rto_max_ms_option, client_retransmission_ms_max);
+}
+
+// The kernel reports the last ICMP error in place of the time-out, if it has had one.
+void count_if_unresponsive(error_code error) {
+  if (error == asio::error::timed_out || error == asio::error::host_unreachable ||
+      error == asio::error::network_unreachable) {
+    ++count_of(RefusalKind::connection_unresponsive);
+  }
 }
 
 std::string remote_address(const TcpSocket& socket) {

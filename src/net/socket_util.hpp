@@ -8,9 +8,14 @@
 
 namespace whitewater::net {
 
+void set_no_delay(TcpSocket& socket);
 // TCP_NODELAY, keepalive probes, TCP_USER_TIMEOUT: a vanished peer is noticed within `user_timeout` even while nothing
-// is read.
+// is read. One lost probe ends the connection, so these are only for connections that this side or a member dials again.
 void set_stream_options(TcpSocket& socket, base::Duration user_timeout = base::seconds(10));
+// The same options for a connection of a client, which outlasts an outage of `client_patience`.
+void set_client_options(TcpSocket& socket);
+// Counts the connection as dropped if a read or write has failed because the kernel gave up on the client.
+void count_if_unresponsive(error_code error);
 
 // A socket for both families shows IPv4 addresses as ::ffff:a.b.c.d.
 [[nodiscard]] asio::ip::address in_own_form(const asio::ip::address& address);

@@ -23,7 +23,7 @@ Awaitable<base::Result<void>> Stream::accept_tls(SharedContext context, std::str
 }
 
 Awaitable<base::Result<void>> Stream::shake_hands() {
-  set_stream_options(socket());  // a handshake must not wait for acknowledgements
+  set_no_delay(socket());  // a handshake must not wait for acknowledgements
   TlsEngine& tls = *connection_->tls;
   while (true) {
     error_code failure;

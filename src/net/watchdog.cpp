@@ -27,12 +27,7 @@ void Watchdog::on_tick(base::Instant time) {
     current.unlink();
     expired.push_back(current);
   }
-  while (!expired.empty()) {
-    auto& deadline = expired.front();
-    deadline.unlink();
-    deadline.has_expired_ = true;
-    deadline.on_expired_();
-  }
+  while (!expired.empty()) expired.front().expire();
 }
 
 Deadline::Deadline(Watchdog& watchdog, std::function<void()> on_expired)
@@ -43,6 +38,12 @@ void Deadline::arm(base::Duration limit, const MemoryShare* held_in) {
   at_ = armed_at_ + limit;
   held_in_ = held_in;
   if (!is_linked()) watchdog_.armed_.push_back(*this);
+}
+
+void Deadline::expire() {
+  disarm();
+  has_expired_ = true;
+  on_expired_();
 }
 
 void Deadline::disarm() {

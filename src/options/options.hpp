@@ -172,6 +172,8 @@ struct Options {
   std::uint64_t watch_progress_interval_ms = 0;
   std::uint64_t max_connections = 0;
   std::uint64_t max_concurrent_streams = 0;
+  std::uint64_t grpc_keepalive_interval_ms = 0;  // 0: no pings
+  std::uint64_t grpc_keepalive_timeout_ms = 0;
   bool json_api = true;
 
   // The process.

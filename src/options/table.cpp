@@ -294,6 +294,12 @@ std::vector<OptionRow> make_table() {
        16, 1'000'000, none, live},
       {"max_concurrent_streams", "WHITEWATER_MAX_CONCURRENT_STREAMS", "Requests", &O::max_concurrent_streams, "32768",
        "calls at once on one HTTP/2 connection; a client waits with further ones", 1, 32'768},
+      {"grpc_keepalive_interval_ms", "WHITEWATER_GRPC_KEEPALIVE_INTERVAL_MS", "Requests",
+       &O::grpc_keepalive_interval_ms, "0",
+       "an HTTP/2 client that is silent for so long gets a ping, as by etcd's --grpc-keepalive-interval; 0: none, and TCP finds dead clients",
+       0, 86'400'000, ms},
+      {"grpc_keepalive_timeout_ms", "WHITEWATER_GRPC_KEEPALIVE_TIMEOUT_MS", "Requests", &O::grpc_keepalive_timeout_ms,
+       "20000", "its connection is closed if it does not answer that ping in this time", 1, 86'400'000, ms},
       {"json_api", "WHITEWATER_JSON_API", "Requests", &O::json_api, "true",
        "serve etcd's API in JSON below /v3/, which the client commands of whitewater need"},
 

@@ -136,7 +136,7 @@ constexpr SnapshotRow snapshot_rows[] = {
     {"whitewater_connections_refused_total", "Connections over the limit, closed at once.", true,
      read_member<&ServerSnapshot::connections_refused>},
     {"whitewater_connections", "Open client connections.", false, read_member<&ServerSnapshot::connections>},
-    {"whitewater_connections_timed_out_total", "Client connections ended by a time limit, idle ones included.", true,
+    {"whitewater_connections_timed_out_total", "Client connections ended by a time limit.", true,
      read_member<&ServerSnapshot::connections_timed_out>},
     {"whitewater_connections_silent_total", "Connections closed because they sent too little to tell their protocol.",
      true, read_member<&ServerSnapshot::connections_silent>},

@@ -100,13 +100,24 @@ TEST_CASE("a switch does not take the next argument for its value") {
   CHECK(translate({"--pre-vote", "true"}, {}).refusal == "'true' is not a valid flag");
 }
 
+TEST_CASE("etcd's keep-alive flags turn pings on, each with the other's default, and a zero turns them off") {
+  const auto interval = translate({"--grpc-keepalive-interval=1m", "--grpc-keepalive-min-time=1s"}, {});
+  CHECK(has(interval, "--grpc-keepalive-interval-ms=60000"));
+  CHECK(has(interval, "--grpc-keepalive-timeout-ms=20000"));
+  CHECK(interval.warnings.empty());
+  CHECK(has(translate({"--grpc-keepalive-timeout=5s"}, {}), "--grpc-keepalive-interval-ms=7200000"));
+  CHECK(has(translate({"--grpc-keepalive-interval=1ms"}, {}), "--grpc-keepalive-interval-ms=1000"));
+  CHECK_FALSE(has(translate({"--grpc-keepalive-interval=1m", "--grpc-keepalive-timeout=0"}, {}),
+                  "--grpc-keepalive-interval-ms=60000"));
+  CHECK(translate({"--grpc-keepalive-interval=soon"}, {}).refusal.starts_with("--grpc-keepalive-interval: "));
+}
+
 TEST_CASE("what has no effect is told, and what would be missing is refused") {
   CHECK(translate({"--experimental-x=1", "--wal-dir=a"}, {}).warnings.size() == 2);
   CHECK(translate({"--auto-tls=false"}, {}).refusal.empty());
   CHECK(has(translate({"--peer-client-cert-file=a.pem", "--listen-peer-urls=https://a:1"}, {}),
             "--peer-client-cert-file=a.pem"));
-  CHECK(translate({"--grpc-keepalive-interval=1m"}, {{"ETCD_NAEM", "a"}, {"ETCD_SERVICE_HOST", "a"}}).warnings.size() ==
-        2);
+  CHECK(translate({"--enable-pprof"}, {{"ETCD_NAEM", "a"}, {"ETCD_SERVICE_HOST", "a"}}).warnings.size() == 2);
   for (const std::string flag : {"--cors", "--host-whitelist", "--proxy"}) {
     CHECK(translate({flag, "on"}, {}).refusal.starts_with(flag + " is not supported: "));
   }

@@ -2,6 +2,7 @@
 #include "net/http2/server.hpp"
 
 #include "net/http2_client.hpp"
+#include "net/refusals.hpp"
 
 namespace whitewater::net {
 namespace {
@@ -282,6 +283,22 @@ TEST_CASE("a stopping server answers what runs, ends what has no end, and closes
     co_await client->until([] { return false; });
     co_await rig.server.drained();
     CHECK(handler.running == 0);
+    co_await rig.stop();
+  });
+}
+
+TEST_CASE("with pings, a client that answers them stays, and a silent one is dropped and counted") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    PathHandler handler;
+    Http2Rig rig(executor, handler, {.ping_interval = base::milliseconds(1), .ping_timeout = base::seconds(1)});
+    const std::size_t before = count_of(RefusalKind::connection_unresponsive);
+    const auto silent = co_await rig.connect();
+    (void)co_await silent->ask("/wait");
+    const auto alive = co_await rig.connect();
+    (void)co_await alive->ask("/wait");
+    CHECK(co_await alive->until([&] { return rig.server.counters().timeouts == 1; }));
+    CHECK(count_of(RefusalKind::connection_unresponsive) == before + 1);
+    CHECK((co_await alive->finish(co_await alive->ask("/echo", "still here"))).body == "still here");
     co_await rig.stop();
   });
 }

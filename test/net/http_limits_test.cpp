@@ -365,3 +365,21 @@ TEST_CASE("mutated requests never crash the server") {
     co_await http.stop();
   });
 }
+TEST_CASE(
+    "when room is needed, a request that stands still gives way, and an idle connection of a modest client stays") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    HttpPort http(executor);
+    TcpSocket idle = co_await fixture::connect(http.endpoint());
+    co_await asio::async_write(idle, asio::buffer(std::string_view("GET / HTTP/1.1\r\n\r\n")), as_result);
+    TcpSocket stalled = co_await fixture::connect(http.endpoint());
+    co_await asio::async_write(stalled, asio::buffer(std::string_view("GET / HTTP/1.1\r\nHo")), as_result);
+    const HttpServerCounters& counters = http.server.counters();
+    CHECK(co_await fixture::eventually([&] { return counters.open_connections == 2 && counters.sent_bytes > 0; }));
+    http.server.end_stalled_since(now());
+    CHECK(http.server.end_idle_since(now(), 10) == 0);
+    CHECK(co_await fixture::eventually([&] { return counters.timeouts == 1; }));
+    CHECK(counters.open_connections == 1);
+    CHECK(http.server.end_idle_since(now() + base::seconds(121), 10) == 1);
+    co_await http.stop();
+  });
+}

@@ -238,7 +238,7 @@ TEST_CASE("a part that the client does not take in time ends the connection, a s
   });
 }
 
-TEST_CASE("the kernel does not end the connection of a slow client before the time-out of a write") {
+TEST_CASE("S159: the kernel keeps the connection of a silent client for longer than it does at etcd") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     HttpPort http(executor);
     int limit_ms = 0;
@@ -251,7 +251,7 @@ TEST_CASE("the kernel does not end the connection of a slow client before the ti
       return HttpResponse{.headers = {}, .parts = std::make_shared<fixture::PartsBody>(read_limit)};
     };
     (void)co_await http.talk("GET /made HTTP/1.0\r\n\r\n");
-    CHECK(base::milliseconds(limit_ms) > HttpServerOptions().write_timeout);
+    CHECK(base::milliseconds(limit_ms) > base::seconds(925));
     co_await http.stop();
   });
 }

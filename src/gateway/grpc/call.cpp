@@ -9,6 +9,7 @@
 #include "api/request.hpp"
 #include "base/assert.hpp"
 #include "gateway/grpc/gzip.hpp"
+#include "net/client_patience.hpp"
 #include "net/refusals.hpp"
 
 namespace whitewater::gateway {
@@ -19,7 +20,6 @@ using api::GrpcCode;
 constexpr std::size_t status_text_bytes_max = 4096;
 constexpr std::size_t inflated_bytes_min = 4UL << 10;
 constexpr std::size_t inflate_step_bytes = 64UL << 10;  // in one turn of the reactor
-constexpr base::Duration rest_of_message_timeout = base::seconds(60);
 // Longer than stalled clients may hold memory.
 constexpr base::Duration reservation_timeout = base::seconds(5);
 constexpr base::Duration reservation_pause = base::milliseconds(10);
@@ -196,7 +196,7 @@ net::Awaitable<GrpcCall::Message> GrpcCall::read_as_sent() {
       stream_.expect(0);
       co_return long_message_;
     }
-    stalled.arm(rest_of_message_timeout, &bodies_);
+    stalled.arm(net::client_patience, &bodies_);
     if (!co_await stream_.read_more()) {
       co_return api::Status{GrpcCode::internal, "the request ends within a message"};
     }

@@ -1,9 +1,6 @@
 #include "net/http/parted_answer.hpp"
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
-#include <sys/socket.h>
 
 #include <algorithm>
 #include <array>
@@ -35,13 +32,6 @@ void append_chunk_head(std::size_t size_bytes, std::string& out) {
   out.append(digits.data(), end).append(line_end);
 }
 
-// The kernel ends a connection whose client takes nothing for TCP_USER_TIMEOUT, although the client is there. That must
-// not come before the time-out of a write. A failure is ignored: a Unix socket has no such limit.
-void allow_stall(TcpSocket& socket, base::Duration limit) {
-  const auto limit_ms = static_cast<int>(std::chrono::duration_cast<std::chrono::milliseconds>(limit).count());
-  (void)::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &limit_ms, sizeof limit_ms);
-}
-
 // Whether the client has closed or reset the connection, although bytes of it are unread.
 bool has_left(TcpSocket& socket) {
   ::pollfd descriptor{.fd = socket.native_handle(), .events = POLLRDHUP, .revents = 0};
@@ -63,7 +53,6 @@ PartedAnswer::PartedAnswer(PartedAnswerPlace place, HttpResponse response, Parte
 
 Awaitable<bool> PartedAnswer::run() {
   if (options_.has_body) {
-    allow_stall(place_.stream.socket(), options_.write_timeout + watchdog_tick);
     tasks_.spawn(watch_client());
     tasks_.spawn(write_body());
     co_await tasks_.join();
@@ -134,7 +123,7 @@ Awaitable<void> PartedAnswer::watch_client() {
     place_.unread.commit(size);
     place_.received_bytes += size;
     place_.stream.count(&Traffic::received_bytes, size);
-    if (error) co_return;
+    if (error) co_return count_if_unresponsive(error);
   }
 }
 
@@ -187,6 +176,7 @@ Awaitable<bool> PartedAnswer::send(std::string part, bool is_last) {
   place_.buffers.trim(out_);
   place_.buffers.count(parted_answer_bytes + place_.unread.capacity() + out_.capacity());
   if (!error && !place_.deadline.has_expired()) co_return true;
+  count_if_unresponsive(error);
   lose_client();
   co_return false;
 }

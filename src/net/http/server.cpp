@@ -22,6 +22,8 @@ constexpr std::size_t read_bytes_initial = 4UL << 10;
 constexpr std::size_t read_bytes_slack = 4UL << 10;
 // A body up to here is copied behind its header, so that both leave in one buffer.
 constexpr std::size_t joined_body_bytes_max = 16UL << 10;
+// While connections are short, one that is idle for so long gives way also if its client has few.
+constexpr base::Duration abandoned_after = base::seconds(120);
 constexpr std::string_view continue_line = "HTTP/1.1 100 Continue\r\n\r\n";
 
 HttpResponse plain_response(unsigned status, std::string text) {
@@ -43,7 +45,7 @@ class HttpServer::Session : public HttpServer::Hook {
         buffer_(read_bytes_initial, server.options_.header_bytes_max + read_bytes_slack),
         deadline_(server.watchdog_, [this] { abort_connection(stream_.socket()); }),
         is_local_(is_local) {
-    set_stream_options(stream_.socket());
+    set_client_options(stream_.socket());
     buffer_.append(head);
     buffers_.count(buffer_.capacity());
     server_.counters_.received_bytes += head.size();
@@ -65,9 +67,13 @@ class HttpServer::Session : public HttpServer::Hook {
   Awaitable<void> run();
   [[nodiscard]] bool is_idle() const { return is_idle_; }
   [[nodiscard]] bool is_idle_since(base::Instant since) const { return is_idle_ && deadline_.armed_at() <= since; }
+  [[nodiscard]] bool is_stalled_since(base::Instant since) const {
+    return !is_idle_ && deadline_.is_linked() && deadline_.armed_at() <= since;
+  }
   [[nodiscard]] bool is_one_of_many() const { return buffers_.part().is_one_of_many(); }
   [[nodiscard]] bool is_dismissed() const { return buffers_.part().is_dismissed(); }
   void end() { abort_connection(stream_.socket()); }
+  void time_out() { deadline_.expire(); }
   // Ends an answer that is written in parts. Any other runs to its end.
   void stop_parts() {
     if (parts_ != nullptr) parts_->stop();
@@ -157,10 +163,16 @@ void HttpServer::end_dismissed() {
   }
 }
 
+void HttpServer::end_stalled_since(base::Instant since) {
+  for (auto& session : sessions_) {
+    if (session.is_stalled_since(since)) session.time_out();
+  }
+}
+
 std::size_t HttpServer::end_idle_since(base::Instant since, std::size_t count_max) {
   std::size_t count = 0;
   for (auto next = sessions_.begin(); next != sessions_.end() && count < count_max; ++next) {
-    if (!next->is_idle_since(since) || !next->is_one_of_many()) continue;
+    if (!next->is_idle_since(next->is_one_of_many() ? since : since - abandoned_after)) continue;
     next->end();
     ++count;
   }
@@ -227,6 +239,7 @@ Awaitable<bool> HttpServer::Session::read_more() {
   const auto room = buffer_.prepare();
   buffers_.count(buffer_.capacity() + out_.capacity());
   const auto [error, size] = co_await stream_.async_read_some(asio::buffer(room.data(), room.size()), as_result);
+  count_if_unresponsive(error);
   if (error || deadline_.has_expired()) co_return false;
   buffer_.commit(size);
   server_.counters_.received_bytes += size;
@@ -339,6 +352,7 @@ Awaitable<bool> HttpServer::Session::respond(HttpResponse response, bool keep_al
   server_.counters_.sent_bytes += sent_bytes;
   stream_.count(&Traffic::sent_bytes, sent_bytes);
   buffers_.trim(out_);
+  count_if_unresponsive(failure);
   co_return !failure && !deadline_.has_expired();
 }
 

@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "base/log_line.hpp"
+#include "net/client_patience.hpp"
 #include "net/client_share.hpp"
 #include "net/event.hpp"
 #include "net/http/message.hpp"
@@ -29,10 +30,11 @@ struct HttpServerOptions {
   // (429).
   std::size_t bodies_bytes_max = 256UL << 20;
   std::uint32_t header_bytes_max = 64U << 10;
-  base::Duration idle_timeout = base::seconds(120);   // between requests
-  base::Duration header_timeout = base::seconds(10);  // from the first byte of a request to the end of its header
-  base::Duration body_timeout = base::seconds(60);
-  base::Duration write_timeout = base::seconds(30);
+  // Between requests. As at etcd there is no limit in practice: a client may send a request while its connection closes.
+  base::Duration idle_timeout = base::seconds(365 * 86'400);
+  base::Duration header_timeout = greeting_patience;  // from the first byte of a request to the end of its header
+  base::Duration body_timeout = client_patience;
+  base::Duration write_timeout = client_patience;
   // A refused body is read and thrown away up to here, so that the client sees the answer instead of a reset.
   std::size_t discard_bytes_max = 16UL << 20;
   base::Duration discard_timeout = base::seconds(2);
@@ -47,7 +49,7 @@ struct HttpServerCounters {
   base::SharedCount connections;  // ever
   base::SharedCount requests;
   base::SharedCount bad_requests;  // not HTTP, or over a limit
-  base::SharedCount timeouts;      // connections ended by a deadline, idle ones included
+  base::SharedCount timeouts;      // connections ended by a deadline
   base::SharedCount received_bytes;
   base::SharedCount sent_bytes;
   base::SharedCount running_requests;  // now
@@ -84,6 +86,8 @@ class HttpServer final : public StreamHandler {
   void end_idle();
   // Ends the connections that the share of the clients has dismissed.
   void end_dismissed();
+  // Ends the connections that have waited for their client since then, within a request or an answer.
+  void end_stalled_since(base::Instant since);
   // Ends the oldest connections that have had no request since then, so many at most. Returns how many.
   std::size_t end_idle_since(base::Instant since, std::size_t count_max);
   // Waits until no more connections than `staying` are left. Call begin_drain() first; bound it with a time-out, or

@@ -190,10 +190,11 @@ Http2Connection::Http2Connection(Http2Server& server, Stream stream)
       stall_look_(server.watchdog_, [this] { look_for_stalls(); }),
       hold_limit_(server.watchdog_, [this] { turn_away(); }),
       window_ping_(server.watchdog_, [this] { answer_window_ping(); }),
+      silence_(server.watchdog_, [this] { on_silence(); }),
       buffers_(server.options_.clients, stream_),
       has_output_(stream_.get_executor()),
       tasks_(stream_.get_executor()) {
-  set_stream_options(stream_.socket());
+  set_client_options(stream_.socket());
   nghttp2_session_callbacks* callbacks = nullptr;
   nghttp2_option* options = nullptr;
   WW_ASSERT(nghttp2_session_callbacks_new(&callbacks) == 0 && nghttp2_option_new(&options) == 0);
@@ -224,7 +225,10 @@ Http2Connection::~Http2Connection() {
   for (Http2Stream& stream : streams_) stream.task_.reset();
   server_.counters_.open_streams -= streams_.size();
   --server_.counters_.open_connections;
-  if (deadline_.has_expired()) ++server_.counters_.timeouts;
+  if (deadline_.has_expired()) {
+    ++server_.counters_.timeouts;
+    ++count_of(RefusalKind::connection_unresponsive);
+  }
   if (is_held_) ++count_of(RefusalKind::connection_not_caught_up);
   server_.connection_ended_.notify();
 }
@@ -298,8 +302,14 @@ Awaitable<void> Http2Connection::read_loop() {
       std::string(read_bytes_min, '\0').swap(in_);
     }
     count_buffers();
+    if (server_.options_.ping_interval > base::Duration(0)) silence_.arm(server_.options_.ping_interval);
     const auto [error, read] = co_await stream_.async_read_some(asio::buffer(in_), as_result);
-    if (error) break;
+    silence_.disarm();
+    is_pinged_ = false;
+    if (error) {
+      count_if_unresponsive(error);
+      break;
+    }
     server_.counters_.received_bytes += read;
     stream_.count(&Traffic::received_bytes, read);
     size = read;
@@ -321,6 +331,10 @@ void Http2Connection::shrink() {
   if (is_writer_awake_) return;
   frames_.release();
   count_buffers();
+}
+
+void Http2Connection::end_if_stalled(base::Instant since) {
+  if (deadline_.is_linked() && deadline_.armed_at() <= since) deadline_.expire();
 }
 
 bool Http2Connection::end_if_idle(base::Instant since) {
@@ -472,6 +486,7 @@ Awaitable<void> Http2Connection::write_loop() {
       co_await has_output_.wait();
       continue;
     }
+    has_written_ = true;
     deadline_.arm(server_.options_.write_timeout);
     // Through the reactor, although the socket mostly has room: io_uring sends the answers of many connections by one
     // system call. Sent one by one they cost a third of the throughput of reads.
@@ -483,6 +498,7 @@ Awaitable<void> Http2Connection::write_loop() {
     sampled_bytes_ += size;
     if (window_ping_.is_linked() && sampled_bytes_ >= window_sample_bytes) answer_window_ping();
     if (!error) continue;
+    count_if_unresponsive(error);
     abort_connection(stream_.socket());
     stop();
   }
@@ -555,6 +571,21 @@ void Http2Connection::answer_window_ping() {
   sampled_bytes_ = 0;
   nghttp2_submit_ping(session_.get(), NGHTTP2_FLAG_ACK, window_ping.data());
   wake_writer();
+}
+
+void Http2Connection::send_ping() {
+  nghttp2_submit_ping(session_.get(), NGHTTP2_FLAG_NONE, nullptr);
+  wake_writer();
+}
+
+void Http2Connection::on_silence() {
+  // A client that has not heard the server yet cannot get a PING.
+  if (!has_written_) return silence_.arm(server_.options_.ping_interval);
+  if (!std::exchange(is_pinged_, true)) {
+    silence_.arm(server_.options_.ping_timeout);
+    return send_ping();
+  }
+  deadline_.expire();
 }
 
 // The GOAWAY says that this request has not begun, so its client repeats it on another connection.

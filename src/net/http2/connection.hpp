@@ -32,6 +32,7 @@ class Http2Connection : public Http2Server::Hook {
   void end_streams();
   // Memory is short: frees what an idle connection can do without, and ends one that the share has dismissed.
   void shrink();
+  void end_if_stalled(base::Instant since);
   // Ends the connection in order if it has had no request since then, or for a moment on the OperatorReserve. False: it stays.
   bool end_if_idle(base::Instant since);
 
@@ -73,6 +74,8 @@ class Http2Connection : public Http2Server::Hook {
   // False: the client floods the connection with pings.
   [[nodiscard]] bool on_ping(const nghttp2_ping& ping);
   void answer_window_ping();
+  void send_ping();
+  void on_silence();
   void leave_reserve(Http2Stream& stream);
   void on_body(Http2Stream& stream, std::string_view bytes);
   void on_closed(Http2Stream& stream, std::uint32_t error);
@@ -89,6 +92,7 @@ class Http2Connection : public Http2Server::Hook {
   Deadline stall_look_;            // armed while a stream may have output
   Deadline hold_limit_;            // armed once a request waits for the end of the hold
   Deadline window_ping_;           // armed while a client's measurement of its window waits for the answer
+  Deadline silence_;               // armed if the options ask for pings; each read starts it again
   base::Instant progress_at_;      // when the client last took bytes of any answer
   base::Instant used_at_ = now();  // when its last stream ended
   BufferAccount buffers_;
@@ -107,6 +111,8 @@ class Http2Connection : public Http2Server::Hook {
   Event has_output_;
   bool is_writer_awake_ = false;  // it looks for output before it sleeps again
   bool is_held_ = false;          // nothing is written, and no handler is started
+  bool has_written_ = false;
+  bool is_pinged_ = false;  // for its silence, and nothing has come since
   bool is_stopping_ = false;
   bool is_over_ = false;     // the last answer has left
   bool is_closing_ = false;  // the handlers are being cancelled

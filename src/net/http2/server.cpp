@@ -62,6 +62,10 @@ void Http2Server::shrink() {
   for (Http2Connection& connection : connections_) connection.shrink();
 }
 
+void Http2Server::end_stalled_since(base::Instant since) {
+  for (Http2Connection& connection : connections_) connection.end_if_stalled(since);
+}
+
 std::size_t Http2Server::end_idle_since(base::Instant since, std::size_t count_max) {
   std::size_t count = 0;
   for (auto next = connections_.begin(); next != connections_.end() && count < count_max; ++next) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "net/client_patience.hpp"
 #include "net/event.hpp"
 #include "net/http2/reconnects.hpp"
 #include "net/http2/stream.hpp"
@@ -34,18 +35,20 @@ struct Http2ServerOptions {
   std::uint32_t head_bytes_max = 64U << 10;
   std::uint32_t stream_window_bytes = 1U << 20;
   std::int32_t connection_window_bytes = 16 << 20;
-  base::Duration write_timeout = base::seconds(30);  // until the socket takes something
-  base::Duration end_timeout = base::seconds(2);     // for the last answers when the server stops
-  base::Duration hold_timeout = base::seconds(7);    // for the requests of a connection that is held back
-  ClientShare* clients = nullptr;                    // counts streams and the buffers of connections
-  Reconnects* reconnects = nullptr;                  // needed for dismiss()
+  base::Duration write_timeout = client_patience;   // until the socket takes something
+  base::Duration end_timeout = base::seconds(2);    // for the last answers when the server stops
+  base::Duration hold_timeout = base::seconds(7);   // for the requests of a connection that is held back
+  base::Duration ping_interval{0};                  // a client that is silent for so long gets a PING; zero: never
+  base::Duration ping_timeout = base::seconds(20);  // its connection ends if it stays silent for so much longer
+  ClientShare* clients = nullptr;                   // counts streams and the buffers of connections
+  Reconnects* reconnects = nullptr;                 // needed for dismiss()
 };
 
 // Any thread may read the shared ones.
 struct Http2ServerCounters {
   base::SharedCount connections;  // ever
   std::uint64_t requests = 0;
-  base::SharedCount timeouts;  // connections whose client took nothing
+  base::SharedCount timeouts;  // connections whose client took nothing, or answered no PING
   base::SharedCount received_bytes;
   base::SharedCount sent_bytes;
   base::SharedCount open_connections;  // now
@@ -78,6 +81,8 @@ class Http2Server final : public StreamHandler {
   void end_streams();
   // Memory is short: connections free what they can do without, and those that the share has dismissed end.
   void shrink();
+  // Ends the connections whose socket has taken nothing since then.
+  void end_stalled_since(base::Instant since);
   // Ends the oldest connections that have had no request since then, so many at most. Returns how many.
   std::size_t end_idle_since(base::Instant since, std::size_t count_max);
   // Waits until no more connections than `staying` are left.

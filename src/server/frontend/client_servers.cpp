@@ -41,6 +41,8 @@ ClientServers::ClientServers(Context& context, const net::Executor& executor, ne
             {.streams_max = static_cast<std::uint32_t>(context.options.max_concurrent_streams),
              .stream_window_bytes = stream_window_bytes(context),
              .hold_timeout = base::milliseconds(context.options.request_timeout_ms),
+             .ping_interval = base::milliseconds(context.options.grpc_keepalive_interval_ms),
+             .ping_timeout = base::milliseconds(context.options.grpc_keepalive_timeout_ms),
              .clients = &context.clients,
              .reconnects = &context.reconnects}) {}
 
@@ -58,6 +60,8 @@ net::HttpServerCounters ClientServers::traffic() const {
 void ClientServers::make_room(bool ends_idle) {
   http.end_dismissed();
   http2.shrink();
+  http.end_stalled_since(net::now() - net::crowded_patience);
+  http2.end_stalled_since(net::now() - net::crowded_patience);
   if (!ends_idle) return;
   const base::Instant since = net::now() - idle_time_min;
   net::count_of(net::RefusalKind::connection_idle) +=

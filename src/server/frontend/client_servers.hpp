@@ -13,7 +13,7 @@ struct ClientServers {
   // Reads `context` only here. `watchdog` is that of `executor`'s thread; all outlive it.
   ClientServers(Context& context, const net::Executor& executor, net::Watchdog& watchdog, service::Boundary& services);
 
-  // While the share of the connections is crowded. With `ends_idle`, some connections that nobody uses make room for new ones.
+  // While connections or their memory are short, clients that stand still give way. With `ends_idle`, some connections that nobody uses make room for new ones.
   void make_room(bool ends_idle);
   // Answers tell their clients to go elsewhere. A sick member says so only in HTTP/1.1.
   void set_draining(bool is_draining, bool is_sick);

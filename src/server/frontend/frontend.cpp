@@ -231,7 +231,7 @@ void Frontend::make_room() {
   const net::ListenerCounters& counters = listener_->counters();
   const bool ends_idle =
       !context_.clients.has_spare_room() || counters.client_connections > counters.client_connections_max / 16 * 15;
-  if (!ends_idle && !context_.clients.is_crowded()) return;
+  if (!ends_idle && !context_.clients.is_crowded() && !context_.bodies.is_tight()) return;
   at_all_servers([ends_idle](ClientServers& servers) { servers.make_room(ends_idle); });
 }
 
