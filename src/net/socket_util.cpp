@@ -3,6 +3,7 @@
 #include <linux/filter.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <array>
@@ -93,6 +94,11 @@ void ignore_new_connections(TcpAcceptor& acceptor) {
 }
 
 void abort_connection(TcpSocket& socket) { (void)::shutdown(socket.native_handle(), SHUT_RDWR); }
+
+bool has_left(int socket) {
+  ::pollfd descriptor{.fd = socket, .events = POLLRDHUP, .revents = 0};
+  return ::poll(&descriptor, 1, 0) > 0;
+}
 
 void end_sending(TcpSocket& socket) { (void)::shutdown(socket.native_handle(), SHUT_WR); }
 

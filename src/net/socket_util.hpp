@@ -29,6 +29,9 @@ void count_if_unresponsive(error_code error);
 // its number cannot be reused under an operation that has not completed yet; its owner closes it.
 void abort_connection(TcpSocket& socket);
 
+// Whether the other side has closed or reset the connection, although bytes of it may be unread.
+[[nodiscard]] bool has_left(int socket);
+
 // The other side reads what was sent, and then the end.
 void end_sending(TcpSocket& socket);
 

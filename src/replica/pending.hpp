@@ -32,7 +32,8 @@ struct PendingProposal {
   // The latest term in which a leader may have appended it. If an entry of a later term is applied first, this proposal
   // never will be.
   base::Term proposed_term;
-  base::Term leader_term;  // not zero: only this member may append it, as the leader of this term
+  bool is_cancelled = false;  // its client has gone, so it is not proposed (again)
+  base::Term leader_term;     // not zero: only this member may append it, as the leader of this term
 };
 
 class PendingProposals {

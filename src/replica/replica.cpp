@@ -112,6 +112,20 @@ base::Result<Ticket> Replica::add_proposal(base::Instant now, PendingProposal pr
   return ticket;
 }
 
+// A write that was proposed again has a new sequence number, and only a search finds it.
+void Replica::on_cancelled(std::vector<Ticket> tickets) {
+  std::erase_if(tickets, [this](Ticket ticket) {
+    PendingProposal* proposal = pending_.find(ticket);
+    if (proposal != nullptr) proposal->is_cancelled = true;
+    return proposal != nullptr;
+  });
+  if (tickets.empty()) return;
+  std::ranges::sort(tickets);
+  pending_.for_each([&](Ticket, PendingProposal& proposal) {
+    if (std::ranges::binary_search(tickets, proposal.client)) proposal.is_cancelled = true;
+  });
+}
+
 base::Result<Ticket> Replica::on_read(base::Instant now) {
   look_at_clock(now);
   if (is_store_damaged()) return base::make_error_code(base::Errc::no_leader);
@@ -315,6 +329,7 @@ void Replica::end_proposal(const PendingProposal& proposal, base::Errc reason) {
 }
 
 void Replica::try_propose(Ticket ticket, PendingProposal& proposal) {
+  if (proposal.is_cancelled) return fail(ticket, base::Errc::cancelled);
   if (!proposal.leader_term.is_zero() && (!is_leader() || node_.term() != proposal.leader_term)) {
     return fail(ticket, base::Errc::not_leader);
   }

@@ -52,7 +52,7 @@ enum class LogPressure : std::uint8_t {
 
 struct ProposalDone {
   Ticket ticket = 0;
-  // no_leader, too_many_requests, no_space, request_too_large, and the refusals of a membership change: not applied and
+  // no_leader, too_many_requests, no_space, request_too_large, cancelled, and the refusals of a membership change: not applied and
   // never will be. timed_out, stopped: unknown. A membership change that took effect is answered with an empty
   // response.
   base::Result<kv::CommandResponse> outcome;
@@ -108,6 +108,9 @@ class Replica {
                                   core::Term leader_term = {});
   // A change of who is a member. Otherwise as on_propose.
   base::Result<Ticket> on_propose_change(base::Instant now, core::ConfigurationChange change);
+  // The clients of these writes have given up. A write that no leader has got is not proposed any more: its client may go on as if
+  // it had failed. A write that a leader may have appended takes its course.
+  void on_cancelled(std::vector<Ticket> tickets);
   // A linearizable read. Otherwise as on_propose; the ReadDone's success lets the caller read the store.
   base::Result<Ticket> on_read(base::Instant now);
   void on_message(base::Instant now, core::Message message);

@@ -105,6 +105,7 @@ net::Awaitable<void> ReplicaLoop::tick_loop() {
       poll_log();  // If the kernel lost a signal of the log, a write waits for one tick, and not for ever.
       note_versions();
       note_load();
+      tell_cancelled_writes();
       fsm_.on_tick(net::now(), log_status(), process_);
       refuse_queued(replica().now() - request_timeout_,
                     node().leader().is_zero() ? base::Errc::no_leader : base::Errc::too_many_requests);

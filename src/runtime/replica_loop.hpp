@@ -169,6 +169,8 @@ class ReplicaLoop final : public service::ReplicaAccess {
   bool propose(base::Instant accepted, std::string command, service::Waiter<service::WriteOutcome>& waiter,
                base::Term leader_term = {});
   bool ask_for_read(service::Waiter<base::Result<void>>& waiter);
+  // Before each input that may propose a waiting write.
+  void tell_cancelled_writes();
   [[nodiscard]] std::size_t writes_under_way() const;
   [[nodiscard]] std::size_t reads_under_way() const;
   // Gives the replica the requests whose turn it is. False: none.
@@ -194,7 +196,8 @@ class ReplicaLoop final : public service::ReplicaAccess {
 
   Admission<service::WriteOutcome> queued_writes_;
   Admission<base::Result<void>> queued_reads_;
-  WaitingCalls<service::WriteOutcome> writes_;
+  std::vector<replica::Ticket> cancelled_writes_;  // the replica has not been told yet
+  WaitingCalls<service::WriteOutcome> writes_{&cancelled_writes_};
   WaitingCalls<base::Result<void>> reads_;
   std::unordered_map<std::uint64_t, std::function<void(std::vector<core::Entry>)>> log_reads_;  // what takes each
   std::uint64_t next_log_read_ = 1;

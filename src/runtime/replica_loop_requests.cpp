@@ -62,6 +62,10 @@ bool ReplicaLoop::ask_for_read(service::Waiter<base::Result<void>>& waiter) {
   return ticket.has_value();
 }
 
+void ReplicaLoop::tell_cancelled_writes() {
+  if (!cancelled_writes_.empty()) fsm_.replica().on_cancelled(std::exchange(cancelled_writes_, {}));
+}
+
 // By the replica's own count, which includes the requests whose clients have given up.
 std::size_t ReplicaLoop::writes_under_way() const {
   return replica().pending_bytes() + replica().pending_proposals() * replica::AdmissionWindow::request_cost;
@@ -95,6 +99,7 @@ void ReplicaLoop::refuse_queued(base::Instant older_than, base::Errc reason) {
 }
 
 replica::MemberEffects ReplicaLoop::take_effects() {
+  tell_cancelled_writes();
   const std::size_t writes_before = writes_under_way();
   const std::size_t reads_before = reads_under_way();
   const std::uint64_t of_others_before = replica().applied_cost_of_others();

@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <utility>
+#include <vector>
 
 #include "base/assert.hpp"
 #include "replica/replica.hpp"
@@ -16,7 +17,8 @@ class WaitingCalls {
  public:
   using Waiter = service::Waiter<Outcome>;
 
-  WaitingCalls() = default;
+  // `abandoned` outlives it, and collects the tickets whose waiters are destroyed before their outcome. It may be null.
+  explicit WaitingCalls(std::vector<replica::Ticket>* abandoned = nullptr) : abandoned_(abandoned) {}
   ~WaitingCalls() {
     for (Waiter* waiter : places_) {
       if (waiter != nullptr) waiter->leave();
@@ -30,7 +32,7 @@ class WaitingCalls {
     if (places_.empty()) first_ = ticket;
     WW_ASSERT(ticket >= first_ + places_.size());
     while (first_ + places_.size() <= ticket) places_.push_back(nullptr);
-    waiter.wait_in(places_.back());
+    waiter.wait_in(places_.back(), abandoned_, ticket);
   }
 
   // Null if nobody waits for this ticket any more.
@@ -54,6 +56,7 @@ class WaitingCalls {
   }
 
  private:
+  std::vector<replica::Ticket>* abandoned_;
   replica::Ticket first_ = 0;   // of the first place
   std::deque<Waiter*> places_;  // a deque, because waiters point to their places
 };

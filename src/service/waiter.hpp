@@ -2,9 +2,11 @@
 // then told nothing. The replica's thread.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/flow.hpp"
 
@@ -26,7 +28,10 @@ template <class Outcome>
 class Waiter {
  public:
   Waiter() = default;
-  virtual ~Waiter() { leave(); }
+  virtual ~Waiter() {
+    if (place_ != nullptr && abandoned_ != nullptr) abandoned_->push_back(ticket_);
+    leave();
+  }
   Waiter(const Waiter&) = delete;
   Waiter& operator=(const Waiter&) = delete;
 
@@ -40,10 +45,12 @@ class Waiter {
   // After a refusal its client asks another member.
   [[nodiscard]] virtual bool is_repeated() const { return false; }
 
-  // For whoever keeps waiters: `place` points to this one until it leaves.
-  void wait_in(Waiter*& place) {
+  // For whoever keeps waiters: `place` points to this one until it leaves. If it is destroyed before, it adds `ticket` to `abandoned`.
+  void wait_in(Waiter*& place, std::vector<std::uint64_t>* abandoned = nullptr, std::uint64_t ticket = 0) {
     place = this;
     place_ = &place;
+    abandoned_ = abandoned;
+    ticket_ = ticket;
   }
   void leave() {
     if (place_ != nullptr) *std::exchange(place_, nullptr) = nullptr;
@@ -53,6 +60,8 @@ class Waiter {
 
  private:
   Waiter** place_ = nullptr;
+  std::vector<std::uint64_t>* abandoned_ = nullptr;
+  std::uint64_t ticket_ = 0;
   std::unique_ptr<QueuedRequest> queued_;
 };
 

@@ -15,7 +15,7 @@ using net::fixture::run_on_reactor;
 
 struct JsonPort {
   JsonPort(net::Executor executor, service::Boundary& services)
-      : gateway({}, services),
+      : gateway({}, services, watchdog),
         server(executor, gateway, watchdog, answers, {}),
         port(executor, {.peer = nullptr, .http1 = &server, .http2 = nullptr}, watchdog) {}
 
@@ -150,7 +150,8 @@ TEST_CASE(
     "S66: another site's page is neither the user nor the member of a certificate, and without auth it is refused") {
   run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     service::test::SoloServices solo(executor);
-    HttpGateway gateway({}, solo.services.boundary());
+    net::Watchdog watchdog;
+    HttpGateway gateway({}, solo.services.boundary(), watchdog);
     for (const std::string_view site : {"same-origin", "same-site", "cross-site"}) {
       const bool is_own = site == "same-origin";
       net::HttpRequest request;

@@ -1,11 +1,13 @@
-"""Clients whose network fails: their connections outlast what they would outlast at etcd."""
+"""Clients whose network fails keep their connections as they would at etcd, and nothing is done later for a client that has given up."""
 import contextlib
+import signal
 import socket
 import time
 import types
 
 import netns
-from harness import DEFAULTS, RAFT_PORT, Cluster, check, metric, wait_for
+from etcd_programs import Etcdctl
+from harness import DEFAULTS, RAFT_PORT, Cluster, b64, check, metric, wait_for
 from raw_grpc import RawGrpc, field
 from scenarios_watch import Watcher
 
@@ -58,3 +60,32 @@ def scenario_pings(context):
         quiet_watch(stack, member)
         wait_for("the client is dropped", lambda: metric(member, DROPPED) == 1, 20)
         wait_for("its watch has ended", lambda: metric(member, "etcd_debugging_mvcc_watcher_total") == 0, 20)
+
+
+def scenario_cancelled_writes(context):
+    """S160: a member without a leader drops the writes that their clients give up, over gRPC and over JSON."""
+    with Cluster(context, environment=DEFAULTS) as cluster:
+        cluster.start()
+        member = cluster.members[cluster.leader().ordinal - 1]
+        others = [other for other in cluster.members if other is not member]
+        keys = ("grpc", "json", "unlock", "patient")
+        for key in keys:
+            cluster.put(key, "held", via=member)
+        for other in others:
+            other.process.child.send_signal(signal.SIGSTOP)
+        try:
+            wait_for("the member has no leader", lambda: metric(member, "etcd_server_has_leader") == 0, 20)
+            with contextlib.closing(member.client(60)) as patient:
+                check(Etcdctl([member]).run("--command-timeout=1s", "del", "grpc").returncode != 0, "a delete succeeds without a leader")
+                for path, message in (("/v3/kv/deleterange", {"key": b64("json")}), ("/v3/lock/unlock", {"key": b64("unlock")})):
+                    with contextlib.closing(member.client(0.5)) as hasty, contextlib.suppress(TimeoutError):
+                        check(False, f"an answer without a leader: {hasty.call(path, message)}")
+                time.sleep(0.5)
+                for other in others:
+                    other.process.child.send_signal(signal.SIGCONT)
+                check(patient.call("/v3/kv/deleterange", {"key": b64("patient")}).status == 200, "a delete of a client that waits fails")
+        finally:
+            for other in others:
+                other.process.child.send_signal(signal.SIGCONT)
+        left = [key for key in keys if cluster.get(key, via=member) is not None]
+        check(left == ["grpc", "json", "unlock"], f"only these keys are left: {left}")

@@ -439,3 +439,37 @@ TEST_CASE("a forwarded write that certainly never left is forwarded again, once"
   env.drop();
   CHECK(forwards_in(env) == 0);
 }
+
+TEST_CASE("S160: a held write whose client has given up is not sent to the next leader") {
+  ReplicaEnv env;
+  env.put("k", "given up");
+  env.put("k", "wanted");
+  env.replica->on_cancelled({env.request(1).sequence});
+  env.follow(2);
+  const std::string effects = env.take();
+  CHECK(effects.find("Forward count=1") != std::string::npos);
+  REQUIRE(env.proposals.size() == 1);
+  CHECK(env.proposals[0].ticket == env.request(1).sequence);
+  CHECK(env.proposals[0].outcome.error() == base::Errc::cancelled);
+}
+
+TEST_CASE("S160: a lost write is not proposed again once its client has given up") {
+  ReplicaEnv env;
+  follow_member_2(env);
+  env.put("k", "v");
+  env.drop();
+  const auto elect = [&](std::uint64_t term) {
+    core::AppendRequest append{core::Index(term - 1), core::Term(term - 1), core::Index(term), {}};
+    append.entries.push_back({core::Term(term), core::Index(term), core::EntryType::noop, {}, {}});
+    env.receive(3, term, append);
+    std::string effects;
+    for (int turn = 0; turn < 3; ++turn) effects += env.take();
+    return effects.find("Forward") != std::string::npos;
+  };
+  // After this election the write has a new sequence number.
+  std::uint64_t term = 3;
+  if (GENERATE(false, true)) REQUIRE(elect(term++));
+  env.replica->on_cancelled({env.request(1).sequence});
+  CHECK_FALSE(elect(term));
+  CHECK(env.replica->pending_proposals() == 0);
+}

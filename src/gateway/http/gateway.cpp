@@ -6,7 +6,6 @@
 #include "gateway/http/client_presence.hpp"
 #include "gateway/http/json_body.hpp"
 #include "gateway/http/json_stream.hpp"
-#include "net/race.hpp"
 #include "net/refusals.hpp"
 #include "status/member_table.hpp"
 
@@ -45,13 +44,6 @@ std::string server_timing(const service::StageClock& clock, base::Instant answer
       milliseconds_of(answered - clock.received));
 }
 
-net::Awaitable<service::OutcomeOrRefusal> while_connected(int connection,
-                                                          net::Awaitable<service::OutcomeOrRefusal> call) {
-  auto outcome = co_await net::race(std::move(call), wait_until_gone(connection));
-  if (!outcome) net::throw_cancelled();
-  co_return std::move(*outcome);
-}
-
 }  // namespace
 
 net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) {
@@ -88,9 +80,9 @@ net::Awaitable<net::HttpResponse> HttpGateway::handle(net::HttpRequest request) 
   } else {
     // Its connection counts the body until the answer, which stands for the request now.
     context.request_bytes = std::exchange(request.body, {}).size();
-    auto running = service::await_outcome(services_.open(*method, *decoded, context));
-    auto outcome =
-        co_await (method->may_wait_long ? while_connected(request.connection, std::move(running)) : std::move(running));
+    const bool only_reads = std::holds_alternative<kv::RangeRequest>(*decoded);
+    auto outcome = co_await await_while_connected(services_.open(*method, *decoded, context), request.connection,
+                                                  &watchdog_, only_reads);
     service::read_pairs(outcome);
     response = outcome ? json_response(*method, std::move(*outcome)) : to_response(api::to_answer(outcome.error()));
     if (context.clock.logged && request.headers.contains(timing_field)) {

@@ -19,9 +19,9 @@ struct HttpGatewayOptions {
 
 class HttpGateway final : public net::HttpHandler {
  public:
-  // `services` outlives it.
-  HttpGateway(HttpGatewayOptions options, service::Boundary& services)
-      : options_(std::move(options)), services_(services) {}
+  // `services` and `watchdog` outlive it.
+  HttpGateway(HttpGatewayOptions options, service::Boundary& services, net::Watchdog& watchdog)
+      : options_(std::move(options)), services_(services), watchdog_(watchdog) {}
 
   net::Awaitable<net::HttpResponse> handle(net::HttpRequest request) override;
 
@@ -31,6 +31,7 @@ class HttpGateway final : public net::HttpHandler {
 
   HttpGatewayOptions options_;
   service::Boundary& services_;
+  net::Watchdog& watchdog_;
   api::JsonEventCache events_;
 };
 

@@ -1,7 +1,5 @@
 #include "net/http/parted_answer.hpp"
 
-#include <poll.h>
-
 #include <algorithm>
 #include <array>
 #include <boost/asio/bind_cancellation_slot.hpp>
@@ -30,12 +28,6 @@ void append_chunk_head(std::size_t size_bytes, std::string& out) {
   std::array<char, 16> digits;
   const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), size_bytes, 16).ptr;
   out.append(digits.data(), end).append(line_end);
-}
-
-// Whether the client has closed or reset the connection, although bytes of it are unread.
-bool has_left(TcpSocket& socket) {
-  ::pollfd descriptor{.fd = socket.native_handle(), .events = POLLRDHUP, .revents = 0};
-  return ::poll(&descriptor, 1, 0) > 0;
 }
 
 }  // namespace
@@ -113,7 +105,7 @@ Awaitable<void> PartedAnswer::watch_client() {
   const EndGuard guard{*this};
   while (true) {
     if (!has_room_for_requests()) {
-      if (has_left(place_.stream.socket())) co_return;
+      if (has_left(place_.stream.socket().native_handle())) co_return;
       co_await sleep_for(look_interval);
       continue;
     }

@@ -33,7 +33,7 @@ std::uint32_t stream_window_bytes(const Context& context) {
 
 ClientServers::ClientServers(Context& context, const net::Executor& executor, net::Watchdog& watchdog,
                              service::Boundary& services)
-    : json({context.about.version, message_bytes_max(context), context.options.json_api}, services),
+    : json({context.about.version, message_bytes_max(context), context.options.json_api}, services, watchdog),
       http(executor, json, watchdog, context.answers, http_options(context)),
       bridge(json, watchdog, context.bodies, http_options(context)),
       grpc(services, message_bytes_max(context), watchdog, context.bodies, &bridge),
