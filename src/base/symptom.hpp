@@ -8,23 +8,25 @@
 namespace whitewater::base {
 
 // The numbers are those of the peer protocol.
-enum class Symptom : std::uint8_t { none, cut_off, slow, slow_link, disk_stalled, behind };
+enum class Symptom : std::uint8_t { none, cut_off, slow, slow_link, disk_stalled, behind, entries_lost };
 
 struct SymptomRow {
   Symptom symptom;
   std::string_view name;  // in metrics and JSON
   std::string_view text;  // follows the member's name
-  bool is_serving;        // its calls are late, but they are answered
+  bool lingers;           // its own clients may be the cause, so it outlasts the cause for a while
 };
 
 // In the order of Symptom.
 inline constexpr auto symptoms = std::to_array<SymptomRow>({
-    {Symptom::none, "", "is well", true},
+    {Symptom::none, "", "is well", false},
     {Symptom::cut_off, "cut_off", "is cut off from the majority or from its leader", false},
     {Symptom::slow, "slow", "answers the other members much later than they answer each other", true},
     {Symptom::slow_link, "slow_link", "has a much slower link to the leader than the other members have", true},
     {Symptom::disk_stalled, "disk_stalled", "has a disk that stands still while those of the others write", false},
     {Symptom::behind, "behind", "applies the writes much later than the other members do", false},
+    {Symptom::entries_lost, "entries_lost",
+     "has stepped down as the leader, because its heartbeats arrived and its entries did not", false},
 });
 
 [[nodiscard]] constexpr const SymptomRow& row_of(Symptom symptom) {

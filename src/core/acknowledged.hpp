@@ -36,6 +36,8 @@ struct Testimony {
   EntryId committed;     // the newest committed entry that the sender's log holds
   EntryId acknowledged;  // by the receiver, as far as the sender knows; index 0: nothing is known
   EntryId last{};        // the end of the sender's log; index 0: not told
+  bool is_log_empty =
+      false;  // `last` is zero although the sender would have told it. The receiver infers this; it is not sent
   bool operator==(const Testimony&) const = default;
 };
 

@@ -23,6 +23,17 @@ bool is_well_formed(const AppendRequest& request, Term term) {
 
 }  // namespace
 
+// For each message of the leader of this term.
+void Node::follow(NodeId leader) {
+  if (role_ != Role::follower) become_follower(hard_state_.term, leader);
+  leader_ = leader;
+  leader_contact_ = now_;
+  heard_leader_ = true;
+  resigned_until_ = {};
+  log_ends_.on_leader(leader, hard_state_.term);
+  restart_election_timer();
+}
+
 bool Node::is_leader_recent() const {
   if (role_ == Role::leader) return true;  // a leader steps down by CheckQuorum, not because a candidate asks
   return heard_leader_ && now_ - leader_contact_ < options_.election_timeout;
@@ -40,12 +51,8 @@ bool Node::is_memory_full() const {
 void Node::on_append(const Message& message, AppendRequest request) {
   WW_ASSERT_MSG(role_ != Role::leader, "two leaders in one term");
   if (!is_well_formed(request, message.term)) return;
-  if (role_ != Role::follower) become_follower(hard_state_.term, message.from);
-  leader_ = message.from;
-  leader_contact_ = now_;
-  heard_leader_ = true;
+  follow(message.from);
   known_committed_ = std::max(known_committed_, request.commit);
-  restart_election_timer();
 
   if (request.prev_index < committed_ && request.prev_index.next() < log_.first_index()) {
     // The follower has committed these entries and released some of them. Committed entries match the leader's.
@@ -84,11 +91,7 @@ void Node::on_append(const Message& message, AppendRequest request) {
 
 void Node::on_heartbeat(const Message& message, const Heartbeat& heartbeat) {
   WW_ASSERT_MSG(role_ != Role::leader, "two leaders in one term");
-  if (role_ != Role::follower) become_follower(hard_state_.term, message.from);
-  leader_ = message.from;
-  leader_contact_ = now_;
-  heard_leader_ = true;
-  restart_election_timer();
+  follow(message.from);
   // The leader cuts the commit index to the entries that it knows to match here. It may know that from before a restart
   // of this member, which may run on an older disk now: believe it only after an append of this term has matched.
   if (matched_term_ == hard_state_.term && heartbeat.commit <= log_.last_index()) set_committed(heartbeat.commit);
@@ -101,6 +104,7 @@ void Node::on_heartbeat(const Message& message, const Heartbeat& heartbeat) {
 
 // Thesis §3.4 and §3.6.1; for a pre-vote §9.6.
 void Node::on_vote_request(const Message& message, const VoteRequest& request) {
+  if (!request.pre_vote) log_ends_.on_candidate(message.from, message.term, {request.last_index, request.last_term});
   const bool is_future_pre_vote = request.pre_vote && message.term > hard_state_.term;
   const bool is_free =
       hard_state_.vote == message.from || (hard_state_.vote.is_zero() && leader_.is_zero()) || is_future_pre_vote;

@@ -15,6 +15,8 @@ constexpr std::uint64_t entries_per_notice_delay = 8;
 constexpr std::uint64_t notice_delays_max = 4;
 // Then a round goes to all, to find out who is fastest now.
 constexpr std::size_t narrow_rounds_max = 32;
+// Enough for the others to try several elections.
+constexpr int resigned_election_timeouts = 5;
 
 }  // namespace
 
@@ -490,6 +492,15 @@ bool Node::transfer_leadership_to(base::Instant now, const std::set<NodeId>& mem
   const bool keeps_up =
       best != nullptr && best->second.match() + options_.promotion_lag_entries_max >= log_.last_index();
   return keeps_up && begin_transfer(best);
+}
+
+void Node::resign(base::Instant now) {
+  WW_ASSERT(now >= now_);
+  WW_ASSERT(role_ == Role::leader);
+  now_ = now;
+  if (const auto* successor = best_successor()) send(successor->first, TimeoutNow{});
+  become_follower(hard_state_.term, NodeId{});
+  resigned_until_ = now_ + resigned_election_timeouts * options_.election_timeout;
 }
 
 bool Node::begin_transfer(const std::pair<const NodeId, Progress>* successor) {

@@ -1,9 +1,13 @@
 // LogEnds: where the logs of the other members end, for as long as they answer. A member helps elect no older log, because
 // it may have acknowledged those entries on a disk that has lost them since (docs/decisions/0011). Plain values; owned by
 // Node, and never stored.
+//
+// One kind of entry is exempt: what the leader that this member follows has appended since they first met. No earlier run of this
+// member can have acknowledged it. So the followers of a leader that could not send its last entries need not wait for them.
 #pragma once
 
 #include <map>
+#include <optional>
 
 #include "base/time.hpp"
 #include "core/acknowledged.hpp"
@@ -22,8 +26,13 @@ class LogEnds {
   // The member's process has ended.
   void on_gone(NodeId member) { told_.erase(member); }
 
-  // Index 0: nobody answers.
-  [[nodiscard]] EntryId newest() const;
+  // The member asks for votes in this term, with a log that ends there.
+  void on_candidate(NodeId member, Term term, EntryId end);
+  // This member has heard from the leader of this term.
+  void on_leader(NodeId leader, Term term);
+
+  // The newest end that a log must reach. `own` is the end of the own log. Index 0: nobody answers.
+  [[nodiscard]] EntryId newest(EntryId own) const;
 
  private:
   struct Told {
@@ -33,8 +42,26 @@ class LogEnds {
     bool is_silent = false;
   };
 
+  // The last leader that this member has heard from, and its unbroken sequence of terms.
+  struct Followed {
+    NodeId leader;
+    Term first;
+    Term last;
+    std::optional<EntryId> elected_with;  // the end of its log when it campaigned in `first`, if this member was asked
+  };
+  // What this run knows of a member's past.
+  struct History {
+    EntryId first_end;  // at its first handshake
+    Term campaign_term{};
+    EntryId campaign_end{};
+  };
+
+  [[nodiscard]] EntryId binding_end(NodeId member, EntryId end, EntryId own) const;
+
   base::Duration patience_;
   std::map<NodeId, Told> told_;
+  std::map<NodeId, History> histories_;
+  Followed followed_;
 };
 
 }  // namespace whitewater::core

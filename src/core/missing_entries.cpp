@@ -3,7 +3,7 @@
 // counts on. It cannot know that, so every member keeps two rules:
 //   1. It helps elect no log without an entry that is known to be committed. Each rightful leader holds that entry.
 //   2. It helps elect no log that is older than that of a member which still answers it. That member may be unable to
-//      lead, so a member without a leader fetches the newer log itself.
+//      lead, so a member without a leader fetches the newer log itself. LogEnds has the one exemption.
 // New acknowledgements of this member count as usual: it acknowledges only what its disk holds now.
 #include <algorithm>
 
@@ -23,7 +23,7 @@ void Node::on_told(base::Instant now, NodeId member, const Testimony& testimony)
   note_known_term(testimony.term);
   note_missing(testimony.committed, false);
   note_missing(testimony.acknowledged, true);
-  log_ends_.on_handshake(now, member, testimony.last);
+  if (testimony.is_log_empty || !testimony.last.index.is_zero()) log_ends_.on_handshake(now, member, testimony.last);
   give_way_to_newer_log();
 }
 
@@ -115,7 +115,7 @@ void Node::note_recovered_entries() {
 }
 
 bool Node::may_hold_forgotten_entries(EntryId last) const {
-  return !is_older(last, log_ends_.newest()) && (!missing_ || !is_older(last, missing_->entry));
+  return !is_older(last, log_ends_.newest(last_entry())) && (!missing_ || !is_older(last, missing_->entry));
 }
 
 Testimony Node::testimony_for(NodeId member) {

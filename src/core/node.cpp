@@ -345,7 +345,7 @@ void Node::restart_election_timer() {
 // True also for a member that an uncommitted entry takes the vote from: it may be the only one that has the entry, and
 // then nobody else can win (thesis §4.2.2). Its own vote does not count in that case.
 bool Node::can_campaign() const {
-  if (missing_ || !is_store_whole() || awaits_newer_log()) return false;
+  if (missing_ || !is_store_whole() || awaits_newer_log() || now_ < resigned_until_) return false;
   return std::any_of(configurations_.begin(), configurations_.end(),
                      [&](const ConfigurationAt& at) { return at.configuration.is_voter(options_.id); });
 }

@@ -231,6 +231,10 @@ class Node {
   // Leader: the same, but only to one of these. False when none of them can lead and keeps up.
   bool transfer_leadership_to(base::Instant now, const std::set<NodeId>& members);
 
+  // Leader: stops leading without a transfer, which would need its entries to arrive. It asks a follower to campaign at once, and
+  // does not campaign itself until it has heard another leader, or for some election time-outs: its longer log would win.
+  void resign(base::Instant now);
+
   // Leader: the configuration that this change would lead to, or why it would be refused. Changes nothing.
   [[nodiscard]] base::Result<Configuration> check_change(const ConfigurationChange& change) const;
 
@@ -251,6 +255,7 @@ class Node {
   [[nodiscard]] Index committed() const { return committed_; }
   // The newest index that a leader has called committed. On a member that is behind, its log does not reach there.
   [[nodiscard]] Index known_committed() const { return known_committed_; }
+  [[nodiscard]] std::size_t uncommitted_bytes() const { return uncommitted_bytes_; }
   [[nodiscard]] Index handed_to_apply() const { return applied_; }
   [[nodiscard]] bool is_store_damaged() const { return is_store_damaged_; }
   // A mended store has made up for the damaged one once it has applied this entry.
@@ -262,7 +267,7 @@ class Node {
   [[nodiscard]] const LogView& log() const { return log_; }
   [[nodiscard]] EntryId last_entry() const { return {log_.last_index(), log_.last_term()}; }
   // A member that answers has a newer log. This one does not campaign until it has those entries.
-  [[nodiscard]] bool awaits_newer_log() const { return is_older(last_entry(), log_ends_.newest()); }
+  [[nodiscard]] bool awaits_newer_log() const { return is_older(last_entry(), log_ends_.newest(last_entry())); }
   // Leader: the voters whose logs have room are no majority.
   [[nodiscard]] bool are_followers_full() const;
   // Leader: the member is there, and has not said that its store is damaged.
@@ -373,6 +378,7 @@ class Node {
   void note_acknowledged();
 
   // follower.cpp
+  void follow(NodeId leader);
   void on_append(const Message& message, AppendRequest request);
   void on_heartbeat(const Message& message, const Heartbeat& heartbeat);
   void on_vote_request(const Message& message, const VoteRequest& request);
@@ -453,6 +459,7 @@ class Node {
   base::Instant election_deadline_;
   base::Instant leader_contact_;  // when a leader of this term was last heard
   bool heard_leader_ = false;
+  base::Instant resigned_until_;  // see resign()
   // The newest term whose leader has sent this run of the member an append that matched.
   Term matched_term_;
   Index fetched_commit_;  // committed by what another member said, not by a leader

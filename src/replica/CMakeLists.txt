@@ -1,1 +1,1 @@
-ww_library(ww_replica SOURCES admission_window.cpp auto_compactor.cpp compaction_pace.cpp image_pace.cpp lease_clock.cpp lessor.cpp log_start.cpp member_fsm.cpp member_start.cpp pending.cpp quota_watch.cpp replica.cpp sickness_fsm.cpp LINK ww_core ww_kv ww_log)
+ww_library(ww_replica SOURCES admission_window.cpp auto_compactor.cpp compaction_pace.cpp image_pace.cpp lease_clock.cpp lessor.cpp log_start.cpp member_fsm.cpp member_start.cpp pending.cpp quota_watch.cpp replica.cpp replication_watch.cpp sickness_fsm.cpp LINK ww_core ww_kv ww_log)

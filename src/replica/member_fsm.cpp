@@ -34,6 +34,7 @@ MemberFsm::MemberFsm(MemberOptions options, core::NodeStart start, std::unique_p
       sickness_(options.replica.node.id,
                 std::max(options.replica.node.heartbeat_interval, options.sickness_heartbeat_min),
                 std::max(options.replica.node.election_timeout, options.sickness_timeout_min)),
+      replication_(std::max(options.replica.node.election_timeout, options.sickness_timeout_min)),
       lessor_({.election_timeout = options.replica.node.election_timeout,
                .checkpoint_interval = options.lease_checkpoint_interval},
               replica_.now()),
@@ -106,6 +107,11 @@ void MemberFsm::on_message(base::Instant now, core::Message message) {
   core::is_of_pulse(message.body) ? sickness_.on_message(now, message) : replica_.on_message(now, std::move(message));
 }
 
+void MemberFsm::on_peer_gone(base::Instant now, core::NodeId peer) {
+  sickness_.on_peer_gone(peer);
+  replica_.on_peer_gone(now, peer);
+}
+
 void MemberFsm::on_tick(base::Instant now, const LogStatus& log, ProcessStatus process) {
   watch_disk(log.oldest_write_age);
   replica_.on_tick(now);
@@ -166,6 +172,17 @@ void MemberFsm::watch_sickness(base::Duration write_age, ProcessStatus process) 
     tell(base::LogLevel::warn, "raft", "this member is sick: it " + std::string(now.text), {{"symptom", now.name}});
   }
   hand_over_if_sick();
+  resign_if_stuck();
+}
+
+void MemberFsm::resign_if_stuck() {
+  if (!replication_.on_tick(replica_.now(), replica_.node(), sickness_)) return;
+  tell(
+      base::LogLevel::warn, "raft",
+      "this leader steps down: the others answer its heartbeats, but do not get its entries. Look for a wrong MTU, or a congested link",
+      {{"uncommitted_bytes", replica_.node().uncommitted_bytes()}});
+  replica_.resign();
+  sickness_.on_resigned(replica_.now());
 }
 
 void MemberFsm::hand_over_if_sick() {

@@ -17,6 +17,7 @@
 #include "replica/lessor.hpp"
 #include "replica/quota_watch.hpp"
 #include "replica/replica.hpp"
+#include "replica/replication_watch.hpp"
 #include "replica/sickness_fsm.hpp"
 
 namespace whitewater::replica {
@@ -80,6 +81,8 @@ class MemberFsm {
 
   void on_tick(base::Instant now, const LogStatus& log, ProcessStatus process = {});
   void on_message(base::Instant now, core::Message message);
+  // See Node::on_peer_gone.
+  void on_peer_gone(base::Instant now, core::NodeId peer);
   // Work that no request waits for; call it from time to time. Flushes the store if that lets the log release entries.
   // Returns the newest entry that the log need not keep any more, if that has changed since the last call.
   [[nodiscard]] std::optional<core::Index> keep_house(const LogStatus& log, const VolumeStatus& volume);
@@ -124,6 +127,7 @@ class MemberFsm {
   void note_catch_up(base::Instant now);
   void watch_sickness(base::Duration write_age, ProcessStatus process);
   void hand_over_if_sick();
+  void resign_if_stuck();
   void watch_volume(const VolumeStatus& volume);
   void watch_log_room(bool is_log_full, core::LogRoom room);
   void watch_quota();
@@ -137,6 +141,7 @@ class MemberFsm {
   core::Index log_end_at_start_;
   CatchUp catch_up_;
   SicknessFsm sickness_;
+  ReplicationWatch replication_;
   Lessor lessor_;
   const kv::Store* counted_store_ = nullptr;  // a snapshot brings another
   bool is_frozen_ = false;                    // kv::StandbyState::is_frozen

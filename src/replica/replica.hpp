@@ -171,6 +171,8 @@ class Replica {
   bool transfer_leadership(base::Instant now);
   // Hands leadership to one of these while this member goes on. False: none of them can take it.
   bool transfer_leadership_to(base::Instant now, const std::set<core::NodeId>& members);
+  // See Node::resign.
+  void resign() { node_.resign(now_); }
   // Ends every request with `stopped`.
   void stop();
 

@@ -27,6 +27,8 @@ constexpr int recovery_timeouts = 5;
 constexpr int hand_over_pause_timeouts_min = 10;
 constexpr int hand_over_pause_timeouts_max = 600;
 constexpr int calm_timeouts = 60;
+constexpr int entries_lost_timeouts_min = 60;
+constexpr int entries_lost_timeouts_max = 3600;
 
 bool contains(const std::vector<core::NodeId>& members, core::NodeId member) {
   return std::ranges::find(members, member) != members.end();
@@ -134,7 +136,9 @@ bool SicknessFsm::is_silent(const Peer& peer) const {
 
 // A member that is simply away keeps nobody busy.
 bool SicknessFsm::is_suspicious(const OwnState& own) const {
-  if (cause_ != Symptom::none || std::max(own.write_age, own.lag) > heartbeat_interval_) return true;
+  const bool has_cause =
+      cause_ != Symptom::none && cause_ != Symptom::entries_lost;  // pulses tell nothing about the latter
+  if (has_cause || std::max(own.write_age, own.lag) > heartbeat_interval_) return true;
   const auto is_there = [&](core::NodeId id) { return peers_.contains(id) && !is_silent(peers_.at(id)); };
   return std::ranges::any_of(peers_, [&](const auto& item) {
     const Peer& peer = item.second;
@@ -183,6 +187,7 @@ Symptom SicknessFsm::find_cause(const core::Configuration& configuration, const 
   for (const core::NodeId late : late_) {
     if (const Symptom link = judge_link_to_leader(configuration, late); link != Symptom::none) return link;
   }
+  if (now_ < entries_lost_until_) return Symptom::entries_lost;
   return is_worst(own.lag, &core::Pulse::lag_ms) ? Symptom::behind : Symptom::none;
 }
 
@@ -203,12 +208,13 @@ void SicknessFsm::take_cause(Symptom cause) {
   if ((cause == Symptom::none) != (std::exchange(cause_, cause) == Symptom::none)) cause_changed_ = now_;
   const base::Duration lasted = now_ - cause_changed_;
   if (cause == Symptom::none) {
-    if (!base::row_of(symptom_).is_serving || lasted >= recovery_timeouts * election_timeout_) symptom_ = cause;
+    if (!base::row_of(symptom_).lingers || lasted >= recovery_timeouts * election_timeout_) symptom_ = cause;
     return;
   }
   // Silence has lasted for an election time-out already.
   const bool is_alone = cause == Symptom::cut_off && late_.empty();
-  if (is_alone || symptom_ != Symptom::none || lasted >= election_timeout_ * 3 / 2) symptom_ = cause;
+  if (is_alone || symptom_ != Symptom::none || cause == Symptom::entries_lost || lasted >= election_timeout_ * 3 / 2)
+    symptom_ = cause;
 }
 
 Symptom SicknessFsm::symptom_of(core::NodeId member) const {
@@ -223,6 +229,32 @@ std::set<core::NodeId> SicknessFsm::sick_peers() const {
     if (symptom_of(id) != Symptom::none) sick.insert(id);
   }
   return sick;
+}
+
+std::size_t SicknessFsm::healthy_peers() const {
+  return static_cast<std::size_t>(std::ranges::count_if(peers_, [this](const auto& item) {
+    const Peer& peer = item.second;
+    return peer.pulse && peer.pulse->symptom == Symptom::none && !is_silent(peer);
+  }));
+}
+
+bool SicknessFsm::is_short(core::NodeId member, std::uint32_t core::Pulse::* time_ms) const {
+  const auto peer = peers_.find(member);
+  if (peer == peers_.end()) return false;
+  const std::optional<core::Pulse>& pulse = peer->second.pulse;
+  return pulse && base::milliseconds((*pulse).*time_ms) <= election_timeout_ / 2;
+}
+
+void SicknessFsm::on_peer_gone(core::NodeId member) {
+  if (const auto peer = peers_.find(member); peer != peers_.end()) peer->second.pulse.reset();
+}
+
+void SicknessFsm::on_resigned(base::Instant now) {
+  const base::Duration longest = entries_lost_timeouts_max * election_timeout_;
+  const bool was_calm = now > entries_lost_until_ + longest;
+  entries_lost_time_ = std::clamp<base::Duration>(was_calm ? base::Duration(0) : 2 * entries_lost_time_,
+                                                  entries_lost_timeouts_min * election_timeout_, longest);
+  entries_lost_until_ = now + entries_lost_time_;
 }
 
 std::vector<std::set<core::NodeId>> SicknessFsm::successors(base::Instant now) const {

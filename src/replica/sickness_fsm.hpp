@@ -35,6 +35,11 @@ class SicknessFsm {
   void on_tick(base::Instant now, const core::Configuration& configuration, const OwnState& own);
   // A Pulse or a PulseAnswer.
   void on_message(base::Instant now, const core::Message& message);
+  // There is evidence that this member's process has ended, so its last pulse counts no more.
+  void on_peer_gone(core::NodeId member);
+  // This leader has resigned because its entries did not arrive. Nothing shows when they would again, so the symptom lasts for a
+  // time, which doubles if that happens again soon.
+  void on_resigned(base::Instant now);
   // While a member of an earlier version is there, nobody is judged.
   void stop();
 
@@ -52,6 +57,11 @@ class SicknessFsm {
   // As that member has last said, unless it has been silent since.
   [[nodiscard]] base::Symptom symptom_of(core::NodeId member) const;
   [[nodiscard]] std::set<core::NodeId> sick_peers() const;
+  // The other members that answer and have no symptom.
+  [[nodiscard]] std::size_t healthy_peers() const;
+  // By that member's last pulse: no write of its log has waited for long; it has applied what it knows to be committed.
+  [[nodiscard]] bool is_writing(core::NodeId member) const { return is_short(member, &core::Pulse::write_age_ms); }
+  [[nodiscard]] bool is_up_to_date(core::NodeId member) const { return is_short(member, &core::Pulse::lag_ms); }
 
  private:
   struct Sample {
@@ -76,6 +86,7 @@ class SicknessFsm {
   // What the pulse has taken so far beyond the usual round trip.
   [[nodiscard]] base::Duration delay_of(const Peer& peer, const Sample& sample) const;
   [[nodiscard]] base::Duration delay_of(const Peer& peer) const;
+  [[nodiscard]] bool is_short(core::NodeId member, std::uint32_t core::Pulse::* time_ms) const;
   [[nodiscard]] bool is_silent(const Peer& peer) const;
   [[nodiscard]] base::Duration round_pause(const OwnState& own) const;
   [[nodiscard]] bool is_suspicious(const OwnState& own) const;
@@ -106,6 +117,9 @@ class SicknessFsm {
   core::NodeId leader_;  // the last that was known
   base::Instant next_hand_over_;
   base::Duration hand_over_pause_{0};
+
+  base::Instant entries_lost_until_;
+  base::Duration entries_lost_time_{0};
 };
 
 }  // namespace whitewater::replica

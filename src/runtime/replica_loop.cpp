@@ -391,7 +391,7 @@ void ReplicaLoop::on_link_up(base::NodeId peer) {
 }
 
 void ReplicaLoop::on_peer_gone(base::NodeId peer) {
-  base::or_terminate([&] { fsm_.replica().on_peer_gone(net::now(), peer); });
+  base::or_terminate([&] { fsm_.on_peer_gone(net::now(), peer); });
   drive_soon();
 }
 

@@ -106,4 +106,17 @@ TEST_CASE("0023: a member expects a leader for as long as it would have believed
   CHECK_FALSE(env.node.expects_leader());
 }
 
+TEST_CASE("S161: a leader that resigns asks a follower to campaign, and leaves the others time for their elections") {
+  SoloEnv env;
+  env.become_leader();
+  env.acknowledge(2);
+  env.propose();
+  env.node.resign(env.now);
+  CHECK(find_body<TimeoutNow>(env.take().messages, 2) != nullptr);
+  CHECK(env.node.role() == Role::follower);
+  CHECK(env.campaign().messages.empty());
+  env.tick(5 * solo_options(1).election_timeout);
+  CHECK_FALSE(env.campaign().messages.empty());
+}
+
 }  // namespace whitewater::core::test

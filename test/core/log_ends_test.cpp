@@ -144,4 +144,57 @@ TEST_CASE("S116: a deposed leader replaces no committed entry that a member has 
   CHECK(env.node.last_entry() == at(3, 2));
 }
 
+TEST_CASE("S161: what the leader has appended since its first handshake holds no election up") {
+  Started env;
+  SECTION("its log was as long as this member's") { env.meet(2, at(3, 2)); }
+  SECTION("it has joined with an empty log") { env.node.on_told(env.now, NodeId(2), {{}, {}, {}, {}, true}); }
+  env.receive(2, 2, Heartbeat{});
+  env.node.on_peer_gone(env.now, NodeId(2));
+  env.ask_all({{NodeId(2), at(9, 2)}});
+  CHECK(env.would_elect(at(3, 2)));
+  CHECK_FALSE(env.campaign().messages.empty());
+}
+
+TEST_CASE("S161: neither does what it has appended since its election, although no entry of its term has arrived") {
+  Started env;
+  env.meet(2, at(3, 2));
+  env.receive(2, 3, VoteRequest{false, true, Index(4), Term(2)});
+  env.receive(2, 3, Heartbeat{});
+  env.node.on_peer_gone(env.now, NodeId(2));
+  env.ask_all({{NodeId(2), at(9, 3)}});
+  CHECK_FALSE(env.would_elect(at(3, 2)));
+  CHECK(env.would_elect(at(4, 2)));
+}
+
+TEST_CASE("S115: entries that an earlier run of this member may have acknowledged are not exempt") {
+  Started env;
+  SECTION("the leader held them at its first handshake") {
+    env.meet(2, at(4, 2));
+    env.receive(2, 2, Heartbeat{});
+    env.meet(2, at(9, 2));
+  }
+  SECTION("its first handshake did not tell the end of its log") {
+    env.meet(2, {});
+    env.receive(2, 2, Heartbeat{});
+    env.meet(2, at(4, 2));
+  }
+  SECTION("they are in the log of another member") {
+    env.meet(2, at(3, 2));
+    env.receive(3, 2, Heartbeat{});
+    env.meet(2, at(4, 2));
+  }
+  SECTION("the leader may have taken them over from another member") {
+    env.meet(2, at(3, 2));
+    env.receive(2, 3, VoteRequest{false, true, Index(3), Term(2)});
+    env.receive(2, 4, Heartbeat{});
+    env.meet(2, at(5, 4));
+  }
+  SECTION("they are of a later term than this member has followed") {
+    env.meet(2, at(3, 2));
+    env.receive(2, 2, Heartbeat{});
+    env.meet(2, at(5, 4));
+  }
+  CHECK(env.node.awaits_newer_log());
+}
+
 }  // namespace whitewater::core::test

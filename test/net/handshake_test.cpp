@@ -182,6 +182,16 @@ TEST_CASE("0012: only messages that hold a later command need a later protocol")
   CHECK(version_needed(samples::message(forwarded)) == row_of(base::Feature::leases).protocol);
 }
 
+TEST_CASE("a member of peer protocol 13 is told only a symptom that it knows") {
+  const auto told_to = [](std::uint16_t version) {
+    core::Message message = samples::message(core::Pulse{.symptom = base::Symptom::entries_lost});
+    adapt_to_version(message, version);
+    return std::get<core::Pulse>(message.body).symptom;
+  };
+  CHECK(told_to(13) == base::Symptom::slow_link);
+  CHECK(told_to(14) == base::Symptom::entries_lost);
+}
+
 TEST_CASE("discovery may cross clusters, and works for members without one") {
   CHECK(!refusal_of(make_hello(identity(1, 9, 501), Channel::discovery, self.node)));
   CHECK(!refusal_of(make_hello(identity(1, 9, 0), Channel::discovery, base::NodeId()), identity(2, 5, 0)));

@@ -103,7 +103,7 @@ TEST_CASE("bytes after a message are refused") {
 }
 
 TEST_CASE("a pulse with an unknown symptom is refused") {
-  auto bytes = encode_message(samples::message(core::Pulse{.symptom = base::Symptom::behind}));
+  auto bytes = encode_message(samples::message(core::Pulse{.symptom = base::symptoms.back().symptom}));
   ++bytes[bytes.size() - 6];
   CHECK(decode(bytes).error() == Errc::malformed);
 }

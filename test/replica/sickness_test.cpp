@@ -120,6 +120,19 @@ TEST_CASE("a leader that pauses again and again, or has slow links, hands over o
   CHECK(ward.members[0].symptom() == well);
 }
 
+TEST_CASE("a leader that has resigned is sick for a minute, and for twice as long after the next time") {
+  Ward ward;
+  for (const int lasting : {60, 120}) {
+    ward.run(seconds(3));
+    ward.members[2].on_resigned(ward.now);
+    ward.run(seconds(lasting - 1));
+    CHECK(ward.members[0].symptom_of(NodeId(3)) == Symptom::entries_lost);
+    CHECK(ward.members[0].healthy_peers() == 1);
+    ward.run(seconds(2));
+    CHECK(ward.symptoms() == Symptoms{well, well, well});
+  }
+}
+
 TEST_CASE("S131: what slows all members makes none sick") {
   Ward ward(GENERATE(3, 5));
   base::Rng rng(1);

@@ -277,6 +277,10 @@ void SimCluster::heal_and_converge() {
     majority_trial_.read_on_full_volumes();
     run_until_converged();
   }
+  if (options_.narrow_trial != 0) {
+    majority_trial_.serve_beside_narrow_leader();
+    run_until_converged();
+  }
   nemesis_.crash_all();
   run_until_converged();
 }

@@ -208,4 +208,33 @@ void MajorityTrial::read_on_full_volumes() {
   for (const std::size_t member : majority_) members_[member]->set_volume_full(false);
 }
 
+void MajorityTrial::serve_beside_narrow_leader() {
+  constexpr std::size_t packet_bytes = 1400;
+  const std::optional<std::size_t> leader = nemesis_.leader();
+  if (!leader) return;
+  majority_.clear();
+  for (const core::Member& voter : world_.checker.configuration().voters) {
+    if (has_whole_log(voter.id.value - 1)) majority_.push_back(voter.id.value - 1);
+  }
+  if (majority_.empty()) return;
+  const std::size_t narrow = rng_.chance(1, 2) ? *leader : majority_[rng_.in_range(0, majority_.size() - 1)];
+  std::erase(majority_, narrow);
+  if (majority_.empty() || !must_serve()) return;
+  // The simulated network may lose a handshake and still deliver messages. A real connection begins with one.
+  for (const std::size_t member : majority_) {
+    members_[member]->on_peer_connected(narrow);
+    members_[narrow]->on_peer_connected(member);
+  }
+  pass(election_timeout_);
+  world_.network.narrow(narrow, packet_bytes, world_.scheduler.now() + for_ever);
+  // A member that becomes the leader now sends these commands together with its first entry.
+  members_[*leader]->transfer_leadership_to(narrow);
+  for (int i = 0; i < 10; ++i, pass(election_timeout_ / 20)) {
+    members_[narrow]->propose(idle_command(packet_bytes), [](const WriteAnswer&) {});
+  }
+  const char* const beside = "beside a leader whose entries are lost (S161)";
+  if (demand(Request::write, beside)) demand(Request::read, beside);
+  world_.network.heal();
+}
+
 }  // namespace whitewater::sim

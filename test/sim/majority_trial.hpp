@@ -25,6 +25,8 @@ class MajorityTrial {
   void keep_last_whole_store();
   // In a healthy cluster the volumes of a majority fill up. Reads go on, also under a new leader.
   void read_on_full_volumes();
+  // In a healthy cluster one member's links begin to drop large messages, and it leads or becomes the leader. The other members go on without it.
+  void serve_beside_narrow_leader();
 
  private:
   enum class Request : std::uint8_t { write, read };

@@ -209,6 +209,7 @@ core::Testimony SimMember::testimony_for(std::size_t member) {
 // A member that mends its log need not hold whole what it has written.
 void SimMember::tell(std::size_t member) {
   Telling telling{testimony_for(member), {}};
+  telling.testimony.is_log_empty = telling.testimony.last.index.is_zero();
   if (!mending_) telling.truth = {world_.checker.term_of(position_), world_.checker.last_of(position_)};
   world_.network.call(position_, member, [this, member, telling] { world_.tell(member, position_, telling); });
 }
@@ -595,7 +596,7 @@ void SimMember::on_peer_gone(std::size_t peer) {
   give([this, peer] {
     trace([&] { return fmt::format("has no handshake with {}", peer + 1); });
     amnesia_.on_gone(peer);
-    watch_word(nullptr, [&] { process_->replica->on_peer_gone(local_now(), id_of(peer)); });
+    watch_word(nullptr, [&] { process_->fsm->on_peer_gone(local_now(), id_of(peer)); });
   });
 }
 

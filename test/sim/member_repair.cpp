@@ -145,7 +145,8 @@ void SimMember::ask(const repair::Ask& ask, OnAnswer on_answer) {
   world_.scheduler.after(question_timeout, [end] { end(std::nullopt); });
   world_.network.call(position_, to, [this, to, question, on_bytes] {
     world_.ask(to, position_, question, [this, to, on_bytes](std::string bytes) {
-      world_.network.call(to, position_, [on_bytes, bytes = std::move(bytes)] { on_bytes(bytes); });
+      const std::size_t size = bytes.size();
+      world_.network.call(to, position_, [on_bytes, bytes = std::move(bytes)] { on_bytes(bytes); }, size);
     });
   });
 }

@@ -36,6 +36,7 @@ void Nemesis::start() {
   repeat(o.edit_interval_ms, &Nemesis::edit_value);
   repeat(o.copy_call_interval_ms, &Nemesis::call_as_copy);
   repeat(o.slow_links_interval_ms, &Nemesis::slow_links);
+  repeat(o.narrow_links_interval_ms, &Nemesis::narrow_links);
 }
 
 void Nemesis::repeat(std::uint64_t interval_ms, void (Nemesis::*fault)()) {
@@ -200,6 +201,16 @@ void Nemesis::slow_links() {
   world_.network.slow_down(rng_.chance(2, 3) ? leader().value_or(any) : any,
                            base::milliseconds(rng_.in_range(o.heartbeat_ms / 2, 2 * o.heartbeat_ms)),
                            world_.scheduler.now() + base::milliseconds(rng_.in_range(1, 10 * o.election_timeout_ms)));
+}
+
+// Mostly those of the leader, and mostly for long enough that it resigns.
+void Nemesis::narrow_links() {
+  const SimOptions& o = world_.options;
+  const std::size_t any = draw_member();
+  const std::size_t member = rng_.chance(2, 3) ? leader().value_or(any) : any;
+  const std::size_t bytes_max = rng_.in_range(0, 2 * o.value_bytes_max);
+  world_.network.narrow(member, bytes_max,
+                        world_.scheduler.now() + base::milliseconds(rng_.in_range(1, 12 * o.election_timeout_ms)));
 }
 
 // Moves the clocks of some members at once, as when they share a host. Each jump is long enough to be noticed: a

@@ -56,6 +56,7 @@ class Nemesis {
   void pause_one();
   void slow_one_disk();
   void slow_links();
+  void narrow_links();
   void jump_clocks();
   void disconnect_two();
   void transfer();

@@ -1,6 +1,19 @@
 #include "sim/network.hpp"
 
 namespace whitewater::sim {
+namespace {
+
+std::size_t payload_bytes(const core::Message& message) {
+  std::size_t bytes = 0;
+  if (const auto* append = std::get_if<core::AppendRequest>(&message.body)) {
+    for (const core::Entry& entry : append->entries) bytes += entry.payload.size_bytes();
+  } else if (const auto* forwarded = std::get_if<core::ForwardedProposals>(&message.body)) {
+    for (const core::Proposal& proposal : forwarded->proposals) bytes += proposal.payload.size_bytes();
+  }
+  return bytes;
+}
+
+}  // namespace
 
 Network::Network(const SimOptions& options, Scheduler& scheduler, base::Rng rng, Deliver deliver)
     : options_(options),
@@ -29,16 +42,18 @@ void Network::schedule(std::size_t from, std::size_t to, Arrival on_arrival) {
                    });
 }
 
-bool Network::draw_drop(std::size_t from, std::size_t to) {
+bool Network::draw_drop(std::size_t from, std::size_t to, std::size_t bytes) {
+  const bool is_narrow = scheduler_.now() < narrow_.until && (from == narrow_.member || to == narrow_.member);
+  if (is_narrow && bytes > narrow_.bytes_max) return true;
   return is_blocked(from, to) || (!is_healed_ && rng_.chance(options_.loss_per_mille, 1000));
 }
 
-void Network::call(std::size_t from, std::size_t to, std::function<void()> on_arrival) {
-  if (!draw_drop(from, to)) schedule(from, to, std::move(on_arrival));
+void Network::call(std::size_t from, std::size_t to, std::function<void()> on_arrival, std::size_t bytes) {
+  if (!draw_drop(from, to, bytes)) schedule(from, to, std::move(on_arrival));
 }
 
 void Network::send(std::size_t from, std::size_t to, const core::Message& message) {
-  if (draw_drop(from, to)) return;
+  if (draw_drop(from, to, payload_bytes(message))) return;
   const auto deliver = [this, to, message] { deliver_(to, message); };
   schedule(from, to, deliver);
   const bool is_written_once = std::holds_alternative<core::ForwardedProposals>(message.body) ||
@@ -59,6 +74,7 @@ void Network::on_member_down(std::size_t member) {
 
 void Network::heal() {
   is_healed_ = true;
+  narrow_ = {};
   for (Link& l : links_) l.is_blocked = l.is_severed = false;
 }
 

@@ -22,12 +22,15 @@ class Network {
 
   void send(std::size_t from, std::size_t to, const core::Message& message);
   // What is no Raft message: written once, and otherwise under the same faults.
-  void call(std::size_t from, std::size_t to, std::function<void()> on_arrival);
+  void call(std::size_t from, std::size_t to, std::function<void()> on_arrival, std::size_t bytes = 0);
   void set_blocked(std::size_t from, std::size_t to, bool blocked) { link(from, to).is_blocked = blocked; }
   // Until heal(), also beyond the end of a partition.
   void sever(std::size_t from, std::size_t to) { link(from, to).is_severed = true; }
   // Until then, or until heal(), what the member sends and receives takes so much longer. One member at a time.
   void slow_down(std::size_t member, base::Duration delay, base::Duration until) { slow_ = {member, delay, until}; }
+  // Until then, or until the next heal(), the member's links drop what carries more than so many bytes of commands or data, as a
+  // path with a wrong MTU does. One member at a time.
+  void narrow(std::size_t member, std::size_t bytes_max, base::Duration until) { narrow_ = {member, bytes_max, until}; }
   // Everything under way between the two is lost.
   void break_connection(std::size_t a, std::size_t b);
   // `from` has introduced itself to `to` over a new connection: what it sent before does not count any more.
@@ -53,9 +56,14 @@ class Network {
     base::Duration delay{0};
     base::Duration until{0};
   };
+  struct Narrow {
+    std::size_t member = 0;
+    std::size_t bytes_max = 0;
+    base::Duration until{0};
+  };
   Link& link(std::size_t from, std::size_t to) { return links_[from * members_max + to]; }
   [[nodiscard]] base::Duration draw_delay();
-  [[nodiscard]] bool draw_drop(std::size_t from, std::size_t to);
+  [[nodiscard]] bool draw_drop(std::size_t from, std::size_t to, std::size_t bytes);
   template <class Arrival>
   void schedule(std::size_t from, std::size_t to, Arrival on_arrival);
 
@@ -65,6 +73,7 @@ class Network {
   Deliver deliver_;
   std::vector<Link> links_;
   Slow slow_;
+  Narrow narrow_;
   bool is_healed_ = false;
 };
 

@@ -79,6 +79,7 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(slow_disk_interval_ms);
   WW_OPTION(slow_disk_ms_max);
   WW_OPTION(slow_links_interval_ms);
+  WW_OPTION(narrow_links_interval_ms);
   WW_OPTION(clock_jump_interval_ms);
   WW_OPTION(clock_jump_ms_max);
   WW_OPTION(disconnect_interval_ms);
@@ -98,6 +99,7 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(is_left_alone);
   WW_OPTION(minority_trial);
   WW_OPTION(volume_trial);
+  WW_OPTION(narrow_trial);
   WW_OPTION(clients);
   WW_OPTION(keys);
   WW_OPTION(think_ms_max);
@@ -300,6 +302,8 @@ SimOptions draw_options(std::uint64_t seed, std::uint64_t members) {
   draw_storm(rng, o);
   o.pulses = maybe(rng, 35, 1, 1);
   o.slow_links_interval_ms = o.pulses * maybe(rng, 70, 1000, 4000);
+  o.narrow_links_interval_ms = o.pulses * maybe(rng, 50, 1000, 4000);
+  o.narrow_trial = o.pulses * maybe(rng, 30, 1, 1);
   return o;
 }
 

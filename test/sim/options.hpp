@@ -96,7 +96,8 @@ struct SimOptions {
   std::uint64_t pause_ms_max = 500;
   std::uint64_t slow_disk_interval_ms = 0;
   std::uint64_t slow_disk_ms_max = 1000;
-  std::uint64_t slow_links_interval_ms = 0;  // all messages of one member take some heartbeat intervals longer
+  std::uint64_t slow_links_interval_ms = 0;    // all messages of one member take some heartbeat intervals longer
+  std::uint64_t narrow_links_interval_ms = 0;  // the links of one member drop large messages and pass small ones
   std::uint64_t clock_jump_interval_ms = 0;
   std::uint64_t clock_jump_ms_max = 1000;  // forward, beyond half an election time-out
   std::uint64_t disconnect_interval_ms = 0;
@@ -120,6 +121,7 @@ struct SimOptions {
   // After the faults (sim/majority_trial.hpp). 1: on
   std::uint64_t minority_trial = 0;
   std::uint64_t volume_trial = 0;
+  std::uint64_t narrow_trial = 0;  // it needs pulses
 
   // Clients
   std::uint64_t clients = 5;

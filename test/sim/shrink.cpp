@@ -26,6 +26,8 @@ constexpr Knob faults[] = {
     &SimOptions::is_left_alone,
     &SimOptions::minority_trial,
     &SimOptions::volume_trial,
+    &SimOptions::narrow_trial,
+    &SimOptions::narrow_links_interval_ms,
     &SimOptions::partition_interval_ms,
     &SimOptions::pause_interval_ms,
     &SimOptions::slow_disk_interval_ms,

@@ -12,6 +12,7 @@ namespace {
 SimOptions options_as_found(std::uint64_t seed) {
   SimOptions options = draw_options(seed);
   options.slice_units = options.pulses = options.slow_links_interval_ms = 0;
+  options.narrow_links_interval_ms = options.narrow_trial = 0;
   options.access_interval_ms = options.quota_interval_ms = 0;
   options.damage_interval_ms = options.edit_interval_ms = options.compares = options.cut_interval_ms = 0;
   return options;
@@ -110,6 +111,21 @@ TEST_CASE("leaders with slow links hand over, and no other fault is needed for t
     }
     CHECK((has_slow_links ? changes >= 6 : changes == 0));
   }
+}
+
+TEST_CASE("S161: the others go on without a leader whose links drop large messages; without pulses they cannot") {
+  int stuck_without_pulses = 0;
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    SimOptions options = quiet_options(seed);
+    options.members = seed % 3 == 0 ? 5 : 3;
+    options.narrow_trial = options.pulses = 1;
+    const SimResult result = run_seed(options);
+    INFO("seed " << seed << ": " << result.message);
+    CHECK(result.kind == ExitClass::ok);
+    options.pulses = 0;
+    stuck_without_pulses += run_seed(options).kind == ExitClass::liveness ? 1 : 0;
+  }
+  CHECK(stuck_without_pulses >= 9);
 }
 
 TEST_CASE("S104: members agree on every refusal by a quota, with each other and with a model, while they crash") {

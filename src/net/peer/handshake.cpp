@@ -84,6 +84,18 @@ Hello make_hello(const LocalIdentity& self, Channel channel, base::NodeId receiv
           .testimony = testimony};
 }
 
+void adapt_to_version(core::Message& message, std::uint16_t version) {
+  auto* heartbeat = std::get_if<core::Heartbeat>(&message.body);
+  if (heartbeat != nullptr && version < protocol_version_testimony) heartbeat->acknowledged.clear();
+  auto* append = std::get_if<core::AppendRequest>(&message.body);
+  if (append != nullptr && version < protocol_version_promises) append->promised = {};
+  if (version < protocol_version_log_ends) message.status = {};
+  auto* pulse = std::get_if<core::Pulse>(&message.body);
+  if (pulse != nullptr && pulse->symptom == base::Symptom::entries_lost && version < protocol_version_entries_lost) {
+    pulse->symptom = base::Symptom::slow_link;
+  }
+}
+
 std::uint16_t version_needed(const core::Message& message) {
   if (core::is_of_pulse(message.body)) return protocol_version_pulses;
   std::uint16_t needed = protocol_version_min;

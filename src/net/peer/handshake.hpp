@@ -24,7 +24,7 @@ namespace whitewater::net {
 
 // base/features.hpp and rpc/kinds.hpp have the versions of commands and of calls.
 inline constexpr std::uint16_t protocol_version_min = 1;
-inline constexpr std::uint16_t protocol_version_max = 13;
+inline constexpr std::uint16_t protocol_version_max = 14;
 // From this version on heartbeats tell what each member has acknowledged, and the copy of a member is told that it is
 // one.
 inline constexpr std::uint16_t protocol_version_testimony = 2;
@@ -38,6 +38,8 @@ inline constexpr std::uint16_t protocol_version_log_ends = 9;
 inline constexpr std::uint16_t protocol_version_kept_calls = 10;
 // From this version on a member sends and answers pulses.
 inline constexpr std::uint16_t protocol_version_pulses = 12;
+// From this version on a pulse may tell base::Symptom::entries_lost.
+inline constexpr std::uint16_t protocol_version_entries_lost = 14;
 // host:port, as the configuration will hold it.
 inline constexpr std::size_t advertised_address_bytes_max = core::member_name_bytes_max;
 inline constexpr std::size_t refusal_text_bytes_max = 512;
@@ -158,6 +160,8 @@ struct PeerInfo {
 // The oldest protocol that knows all that is in the message. A peer of an earlier version must not get it: it would skip
 // the command, and its store would differ from then on.
 [[nodiscard]] std::uint16_t version_needed(const core::Message& message);
+// Takes out of the message, or replaces, the fields that this version does not know and can do without.
+void adapt_to_version(core::Message& message, std::uint16_t version);
 
 [[nodiscard]] std::string_view to_string(RefusalReason reason);
 [[nodiscard]] std::string_view to_string(Channel channel);

@@ -215,11 +215,7 @@ void PeerLink::fill_batch() {
   }
   queue_.take_batch(options_.write_bytes_max, taken_);
   for (auto& message : taken_) {
-    auto* heartbeat = std::get_if<core::Heartbeat>(&message.body);
-    if (heartbeat != nullptr && version_ < protocol_version_testimony) heartbeat->acknowledged.clear();
-    auto* append = std::get_if<core::AppendRequest>(&message.body);
-    if (append != nullptr && version_ < protocol_version_promises) append->promised = {};
-    if (version_ < protocol_version_log_ends) message.status = {};
+    adapt_to_version(message, version_);
     batch_.add_message(message);
   }
   counters_.sent_messages += taken_.size();

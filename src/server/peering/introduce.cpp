@@ -95,7 +95,12 @@ net::Awaitable<void> introduce(Peering* peering, const core::NodeStart* start) {
 void on_met(Peering& peering, const net::PeerInfo& peer) {
   if (peer.cluster != peering.disk.identity->cluster() || peer.cluster.is_zero()) return;
   if (peering.introduction) peering.introduction->on_met(peer);
-  if (peering.member) peering.member->replica.on_told(peer.node, peer.testimony);
+  if (!peering.member) return;
+  core::Testimony testimony = peer.testimony;
+  // A handshake on the other channels may come without a testimony.
+  const bool tells_log_end = peer.channel == net::Channel::raft && peer.version >= net::protocol_version_log_ends;
+  testimony.is_log_empty = tells_log_end && testimony.last.index.is_zero();
+  peering.member->replica.on_told(peer.node, testimony);
 }
 
 core::Testimony testimony_for(Peering& peering, base::NodeId peer) {

@@ -1,0 +1,47 @@
+#include "replica/replication_watch.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace whitewater::replica {
+namespace {
+
+// In election time-outs. After the longest, the clients of these entries have had their time-out.
+constexpr std::size_t patience_min = 3;
+constexpr std::size_t patience_max = 7;
+// A slow link gets one more election time-out for so many bytes.
+constexpr std::size_t bytes_per_timeout = 128UL << 10;
+
+// An election helps only if the other voters are a majority, their disks take entries, and one of them is fit to lead. Otherwise it
+// would only end the reads, and interrupt a snapshot that a follower needs.
+bool can_others_go_on(const core::Node& node, const SicknessFsm& sickness) {
+  const auto takes_entries = [&](core::NodeId id) {
+    return id != node.id() && node.is_there(id) && sickness.is_writing(id);
+  };
+  const auto can_lead = [&](const core::Member& voter) {
+    return takes_entries(voter.id) && node.has_whole_store(voter.id) && sickness.is_up_to_date(voter.id);
+  };
+  return core::is_quorum(node.configuration(), takes_entries) && !node.are_followers_full() &&
+         std::ranges::any_of(node.configuration().voters, can_lead);
+}
+
+}  // namespace
+
+base::Duration ReplicationWatch::patience(const core::Node& node) const {
+  return election_timeout_ *
+         static_cast<int>(std::min(patience_min + node.uncommitted_bytes() / bytes_per_timeout, patience_max));
+}
+
+bool ReplicationWatch::on_tick(base::Instant now, const core::Node& node, const SicknessFsm& sickness) {
+  // While this process stood still, it could not read the acknowledgements.
+  const base::Duration passed = std::min(now - std::exchange(last_tick_, now), election_timeout_ / 2);
+  if (node.role() != core::Role::leader) return false;
+  const core::Index replicated = node.replicated_index();
+  const bool has_progress = std::exchange(term_, node.term()) != node.term() || replicated > replicated_;
+  if (has_progress) replicated_ = replicated;
+  const bool is_stalled = !has_progress && replicated_ < node.log().last_index() && can_others_go_on(node, sickness);
+  stalled_ = is_stalled ? stalled_ + passed : base::Duration(0);
+  return stalled_ >= patience(node);
+}
+
+}  // namespace whitewater::replica
