@@ -4,6 +4,23 @@
 #include "rpc/kinds.hpp"
 
 namespace whitewater::cluster {
+namespace {
+
+void write_numbers(base::ByteWriter& writer, const std::vector<std::int64_t>& numbers) {
+  writer.u16(static_cast<std::uint16_t>(numbers.size()));
+  for (const std::int64_t number : numbers) writer.u64(static_cast<std::uint64_t>(number));
+}
+
+// The list is the end of its message.
+bool read_numbers(base::ByteReader& reader, std::vector<std::int64_t>& numbers) {
+  const std::size_t count = reader.u16();
+  if (count > renewal_leases_max) return false;
+  numbers.resize(count);
+  for (std::int64_t& number : numbers) number = static_cast<std::int64_t>(reader.u64());
+  return reader.at_end();
+}
+
+}  // namespace
 
 std::string encode(const LeaseQuestion& question) {
   std::string out = rpc::lease.head();
@@ -43,6 +60,37 @@ base::Result<LeaseAnswer> decode_lease_answer(std::string_view bytes) {
   answer.missing = reader.blob(missing_bytes_max);
   if (!reader.at_end() || refusal > base::errc_wire_max) return base::Errc::malformed;
   answer.refusal = static_cast<base::Errc>(refusal);
+  return answer;
+}
+
+std::string encode(const Renewal& renewal) {
+  std::string out = rpc::renewal.head();
+  base::ByteWriter writer(out);
+  write_numbers(writer, renewal.leases);
+  return out;
+}
+
+std::string encode(const RenewalAnswer& answer) {
+  std::string out = rpc::renewal.answer_head();
+  base::ByteWriter writer(out);
+  writer.u16(static_cast<std::uint16_t>(answer.refusal));
+  write_numbers(writer, answer.ttl_seconds);
+  return out;
+}
+
+base::Result<Renewal> decode_renewal(std::string_view bytes) {
+  base::ByteReader reader(bytes);
+  Renewal renewal;
+  if (reader.bytes(2) != rpc::renewal.head() || !read_numbers(reader, renewal.leases)) return base::Errc::malformed;
+  return renewal;
+}
+
+base::Result<RenewalAnswer> decode_renewal_answer(std::string_view bytes) {
+  base::ByteReader reader(bytes);
+  if (reader.bytes(2) != rpc::renewal.answer_head()) return base::Errc::malformed;
+  const auto refusal = reader.u16();
+  RenewalAnswer answer{static_cast<base::Errc>(refusal)};
+  if (refusal > base::errc_wire_max || !read_numbers(reader, answer.ttl_seconds)) return base::Errc::malformed;
   return answer;
 }
 

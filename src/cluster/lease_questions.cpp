@@ -1,5 +1,7 @@
 #include "cluster/lease_questions.hpp"
 
+#include "kv/command_codec.hpp"
+
 namespace whitewater::cluster {
 namespace {
 
@@ -31,7 +33,32 @@ net::Awaitable<LeaseAnswer> LeaseQuestions::ask_leader(LeaseQuestion question, b
                                                       net::now() + limit, is_worth_asking_again));
 }
 
+net::Awaitable<base::Result<std::vector<std::int64_t>>> LeaseQuestions::renew(std::vector<std::int64_t> leases) {
+  const std::size_t count = leases.size();
+  if (count > renewal_leases_max) co_return Errc::limit_exceeded;
+  const rpc::Answer bytes =
+      co_await rpc_.call_leader(rpc::renewal, &replica_.node(), encode(Renewal{std::move(leases)}));
+  auto answer = bytes ? decode_renewal_answer(*bytes) : bytes.error();
+  if (!answer) co_return answer.error();
+  if (answer->refusal != Errc{}) co_return answer->refusal;
+  if (answer->ttl_seconds.size() != count) co_return Errc::malformed;
+  co_return std::move(answer->ttl_seconds);
+}
+
+net::Awaitable<RenewalAnswer> LeaseQuestions::renew_as_leader(Renewal renewal) {
+  if (!replica_.replica().is_leader()) co_return RenewalAnswer{Errc::not_leader};
+  // No command of leases may enter the log of a cluster that does not use them.
+  if (replica_.store().level() < kv::level_leases) co_return RenewalAnswer{Errc::not_found};
+  service::WriteOutcome written =
+      co_await replica_.write(net::now(), kv::encode_command(kv::RenewLeases{std::move(renewal.leases)}));
+  if (!written.response) co_return RenewalAnswer{base::errc_of(written.response.error())};
+  auto* renewed = std::get_if<kv::LeaseResponse>(&*written.response);
+  if (renewed == nullptr) co_return RenewalAnswer{Errc::not_found};
+  co_return RenewalAnswer{.ttl_seconds = std::move(renewed->ttl_seconds)};
+}
+
 net::Awaitable<std::string> LeaseQuestions::answer(rpc::Request request) {
+  if (auto renewal = decode_renewal(request.bytes)) co_return encode(co_await renew_as_leader(std::move(*renewal)));
   const auto question = decode_lease_question(request.bytes);
   if (!question) co_return std::string();
   co_return encode(co_await answer_as_leader(*question));

@@ -20,11 +20,14 @@ class LeaseQuestions {
   net::Awaitable<LeaseAnswer> ask_leader(LeaseQuestion question, base::Duration limit);
   // not_found: there is no such lease any more.
   net::Awaitable<base::Result<std::int64_t>> remaining_seconds(std::int64_t lease, base::Duration limit);
-  // The handler of rpc::lease.
+  // Has the leader renew the leases, and returns their TTLs. It asks once.
+  net::Awaitable<base::Result<std::vector<std::int64_t>>> renew(std::vector<std::int64_t> leases);
+  // The handler of rpc::lease and rpc::renewal.
   net::Awaitable<std::string> answer(rpc::Request request);
 
  private:
   net::Awaitable<LeaseAnswer> answer_as_leader(LeaseQuestion question);
+  net::Awaitable<RenewalAnswer> renew_as_leader(Renewal renewal);
 
   runtime::ReplicaLoop& replica_;
   FeatureGate& features_;

@@ -208,6 +208,10 @@ net::Awaitable<base::Result<std::int64_t>> ProcessHost::remaining_seconds(kv::Le
       lease, base::milliseconds(parts_.context.options.request_timeout_ms));
 }
 
+net::Awaitable<base::Result<std::vector<std::int64_t>>> ProcessHost::renew_at_leader(std::vector<kv::LeaseId> leases) {
+  return parts_.peering->member->lease_questions.renew(std::move(leases));
+}
+
 net::Awaitable<std::optional<api::Status>> ProcessHost::require(base::Feature feature, std::size_t request_bytes) {
   return parts_.peering->member->features.require(feature, request_bytes);
 }

@@ -31,6 +31,7 @@ class ProcessHost final : public service::Host {
   net::Awaitable<base::Result<void>> remove(base::NodeId leaver, base::Duration limit) override;
   service::Standby* standby() override;
   net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId lease) override;
+  net::Awaitable<base::Result<std::vector<std::int64_t>>> renew_at_leader(std::vector<kv::LeaseId> leases) override;
   net::Awaitable<std::optional<api::Status>> require(base::Feature feature, std::size_t request_bytes) override;
   net::Awaitable<bool> drain(base::Duration limit) override;
   repair::Condition condition() const override;

@@ -35,3 +35,19 @@ TEST_CASE("other messages are malformed as questions about leases, and these to 
   }
   CHECK(decode_lease_answer(encode(LeaseAnswer{.refusal = static_cast<base::Errc>(1024)})).has_error());
 }
+
+TEST_CASE("a renewal survives its codec, is bounded, and is no question about leases") {
+  const Renewal renewal{{0x0102, -1}};
+  const std::string bytes = encode(renewal);
+  CHECK(bytes == std::string("\x02\x10\x02\0\x02\x01\0\0\0\0\0\0\xff\xff\xff\xff\xff\xff\xff\xff", 20));
+  CHECK(*decode_renewal(bytes) == renewal);
+  CHECK(decode_lease_question(bytes).has_error());
+  for (std::size_t size = 0; size < bytes.size(); ++size) CHECK(decode_renewal(bytes.substr(0, size)).has_error());
+  CHECK(decode_renewal(bytes + "x").has_error());
+  CHECK(decode_renewal(encode(Renewal{std::vector<std::int64_t>(renewal_leases_max)})).has_value());
+  CHECK(decode_renewal(encode(Renewal{std::vector<std::int64_t>(renewal_leases_max + 1)})).has_error());
+
+  const RenewalAnswer answer{.ttl_seconds = {5, 0}};
+  CHECK(*decode_renewal_answer(encode(answer)) == answer);
+  CHECK(decode_renewal_answer(encode(RenewalAnswer{.refusal = static_cast<base::Errc>(1024)})).has_error());
+}

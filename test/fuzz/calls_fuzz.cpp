@@ -16,6 +16,8 @@ void fuzz_one(std::string_view input) {
   check_round_trip(input, decode_removal_reply, encode_value);
   check_round_trip(input, decode_lease_question, encode_value);
   check_round_trip(input, decode_lease_answer, encode_value);
+  check_round_trip(input, decode_renewal, encode_value);
+  check_round_trip(input, decode_renewal_answer, encode_value);
   check_round_trip(input, decode_attributes, encode_attributes);
   check_round_trip(input, decode_assignment, encode_assignment);
   check_round_trip(input, decode_usage, [](const status::MemberUsage& usage) { return encode(rpc::load, usage); });

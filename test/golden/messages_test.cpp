@@ -37,6 +37,8 @@ TEST_CASE("the calls between members have their recorded bytes") {
   add("removal-answer", encode(cluster::RemovalReply{base::Errc::not_leader}));
   add("lease", encode(cluster::LeaseQuestion{cluster::LeaseStep::remaining, 7}));
   add("lease-answer", encode(cluster::LeaseAnswer{base::Errc::unsupported_version, 9, "m2"}));
+  add("renewal", encode(cluster::Renewal{{7, -1}}));
+  add("renewal-answer", encode(cluster::RenewalAnswer{.ttl_seconds = {5, 0}}));
   add("attributes", cluster::encode_attributes({{one, run, 4, "m1", {"http://m1:1"}, {"m1:2"}, true, 5}}));
   add("assign", cluster::encode_assignment(two));
   add("usage", rpc::usage.head());

@@ -49,6 +49,7 @@ PeerCalls::PeerCalls(Peering& peering) : peering_(peering) {
   serve(rpc::removal, answer_by<&RunningMember::removals>, encode(cluster::RemovalReply{base::Errc::wrong_cluster}));
   serve(rpc::lease, answer_by<&RunningMember::lease_questions>,
         encode(cluster::LeaseAnswer{base::Errc::wrong_cluster}));
+  serve(rpc::renewal, answer_by<&RunningMember::lease_questions>);
   serve(rpc::attributes, answer_by<&RunningMember::attributes>);
   serve(rpc::assign, take_assignment);
 }
