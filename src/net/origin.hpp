@@ -6,6 +6,7 @@
 #include <string>
 
 #include "base/shared_count.hpp"
+#include "base/time.hpp"
 
 namespace whitewater::net {
 
@@ -16,6 +17,12 @@ struct Traffic {
   base::SharedCount refusals;  // of calls, for want of room
 };
 
+// The acknowledgements that an HTTP/2 client has sent for the server's SETTINGS and PINGs. The same threads use them.
+struct Acks {
+  base::SharedCount count;
+  base::SharedCount round_trip_us;  // of the last
+};
+
 struct Origin {
   std::string address{};      // IP address
   std::string common_name{};  // of a client's verified certificate
@@ -24,13 +31,20 @@ struct Origin {
   bool is_member = false;        // holds the members' secret, or a member's certificate
   bool is_grpc_only = false;     // it came to an address that serves no pages and no JSON
   std::uint16_t port = 0;
+  base::Instant opened_at{};
   mutable Traffic traffic{};
+  mutable Acks acks{};
 };
 
-// A connection whose client is to connect anew.
-struct Dismissal {
+// What a sick member wants of one HTTP/2 connection.
+struct ConnectionOrder {
+  enum class Kind : std::uint8_t {
+    ping,       // measure the round trip, unless a PING is under way
+    reconnect,  // send GOAWAY
+    stay_away,  // the same, and keep the client's next connection waiting: it has other endpoints
+  };
   std::shared_ptr<const Origin> origin;
-  bool has_other_endpoints = false;
+  Kind kind = Kind::ping;
 };
 
 }  // namespace whitewater::net

@@ -51,7 +51,8 @@ void Stream::note_origin(bool is_member, bool is_grpc_only) {
                 .is_encrypted = is_encrypted(),
                 .is_member = is_member,
                 .is_grpc_only = is_grpc_only,
-                .port = remote_port(socket())};
+                .port = remote_port(socket()),
+                .opened_at = now()};
   const X509* certificate = is_encrypted() ? SSL_get0_peer_certificate(connection_->tls->native()) : nullptr;
   origin.has_certificate = certificate != nullptr;
   if (certificate != nullptr && !is_member) origin.common_name = common_name_of(certificate);

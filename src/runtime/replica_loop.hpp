@@ -76,7 +76,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   void begin_write(base::Instant accepted, std::string command,
                    service::Waiter<service::WriteOutcome>& waiter) override;
   void begin_read_barrier(service::Waiter<base::Result<void>>& waiter) override;
-  void turn_reads_away() override { reads_.finish_repeated(base::make_error_code(base::Errc::no_leader)); }
+  void turn_reads_away() override { reads_.finish_repeated(base::make_error_code(base::Errc::cancelled)); }
   net::Awaitable<base::Result<void>> change(core::ConfigurationChange change) override;
   net::Awaitable<void> physical_compaction(kv::Revision revision, base::Duration limit) override;
   net::Awaitable<bool> defragment() override;
@@ -92,6 +92,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
     return fsm_.is_volume_full() || fsm_.is_quota_used_up() || fsm_.is_index_full() || is_other_index_full_;
   }
   [[nodiscard]] base::Symptom symptom() const override { return fsm_.sickness().symptom(); }
+  [[nodiscard]] std::size_t healthy_peers() const override { return fsm_.sickness().healthy_peers(); }
   [[nodiscard]] std::uint64_t quota_bytes() const override { return fsm_.quota_bytes(); }
   [[nodiscard]] std::vector<kv::LeaseId> leases_by_expiry() const override {
     return fsm_.lessor().by_expiry(fsm_.replica().store().leases());

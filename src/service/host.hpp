@@ -47,7 +47,7 @@ class ReplicaAccess {
   // The same two for a coroutine.
   net::Awaitable<WriteOutcome> write(base::Instant accepted, std::string command, base::Flow flow = {});
   net::Awaitable<base::Result<void>> read_barrier(base::Flow flow = {});
-  // Refuses the waiting reads that their clients will repeat at another member.
+  // Ends the waiting reads that their clients will repeat at another member, with Errc::cancelled.
   virtual void turn_reads_away() = 0;
   // A change of who is a member; returns when it is committed and applied here, or refused.
   virtual net::Awaitable<base::Result<void>> change(core::ConfigurationChange change) = 0;
@@ -73,6 +73,8 @@ class ReplicaAccess {
   // space is refused, what gives some back is not.
   [[nodiscard]] virtual bool is_space_used_up() const = 0;
   [[nodiscard]] virtual base::Symptom symptom() const = 0;
+  // The other members that answer and have no symptom.
+  [[nodiscard]] virtual std::size_t healthy_peers() const = 0;
   // What the store may take.
   [[nodiscard]] virtual std::uint64_t quota_bytes() const = 0;
   // The next to expire first, as this member counts.
@@ -133,6 +135,8 @@ class Host {
   [[nodiscard]] virtual Standby* standby() = 0;
   // What the leader has counted. not_found: there is no such lease any more.
   virtual net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId lease) = 0;
+  // A renewal that does not wait for this member's store: the TTL of each lease, 0 where there is none.
+  virtual net::Awaitable<base::Result<std::vector<std::int64_t>>> renew_at_leader(std::vector<kv::LeaseId> leases) = 0;
   // Not ready any more, and not the leader: true when that was done within `limit`.
   virtual net::Awaitable<bool> drain(base::Duration limit) = 0;
   [[nodiscard]] virtual repair::Condition condition() const = 0;

@@ -187,13 +187,13 @@ bool Services::maybe_end_streams_for_damage() {
   return true;
 }
 
-Services::Diverted Services::divert(bool is_allowed) {
+Diversion::Orders Services::divert(bool is_allowed) {
   ReplicaAccess* replica = all_->host.replica();
-  const base::Symptom symptom = is_allowed && replica != nullptr ? replica->symptom() : base::Symptom::none;
+  if (replica == nullptr) return {};
+  const base::Symptom symptom = is_allowed ? replica->symptom() : base::Symptom::none;
   // Reads that came before the sickness was noticed. A write may have begun, so it has to wait for its outcome.
-  if (!all_->diversion.is_on() && !base::row_of(symptom).is_serving) replica->turn_reads_away();
-  auto connections = all_->diversion.look(net::now(), symptom);
-  return {all_->diversion.is_on(), std::move(connections)};
+  if (symptom == base::Symptom::cut_off && !all_->diversion.is_cut_off()) replica->turn_reads_away();
+  return all_->diversion.look(net::now(), symptom, replica->healthy_peers());
 }
 
 }  // namespace whitewater::service

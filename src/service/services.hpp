@@ -6,6 +6,7 @@
 
 #include "net/task_group.hpp"
 #include "service/call/boundary.hpp"
+#include "service/call/diversion.hpp"
 #include "service/guard.hpp"
 #include "service/kv/kv_service.hpp"
 #include "service/operator_view.hpp"
@@ -58,12 +59,8 @@ class Services {
   // While the replica is_store_damaged(): ends the watches and keep-alives, and the waits of locks and elections. True if so.
   // Call it several times a second, and before a repaired store takes the damaged one's place.
   bool maybe_end_streams_for_damage();
-  struct Diverted {
-    bool is_on = false;  // this member is sick
-    std::vector<net::Dismissal> connections;
-  };
   // As Diversion::look.
-  [[nodiscard]] Diverted divert(bool is_allowed);
+  [[nodiscard]] Diversion::Orders divert(bool is_allowed);
 
  private:
   struct All;

@@ -57,11 +57,11 @@ class RawGrpc:
             elif kind == DATA:
                 self.received[stream] += len(body)
 
-    def call(self, method, message, is_last=True, cancel_after=None):
+    def call(self, method, message, is_last=True, cancel_after=None, metadata=None):
         """Returns the stream. `cancel_after`: it is reset after so many bytes of the message."""
         data = (b"\0" + len(message).to_bytes(4, "big") + message)[:cancel_after]
         self.last += 2
-        fields = {":method": "POST", ":scheme": "http", ":path": "/etcdserverpb." + method, "content-type": "application/grpc"}
+        fields = {":method": "POST", ":scheme": "http", ":path": "/etcdserverpb." + method, "content-type": "application/grpc", **(metadata or {})}
         out = frame(HEADERS, 4, self.last, b"".join(bytes([0, len(k)]) + k.encode() + bytes([len(v)]) + v.encode() for k, v in fields.items()))
         for at in range(0, len(data), 16384):
             part = data[at:at + 16384]

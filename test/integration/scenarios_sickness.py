@@ -3,6 +3,7 @@ import contextlib
 import os
 import subprocess
 import time
+import types
 
 import kube_apiservers
 import netns
@@ -11,6 +12,7 @@ from disk import Disk
 from etcd_programs import Etcdctl, endpoints
 from harness import DEFAULTS, RAFT_PORT, ROOT, Cluster, Skip, b64, check, metric, wait_for
 from mending import LiveOptions
+from raw_grpc import RawGrpc, field
 from scenarios_doctor import check_found, doctor
 from scenarios_etcd_clients import PYTHON
 from scenarios_network import term
@@ -21,6 +23,8 @@ LINK_SECONDS = 0.2
 # Some of these begin at each member.
 STREAMS = ("-watchers", "6", "-sessions", "6", "-ttl", "6")
 LIGHT = ("-rate", "60")
+HUB = types.SimpleNamespace(address=netns.HUB_ADDRESS)
+REFUSED_STREAM = 7
 
 
 @contextlib.contextmanager
@@ -47,9 +51,13 @@ def wait_sick(member, symptom):
     return time.time() + 1
 
 
-def count_puts(member):
+def count_served(member, method):
     lines = member.get("/metrics", timeout=20).body.decode().splitlines()
-    return sum(float(line.split()[-1]) for line in lines if line.startswith("grpc_server_handled_total{") and '"Put"' in line and '"OK"' in line)
+    return sum(float(line.split()[-1]) for line in lines if line.startswith("grpc_server_handled_total{") and f'"{method}"' in line and '"OK"' in line)
+
+
+def count_puts(member):
+    return count_served(member, "Put")
 
 
 def check_unhurt(clients, since):
@@ -95,16 +103,102 @@ def scenario_slow_links(context):
             wait_for("the member has its share of the puts again", lambda: count_puts(sick) > puts + 5, 30, interval=0.1)
 
 
-def scenario_disk_stands_still(context):
-    """S136: they leave a follower whose disk stands still. So nothing that it writes from time to time holds its thread up."""
+@contextlib.contextmanager
+def on_own_disks(context):
+    """A cluster, a follower, and that follower's disk."""
     with contextlib.ExitStack() as stack:
         disks = [stack.enter_context(Disk(context.folder, f"disk-{i}")) for i in range(3)]
         cluster = stack.enter_context(Cluster(context, environment={**DEFAULTS, "WHITEWATER_POD_UID": "one"}))
         for disk, member in zip(disks, cluster.members):
             disk.attach(member)
         cluster.start()
-        sick = cluster.members[cluster.leader().ordinal - 1]
-        check_clients_leave(context, cluster, sick, "disk_stalled", disks[sick.ordinal].frozen())
+        follower = cluster.members[cluster.leader().ordinal - 1]
+        yield cluster, follower, disks[follower.ordinal]
+
+
+def scenario_disk_stands_still(context):
+    """S136: they leave a follower whose disk stands still. So nothing that it writes from time to time holds its thread up."""
+    with on_own_disks(context) as (cluster, sick, disk):
+        check_clients_leave(context, cluster, sick, "disk_stalled", disk.frozen())
+
+
+def scenario_leases_at_stalled_disk(context):
+    """S134: a client whose only endpoint has a stalled disk keeps its leases, as at etcd."""
+    with on_own_disks(context) as (cluster, sick, disk):
+        with Clients(endpoints([sick]), "-rate", "1", "-sessions", "3", "-ttl", "6") as clients:
+            with disk.frozen():
+                wait_sick(sick, "disk_stalled")
+                time.sleep(14)
+            check(metric(cluster.leader(), "etcd_debugging_server_lease_expired_total") == 0, "a lease has expired")
+        check(not clients.ends, f"the client has lost leases: {clients.ends}")
+
+
+def scenario_far_client(context):
+    """S134: a client loses no call when its only endpoint is as slow to it as to the other members."""
+    with started(context) as (cluster, network, _, (sick, _)):
+        with Clients(endpoints([sick]), *LIGHT, "-timeout", "3s", "-watchers", "1", "-sessions", "1", "-ttl", "10") as clients:
+            with network.delayed(LINK_SECONDS, (sick, HUB), *ways_of(cluster, sick)):
+                wait_sick(sick, "slow")
+                time.sleep(8)
+        check_unhurt(clients, 0)
+
+
+def scenario_other_endpoint_stops(context):
+    """S134: a client that was sent away is served again at once when its only other endpoint stops."""
+    with netns.cluster(context, count=5, environment=DEFAULTS) as (cluster, network):
+        cluster.start()
+        leader = cluster.leader()
+        sick, other = [member for member in cluster.members if member is not leader][:2]
+        with Clients(endpoints([sick, other]), *LIGHT) as clients, network.delayed(LINK_SECONDS, *ways_of(cluster, sick)):
+            wait_for("both clients are sent away", lambda: metric(sick, "whitewater_diverted_connections_total") >= 2, 30, interval=0.1)
+            other.kill()
+            since = time.time() + 0.5
+            time.sleep(8)
+        check_unhurt(clients, since)
+
+
+def scenario_waiting_transactions(context):
+    """A read-only transaction that waits at a member when it is cut off is repeated at another, like a plain read."""
+    with started(context) as (cluster, network, _, (sick, _)):
+        with contextlib.ExitStack() as harm, Clients(endpoints(cluster.members), *LIGHT, "-txn") as clients:
+            harm.enter_context(network.dropped(*ways_of(cluster, sick)))
+            wait_sick(sick, "cut_off")
+            time.sleep(2)
+        failed = [call for call in clients.calls if call.error.startswith("txn")]
+        check(not failed, f"transactions fail: {failed[:3]}")
+
+
+def scenario_streamed_list(context):
+    """S134: a member that is cut off refuses RangeStream in the one way after which gRPC repeats a stream. A slow member serves it."""
+    def list_at(member):
+        with contextlib.closing(RawGrpc(member)) as client:
+            stream = client.call("KV/RangeStream", field(1, b"a"), metadata={"client-api-version": "3.7", "user-agent": "grpc-go/1.83"})
+            client.read_until(lambda: stream in client.ended or stream in client.resets)
+            return client.received[stream] > 0, stream in client.ended, client.resets.get(stream)
+
+    with started(context) as (cluster, network, _, (sick, _)):
+        cluster.put("a", "b")
+        with network.delayed(LINK_SECONDS, *ways_of(cluster, sick)):
+            wait_sick(sick, "slow")
+            check(list_at(sick) == (True, True, None), "a slow member does not serve the list")
+        with network.dropped(*ways_of(cluster, sick)):
+            time.sleep(wait_sick(sick, "cut_off") - time.time())
+            check((outcome := list_at(sick)) == (False, False, REFUSED_STREAM), f"data, end and reset of the list: {outcome}")
+
+
+def scenario_small_mtu(context):
+    """S161: a leader whose heartbeats pass and whose entries do not steps down, the others serve, and doctor names it."""
+    with started(context) as (cluster, network, leader, others):
+        with network.narrowed(1000, *ways_of(cluster, leader)), contextlib.closing(RawGrpc(leader)) as client:
+            began = time.monotonic()
+            client.call("KV/Put", field(1, b"lost") + field(2, bytes(5000)))
+            cluster.put("large", "w" * 5000, via=others[0])
+            context.figure("writes go on after", f"{time.monotonic() - began:.1f} s")
+            check(cluster.leader_now(among=others), "no other member leads")
+            wait_sick(leader, "entries_lost")
+            check(any("entries did not" in finding["text"] for finding in others[0].get("/whitewater/doctor", timeout=30).json["findings"]),
+                  "doctor does not name the member")
+        wait_for("the member has the new value", lambda: cluster.get("large", via=leader), 60)
 
 
 def scenario_one_endpoint(context):
@@ -224,13 +318,13 @@ def check_other_library(context, command, environment):
             with network.delayed(LINK_SECONDS, *ways_of(cluster, sick)):
                 output = client.communicate(timeout=90)[0]
         check(client.returncode == 0, output)
-        check(metric(sick, "whitewater_diverted_connections_total") > 0, "the client was not asked to connect anew")
+        check(metric(sick, "whitewater_diverted_connections_total") == 0, "the client was asked to connect anew")
         check(metric(sick, "whitewater_diverted_calls_total") == 0, "a call was refused")
         check(sick.ask("/v3/kv/range", {"key": b64("sick")}).json["count"] == "1", "the client has not written")
 
 
 def scenario_python(context):
-    """S134: Python's etcd3 repeats nothing, so a slow member refuses it nothing. It survives being asked to connect anew."""
+    """S134: Python's etcd3 repeats nothing, so a slow member refuses it nothing and keeps its connection."""
     if subprocess.run([PYTHON, "-c", "import etcd3"], capture_output=True).returncode != 0:
         raise Skip(f"{PYTHON} has no library etcd3; ./dev install brings it (python3-etcd3)")
     check_other_library(context, [PYTHON, "-B", ROOT / "test/compat/etcd3_at_sick_member.py"], {"PATH": "/usr/bin:/bin"})
@@ -260,3 +354,15 @@ def scenario_kube_apiserver(context):
             check(metric(leader, "etcd_debugging_mvcc_watcher_total") == 0, "the member still has watches")
         context.figure("objects created, longest round of four reads", f"{len(controller.created)}, {longest * 1000:.0f} ms")
         context.figure("lines of kube-apiserver about repeated calls", sum("retrying of unary" in line for line in server.process.lines()))
+
+
+def scenario_kube_apiserver_starts(context):
+    """kube-apiserver 1.37 fills its caches by RangeStream. None of these lists fails when it starts beside a member that is cut off."""
+    with kube_apiservers.ApiServer(context.folder, netns.HUB_ADDRESS) as server, started(context) as (cluster, network, leader, (sick, other)):
+        with network.dropped(*ways_of(cluster, sick)):
+            began = wait_sick(sick, "cut_off")
+            server.start(",".join(f"http://{member.address}:{RAFT_PORT}" for member in cluster.members))
+            context.figure("ready after", f"{time.time() - began:.1f} s")
+            check(count_served(leader, "RangeStream") + count_served(other, "RangeStream") > 20, "this kube-apiserver does not list by RangeStream")
+            failed = [line for line in server.process.lines() if "failed to sync with latest state" in line or "unexpected ListAndWatch error" in line]
+            check(not failed, f"{len(failed)} lists have failed: {failed[:2]}")

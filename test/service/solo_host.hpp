@@ -54,6 +54,8 @@ class SoloReplica final : public ReplicaAccess {
   }
   void turn_reads_away() override {}
   base::Symptom symptom() const override { return sickness; }
+  std::size_t healthy_peers() const override { return healthy; }
+  std::size_t healthy = 2;
   base::Symptom sickness = base::Symptom::none;
   bool is_store_damaged() const override { return is_damaged; }
   bool is_damaged = false;
@@ -158,6 +160,10 @@ class SoloHost final : public Host {
   }
   Standby* standby() override { return as_standby; }
   net::Awaitable<base::Result<std::int64_t>> remaining_seconds(kv::LeaseId) override { co_return remaining; }
+  net::Awaitable<base::Result<std::vector<std::int64_t>>> renew_at_leader(std::vector<kv::LeaseId>) override {
+    co_return renewed_at_leader;
+  }
+  base::Result<std::vector<std::int64_t>> renewed_at_leader = base::Errc::unsupported_version;
   net::Awaitable<bool> drain(base::Duration) override {
     ++drains;
     co_return true;

@@ -11,7 +11,7 @@ run_sickness_test() {
   command -v npm >/dev/null || add_packages npm
   build_targets release whitewater whitewater-epoll
   fetch_npm_etcd3
-  fetch_kube_apiserver "$deps/kubernetes"
-  NODE_PATH=$deps/npm/node_modules WHITEWATER_KUBE_APISERVER=$deps/kubernetes/bin/kube-apiserver \
+  python3 -B test/compat/suites/kube_apiserver.py "$deps/kube-apiserver-1.37"
+  NODE_PATH=$deps/npm/node_modules WHITEWATER_KUBE_APISERVER=$deps/kube-apiserver-1.37 \
     python3 test/integration/run.py --jobs 1 "${only[@]}"
 }

@@ -53,7 +53,7 @@ def all_rows(root: pathlib.Path) -> list[Row]:
         Row("upgrade", "./dev upgrade-test && ./dev upgrade-test --from 688f752d", 20),
         Row("backup", "./dev backup-test", 20, (S3,)),
         Row("standby", "./dev standby-test", 60, (NAMESPACES, KUBE_APISERVER)),
-        Row("sickness", "./dev sickness-test", 15, (NAMESPACES, DEVICES, KUBE_APISERVER)),
+        Row("sickness", "./dev sickness-test", 25, (NAMESPACES, DEVICES)),
         Row("clients", "./dev clients-test", 30, (NAMESPACES, TUN)),
         Row("compat", "./dev compat --jobs 3", 80, (NAMESPACES,)),
         Row("endure", "./dev endure", 25),

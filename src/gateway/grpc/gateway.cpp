@@ -250,6 +250,7 @@ net::Awaitable<void> GrpcGateway::serve_other(net::Http2Stream* stream) {
   } else {
     status = co_await serve_stream(&call, method, &context);
   }
+  if (status == service::not_begun() && !stream->has_responded()) stream->send_elsewhere();
   if (!stream->has_ended()) call.end(status);
 }
 

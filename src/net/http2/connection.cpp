@@ -136,6 +136,7 @@ struct Http2Connection::Callbacks {
   }
 
   static int on_frame(nghttp2_session* session, const nghttp2_frame* frame, void* user) {
+    if (frame->hd.type == NGHTTP2_SETTINGS && (frame->hd.flags & NGHTTP2_FLAG_ACK) != 0) connection_of(user).on_ack();
     if (frame->hd.type == NGHTTP2_PING)
       return connection_of(user).on_ping(frame->ping) ? 0 : NGHTTP2_ERR_CALLBACK_FAILURE;
     if (frame->hd.type != NGHTTP2_HEADERS && frame->hd.type != NGHTTP2_DATA) return 0;
@@ -161,7 +162,8 @@ struct Http2Connection::Callbacks {
   }
 
   static int on_sent(nghttp2_session* session, const nghttp2_frame* frame, void* user) {
-    count_refusal_in(*frame, connection_of(user).is_stopping_);
+    const Http2Stream* reset = frame->hd.type == NGHTTP2_RST_STREAM ? stream_of(session, frame->hd.stream_id) : nullptr;
+    if (reset == nullptr || !reset->is_sent_elsewhere_) count_refusal_in(*frame, connection_of(user).is_stopping_);
     if (frame->hd.type != NGHTTP2_HEADERS && frame->hd.type != NGHTTP2_DATA) return 0;
     if ((frame->hd.flags & NGHTTP2_FLAG_END_STREAM) == 0) return 0;
     // The client may stop sending: nobody reads the rest of its request.
@@ -486,7 +488,7 @@ Awaitable<void> Http2Connection::write_loop() {
       co_await has_output_.wait();
       continue;
     }
-    has_written_ = true;
+    if (!std::exchange(has_written_, true)) ack_awaited_since_ = now();
     deadline_.arm(server_.options_.write_timeout);
     // Through the reactor, although the socket mostly has room: io_uring sends the answers of many connections by one
     // system call. Sent one by one they cost a third of the throughput of reads.
@@ -555,7 +557,10 @@ void Http2Connection::on_request_head(Http2Stream& stream) {
 }
 
 bool Http2Connection::on_ping(const nghttp2_ping& ping) {
-  if ((ping.hd.flags & NGHTTP2_FLAG_ACK) != 0) return true;
+  if ((ping.hd.flags & NGHTTP2_FLAG_ACK) != 0) {
+    on_ack();
+    return true;
+  }
   if (!std::ranges::equal(ping.opaque_data, window_ping) || window_ping_.is_linked())
     return nghttp2_submit_ping(session_.get(), NGHTTP2_FLAG_ACK, ping.opaque_data) == 0;
   if (sampled_bytes_ < window_sample_bytes) {
@@ -573,7 +578,16 @@ void Http2Connection::answer_window_ping() {
   wake_writer();
 }
 
+void Http2Connection::on_ack() {
+  const auto since = std::exchange(ack_awaited_since_, std::nullopt);
+  if (!since || origin() == nullptr) return;
+  origin()->acks.round_trip_us = static_cast<std::uint64_t>((now() - *since) / base::microseconds(1));
+  ++origin()->acks.count;
+}
+
 void Http2Connection::send_ping() {
+  if (!has_written_ || ack_awaited_since_) return;
+  ack_awaited_since_ = now();
   nghttp2_submit_ping(session_.get(), NGHTTP2_FLAG_NONE, nullptr);
   wake_writer();
 }

@@ -6,6 +6,7 @@
 
 #include <list>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -28,6 +29,8 @@ class Http2Connection : public Http2Server::Hook {
   Awaitable<void> run(std::string head);
   [[nodiscard]] const Origin* origin() const { return stream_.origin().get(); }
   void end_hold();
+  // Unless an acknowledgement is awaited already.
+  void send_ping();
   void begin_drain();
   void end_streams();
   // Memory is short: frees what an idle connection can do without, and ends one that the share has dismissed.
@@ -74,7 +77,7 @@ class Http2Connection : public Http2Server::Hook {
   // False: the client floods the connection with pings.
   [[nodiscard]] bool on_ping(const nghttp2_ping& ping);
   void answer_window_ping();
-  void send_ping();
+  void on_ack();
   void on_silence();
   void leave_reserve(Http2Stream& stream);
   void on_body(Http2Stream& stream, std::string_view bytes);
@@ -95,6 +98,7 @@ class Http2Connection : public Http2Server::Hook {
   Deadline silence_;               // armed if the options ask for pings; each read starts it again
   base::Instant progress_at_;      // when the client last took bytes of any answer
   base::Instant used_at_ = now();  // when its last stream ended
+  std::optional<base::Instant> ack_awaited_since_;  // of the SETTINGS or of a PING
   BufferAccount buffers_;
   FrameBuffer frames_;
   std::unique_ptr<nghttp2_session, DeleteSession> session_;

@@ -24,7 +24,7 @@ class Reconnects {
   [[nodiscard]] std::shared_ptr<const Wait> on_connection(const std::string& address, base::Instant now);
   // Whether a connection that has come `since` still waits.
   [[nodiscard]] bool lasts(const Wait& wait, base::Instant since, base::Instant now) const;
-  // This member is well again.
+  // This member is well again, or the clients may have lost their other endpoints.
   void end_all(base::Instant now);
 
  private:

@@ -42,14 +42,15 @@ void Http2Server::begin_drain() {
   for (Http2Connection& connection : connections_) connection.begin_drain();
 }
 
-void Http2Server::dismiss(const std::vector<Dismissal>& dismissals) {
-  std::map<const Origin*, bool> has_other_endpoints;
-  for (const Dismissal& one : dismissals) has_other_endpoints[one.origin.get()] = one.has_other_endpoints;
+void Http2Server::carry_out(const std::vector<ConnectionOrder>& orders) {
+  using Kind = ConnectionOrder::Kind;
+  std::map<const Origin*, Kind> kinds;
+  for (const ConnectionOrder& order : orders) kinds[order.origin.get()] = order.kind;
   for (Http2Connection& connection : connections_) {
-    const auto found = has_other_endpoints.find(connection.origin());
-    if (found == has_other_endpoints.end()) continue;
-    if (found->second) options_.reconnects->expect(found->first->address, now());
-    connection.begin_drain();
+    const auto found = kinds.find(connection.origin());
+    if (found == kinds.end()) continue;
+    if (found->second == Kind::stay_away) options_.reconnects->expect(found->first->address, now());
+    found->second == Kind::ping ? connection.send_ping() : connection.begin_drain();
   }
 }
 

@@ -41,7 +41,7 @@ struct Http2ServerOptions {
   base::Duration ping_interval{0};                  // a client that is silent for so long gets a PING; zero: never
   base::Duration ping_timeout = base::seconds(20);  // its connection ends if it stays silent for so much longer
   ClientShare* clients = nullptr;                   // counts streams and the buffers of connections
-  Reconnects* reconnects = nullptr;                 // needed for dismiss()
+  Reconnects* reconnects = nullptr;                 // needed for carry_out()
 };
 
 // Any thread may read the shared ones.
@@ -73,8 +73,8 @@ class Http2Server final : public StreamHandler {
   void set_holding(bool is_holding);
   // Tells every client to open its next requests on another connection.
   void begin_drain();
-  // The same for those of these connections that are this server's.
-  void dismiss(const std::vector<Dismissal>& dismissals);
+  // Carries out the orders for those connections that are this server's; at most one for each.
+  void carry_out(const std::vector<ConnectionOrder>& orders);
   // From here on new connections are served as before begin_drain().
   void end_drain() { is_draining_ = false; }
   // After begin_drain(): cancels the endless streams, takes no new ones, and closes each connection with its last answer.

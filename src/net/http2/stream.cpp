@@ -117,6 +117,15 @@ void Http2Stream::abort() {
   cancel_handler();
 }
 
+// The GOAWAY is first, so that the client does not repeat the call on this connection.
+void Http2Stream::send_elsewhere() {
+  WW_ASSERT(!has_responded_);
+  connection_.begin_drain();
+  connection_.reset(*this, NGHTTP2_REFUSED_STREAM);
+  has_responded_ = has_ended_ = true;
+  is_sent_elsewhere_ = true;
+}
+
 void Http2Stream::set_endless() {
   is_endless_ = true;
   if (!memory_.change_use(ClientShare::Use::stream)) refuse();

@@ -80,6 +80,8 @@ class Http2Stream {
   [[nodiscard]] MemoryShare& answers();
   // Resets the stream, frees its answer and cancels the handler.
   void abort();
+  // Instead of an answer: tells the client to connect anew, and that nothing of this request has begun. gRPC then repeats any call once.
+  void send_elsewhere();
   // At most `bytes_max` of the answer wait for the client.
   [[nodiscard]] bool has_room(std::size_t bytes_max) const { return out_.size() - out_begin_ <= bytes_max; }
   Awaitable<void> wait_for_room(std::size_t bytes_max);
@@ -148,6 +150,7 @@ class Http2Stream {
   bool is_reset_ = false;   // by this side: the rest of the request is dropped
   bool is_closed_ = false;  // for the protocol
   bool is_endless_ = false;
+  bool is_sent_elsewhere_ = false;
   bool is_server_stopping_ = false;
 };
 

@@ -206,14 +206,17 @@ net::Awaitable<void> Frontend::keep_channels_away() {
 }
 
 void Frontend::divert_clients() {
-  const service::Services::Diverted diverted = services_.divert(context_.options.divert_clients);
-  if (!diverted.connections.empty()) {
-    at_all_servers(
-        [connections = diverted.connections](ClientServers& servers) { servers.http2.dismiss(connections); });
+  service::Diversion::Orders orders = services_.divert(context_.options.divert_clients);
+  if (orders.ends_waits) context_.reconnects.end_all(net::now());
+  if (!orders.connections.empty()) {
+    at_all_servers([connections = std::move(orders.connections)](ClientServers& servers) {
+      servers.http2.carry_out(connections);
+    });
   }
-  if (diverted.is_on == std::exchange(is_sick_, diverted.is_on)) return;
+  if (orders.is_everybody_sent_away == std::exchange(is_sick_, orders.is_everybody_sent_away)) return;
+  if (is_sick_) at_all_servers([](ClientServers& servers) { servers.http2.begin_drain(); });
+  // Unless the member is about to stop, this also ends that drain, so that new connections are served.
   set_draining(is_draining_);
-  if (!is_sick_) context_.reconnects.end_all(net::now());
 }
 
 std::string Frontend::exhausted_share() {

@@ -78,7 +78,7 @@ class Frontend {
   std::vector<std::unique_ptr<NetworkThread>> threads_;
   std::string overload_;
   bool is_draining_ = false;
-  bool is_sick_ = false;  // and diverts its clients
+  bool is_sick_ = false;  // and asks all its clients to reconnect
 };
 
 }  // namespace whitewater::server

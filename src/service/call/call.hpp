@@ -87,4 +87,10 @@ using Answer = boost::system::result<Reply<Response>, api::Status>;
   return refusal;
 }
 
+// The only words after which etcd's Go client repeats every unary call, also a write. Nothing of the call may have taken effect.
+// That client repeats no RangeStream, so for a stream the gateway says the same in the terms of HTTP/2, which gRPC itself acts on.
+[[nodiscard]] inline api::Status not_begun() {
+  return {api::GrpcCode::unavailable, "there is no connection available"};
+}
+
 }  // namespace whitewater::service

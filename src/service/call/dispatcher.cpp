@@ -66,6 +66,12 @@ net::Awaitable<StreamEnd> Dispatcher::stream(const api::Method* method, ClientSt
     counted.code = refused->code;
     co_return std::move(*refused);
   }
+  if (diversion_.holds(*method, *context)) {
+    if (auto refused = co_await diversion_.hold(context)) {
+      counted.code = refused->code;
+      co_return std::move(*refused);
+    }
+  }
   if (host_.is_restarting()) co_await host_.await_restart();
   const auto& handler = std::get<StreamHandler>(rows_[method->index].handler);
   StreamEnd end = co_await within_deadline(*context, handler(method, client, context));

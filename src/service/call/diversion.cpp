@@ -1,13 +1,19 @@
 #include "service/call/diversion.hpp"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
 #include "kv/check.hpp"
+#include "net/event.hpp"
 
 namespace whitewater::service {
 namespace {
 
+using Kind = net::ConnectionOrder::Kind;
+using Severity = DiversionFsm::Severity;
+
+constexpr std::string_view list_method = "/etcdserverpb.KV/RangeStream";
 constexpr std::string_view watch_method = "/etcdserverpb.Watch/Watch";
 constexpr std::string_view keep_alive_method = "/etcdserverpb.Lease/LeaseKeepAlive";
 constexpr base::Duration resume_time = base::seconds(1);
@@ -15,8 +21,14 @@ constexpr base::Duration resume_time = base::seconds(1);
 // That holds also during the election that follows the sickness.
 constexpr base::Duration renewal_time = base::seconds(7);
 
-// The only words after which etcd's Go client repeats a write.
-api::Status refuse_call() { return {api::GrpcCode::unavailable, "there is no connection available"}; }
+// gRPC repeats a stream that has not begun only once, and the next member may be cut off too. Two of these waits together are as long
+// as the list would wait for a leader at etcd.
+constexpr base::Duration list_wait_max = base::milliseconds(3500);
+
+Severity severity_of(base::Symptom symptom) {
+  if (symptom == base::Symptom::cut_off) return Severity::cut_off;
+  return symptom == base::Symptom::disk_stalled ? Severity::stalled : Severity::late;
+}
 
 api::Status refuse_stream() { return to_be_repeated({api::GrpcCode::unavailable, "etcdserver: this member is sick"}); }
 
@@ -27,50 +39,112 @@ bool needs_cluster(const api::Method& method, const api::Request& request) {
   return !method.name.starts_with("/etcdserverpb.Maintenance/") && !method.name.starts_with("/grpc.");
 }
 
-// The callers at these connections whose clients open a stream again. Other clients would lose it.
-Diversion::IsChosen callers_at(const std::vector<net::Dismissal>& dismissals, bool only_with_other_endpoints) {
+// The callers at the connections of a plan whose clients open a stream again. Other clients would lose it.
+Diversion::IsChosen callers_in(const DiversionFsm::Plan& plan, bool only_with_other_endpoints) {
   std::set<const net::Origin*> origins;
-  for (const net::Dismissal& one : dismissals) {
-    if (one.has_other_endpoints || !only_with_other_endpoints) origins.insert(one.origin.get());
+  for (const net::ConnectionOrder& order : plan.orders) {
+    if (order.kind == Kind::stay_away || !only_with_other_endpoints) origins.insert(order.origin.get());
+  }
+  for (const DiversionFsm::Origin& origin : plan.moved_watches) {
+    if (!only_with_other_endpoints) origins.insert(origin.get());
   }
   return [origins = std::move(origins)](const Caller& caller) {
     return caller.repeats_calls && origins.contains(caller.origin.get());
   };
 }
 
+bool is_empty(const DiversionFsm::Plan& plan) { return plan.orders.empty() && plan.moved_watches.empty(); }
+
 }  // namespace
+
+struct Diversion::HeldList {
+  HeldList(std::list<HeldList*>& all, const Caller& of, net::Executor executor)
+      : lists(all), place(all.insert(all.end(), this)), caller(of), released(std::move(executor)) {}
+  ~HeldList() { lists.erase(place); }
+  HeldList(const HeldList&) = delete;
+  HeldList& operator=(const HeldList&) = delete;
+
+  std::list<HeldList*>& lists;
+  std::list<HeldList*>::iterator place;
+  const Caller& caller;
+  net::Event released;
+  bool is_refused = false;
+};
 
 // A connection's streams end one look after its watches were told their progress, together with its GOAWAY. The client then has
 // no connection to this member at which it could open them again.
-std::vector<net::Dismissal> Diversion::look(base::Instant now, base::Symptom symptom) {
-  if (symptom == base::Symptom::none) {
+Diversion::Orders Diversion::look(base::Instant now, base::Symptom symptom, std::size_t healthy_peers) {
+  const bool is_sick = symptom != base::Symptom::none;
+  // The member that has failed may be the only other endpoint of a client that was sent away.
+  const bool has_lost_peer = healthy_peers < std::exchange(healthy_peers_, healthy_peers);
+  Orders orders;
+  orders.ends_waits = fsm_ && (!is_sick || has_lost_peer);
+  if (fsm_ && (!is_sick || fsm_->severity() != severity_of(symptom))) {
     fsm_.reset();
-    prepared_.clear();
-    return {};
+    prepared_ = {};
+    release_lists([](const Caller&) { return true; }, false);
   }
-  if (!fsm_) fsm_.emplace(began_ = now);
-  is_serving_ = base::row_of(symptom).is_serving;
-  std::vector<net::Dismissal> dismissals = std::move(prepared_);
-  if (!dismissals.empty()) end_streams(now, dismissals);
+  if (!is_sick) return orders;
+  if (!fsm_) fsm_.emplace(began_ = now, severity_of(symptom));
+  orders.is_everybody_sent_away = fsm_->severity() != Severity::late;
+  if (has_lost_peer) {
+    fsm_->forget_departures();
+    std::erase_if(prepared_.orders, [](const net::ConnectionOrder& order) { return order.kind == Kind::stay_away; });
+  }
+  if (!is_empty(prepared_)) end_streams(now);
+  connections_ += prepared_.orders.size();
+  orders.connections = std::move(prepared_.orders);
   const Visit note = [&](const Caller& caller) {
-    if (caller.repeats_calls && caller.origin) fsm_->on_stream(now, caller.origin);
+    if (caller.repeats_calls && caller.origin) fsm_->on_stream(caller.origin);
   };
   streams_.for_each_watch(note);
-  if (!is_serving_) streams_.for_each_keep_alive(note);
-  prepared_ = fsm_->look(now);
-  if (!prepared_.empty()) streams_.prepare_watches(callers_at(prepared_, false));
-  connections_ += dismissals.size();
-  return dismissals;
+  if (is_cut_off()) streams_.for_each_keep_alive(note);
+  prepare(fsm_->look(now), orders.connections);
+  return orders;
 }
 
-// The Go client waits for half a second before it renews its leases again. A member that is only late does not impose that on a
+// Pings leave at once. They stand first, because a server carries out only the last order for a connection.
+void Diversion::prepare(DiversionFsm::Plan plan, std::vector<net::ConnectionOrder>& orders) {
+  const auto pings = std::ranges::partition(plan.orders, [](const auto& order) { return order.kind != Kind::ping; });
+  orders.insert(orders.begin(), pings.begin(), pings.end());
+  plan.orders.erase(pings.begin(), pings.end());
+  prepared_ = std::move(plan);
+  if (!is_empty(prepared_)) streams_.prepare_watches(callers_in(prepared_, false));
+}
+
+// The Go client waits for half a second before it renews its leases again. A member that can renew them does not impose that on a
 // client that may come back.
-void Diversion::end_streams(base::Instant now, const std::vector<net::Dismissal>& dismissals) {
-  streams_.end_keep_alives(callers_at(dismissals, is_serving_), refuse_stream());
-  const std::size_t requiring_leader = streams_.end_watches(callers_at(dismissals, false), refuse_stream());
+void Diversion::end_streams(base::Instant now) {
+  const IsChosen is_chosen = callers_in(prepared_, false);
+  release_lists(is_chosen, true);
+  streams_.end_keep_alives(callers_in(prepared_, !is_cut_off()), refuse_stream());
+  const std::size_t requiring_leader = streams_.end_watches(is_chosen, refuse_stream());
   if (requiring_leader == 0 || now - began_ >= leader_timeout_) return;
   resumable_ = (now < resumable_until_ ? resumable_ : 0) + requiring_leader;
   resumable_until_ = now + resume_time;
+}
+
+void Diversion::release_lists(const IsChosen& is_chosen, bool is_refused) {
+  for (HeldList* list : lists_) {
+    if (!is_chosen(list->caller)) continue;
+    list->is_refused = is_refused;
+    list->released.notify();
+  }
+}
+
+bool Diversion::holds(const api::Method& method, const CallContext& context) const {
+  return is_cut_off() && method.name == list_method && context.caller.origin && context.caller.repeats_calls;
+}
+
+net::Awaitable<std::optional<api::Status>> Diversion::hold(const CallContext* context) {
+  HeldList list(lists_, context->caller, co_await net::asio::this_coro::executor);
+  const base::Duration wait = std::min(list_wait_max, context->timeout.value_or(2 * list_wait_max) / 4 * 3);
+  if (!fsm_) co_return std::nullopt;
+  fsm_->on_list(context->caller.origin, net::now() + wait);
+  co_await list.released.wait();
+  if (!list.is_refused) co_return std::nullopt;
+  ++calls_;
+  co_return not_begun();
 }
 
 std::optional<api::Status> Diversion::refusal_of(const api::Method& method, const api::Request& request,
@@ -78,15 +152,15 @@ std::optional<api::Status> Diversion::refusal_of(const api::Method& method, cons
   if (!fsm_ || !context.caller.origin || !needs_cluster(method, request)) return std::nullopt;
   const DiversionFsm::Call call{context.caller.repeats_calls, (method.index << 32U) | context.request_crc,
                                 context.timeout};
-  if (!fsm_->refuses(net::now(), context.caller.origin, call)) return std::nullopt;
+  if (!fsm_->refuses(context.caller.origin, call)) return std::nullopt;
   ++calls_;
-  return refuse_call();
+  return not_begun();
 }
 
 std::optional<api::Status> Diversion::refusal_of_stream(const api::Method& method, const CallContext& context) {
   if (!fsm_ || !context.caller.origin || !context.caller.repeats_calls) return std::nullopt;
   const bool is_refused = method.name == watch_method ? fsm_->refuses_watch(net::now(), context.caller.origin)
-                                                      : method.name == keep_alive_method && !is_serving_;
+                                                      : method.name == keep_alive_method && is_cut_off();
   if (!is_refused) return std::nullopt;
   ++calls_;
   return refuse_stream();
@@ -98,7 +172,7 @@ void Diversion::on_resumed(const api::Method& method) {
 
 bool Diversion::may_be_resumed(const api::Method& method, const CallContext& context) const {
   if (!context.requires_leader || !context.caller.repeats_calls) return false;
-  if (method.name == keep_alive_method) return !is_serving_ && net::now() - began_ < renewal_time;
+  if (method.name == keep_alive_method) return is_cut_off() && net::now() - began_ < renewal_time;
   return resumable_ > 0 && method.name == watch_method && net::now() < resumable_until_;
 }
 

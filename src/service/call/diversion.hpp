@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <list>
 #include <optional>
 #include <vector>
 
@@ -26,18 +27,30 @@ class Diversion {
     std::function<void(const IsChosen&, const api::Status&)> end_keep_alives;
   };
 
+  // What the connections' threads have to do after a look.
+  struct Orders {
+    bool is_everybody_sent_away =
+        false;  // for as long as this holds: all clients are to reconnect, once and after each HTTP/1.1 answer
+    bool ends_waits = false;  // the connections that are kept waiting are to be served
+    std::vector<net::ConnectionOrder> connections;
+  };
+
   // `leader_timeout` is that of WatchOptions.
   Diversion(Streams streams, base::Duration leader_timeout)
       : streams_(std::move(streams)), leader_timeout_(leader_timeout) {}
 
-  // Ten times a second. Returns the connections that are to be told to connect anew; their streams have been ended.
-  [[nodiscard]] std::vector<net::Dismissal> look(base::Instant now, base::Symptom symptom);
+  // Ten times a second. The streams of the connections that are told to reconnect have been ended.
+  [[nodiscard]] Orders look(base::Instant now, base::Symptom symptom, std::size_t healthy_peers);
+  [[nodiscard]] bool is_cut_off() const { return fsm_ && fsm_->severity() == DiversionFsm::Severity::cut_off; }
   [[nodiscard]] bool is_on() const { return fsm_.has_value(); }
 
   // Before anything of a call has begun.
   [[nodiscard]] std::optional<api::Status> refusal_of(const api::Method& method, const api::Request& request,
                                                       const CallContext& context);
   [[nodiscard]] std::optional<api::Status> refusal_of_stream(const api::Method& method, const CallContext& context);
+  // A streamed list at a member that is cut off waits before it begins. Returns a refusal unless the member has recovered meanwhile.
+  [[nodiscard]] bool holds(const api::Method& method, const CallContext& context) const;
+  net::Awaitable<std::optional<api::Status>> hold(const CallContext* context);
   // A stream that requires a leader does without one for a while. One that this member has ended must get that time too.
   [[nodiscard]] bool may_be_resumed(const api::Method& method, const CallContext& context) const;
   void on_resumed(const api::Method& method);
@@ -47,14 +60,19 @@ class Diversion {
   [[nodiscard]] std::uint64_t connections() const { return connections_; }
 
  private:
-  void end_streams(base::Instant now, const std::vector<net::Dismissal>& dismissals);
+  struct HeldList;
+
+  void prepare(DiversionFsm::Plan plan, std::vector<net::ConnectionOrder>& orders);
+  void end_streams(base::Instant now);
+  void release_lists(const IsChosen& is_chosen, bool is_refused);
 
   Streams streams_;
   base::Duration leader_timeout_;
   std::optional<DiversionFsm> fsm_;
-  bool is_serving_ = true;
   base::Instant began_;
-  std::vector<net::Dismissal> prepared_;  // by the last look
+  std::size_t healthy_peers_ = 0;
+  DiversionFsm::Plan prepared_;  // by the last look; without its pings
+  std::list<HeldList*> lists_;
   std::size_t resumable_ = 0;
   base::Instant resumable_until_;
   std::uint64_t calls_ = 0;

@@ -6,103 +6,174 @@
 namespace whitewater::service {
 namespace {
 
-// The Go client gives up after 100 attempts. With one endpoint it pauses for 25 ms before each. With three it has made 20 attempts
-// within this time, and chance does not bring a call back that often.
-constexpr base::Duration patience_max = base::milliseconds(250);
+using Kind = net::ConnectionOrder::Kind;
+
+// With one endpoint, the Go client pauses for so long before each further attempt, and gives up after 100.
+constexpr base::Duration client_pause = base::milliseconds(25);
+// An attempt whose time-out is shorter by less is taken for a new call with the same bytes.
 constexpr base::Duration pause_min = base::milliseconds(5);
-// A longer pause may have been one of this process. It counts only so much, or a few returns by chance would do. One that is
-// longer than any client's counts nothing.
-constexpr base::Duration counted_pause_max = base::milliseconds(40);
-constexpr base::Duration pause_max = base::milliseconds(400);
+// With three endpoints, chance brings one call in 500,000 back so often.
+constexpr unsigned returns_max = 12;
+// Refusals may cost a call this part of its time-out, and no more than the time below.
+constexpr int timeout_parts = 8;
+constexpr base::Duration cost_max = base::seconds(1);
+// A member that is cut off could not serve the call anyway. But the call needs time to come back, or it would seem to stay away.
+constexpr int cut_off_timeout_parts = 2;
 // gRPC rounds longer time-outs, so that an attempt does not show in them.
 constexpr base::Duration timeout_max = base::seconds(3600);
-constexpr std::size_t refused_max = 32;
-constexpr base::Duration refused_lifetime = base::seconds(1);
+// Of all connections. A call that cannot be remembered is served.
+constexpr std::size_t remembered_calls_max = 32'768;
 
-// One call may stay away because its caller has given up.
+// A PING leaves at each look. The second acknowledgement after a refusal proves that the client has got the refusal, and the others
+// give it 300 ms to come back.
+constexpr std::uint64_t absent_acks = 5;
+// One call may stay away because its caller has given up, and several may be given up together.
 constexpr unsigned departures_min = 3;
-constexpr base::Duration absence_min = 2 * patience_max;
-constexpr unsigned absent_looks_min = 3;  // while this process stood still, no call could come back
+// Of the calls of a client with several endpoints, at least half stay away.
+constexpr unsigned returns_per_departure_max = 3;
 
 constexpr unsigned refused_watches_max = 4;
-// A connection that stays may have come through a load balancer, and its next one may reach another member. It gets that chance
-// ever more rarely.
-constexpr int stay_factor = 3;
-constexpr base::Duration stay_max = base::seconds(60);
+constexpr base::Duration refused_watch_lifetime = base::seconds(1);
+// A client that comes back through a load balancer gets its next chance after as long as the sickness had lasted, within these bounds.
+constexpr base::Duration stay_min = base::seconds(1);
+constexpr base::Duration stay_max = base::seconds(10);
 
 }  // namespace
 
-DiversionFsm::Connection& DiversionFsm::find(base::Instant now, const Origin& origin) {
-  return connections_.try_emplace(origin, Connection{now}).first->second;
+DiversionFsm::Connection& DiversionFsm::find(const Origin& origin) {
+  const auto [found, is_new] = connections_.try_emplace(origin);
+  if (is_new && origin->opened_at < began_) found->second.stale_acks = origin->acks.count;
+  return found->second;
 }
 
-bool DiversionFsm::refuses(base::Instant now, const Origin& origin, const Call& call) {
-  Connection& connection = find(now, origin);
+bool DiversionFsm::refuses(const Origin& origin, Call call) {
+  Connection& connection = find(origin);
+  connection.has_call = true;
   connection.stays |= !call.is_repeated;
-  if (connection.stays) return false;
-  const Call attempt{true, call.fingerprint, call.timeout < timeout_max ? call.timeout : std::nullopt};
-  std::erase_if(connection.refused, [&](const Refused& one) { return now - one.at >= refused_lifetime; });
-  Refused* earlier = find_earlier(connection, attempt);
-  if (earlier == nullptr) {
-    const base::Duration patience = std::min(patience_max, attempt.timeout.value_or(timeout_max) / 4);
-    if (connection.refused.size() < refused_max) connection.refused.push_back({attempt, now, patience});
-    count_departure(now, connection, attempt);
-    return true;
+  const bool is_measured = origin->acks.count > connection.stale_acks;
+  if (connection.stays || (!is_measured && severity_ == Severity::late)) return false;
+  if (call.timeout >= timeout_max) call.timeout.reset();
+  Refused attempt{call.timeout};
+  if (const auto earlier = find_earlier(connection.refused, call); earlier != connection.refused.end()) {
+    attempt = connection.refused.extract(earlier).mapped();
+    ++attempt.returns;
   }
-  base::Duration pause =
-      now - earlier->at > pause_max ? base::Duration(0) : std::min(now - earlier->at, counted_pause_max);
-  if (attempt.timeout) pause = std::min(pause, *earlier->call.timeout - *attempt.timeout);
-  *earlier = {attempt, now, earlier->patience - pause};
-  if (earlier->patience <= patience_max - 2 * counted_pause_max) connection.departures = connection.looks = 0;
-  connection.stays = earlier->patience <= base::Duration(0);
-  return !connection.stays;
+  attempt.acks = origin->acks.count;
+  connection.stays = attempt.returns == returns_max;
+  const bool is_known = attempt.returns > 0;
+  if (connection.stays || !can_afford_refusal(*origin, attempt, call.timeout)) {
+    if (is_known) connection.served.push_back(attempt);
+    return false;
+  }
+  if (!is_known && remembered_calls_++ >= remembered_calls_max) return false;
+  connection.refused.emplace(Key(call.fingerprint, call.timeout), attempt);
+  return true;
 }
 
 // A new call with the same bytes has its whole time-out, and a repeated one has a little less than at its last attempt. Without a
 // time-out they look alike.
-DiversionFsm::Refused* DiversionFsm::find_earlier(Connection& connection, const Call& call) {
-  Refused* best = nullptr;
-  for (Refused& one : connection.refused) {
-    if (one.call.fingerprint != call.fingerprint || one.call.timeout.has_value() != call.timeout.has_value()) continue;
-    if (call.timeout && *one.call.timeout < *call.timeout + pause_min) continue;
-    if (best == nullptr || one.call.timeout < best->call.timeout) best = &one;
-  }
-  return best;
+DiversionFsm::RefusedCalls::iterator DiversionFsm::find_earlier(RefusedCalls& refused, const Call& call) {
+  const auto at_least = call.timeout ? std::optional(*call.timeout + pause_min) : std::nullopt;
+  const auto found = refused.lower_bound({call.fingerprint, at_least});
+  const bool fits = found != refused.end() && found->first.first == call.fingerprint &&
+                    found->first.second.has_value() == call.timeout.has_value();
+  return fits ? found : refused.end();
 }
 
-// A call that has no time to come back proves nothing.
-void DiversionFsm::count_departure(base::Instant now, Connection& connection, const Call& call) {
-  if (connection.departures == departures_min || call.timeout.value_or(patience_max) < patience_max) return;
-  if (connection.departures > 0 && now - connection.departed_at < patience_max) return;
-  ++connection.departures;
-  connection.departed_at = now;
+bool DiversionFsm::can_afford_refusal(const net::Origin& origin, const Refused& call,
+                                      std::optional<base::Duration> timeout) const {
+  const base::Duration cost = base::microseconds(origin.acks.round_trip_us) + client_pause;
+  const bool is_cut_off = severity_ == Severity::cut_off;
+  if (!timeout || !call.first_timeout) return is_cut_off || cost * static_cast<int>(call.returns + 1) <= cost_max;
+  const base::Duration budget = is_cut_off ? *call.first_timeout / cut_off_timeout_parts
+                                           : std::min(*call.first_timeout / timeout_parts, cost_max);
+  return *call.first_timeout - *timeout + cost <= budget;
 }
 
 bool DiversionFsm::refuses_watch(base::Instant now, const Origin& origin) {
-  Connection& connection = find(now, origin);
-  if (now - connection.watch_refused_at >= refused_lifetime) connection.refused_watches = 0;
+  Connection& connection = find(origin);
+  connection.have_watches_moved = true;  // a watch that is taken after all is not ended again
+  if (now - connection.watch_refused_at >= refused_watch_lifetime) connection.refused_watches = 0;
   if (connection.stays || connection.refused_watches == refused_watches_max) return false;
   ++connection.refused_watches;
   connection.watch_refused_at = now;
   return true;
 }
 
-void DiversionFsm::on_stream(base::Instant now, const Origin& origin) { find(now, origin).has_stream = true; }
+void DiversionFsm::on_stream(const Origin& origin) { find(origin).has_stream = true; }
 
-std::vector<net::Dismissal> DiversionFsm::look(base::Instant now) {
-  std::vector<net::Dismissal> dismissals;
-  for (auto next = connections_.begin(); next != connections_.end();) {
-    Origin origin = next->first.lock();
-    Connection& connection = next->second;
-    const bool has_others = !connection.stays && connection.departures == departures_min &&
-                            ++connection.looks >= absent_looks_min && now - connection.departed_at >= absence_min;
-    const bool is_due = (std::exchange(connection.has_stream, false) || connection.stays) &&
-                        now - connection.since >= std::min(stay_factor * (connection.since - began_), stay_max);
-    const bool is_over = !origin || has_others || is_due;
-    if (origin && is_over) dismissals.push_back({std::move(origin), has_others});
-    next = is_over ? connections_.erase(next) : std::next(next);
+void DiversionFsm::on_list(const Origin& origin, base::Instant due) {
+  std::optional<base::Instant>& earliest = find(origin).list_due;
+  earliest = std::min(earliest.value_or(due), due);
+}
+
+void DiversionFsm::forget_departures() {
+  for (auto& [origin, connection] : connections_) {
+    connection.departures = 0;
+    std::erase_if(connection.refused, [](const auto& item) { return item.second.returns == 0; });
   }
-  return dismissals;
+}
+
+// A call that has come back at all is no departure, even if it then stays away: its client may only have run out of attempts.
+void DiversionFsm::count_outcomes(Connection& connection, std::uint64_t acks) {
+  unsigned returns = 0;
+  unsigned departed = 0;
+  const auto count_if_due = [&](const Refused& call) {
+    if (acks < call.acks + absent_acks) return false;
+    returns += call.returns;
+    departed += call.returns == 0 ? 1 : 0;
+    return true;
+  };
+  std::erase_if(connection.refused, [&](const auto& item) { return count_if_due(item.second); });
+  std::erase_if(connection.served, count_if_due);
+  if (departed > 0 && returns <= departed * returns_per_departure_max) {
+    ++connection.departures;
+    connection.returns = 0;
+  } else {
+    connection.returns += returns;
+  }
+  connection.stays |= connection.returns >= returns_max;
+}
+
+std::optional<Kind> DiversionFsm::order_for(base::Instant now, const net::Origin& origin,
+                                            const Connection& connection) const {
+  if (!connection.stays && connection.departures >= departures_min) return Kind::stay_away;
+  if (severity_ != Severity::late) {
+    const base::Duration stay = std::clamp(origin.opened_at - began_, stay_min, stay_max);
+    const bool has_stayed = origin.opened_at < began_ || now - origin.opened_at >= stay;
+    const bool is_due =
+        connection.list_due ? now >= *connection.list_due : has_stayed && (connection.stays || connection.has_stream);
+    if (is_due) return Kind::reconnect;
+  }
+  const bool is_tested = connection.has_call || !connection.refused.empty() || !connection.served.empty();
+  return is_tested && !connection.stays ? std::optional(Kind::ping) : std::nullopt;
+}
+
+DiversionFsm::Plan DiversionFsm::look(base::Instant now) {
+  Plan plan;
+  remembered_calls_ = 0;
+  for (auto next = connections_.begin(); next != connections_.end();) {
+    const Origin origin = next->first.lock();
+    Connection& connection = next->second;
+    if (origin) count_outcomes(connection, origin->acks.count);
+    const std::optional<Kind> order = origin ? order_for(now, *origin, connection) : std::nullopt;
+    if (order) plan.orders.push_back({origin, *order});
+    if (!origin || order.value_or(Kind::ping) != Kind::ping) {
+      next = connections_.erase(next);
+      continue;
+    }
+    if (connection.stays) {
+      connection.refused.clear();
+      connection.served.clear();
+    } else if (connection.has_stream && severity_ == Severity::late &&
+               !std::exchange(connection.have_watches_moved, true)) {
+      plan.moved_watches.push_back(origin);
+    }
+    connection.has_call = connection.has_stream = false;
+    remembered_calls_ += connection.refused.size() + connection.served.size();
+    ++next;
+  }
+  return plan;
 }
 
 }  // namespace whitewater::service

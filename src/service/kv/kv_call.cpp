@@ -36,7 +36,8 @@ void KvCall::on_outcome(WriteOutcome&& written) {
 }
 
 void KvCall::on_outcome(base::Result<void>&& barrier) {
-  if (!barrier) outcome_.emplace(api::to_status(barrier.error()));
+  if (!barrier)
+    outcome_.emplace(barrier.error() == base::Errc::cancelled ? not_begun() : api::to_status(barrier.error()));
   advance();
   listener_->on_ready();
 }
@@ -140,6 +141,13 @@ void KvCall::try_key(const kv::RangeRequest& request) {
   api::append_range_end(summary, end);
   pairs.append(end);
   outcome_.emplace(Outcome{{make_header(kv_.host, summary.header_revision), std::move(pairs)}});
+}
+
+// A read that requires a leader would be refused again, and fail before its time. A stream is not repeated, and neither is a read
+// that is a step of another method.
+bool KvCall::is_repeated() const {
+  const auto* read = std::get_if<ReadFsm>(&fsm_);
+  return read != nullptr && read->is_unary_call() && context_.caller.repeats_calls && !context_.requires_leader;
 }
 
 Prefetch KvCall::prefetch() const {

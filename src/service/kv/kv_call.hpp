@@ -39,8 +39,7 @@ class KvCall final : public PendingCall, private Waiter<WriteOutcome>, private W
 
   [[nodiscard]] Prefetch prefetch() const override;
   [[nodiscard]] base::Flow flow() const override { return context_.caller.flow; }
-  // One that requires a leader would be refused again, and fail before its time.
-  [[nodiscard]] bool is_repeated() const override { return context_.caller.repeats_calls && !context_.requires_leader; }
+  [[nodiscard]] bool is_repeated() const override;
   void on_outcome(WriteOutcome&& written) override;
   void on_outcome(base::Result<void>&& barrier) override;
 

@@ -62,7 +62,7 @@ std::unique_ptr<PendingCall> KvService::make_call(api::Request& request, CallCon
   std::visit([this](const auto& one) { sample(state_.samples, one); }, request);
   if (auto* range = std::get_if<kv::RangeRequest>(&request)) return read(*range, form);
   if (auto* put = std::get_if<kv::PutRequest>(&request)) return write(*put);
-  if (auto* txn = std::get_if<kv::TxnRequest>(&request)) return kv::is_read_only(*txn) ? read(*txn) : write(*txn);
+  if (auto* txn = std::get_if<kv::TxnRequest>(&request)) return kv::is_read_only(*txn) ? read(*txn, form) : write(*txn);
   if (auto* erase = std::get_if<kv::DeleteRangeRequest>(&request)) return write(*erase);
   return write(std::get<kv::CompactionRequest>(request));
 }

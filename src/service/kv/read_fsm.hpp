@@ -17,12 +17,15 @@ class ReadFsm {
   // All outlive it. The read takes the content of `request`.
   ReadFsm(KvState& kv, Caller& caller, kv::RangeRequest& request, RangeForm form)
       : kv_(kv), caller_(caller), range_(&request), form_(form) {}
-  ReadFsm(KvState& kv, Caller& caller, kv::TxnRequest& request) : kv_(kv), caller_(caller), txn_(&request) {}
+  ReadFsm(KvState& kv, Caller& caller, kv::TxnRequest& request, RangeForm form)
+      : kv_(kv), caller_(caller), txn_(&request), form_(form) {}
 
   // The action before has passed.
   [[nodiscard]] Action next();
   // Empty unless it reads one key.
   [[nodiscard]] std::string_view single_key() const;
+  // A client has called Range or Txn.
+  [[nodiscard]] bool is_unary_call() const { return form_ == RangeForm::message; }
 
  private:
   enum class Stage : std::uint8_t { arrived, confirmed, current, paced, admitted };
@@ -39,7 +42,7 @@ class ReadFsm {
   Caller& caller_;
   kv::RangeRequest* range_ = nullptr;  // one of these two
   kv::TxnRequest* txn_ = nullptr;
-  RangeForm form_ = RangeForm::whole;
+  RangeForm form_;
   Stage stage_ = Stage::arrived;
   bool has_tried_key_ = false;
 };

@@ -31,6 +31,7 @@ var (
 	sessions      = flag.Int("sessions", 0, "further clients, each of which only keeps a lease alive")
 	ttl           = flag.Int("ttl", 5, "of these leases, in seconds")
 	requireLeader = flag.Bool("require-leader", false, "for the watches and the leases")
+	readsByTxn    = flag.Bool("txn", false, "the reads are transactions, which the library repeats only as it repeats a write")
 )
 
 // A call, or the way of one put to a watcher.
@@ -129,6 +130,11 @@ func (r *report) call(client *clientv3.Client, prefix string, number int) {
 	if number%4 < 2 {
 		if _, err = client.Put(ctx, prefix+strconv.Itoa(number), strconv.FormatInt(began.UnixMicro(), 10)); err == nil {
 			r.count(&r.Puts)
+		}
+	} else if *readsByTxn {
+		_, err = client.Txn(ctx).Then(clientv3.OpGet("weather")).Commit()
+		if err != nil {
+			err = fmt.Errorf("txn: %w", err)
 		}
 	} else {
 		_, err = client.Get(ctx, "weather")
