@@ -9,6 +9,7 @@ namespace whitewater::net {
 namespace {
 
 constexpr std::size_t newcomer_bytes = 128UL << 10;  // a connection with TLS and a few streams
+constexpr std::size_t few_watches_bytes = 32UL << 10;
 constexpr std::size_t modest_connections_max = 64;
 constexpr std::size_t modest_parts = 64;  // of the share; a modest connection holds at most one
 
@@ -46,6 +47,7 @@ struct ClientShare::Connection {
   const Groups::iterator group;
   base::SharedCount bytes;
   base::SharedCount call_bytes;
+  base::SharedCount watch_bytes;
   std::atomic<bool> is_dismissed = false;
 };
 
@@ -65,7 +67,13 @@ bool ClientShare::admits(const Connection& connection, Use use, std::size_t more
   }
   if (connection.bytes + more_bytes > modest) return false;
   if (total_bytes <= bound / 8 * 7) return true;
-  return total_bytes <= bound / 16 * 15 && connection.group->second.bytes + more_bytes <= bound / 8;
+  if (total_bytes > bound / 16 * 15) return false;
+  const Group& group = connection.group->second;
+  if (group.bytes + more_bytes <= bound / 8) return true;
+  // Many clients may share an address, so the watches that one of them leaks must not keep the others out.
+  const std::size_t of_watches = group.bytes_by_use[static_cast<std::size_t>(Use::watches)];
+  const bool has_few_watches = use != Use::watches || connection.watch_bytes + more_bytes <= few_watches_bytes;
+  return has_few_watches && group.bytes + more_bytes <= bound / 8 + of_watches && total_bytes <= bound / 32 * 29;
 }
 
 bool ClientShare::is_exhausted() const { return held_bytes() + newcomer_bytes > bytes_max() / 16 * 15; }
@@ -161,6 +169,7 @@ void ClientShare::Part::hold(std::size_t bytes) {
   connection_->share.account_.held_bytes += more_bytes;
   connection_->bytes += more_bytes;
   if (use_ == Use::call) connection_->call_bytes += more_bytes;
+  if (use_ == Use::watches) connection_->watch_bytes += more_bytes;
   Group& group = connection_->group->second;
   group.bytes += more_bytes;
   group.bytes_by_use[static_cast<std::size_t>(use_)] += more_bytes;

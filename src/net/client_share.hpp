@@ -5,7 +5,8 @@
 //   up to 3/4     anybody grows
 //   from 13/16    a client with many connections loses idle ones; one with many streams gets no more (service::ClientMeter)
 //   up to 7/8     a connection that holds at most 1/64 of the share
-//   up to 15/16   the same, if all connections of its certificate, else of its address, hold at most 1/8
+//   up to 29/32   the same with few watches, if all connections of its certificate or address hold at most 1/8 beside their watches
+//   up to 15/16   one that holds at most 1/64, if all connections of its certificate, else of its address, hold at most 1/8
 //   the rest      calls with one answer, up to 1/64 for each connection; one such call is always taken
 #pragma once
 

@@ -151,7 +151,9 @@ void Listener::take_backlog(Door& door) {
     auto socket = door.acceptor.accept_now();
     if (!socket) return;
     ++counters_.accepted;
+    const bool is_short_of_files = socket->native_handle() >= options_.last_descriptor;
     connections_.spawn(reception_.serve(std::move(*socket), door.address.policy));
+    if (is_short_of_files) return;
   }
 }
 
@@ -161,7 +163,9 @@ Awaitable<void> Listener::accept_loop(Door* door) {
     auto [error, socket] = co_await door->acceptor.async_accept(as_result);
     if (!error) {
       ++counters_.accepted;
+      const bool is_short_of_files = socket.native_handle() >= options_.last_descriptor;
       connections_.spawn(reception_.serve(std::move(socket), door->address.policy));
+      if (is_short_of_files) co_await sleep_for(options_.accept_pause);
       continue;
     }
     if (is_stopping_) co_return;

@@ -7,6 +7,10 @@ namespace whitewater::net {
 std::unique_ptr<OperatorReserve::Place> OperatorReserve::take(std::string_view address, bool is_local,
                                                               base::Instant now) {
   const std::scoped_lock lock(mutex_);
+  if (is_local && local_refusals_ > 0 && now < local_refusals_end_) {
+    --local_refusals_;
+    return nullptr;
+  }
   if (places_ == places_max) return nullptr;
   base::Instant* paid_until = nullptr;
   if (!is_local) {
@@ -28,9 +32,24 @@ OperatorReserve::Place::~Place() {
   if (has_cured_ && !has_strayed_) *paid_until_ = {};
 }
 
-bool OperatorReserve::Place::admits(std::string_view path) {
+bool OperatorReserve::Place::admits(std::string_view path, base::Instant now) {
   (reserve_.is_cure_(path) ? has_cured_ : has_strayed_) = true;
+  if (has_strayed_) on_wasted(now);
   return !has_strayed_;
+}
+
+bool OperatorReserve::Place::expires(base::Instant idle_since, base::Instant now) {
+  const bool is_local_trial = paid_until_ == nullptr && !has_cured_;
+  if (now - idle_since <= (is_local_trial ? local_trial_time : idle_time_max)) return false;
+  on_wasted(now);
+  return true;
+}
+
+void OperatorReserve::Place::on_wasted(base::Instant now) {
+  if (paid_until_ != nullptr) return;
+  const std::scoped_lock lock(reserve_.mutex_);
+  reserve_.local_refusals_ = (now < reserve_.local_refusals_end_ ? reserve_.local_refusals_ : 0) + 1;
+  reserve_.local_refusals_end_ = now + reconnect_time;
 }
 
 }  // namespace whitewater::net

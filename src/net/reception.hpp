@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <limits>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -47,6 +48,8 @@ struct ListenerOptions {
   // connections never keep a member out.
   std::size_t unsniffed_connections_max = 512;
   int backlog = 1024;
+  // The kernel gives out the lowest free descriptor. Once that is this one, further connections wait in the backlog.
+  int last_descriptor = std::numeric_limits<int>::max();
   base::Duration sniff_timeout = greeting_patience;  // a half-open connection ends after it
   base::Duration tls_timeout = greeting_patience;    // for the handshake and the first bytes after it
   base::Duration refusal_write_timeout = base::seconds(1);

@@ -13,6 +13,7 @@
 #include "options/check_listeners.hpp"
 #include "options/choices.hpp"
 #include "options/memory_budget.hpp"
+#include "options/open_files.hpp"
 #include "options/retention.hpp"
 #include "options/source.hpp"
 #include "options/value.hpp"
@@ -28,6 +29,16 @@ bool is_given(const LoadedOptions& loaded, std::string_view name) {
 }
 
 void mark_derived(LoadedOptions& loaded, std::string_view name) { loaded.sources[name] = OptionSource::derived; }
+
+void fit_connections_to_files(const OptionInputs& inputs, LoadedOptions& loaded) {
+  const std::uint64_t fitting = share_open_files(inputs.open_files).client_connections;
+  if (inputs.open_files == 0 || loaded.options.max_connections <= fitting) return;
+  loaded.warnings.push_back("max_connections: is " + std::to_string(fitting) + ", because this process may open only " +
+                            std::to_string(inputs.open_files) +
+                            " files. For more, raise that limit: ulimit -Hn, or LimitNOFILE under systemd");
+  loaded.options.max_connections = fitting;
+  mark_derived(loaded, "max_connections");
+}
 
 void check_address(const std::string& option, const std::string& value, std::vector<std::string>& errors) {
   if (!base::parse_host_port(value))
@@ -473,6 +484,7 @@ void derive_defaults(const OptionInputs& inputs, LoadedOptions& loaded) {
     options.max_connections = connections;
     mark_derived(loaded, "max_connections");
   }
+  fit_connections_to_files(inputs, loaded);
   if (options.log_format == LogFormatChoice::automatic) {
     options.log_format = inputs.stderr_is_terminal ? LogFormatChoice::text : LogFormatChoice::json;
     mark_derived(loaded, "log_format");

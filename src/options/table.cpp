@@ -290,7 +290,7 @@ std::vector<OptionRow> make_table() {
        "library that have one endpoint and repeat no call",
        0, 0, none, live},
       {"max_connections", "WHITEWATER_MAX_CONNECTIONS", "Requests", &O::max_connections, "8192",
-       "client connections at once; further ones are refused. Unless given, more where the memory and the limit of open files allow",
+       "client connections at once; further ones are refused. Unless given, more where the memory allows; never more than the limit of open files leaves",
        16, 1'000'000, none, live},
       {"max_concurrent_streams", "WHITEWATER_MAX_CONCURRENT_STREAMS", "Requests", &O::max_concurrent_streams, "32768",
        "calls at once on one HTTP/2 connection; a client waits with further ones", 1, 32'768},

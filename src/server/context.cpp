@@ -37,6 +37,7 @@ kv::RocksdbOptions store_options(Context& context) {
   options.background_factor = 4;  // a flush, two compactions, and room to catch up
   options.block_cache_bytes = context.budget.block_cache_bytes;
   options.record_cache_bytes = context.budget.record_cache_bytes;
+  options.open_files_max = static_cast<int>(context.files.store_files);
   options.has_write_thread = context.options.network_threads > 0;
   options.on_write = [&context](base::Duration duration) {
     if (context.metrics) context.metrics->backend_commit.record_ns(duration.count());

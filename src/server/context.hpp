@@ -15,7 +15,9 @@
 #include "net/memory_share.hpp"
 #include "net/task_group.hpp"
 #include "net/watchdog.hpp"
+#include "options/limits.hpp"
 #include "options/memory_budget.hpp"
+#include "options/open_files.hpp"
 #include "options/options.hpp"
 #include "repair/report.hpp"
 #include "status/server_metrics.hpp"
@@ -56,6 +58,7 @@ struct Context {
   net::Executor executor;
   options::Options options;  // those in force, and what a peers file has added
   options::MemoryBudget budget;
+  options::FileBudget files = options::share_open_files(options::find_open_files());
   About about;
   base::LogSink& sink;
   base::Instant started = net::now();

@@ -27,19 +27,6 @@
 namespace whitewater::server {
 namespace {
 
-// What the log, the store, the peers and the event loop have open beside the clients' connections.
-constexpr std::uint64_t files_beside_connections = 1024;
-
-void make_room_for_connections(const options::Options& options, base::LogSink& sink) {
-  const std::uint64_t open_files = raise_open_files();
-  const std::uint64_t wanted = options.max_connections + files_beside_connections;
-  if (open_files >= wanted) return;
-  sink.warn("server",
-            "fewer files may be open than max_connections needs: clients will be refused early. Raise the "
-            "hard limit (ulimit -Hn), or lower --max-connections",
-            {{"open_files", open_files}, {"wanted", wanted}});
-}
-
 net::Awaitable<void> watch_config(options::ConfigWatch* config) {
   constexpr base::Duration hangup_interval = base::milliseconds(200);
   constexpr int hangups_per_look = 5;
@@ -87,13 +74,10 @@ int run_member(const options::OptionInputs& inputs, const options::LoadedOptions
         {loaded.options.log_outputs, loaded.options.log_rotation_bytes, loaded.options.log_rotation_files});
     const net::Reactor reactor = choose_reactor(loaded.options.reactor, argv);
     for (const std::string& warning : loaded.warnings) sink.warn("options", warning);
-    make_room_for_connections(loaded.options, sink);
+    (void)raise_open_files();
     while (true) {
       options::ConfigWatch config(inputs, loaded, sink);
-      config.on_change([&](const options::Options& options) {
-        sink.set_level(options.log_level);
-        make_room_for_connections(options, sink);
-      });
+      config.on_change([&](const options::Options& options) { sink.set_level(options.log_level); });
       try {
         return run_server(config, reactor, sink);
       } catch (const IdAssigned& assigned) {

@@ -2,8 +2,11 @@
 import contextlib
 import http.client
 import json
+import os
 import re
 import resource
+import socket
+import time
 
 from backups import run
 from etcd_programs import Etcdctl
@@ -140,3 +143,23 @@ def scenario_reserve_is_given_back(context):
             etcdctl = Etcdctl(cluster.members)
             etcdctl.out("del", "--prefix", JUNK, *root, "--dial-timeout", "20s", "--command-timeout", "20s")
             check("user name is empty" in etcdctl.run("del", "--prefix", JUNK).stderr, "the reserve lets a stranger delete")
+
+
+def scenario_few_open_files(context):
+    """S163: a member with 1,024 open files takes writes beside a client that leaks connections, and beside one that never speaks."""
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    with Cluster(context, count=1, environment={**DEFAULTS, **SINGLE}) as cluster, contextlib.ExitStack() as stack:
+        member = cluster.members[0]
+        member.before_exec.append(lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (1024, 1024)))
+        cluster.start()
+        writer = stack.enter_context(contextlib.closing(member.client(timeout=30)))
+        check(writer.call("/v3/kv/put", {"key": b64("first")}).status == 200, "the first put fails")
+        for number in range(1400):
+            leaked = stack.enter_context(socket.create_connection((member.address, RAFT_PORT), 30))
+            leaked.sendall(b"GET /version HTTP/1.1\r\nHost: a\r\n\r\n" if number < 1100 else b"")
+            time.sleep(0.001)
+        for number in range(60):
+            reply = writer.call("/v3/kv/put", {"key": b64(f"k{number}"), "value": b64(os.urandom(400_000))})
+            check(reply.status == 200, f"put {number} fails: {reply}")
+        wait_for("the probe of readiness is answered", member.is_ready, 20)
+        check(any("may open only 1024 files" in line for line in member.process.lines()), "the log does not say why fewer connections are taken")

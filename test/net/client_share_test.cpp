@@ -103,5 +103,18 @@ TEST_CASE("S81: large answers beyond their bound leave the room of small ones") 
   CHECK(share.is_tight());
 }
 
+TEST_CASE(
+    "S164: watches that leak over many connections leave room for other clients of the same address, and of other addresses") {
+  ClientShare share(share_bytes);
+  std::list<ClientShare::Part> parts;
+  const auto hold = [&](const std::string& address, Use use, std::size_t bytes) {
+    return parts.emplace_back(&share, connection_from(address), use).try_hold(bytes);
+  };
+  for (int i = 0; i < 200; ++i) REQUIRE(hold("127.0.0.1", Use::watches, 100'000) == (i < 140));
+  CHECK(hold("127.0.0.1", Use::connection, 50'000));
+  for (int i = 0; i < 100; ++i) REQUIRE(hold("127.0.0.1", Use::watches, 10'000) == (i < 45));
+  CHECK(hold("10.0.0.1", Use::watches, 200'000));
+}
+
 }  // namespace
 }  // namespace whitewater::net

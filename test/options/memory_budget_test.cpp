@@ -8,6 +8,7 @@
 
 #include "catch.hpp"
 #include "options/limits.hpp"
+#include "options/open_files.hpp"
 
 using namespace whitewater::options;
 
@@ -195,5 +196,15 @@ TEST_CASE("S141: connections alone do not fill the index") {
     for (int look = 0; look < 10; ++look)
       division = divide_memory(budget, division, index, budget.connections.limit(division.pool_bytes));
     CHECK(division.index_bytes_max >= index + (budget.index_bytes - index) / 4);
+  }
+}
+TEST_CASE("S163: at any limit of open files, connections leave room for two stores and the rest") {
+  for (const std::uint64_t limit : {256, 1024, 4096, 20'000, 1'048'576}) {
+    const whitewater::options::FileBudget files = whitewater::options::share_open_files(limit);
+    INFO(limit);
+    CHECK(files.client_connections >= limit / 2);
+    CHECK(files.client_connections + 2 * files.store_files + 48 <= limit);
+    CHECK(files.client_connections < files.last_descriptor);
+    CHECK(files.last_descriptor + files.store_files <= limit);
   }
 }

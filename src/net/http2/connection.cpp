@@ -341,7 +341,7 @@ void Http2Connection::end_if_stalled(base::Instant since) {
 
 bool Http2Connection::end_if_idle(base::Instant since) {
   if (!streams_.empty() || is_stopping_ || is_closing_ || is_held_) return false;
-  const bool has_outstayed = stream_.reserve_place() != nullptr ? now() - used_at_ > OperatorReserve::idle_time_max
+  const bool has_outstayed = stream_.reserve_place() != nullptr ? stream_.reserve_place()->expires(used_at_, now())
                                                                 : used_at_ <= since && buffers_.part().is_one_of_many();
   if (!has_outstayed) return false;
   end_streams();
@@ -544,7 +544,7 @@ void Http2Connection::on_request_head(Http2Stream& stream) {
     reset(stream, NGHTTP2_PROTOCOL_ERROR);
   } else if (is_stopping_) {
     reset(stream, NGHTTP2_REFUSED_STREAM);  // nothing was done, so the client may ask another member
-  } else if (stream_.reserve_place() != nullptr && !stream_.reserve_place()->admits(stream.path_)) {
+  } else if (stream_.reserve_place() != nullptr && !stream_.reserve_place()->admits(stream.path_, now())) {
     leave_reserve(stream);
   } else {
     // Short answers that this client leaves unread must not take the room of other clients' short answers.
