@@ -19,6 +19,7 @@
 
 #include "base/assert.hpp"
 #include "base/small_file.hpp"
+#include "net/certificate_rules.hpp"
 #include "net/member_tls.hpp"
 #include "net/pem.hpp"
 
@@ -154,7 +155,7 @@ int received_alert() { return std::max(ERR_GET_REASON(ERR_peek_error()) - SSL_AD
 
 struct TlsSession::Callbacks {
   static int on_verified(int is_good, X509_STORE_CTX* check) {
-    if (is_good == 1) return 1;
+    if (is_good == 1 || net::forgive_as_etcd(check, net::CertificateUse::server)) return 1;
     const auto* ssl = static_cast<const SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
     X509* certificate = X509_STORE_CTX_get_current_cert(check);
     if (certificate != nullptr && X509_up_ref(certificate) == 1) {
@@ -354,6 +355,9 @@ std::string TlsSession::certificate_problem() const {
     case X509_V_ERR_CERT_NOT_YET_VALID:
       return "the certificate of the server or of its authority is valid only from " +
              time_text(X509_get0_notBefore(certificate)) + " on; compare the clocks of both machines";
+    case X509_V_ERR_EE_KEY_TOO_SMALL:
+    case X509_V_ERR_CA_KEY_TOO_SMALL:
+      return "the certificate of the server or of its authority has too small a key; RSA needs 2048 bits, so issue a new one";
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:

@@ -9,7 +9,7 @@ ww_library(ww_net
   LINK ww_base ww_core_types)
 
 # Contexts of TLS, keys and certificates. OpenSSL, but no Asio.
-ww_library(ww_tls SOURCES keys.cpp member_tls.cpp revocations.cpp server_tls.cpp tls_context.cpp tls_review.cpp LINK ww_sha256 OpenSSL::SSL)
+ww_library(ww_tls SOURCES certificate_rules.cpp keys.cpp member_tls.cpp revocations.cpp server_tls.cpp tls_context.cpp tls_review.cpp LINK ww_sha256 OpenSSL::SSL)
 
 # The launcher's question whether io_uring may be used here. No Asio, but system calls.
 ww_library(ww_net_probe SOURCES reactor_probe.cpp LINK PkgConfig::LIBURING)

@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "net/certificate_rules.hpp"
 #include "net/keys.hpp"
 #include "net/sniff.hpp"
 
@@ -15,7 +16,7 @@ namespace {
 
 std::string certificate_protocol() { return std::string(member_protocol_prefix) + "x509"; }
 
-bool is_for_servers(X509* certificate) { return (X509_get_extended_key_usage(certificate) & XKU_SSL_SERVER) != 0; }
+bool is_for_servers(X509* certificate) { return is_usable_as(certificate, CertificateUse::server); }
 
 // Without what editors put around them: white space, either kind of line end, a byte order mark.
 std::vector<std::string_view> secrets_in(std::string_view text) {

@@ -7,6 +7,7 @@
 #include <array>
 #include <utility>
 
+#include "net/certificate_rules.hpp"
 #include "net/keys.hpp"
 #include "net/revocations.hpp"
 #include "net/tls_review.hpp"
@@ -48,6 +49,14 @@ bool is_review(const X509_STORE_CTX* chain) {
   return (X509_VERIFY_PARAM_get_flags(X509_STORE_CTX_get0_param(chain)) & X509_V_FLAG_NO_CHECK_TIME) != 0;
 }
 
+int on_verdict(int is_good, X509_STORE_CTX* chain) {
+  if (is_good == 1) return 1;
+  const auto* connection =
+      static_cast<const SSL*>(X509_STORE_CTX_get_ex_data(chain, SSL_get_ex_data_X509_STORE_CTX_idx()));
+  return forgive_as_etcd(chain, SSL_is_server(connection) == 1 ? CertificateUse::client : CertificateUse::server) ? 1
+                                                                                                                  : 0;
+}
+
 std::int64_t expiry_of(const Certificate& certificate) {
   const std::unique_ptr<ASN1_TIME, Freed<ASN1_TIME_free>> epoch(ASN1_TIME_set(nullptr, 0));
   int days = 0;
@@ -73,6 +82,10 @@ std::int64_t first_expiry(const TlsTexts& texts, const std::vector<Certificate>&
 std::string use_certificate(SSL_CTX* context, const TlsTexts& texts) {
   const auto chain = certificates_in(texts.certificates);
   if (chain.empty()) return "the certificate: the file holds none in PEM form, or a damaged one";
+  for (const Certificate& one : chain) {
+    if (const std::string weakness = weakness_of(one.get()); !weakness.empty())
+      return "the certificate: " + weakness + "; issue a new one";
+  }
   const Key key = private_key_in(texts.key);
   if (!key) return "the private key: the file holds none in PEM form and without a password";
   if (X509_check_private_key(chain.front().get(), key.get()) != 1)
@@ -83,6 +96,15 @@ std::string use_certificate(SSL_CTX* context, const TlsTexts& texts) {
 std::string use_authorities(X509_STORE* store, const std::vector<Certificate>& authorities) {
   if (authorities.empty()) return "the authorities: the files hold none in PEM form, or a damaged one";
   trust_each(store, authorities);
+  return {};
+}
+
+// A bundle may hold an old authority that nobody uses, so this refuses nothing.
+std::string warning_about(const std::vector<Certificate>& authorities) {
+  for (const Certificate& authority : authorities) {
+    const std::string weakness = weakness_of(authority.get());
+    if (!weakness.empty()) return "the authority " + weakness + ", and refuses every certificate of it";
+  }
   return {};
 }
 
@@ -118,7 +140,8 @@ TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX
   ERR_clear_error();
   if (!problem.empty()) return {.problem = std::move(problem)};
   return {.context = SharedContext(context, ThreadsPart{owner}),
-          .expires_unix_s = first_expiry(texts, owner->authorities)};
+          .expires_unix_s = first_expiry(texts, owner->authorities),
+          .warning = warning_about(owner->authorities)};
 }
 
 TlsContext make_client_context(const TlsTexts& texts, const std::string& host, bool offers_http2) {
@@ -172,6 +195,7 @@ bool share_authority(const SharedContext& some, const SharedContext& others) {
 }
 
 bool verify_chain(X509_STORE_CTX* chain, const std::function<bool(X509*)>& is_named) {
+  X509_STORE_CTX_set_verify_cb(chain, on_verdict);
   if (X509_verify_cert(chain) != 1) return false;
   if (is_review(chain)) return true;
   if (is_named(X509_STORE_CTX_get0_cert(chain))) return true;

@@ -3,7 +3,7 @@ ww_library(ww_log_sink SOURCES fail_stop.cpp log_queue.cpp log_sink.cpp LINK ww_
 
 # One member: the wiring of all layers, and the executables whitewater (io_uring) and whitewater-epoll.
 ww_library(ww_server ASIO COLD
-  SOURCES ending.cpp housekeeping.cpp parts.cpp process_host.cpp startup.cpp users.cpp watched_tls.cpp context.cpp
+  SOURCES ending.cpp housekeeping.cpp parts.cpp process_host.cpp startup.cpp tls_files.cpp users.cpp watched_tls.cpp context.cpp
           frontend/client_servers.cpp frontend/frontend.cpp frontend/listen_addresses.cpp frontend/network_thread.cpp
           status/facts.cpp status/operator_pages.cpp status/own_facts.cpp status/top_reports.cpp
           status/usage.cpp

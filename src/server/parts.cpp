@@ -1,9 +1,11 @@
 #include "server/parts.hpp"
 
 #include "kv/quota_table.hpp"
+#include "log/etcd_data.hpp"
 #include "server/housekeeping.hpp"
 #include "server/standby.hpp"
 #include "server/status/own_facts.hpp"
+#include "server/tls_files.hpp"
 #include "server/users.hpp"
 
 namespace whitewater::server {
@@ -123,6 +125,7 @@ Parts::Parts(net::Executor executor, options::ConfigWatch& watched, About about,
   const options::Options& options = context.options;
   // Before the disk is touched, because it refuses a key that cannot be used.
   const service::ServicesOptions of_services = services_options(context);
+  if (!log::has_been_member(options.data_dir)) check_tls_files(options, sink);
   disk = open_disk(options, store_options(context),
                    {{"reactor", net::reactor_name()}, {"reactor_reason", context.about.reactor_reason}}, sink);
   sink.info("server", "memory: " + describe(context.budget), {{"memory_mib", options.memory_bytes >> 20}});

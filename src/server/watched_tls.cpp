@@ -35,6 +35,7 @@ bool WatchedTls::take_found() {
   if (!made) return false;
   problem_ = made->problem;
   if (made->context && in_force_.context) review_.on_replaced(in_force_.context);
+  if (!made->warning.empty()) sink_.warn("net", "in the files for the TLS of " + who_ + ", " + made->warning);
   if (made->context) in_force_ = std::move(*made);
   return true;
 }

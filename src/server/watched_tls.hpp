@@ -33,7 +33,9 @@ class WatchedTls {
   [[nodiscard]] const net::SharedContext& context() const { return in_force_.context; }
   // After each look at the files.
   void on_look_call(std::function<void(bool has_new_context)> call) { on_look_ = std::move(call); }
-  [[nodiscard]] status::DoctorInput::Certificate state() const { return {in_force_.expires_unix_s, problem_}; }
+  [[nodiscard]] status::DoctorInput::Certificate state() const {
+    return {in_force_.expires_unix_s, problem_, in_force_.warning};
+  }
 
  private:
   // Reads the files, and parses them into `found_` if they have changed. Runs on the worker, while run() waits for it.

@@ -15,6 +15,11 @@ void add_certificate(const std::string& who, const DoctorInput::Certificate& cer
          "newer files for the TLS of " + who + " are not usable, so the old ones stay in force: " + certificate.problem,
          "mend the files before this member restarts: it would not start with them"});
   }
+  if (!certificate.warning.empty()) {
+    findings.push_back(
+        {Severity::warning, certificate_subject, "in the files for the TLS of " + who + ", " + certificate.warning,
+         "issue the certificates from a new authority (docs/runbooks/rotation.md), or take this one out if nobody uses it"});
+  }
   if (certificate.expires_unix_s == 0) return;
   constexpr std::int64_t day_s = 86'400;
   const std::int64_t left_s = certificate.expires_unix_s - unix_s;

@@ -22,14 +22,14 @@ class Authority:
             f"[ca]\ndefault_ca=own\n[own]\ndatabase={self.folder}/index.txt\ncertificate={self.file}\nprivate_key={self.key}\n"
             "default_md=sha256\ndefault_crl_days=30\n")
 
-    def sign(self, name, use, addresses=(), days=30):
-        """The files of a certificate and of its key. `use`: serverAuth or clientAuth."""
+    def sign(self, name, use, addresses=(), days=30, rsa_bits=None, more=""):
+        """The files of a certificate and of its key. `use`: serverAuth or clientAuth. `more`: lines with further extensions."""
         certificate, key, request = (self.folder / f"{name}.{ending}" for ending in ("crt", "key", "csr"))
-        openssl("req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", f"/CN={name}",
-                "-keyout", key, "-out", request)
+        kind = (f"rsa:{rsa_bits}",) if rsa_bits else ("ec", "-pkeyopt", "ec_paramgen_curve:prime256v1")
+        openssl("req", "-newkey", *kind, "-nodes", "-subj", f"/CN={name}", "-keyout", key, "-out", request)
         names = ",".join(["DNS:" + name, *(f"IP:{address}" for address in addresses)])
         extensions = self.folder / f"{name}.ext"
-        extensions.write_text(f"subjectAltName={names}\nextendedKeyUsage={use}\n")
+        extensions.write_text(f"subjectAltName={names}\nextendedKeyUsage={use}\n{more}\n")
         openssl("x509", "-req", "-in", request, "-CA", self.file, "-CAkey", self.key, "-CAcreateserial", "-days", days,
                 "-extfile", extensions, "-out", certificate)
         return certificate, key

@@ -94,6 +94,41 @@ def scenario_client_certificates(context):
         check(member.is_ready() and member.get("/metrics").status == 200, "probes and metrics stay open")
 
 
+def scenario_certificates_of_etcd(context):
+    """Clients and members get in with certificates that OpenSSL refuses and etcd takes. One that only bears the authority's name does not."""
+    authority, forger = Authority(context.folder, "etcd"), Authority(context.folder / "forged", "etcd")
+    both, without_key_id = "serverAuth,clientAuth", "authorityKeyIdentifier=none"
+    environment = {**FAST, "WHITEWATER_TRUSTED_CA_FILE": str(authority.file), "WHITEWATER_PEER_TRUSTED_CA_FILE": str(authority.file)}
+    with Cluster(context, environment=environment) as cluster:
+        addresses = [member.address for member in cluster.members]
+        namesake = authority.sign("etcd", both, addresses, more=without_key_id)
+        kinds = [namesake, authority.sign("no-signing", both, addresses, rsa_bits=2048, more="keyUsage=critical,keyEncipherment"),
+                 authority.sign("any-use", "anyExtendedKeyUsage", addresses, more="nsCertType=objsign")]
+        for member, (certificate, key) in zip(cluster.members, kinds):
+            member.environment = {f"WHITEWATER_{side}{part}_FILE": str(file) for side in ("", "PEER_") for part, file in (("CERT", certificate), ("KEY", key))}
+            member.environment["WHITEWATER_PEER_SKIP_CLIENT_SAN_VERIFICATION"] = "true"
+        cluster.start()
+        for member, kind in zip(cluster.members, kinds):
+            check(Etcdctl([member]).out(*flags(authority.file, *kind), "put", "a", "1") == "OK", f"a client with {kind[0].name}")
+        for who, files in (("of another key with the authority's name", forger.sign("etcd", both, more=without_key_id)),
+                           ("that is self-signed with the authority's name", (forger.file, forger.key)),
+                           ("with the authority's name that has expired", authority.sign("etcd", both, days=-1, more=without_key_id)),
+                           ("with the authority's name that is only for servers", authority.sign("etcd", "serverAuth", more=without_key_id))):
+            refused = Etcdctl(cluster.members[:1]).run(*flags(authority.file, *files), "--command-timeout", "2s", "get", "a")
+            check(refused.returncode != 0, f"a certificate {who} gets in")
+
+
+def scenario_weak_key(context):
+    """A member whose certificate has an RSA key of 1024 bits does not start, says why, and leaves no data behind."""
+    folder = context.folder / "files"
+    install(folder, *Authority(context.folder, "authority").sign("members", "serverAuth", rsa_bits=1024), None)
+    with Cluster(context, count=1, environment=tls_environment(folder, WHITEWATER_BOOTSTRAP_SINGLE="true")) as cluster:
+        member = cluster.members[0]
+        member.start()
+        check(member.wait_exit(20) == 2, "the exit code is not that of a wrong configuration")
+        check("RSA key of 1024 bits" in "".join(member.process.lines()), member.last_lines())
+
+
 def scenario_another_sites_page(context):
     """A browser shows root's certificate for every page. That opens no route to another site's page, with auth or without, and the
     cluster page keeps it. A token counts from anywhere."""

@@ -6,9 +6,9 @@
 #include "base/outside_file.hpp"
 #include "discovery/dns/guesses.hpp"
 #include "net/refusals.hpp"
-#include "net/server_tls.hpp"
 #include "net/timeout.hpp"
 #include "server/frontend/listen_addresses.hpp"
+#include "server/tls_files.hpp"
 #include "service/guard.hpp"
 #include "status/member_table.hpp"
 
@@ -59,15 +59,6 @@ bool is_cure(std::string_view method, std::string_view target) {
   const status::Route route = status::route(method, target, {});
   if (const auto* called = std::get_if<const api::Method*>(&route)) return is_curing_method((*called)->name);
   return status::leads_to<status::QuotaRequest, status::StatusPage, status::MemberTablePage>(route);
-}
-
-std::unique_ptr<WatchedTls> watch_client_tls(const options::Options& options, base::LogSink& sink) {
-  const options::TlsFiles files{options.cert_file, options.key_file, options.trusted_ca_file, options.client_crl_file};
-  if (files.empty()) return nullptr;
-  const net::ServerTlsRules rules{options.tls_min_version, options.tls_max_version, options.cipher_suites,
-                                  options.client_cert_allowed_hostname};
-  const auto make = [rules](const net::TlsTexts& texts) { return net::make_server_tls(texts, rules); };
-  return std::make_unique<WatchedTls>("clients", files, make, sink);
 }
 
 void add_refusal_metrics(status::Registry& registry) {
@@ -167,6 +158,8 @@ net::ListenerOptions Frontend::listener_options() {
   listener.unsniffed_connections_max = std::max<std::size_t>(
       listener.unsniffed_connections_max,
       std::min(context_.options.max_connections / 4, context_.budget.reserve_bytes / silent_connection_bytes));
+  listener.unsniffed_connections_max = std::min(listener.unsniffed_connections_max, context_.files.silent_connections);
+  listener.last_descriptor = static_cast<int>(context_.files.last_descriptor);
   listener.is_probe = is_probe;
   listener.is_cure = is_cure;
   listener.reserve = &reserve_;

@@ -6,6 +6,7 @@
 #include "net/member_tls.hpp"
 #include "server/peering/member_rows.hpp"
 #include "server/peering/peering.hpp"
+#include "server/tls_files.hpp"
 
 namespace whitewater::server {
 namespace {
@@ -23,13 +24,9 @@ MemberGate::MemberGate(Peering& peering)
       fsm_(peering.disk.identity->cluster(), peering.disk.notes->closure()),
       lines_(1, distrust_line_interval) {
   const options::Options& options = peering.context.options;
-  const options::TlsFiles files{options.peer_cert_file,      options.peer_key_file,    options.peer_trusted_ca_file,
-                                options.peer_crl_file,       options.peer_secret_file, options.peer_client_cert_file,
-                                options.peer_client_key_file};
   const net::MemberNames names{options.peer_cert_allowed_cn, options.peer_cert_allowed_hostname,
                                [this] { return known_hosts(); }, options.peer_skip_client_san_verification};
-  const auto make = [names](const net::TlsTexts& texts) { return net::make_member_tls(texts, names); };
-  if (!files.empty()) files_.emplace("members", files, make, peering.context.sink);
+  files_ = watch_member_tls(options, names, peering.context.sink);
   if (!peering.disk.damaged_store) follow(*peering.disk.store);
   if (files_) return;
   if (fsm_.is_closed()) {

@@ -3,6 +3,7 @@
 // reactor thread.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -45,7 +46,7 @@ class MemberGate final : public net::PeerGate {
   net::Awaitable<std::optional<api::Status>> open();
 
   // Null without credentials.
-  [[nodiscard]] WatchedTls* files() { return files_ ? &*files_ : nullptr; }
+  [[nodiscard]] WatchedTls* files() { return files_.get(); }
   // status::MemberRow::peer_tls.
   [[nodiscard]] std::string state() const;
   [[nodiscard]] status::DoctorInput::Security facts() const;
@@ -63,7 +64,7 @@ class MemberGate final : public net::PeerGate {
 
   Peering& peering_;
   cluster::ClosureFsm fsm_;
-  std::optional<WatchedTls> files_;
+  std::unique_ptr<WatchedTls> files_;
   std::vector<std::string> discovered_;  // hosts
   std::set<std::string> introduced_;     // addresses; they count until there is a replica
   std::set<std::string> learned_;        // addresses; they count until the configuration has the leader

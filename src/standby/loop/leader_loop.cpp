@@ -3,6 +3,7 @@
 #include <boost/asio/post.hpp>
 
 #include "net/race.hpp"
+#include "options/source.hpp"
 #include "standby/loop/proposer.hpp"
 #include "standby/member_messages.hpp"
 #include "standby/source/members.hpp"
@@ -38,8 +39,12 @@ net::Awaitable<void> ask_for_reach(const MemberContext* context, rpc::Client::An
 }
 
 OwnLimits limits_of(const MemberContext& context) {
-  return {context.options.max_txn_ops, context.options.max_request_bytes, context.replica.quota_bytes(),
-          context.replica.fsm().compacts_automatically(), context.store().compact_revision() > 0};
+  return {context.options.max_txn_ops,
+          context.options.max_request_bytes,
+          context.replica.quota_bytes(),
+          context.replica.fsm().compacts_automatically(),
+          context.store().compact_revision() > 0,
+          options::source_asks_certificates(context.options)};
 }
 
 net::Awaitable<Answer<void>> propose_all(Proposer* proposer, Commands commands) {

@@ -237,6 +237,10 @@ net::Awaitable<void> compare_limits(Link* link, OwnLimits own, std::uint64_t quo
         "the source may grow to {} MiB, and this cluster to {} MiB: see --quota-backend-bytes and the volumes",
         quota_bytes >> 20, own.quota_bytes >> 20));
   }
+  if (own.asks_certificates) {
+    audit->caveats.emplace_back(
+        "this cluster refuses a client whose certificate has an RSA key of less than 2048 bits. etcd takes it");
+  }
   if (own.was_compacted && !own.compacts) {
     audit->caveats.emplace_back(
         "the source's history is compacted. Unless a client does that, set its --auto-compaction-retention here too");

@@ -10,8 +10,9 @@ struct OwnLimits {
   std::uint64_t txn_ops = 0;
   std::uint64_t request_bytes = 0;
   std::uint64_t quota_bytes = 0;
-  bool compacts = false;       // by itself
-  bool was_compacted = false;  // by the source
+  bool compacts = false;           // by itself
+  bool was_compacted = false;      // by the source
+  bool asks_certificates = false;  // of its clients, as the source does
 };
 
 // Over connections of its own.
