@@ -18,6 +18,10 @@ constexpr base::Duration kept_look_interval = base::milliseconds(500);
 
 base::Duration duration_of(std::int64_t seconds) { return base::seconds(std::min(seconds, kv::counted_seconds_max)); }
 
+// How much faster this member's clock may be than the holder's. Each is taken to keep within 500 ppm, the limit of the kernel's
+// frequency correction, apart from up to a second of faster slewing. A short lease gets at most a tenth.
+base::Duration margin_for(base::Duration ttl) { return std::min(ttl / 10, base::seconds(1) + ttl / 1000); }
+
 }  // namespace
 
 Lessor::Time Lessor::Countdown::deadline() const { return since + duration_of(seconds); }
@@ -38,7 +42,7 @@ Lessor::Countdown Lessor::countdown_of(const kv::Lease& lease) const {
 Lessor::Time Lessor::end_of(const Count& count) const {
   const Countdown countdown = countdown_of(count);
   const bool was_counted_as_follower = countdown.since <= clock_.term_start();
-  return countdown.deadline() + duration_of(count.ttl_seconds) / 10 +
+  return countdown.deadline() + margin_for(duration_of(count.ttl_seconds)) +
          (was_counted_as_follower ? options_.election_timeout : Time{0});
 }
 

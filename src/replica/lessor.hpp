@@ -3,7 +3,7 @@
 // whole time again. Owned by MemberFsm. Pure. It changes no lease: the commands that it asks for do.
 //
 // No lease ends early, whichever member leads:
-// - A tenth is added to its time, because clocks may drift apart by that much.
+// - A margin is added to its time, because clocks drift apart: a second and a thousandth of the TTL, but at most a tenth.
 // - A new leader adds an election time-out to what it counted as a follower.
 // - Time in which no holder could renew does not count (LeaseClock).
 // - After an outage a lease has its whole TTL again, as in etcd. Outages prolong a lease that is not renewed only so far.

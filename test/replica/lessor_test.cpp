@@ -88,6 +88,12 @@ TEST_CASE("S56: a lease that is not renewed ends after its time and a tenth of i
   CHECK(*end <= seconds(11) + 4 * step);
 }
 
+TEST_CASE("S56: a long lease gets a margin of one second and a thousandth of its time") {
+  Leases leases;
+  leases.grant(1, 3000);
+  leases.check_end(1, seconds(3004));
+}
+
 TEST_CASE("a lease that is renewed in time does not end") {
   Leases leases;
   leases.grant(1, 3);
