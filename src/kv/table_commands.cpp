@@ -60,13 +60,13 @@ void TableCommands::write_lease(const Lease& lease) {
 void TableCommands::grant_lease(const Lease& lease) {
   write_lease(lease);
   note_in_journal(encode_record(lease));
-  lease_changes_.push_back({lease.id, LeaseChange::Kind::renewed});
+  lease_changes_.push_back({.id = lease.id, .kind = LeaseChange::Kind::renewed, .is_grant = true});
 }
 
-void TableCommands::remove_lease(LeaseId id) {
+void TableCommands::remove_lease(LeaseId id, bool is_expiry) {
   overlay_.erase(indexes_.leases->find(id)->record);
   indexes_.leases->remove(id);
-  lease_changes_.push_back({id, LeaseChange::Kind::ended});
+  lease_changes_.push_back({.id = id, .kind = LeaseChange::Kind::ended, .is_expiry = is_expiry});
 }
 
 CommandResponse TableCommands::execute_grant(const GrantLease& request) {
@@ -81,10 +81,11 @@ Execution TableCommands::execute_revoke(const RevokeLease& request) {
   if (entry == nullptr) return ErrorCode::lease_not_found;
   const bool was_renewed = request.mark != 0 && request.mark != entry->lease.mark;
   if (was_renewed) return LeaseResponse{.header_revision = state_.current, .ttl_seconds = {}};
-  return [this, id = request.id](WriteTxn& writer, WorkBudget& budget) -> std::optional<CommandResponse> {
+  return [this, id = request.id, is_expiry = request.mark != 0](WriteTxn& writer,
+                                                                WorkBudget& budget) -> std::optional<CommandResponse> {
     if (!writer.delete_some(*indexes_.leases->find(id), budget)) return std::nullopt;
     state_.advance_revision(writer.revision());  // the journal names the revision of the deletes
-    remove_lease(id);
+    remove_lease(id, is_expiry);
     note_in_journal(encode_record(Lease{.id = id, .ttl_seconds = 1}), true);
     return LeaseResponse{.header_revision = state_.current, .ttl_seconds = {}};
   };

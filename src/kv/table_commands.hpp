@@ -27,6 +27,8 @@ struct LeaseChange {
   enum class Kind : std::uint8_t { renewed, marked, checkpointed, ended };  // a grant is a renewal too
   LeaseId id = 0;
   Kind kind = Kind::renewed;
+  bool is_grant = false;
+  bool is_expiry = false;
 };
 
 class TableCommands {
@@ -56,7 +58,7 @@ class TableCommands {
   Execution execute_quota(const ChangeQuota& change);
   void write_lease(const Lease& lease);
   void grant_lease(const Lease& lease);
-  void remove_lease(LeaseId id);
+  void remove_lease(LeaseId id, bool is_expiry = false);
   void write_quota(const Quota& quota, KeyUsage used);
   RecordId replace_auth_record(RecordId old, std::string bytes);
   void note_in_journal(std::string_view record, bool is_removal = false);

@@ -14,6 +14,14 @@ constexpr std::uint64_t flush_bytes_min = 16UL << 20;
 // A log that is full for longer does not just wait for a flush of the store.
 constexpr base::Duration log_freeing_time_max = base::seconds(3);
 
+void count(const kv::LeaseChange& change, bool is_leader, MemberCounters& counters) {
+  using Kind = kv::LeaseChange::Kind;
+  if (change.is_grant) ++counters.leases_granted;
+  if (change.kind == Kind::ended) ++counters.leases_revoked;
+  if (is_leader && change.kind == Kind::renewed && !change.is_grant) ++counters.leases_renewed;
+  if (is_leader && change.is_expiry) ++counters.leases_expired;
+}
+
 }  // namespace
 
 // With half of the log's budget in use, entries are kept only for followers that answer; with three quarters, for none.
@@ -59,6 +67,7 @@ void MemberFsm::count_leases() {
   kv::Store& store = replica_.store();
   lessor_.on_time(replica_.now(), raft_state_of(replica_.node(), store.applied_index()));
   const std::vector<kv::LeaseChange> changes = store.take_lease_changes();
+  for (const kv::LeaseChange& change : changes) count(change, replica_.is_leader(), counters_);
   // The holders have renewed their leases at the source, or could not reach a fenced cluster. So each gets its whole TTL.
   const bool has_thawed = std::exchange(is_frozen_, store.standby().is_frozen()) && !is_frozen_;
   if (std::exchange(counted_store_, &store) == &store && !has_thawed) {

@@ -70,6 +70,11 @@ struct MemberCounters {
   std::uint64_t entries_logged = 0;
   std::uint64_t disk_stalls = 0;      // times that a write of the log took longer than the limit
   std::uint64_t sick_hand_overs = 0;  // that this member has begun
+  std::uint64_t leases_granted = 0;
+  std::uint64_t leases_revoked = 0;
+  // As in etcd only the leader counts these two, so that their sum over the members is the cluster's.
+  std::uint64_t leases_renewed = 0;
+  std::uint64_t leases_expired = 0;
 };
 
 class MemberFsm {

@@ -37,13 +37,10 @@ double read_pass(const ServerSnapshot& snapshot) {
 // Like etcd, this exports some growing numbers as gauges. Dashboards' queries work with both, but a check of metric
 // types would notice a change.
 constexpr SnapshotRow snapshot_rows[] = {
-    {"etcd_server_has_leader", "Whether or not a leader exists. 1 is existence, 0 is not.", false,
-     read_member<&ServerSnapshot::has_leader>},
-    {"etcd_server_is_leader", "Whether or not this member is a leader. 1 if is, 0 otherwise.", false,
-     read_member<&ServerSnapshot::is_leader>},
-    {"etcd_server_is_learner", "Whether or not this member is a learner. 1 if is, 0 otherwise.", false,
-     read_member<&ServerSnapshot::is_learner>},
-    {"etcd_server_leader_changes_seen_total", "The number of leader changes seen.", true,
+    {"etcd_server_has_leader", "1 while this member knows a leader.", false, read_member<&ServerSnapshot::has_leader>},
+    {"etcd_server_is_leader", "1 while this member leads.", false, read_member<&ServerSnapshot::is_leader>},
+    {"etcd_server_is_learner", "1 while this member has no vote.", false, read_member<&ServerSnapshot::is_learner>},
+    {"etcd_server_leader_changes_seen_total", "Times that this member has learned of a new leader.", true,
      read_member<&ServerSnapshot::leader_changes>},
     {"whitewater_event_loop_stalls_total", "Gaps in the event loop over half the election timeout.", true,
      read_member<&ServerSnapshot::event_loop_stalls>},
@@ -51,18 +48,18 @@ constexpr SnapshotRow snapshot_rows[] = {
      read_member<&ServerSnapshot::disk_stalls>},
     {"whitewater_sick_hand_overs_total", "Times that this leader began to hand over because a majority found it slow.",
      true, read_member<&ServerSnapshot::sick_hand_overs>},
-    {"etcd_server_proposals_committed_total", "The total number of consensus proposals committed.", false,
-     read_member<&ServerSnapshot::proposals_committed>},
-    {"etcd_server_proposals_applied_total", "The total number of consensus proposals applied.", false,
+    {"etcd_server_proposals_committed_total", "Index of the newest entry that this member knows to be committed.",
+     false, read_member<&ServerSnapshot::proposals_committed>},
+    {"etcd_server_proposals_applied_total", "Index of the newest entry in this member's store.", false,
      read_member<&ServerSnapshot::proposals_applied>},
-    {"etcd_server_proposals_pending", "The current number of pending proposals to commit.", false,
+    {"etcd_server_proposals_pending", "Writes of this member's clients that wait for their outcome.", false,
      read_member<&ServerSnapshot::proposals_pending>},
-    {"etcd_server_proposals_failed_total", "The total number of failed proposals seen.", true,
-     read_member<&ServerSnapshot::proposals_failed>},
-    {"etcd_server_read_indexes_failed_total", "The total number of failed read indexes seen.", true,
+    {"etcd_server_proposals_failed_total", "Writes that this member accepted, and then refused, dropped or gave up on.",
+     true, read_member<&ServerSnapshot::proposals_failed>},
+    {"etcd_server_read_indexes_failed_total", "Linearizable reads for which no leader gave its confirmation.", true,
      read_member<&ServerSnapshot::read_indexes_failed>},
-    {"etcd_server_heartbeat_send_failures_total", "The total number of leader heartbeat send failures.", true,
-     read_member<&ServerSnapshot::heartbeat_send_failures>},
+    {"etcd_server_heartbeat_send_failures_total", "Messages for other members that were dropped before they were sent.",
+     true, read_member<&ServerSnapshot::heartbeat_send_failures>},
     {"etcd_server_quota_backend_bytes", "What the store may take in bytes: its quota, or else the data volume.", false,
      read_member<&ServerSnapshot::quota_bytes>},
     {"whitewater_data_volume_bytes", "Size of the data volume in bytes.", false,
@@ -82,45 +79,55 @@ constexpr SnapshotRow snapshot_rows[] = {
      read_member<&ServerSnapshot::auth_failures>},
     {"whitewater_data_volume_free_bytes", "Free space on the data volume in bytes.", false,
      read_member<&ServerSnapshot::free_bytes>},
-    {"etcd_mvcc_db_total_size_in_bytes", "Total size of the underlying database physically allocated in bytes.", false,
+    {"etcd_mvcc_db_total_size_in_bytes", "Bytes that the store takes on its volume.", false,
      read_member<&ServerSnapshot::db_size_bytes>},
-    {"etcd_mvcc_db_total_size_in_use_in_bytes", "Total size of the underlying database logically in use in bytes.",
+    {"etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes of the keys, values and history that no compaction has removed.",
      false, read_member<&ServerSnapshot::db_size_in_use_bytes>},
-    {"etcd_debugging_mvcc_current_revision", "The current revision of store.", false,
+    {"etcd_debugging_mvcc_current_revision", "Revision of the newest write in this member's store.", false,
      read_member<&ServerSnapshot::current_revision>},
-    {"etcd_debugging_mvcc_compact_revision", "The revision of the last compaction in store.", false,
+    {"etcd_debugging_mvcc_compact_revision", "History before this revision is compacted.", false,
      read_member<&ServerSnapshot::compact_revision>},
-    {"etcd_debugging_mvcc_keys_total", "Total number of keys.", false, read_member<&ServerSnapshot::keys>},
+    {"etcd_debugging_mvcc_keys_total", "Keys that exist now.", false, read_member<&ServerSnapshot::keys>},
     {"whitewater_history_unattended", "1 if the history makes up most of a large store, and nobody compacts it.", false,
      read_member<&ServerSnapshot::is_history_unattended>},
-    {"etcd_debugging_mvcc_total_put_size_in_bytes", "The total size of put kv pairs seen by this member.", false,
+    {"etcd_debugging_mvcc_total_put_size_in_bytes",
+     "Bytes of the keys and values of all puts that this member has applied.", false,
      read_member<&ServerSnapshot::put_bytes>},
-    {"etcd_mvcc_put_total", "Total number of puts seen by this member.", true, read_member<&ServerSnapshot::puts>},
-    {"etcd_mvcc_delete_total", "Total number of deletes seen by this member.", true,
-     read_member<&ServerSnapshot::deletes>},
-    {"etcd_mvcc_range_total", "Total number of ranges seen by this member.", true,
+    {"etcd_mvcc_put_total", "Puts that this member has applied.", true, read_member<&ServerSnapshot::puts>},
+    {"etcd_mvcc_delete_total", "Keys that this member has deleted.", true, read_member<&ServerSnapshot::deletes>},
+    {"etcd_mvcc_range_total", "Reads of a key or a range that this member has served.", true,
      read_member<&ServerSnapshot::ranges>},
-    {"etcd_mvcc_txn_total", "Total number of txns seen by this member.", true, read_member<&ServerSnapshot::txns>},
-    {"etcd_debugging_mvcc_watch_stream_total", "Total number of watch streams.", false,
+    {"etcd_mvcc_txn_total", "Transactions that this member has run.", true, read_member<&ServerSnapshot::txns>},
+    {"etcd_debugging_mvcc_watch_stream_total", "Open streams that carry watches.", false,
      read_member<&ServerSnapshot::watch_streams>},
-    {"etcd_debugging_mvcc_watcher_total", "Total number of watchers.", false, read_member<&ServerSnapshot::watches>},
-    {"etcd_debugging_mvcc_slow_watcher_total", "Total number of watchers that read the past.", false,
+    {"etcd_debugging_mvcc_watcher_total", "Open watches.", false, read_member<&ServerSnapshot::watches>},
+    {"etcd_debugging_mvcc_slow_watcher_total", "Watches that are catching up on earlier revisions.", false,
      read_member<&ServerSnapshot::watches_behind>},
-    {"etcd_debugging_mvcc_events_total", "Total number of events for watchers of this member.", true,
+    {"etcd_debugging_mvcc_events_total", "Events that this member has given to watches.", true,
      read_member<&ServerSnapshot::watch_events>},
-    {"etcd_disk_wal_write_bytes_total", "Total number of bytes written in WAL.", false,
+    {"etcd_debugging_lease_granted_total", "Grants of leases that this member has applied.", true,
+     read_member<&ServerSnapshot::leases_granted>},
+    {"etcd_debugging_lease_revoked_total", "Ends of leases that this member has applied, expiries included.", true,
+     read_member<&ServerSnapshot::leases_revoked>},
+    {"etcd_debugging_lease_renewed_total", "Renewals of leases that this member has applied while it led.", true,
+     read_member<&ServerSnapshot::leases_renewed>},
+    {"etcd_debugging_server_lease_expired_total", "Leases that have run out while this member led.", true,
+     read_member<&ServerSnapshot::leases_expired>},
+    {"etcd_disk_wal_write_bytes_total", "Bytes that this member has written to its log.", false,
      read_member<&ServerSnapshot::log_bytes_written>},
-    {"os_fd_used", "The number of used file descriptors.", false, read_member<&ServerSnapshot::open_fds>},
-    {"os_fd_limit", "The file descriptor limit.", false, read_member<&ServerSnapshot::max_fds>},
-    {"process_cpu_seconds_total", "Total user and system CPU time spent in seconds.", true,
+    {"os_fd_used", "Files and sockets that this process has open.", false, read_member<&ServerSnapshot::open_fds>},
+    {"os_fd_limit", "Files and sockets that this process may have open.", false, read_member<&ServerSnapshot::max_fds>},
+    {"process_cpu_seconds_total", "Seconds of CPU that this process has used, in the kernel too.", true,
      read_member<&ServerSnapshot::cpu_seconds>},
-    {"process_resident_memory_bytes", "Resident memory size in bytes.", false,
+    {"process_resident_memory_bytes", "Bytes of this process that are in physical memory.", false,
      read_member<&ServerSnapshot::resident_bytes>},
-    {"process_virtual_memory_bytes", "Virtual memory size in bytes.", false,
+    {"process_virtual_memory_bytes", "Bytes of address space that this process has mapped.", false,
      read_member<&ServerSnapshot::virtual_bytes>},
-    {"process_open_fds", "Number of open file descriptors.", false, read_member<&ServerSnapshot::open_fds>},
-    {"process_max_fds", "Maximum number of open file descriptors.", false, read_member<&ServerSnapshot::max_fds>},
-    {"process_start_time_seconds", "Start time of the process since unix epoch in seconds.", false,
+    {"process_open_fds", "Files and sockets that this process has open.", false,
+     read_member<&ServerSnapshot::open_fds>},
+    {"process_max_fds", "Files and sockets that this process may have open.", false,
+     read_member<&ServerSnapshot::max_fds>},
+    {"process_start_time_seconds", "When this process began, in seconds since 1970.", false,
      read_member<&ServerSnapshot::start_time_seconds>},
     {"whitewater_raft_term", "The current Raft term of this member.", false, read_member<&ServerSnapshot::term>},
     {"whitewater_log_batches_total", "Batches written to the log, each with one durable write.", true,
@@ -152,10 +159,10 @@ constexpr SnapshotRow snapshot_rows[] = {
     {"whitewater_peer_evicted_strangers_total",
      "Connections of peers closed before the handshake, to make room for newer ones.", true,
      read_member<&ServerSnapshot::peer_evicted_strangers>},
-    {"etcd_network_client_grpc_sent_bytes_total", "The total number of bytes sent to grpc clients.", true,
-     read_member<&ServerSnapshot::client_sent_bytes>},
-    {"etcd_network_client_grpc_received_bytes_total", "The total number of bytes received from grpc clients.", true,
-     read_member<&ServerSnapshot::client_received_bytes>},
+    {"etcd_network_client_grpc_sent_bytes_total", "Bytes that this member has written to its clients' connections.",
+     true, read_member<&ServerSnapshot::client_sent_bytes>},
+    {"etcd_network_client_grpc_received_bytes_total", "Bytes that this member has read from its clients' connections.",
+     true, read_member<&ServerSnapshot::client_received_bytes>},
     {"whitewater_snapshots_sent_total", "Snapshots that this leader brought to a follower.", true,
      read_member<&ServerSnapshot::snapshots_sent>},
     {"whitewater_snapshots_failed_total", "Attempts to bring a snapshot to a follower that ended early.", true,
@@ -214,9 +221,8 @@ void add_damage_families(Registry& registry, const std::shared_ptr<ServerSnapsho
   }
 }
 
-constexpr std::string_view started_help = "Total number of RPCs started on the server.";
-constexpr std::string_view handled_help =
-    "Total number of RPCs completed on the server, regardless of success or failure.";
+constexpr std::string_view started_help = "Calls that have arrived at this member.";
+constexpr std::string_view handled_help = "Calls that have ended, by their code.";
 
 // etcd's buckets: its dashboards read quantiles from them.
 const Buckets& disk_buckets_seconds() {
@@ -242,6 +248,10 @@ Labels labels_of(const api::Method& method) {
                                               : "unary"},
           {"grpc_service", method.name.substr(1, slash - 1)},
           {"grpc_method", method.name.substr(slash + 1)}};
+}
+
+bool waits_for_turn(const api::Method& method) {
+  return method.name == "/v3lockpb.Lock/Lock" || method.name == "/v3electionpb.Election/Campaign";
 }
 
 CallKind kind_of(const api::Method& method) {
@@ -273,15 +283,15 @@ std::string_view describe(Stage stage) {
 }
 
 ServerMetrics::ServerMetrics(Registry& registry, const ServerFacts& facts, std::function<ServerSnapshot()> read)
-    : log_sync(registry.histogram("etcd_disk_wal_fsync_duration_seconds",
-                                  "The latency distributions of fsync called by WAL.", disk_buckets_seconds())),
+    : log_sync(registry.histogram("etcd_disk_wal_fsync_duration_seconds", "Time until a write of the log is durable.",
+                                  disk_buckets_seconds())),
       backend_commit(registry.histogram("etcd_disk_backend_commit_duration_seconds",
-                                        "The latency distributions of commit called by backend.",
+                                        "Time to write a group of applied entries to the store.",
                                         disk_buckets_seconds())),
       batch_entries(registry.histogram("whitewater_log_batch_entries", "Entries in one batch of the log.",
                                        exponential_buckets(1, 2, 11))),
-      health_success(registry.counter("etcd_server_health_success", "The total number of successful health checks")),
-      health_failures(registry.counter("etcd_server_health_failures", "The total number of failed health checks")),
+      health_success(registry.counter("etcd_server_health_success", "Requests to /health that passed.")),
+      health_failures(registry.counter("etcd_server_health_failures", "Requests to /health that failed.")),
       registry_(registry),
       log_write_(registry.histogram("whitewater_log_write_duration_seconds",
                                     "From handing a batch to the log to its being durable.",
@@ -289,7 +299,7 @@ ServerMetrics::ServerMetrics(Registry& registry, const ServerFacts& facts, std::
       apply_(registry.histogram("whitewater_apply_duration_seconds", "Applying one batch of committed entries.",
                                 latency_buckets_seconds())),
       slow_apply_(registry.counter("etcd_server_slow_apply_total",
-                                   "The total number of slow apply requests (likely overloaded from slow disk).")),
+                                   "Writes that took over 100 ms from their commit until they were applied.")),
       requests_refused_(
           registry.counter("whitewater_requests_refused_total",
                            "Requests and watches refused for want of memory, space or room in a queue.")) {
@@ -298,17 +308,14 @@ ServerMetrics::ServerMetrics(Registry& registry, const ServerFacts& facts, std::
                                      "Time that a write spent in one stage on this member.", latency_buckets_seconds(),
                                      {{"stage", std::string(describe(static_cast<Stage>(i)))}});
   }
-  registry
-      .gauge("etcd_server_id", "Server or member ID in hexadecimal format. 1 for 'server_id' label.",
-             {{"server_id", facts.member_id_hex}})
+  registry.gauge("etcd_server_id", "Constant 1; the label is this member's id.", {{"server_id", facts.member_id_hex}})
       .set(1);
   registry
-      .gauge("etcd_server_version", "Which version is running. 1 for 'server_version' label with current version.",
+      .gauge("etcd_server_version", "Constant 1; the label is the version of etcd whose API this member serves.",
              {{"server_version", std::string(api::emulated_etcd_version)}})
       .set(1);
   registry
-      .gauge("etcd_cluster_version",
-             "Which version is running. 1 for 'cluster_version' label with current cluster version",
+      .gauge("etcd_cluster_version", "Constant 1; the label is that version's first two numbers.",
              {{"cluster_version", std::string(api::emulated_cluster_version.substr(0, 3))}})
       .set(1);
   registry
@@ -345,7 +352,8 @@ MethodMetrics& ServerMetrics::of(const api::Method& method) {
   made.started = &registry_.counter("grpc_server_started_total", started_help, labels);
   // etcd's dashboard counts open streams as started minus handled, and shows nothing while one of the two is missing.
   handled(method, api::GrpcCode::ok);
-  if (!method.gives_stream) {
+  // etcd's alert on slow requests reads this histogram, and a wait for a lock or an election is not slowness.
+  if (!method.gives_stream && !waits_for_turn(method)) {
     made.handling = &registry_.histogram("grpc_server_handling_seconds", "Time that the server took for a unary call.",
                                          handling_buckets_seconds(), labels);
   }
@@ -403,20 +411,22 @@ void ServerMetrics::on_log_written(base::Duration duration) {
 }
 
 Counter& ServerMetrics::peer_sent_bytes(std::string_view to) {
-  return registry_.counter("etcd_network_peer_sent_bytes_total", "The total number of bytes sent to peers.",
+  return registry_.counter("etcd_network_peer_sent_bytes_total", "Bytes that this member has sent to another one.",
                            {{"To", std::string(to)}});
 }
 Counter& ServerMetrics::peer_received_bytes(std::string_view from) {
-  return registry_.counter("etcd_network_peer_received_bytes_total", "The total number of bytes received from peers.",
+  return registry_.counter("etcd_network_peer_received_bytes_total", "Bytes that this member has got from another one.",
                            {{"From", std::string(from)}});
 }
 Counter& ServerMetrics::peer_sent_failures(std::string_view to) {
-  return registry_.counter("etcd_network_peer_sent_failures_total", "The total number of send failures from peers.",
+  return registry_.counter("etcd_network_peer_sent_failures_total",
+                           "Messages for another member that were dropped before they were sent.",
                            {{"To", std::string(to)}});
 }
 Histogram& ServerMetrics::peer_round_trip(std::string_view to) {
-  return registry_.histogram("etcd_network_peer_round_trip_time_seconds", "Round-Trip-Time histogram between peers.",
-                             round_trip_buckets_seconds(), {{"To", std::string(to)}});
+  return registry_.histogram("etcd_network_peer_round_trip_time_seconds",
+                             "Time from a ping to another member until its answer.", round_trip_buckets_seconds(),
+                             {{"To", std::string(to)}});
 }
 
 }  // namespace whitewater::status

@@ -74,6 +74,10 @@ struct ServerSnapshot {
   std::int64_t compact_revision = 0;
   std::uint64_t keys = 0;
   bool is_history_unattended = false;
+  std::uint64_t leases_granted = 0;
+  std::uint64_t leases_revoked = 0;
+  std::uint64_t leases_renewed = 0;
+  std::uint64_t leases_expired = 0;
   std::uint64_t puts = 0;
   std::uint64_t deletes = 0;
   std::uint64_t ranges = 0;

@@ -361,6 +361,21 @@ TEST_CASE("S56: a leader ends what is not renewed by proposals of its own, which
   CHECK(solo.fsm.lessor().by_expiry(solo.fsm.replica().store().leases()).empty());
 }
 
+TEST_CASE("leases are counted as etcd counts them: an expiry is also a revocation, and a grant is no renewal") {
+  Solo solo;
+  solo.propose(kv::RaiseLevel{kv::level_leases});
+  solo.pass(base::milliseconds(100));
+  for (const kv::LeaseId id : {7, 8, 9}) solo.propose(kv::GrantLease{id, id == 7 ? 2 : 60});
+  solo.propose(kv::RenewLeases{{8, 404}});
+  solo.propose(kv::RevokeLease{9});
+  for (int i = 0; i < 30; ++i) solo.pass(base::milliseconds(100));
+  const MemberCounters& counters = solo.fsm.counters();
+  CHECK(counters.leases_granted == 3);
+  CHECK(counters.leases_renewed == 1);
+  CHECK(counters.leases_revoked == 2);
+  CHECK(counters.leases_expired == 1);
+}
+
 TEST_CASE("S114: a frozen cluster proposes nothing for its leases, and each has its whole TTL afterwards") {
   Solo solo;
   const kv::Store& store = solo.fsm.replica().store();

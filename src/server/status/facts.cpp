@@ -238,6 +238,10 @@ status::ServerSnapshot metrics_of(const Facts& facts, const Usage& usage) {
   metrics.keys = usage.store.keys;
   metrics.is_history_unattended = status::is_unattended(history_of(replica, usage.store));
   metrics.log_entries = replica.counters.entries_logged;
+  metrics.leases_granted = replica.counters.leases_granted;
+  metrics.leases_revoked = replica.counters.leases_revoked;
+  metrics.leases_renewed = replica.counters.leases_renewed;
+  metrics.leases_expired = replica.counters.leases_expired;
   metrics.puts = replica.store.puts;
   metrics.deletes = replica.store.deletes;
   metrics.ranges = replica.store.ranges;
