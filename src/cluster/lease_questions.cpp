@@ -1,5 +1,7 @@
 #include "cluster/lease_questions.hpp"
 
+#include <span>
+
 #include "kv/command_codec.hpp"
 
 namespace whitewater::cluster {
@@ -34,15 +36,19 @@ net::Awaitable<LeaseAnswer> LeaseQuestions::ask_leader(LeaseQuestion question, b
 }
 
 net::Awaitable<base::Result<std::vector<std::int64_t>>> LeaseQuestions::renew(std::vector<std::int64_t> leases) {
-  const std::size_t count = leases.size();
-  if (count > renewal_leases_max) co_return Errc::limit_exceeded;
-  const rpc::Answer bytes =
-      co_await rpc_.call_leader(rpc::renewal, &replica_.node(), encode(Renewal{std::move(leases)}));
-  auto answer = bytes ? decode_renewal_answer(*bytes) : bytes.error();
-  if (!answer) co_return answer.error();
-  if (answer->refusal != Errc{}) co_return answer->refusal;
-  if (answer->ttl_seconds.size() != count) co_return Errc::malformed;
-  co_return std::move(answer->ttl_seconds);
+  std::vector<std::int64_t> ttl_seconds;
+  while (ttl_seconds.size() < leases.size()) {
+    const auto rest = std::span(leases).subspan(ttl_seconds.size());
+    const auto part = rest.first(std::min(rest.size(), renewal_leases_max));
+    std::string request = encode(Renewal{{part.begin(), part.end()}});
+    const rpc::Answer bytes = co_await rpc_.call_leader(rpc::renewal, &replica_.node(), std::move(request));
+    const auto answer = bytes ? decode_renewal_answer(*bytes) : bytes.error();
+    if (!answer) co_return answer.error();
+    if (answer->refusal != Errc{}) co_return answer->refusal;
+    if (answer->ttl_seconds.size() != part.size()) co_return Errc::malformed;
+    ttl_seconds.insert(ttl_seconds.end(), answer->ttl_seconds.begin(), answer->ttl_seconds.end());
+  }
+  co_return ttl_seconds;
 }
 
 net::Awaitable<RenewalAnswer> LeaseQuestions::renew_as_leader(Renewal renewal) {

@@ -7,8 +7,16 @@
 
 #include "kv/command_codec.hpp"
 #include "net/event.hpp"
+#include "net/race.hpp"
 
 namespace whitewater::service {
+namespace {
+
+constexpr base::Duration look_interval = base::milliseconds(100);
+// Enough for an election. Afterwards the log gives the renewal its usual time-out and error.
+constexpr base::Duration leader_patience = base::seconds(3);
+
+}  // namespace
 
 using Renewed = base::Result<kv::LeaseResponse>;
 
@@ -59,6 +67,37 @@ class LeaseRenewals::Waiter {
   std::list<net::Event*>::iterator place_;
 };
 
+bool LeaseRenewals::is_late() const {
+  using enum base::Symptom;
+  const base::Symptom symptom = host_.replica()->symptom();
+  return (symptom == disk_stalled || symptom == behind || symptom == entries_lost) && host_.standby() == nullptr;
+}
+
+net::Awaitable<void> LeaseRenewals::wait_until_late() {
+  while (!is_late()) co_await net::sleep_for(look_interval);
+}
+
+net::Awaitable<Renewed> LeaseRenewals::write_to_log(const std::vector<kv::LeaseId>* ids) {
+  const WriteOutcome written = co_await host_.replica()->write(net::now(), kv::encode_command(kv::RenewLeases{*ids}));
+  if (!written.response) co_return written.response.error();
+  if (const auto* renewed = std::get_if<kv::LeaseResponse>(&*written.response)) co_return *renewed;
+  // There are no leases at all.
+  co_return kv::LeaseResponse{host_.replica()->store().current_revision(), std::vector<std::int64_t>(ids->size())};
+}
+
+net::Awaitable<Renewed> LeaseRenewals::send(const std::vector<kv::LeaseId>* ids) {
+  if (!is_late()) {
+    if (auto renewed = co_await net::race(write_to_log(ids), wait_until_late())) co_return std::move(*renewed);
+  }
+  for (const base::Instant end = net::now() + leader_patience; is_late() && net::now() < end;) {
+    auto ttl_seconds = co_await host_.renew_at_leader(*ids);
+    if (ttl_seconds) co_return kv::LeaseResponse{host_.replica()->store().current_revision(), std::move(*ttl_seconds)};
+    if (ttl_seconds.error() == base::Errc::unsupported_version) break;
+    co_await net::sleep_for(look_interval);
+  }
+  co_return co_await write_to_log(ids);
+}
+
 net::Awaitable<Renewed> LeaseRenewals::renew(std::vector<kv::LeaseId> ids) {
   WW_ASSERT(ids.size() <= kv::lease_list_max);
   while (true) {
@@ -74,17 +113,7 @@ net::Awaitable<Renewed> LeaseRenewals::renew(std::vector<kv::LeaseId> ids) {
       Lead lead(*this, batch);
       co_await boost::asio::post(net::use_awaitable);
       lead.close();
-      const WriteOutcome written =
-          co_await host_.replica()->write(net::now(), kv::encode_command(kv::RenewLeases{batch->ids}));
-      if (!written.response) {
-        batch->outcome = written.response.error();
-      } else if (const auto* renewed = std::get_if<kv::LeaseResponse>(&*written.response)) {
-        batch->outcome = *renewed;
-      } else {
-        // There are no leases at all.
-        batch->outcome = kv::LeaseResponse{host_.replica()->store().current_revision(),
-                                           std::vector<std::int64_t>(batch->ids.size())};
-      }
+      batch->outcome = co_await send(&batch->ids);
     }
     if (!batch->outcome) continue;
     if (!*batch->outcome) co_return batch->outcome->error();

@@ -265,31 +265,18 @@ net::Awaitable<void> LeaseService::answer_renewals(Renewing* renewing, Caller* c
   }
 }
 
-// A renewal is answered when this member has applied it. At etcd it needs no disk and no store, so a member whose own ones are late
-// asks the leader instead. A lease that this member does not know yet has keys that it cannot judge, so with users it has to wait.
-bool LeaseService::should_renew_at_leader(bool knows_all) {
-  const base::Symptom symptom = host_.replica()->symptom();
-  const bool is_late = symptom == base::Symptom::disk_stalled || symptom == base::Symptom::behind;
-  return is_late && host_.standby() == nullptr && (knows_all || !host_.replica()->store().auth().is_enabled());
-}
-
-// Leases that this member does not know may be new. The log is not asked for those that do not exist.
+// Leases that this member does not know may be new. The log is not asked for those that do not exist. A member that is late leaves that
+// question to the leader, unless there are users: it could not judge the keys of such a lease.
 net::Awaitable<LeaseService::Renewed> LeaseService::renew(std::vector<kv::LeaseId> ids, Caller* caller) {
   const auto is_known = [&](kv::LeaseId id) { return host_.replica()->store().leases().find(id) != nullptr; };
+  const bool asks_for_unknown =
+      renewals_.is_late() && are_there_leases() && !host_.replica()->store().auth().is_enabled();
+  if (!asks_for_unknown && !std::ranges::all_of(ids, is_known)) {
+    if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
+  }
   const auto may_renew = [&](const kv::Rights& rights) {
     return std::ranges::all_of(ids, [&](kv::LeaseId id) { return rights.allows_lease(kv::Access::write, id); });
   };
-  if (should_renew_at_leader(std::ranges::all_of(ids, is_known))) {
-    if (auto refused = co_await host_.guard().admit(caller, {"LeaseKeepAlive", may_renew}))
-      co_return std::move(*refused);
-    // Renewing twice does no harm, so any failure falls back to the log. A leader of an earlier version is one.
-    if (auto ttl_seconds = co_await host_.renew_at_leader(ids)) {
-      co_return kv::LeaseResponse{host_.replica()->store().current_revision(), std::move(*ttl_seconds)};
-    }
-  }
-  if (!std::ranges::all_of(ids, is_known)) {
-    if (auto refused = co_await wait_for_store()) co_return std::move(*refused);
-  }
   if (auto refused = co_await host_.guard().admit(caller, {"LeaseKeepAlive", may_renew})) co_return std::move(*refused);
   if (host_.standby() != nullptr) {
     const kv::Command command = kv::RenewLeases{ids};
@@ -298,7 +285,7 @@ net::Awaitable<LeaseService::Renewed> LeaseService::renew(std::vector<kv::LeaseI
       co_return std::get<kv::LeaseResponse>(std::move(**forwarded));
     }
   }
-  if (std::ranges::none_of(ids, is_known)) {
+  if (!asks_for_unknown && std::ranges::none_of(ids, is_known)) {
     co_return kv::LeaseResponse{host_.replica()->store().current_revision(), std::vector<std::int64_t>(ids.size())};
   }
   auto renewed = co_await renewals_.renew(std::move(ids));

@@ -51,7 +51,6 @@ class LeaseService {
   net::Awaitable<Renewed> write(const kv::Command* command, CallContext* context);
   // After wait_for_store(). The TTL is zero if there is no such lease.
   net::Awaitable<Timed> time_of(kv::LeaseId id);
-  [[nodiscard]] bool should_renew_at_leader(bool knows_all);
   net::Awaitable<Renewed> renew(std::vector<kv::LeaseId> ids, Caller* caller);
   net::Awaitable<void> read_renewals(Renewing* renewing);
   net::Awaitable<void> answer_renewals(Renewing* renewing, Caller* caller);

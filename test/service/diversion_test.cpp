@@ -183,9 +183,16 @@ TEST_CASE("S134: a client that repeats no call is never refused, and reconnects 
   CHECK(reconnects == (severity == Severity::late ? 0 : 10));
 }
 
-TEST_CASE("a late member ends the watches of a connection once, and takes a watch that comes back four times") {
+TEST_CASE("S134: a late member ends watches only once their client answers, and takes one that comes back four times") {
   DiversionFsm fsm(fell_sick, Severity::late);
-  const DiversionFsm::Origin origin = connect_at(fell_sick);
+  const DiversionFsm::Origin origin = connect_at(fell_sick - seconds(1));
+  ++origin->acks.count;
+  fsm.on_stream(origin);
+  const DiversionFsm::Plan first = fsm.look(fell_sick);
+  CHECK(first.moved_watches.empty());
+  REQUIRE(first.orders.size() == 1);
+  CHECK(first.orders[0].kind == Kind::ping);
+  ++origin->acks.count;
   fsm.on_stream(origin);
   CHECK(fsm.look(fell_sick).moved_watches.size() == 1);
   for (int i = 0; i < 4; ++i) CHECK(fsm.refuses_watch(fell_sick, origin));

@@ -158,6 +158,40 @@ TEST_CASE("renewals of one turn are one command of the log") {
   });
 }
 
+TEST_CASE("S134: a member that falls behind renews at the leader, also what was waiting in its log") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Leases leases;
+    (void)co_await leases.grant(60, 1);
+    leases.host.renewed_at_leader = std::vector<std::int64_t>{59};
+    leases.host.solo->holds_writes = leases.host.solo->holds_barriers = true;
+    RenewalStream waiting({1});
+    RenewalStream of_new_lease({2});
+    const auto renew = [](Leases* of, RenewalStream* stream) -> net::Awaitable<void> {
+      CHECK((co_await of->service.keep_alive(stream, &of->context)).has_value());
+    };
+    net::TaskGroup tasks(executor);
+    tasks.spawn(renew(&leases, &waiting));
+    CHECK(co_await net::fixture::eventually([&] { return leases.host.solo->held_write != nullptr; }));
+    leases.host.solo->sickness = base::Symptom::entries_lost;
+    CHECK(co_await net::fixture::eventually([&] { return waiting.answers == "1:59 "; }));
+    tasks.spawn(renew(&leases, &of_new_lease));
+    CHECK(co_await net::fixture::eventually([&] { return of_new_lease.answers == "2:59 "; }));
+    tasks.cancel();
+    co_await tasks.join();
+  });
+}
+
+TEST_CASE("a member that is behind renews through the log if its leader is of an earlier version") {
+  run_on_reactor([](net::Executor) -> net::Awaitable<void> {
+    Leases leases;
+    (void)co_await leases.grant(60, 1);
+    leases.host.solo->sickness = base::Symptom::behind;
+    RenewalStream stream({1, 9});
+    CHECK((co_await leases.service.keep_alive(&stream, &leases.context)).has_value());
+    CHECK(stream.answers == "1:60 9:0 ");
+  });
+}
+
 TEST_CASE("a stream that is cut ends the call, and so does a member without a leader") {
   run_on_reactor([](net::Executor) -> net::Awaitable<void> {
     Leases leases;

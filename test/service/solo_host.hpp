@@ -29,6 +29,7 @@ class SoloReplica final : public ReplicaAccess {
 
   void begin_write(base::Instant accepted, std::string command, Waiter<WriteOutcome>& waiter) override {
     proposed += command;
+    if (holds_writes) return waiter.wait_in(held_write);
     const auto ticket = env_.replica->on_propose(env_.now, accepted, base::SharedBytes(std::move(command)));
     if (!ticket) return waiter.on_outcome({ticket.error(), {}, env_.now});
     if (next_in_batch)
@@ -56,6 +57,8 @@ class SoloReplica final : public ReplicaAccess {
   base::Symptom symptom() const override { return sickness; }
   std::size_t healthy_peers() const override { return healthy; }
   std::size_t healthy = 2;
+  bool holds_writes = false;
+  Waiter<WriteOutcome>* held_write = nullptr;
   base::Symptom sickness = base::Symptom::none;
   bool is_store_damaged() const override { return is_damaged; }
   bool is_damaged = false;

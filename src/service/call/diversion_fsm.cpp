@@ -50,8 +50,7 @@ bool DiversionFsm::refuses(const Origin& origin, Call call) {
   Connection& connection = find(origin);
   connection.has_call = true;
   connection.stays |= !call.is_repeated;
-  const bool is_measured = origin->acks.count > connection.stale_acks;
-  if (connection.stays || (!is_measured && severity_ == Severity::late)) return false;
+  if (connection.stays || (!connection.is_measured(*origin) && severity_ == Severity::late)) return false;
   if (call.timeout >= timeout_max) call.timeout.reset();
   Refused attempt{call.timeout};
   if (const auto earlier = find_earlier(connection.refused, call); earlier != connection.refused.end()) {
@@ -135,6 +134,10 @@ void DiversionFsm::count_outcomes(Connection& connection, std::uint64_t acks) {
   connection.stays |= connection.returns >= returns_max;
 }
 
+bool DiversionFsm::has_watches_to_move(const Connection& connection) const {
+  return severity_ == Severity::late && connection.has_stream && !connection.have_watches_moved;
+}
+
 std::optional<Kind> DiversionFsm::order_for(base::Instant now, const net::Origin& origin,
                                             const Connection& connection) const {
   if (!connection.stays && connection.departures >= departures_min) return Kind::stay_away;
@@ -145,7 +148,8 @@ std::optional<Kind> DiversionFsm::order_for(base::Instant now, const net::Origin
         connection.list_due ? now >= *connection.list_due : has_stayed && (connection.stays || connection.has_stream);
     if (is_due) return Kind::reconnect;
   }
-  const bool is_tested = connection.has_call || !connection.refused.empty() || !connection.served.empty();
+  const bool is_tested = connection.has_call || !connection.refused.empty() || !connection.served.empty() ||
+                         has_watches_to_move(connection);
   return is_tested && !connection.stays ? std::optional(Kind::ping) : std::nullopt;
 }
 
@@ -165,8 +169,9 @@ DiversionFsm::Plan DiversionFsm::look(base::Instant now) {
     if (connection.stays) {
       connection.refused.clear();
       connection.served.clear();
-    } else if (connection.has_stream && severity_ == Severity::late &&
-               !std::exchange(connection.have_watches_moved, true)) {
+    } else if (has_watches_to_move(connection) && connection.is_measured(*origin)) {
+      // A client that answers no PING could not open its watches again, although their events may still reach it.
+      connection.have_watches_moved = true;
       plan.moved_watches.push_back(origin);
     }
     connection.has_call = connection.has_stream = false;

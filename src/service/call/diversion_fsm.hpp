@@ -83,12 +83,15 @@ class DiversionFsm {
     unsigned refused_watches = 0;
     base::Instant watch_refused_at{};
     std::optional<base::Instant> list_due{};
+
+    [[nodiscard]] bool is_measured(const net::Origin& origin) const { return origin.acks.count > stale_acks; }
   };
 
   Connection& find(const Origin& origin);
   [[nodiscard]] static RefusedCalls::iterator find_earlier(RefusedCalls& refused, const Call& call);
   [[nodiscard]] bool can_afford_refusal(const net::Origin& origin, const Refused& call,
                                         std::optional<base::Duration> timeout) const;
+  [[nodiscard]] bool has_watches_to_move(const Connection& connection) const;
   static void count_outcomes(Connection& connection, std::uint64_t acks);
   [[nodiscard]] std::optional<net::ConnectionOrder::Kind> order_for(base::Instant now, const net::Origin& origin,
                                                                     const Connection& connection) const;
