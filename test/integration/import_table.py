@@ -9,6 +9,7 @@ import subprocess
 import zlib
 
 from backups import Store
+from certificates import Authority
 from etcd_programs import ENVIRONMENT, fetch
 from harness import NET, ROOT, Client, Failure, Process, Skip, b64, check, skip_under_sanitizer, wait_for
 
@@ -101,10 +102,10 @@ class Site:
         self.check_value(value)
         self.stop()
 
-    def check_refused(self, why, *flags, **more):
+    def check_refused(self, why, *flags, code=3, **more):
         before = digests_of(self.data)
         process = self.launch(self.ours, *flags, **more)
-        check(not self.comes_up(process) and process.child.returncode == 3 and why in self.said(), f"not refused with {why!r}: {self.said()}")
+        check(not self.comes_up(process) and process.child.returncode == code and why in self.said(), f"not refused with {why!r}: {self.said()}")
         check(digests_of(self.data) == before, f"the refusal with {why!r} has changed the directory")
 
     def check_etcd_is_kept_out(self):
@@ -172,6 +173,17 @@ def etcd_runs(site):
     check(site.launch(site.ours).child.wait(30) == 3 and "that etcd is running" in site.said(), site.said())
     site.processes[-2].stop(60)
     site.check_serves(site.ours, "before")
+
+
+@row("before", "a certificate has an RSA key of less than 2048 bits")
+def weak_key(site):
+    def flags(bits):
+        certificate, key = authority.sign(f"rsa-{bits}", "serverAuth", [site.host], rsa_bits=bits)
+        return f"--listen-client-urls=http://{site.host}:2379,https://{site.host}:2378", f"--cert-file={certificate}", f"--key-file={key}"
+    authority = Authority(site.folder, "authority")
+    site.begin_stopped()
+    site.check_refused("RSA key of 1024 bits", *flags(1024), code=2)
+    site.check_serves(site.ours, "before", *flags(2048))
 
 
 @row("before", "etcd was killed, and its WAL goes beyond its database")

@@ -53,7 +53,8 @@ def wait_sick(member, symptom):
 
 def count_served(member, method):
     lines = member.get("/metrics", timeout=20).body.decode().splitlines()
-    return sum(float(line.split()[-1]) for line in lines if line.startswith("grpc_server_handled_total{") and f'"{method}"' in line and '"OK"' in line)
+    handled = [line for line in lines if line.startswith("grpc_server_handled_total{")]
+    return sum(float(line.split()[-1]) for line in handled if f'"{method}"' in line and '"OK"' in line)
 
 
 def count_puts(member):
@@ -364,5 +365,5 @@ def scenario_kube_apiserver_starts(context):
             server.start(",".join(f"http://{member.address}:{RAFT_PORT}" for member in cluster.members))
             context.figure("ready after", f"{time.time() - began:.1f} s")
             check(count_served(leader, "RangeStream") + count_served(other, "RangeStream") > 20, "this kube-apiserver does not list by RangeStream")
-            failed = [line for line in server.process.lines() if "failed to sync with latest state" in line or "unexpected ListAndWatch error" in line]
+            failed = [line for line in server.process.lines() if "failed to sync with latest state" in line or "ListAndWatch error" in line]
             check(not failed, f"{len(failed)} lists have failed: {failed[:2]}")

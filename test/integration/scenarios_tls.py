@@ -105,8 +105,9 @@ def scenario_certificates_of_etcd(context):
         kinds = [namesake, authority.sign("no-signing", both, addresses, rsa_bits=2048, more="keyUsage=critical,keyEncipherment"),
                  authority.sign("any-use", "anyExtendedKeyUsage", addresses, more="nsCertType=objsign")]
         for member, (certificate, key) in zip(cluster.members, kinds):
-            member.environment = {f"WHITEWATER_{side}{part}_FILE": str(file) for side in ("", "PEER_") for part, file in (("CERT", certificate), ("KEY", key))}
-            member.environment["WHITEWATER_PEER_SKIP_CLIENT_SAN_VERIFICATION"] = "true"
+            member.environment = {"WHITEWATER_CERT_FILE": str(certificate), "WHITEWATER_KEY_FILE": str(key),
+                                  "WHITEWATER_PEER_CERT_FILE": str(certificate), "WHITEWATER_PEER_KEY_FILE": str(key),
+                                  "WHITEWATER_PEER_SKIP_CLIENT_SAN_VERIFICATION": "true"}
         cluster.start()
         for member, kind in zip(cluster.members, kinds):
             check(Etcdctl([member]).out(*flags(authority.file, *kind), "put", "a", "1") == "OK", f"a client with {kind[0].name}")

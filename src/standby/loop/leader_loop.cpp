@@ -3,7 +3,6 @@
 #include <boost/asio/post.hpp>
 
 #include "net/race.hpp"
-#include "options/source.hpp"
 #include "standby/loop/proposer.hpp"
 #include "standby/member_messages.hpp"
 #include "standby/source/members.hpp"
@@ -44,7 +43,7 @@ OwnLimits limits_of(const MemberContext& context) {
           context.replica.quota_bytes(),
           context.replica.fsm().compacts_automatically(),
           context.store().compact_revision() > 0,
-          options::source_asks_certificates(context.options)};
+          source_asks_certificates(context.options)};
 }
 
 net::Awaitable<Answer<void>> propose_all(Proposer* proposer, Commands commands) {
