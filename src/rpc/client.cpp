@@ -15,6 +15,9 @@ using base::Errc;
 constexpr base::Duration dial_timeout = base::milliseconds(1500);  // for each address
 constexpr base::Duration idle_time_max = base::seconds(5);         // half of what the other side waits
 constexpr base::Duration connection_age_max = base::seconds(60);   // a handshake checks the certificates' dates again
+// After a call that has had no answer for so long, the next ones to that member use small segments for a time.
+constexpr base::Duration silence_min = base::seconds(1);
+constexpr base::Duration small_segments_time = base::seconds(60);
 constexpr base::Duration retry_pause = base::milliseconds(50);
 
 struct Framing {
@@ -59,9 +62,11 @@ Client::Connection Client::take_connection(Kind kind, base::NodeId member) {
     const bool is_trusted = one.tls == gate.tls() && (one.dialed.peer.is_encrypted || gate.may_dial_plain());
     return !is_trusted || now - one.used_at > idle_time_max || now - one.opened_at > connection_age_max;
   });
+  std::erase_if(timed_out_, [now = net::now()](const auto& item) { return now - item.second > small_segments_time; });
   Connection fresh{hello_to(member)};
+  if (timed_out_.contains(member)) fresh.segments = net::Segments::small;
   const auto fits = [&](const Connection& one) {
-    return one.hello == fresh.hello && may_keep(kind, one.dialed.peer.version);
+    return one.hello == fresh.hello && one.segments == fresh.segments && may_keep(kind, one.dialed.peer.version);
   };
   for (auto found = idle_.begin(); (found = std::find_if(found, idle_.end(), fits)) != idle_.end();) {
     Connection kept = std::move(*found);
@@ -76,7 +81,8 @@ net::Awaitable<Answer> Client::exchange(Kind kind, Connection* connection, std::
   if (!connection->dialed.stream) {
     connection->tls = directory_.gate()->tls();
     connection->opened_at = net::now();
-    auto dialed = co_await net::dial_any(connection->endpoints, connection->hello, dial_timeout, directory_.gate());
+    auto dialed = co_await net::dial_any(connection->endpoints, connection->hello, dial_timeout, directory_.gate(), {},
+                                         connection->segments);
     if (!dialed) co_return dialed.error();
     connection->dialed = std::move(*dialed);
     directory_.on_dialed(connection->dialed.peer);
@@ -110,7 +116,14 @@ net::Awaitable<Answer> Client::call(Kind kind, core::Member member, std::string 
     if (!endpoints) co_return endpoints.error();
     connection.endpoints = std::move(*endpoints);
   }
-  Answer answer = co_await net::with_timeout(exchange(kind, &connection, std::move(request)), limit);
+  Answer answer = Errc::cancelled;
+  {
+    // A caller's own time-out ends this call by an exception.
+    const boost::scope::scope_exit note_silence([&, began = net::now()] {
+      if (!answer && connection.dialed.stream && net::now() - began >= silence_min) timed_out_[member.id] = net::now();
+    });
+    answer = co_await net::with_timeout(exchange(kind, &connection, std::move(request)), limit);
+  }
   connection.used_at = net::now();
   if (!answer) {
     // The member may have moved without closing its connections, and each of them would cost another time-out.

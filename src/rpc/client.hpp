@@ -62,6 +62,7 @@ class Client {
   struct Connection {
     net::Hello hello;  // the other side judges every call by it
     std::vector<net::Endpoint> endpoints{};
+    net::Segments segments = net::Segments::usual;
     net::SharedContext tls{};
     net::DialedPeer dialed{};  // has no stream before the first call
     base::Instant opened_at{};
@@ -76,6 +77,8 @@ class Client {
   Directory& directory_;
   const Dispatcher& own_;
   std::list<Connection> idle_;  // the most recently used first
+  // The members to which a call has timed out on an open connection, and when. Their path may drop large packets.
+  std::map<base::NodeId, base::Instant> timed_out_;
   // The calls in flight and then those that wait, by member and kind.
   std::map<std::pair<base::NodeId, std::uint8_t>, std::list<net::Event>> queues_;
 };

@@ -202,6 +202,19 @@ def scenario_small_mtu(context):
         wait_for("the member has the new value", lambda: cluster.get("large", via=leader), 60)
 
 
+def scenario_small_mtu_and_a_restart(context):
+    """S161: a follower that has restarted meanwhile needs that leader's last entries. It gets them in small packets."""
+    with started(context) as (cluster, network, leader, (restarted, other)):
+        with network.narrowed(1000, *ways_of(cluster, leader)), contextlib.closing(RawGrpc(leader)) as client:
+            began = time.monotonic()
+            client.call("KV/Put", field(1, b"lost") + field(2, bytes(5000)))
+            time.sleep(0.5)
+            restarted.kill()
+            restarted.start()
+            cluster.put("large", "w" * 5000, via=other, seconds=90)
+            context.figure("writes go on after", f"{time.monotonic() - began:.1f} s")
+
+
 def scenario_one_endpoint(context):
     """S134: a client whose only endpoint is slow loses no call, no lease and no watch, not even one whose revision is compacted."""
     with started(context) as (cluster, network, leader, (sick, _)):
