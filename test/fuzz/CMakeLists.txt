@@ -19,7 +19,7 @@ set(sources
   founding/bootstrap_messages founding/founders
   log/batch_index log/block_reader log/format log/recovery log/salvage log/salvage_end log/salvage_survey log/segment_check
   log/spare_damage
-  net/http/message net/keys net/member_tls net/revocations net/server_tls net/sniff net/tls_context
+  net/certificate_rules net/http/message net/keys net/member_tls net/revocations net/server_tls net/sniff net/tls_context
   net/peer/frame net/peer/handshake net/peer/handshake_codec net/peer/message_codec net/peer/run_table
   net/peer/snapshot_message
   options/value repair/messages standby/census/findings standby/census/readers standby/census/writers standby/member_messages)
