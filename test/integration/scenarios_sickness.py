@@ -352,31 +352,21 @@ def scenario_node(context):
 
 
 def scenario_kube_apiserver(context):
-    """No request to a real kube-apiserver fails from three seconds after a member was cut off, and its watch misses nothing."""
-    with kube_apiservers.ApiServer(context.folder, netns.HUB_ADDRESS) as server, started(context) as (cluster, network, leader, _):
+    """No request to a real kube-apiserver fails from three seconds after a member was cut off, and its watch misses nothing.
+    Events have no cache, so from 1.37 on each list of them is a RangeStream."""
+    with kube_apiservers.ApiServer(context.folder, netns.HUB_ADDRESS) as server, started(context) as (cluster, network, leader, others):
         server.start(",".join(f"http://{member.address}:{RAFT_PORT}" for member in cluster.members))
         with network.dropped(*ways_of(cluster, leader)):
             time.sleep(3)
-            began, longest = time.monotonic(), 0
+            began, longest, lists = time.monotonic(), 0, count_served(others[0], "RangeStream")
             with kube_apiservers.Controller([server]) as controller:
                 while (asked := time.monotonic()) < began + 40:
-                    for path in ("/readyz/etcd", "/api/v1/namespaces", "/api/v1/secrets?limit=1", "/api/v1/namespaces/default"):
+                    for path in ("/readyz/etcd", "/api/v1/namespaces", "/api/v1/secrets?limit=1", "/api/v1/namespaces/default", "/api/v1/events"):
                         status, body = server.ask("GET", path)
                         check(status == 200, f"{path}: {status} {body[:200]}")
                     longest = max(longest, time.monotonic() - asked)
                 controller.check()
+            check(count_served(others[0], "RangeStream") > lists, "this kube-apiserver does not list by RangeStream")
             check(metric(leader, "etcd_debugging_mvcc_watcher_total") == 0, "the member still has watches")
-        context.figure("objects created, longest round of four reads", f"{len(controller.created)}, {longest * 1000:.0f} ms")
+        context.figure("objects created, longest round of five reads", f"{len(controller.created)}, {longest * 1000:.0f} ms")
         context.figure("lines of kube-apiserver about repeated calls", sum("retrying of unary" in line for line in server.process.lines()))
-
-
-def scenario_kube_apiserver_starts(context):
-    """kube-apiserver 1.37 fills its caches by RangeStream. None of these lists fails when it starts beside a member that is cut off."""
-    with kube_apiservers.ApiServer(context.folder, netns.HUB_ADDRESS) as server, started(context) as (cluster, network, leader, (sick, other)):
-        with network.dropped(*ways_of(cluster, sick)):
-            began = wait_sick(sick, "cut_off")
-            server.start(",".join(f"http://{member.address}:{RAFT_PORT}" for member in cluster.members))
-            context.figure("ready after", f"{time.time() - began:.1f} s")
-            check(count_served(leader, "RangeStream") + count_served(other, "RangeStream") > 20, "this kube-apiserver does not list by RangeStream")
-            failed = [line for line in server.process.lines() if "failed to sync with latest state" in line or "ListAndWatch error" in line]
-            check(not failed, f"{len(failed)} lists have failed: {failed[:2]}")

@@ -85,7 +85,10 @@ Diversion::Orders Diversion::look(base::Instant now, base::Symptom symptom, std:
     release_lists([](const Caller&) { return true; }, false);
   }
   if (!is_sick) return orders;
-  if (!fsm_) fsm_.emplace(began_ = now, severity_of(symptom));
+  if (!fsm_) {
+    fsm_.emplace(began_ = now, severity_of(symptom));
+    if (is_cut_off()) renewals_resumable_until_ = now + renewal_time;
+  }
   orders.is_everybody_sent_away = fsm_->severity() != Severity::late;
   if (has_lost_peer) {
     fsm_->forget_departures();
@@ -172,7 +175,7 @@ void Diversion::on_resumed(const api::Method& method) {
 
 bool Diversion::may_be_resumed(const api::Method& method, const CallContext& context) const {
   if (!context.requires_leader || !context.caller.repeats_calls) return false;
-  if (method.name == keep_alive_method) return is_cut_off() && net::now() - began_ < renewal_time;
+  if (method.name == keep_alive_method) return net::now() < renewals_resumable_until_;
   return resumable_ > 0 && method.name == watch_method && net::now() < resumable_until_;
 }
 

@@ -75,6 +75,7 @@ class Diversion {
   std::list<HeldList*> lists_;
   std::size_t resumable_ = 0;
   base::Instant resumable_until_;
+  base::Instant renewals_resumable_until_;
   std::uint64_t calls_ = 0;
   std::uint64_t connections_ = 0;
 };
