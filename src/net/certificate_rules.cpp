@@ -21,7 +21,7 @@ bool keeps_name_constraints(X509* certificate, const X509* authority) {
   return constraints ? NAME_CONSTRAINTS_check(certificate, constraints.get()) == X509_V_OK : found == -1;
 }
 
-// The checks that OpenSSL makes of an issuer in a chain. It makes those of the certificate itself afterwards.
+// Repeats the checks that OpenSSL applies to an issuer in a chain. OpenSSL still checks the leaf certificate itself afterwards.
 bool has_issued(X509* authority, X509* certificate, CertificateUse use, bool checks_time) {
   EVP_PKEY* key = X509_get0_pubkey(authority);
   const bool has_unknown_rule = (X509_get_extension_flags(authority) & (EXFLAG_CRITICAL | EXFLAG_INVALID)) != 0;
@@ -36,7 +36,7 @@ bool is_issued_by_namesake(X509_STORE_CTX* check, CertificateUse use) {
   X509* certificate = X509_STORE_CTX_get0_cert(check);
   const bool checks_time =
       (X509_VERIFY_PARAM_get_flags(X509_STORE_CTX_get0_param(check)) & X509_V_FLAG_NO_CHECK_TIME) == 0;
-  // OpenSSL skips the strength of a signature that it takes for the certificate's own.
+  // OpenSSL does not check the signature strength of a certificate that it considers self-signed, so it is checked here.
   int signature_bits = 0;
   constexpr int signature_bits_min = 112;
   if (X509_get_signature_info(certificate, nullptr, nullptr, &signature_bits, nullptr) != 1 ||

@@ -11,11 +11,12 @@ namespace whitewater::net {
 
 enum class CertificateUse : std::uint8_t { server, client };
 
-// Its extended key usage allows this use, or it has none.
+// True if the certificate's extended key usage allows this use, or if the certificate has no such extension.
 [[nodiscard]] bool is_usable_as(X509* certificate, CertificateUse use);
-// For OpenSSL's callback during a verification: whether the fault that it reports is none for etcd. Then the fault is cleared.
+// Call this from OpenSSL's verify callback when it reports an error. If etcd would accept the certificate despite that error, this
+// function clears the error and returns true.
 [[nodiscard]] bool forgive_as_etcd(X509_STORE_CTX* check, CertificateUse use);
-// Why this certificate is refused although etcd takes it; empty if it is not.
+// Returns a message if the certificate has an RSA key that is too short for us although etcd accepts it, and otherwise an empty string.
 [[nodiscard]] std::string weakness_of(const X509* certificate);
 
 }  // namespace whitewater::net

@@ -48,7 +48,8 @@ struct ListenerOptions {
   // connections never keep a member out.
   std::size_t unsniffed_connections_max = 512;
   int backlog = 1024;
-  // The kernel gives out the lowest free descriptor. Once that is this one, further connections wait in the backlog.
+  // The kernel assigns the lowest free file descriptor, so a socket with this number or a higher one means that the process is
+  // nearly out of files. The listener then pauses for `accept_pause` after each accept, and new connections wait in the backlog.
   int last_descriptor = std::numeric_limits<int>::max();
   base::Duration sniff_timeout = greeting_patience;  // a half-open connection ends after it
   base::Duration tls_timeout = greeting_patience;    // for the handshake and the first bytes after it

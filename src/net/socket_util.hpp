@@ -12,7 +12,8 @@ void set_no_delay(TcpSocket& socket);
 // TCP_NODELAY, keepalive probes, TCP_USER_TIMEOUT: a vanished peer is noticed within `user_timeout` even while nothing
 // is read. One lost probe ends the connection, so these are only for connections that this side or a member dials again.
 void set_stream_options(TcpSocket& socket, base::Duration user_timeout = base::seconds(10));
-// The same options for a connection of a client, which outlasts an outage of `client_patience`.
+// Sets TCP_NODELAY, keep-alive and TCP_USER_TIMEOUT on a client's socket. The time-outs are long enough for the connection to
+// survive a network outage of up to `client_patience`.
 void set_client_options(TcpSocket& socket);
 // Counts the connection as dropped if a read or write has failed because the kernel gave up on the client.
 void count_if_unresponsive(error_code error);

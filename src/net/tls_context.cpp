@@ -99,7 +99,8 @@ std::string use_authorities(X509_STORE* store, const std::vector<Certificate>& a
   return {};
 }
 
-// A bundle may hold an old authority that nobody uses, so this refuses nothing.
+// Returns a warning about the first CA certificate with a weak key, or an empty string. A weak CA is not an error, because a CA
+// bundle may still contain an old one that no certificate in use depends on.
 std::string warning_about(const std::vector<Certificate>& authorities) {
   for (const Certificate& authority : authorities) {
     const std::string weakness = weakness_of(authority.get());

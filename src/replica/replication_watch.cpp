@@ -6,10 +6,10 @@
 namespace whitewater::replica {
 namespace {
 
-// In election time-outs. After the longest, the clients of these entries have had their time-out.
+// How many election time-outs a leader waits for progress before it resigns. After the maximum, the waiting writes have timed out.
 constexpr std::size_t patience_min = 3;
 constexpr std::size_t patience_max = 7;
-// A slow link gets one more election time-out for so many bytes.
+// The leader waits one more election time-out for each this many uncommitted bytes, because the link may just be slow.
 constexpr std::size_t bytes_per_timeout = 128UL << 10;
 
 // An election helps only if the other voters are a majority, their disks take entries, and one of them is fit to lead. Otherwise it

@@ -15,7 +15,8 @@ using base::Errc;
 constexpr base::Duration dial_timeout = base::milliseconds(1500);  // for each address
 constexpr base::Duration idle_time_max = base::seconds(5);         // half of what the other side waits
 constexpr base::Duration connection_age_max = base::seconds(60);   // a handshake checks the certificates' dates again
-// After a call that has had no answer for so long, the next ones to that member use small segments for a time.
+// If a call fails after waiting at least `silence_min` on an open connection, the path may drop large packets. Calls to that
+// member then use small TCP segments for `small_segments_time`.
 constexpr base::Duration silence_min = base::seconds(1);
 constexpr base::Duration small_segments_time = base::seconds(60);
 constexpr base::Duration retry_pause = base::milliseconds(50);
@@ -118,7 +119,8 @@ net::Awaitable<Answer> Client::call(Kind kind, core::Member member, std::string 
   }
   Answer answer = Errc::cancelled;
   {
-    // A caller's own time-out ends this call by an exception.
+    // The time-out is recorded in a scope guard, because a caller with its own deadline cancels this coroutine, and the
+    // co_await below then throws.
     const boost::scope::scope_exit note_silence([&, began = net::now()] {
       if (!answer && connection.dialed.stream && net::now() - began >= silence_min) timed_out_[member.id] = net::now();
     });

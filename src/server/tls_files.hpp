@@ -13,7 +13,8 @@ namespace whitewater::server {
 [[nodiscard]] std::unique_ptr<WatchedTls> watch_client_tls(const options::Options& options, base::LogSink& sink);
 [[nodiscard]] std::unique_ptr<WatchedTls> watch_member_tls(const options::Options& options,
                                                            const net::MemberNames& names, base::LogSink& sink);
-// Before the first start changes the data directory, which may be etcd's: throws as those two do.
+// Loads all TLS files once, and throws FatalError(usage) if any is not usable. A member calls this on its first start, before it
+// touches the data directory, so that a bad certificate stops it before it has imported etcd's data.
 void check_tls_files(const options::Options& options, base::LogSink& sink);
 
 }  // namespace whitewater::server

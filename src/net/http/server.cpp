@@ -22,7 +22,7 @@ constexpr std::size_t read_bytes_initial = 4UL << 10;
 constexpr std::size_t read_bytes_slack = 4UL << 10;
 // A body up to here is copied behind its header, so that both leave in one buffer.
 constexpr std::size_t joined_body_bytes_max = 16UL << 10;
-// While connections are short, one that is idle for so long gives way also if its client has few.
+// When the member is running out of connections, it closes one that has been idle this long even if its client has only a few.
 constexpr base::Duration abandoned_after = base::seconds(120);
 constexpr std::string_view continue_line = "HTTP/1.1 100 Continue\r\n\r\n";
 

@@ -16,7 +16,7 @@ namespace {
 
 // If a name has more addresses, the next attempt may try others.
 constexpr std::size_t addresses_per_dial_max = 8;
-// Every IPv4 path has to carry these.
+// The default TCP segment size of IPv4, which is small enough for practically every path.
 constexpr int small_segment_bytes = 536;
 
 base::Result<TcpSocket> make_socket(const Executor& executor, const Endpoint& endpoint, Segments segments) {

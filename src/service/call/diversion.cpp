@@ -39,7 +39,7 @@ bool needs_cluster(const api::Method& method, const api::Request& request) {
   return !method.name.starts_with("/etcdserverpb.Maintenance/") && !method.name.starts_with("/grpc.");
 }
 
-// The callers at the connections of a plan whose clients open a stream again. Other clients would lose it.
+// Selects the callers on the plan's connections whose client library reopens an ended stream. Other libraries would lose the stream.
 Diversion::IsChosen callers_in(const DiversionFsm::Plan& plan, bool only_with_other_endpoints) {
   std::set<const net::Origin*> origins;
   for (const net::ConnectionOrder& order : plan.orders) {

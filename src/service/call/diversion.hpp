@@ -39,7 +39,8 @@ class Diversion {
   Diversion(Streams streams, base::Duration leader_timeout)
       : streams_(std::move(streams)), leader_timeout_(leader_timeout) {}
 
-  // Ten times a second. The streams of the connections that are told to reconnect have been ended.
+  // Call this ten times a second. It returns what the network threads must do with the connections. Before it returns an order to
+  // reconnect, it ends those streams of that connection which should move to another member.
   [[nodiscard]] Orders look(base::Instant now, base::Symptom symptom, std::size_t healthy_peers);
   [[nodiscard]] bool is_cut_off() const { return fsm_ && fsm_->severity() == DiversionFsm::Severity::cut_off; }
   [[nodiscard]] bool is_on() const { return fsm_.has_value(); }

@@ -8,20 +8,21 @@ namespace {
 
 using Kind = net::ConnectionOrder::Kind;
 
-// With one endpoint, the Go client pauses for so long before each further attempt, and gives up after 100.
+// The retry backoff of etcd's Go client. With one endpoint it waits this long before each retry, and gives up after 100 attempts.
 constexpr base::Duration client_pause = base::milliseconds(25);
-// An attempt whose time-out is shorter by less is taken for a new call with the same bytes.
+// A request counts as a retry only if its time-out is at least this much shorter than that of an identical refused request.
 constexpr base::Duration pause_min = base::milliseconds(5);
-// With three endpoints, chance brings one call in 500,000 back so often.
+// After this many retries at this member, a client is assumed to have no other endpoint. With three endpoints, only one call in
+// 500,000 returns this often by chance.
 constexpr unsigned returns_max = 12;
-// Refusals may cost a call this part of its time-out, and no more than the time below.
+// Refusals may delay a call by its time-out divided by `timeout_parts`, and by at most `cost_max`.
 constexpr int timeout_parts = 8;
 constexpr base::Duration cost_max = base::seconds(1);
 // A member that is cut off could not serve the call anyway. But the call needs time to come back, or it would seem to stay away.
 constexpr int cut_off_timeout_parts = 2;
 // gRPC rounds longer time-outs, so that an attempt does not show in them.
 constexpr base::Duration timeout_max = base::seconds(3600);
-// Of all connections. A call that cannot be remembered is served.
+// Bounds the refused calls that are tracked over all connections. Beyond this limit, new calls are served instead of refused.
 constexpr std::size_t remembered_calls_max = 32'768;
 
 // A PING leaves at each look. The second acknowledgement after a refusal proves that the client has got the refusal, and the others

@@ -58,7 +58,7 @@ class DiversionFsm {
   void on_list(const Origin& origin, base::Instant due);
   // Another member has failed, so a call that has stayed away proves nothing any more.
   void forget_departures();
-  // Ten times a second.
+  // Call this ten times a second. It evaluates each connection, and returns the orders for them and the watches to end.
   [[nodiscard]] Plan look(base::Instant now);
 
  private:
