@@ -1,6 +1,8 @@
 // The receiving side: one connection per sender and channel, nothing misrouted, and garbage costs nothing.
 #include "net/peer/peer_acceptor.hpp"
 
+#include <netinet/tcp.h>
+
 #include "base/codec.hpp"
 #include "base/rng.hpp"
 #include "net/peer_fixture.hpp"
@@ -67,6 +69,19 @@ TEST_CASE("a message that names another sender or receiver than the handshake is
     CHECK(co_await eventually([&] { return receiver.handler.messages.size() == 1; }));
     CHECK(receiver.acceptor.counters().misrouted_messages == 3);
     CHECK(receiver.acceptor.counters().received_messages == 1);
+    co_await receiver.stop();
+  });
+}
+
+TEST_CASE("S165: a connection between members retransmits a lost packet without doubling its wait") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    Receiver receiver(executor, identity(22));
+    auto stream = co_await connect(receiver.endpoint(), identity(11));
+    int is_linear = 0;
+    socklen_t size = sizeof is_linear;
+    CHECK(::getsockopt(stream->socket().native_handle(), IPPROTO_TCP, TCP_THIN_LINEAR_TIMEOUTS, &is_linear, &size) ==
+          0);
+    CHECK(is_linear == 1);
     co_await receiver.stop();
   });
 }

@@ -1,5 +1,7 @@
 #include "net/peer/frame_stream.hpp"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <sys/socket.h>
 
 #include <boost/asio/write.hpp>
@@ -13,6 +15,18 @@ namespace {
 
 constexpr std::size_t direct_bytes_max = 64UL << 10;
 constexpr std::size_t sealed_bytes_max = 128UL << 10;  // TLS keeps buffers of three times this size
+
+constexpr int tcp_rto_min_us_option = 45;      // TCP_RTO_MIN_US, since Linux 6.15
+constexpr int retransmission_us_min = 50'000;  // a little more than a delayed acknowledgement takes
+
+// A connection between members often has too few packets in flight for fast retransmit. By default a lost packet then holds up every
+// call behind it for 200 ms, and twice as long with each further loss. A kernel that lacks an option keeps its default.
+void retransmit_early(TcpSocket& socket) {
+  constexpr int on = 1;
+  (void)::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_THIN_LINEAR_TIMEOUTS, &on, sizeof on);
+  (void)::setsockopt(socket.native_handle(), IPPROTO_TCP, tcp_rto_min_us_option, &retransmission_us_min,
+                     sizeof retransmission_us_min);
+}
 
 // A buffer sequence that does not own its list; async_write copies its sequence.
 struct BufferList {
@@ -29,6 +43,7 @@ struct BufferList {
 FrameStream::FrameStream(Stream stream, std::string_view head, std::size_t payload_bytes_max)
     : stream_(std::move(stream)), decoder_(payload_bytes_max) {
   set_stream_options(socket());
+  retransmit_early(socket());
   if (!head.empty()) decoder_.feed(head);
 }
 
