@@ -14,7 +14,7 @@ struct SymptomRow {
   Symptom symptom;
   std::string_view name;  // in metrics and JSON
   std::string_view text;  // follows the member's name
-  bool lingers;           // its own clients may be the cause, so it outlasts the cause for a while
+  bool lingers;           // the symptom outlasts its cause for a while, because the member's clients may be the cause
 };
 
 // In the order of Symptom.

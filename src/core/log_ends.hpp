@@ -26,12 +26,12 @@ class LogEnds {
   // The member's process has ended.
   void on_gone(NodeId member) { told_.erase(member); }
 
-  // The member asks for votes in this term, with a log that ends there.
+  // Records that another member campaigns in this term, and where its log ends.
   void on_candidate(NodeId member, Term term, EntryId end);
   // This member has heard from the leader of this term.
   void on_leader(NodeId leader, Term term);
 
-  // The newest end that a log must reach. `own` is the end of the own log. Index 0: nobody answers.
+  // Returns the newest entry that a log must reach, or index 0 if no member answers. `own` is the end of this member's log.
   [[nodiscard]] EntryId newest(EntryId own) const;
 
  private:
@@ -42,16 +42,16 @@ class LogEnds {
     bool is_silent = false;
   };
 
-  // The last leader that this member has heard from, and its unbroken sequence of terms.
+  // The last leader that this member has heard from, and the consecutive terms in which it has led.
   struct Followed {
     NodeId leader;
     Term first;
     Term last;
     std::optional<EntryId> elected_with;  // the end of its log when it campaigned in `first`, if this member was asked
   };
-  // What this run knows of a member's past.
+  // What this process has learned about another member's log since it started.
   struct History {
-    EntryId first_end;  // at its first handshake
+    EntryId first_end;  // the end of that log at their first handshake
     Term campaign_term{};
     EntryId campaign_end{};
   };

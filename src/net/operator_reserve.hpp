@@ -41,7 +41,7 @@ class OperatorReserve {
 
     // False: the call is not served, and the connection has to end.
     [[nodiscard]] bool admits(std::string_view path, base::Instant now);
-    // For a connection that has had no call since then. True: it has to end.
+    // Call this for a connection that has had no call since that time. Returns true if the connection has to end.
     [[nodiscard]] bool expires(base::Instant idle_since, base::Instant now);
 
    private:
@@ -63,7 +63,7 @@ class OperatorReserve {
   std::mutex mutex_;
   std::size_t places_ = 0;
   std::size_t remote_places_ = 0;
-  std::size_t local_refusals_ = 0;  // that are due, until `local_refusals_end_`
+  std::size_t local_refusals_ = 0;  // how many more local connections to refuse before `local_refusals_end_`
   base::Instant local_refusals_end_;
   // By the hash of an address: each trial moves the time on by trial_interval.
   std::array<base::Instant, 4096> paid_until_{};

@@ -20,7 +20,7 @@ struct Traffic {
 // The acknowledgements that an HTTP/2 client has sent for the server's SETTINGS and PINGs. The same threads use them.
 struct Acks {
   base::SharedCount count;
-  base::SharedCount round_trip_us;  // of the last
+  base::SharedCount round_trip_us;  // of the last acknowledged frame
 };
 
 struct Origin {

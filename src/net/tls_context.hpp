@@ -33,7 +33,7 @@ struct TlsContext {
   SharedContext context{};          // null: the texts are not usable
   std::string problem{};            // then why
   std::int64_t expires_unix_s = 0;  // when the own certificate stops being valid; 0: there is none
-  std::string warning{};            // what of the usable texts will not work
+  std::string warning{};            // names what will not work although the files are usable
 };
 
 // With the own certificate and the authorities, as far as the texts have them. `verify` judges the other side's

@@ -48,7 +48,7 @@ class Deadline : public Watchdog::Hook {
   // that is tight, the limit is stall_limit.
   void arm(base::Duration limit, const MemoryShare* held_in = nullptr);
   void disarm();
-  // As if its time were over now.
+  // Acts as if the deadline had passed now.
   void expire();
   [[nodiscard]] base::Instant armed_at() const { return armed_at_; }
   [[nodiscard]] bool has_expired() const { return has_expired_; }

@@ -11,7 +11,7 @@ class ReplicationWatch {
  public:
   explicit ReplicationWatch(base::Duration election_timeout) : election_timeout_(election_timeout) {}
 
-  // Call it at each tick. True: this member leads, and has to resign now.
+  // Call this at each tick. Returns true if this member leads and has to resign now.
   [[nodiscard]] bool on_tick(base::Instant now, const core::Node& node, const SicknessFsm& sickness);
 
  private:
@@ -21,7 +21,7 @@ class ReplicationWatch {
   base::Instant last_tick_;
   core::Term term_;
   core::Index replicated_;  // the most that a majority has held in this term; a new connection lowers the node's count
-  base::Duration stalled_{0};  // since then, while the others could have gone on without this leader
+  base::Duration stalled_{0};  // time without progress during which the others could have gone on without this leader
 };
 
 }  // namespace whitewater::replica

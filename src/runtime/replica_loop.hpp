@@ -170,7 +170,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   bool propose(base::Instant accepted, std::string command, service::Waiter<service::WriteOutcome>& waiter,
                base::Term leader_term = {});
   bool ask_for_read(service::Waiter<base::Result<void>>& waiter);
-  // Before each input that may propose a waiting write.
+  // Call this before each input that may propose a waiting write.
   void tell_cancelled_writes();
   [[nodiscard]] std::size_t writes_under_way() const;
   [[nodiscard]] std::size_t reads_under_way() const;
@@ -197,7 +197,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
 
   Admission<service::WriteOutcome> queued_writes_;
   Admission<base::Result<void>> queued_reads_;
-  std::vector<replica::Ticket> cancelled_writes_;  // the replica has not been told yet
+  std::vector<replica::Ticket> cancelled_writes_;  // cancellations that the replica has not been told of yet
   WaitingCalls<service::WriteOutcome> writes_{&cancelled_writes_};
   WaitingCalls<base::Result<void>> reads_;
   std::unordered_map<std::uint64_t, std::function<void(std::vector<core::Entry>)>> log_reads_;  // what takes each

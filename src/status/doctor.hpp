@@ -95,7 +95,7 @@ struct DoctorInput {
   struct Certificate {
     std::int64_t expires_unix_s = 0;  // 0: there is none
     std::string problem;              // why newer files are not in force
-    std::string warning{};            // about those in force
+    std::string warning{};            // a warning about the certificates in use
   };
   struct Security {
     std::string peer_tls;  // MemberRow::peer_tls; empty: not known

@@ -296,7 +296,7 @@ ServerMetrics::ServerMetrics(Registry& registry, const ServerFacts& facts, std::
       log_write_(registry.histogram("whitewater_log_write_duration_seconds",
                                     "From handing a batch to the log to its being durable.",
                                     latency_buckets_seconds())),
-      apply_(registry.histogram("whitewater_apply_duration_seconds", "Applying one batch of committed entries.",
+      apply_(registry.histogram("whitewater_apply_duration_seconds", "From the commit of a write until it is applied.",
                                 latency_buckets_seconds())),
       slow_apply_(registry.counter("etcd_server_slow_apply_total",
                                    "Writes that took over 100 ms from their commit until they were applied.")),

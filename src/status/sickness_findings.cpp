@@ -16,8 +16,7 @@ std::string_view step_for(base::Symptom symptom) {
     case base::Symptom::behind:
       return "wait if it is getting a snapshot; else look at its disk and its CPU limit";
     case base::Symptom::entries_lost:
-      return "its network probably drops large packets: compare the MTU of its node with that of the others (`ping -M do -s 1400`). "
-             "If no other member is elected, stop this one";
+      return "its network probably drops large packets: compare the MTU of its node with that of the others (`ping -M do -s 1400`)";
     case base::Symptom::none:
       break;
   }

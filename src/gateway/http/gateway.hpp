@@ -19,7 +19,7 @@ struct HttpGatewayOptions {
 
 class HttpGateway final : public net::HttpHandler {
  public:
-  // `services` and `watchdog` outlive it.
+  // `services` and `watchdog` must outlive the gateway.
   HttpGateway(HttpGatewayOptions options, service::Boundary& services, net::Watchdog& watchdog)
       : options_(std::move(options)), services_(services), watchdog_(watchdog) {}
 

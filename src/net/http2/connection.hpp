@@ -29,7 +29,7 @@ class Http2Connection : public Http2Server::Hook {
   Awaitable<void> run(std::string head);
   [[nodiscard]] const Origin* origin() const { return stream_.origin().get(); }
   void end_hold();
-  // Unless an acknowledgement is awaited already.
+  // Sends a PING, unless an earlier PING or the SETTINGS are still unacknowledged.
   void send_ping();
   void begin_drain();
   void end_streams();
@@ -98,7 +98,7 @@ class Http2Connection : public Http2Server::Hook {
   Deadline silence_;               // armed if the options ask for pings; each read starts it again
   base::Instant progress_at_;      // when the client last took bytes of any answer
   base::Instant used_at_ = now();  // when its last stream ended
-  std::optional<base::Instant> ack_awaited_since_;  // of the SETTINGS or of a PING
+  std::optional<base::Instant> ack_awaited_since_;  // when the unacknowledged SETTINGS or PING was sent
   BufferAccount buffers_;
   FrameBuffer frames_;
   std::unique_ptr<nghttp2_session, DeleteSession> session_;
@@ -116,7 +116,7 @@ class Http2Connection : public Http2Server::Hook {
   bool is_writer_awake_ = false;  // it looks for output before it sleeps again
   bool is_held_ = false;          // nothing is written, and no handler is started
   bool has_written_ = false;
-  bool is_pinged_ = false;  // for its silence, and nothing has come since
+  bool is_pinged_ = false;  // a keep-alive PING was sent, and nothing has been read since
   bool is_stopping_ = false;
   bool is_over_ = false;     // the last answer has left
   bool is_closing_ = false;  // the handlers are being cancelled
