@@ -4,7 +4,7 @@ import socket
 
 from harness import RAFT_PORT, check
 
-DATA, HEADERS, RESET, SETTINGS, WINDOW_UPDATE = 0, 1, 3, 4, 8
+DATA, HEADERS, RESET, SETTINGS, GOAWAY, WINDOW_UPDATE = 0, 1, 3, 4, 7, 8
 INITIAL_WINDOW_SIZE = b"\0\4"
 
 
@@ -29,6 +29,7 @@ class RawGrpc:
         self.received, self.ended, self.resets = collections.Counter(), set(), {}
         self.returned = collections.Counter()  # to the windows of the streams
         self.members_stream_window = 65535
+        self.has_goaway = False
         self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(SETTINGS, 0, 0, INITIAL_WINDOW_SIZE + stream_window.to_bytes(4, "big"))
                             + frame(WINDOW_UPDATE, 0, 0, b"\x7f\0\0\0"))
 
@@ -54,6 +55,8 @@ class RawGrpc:
                 self.ended.add(stream)
             elif kind == RESET:
                 self.resets[stream] = int.from_bytes(body, "big")
+            elif kind == GOAWAY:
+                self.has_goaway = True
             elif kind == DATA:
                 self.received[stream] += len(body)
 

@@ -187,6 +187,17 @@ def scenario_streamed_list(context):
             check((outcome := list_at(sick)) == (False, False, REFUSED_STREAM), f"data, end and reset of the list: {outcome}")
 
 
+def scenario_idle_client(context):
+    """S134: a member that stays cut off asks an idle client to reconnect, but not within the first seconds."""
+    with started(context) as (cluster, network, _, (sick, _)), contextlib.closing(RawGrpc(sick)) as client:
+        stream = client.call("KV/Range", field(1, b"a"))
+        client.read_until(lambda: stream in client.ended)
+        began = time.monotonic()
+        with network.dropped(*ways_of(cluster, sick)):
+            client.read_until(lambda: client.has_goaway)
+            check((seconds := time.monotonic() - began) >= 4, f"the GOAWAY has come {seconds:.1f} s after the cut")
+
+
 def scenario_small_mtu(context):
     """S161: a leader whose heartbeats pass and whose entries do not steps down, the others serve, and doctor names it."""
     with started(context) as (cluster, network, leader, others):

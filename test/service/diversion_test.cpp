@@ -179,8 +179,23 @@ TEST_CASE("S134: a client that repeats no call is never refused, and reconnects 
       origin = connect_at(now);
     }
   }
-  // At once, after 1, 2, 4, 8 and 16 s, and then every 10 s.
-  CHECK(reconnects == (severity == Severity::late ? 0 : 10));
+  // After 4, 8 and 16 s, and then every 10 s.
+  CHECK(reconnects == (severity == Severity::late ? 0 : 7));
+}
+
+TEST_CASE("S134: a short cut-off ends no connection, except those with streams that their client reopens") {
+  DiversionFsm fsm(fell_sick, Severity::cut_off);
+  const DiversionFsm::Origin caller = connect_at(fell_sick - seconds(1));
+  const DiversionFsm::Origin watcher = connect_at(fell_sick - seconds(1));
+  REQUIRE_FALSE(fsm.refuses(caller, {}));
+  fsm.on_stream(watcher);
+  const base::Instant now = fell_sick + milliseconds(3900);
+  const DiversionFsm::Plan plan = fsm.look(now);
+  REQUIRE(plan.orders.size() == 1);
+  CHECK(plan.orders[0].origin == watcher);
+  CHECK(plan.orders[0].kind == Kind::reconnect);
+  CHECK_FALSE(fsm.should_all_reconnect(now));
+  CHECK(fsm.should_all_reconnect(now + milliseconds(100)));
 }
 
 TEST_CASE("S134: a late member ends watches only once their client answers, and takes one that comes back four times") {

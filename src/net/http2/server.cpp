@@ -1,6 +1,7 @@
 #include "net/http2/server.hpp"
 
 #include <map>
+#include <set>
 
 #include "base/assert.hpp"
 #include "net/http2/connection.hpp"
@@ -37,9 +38,16 @@ void Http2Server::set_holding(bool is_holding) {
   for (Http2Connection& connection : connections_) connection.end_hold();
 }
 
+void Http2Server::ask_to_reconnect(const std::vector<std::shared_ptr<const Origin>>& spared) {
+  std::set<const Origin*> skipped;
+  for (const auto& origin : spared) skipped.insert(origin.get());
+  for (Http2Connection& connection : connections_) {
+    if (!skipped.contains(connection.origin())) connection.begin_drain();
+  }
+}
+
 void Http2Server::begin_drain() {
-  if (std::exchange(is_draining_, true)) return;
-  for (Http2Connection& connection : connections_) connection.begin_drain();
+  if (!std::exchange(is_draining_, true)) ask_to_reconnect();
 }
 
 void Http2Server::carry_out(const std::vector<ConnectionOrder>& orders) {

@@ -71,7 +71,9 @@ class Http2Server final : public StreamHandler {
   // gives its calls to other servers meanwhile. Clients of HTTP send their request at once, which ends the hold of their
   // connection if the handler says so. Other requests wait, and are refused as not begun after hold_timeout.
   void set_holding(bool is_holding);
-  // Tells every client to open its next requests on another connection.
+  // Tells the clients of the open connections, except for those in `spared`, to open their next requests on another connection.
+  void ask_to_reconnect(const std::vector<std::shared_ptr<const Origin>>& spared = {});
+  // The same for all connections, including those that open before end_drain().
   void begin_drain();
   // Carries out the orders for those connections that are this server's; at most one for each.
   void carry_out(const std::vector<ConnectionOrder>& orders);
@@ -81,7 +83,7 @@ class Http2Server final : public StreamHandler {
   void end_streams();
   // Memory is short: connections free what they can do without, and those that the share has dismissed end.
   void shrink();
-  // Ends the connections whose socket has taken nothing since then.
+  // Ends the connections whose pending output has made no progress since that time.
   void end_stalled_since(base::Instant since);
   // Ends the oldest connections that have had no request since then, so many at most. Returns how many.
   std::size_t end_idle_since(base::Instant since, std::size_t count_max);

@@ -68,8 +68,8 @@ void ClientServers::make_room(bool ends_idle) {
       http.end_idle_since(since, idle_ended_at_once_max) + http2.end_idle_since(since, idle_ended_at_once_max);
 }
 
-void ClientServers::set_draining(bool is_draining, bool is_sick) {
-  is_draining || is_sick ? http.begin_drain() : http.end_drain();
+void ClientServers::set_draining(bool is_draining, bool closes_after_answers) {
+  is_draining || closes_after_answers ? http.begin_drain() : http.end_drain();
   is_draining ? http2.begin_drain() : http2.end_drain();
 }
 

@@ -16,7 +16,7 @@ struct ClientServers {
   // While connections or their memory are short, clients that stand still give way. With `ends_idle`, some connections that nobody uses make room for new ones.
   void make_room(bool ends_idle);
   // Answers tell their clients to go elsewhere. A sick member says so only in HTTP/1.1.
-  void set_draining(bool is_draining, bool is_sick);
+  void set_draining(bool is_draining, bool closes_after_answers);
   // Of both protocols, but for the counts of requests. Any thread.
   [[nodiscard]] net::HttpServerCounters traffic() const;
 

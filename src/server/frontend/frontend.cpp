@@ -191,9 +191,7 @@ net::Awaitable<void> Frontend::keep_channels_away() {
     // Channels that are connected already are told to connect anew, and are then held like the others.
     at_all_servers([holds, sends_away = is_damaged && !is_draining_](ClientServers& servers) {
       servers.http2.set_holding(holds);
-      if (!sends_away) return;
-      servers.http2.begin_drain();
-      servers.http2.end_drain();
+      if (sends_away) servers.http2.ask_to_reconnect();
     });
   }
 }
@@ -206,10 +204,13 @@ void Frontend::divert_clients() {
       servers.http2.carry_out(connections);
     });
   }
-  if (orders.is_everybody_sent_away == std::exchange(is_sick_, orders.is_everybody_sent_away)) return;
-  if (is_sick_) at_all_servers([](ClientServers& servers) { servers.http2.begin_drain(); });
-  // Unless the member is about to stop, this also ends that drain, so that new connections are served.
-  set_draining(is_draining_);
+  if (orders.reconnect_all_except) {
+    at_all_servers([spared = std::move(*orders.reconnect_all_except)](ClientServers& servers) {
+      servers.http2.ask_to_reconnect(spared);
+    });
+  }
+  if (orders.closes_after_answers != std::exchange(closes_after_answers_, orders.closes_after_answers))
+    set_draining(is_draining_);
 }
 
 std::string Frontend::exhausted_share() {
@@ -245,8 +246,9 @@ net::Awaitable<void> Frontend::watch_overload() {
 
 void Frontend::set_draining(bool is_draining) {
   is_draining_ = is_draining;
-  at_all_servers(
-      [is_draining, is_sick = is_sick_](ClientServers& servers) { servers.set_draining(is_draining, is_sick); });
+  at_all_servers([is_draining, closes = closes_after_answers_](ClientServers& servers) {
+    servers.set_draining(is_draining, closes);
+  });
 }
 
 net::Awaitable<bool> Frontend::finish_requests(base::Duration limit, std::size_t staying,

@@ -78,7 +78,7 @@ class Frontend {
   std::vector<std::unique_ptr<NetworkThread>> threads_;
   std::string overload_;
   bool is_draining_ = false;
-  bool is_sick_ = false;  // and asks all its clients to reconnect
+  bool closes_after_answers_ = false;  // the member is sick, and asks its HTTP/1.1 clients to reconnect
 };
 
 }  // namespace whitewater::server

@@ -86,10 +86,15 @@ Diversion::Orders Diversion::look(base::Instant now, base::Symptom symptom, std:
   }
   if (!is_sick) return orders;
   if (!fsm_) {
-    fsm_.emplace(began_ = now, severity_of(symptom));
+    fsm_.emplace(now, severity_of(symptom));
+    have_all_reconnected_ = false;
     if (is_cut_off()) renewals_resumable_until_ = now + renewal_time;
   }
-  orders.is_everybody_sent_away = fsm_->severity() != Severity::late;
+  orders.closes_after_answers = fsm_->should_all_reconnect(now);
+  if (fsm_->should_all_reconnect(now) && !std::exchange(have_all_reconnected_, true)) {
+    orders.reconnect_all_except.emplace();
+    for (const HeldList* list : lists_) orders.reconnect_all_except->push_back(list->caller.origin);
+  }
   if (has_lost_peer) {
     fsm_->forget_departures();
     std::erase_if(prepared_.orders, [](const net::ConnectionOrder& order) { return order.kind == Kind::stay_away; });
@@ -122,7 +127,7 @@ void Diversion::end_streams(base::Instant now) {
   release_lists(is_chosen, true);
   streams_.end_keep_alives(callers_in(prepared_, !is_cut_off()), refuse_stream());
   const std::size_t requiring_leader = streams_.end_watches(is_chosen, refuse_stream());
-  if (requiring_leader == 0 || now - began_ >= leader_timeout_) return;
+  if (requiring_leader == 0 || now - fsm_->began() >= leader_timeout_) return;
   resumable_ = (now < resumable_until_ ? resumable_ : 0) + requiring_leader;
   resumable_until_ = now + resume_time;
 }

@@ -29,9 +29,11 @@ class Diversion {
 
   // What the connections' threads have to do after a look.
   struct Orders {
-    bool is_everybody_sent_away =
-        false;  // for as long as this holds: all clients are to reconnect, once and after each HTTP/1.1 answer
-    bool ends_waits = false;  // the connections that are kept waiting are to be served
+    // Set once in a sickness: all HTTP/2 connections get a GOAWAY, including the idle ones that the DiversionFsm has never seen. The
+    // connections named here are left out, because a list waits on them.
+    std::optional<std::vector<DiversionFsm::Origin>> reconnect_all_except;
+    bool closes_after_answers = false;  // while this is set, each HTTP/1.1 answer closes its connection
+    bool ends_waits = false;            // the connections that are kept waiting are to be served
     std::vector<net::ConnectionOrder> connections;
   };
 
@@ -45,7 +47,7 @@ class Diversion {
   [[nodiscard]] bool is_cut_off() const { return fsm_ && fsm_->severity() == DiversionFsm::Severity::cut_off; }
   [[nodiscard]] bool is_on() const { return fsm_.has_value(); }
 
-  // Before anything of a call has begun.
+  // These return the refusal of a call or a stream, if it gets one. Ask before any of its work has begun.
   [[nodiscard]] std::optional<api::Status> refusal_of(const api::Method& method, const api::Request& request,
                                                       const CallContext& context);
   [[nodiscard]] std::optional<api::Status> refusal_of_stream(const api::Method& method, const CallContext& context);
@@ -56,7 +58,7 @@ class Diversion {
   [[nodiscard]] bool may_be_resumed(const api::Method& method, const CallContext& context) const;
   void on_resumed(const api::Method& method);
 
-  // Refused calls and streams, and ended connections.
+  // The counters of refused calls and streams, and of connections that were told to reconnect.
   [[nodiscard]] std::uint64_t calls() const { return calls_; }
   [[nodiscard]] std::uint64_t connections() const { return connections_; }
 
@@ -70,9 +72,9 @@ class Diversion {
   Streams streams_;
   base::Duration leader_timeout_;
   std::optional<DiversionFsm> fsm_;
-  base::Instant began_;
+  bool have_all_reconnected_ = false;
   std::size_t healthy_peers_ = 0;
-  DiversionFsm::Plan prepared_;  // by the last look; without its pings
+  DiversionFsm::Plan prepared_;  // the last look()'s plan without its pings; the next look() carries it out
   std::list<HeldList*> lists_;
   std::size_t resumable_ = 0;
   base::Instant resumable_until_;

@@ -35,6 +35,10 @@ constexpr unsigned returns_per_departure_max = 3;
 
 constexpr unsigned refused_watches_max = 4;
 constexpr base::Duration refused_watch_lifetime = base::seconds(1);
+// Packet loss cuts a member off for moments, and a new connection over the same lossy link would cost more calls than waiting does.
+// So a client that only makes calls is asked to reconnect after this time. A call of five seconds that began with the fault has
+// failed by then, and the next one takes a new connection.
+constexpr base::Duration reconnect_delay = base::seconds(4);
 // A client that comes back through a load balancer gets its next chance after as long as the sickness had lasted, within these bounds.
 constexpr base::Duration stay_min = base::seconds(1);
 constexpr base::Duration stay_max = base::seconds(10);
@@ -45,6 +49,10 @@ DiversionFsm::Connection& DiversionFsm::find(const Origin& origin) {
   const auto [found, is_new] = connections_.try_emplace(origin);
   if (is_new && origin->opened_at < began_) found->second.stale_acks = origin->acks.count;
   return found->second;
+}
+
+bool DiversionFsm::should_all_reconnect(base::Instant now) const {
+  return severity_ != Severity::late && now - began_ >= reconnect_delay;
 }
 
 bool DiversionFsm::refuses(const Origin& origin, Call call) {
@@ -145,8 +153,8 @@ std::optional<Kind> DiversionFsm::order_for(base::Instant now, const net::Origin
   if (severity_ != Severity::late) {
     const base::Duration stay = std::clamp(origin.opened_at - began_, stay_min, stay_max);
     const bool has_stayed = origin.opened_at < began_ || now - origin.opened_at >= stay;
-    const bool is_due =
-        connection.list_due ? now >= *connection.list_due : has_stayed && (connection.stays || connection.has_stream);
+    const bool should_move = connection.has_stream || (connection.stays && should_all_reconnect(now));
+    const bool is_due = connection.list_due ? now >= *connection.list_due : has_stayed && should_move;
     if (is_due) return Kind::reconnect;
   }
   const bool is_tested = connection.has_call || !connection.refused.empty() || !connection.served.empty() ||

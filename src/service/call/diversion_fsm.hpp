@@ -34,9 +34,9 @@ class DiversionFsm {
   };
 
   struct Call {
-    bool is_repeated = false;               // by its client, after a refusal
-    std::uint64_t fingerprint = 0;          // of its method and its request
-    std::optional<base::Duration> timeout;  // what is left of it, by the client's clock
+    bool is_repeated = false;               // whether the client's library retries this call after a refusal
+    std::uint64_t fingerprint = 0;          // a hash of the method and the request
+    std::optional<base::Duration> timeout;  // the time that the call has left, by the client's clock
   };
 
   struct Plan {
@@ -46,12 +46,15 @@ class DiversionFsm {
 
   DiversionFsm(base::Instant now, Severity severity) : began_(now), severity_(severity) {}
 
+  [[nodiscard]] base::Instant began() const { return began_; }
   [[nodiscard]] Severity severity() const { return severity_; }
-  // For each call that needs the cluster, before anything of it has begun.
+  // Whether the sickness is severe enough, and has lasted long enough, that all clients should reconnect.
+  [[nodiscard]] bool should_all_reconnect(base::Instant now) const;
+  // Whether to refuse this call. Ask for each call that needs the cluster, before any of its work has begun.
   [[nodiscard]] bool refuses(const Origin& origin, Call call);
-  // For a new stream of watches whose client opens it again.
+  // Whether to refuse a new watch stream. Ask only for clients that reopen a refused stream.
   [[nodiscard]] bool refuses_watch(base::Instant now, const Origin& origin);
-  // Before each look, for each stream that would be better off at another member.
+  // Call this before each look(), for each stream that another member would serve better.
   void on_stream(const Origin& origin);
   // A streamed list waits on this connection, and is refused when the connection is told to reconnect. That happens at `due`, or
   // earlier if the client proves to have other endpoints.
@@ -65,21 +68,22 @@ class DiversionFsm {
   struct Refused {
     std::optional<base::Duration> first_timeout;
     unsigned returns = 0;
-    std::uint64_t acks = 0;  // of its connection, at its last attempt
+    std::uint64_t acks = 0;  // how many PINGs its connection had acknowledged at the call's last attempt
   };
-  // By fingerprint, and by the time-out of the last attempt.
+  // Refused calls are sorted by their fingerprint, and then by the time-out of their last attempt.
   using Key = std::pair<std::uint64_t, std::optional<base::Duration>>;
   using RefusedCalls = std::multimap<Key, Refused>;
   struct Connection {
-    std::uint64_t stale_acks = 0;  // these are from before the sickness, and say nothing about the present round trip
-    bool stays = false;
-    bool has_call = false;  // since the last look
+    std::uint64_t stale_acks = 0;  // PINGs from before the sickness, which say nothing about the present round trip
+    bool stays = false;            // the client would not retry at another endpoint, so its calls are served
+    bool has_call = false;         // a call has arrived since the last look()
     bool has_stream = false;
     bool have_watches_moved = false;
     RefusedCalls refused{};
-    std::vector<Refused> served{};  // after refusals; they are counted as late as those that stay away
-    unsigned returns = 0;           // since the last departure
-    unsigned departures = 0;        // looks at which calls have proved to stay away
+    std::vector<Refused>
+        served{};             // calls that were served after refusals; count_outcomes() treats them like `refused`
+    unsigned returns = 0;     // retries at this member since the last departure
+    unsigned departures = 0;  // the number of look()s that found refused calls which were not retried here
     unsigned refused_watches = 0;
     base::Instant watch_refused_at{};
     std::optional<base::Instant> list_due{};
@@ -99,7 +103,7 @@ class DiversionFsm {
   base::Instant began_;
   Severity severity_;
   std::map<std::weak_ptr<const net::Origin>, Connection, std::owner_less<>> connections_;
-  std::size_t remembered_calls_ = 0;  // of all connections; exact after each look
+  std::size_t remembered_calls_ = 0;  // the refused calls that all connections track; exact after each look()
 };
 
 }  // namespace whitewater::service
