@@ -128,6 +128,7 @@ def scenario_weak_key(context):
         member.start()
         check(member.wait_exit(20) == 2, "the exit code is not that of a wrong configuration")
         check("RSA key of 1024 bits" in "".join(member.process.lines()), member.last_lines())
+        check(not (left := [path.name for path in member.data_dir.glob("*")]), f"the refused start has left {left}")
 
 
 def scenario_another_sites_page(context):
