@@ -79,6 +79,19 @@ TEST_CASE("a member without a leader asks the others, who may have removed it wh
   REQUIRE(bench.asked(seconds(60)).empty());
 }
 
+TEST_CASE("S166: a founder whose view has no members names the founders only until it commits more", "[bootstrap]") {
+  Bench bench(0);
+  bench.disk = {MemberState::member, own_cluster, set_hash(bench.set()), encode(bench.set())};
+  bench.start();
+  const auto members_named_at = [&](std::uint64_t commit) {
+    bench.fsm->on_cluster_view({base::Term(2), base::Index(commit), {}});
+    bench.fsm->on_request(bench.now, commit, Hello{bench.peer(3)});
+    return std::get<HelloReply>(bench.all<SendReply>().at(0).reply).info.members.size();
+  };
+  CHECK(members_named_at(1) == 3);
+  CHECK(members_named_at(2) == 0);
+}
+
 TEST_CASE("a joiner asks the members that its witness told it of, which discovery may not know", "[bootstrap]") {
   Bench bench(5);
   bench.start();

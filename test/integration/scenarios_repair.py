@@ -164,6 +164,31 @@ def scenario_damaged_member_still_votes(context: "Context") -> None:
         ledger.check(damaged, whole)
 
 
+def scenario_damaged_founder_removes_nobody(context: "Context") -> None:
+    """S166: a founder that has run since the bootstrap finds its store damaged. A member that joined later asks it, and stays a member."""
+    with Cluster(context, 4, expect=3, environment=NOT_SCRUBBING) as cluster:
+        options, ledger = LiveOptions(cluster, auto_repair=False), Ledger()
+        *founders, later = cluster.members
+        damaged = founders[0]
+        cluster.dns.serve(range(3))
+        cluster.start(founders)
+        values = ledger.write(damaged, "key", 100)
+        cluster.dns.serve(range(4))
+        cluster.start([later])
+        answer(damaged, "maintenance/defragment")  # which writes a table
+        flip(in_table(damaged.data_dir, values[50]))
+        damaged.call("/v3/maintenance/hash", {})
+        check_is_damaged(damaged, "left_alone")
+        for member in founders[1:]:  # Without a leader, the later member asks all others whether it was removed.
+            member.kill()
+        time.sleep(PATIENCE_SECONDS)
+        check_runs(later)
+        start_all(founders[1:])
+        with mended(damaged):
+            options.replace(auto_repair=True)
+        ledger.check(*cluster.members)
+
+
 def scenario_every_store(context: "Context") -> None:
     """A bit in each store, in different records, stopped and running: keys, history, leases and users are put together again."""
     with Cluster(context, environment=SCRUBBING) as cluster:
