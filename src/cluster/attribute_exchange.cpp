@@ -15,6 +15,16 @@ constexpr base::Duration settle_limit = base::seconds(1);
 constexpr base::Duration publishing_time = base::seconds(10);
 constexpr base::Duration pause_after_failure = base::milliseconds(500);
 
+// Returns whether the file is written. A full volume must not end the member for this, because the others have the same table.
+bool write_attributes(const std::string& directory, const std::string& bytes) {
+  try {
+    runtime::write_whole(directory, attributes_name, bytes);
+    return true;
+  } catch (const base::FatalError&) {
+    return false;
+  }
+}
+
 }  // namespace
 
 std::vector<MemberAttributes> stored_attributes(const runtime::Identity& identity) {
@@ -37,12 +47,14 @@ AttributeExchange::AttributeExchange(net::Executor executor, const MemberAttribu
       peers_(peers),
       rpc_(rpc),
       table_(own, stored_attributes(identity)),
+      has_changed_(executor),
       tasks_(executor) {
   merge({});
 }
 
 net::Awaitable<void> AttributeExchange::run() {
   tasks_.spawn(look());
+  tasks_.spawn(keep_stored());
   co_await tasks_.join();
 }
 
@@ -56,7 +68,6 @@ net::Awaitable<void> AttributeExchange::look() {
       const auto stamp = due_with(member.id);
       if (stamp && !std::exchange(partners_[member.id].is_busy, true)) tasks_.spawn(swap_with(member, *stamp));
     }
-    store();
     co_await net::sleep_aligned(swap_interval);
   }
 }
@@ -95,14 +106,15 @@ net::Awaitable<std::string> AttributeExchange::answer(rpc::Request request) {
   const auto told = decode_attributes(request.bytes);
   // The configuration of a new member does not name the others yet, but it has links to them.
   if (!told || peers_.last_version_of(request.from) == 0) co_return std::string();
-  merge(*told);
+  co_await merge_durably(*told);
   co_return message();
 }
 
 net::Awaitable<void> AttributeExchange::publish(MemberAttributes row) {
   publishing_[row.id] = net::now() + publishing_time;
-  merge({std::move(row)});
-  return settle();
+  std::vector<MemberAttributes> rows{std::move(row)};
+  co_await merge_durably(std::move(rows));
+  co_await settle();
 }
 
 net::Awaitable<void> AttributeExchange::settle() {
@@ -118,8 +130,19 @@ bool AttributeExchange::is_settled() const {
 }
 
 void AttributeExchange::merge(const std::vector<MemberAttributes>& told) {
-  if (table_.merge(told, replica_.node().configuration())) ++generation_;
-  store();
+  if (!table_.merge(told, replica_.node().configuration())) return;
+  ++generation_;
+  has_changed_.notify();
+}
+
+net::Awaitable<void> AttributeExchange::merge_durably(std::vector<MemberAttributes> told) {
+  const std::uint64_t before = generation_;
+  merge(told);
+  const std::uint64_t merged = generation_;
+  const base::Instant give_up = net::now() + settle_limit;
+  while (merged != before && stored_generation_ < merged && net::now() < give_up) {
+    co_await net::sleep_for(settle_poll_interval);
+  }
 }
 
 std::vector<runtime::SmallFile> AttributeExchange::files() const {
@@ -127,17 +150,20 @@ std::vector<runtime::SmallFile> AttributeExchange::files() const {
   return {{attributes_name, stored_bytes_}};
 }
 
-void AttributeExchange::store() {
-  if (stored_generation_ == generation_ || net::now() < store_again_at_) return;
-  try {
+// A worker writes the file, because a member whose disk stands still has to go on renewing leases.
+net::Awaitable<void> AttributeExchange::keep_stored() {
+  while (true) {
+    while (stored_generation_ == generation_) co_await has_changed_.wait();
+    const std::uint64_t generation = generation_;
+    const std::string directory = identity_.directory().path();
     std::string bytes = encode_attributes_file(identity_.cluster(), table_.all());
     stored_bytes_.clear();
-    runtime::write_whole(identity_.directory().path(), attributes_name, bytes);
-    stored_bytes_ = std::move(bytes);
-    stored_generation_ = generation_;
-  } catch (const base::FatalError&) {
-    // A full volume must not end the member for this: the others have the same table.
-    store_again_at_ = net::now() + pause_after_failure;
+    if (co_await writer_.run([&] { return write_attributes(directory, bytes); })) {
+      stored_bytes_ = std::move(bytes);
+      stored_generation_ = generation;
+    } else {
+      co_await net::sleep_for(pause_after_failure);
+    }
   }
 }
 

@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "cluster/member_attributes.hpp"
+#include "net/event.hpp"
+#include "net/worker_thread.hpp"
 #include "rpc/client.hpp"
 #include "runtime/identity.hpp"
 #include "runtime/peers.hpp"
@@ -57,7 +59,9 @@ class AttributeExchange {
   [[nodiscard]] std::optional<Stamp> due_with(base::NodeId member) const;
   [[nodiscard]] std::string message() const;
   void merge(const std::vector<MemberAttributes>& told);
-  void store();
+  // Also waits, for at most a second, until a change is on the disk.
+  net::Awaitable<void> merge_durably(std::vector<MemberAttributes> told);
+  net::Awaitable<void> keep_stored();
 
   const runtime::Identity& identity_;
   runtime::ReplicaLoop& replica_;
@@ -67,7 +71,8 @@ class AttributeExchange {
   std::uint64_t generation_ = 1;
   std::uint64_t stored_generation_ = 0;
   std::string stored_bytes_;
-  base::Instant store_again_at_;
+  net::Event has_changed_;
+  net::WorkerThread writer_{"attributes"};
   std::map<base::NodeId, base::Instant> publishing_;  // sent until then, even if they are in no configuration
   std::map<base::NodeId, Partner> partners_;
   net::TaskGroup tasks_;

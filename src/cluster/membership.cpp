@@ -1,10 +1,12 @@
 #include "cluster/membership.hpp"
 
 #include <algorithm>
+#include <boost/asio/post.hpp>
 #include <ctime>
 #include <set>
 #include <utility>
 
+#include "net/worker_thread.hpp"
 #include "options/options.hpp"
 
 namespace whitewater::cluster {
@@ -34,7 +36,10 @@ Membership::Membership(AutopilotOptions options, std::string own_name, runtime::
       attributes_(attributes),
       places_(places),
       knows_own_attributes_(!options.is_manual),
-      history_(history_path),
+      history_(history_path,
+               [this](MembershipHistory::Write write) {
+                 net::asio::post(net::started(history_thread_, "history"), std::move(write));
+               }),
       registry_(registry),
       sink_(sink) {
   on_base(member.node().committed_configuration());
@@ -44,6 +49,10 @@ Membership::Membership(AutopilotOptions options, std::string own_name, runtime::
   member_.observers().on_applied_configuration = [this](const replica::AppliedConfiguration& applied) {
     on_applied(applied);
   };
+}
+
+Membership::~Membership() {
+  if (history_thread_) history_thread_->join();
 }
 
 // The history begins here: no entry that this member applies tells of earlier changes.

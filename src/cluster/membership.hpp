@@ -3,8 +3,10 @@
 // cluster; reactor thread. Decides nothing.
 #pragma once
 
+#include <boost/asio/thread_pool.hpp>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,6 +32,10 @@ class Membership {
   Membership(AutopilotOptions options, std::string own_name, runtime::ReplicaLoop& member, runtime::Peers& peers,
              const AttributeExchange& attributes, KeptPlaces& places, const std::string& history_path,
              status::Registry& registry, base::LogSink& sink);
+  // Waits until the history is written.
+  ~Membership();
+  Membership(const Membership&) = delete;
+  Membership& operator=(const Membership&) = delete;
 
   // Several looks a second; ends only by cancellation.
   net::Awaitable<void> run();
@@ -80,6 +86,8 @@ class Membership {
   const AttributeExchange& attributes_;
   KeptPlaces& places_;
   bool knows_own_attributes_;  // whether it was added as a voter
+  // The history is written on a thread of its own, because a member whose disk stands still has to go on renewing leases.
+  std::optional<net::asio::thread_pool> history_thread_;
   MembershipHistory history_;
   status::Registry& registry_;
   base::LogSink& sink_;

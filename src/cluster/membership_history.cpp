@@ -50,7 +50,8 @@ std::vector<MembershipEvent> changes_between(const core::Configuration& before, 
   return events;
 }
 
-MembershipHistory::MembershipHistory(std::string path) : path_(std::move(path)) {
+MembershipHistory::MembershipHistory(std::string path, Writer writer)
+    : path_(std::move(path)), writer_(std::move(writer)) {
   std::ifstream in(path_);
   std::string line;
   for (std::size_t bytes = 0; bytes < history_file_bytes_max && std::getline(in, line); bytes += line.size()) {
@@ -104,18 +105,18 @@ std::optional<std::uint32_t> MembershipHistory::lowest_ordinal(std::string_view 
 void MembershipHistory::append(const MembershipEvent& event) {
   if (path_.empty()) return;
   if (++lines_in_file_ > 2 * history_events_max) return rewrite();
-  std::ofstream out(path_, std::ios::app);
-  out << to_json(event) << '\n';
+  writer_([path = path_, line = to_json(event) + '\n'] { std::ofstream(path, std::ios::app) << line; });
 }
 
 void MembershipHistory::rewrite() {
-  const std::string temporary = path_ + ".new";
-  {
-    std::ofstream out(temporary, std::ios::trunc);
-    for (const MembershipEvent& event : events_) out << to_json(event) << '\n';
-    if (!out.flush()) return;
-  }
-  if (std::rename(temporary.c_str(), path_.c_str()) == 0) lines_in_file_ = events_.size();
+  std::string text;
+  for (const MembershipEvent& event : events_) text += to_json(event) + '\n';
+  lines_in_file_ = events_.size();
+  writer_([path = path_, text = std::move(text)] {
+    const std::string temporary = path + ".new";
+    if (std::ofstream(temporary, std::ios::trunc) << text << std::flush)
+      (void)std::rename(temporary.c_str(), path.c_str());
+  });
 }
 
 }  // namespace whitewater::cluster

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -23,8 +24,13 @@ using status::MembershipEvent;
 
 class MembershipHistory {
  public:
-  // Reads what is there. An empty path keeps it in memory only.
-  explicit MembershipHistory(std::string path);
+  // A piece of work that writes to the file. It owns all that it needs, so it may run later and on another thread.
+  using Write = std::function<void()>;
+  // Runs the writes in their order.
+  using Writer = std::function<void(Write)>;
+
+  // Reads what is there. An empty path keeps it in memory only. By default the caller's thread waits for each write.
+  explicit MembershipHistory(std::string path, Writer writer = [](const Write& write) { write(); });
 
   // The configuration that the store held when this process began or a snapshot brought.
   void on_base(core::Configuration configuration) { last_ = std::move(configuration); }
@@ -45,6 +51,7 @@ class MembershipHistory {
   void rewrite();
 
   std::string path_;
+  Writer writer_;
   core::Configuration last_;
   std::deque<MembershipEvent> events_;
   std::size_t lines_in_file_ = 0;

@@ -75,6 +75,19 @@ TEST_CASE("a restart reads the file back and does not repeat what is applied aga
         std::vector<std::string>{"removed ww-3:8090"});
 }
 
+TEST_CASE("S136: only the history's writer touches the file, and may do so after the history has gone") {
+  const Folder folder;
+  std::vector<MembershipHistory::Write> writes;
+  {
+    MembershipHistory history(folder.file, [&](MembershipHistory::Write write) { writes.push_back(std::move(write)); });
+    history.on_configuration(at(1, configuration({1, 2, 3}, {}, "")), 10);
+    CHECK(history.events().size() == 3);
+  }
+  CHECK_FALSE(std::filesystem::exists(folder.file));
+  for (const MembershipHistory::Write& write : writes) write();
+  CHECK(MembershipHistory(folder.file).events().size() == 3);
+}
+
 TEST_CASE("the history is bounded, in memory and in the file") {
   const Folder folder;
   MembershipHistory history(folder.file);

@@ -1,6 +1,7 @@
 """A member that is sick but stays: its clients and its leadership go to the others, and nobody fares worse than without that."""
 import contextlib
 import os
+import pathlib
 import subprocess
 import time
 import types
@@ -132,6 +133,25 @@ def scenario_leases_at_stalled_disk(context):
                 time.sleep(14)
             check(metric(cluster.leader(), "etcd_debugging_server_lease_expired_total") == 0, "a lease has expired")
         check(not clients.ends, f"the client has lost leases: {clients.ends}")
+
+
+def scenario_members_change_at_stalled_disk(context):
+    """S136: a member whose disk stands still applies a change of the members without waiting for the files that record it."""
+    with on_own_disks(context) as (cluster, sick, disk):
+        leader = cluster.leader()
+        time.sleep(2)  # Right after the bootstrap a founder rewrites its identity, and waits for that.
+        with disk.frozen():
+            cluster.put("key", "value", via=leader)
+            wait_sick(sick, "disk_stalled")
+            added = leader.call("/v3/cluster/member/add", {"peerURLs": [f"http://{sick.address}:{RAFT_PORT + 1}"], "isLearner": True})
+            check(added.status == 200, f"the learner is not added: {added.body}")
+            wait_for("the sick member tells of the change", lambda: (page := sick.get("/whitewater/membership")) and b'"joined"' in page.body, 10)
+            began = time.monotonic()
+            while time.monotonic() - began < 11:  # Meanwhile the scrub notes its position, and the attributes of the learner arrive.
+                check(sick.get("/whitewater/membership"), "the sick member has stopped answering")
+                time.sleep(0.5)
+        file = pathlib.Path(f"/proc/{sick.process.pid}/root{sick.data_dir}/membership.jsonl")
+        wait_for("the change is in the file", lambda: '"joined"' in file.read_text(), 10)
 
 
 def scenario_far_client(context):

@@ -43,7 +43,7 @@ Repairs::Repairs(Context& context, Disk& disk, runtime::StoreExchange& exchange,
 }
 
 Repairs::~Repairs() {
-  if (fsm_) note_passes();
+  if (fsm_) disk_.repairs->store(pass_notes());
 }
 
 void Repairs::begin(Scrub::OtherFiles other_files, std::function<void()> on_store_gone) {
@@ -73,6 +73,7 @@ net::Awaitable<void> Repairs::run(runtime::ReplicaLoop* running, Scrub::OtherFil
   const Questions::Answering answering(questions_, std::bind_front(&Repairs::answer, this));
   net::TaskGroup tasks(context_.executor);
   tasks.spawn(look_loop());
+  tasks.spawn(note_loop());
   tasks.spawn(survey_loop());
   tasks.spawn(repair_loop());
   tasks.spawn(comparison_loop());
@@ -81,17 +82,11 @@ net::Awaitable<void> Repairs::run(runtime::ReplicaLoop* running, Scrub::OtherFil
 }
 
 net::Awaitable<void> Repairs::look_loop() {
-  base::Instant noted_at = net::now();
   while (true) {
     look();
     look_at_lone_damage();
     look_at_start();
     if (replica().has_caught_up()) disk_.repairs->note_guarded(replica().store().auth().is_enabled());
-    // A disk that does not answer would block the reactor.
-    if (net::now() - noted_at >= note_passes_interval && !is_disk_late(disk_)) {
-      noted_at = net::now();
-      note_passes();
-    }
     if (!old_member_damage_.empty() && replica().has_caught_up() &&
         replica().node().configuration().contains(self_.id)) {
       co_await scrub_->run_on_thread([path = disk_.identity->directory().path()] { runtime::forget_old_member(path); });
@@ -201,11 +196,19 @@ void Repairs::on_scrub_finding(repair::Part part, const std::string& sentence) {
   book_.on_found(part, sentence);
 }
 
-void Repairs::note_passes() {
+// The scrub's thread writes the file, because a disk that stands still would block the reactor. Nothing else uses these notes meanwhile.
+net::Awaitable<void> Repairs::note_loop() {
+  while (true) {
+    co_await net::sleep_for(note_passes_interval);
+    co_await scrub_->run_on_thread([this, notes = pass_notes()] { disk_.repairs->store(notes); });
+  }
+}
+
+runtime::PassNotes Repairs::pass_notes() const {
   const kv::RecordId position = fsm_->comparison().position();
   const runtime::PassNotes before = disk_.repairs->passes().value_or(runtime::PassNotes{});
-  disk_.repairs->store({scrub_->note(before.scrub), note_of(fsm_->comparison().pass(), before.comparison,
-                                                            static_cast<std::uint64_t>(position.main), position.sub)});
+  return {scrub_->note(before.scrub), note_of(fsm_->comparison().pass(), before.comparison,
+                                              static_cast<std::uint64_t>(position.main), position.sub)};
 }
 
 net::Awaitable<void> Repairs::survey_loop() {

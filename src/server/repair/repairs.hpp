@@ -59,7 +59,8 @@ class Repairs final : public runtime::StoreProof {
   void look_at_lone_damage();
   [[nodiscard]] repair::Standing lone_standing() const;
   void on_scrub_finding(repair::Part part, const std::string& sentence);
-  void note_passes();
+  net::Awaitable<void> note_loop();
+  [[nodiscard]] runtime::PassNotes pass_notes() const;
   [[nodiscard]] std::vector<repair::MemberReport> reports_of(const std::map<base::NodeId, repair::Survey>& surveys);
 
   Context& context_;
