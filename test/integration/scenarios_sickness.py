@@ -9,10 +9,11 @@ import types
 import kube_apiservers
 import netns
 from browser import Browser
+from damage import Place, flip, tables
 from disk import Disk
 from etcd_programs import Etcdctl, endpoints
 from harness import DEFAULTS, RAFT_PORT, ROOT, Cluster, Skip, b64, check, metric, wait_for
-from mending import LiveOptions
+from mending import Ledger, LiveOptions, stop_all, wait_state
 from raw_grpc import RawGrpc, field
 from scenarios_doctor import check_found, doctor
 from scenarios_etcd_clients import PYTHON
@@ -244,6 +245,25 @@ def scenario_small_mtu_and_a_restart(context):
             restarted.start()
             cluster.put("large", "w" * 5000, via=other, seconds=90)
             context.figure("writes go on after", f"{time.monotonic() - began:.1f} s")
+
+
+def scenario_small_mtu_and_a_damaged_store(context):
+    """S161: the leader also steps down if a follower has started with a damaged store. That follower votes, but sends no pulses."""
+    with netns.cluster(context, environment={**DEFAULTS, "WHITEWATER_AUTO_REPAIR": "false"}) as (cluster, network):
+        cluster.start()
+        leader = cluster.leader()
+        damaged, whole = (member for member in cluster.members if member is not leader)
+        Ledger().write(damaged, "key", 10)
+        time.sleep(2.5)  # It notes what it has acknowledged. Its next start skips those entries, and with them the configuration.
+        stop_all([damaged])
+        for table in tables(damaged.data_dir):
+            flip(Place(table, table.stat().st_size - 1))  # in the footer, so that the store does not open
+        damaged.start()
+        wait_state(damaged, "left_alone")
+        cluster.put("before", "the fault", via=whole)
+        with network.narrowed(1000, *ways_of(cluster, leader)), contextlib.closing(RawGrpc(leader)) as client:
+            client.call("KV/Put", field(1, b"lost") + field(2, bytes(5000)))
+            cluster.put("large", "w" * 5000, via=whole, seconds=25)
 
 
 def scenario_one_endpoint(context):

@@ -48,6 +48,22 @@ TEST_CASE(
   CHECK(*after <= timeouts * leader.timeout + leader.timeout / 2);
 }
 
+TEST_CASE("S161: a follower with a damaged store counts for the next majority although it sends no pulses") {
+  Leader leader;
+  leader.sickness.on_tick(leader.now, leader.node.configuration(), {});
+  leader.pulses.erase(3);
+  leader.propose();
+  leader.persist_all();
+  core::MemberStatus damaged;
+  damaged.is_store_damaged = true;
+  bool has_to_resign = false;
+  for (int step = 0; step < 40 && !has_to_resign; ++step) {
+    leader.receive(3, leader.node.term().value, core::HeartbeatResponse{}, damaged);
+    has_to_resign = leader.run(leader.timeout / 10).has_value();
+  }
+  CHECK(has_to_resign);
+}
+
 TEST_CASE("S162: a leader stays while it is idle, while it makes progress, and where no other could do better") {
   Leader leader;
   leader.sickness.on_tick(leader.now, leader.node.configuration(), {});
