@@ -15,7 +15,8 @@ constexpr base::Duration settle_limit = base::seconds(1);
 constexpr base::Duration publishing_time = base::seconds(10);
 constexpr base::Duration pause_after_failure = base::milliseconds(500);
 
-// Returns whether the file is written. A full volume must not end the member for this, because the others have the same table.
+// Returns false if the attributes file could not be written, as on a full volume. That is not fatal, because the other members hold
+// the same table.
 bool write_attributes(const std::string& directory, const std::string& bytes) {
   try {
     runtime::write_whole(directory, attributes_name, bytes);
@@ -150,7 +151,8 @@ std::vector<runtime::SmallFile> AttributeExchange::files() const {
   return {{attributes_name, stored_bytes_}};
 }
 
-// A worker writes the file, because a member whose disk stands still has to go on renewing leases.
+// Writes the attributes file after each change of the table. The write runs on a worker thread, so that a stalled disk cannot block
+// the replica's thread, which must keep renewing leases.
 net::Awaitable<void> AttributeExchange::keep_stored() {
   while (true) {
     while (stored_generation_ == generation_) co_await has_changed_.wait();

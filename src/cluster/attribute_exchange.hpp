@@ -59,7 +59,7 @@ class AttributeExchange {
   [[nodiscard]] std::optional<Stamp> due_with(base::NodeId member) const;
   [[nodiscard]] std::string message() const;
   void merge(const std::vector<MemberAttributes>& told);
-  // Also waits, for at most a second, until a change is on the disk.
+  // Calls merge(). If that changes the table, waits for at most a second until the attributes file is written.
   net::Awaitable<void> merge_durably(std::vector<MemberAttributes> told);
   net::Awaitable<void> keep_stored();
 

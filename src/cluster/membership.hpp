@@ -86,7 +86,7 @@ class Membership {
   const AttributeExchange& attributes_;
   KeptPlaces& places_;
   bool knows_own_attributes_;  // whether it was added as a voter
-  // The history is written on a thread of its own, because a member whose disk stands still has to go on renewing leases.
+  // This thread writes the history file, so that a stalled disk cannot block the replica's thread, which must keep renewing leases.
   std::optional<net::asio::thread_pool> history_thread_;
   MembershipHistory history_;
   status::Registry& registry_;

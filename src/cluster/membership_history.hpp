@@ -24,12 +24,13 @@ using status::MembershipEvent;
 
 class MembershipHistory {
  public:
-  // A piece of work that writes to the file. It owns all that it needs, so it may run later and on another thread.
+  // A task that writes to the history file. It captures its data by value, so it may run later and on another thread.
   using Write = std::function<void()>;
-  // Runs the writes in their order.
+  // An executor for these tasks. It must run them one at a time, in the order of submission.
   using Writer = std::function<void(Write)>;
 
-  // Reads what is there. An empty path keeps it in memory only. By default the caller's thread waits for each write.
+  // Loads the history from the file at `path`. With an empty path, the history is kept in memory only. The default `writer` writes
+  // synchronously on the caller's thread.
   explicit MembershipHistory(std::string path, Writer writer = [](const Write& write) { write(); });
 
   // The configuration that the store held when this process began or a snapshot brought.

@@ -99,8 +99,8 @@ PeerInfo RollCallFsm::own_info() const {
   info.cluster = own_facts();
   info.cluster.is_outranked = status_.is_outranked;
   info.members = view_.members;
-  // The founders are the configuration of entry 1 only. Beside a later commit index they would tell every member that has joined since
-  // that it was removed. A view without members can have such an index, because a member with a damaged store names none.
+  // The list of founders is the configuration only at log index 1. If HELLO paired it with a later commit index, every member that has
+  // joined since would conclude that it was removed. That could happen with a damaged store, which leaves `view_.members` empty.
   const bool is_at_first_entry = view_.commit <= base::Index(1);
   if (info.members.empty() && options_.has_founded && is_at_first_entry) info.members = first_members_;
   return info;

@@ -15,7 +15,8 @@ constexpr std::size_t bytes_per_timeout = 128UL << 10;
 // An election helps only if the other voters are a majority, their disks take entries, and one of them is fit to lead. Otherwise it
 // would only end the reads, and interrupt a snapshot that a follower needs.
 bool can_others_go_on(const core::Node& node, const SicknessFsm& sickness) {
-  // A member that has started with a damaged store may know no configuration, and then sends no pulses. It still votes and takes entries.
+  // A follower that started with a damaged store may not know the cluster's configuration. It then sends none of the health reports
+  // (pulses) that is_writing() relies on. It still votes and appends entries, so it counts towards the majority.
   const auto takes_entries = [&](core::NodeId id) {
     return id != node.id() && node.is_there(id) && (sickness.is_writing(id) || !node.has_whole_store(id));
   };

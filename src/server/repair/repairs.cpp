@@ -196,7 +196,8 @@ void Repairs::on_scrub_finding(repair::Part part, const std::string& sentence) {
   book_.on_found(part, sentence);
 }
 
-// The scrub's thread writes the file, because a disk that stands still would block the reactor. Nothing else uses these notes meanwhile.
+// Periodically saves the positions of the scrub and the comparison. The write runs on the scrub's thread, so that a stalled disk cannot
+// block the reactor. It needs no lock, because no other code accesses the saved positions while this loop runs.
 net::Awaitable<void> Repairs::note_loop() {
   while (true) {
     co_await net::sleep_for(note_passes_interval);
