@@ -1,6 +1,7 @@
 """Real members, a real DNS server and an HTTP client for the integration tests. Python's standard library only.
 Everything runs on a range 127.8.N.x and under a folder of its own and is ended by process id, also when a test fails or is killed."""
 import base64
+import contextlib
 import ctypes
 import http.client
 import json
@@ -138,6 +139,21 @@ class Process:
 
     def lines(self):
         return self.log.read_text(errors="replace").splitlines()
+
+
+@contextlib.contextmanager
+def stopped(*processes):
+    """Holds the processes with SIGSTOP. Their threads run on for a moment after the signal, and may still rename a file, so the body
+    begins only when the kernel reports that all threads have stopped."""
+    try:
+        for process in processes:
+            process.child.send_signal(signal.SIGSTOP)
+        for process in processes:
+            wait_for(f"process {process.pid} stops", lambda: os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WNOHANG | os.WNOWAIT), 20, 0.002)
+        yield
+    finally:
+        for process in processes:
+            process.child.send_signal(signal.SIGCONT)
 
 
 class Dns:

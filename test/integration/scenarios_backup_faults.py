@@ -6,7 +6,6 @@ import json
 import os
 import pathlib
 import shutil
-import signal
 import subprocess
 import time
 
@@ -14,7 +13,7 @@ import scenarios_backup
 import scenarios_backup_folder
 from backups import Store, check_same, run, start_backup, status_of, wipe
 from etcd_programs import ENVIRONMENT, Etcd, Etcdctl
-from harness import ROOT, Cluster, Process, Skip, b64, check, metric, skip_under_sanitizer, wait_for
+from harness import ROOT, Cluster, Process, Skip, b64, check, metric, skip_under_sanitizer, stopped, wait_for
 from scenarios_backup import ALONE, fill_megabytes
 from scenarios_backup_folder import restored, running, wait_backed_up
 from scenarios_clock import own_clock, set_clock
@@ -163,18 +162,18 @@ def silent_damage(trial):
     with trial.backing_up("--full-every", "12s") as backup:
         file, = trial.files(".db")
         stamp = file.stat()
-        backup.child.send_signal(signal.SIGSTOP)
-        damage(file, 9000)
-        os.utime(file, ns=(stamp.st_atime_ns, stamp.st_mtime_ns))
-        backup.child.send_signal(signal.SIGCONT)
+        with stopped(backup):
+            damage(file, 9000)
+            os.utime(file, ns=(stamp.st_atime_ns, stamp.st_mtime_ns))
         trial.wait_logged("does not match its SHA-256")
         check(trial.catch_up() == trial.restore()["revision"], "no new snapshot")
 
 
 @row("running", "the folder is removed, emptied or replaced")
 def folder_replaced(trial):
-    with trial.backing_up():
-        shutil.copytree(trial.folder, trial.home / "older")
+    with trial.backing_up() as backup:
+        with stopped(backup):
+            shutil.copytree(trial.folder, trial.home / "older")
         trial.catch_up()
         trial.folder.rename(trial.home / "away")
         trial.wait_logged("removed, emptied or replaced")

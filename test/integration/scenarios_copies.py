@@ -1,26 +1,17 @@
 """Disks that went back to an earlier state, and disks that were copied while their members run: no acknowledged write is lost, and
 a copy never reaches the cluster that it was copied from."""
-import contextlib
 import shutil
-import signal
 
-from harness import FAST, Cluster, Member, check, member_address, wait_for
+from harness import FAST, Cluster, Member, check, member_address, stopped, wait_for
 
 WRITES = 40
 EXIT_SUPERSEDED = 8
 COPIES = 3  # addresses from here on
 
 
-@contextlib.contextmanager
 def frozen(members):
     """As a snapshot of running machines sees them: one moment for all."""
-    for member in members:
-        member.process.child.send_signal(signal.SIGSTOP)
-    try:
-        yield
-    finally:
-        for member in members:
-            member.process.child.send_signal(signal.SIGCONT)
+    return stopped(*(member.process for member in members))
 
 
 def copy_disk(member, name):
