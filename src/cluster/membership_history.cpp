@@ -1,10 +1,11 @@
 #include "cluster/membership_history.hpp"
 
 #include <algorithm>
-#include <cstdio>
+#include <filesystem>
 #include <fstream>
 #include <map>
 
+#include "base/small_file.hpp"
 #include "discovery/candidate.hpp"
 
 namespace whitewater::cluster {
@@ -112,10 +113,8 @@ void MembershipHistory::rewrite() {
   std::string text;
   for (const MembershipEvent& event : events_) text += to_json(event) + '\n';
   lines_in_file_ = events_.size();
-  writer_([path = path_, text = std::move(text)] {
-    const std::string temporary = path + ".new";
-    if (std::ofstream(temporary, std::ios::trunc) << text << std::flush)
-      (void)std::rename(temporary.c_str(), path.c_str());
+  writer_([path = std::filesystem::path(path_), text = std::move(text)] {
+    (void)base::replace_file(path.parent_path(), path.filename(), text, base::Sync::no);
   });
 }
 
