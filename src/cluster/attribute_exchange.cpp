@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/small_file.hpp"
 #include "cluster/member_messages.hpp"
 #include "runtime/whole_file.hpp"
 
@@ -14,17 +15,6 @@ constexpr base::Duration settle_poll_interval = base::milliseconds(10);
 constexpr base::Duration settle_limit = base::seconds(1);
 constexpr base::Duration publishing_time = base::seconds(10);
 constexpr base::Duration pause_after_failure = base::milliseconds(500);
-
-// Returns false if the attributes file could not be written, as on a full volume. That is not fatal, because the other members hold
-// the same table.
-bool write_attributes(const std::string& directory, const std::string& bytes) {
-  try {
-    runtime::write_whole(directory, attributes_name, bytes);
-    return true;
-  } catch (const base::FatalError&) {
-    return false;
-  }
-}
 
 }  // namespace
 
@@ -115,6 +105,8 @@ net::Awaitable<void> AttributeExchange::publish(MemberAttributes row) {
   publishing_[row.id] = net::now() + publishing_time;
   std::vector<MemberAttributes> rows{std::move(row)};
   co_await merge_durably(std::move(rows));
+  // A member that failed the last swap may have finished starting since then. It gets another try before the operator is answered.
+  for (auto& [id, partner] : partners_) partner.is_silent = false;
   co_await settle();
 }
 
@@ -152,7 +144,8 @@ std::vector<runtime::SmallFile> AttributeExchange::files() const {
 }
 
 // Writes the attributes file after each change of the table. The write runs on a worker thread, so that a stalled disk cannot block
-// the replica's thread, which must keep renewing leases.
+// the replica's thread, which must keep renewing leases. A failed write, as on a full volume, is not fatal, because the other members
+// hold the same table.
 net::Awaitable<void> AttributeExchange::keep_stored() {
   while (true) {
     while (stored_generation_ == generation_) co_await has_changed_.wait();
@@ -160,7 +153,7 @@ net::Awaitable<void> AttributeExchange::keep_stored() {
     const std::string directory = identity_.directory().path();
     std::string bytes = encode_attributes_file(identity_.cluster(), table_.all());
     stored_bytes_.clear();
-    if (co_await writer_.run([&] { return write_attributes(directory, bytes); })) {
+    if (co_await writer_.run([&] { return base::replace_file(directory, attributes_name, bytes) == 0; })) {
       stored_bytes_ = std::move(bytes);
       stored_generation_ = generation;
     } else {

@@ -220,3 +220,23 @@ def scenario_the_data_of_etcd_is_refused(context):
         ours.kill()
         os.utime(ours.data_dir / "member/snap/db")  # the operator went back to etcd for a while
         check_refusal(ours.data_dir, as_etcd, as_itself)
+
+
+def scenario_update_reaches_a_member_that_has_just_started(context):
+    """A starting member fails the first exchange of attributes. An update that follows at once is in its next list all the same."""
+    with servers(context, 3) as (a, b, c):
+        found([a, b])
+        second = b.status()["header"]["member_id"]
+        a.add(c)
+        for port in range(2390, 2410):
+            if c.process:
+                c.restart()
+            else:
+                c.start([a, b, c], "existing")
+            wait_for("the third member is ready", lambda: (reply := c.page("/readyz")) and reply.status == 200, 40, 0.005)
+            urls = [b.peer_url, f"http://{b.host}:{port}"]
+            with contextlib.closing(Client(a.host, 2379)) as at_a, contextlib.closing(Client(c.host, 2379)) as at_c:
+                reply = at_a.call("/v3/cluster/member/update", {"ID": str(second), "peerURLs": urls})
+                check(reply.status == 200, f"the update has failed: {reply}")
+                listed = at_c.call("/v3/cluster/member/list", {"linearizable": True}).json["members"]
+            check([row["peerURLs"] for row in listed if int(row["ID"]) == second] == [urls], f"{urls} is not in {listed}")
