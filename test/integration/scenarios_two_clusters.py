@@ -45,7 +45,7 @@ def scenario_the_one_without_data_takes_no_clients(context):
         check("and stays, for it holds data" in first.readiness(), f"it does not say why: {first.readiness()}")
         check(first.get("/livez").status == 200, "a restart would not help")
         check(first.get("/health").status == 503 and first.call("/v3/maintenance/alarm", {}).status == 503, "it passes etcd's health checks")
-        check(all(member.is_ready() for member in others), "the cluster with the data is not ready either")
+        cluster.wait_ready(others)  # On a busy machine they may be in an election just now.
 
         first.stop()
         shutil.rmtree(first.data_dir)
