@@ -122,6 +122,9 @@ class Process:
     def is_running(self):
         return self.child.poll() is None
 
+    def is_stopped_or_ended(self):
+        return not self.is_running() or os.waitid(os.P_PID, self.pid, os.WSTOPPED | os.WEXITED | os.WNOHANG | os.WNOWAIT) is not None
+
     def kill(self):
         if self.is_running():
             self.child.kill()
@@ -149,7 +152,7 @@ def stopped(*processes):
         for process in processes:
             process.child.send_signal(signal.SIGSTOP)
         for process in processes:
-            wait_for(f"process {process.pid} stops", lambda: os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WNOHANG | os.WNOWAIT), 20, 0.002)
+            wait_for(f"process {process.pid} stops", process.is_stopped_or_ended, 20, 0.002)
         yield
     finally:
         for process in processes:
