@@ -45,7 +45,10 @@ def scenario_the_one_without_data_takes_no_clients(context):
         check("and stays, for it holds data" in first.readiness(), f"it does not say why: {first.readiness()}")
         check(first.get("/livez").status == 200, "a restart would not help")
         check(first.get("/health").status == 503 and first.call("/v3/maintenance/alarm", {}).status == 503, "it passes etcd's health checks")
-        cluster.wait_ready(others)  # On a busy machine they may be in an election just now.
+        # On a busy machine an election may make the other members unready for a moment. The second cluster must never be the cause.
+        for member in others:
+            check("[+]serving" in member.readiness(), f"the cluster with the data takes no clients either: {member.readiness()}")
+        cluster.wait_ready(others)
 
         first.stop()
         shutil.rmtree(first.data_dir)
