@@ -1,13 +1,12 @@
 """Clients whose network fails keep their connections as they would at etcd, and nothing is done later for a client that has given up."""
 import contextlib
-import signal
 import socket
 import time
 import types
 
 import netns
 from etcd_programs import Etcdctl
-from harness import DEFAULTS, RAFT_PORT, Cluster, b64, check, metric, wait_for
+from harness import DEFAULTS, RAFT_PORT, Cluster, b64, check, metric, stopped, wait_for
 from raw_grpc import RawGrpc, field
 from scenarios_watch import Watcher
 
@@ -71,21 +70,14 @@ def scenario_cancelled_writes(context):
         keys = ("grpc", "json", "unlock", "patient")
         for key in keys:
             cluster.put(key, "held", via=member)
-        for other in others:
-            other.process.child.send_signal(signal.SIGSTOP)
-        try:
-            wait_for("the member has no leader", lambda: metric(member, "etcd_server_has_leader") == 0, 20)
-            with contextlib.closing(member.client(60)) as patient:
+        with contextlib.closing(member.client(60)) as patient:
+            with stopped(*(other.process for other in others)):
+                wait_for("the member has no leader", lambda: metric(member, "etcd_server_has_leader") == 0, 20)
                 check(Etcdctl([member]).run("--command-timeout=1s", "del", "grpc").returncode != 0, "a delete succeeds without a leader")
                 for path, message in (("/v3/kv/deleterange", {"key": b64("json")}), ("/v3/lock/unlock", {"key": b64("unlock")})):
                     with contextlib.closing(member.client(0.5)) as hasty, contextlib.suppress(TimeoutError):
                         check(False, f"an answer without a leader: {hasty.call(path, message)}")
                 time.sleep(0.5)
-                for other in others:
-                    other.process.child.send_signal(signal.SIGCONT)
-                check(patient.call("/v3/kv/deleterange", {"key": b64("patient")}).status == 200, "a delete of a client that waits fails")
-        finally:
-            for other in others:
-                other.process.child.send_signal(signal.SIGCONT)
+            check(patient.call("/v3/kv/deleterange", {"key": b64("patient")}).status == 200, "a delete of a client that waits fails")
         left = [key for key in keys if cluster.get(key, via=member) is not None]
         check(left == ["grpc", "json", "unlock"], f"only these keys are left: {left}")

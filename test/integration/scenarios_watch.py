@@ -2,12 +2,10 @@
 members."""
 import http.client
 import json
-import os
 import random
-import signal
 import threading
 
-from harness import FAST, RAFT_PORT, Cluster, b64, check, unb64, wait_for
+from harness import FAST, RAFT_PORT, Cluster, b64, check, stopped, unb64, wait_for
 from load import Load
 from scenarios_snapshot import SMALL_LOG, fill, installed
 
@@ -129,13 +127,10 @@ def scenario_snapshot(context):
 
         with Watchers(cluster) as watchers:
             write(20)
-            os.kill(away.process.pid, signal.SIGSTOP)
-            try:
+            with stopped(away.process):
                 write(20)
                 fill(cluster, leader, 48, random.Random(1))
                 write(20)
-            finally:
-                os.kill(away.process.pid, signal.SIGCONT)
             wait_for(f"{away.name} has installed a snapshot", lambda: installed(away) >= 1, 60)
             write(20)
             watchers.check_complete(written)
