@@ -105,7 +105,8 @@ net::Awaitable<void> AttributeExchange::publish(MemberAttributes row) {
   publishing_[row.id] = net::now() + publishing_time;
   std::vector<MemberAttributes> rows{std::move(row)};
   co_await merge_durably(std::move(rows));
-  // A member that failed the last swap may have finished starting since then. It gets another try before the operator is answered.
+  // settle() does not wait for a peer whose last attribute exchange failed, which is usual while that peer starts. Clearing the flag
+  // makes settle() wait for one retry, so that such a peer has the new row before MemberAdd or MemberUpdate returns.
   for (auto& [id, partner] : partners_) partner.is_silent = false;
   co_await settle();
 }

@@ -59,7 +59,8 @@ class AttributeExchange {
   [[nodiscard]] std::optional<Stamp> due_with(base::NodeId member) const;
   [[nodiscard]] std::string message() const;
   void merge(const std::vector<MemberAttributes>& told);
-  // Calls merge(). If that changes the table, waits for at most a second until the attributes file is written.
+  // Merges the rows in `told` into the attribute table. If the table changes, this coroutine waits until the attributes file has been
+  // written, but for at most one second.
   net::Awaitable<void> merge_durably(std::vector<MemberAttributes> told);
   net::Awaitable<void> keep_stored();
 

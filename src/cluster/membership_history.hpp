@@ -26,7 +26,7 @@ class MembershipHistory {
  public:
   // A task that writes to the history file. It captures its data by value, so it may run later and on another thread.
   using Write = std::function<void()>;
-  // An executor for these tasks. It must run them one at a time, in the order of submission.
+  // A Writer is an executor for Write tasks. It must run them one at a time, in the order of submission.
   using Writer = std::function<void(Write)>;
 
   // Loads the history from the file at `path`. With an empty path, the history is kept in memory only. The default `writer` writes

@@ -146,8 +146,8 @@ class Process:
 
 @contextlib.contextmanager
 def stopped(*processes):
-    """Holds the processes with SIGSTOP. Their threads run on for a moment after the signal, and may still rename a file, so the body
-    begins only when the kernel reports that all threads have stopped."""
+    """Suspends the processes with SIGSTOP for the duration of the `with` block. The signal is asynchronous, and a thread may still rename
+    a file after it was sent. So the block begins only when the kernel reports that all threads have stopped."""
     try:
         for process in processes:
             process.child.send_signal(signal.SIGSTOP)

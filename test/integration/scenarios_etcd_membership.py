@@ -223,7 +223,7 @@ def scenario_the_data_of_etcd_is_refused(context):
 
 
 def scenario_update_reaches_a_member_that_has_just_started(context):
-    """A starting member fails the first exchange of attributes. An update that follows at once is in its next list all the same."""
+    """A member that has just started lists the new peer URLs as soon as `member update` returns, although it refused the first exchange."""
     with servers(context, 3) as (a, b, c):
         found([a, b])
         second = b.status()["header"]["member_id"]
