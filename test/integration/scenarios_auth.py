@@ -9,7 +9,7 @@ import time
 
 from certificates import Authority, openssl
 from etcd_programs import Etcd, Etcdctl
-from harness import DEFAULTS, FAST, Cluster, b64, check, metric, wait_for
+from harness import DEFAULTS, FAST, Cluster, b64, check, metric, stopped, wait_for
 from scenarios_members_tls import SECRET, command, count_lines, make_secret, wait_closed, wait_for_line
 
 PASSWORD = "correct horse battery"
@@ -101,8 +101,9 @@ def scenario_root_from_a_file(context):
         check(all(put_with(member, token).status == 401 for member in cluster.members), "a token outlives its password")
         command(context, third, "drain", environment=beside)
         command(context, third, "drain", "--user", "root:another")
-        for path in cluster.folder.rglob("*"):
-            check(not path.is_file() or b"a secret of app" not in path.read_bytes(), f"{path} holds a password")
+        with stopped(*(member.process for member in cluster.members)):  # a running member renames and deletes files
+            for path in cluster.folder.rglob("*"):
+                check(not path.is_file() or b"a secret of app" not in path.read_bytes(), f"{path} holds a password")
 
 
 def scenario_common_names_and_jwt(context):
