@@ -3,6 +3,7 @@
 
 #include "base/rng.hpp"
 #include "catch.hpp"
+#include "service/call/diversion.hpp"
 
 namespace whitewater::service {
 namespace {
@@ -216,6 +217,79 @@ TEST_CASE("S134: a late member ends watches only once their client answers, and 
   const DiversionFsm::Plan later = fsm.look(fell_sick + seconds(60));
   CHECK(later.moved_watches.empty());
   CHECK(later.orders.empty());
+}
+
+// A client whose only stream renews leases, at a member with the given symptom.
+struct LeaseHolder {
+  explicit LeaseHolder(base::Symptom of_member) : symptom(of_member) {
+    caller.origin = connect_at(fell_sick - seconds(1));
+    caller.repeats_calls = true;
+    measure(milliseconds(2));
+  }
+
+  void measure(base::Duration round_trip) const {
+    caller.origin->acks.round_trip_us = static_cast<std::uint64_t>(round_trip / base::microseconds(1));
+    ++caller.origin->acks.count;
+  }
+  // The client answers a PING after `round_trip`. Without one, its connection is blocked.
+  void run(base::Duration time, Timeout round_trip, base::Duration look_interval = milliseconds(100)) {
+    for (const base::Instant end = now + time; now < end; now = now + look_interval) {
+      if (ping_sent && round_trip && now >= *ping_sent + *round_trip) {
+        measure(*round_trip);
+        ping_sent.reset();
+      }
+      for (const net::ConnectionOrder& order : diversion.look(now, symptom, 2).connections) {
+        if (order.kind != Kind::ping) verdict = order.kind;
+        ping_sent = ping_sent.value_or(now);
+      }
+    }
+  }
+
+  base::Symptom symptom;
+  Caller caller;
+  bool is_renewing = true;
+  Diversion diversion{{.for_each_watch = [](const Diversion::Visit&) {},
+                       .for_each_keep_alive =
+                           [this](const Diversion::Visit& visit) {
+                             if (is_renewing) visit(caller);
+                           },
+                       .prepare_watches = [](const Diversion::IsChosen&) {},
+                       .end_watches = [](const Diversion::IsChosen&, const api::Status&) { return std::size_t{0}; },
+                       .end_keep_alives = [this](const Diversion::IsChosen& is_chosen,
+                                                 const api::Status&) { is_renewing &= !is_chosen(caller); }},
+                      seconds(3)};
+  base::Instant now = fell_sick;
+  std::optional<base::Instant> ping_sent;
+  std::optional<Kind> verdict;
+};
+
+TEST_CASE("renewals move to a new connection when a wrong MTU has blocked theirs", "[S167]") {
+  LeaseHolder holder(base::Symptom::entries_lost);
+  holder.run(GENERATE(seconds(0), seconds(30)), milliseconds(2));
+  holder.run(milliseconds(900), std::nullopt);
+  CHECK(holder.is_renewing);
+  holder.run(milliseconds(600), std::nullopt);
+  CHECK_FALSE(holder.is_renewing);
+  CHECK(holder.verdict == Kind::reconnect);
+}
+
+TEST_CASE("renewals keep their connection unless it is known to be blocked", "[S167]") {
+  LeaseHolder holder(base::Symptom::entries_lost);
+  SECTION("the round trip is longer than a second") {
+    holder.measure(milliseconds(1500));
+    holder.run(seconds(60), milliseconds(1500));
+  }
+  SECTION("the member pauses between its looks") { holder.run(seconds(9), std::nullopt, seconds(3)); }
+  SECTION("the member is only slow, so the silence may be packet loss") {
+    holder.symptom = GENERATE(base::Symptom::slow, base::Symptom::slow_link, base::Symptom::behind);
+    holder.run(seconds(60), std::nullopt);
+  }
+  SECTION("the client's library would not open its stream again") {
+    holder.caller.repeats_calls = false;
+    holder.run(seconds(60), std::nullopt);
+  }
+  CHECK(holder.is_renewing);
+  CHECK_FALSE(holder.verdict);
 }
 
 TEST_CASE("a connection with a waiting list is told to reconnect when the list is due, and not before") {

@@ -39,18 +39,30 @@ bool needs_cluster(const api::Method& method, const api::Request& request) {
   return !method.name.starts_with("/etcdserverpb.Maintenance/") && !method.name.starts_with("/grpc.");
 }
 
-// Selects the callers on the plan's connections whose client library reopens an ended stream. Other libraries would lose the stream.
-Diversion::IsChosen callers_in(const DiversionFsm::Plan& plan, bool only_with_other_endpoints) {
-  std::set<const net::Origin*> origins;
-  for (const net::ConnectionOrder& order : plan.orders) {
-    if (order.kind == Kind::stay_away || !only_with_other_endpoints) origins.insert(order.origin.get());
-  }
-  for (const DiversionFsm::Origin& origin : plan.moved_watches) {
-    if (!only_with_other_endpoints) origins.insert(origin.get());
-  }
+// Selects the callers on these connections whose client library reopens an ended stream. Other libraries would lose the stream.
+Diversion::IsChosen callers_at(std::set<const net::Origin*> origins) {
   return [origins = std::move(origins)](const Caller& caller) {
     return caller.repeats_calls && origins.contains(caller.origin.get());
   };
+}
+
+// Selects the callers whose watches and lists the plan ends.
+Diversion::IsChosen callers_in(const DiversionFsm::Plan& plan) {
+  std::set<const net::Origin*> origins;
+  for (const net::ConnectionOrder& order : plan.orders) origins.insert(order.origin.get());
+  for (const DiversionFsm::Origin& origin : plan.moved_watches) origins.insert(origin.get());
+  return callers_at(std::move(origins));
+}
+
+// Selects the callers whose renewals the plan ends. The Go client waits for half a second before it renews its leases again. A member
+// with a stalled disk can renew them, and so does not impose that wait on a client that may come back. A late member orders a
+// reconnect only if the connection is blocked, and no renewal arrives anyway.
+Diversion::IsChosen renewers_in(const DiversionFsm::Plan& plan, Severity severity) {
+  std::set<const net::Origin*> origins;
+  for (const net::ConnectionOrder& order : plan.orders) {
+    if (order.kind == Kind::stay_away || severity != Severity::stalled) origins.insert(order.origin.get());
+  }
+  return callers_at(std::move(origins));
 }
 
 bool is_empty(const DiversionFsm::Plan& plan) { return plan.orders.empty() && plan.moved_watches.empty(); }
@@ -107,6 +119,11 @@ Diversion::Orders Diversion::look(base::Instant now, base::Symptom symptom, std:
   };
   streams_.for_each_watch(note);
   if (is_cut_off()) streams_.for_each_keep_alive(note);
+  if (symptom == base::Symptom::entries_lost) {
+    streams_.for_each_keep_alive([&](const Caller& caller) {
+      if (caller.repeats_calls && caller.origin) fsm_->on_renewals_at_risk(caller.origin);
+    });
+  }
   prepare(fsm_->look(now), orders.connections);
   return orders;
 }
@@ -117,15 +134,13 @@ void Diversion::prepare(DiversionFsm::Plan plan, std::vector<net::ConnectionOrde
   orders.insert(orders.begin(), pings.begin(), pings.end());
   plan.orders.erase(pings.begin(), pings.end());
   prepared_ = std::move(plan);
-  if (!is_empty(prepared_)) streams_.prepare_watches(callers_in(prepared_, false));
+  if (!is_empty(prepared_)) streams_.prepare_watches(callers_in(prepared_));
 }
 
-// The Go client waits for half a second before it renews its leases again. A member that can renew them does not impose that on a
-// client that may come back.
 void Diversion::end_streams(base::Instant now) {
-  const IsChosen is_chosen = callers_in(prepared_, false);
+  const IsChosen is_chosen = callers_in(prepared_);
   release_lists(is_chosen, true);
-  streams_.end_keep_alives(callers_in(prepared_, !is_cut_off()), refuse_stream());
+  streams_.end_keep_alives(renewers_in(prepared_, fsm_->severity()), refuse_stream());
   const std::size_t requiring_leader = streams_.end_watches(is_chosen, refuse_stream());
   if (requiring_leader == 0 || now - fsm_->began() >= leader_timeout_) return;
   resumable_ = (now < resumable_until_ ? resumable_ : 0) + requiring_leader;

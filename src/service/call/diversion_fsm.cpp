@@ -43,6 +43,13 @@ constexpr base::Duration reconnect_delay = base::seconds(4);
 constexpr base::Duration stay_min = base::seconds(1);
 constexpr base::Duration stay_max = base::seconds(10);
 
+// A connection counts as blocked when a PING has had no answer for a second and four round trips. The time is counted in looks, so
+// that a pause of this process does not count against the client.
+constexpr base::Duration time_per_look = base::milliseconds(100);
+bool is_blocked(const net::Origin& origin, unsigned silent_looks) {
+  return time_per_look * silent_looks > base::seconds(1) + 4 * base::microseconds(origin.acks.round_trip_us);
+}
+
 }  // namespace
 
 DiversionFsm::Connection& DiversionFsm::find(const Origin& origin) {
@@ -110,6 +117,8 @@ bool DiversionFsm::refuses_watch(base::Instant now, const Origin& origin) {
 
 void DiversionFsm::on_stream(const Origin& origin) { find(origin).has_stream = true; }
 
+void DiversionFsm::on_renewals_at_risk(const Origin& origin) { find(origin).has_renewals_at_risk = true; }
+
 void DiversionFsm::on_list(const Origin& origin, base::Instant due) {
   std::optional<base::Instant>& earliest = find(origin).list_due;
   earliest = std::min(earliest.value_or(due), due);
@@ -157,6 +166,7 @@ std::optional<Kind> DiversionFsm::order_for(base::Instant now, const net::Origin
     const bool is_due = connection.list_due ? now >= *connection.list_due : has_stayed && should_move;
     if (is_due) return Kind::reconnect;
   }
+  if (connection.silent_looks > 0) return is_blocked(origin, connection.silent_looks) ? Kind::reconnect : Kind::ping;
   const bool is_tested = connection.has_call || !connection.refused.empty() || !connection.served.empty() ||
                          has_watches_to_move(connection);
   return is_tested && !connection.stays ? std::optional(Kind::ping) : std::nullopt;
@@ -168,7 +178,12 @@ DiversionFsm::Plan DiversionFsm::look(base::Instant now) {
   for (auto next = connections_.begin(); next != connections_.end();) {
     const Origin origin = next->first.lock();
     Connection& connection = next->second;
-    if (origin) count_outcomes(connection, origin->acks.count);
+    if (origin) {
+      const std::uint64_t acks = origin->acks.count;
+      count_outcomes(connection, acks);
+      const bool is_silent = std::exchange(connection.acks_at_last_look, acks) == acks;
+      connection.silent_looks = connection.has_renewals_at_risk && is_silent ? connection.silent_looks + 1 : 0;
+    }
     const std::optional<Kind> order = origin ? order_for(now, *origin, connection) : std::nullopt;
     if (order) plan.orders.push_back({origin, *order});
     if (!origin || order.value_or(Kind::ping) != Kind::ping) {
@@ -183,7 +198,7 @@ DiversionFsm::Plan DiversionFsm::look(base::Instant now) {
       connection.have_watches_moved = true;
       plan.moved_watches.push_back(origin);
     }
-    connection.has_call = connection.has_stream = false;
+    connection.has_call = connection.has_stream = connection.has_renewals_at_risk = false;
     remembered_calls_ += connection.refused.size() + connection.served.size();
     ++next;
   }

@@ -56,6 +56,9 @@ class DiversionFsm {
   [[nodiscard]] bool refuses_watch(base::Instant now, const Origin& origin);
   // Call this before each look(), for each stream that another member would serve better.
   void on_stream(const Origin& origin);
+  // Call this before each look(), for each stream of lease renewals, while this member's links are known to drop large packets. One
+  // large request then blocks everything after it on its connection. A connection that stops answering PINGs is told to reconnect.
+  void on_renewals_at_risk(const Origin& origin);
   // A streamed list waits on this connection, and is refused when the connection is told to reconnect. That happens at `due`, or
   // earlier if the client proves to have other endpoints.
   void on_list(const Origin& origin, base::Instant due);
@@ -87,6 +90,9 @@ class DiversionFsm {
     unsigned refused_watches = 0;
     base::Instant watch_refused_at{};
     std::optional<base::Instant> list_due{};
+    bool has_renewals_at_risk = false;
+    std::uint64_t acks_at_last_look = 0;
+    unsigned silent_looks = 0;  // consecutive look()s that found renewals at risk, and no new acknowledgement
 
     [[nodiscard]] bool is_measured(const net::Origin& origin) const { return origin.acks.count > stale_acks; }
   };
