@@ -88,8 +88,9 @@ class RealDns {
   void serve(int pods) {
     authority_.reset();
     std::ofstream file(folder_ + "/zone", std::ios::trunc);
-    file << "$ORIGIN " << zone << ".\n$TTL " << ttl_ << "\n@ SOA ns.dns hostmaster 1 7200 1800 86400 " << negative_ttl_
-         << "\n@ NS ns.dns\nns.dns A 127.0.0.1\n";
+    // A cache keeps a denial for the smaller of the SOA record's own TTL and its last field (RFC 2308), so both are set.
+    file << "$ORIGIN " << zone << ".\n$TTL " << ttl_ << "\n@ " << negative_ttl_
+         << " SOA ns.dns hostmaster 1 7200 1800 86400 " << negative_ttl_ << "\n@ NS ns.dns\nns.dns A 127.0.0.1\n";
     for (int i = 0; i < pods; ++i) {
       file << srv_name << " SRV 0 " << 100 / pods << " 8090 " << responder_host(i) << ".\n";
       file << responder_host(i) << ". A 127.8.90." << i + 1 << "\n";
@@ -145,10 +146,11 @@ net::Awaitable<void> wait_for_server(net::Executor executor, std::string server)
 net::Awaitable<void> check_denial_is_cached(net::Executor executor, RealDns* dns) {
   dns->serve(0);
   co_await wait_for_server(executor, dns->authority());
+  // The first question to the cache already stores the denial.
+  const auto denied_at = net::now();
   co_await wait_for_server(executor, dns->cache());
   DnsSource source(executor, options_for(dns->cache()));
   REQUIRE((co_await source.discover()).error() == Errc::not_found);
-  const auto denied_at = net::now();
   dns->serve(3);
   DnsSource direct(executor, options_for(dns->authority()));
   const auto is_there = [](const auto& set) { return set.has_value(); };
