@@ -165,7 +165,9 @@ def scenario_smallest_control_plane(context):
                 for _ in range(10):  # in place of 300 renewals of 1 kB
                     answer = client.call("/v3/kv/put", {"key": b64("lease"), "value": b64(os.urandom(15_000).hex())})
                     check(answer.status == 200, f"a put: {answer}")
-                client.call("/v3/kv/compaction", {"revision": int(answer.json["header"]["revision"]) - 10})
+                # In a real day each compaction has five minutes to finish, so the next writes wait for it here.
+                answer = client.call("/v3/kv/compaction", {"revision": int(answer.json["header"]["revision"]) - 10, "physical": True})
+                check(answer.status == 200, f"a compaction: {answer}")
         check(member.is_ready(), member.readiness())
         context.figure("resident MiB", resident_mib(member))
         member.kill()

@@ -116,6 +116,8 @@ def on_own_disks(context):
             disk.attach(member)
         cluster.start()
         follower = cluster.members[cluster.leader().ordinal - 1]
+        # Once after the bootstrap, a founder rewrites its identity and waits for its disk. It logs this line afterwards.
+        wait_for(f"{follower.name} has finished its bootstrap", lambda: any("ready to serve" in line for line in follower.process.lines()), 10)
         yield cluster, follower, disks[follower.ordinal]
 
 
@@ -140,7 +142,6 @@ def scenario_members_change_at_stalled_disk(context):
     """S136: a member whose disk stands still applies a change of the members without waiting for the files that record it."""
     with on_own_disks(context) as (cluster, sick, disk):
         leader = cluster.leader()
-        time.sleep(2)  # Right after the bootstrap a founder rewrites its identity, and waits for that.
         with disk.frozen():
             cluster.put("key", "value", via=leader)
             wait_sick(sick, "disk_stalled")
