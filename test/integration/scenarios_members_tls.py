@@ -46,8 +46,8 @@ def count_lines(member, *words):
     return sum(all(word in line for word in words) for line in member.process.lines())
 
 
-def wait_for_line(member, *words):
-    wait_for(f"{member.name} logs {words}", lambda: count_lines(member, *words), 20, interval=0.1)
+def wait_for_line(member, *words, seconds=20):
+    wait_for(f"{member.name} logs {words}", lambda: count_lines(member, *words), seconds, interval=0.1)
 
 
 def scenario_closing_and_a_new_secret(context):

@@ -17,6 +17,7 @@ from mending import Ledger, LiveOptions, stop_all, wait_state
 from raw_grpc import RawGrpc, field
 from scenarios_doctor import check_found, doctor
 from scenarios_etcd_clients import PYTHON
+from scenarios_members_tls import wait_for_line
 from scenarios_network import term
 from scenarios_ui import check_agrees_with_doctor, page_at
 from weather import THROTTLE, Clients, between, errors_of, percentile_ms, stuttering
@@ -116,8 +117,9 @@ def on_own_disks(context):
             disk.attach(member)
         cluster.start()
         follower = cluster.members[cluster.leader().ordinal - 1]
-        # Once after the bootstrap, a founder rewrites its identity and waits for its disk. It logs this line afterwards.
-        wait_for(f"{follower.name} has finished its bootstrap", lambda: any("ready to serve" in line for line in follower.process.lines()), 10)
+        # Once after the bootstrap, a member rewrites its identity file synchronously, so a frozen disk would block it.
+        # The member logs this line after that write.
+        wait_for_line(follower, "ready to serve", seconds=10)
         yield cluster, follower, disks[follower.ordinal]
 
 
