@@ -146,7 +146,7 @@ net::Awaitable<void> wait_for_server(net::Executor executor, std::string server)
 net::Awaitable<void> check_denial_is_cached(net::Executor executor, RealDns* dns) {
   dns->serve(0);
   co_await wait_for_server(executor, dns->authority());
-  // The first question to the cache already stores the denial.
+  // wait_for_server() sends the first query, and the cache's TTL for the negative answer starts then.
   const auto denied_at = net::now();
   co_await wait_for_server(executor, dns->cache());
   DnsSource source(executor, options_for(dns->cache()));

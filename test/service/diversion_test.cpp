@@ -231,7 +231,7 @@ struct LeaseHolder {
     caller.origin->acks.round_trip_us = static_cast<std::uint64_t>(round_trip / base::microseconds(1));
     ++caller.origin->acks.count;
   }
-  // The client answers a PING after `round_trip`. Without one, its connection is blocked.
+  // Lets `time` pass. The client answers each PING after `round_trip`, or never if `round_trip` is empty, as on a blocked connection.
   void run(base::Duration time, Timeout round_trip, base::Duration look_interval = milliseconds(100)) {
     for (const base::Instant end = now + time; now < end; now = now + look_interval) {
       if (ping_sent && round_trip && now >= *ping_sent + *round_trip) {

@@ -39,14 +39,16 @@ bool needs_cluster(const api::Method& method, const api::Request& request) {
   return !method.name.starts_with("/etcdserverpb.Maintenance/") && !method.name.starts_with("/grpc.");
 }
 
-// Selects the callers on these connections whose client library reopens an ended stream. Other libraries would lose the stream.
+// Returns a predicate that is true for a caller on one of the connections in `origins`, provided that its client library reopens
+// a stream after the server has closed it. The streams of other libraries must stay open, because those clients would lose them.
 Diversion::IsChosen callers_at(std::set<const net::Origin*> origins) {
   return [origins = std::move(origins)](const Caller& caller) {
     return caller.repeats_calls && origins.contains(caller.origin.get());
   };
 }
 
-// Selects the callers whose watches and lists the plan ends.
+// Returns a predicate for the callers whose watch streams this member closes, and whose waiting RangeStream calls it refuses, when
+// it carries out `plan`. These are the callers on every connection that `plan` names.
 Diversion::IsChosen callers_in(const DiversionFsm::Plan& plan) {
   std::set<const net::Origin*> origins;
   for (const net::ConnectionOrder& order : plan.orders) origins.insert(order.origin.get());
@@ -54,9 +56,12 @@ Diversion::IsChosen callers_in(const DiversionFsm::Plan& plan) {
   return callers_at(std::move(origins));
 }
 
-// Selects the callers whose renewals the plan ends. The Go client waits for half a second before it renews its leases again. A member
-// with a stalled disk can renew them, and so does not impose that wait on a client that may come back. A late member orders a
-// reconnect only if the connection is blocked, and no renewal arrives anyway.
+// Returns a predicate for the callers whose LeaseKeepAlive streams this member closes when it carries out `plan`. Closing one has a
+// cost: the Go client waits for half a second before it renews its leases again.
+// - A member with a stalled disk can still renew leases, so it closes only the streams of clients that have other endpoints.
+// - A member that is cut off cannot renew leases, so it closes the streams on every connection that it ends.
+// - A member with Severity::late does the same. It ends a connection only if the client has other endpoints, or if the connection
+//   is blocked, in which case no renewal arrives over it anyway.
 Diversion::IsChosen renewers_in(const DiversionFsm::Plan& plan, Severity severity) {
   std::set<const net::Origin*> origins;
   for (const net::ConnectionOrder& order : plan.orders) {

@@ -43,8 +43,8 @@ constexpr base::Duration reconnect_delay = base::seconds(4);
 constexpr base::Duration stay_min = base::seconds(1);
 constexpr base::Duration stay_max = base::seconds(10);
 
-// A connection counts as blocked when a PING has had no answer for a second and four round trips. The time is counted in looks, so
-// that a pause of this process does not count against the client.
+// A connection counts as blocked when a PING has had no answer for a second and four round trips. The time is measured by counting
+// the calls of look(), not by the clock, so that a pause of this process is not mistaken for the client's silence.
 constexpr base::Duration time_per_look = base::milliseconds(100);
 bool is_blocked(const net::Origin& origin, unsigned silent_looks) {
   return time_per_look * silent_looks > base::seconds(1) + 4 * base::microseconds(origin.acks.round_trip_us);

@@ -92,7 +92,8 @@ class DiversionFsm {
     std::optional<base::Instant> list_due{};
     bool has_renewals_at_risk = false;
     std::uint64_t acks_at_last_look = 0;
-    unsigned silent_looks = 0;  // consecutive look()s that found renewals at risk, and no new acknowledgement
+    // The number of consecutive calls of look() at which `has_renewals_at_risk` was set and the client had answered no further PING.
+    unsigned silent_looks = 0;
 
     [[nodiscard]] bool is_measured(const net::Origin& origin) const { return origin.acks.count > stale_acks; }
   };
