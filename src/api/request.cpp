@@ -7,6 +7,7 @@
 
 #include "api/json/codec.hpp"
 #include "api/proto/rpc.pb.h"
+#include "api/protobuf_log.hpp"
 #include "base/protobuf.hpp"
 
 namespace whitewater::api {
@@ -175,8 +176,7 @@ Soundness check_message(const MessageType& type, std::string_view wire) {
 }
 
 bool parse_message(std::string_view wire, google::protobuf::MessageLite& message) {
-  // libprotobuf writes a line to stderr for each string that is no UTF-8, so any client could flood the log.
-  [[maybe_unused]] static const auto silenced = google::protobuf::SetLogHandler(nullptr);
+  silence_protobuf_log();
   google::protobuf::io::CodedInputStream input(reinterpret_cast<const std::uint8_t*>(wire.data()),
                                                static_cast<int>(wire.size()));
   input.SetRecursionLimit(message_depth_max);

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <algorithm>
-#include <boost/system/result.hpp>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -13,6 +12,7 @@
 #include "api/encoded.hpp"
 #include "api/errors.hpp"
 #include "api/watch.hpp"
+#include "base/result.hpp"
 #include "kv/command_codec.hpp"
 #include "kv/types.hpp"
 

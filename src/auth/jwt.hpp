@@ -2,12 +2,13 @@
 // never the token. Immutable, so any thread. Does not look at a clock.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+
+#include "base/result.hpp"
 
 struct evp_pkey_st;
 

@@ -20,6 +20,12 @@ std::string with_data_dir(std::string text, const Process& process) {
   return at == std::string::npos ? text : text.replace(at, member_data_dir.size(), process.data_dir());
 }
 
+// Newer versions of CLI11 would wrap the examples as a paragraph, so they are not given to it as a footer.
+std::string with_examples(std::string help, const Command& command) {
+  help.erase(help.find_last_not_of('\n') + 1);
+  return help + (command.examples.empty() ? "" : "\n\n" + command.examples) + "\n";
+}
+
 // CLI11 writes into the values of the line.
 void declare_flags(CLI::App& app, Line& line) {
   for (const Flag& flag : line.command->flags) {
@@ -185,13 +191,13 @@ Line parse_arguments(const Command& command, WordSpan behind, const Process& pro
 
 std::string help_of(const Command& command, const Process& process) {
   CLI::App app(command.summary, "whitewater " + command.name);
-  app.footer(command.examples);
   Line line{&command, process};
   declare_flags(app, line);
   for (const Flag& flag : command.flags) app.get_option(flag.name)->required(flag.is_required);
   if (line.is_etcdctl()) {
     std::string help = app.help();
-    return help.insert(help.find('\n', help.find("Usage:")), usage_of(command));
+    help.insert(help.find('\n', help.find(" [OPTIONS]")), usage_of(command));
+    return with_examples(help, command);
   }
   for (const Argument& argument : command.arguments) {
     app.add_option(std::string(base::trimmed(argument.name, "[]- ")))
@@ -199,7 +205,7 @@ std::string help_of(const Command& command, const Process& process) {
         ->type_name("TEXT")
         ->required(!argument.name.starts_with('['));
   }
-  return app.help();
+  return with_examples(app.help(), command);
 }
 
 CliText text_of(const WrongLine& wrong, const Command& command) {

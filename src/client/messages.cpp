@@ -7,6 +7,7 @@
 
 #include "api/descriptors.hpp"
 #include "api/json/codec.hpp"
+#include "api/protobuf_log.hpp"
 #include "base/assert.hpp"
 #include "base/json_fields.hpp"
 #include "base/text.hpp"
@@ -22,7 +23,7 @@ Request request_of(Method method, const Message& request) {
 
 std::string json_of(const Message& message) {
   // Protobuf would log a name or a password that is not UTF-8. The server judges it.
-  const google::protobuf::LogSilencer silence;
+  api::silence_protobuf_log();
   return api::to_json(api::message_type(message.GetTypeName()), message.SerializeAsString());
 }
 

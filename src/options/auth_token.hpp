@@ -1,10 +1,11 @@
 // The option auth_token, as etcd writes it: "simple", or "jwt" and its settings. Pure; reads no key.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <cstdint>
 #include <string>
 #include <string_view>
+
+#include "base/result.hpp"
 
 namespace whitewater::options {
 

@@ -5,11 +5,11 @@
 // any member, even out of a damaged log, can take the place of a lost one.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <map>
 #include <optional>
 #include <vector>
 
+#include "base/result.hpp"
 #include "repair/messages.hpp"
 
 namespace whitewater::repair {

@@ -16,7 +16,7 @@ ww_library(ww_server ASIO COLD
 ww_library(ww_main ASIO COLD SOURCES main.cpp allocator.cpp LINK ww_cli ww_discover ww_log_sink ww_process ww_server)
 if(NOT WHITEWATER_SANITIZER)  # the sanitizers have an allocator of their own
   target_compile_definitions(ww_main PRIVATE WHITEWATER_JEMALLOC)
-  target_link_libraries(ww_main PUBLIC PkgConfig::JEMALLOC)
+  target_link_libraries(ww_main PUBLIC ww_jemalloc)
 endif()
 
 # Of an inline function the linker keeps the first copy. So the fully optimised libraries come before the COLD ones.

@@ -2,12 +2,12 @@
 // src/standby; the replica's thread. Each call may find that the cluster has been promoted meanwhile.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <optional>
 #include <vector>
 
 #include "api/errors.hpp"
 #include "base/flow.hpp"
+#include "base/result.hpp"
 #include "kv/types.hpp"
 #include "net/reactor.hpp"
 

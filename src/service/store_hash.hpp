@@ -2,9 +2,8 @@
 // room for other work.
 #pragma once
 
-#include <boost/system/result.hpp>
-
 #include "api/errors.hpp"
+#include "base/result.hpp"
 #include "service/host.hpp"
 
 namespace whitewater::service {

@@ -3,11 +3,11 @@
 // gone. etcd's client libraries wait by the same keys. Owned by Services; reactor thread.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <optional>
 #include <set>
 #include <string>
 
+#include "base/result.hpp"
 #include "service/kv/kv_service.hpp"
 #include "service/lease_service.hpp"
 #include "service/local_watch.hpp"

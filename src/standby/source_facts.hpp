@@ -2,7 +2,6 @@
 // Pure.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -12,6 +11,7 @@
 
 #include "api/errors.hpp"
 #include "base/ids.hpp"
+#include "base/result.hpp"
 #include "base/time.hpp"
 #include "kv/fence_id.hpp"
 #include "kv/store.hpp"

@@ -1,11 +1,11 @@
 // The limits by prefix as JSON: GET /whitewater/quotas lists them, and a POST changes one. Pure, any thread.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <string>
 #include <string_view>
 
 #include "api/errors.hpp"
+#include "base/result.hpp"
 #include "kv/prefix_use.hpp"
 #include "status/fields.hpp"
 

@@ -2,7 +2,6 @@
 // StandbyOrder, and gives a StandbyReport or a ComparedPage. Pure, any thread.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -10,6 +9,7 @@
 #include <vector>
 
 #include "api/errors.hpp"
+#include "base/result.hpp"
 
 namespace whitewater::status {
 

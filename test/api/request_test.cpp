@@ -1,6 +1,10 @@
 // The lengths in a request are checked before protobuf takes memory for them.
 #include "api/request.hpp"
 
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "api/proto/auth.pb.h"
 #include "api/proto/rpc.pb.h"
 #include "catch.hpp"
 
@@ -55,6 +59,19 @@ TEST_CASE("the check of lengths goes as deep as protobuf does, and no deeper") {
   CHECK(parse_message(txn.SerializeAsString(), parsed));
   innermost->add_success();
   CHECK_FALSE(holds("TxnRequest", txn.SerializeAsString()));
+}
+
+TEST_CASE("a string that is not UTF-8 is refused without a line on stderr") {
+  const int file = ::memfd_create("stderr", 0);
+  const int original = ::dup(STDERR_FILENO);
+  REQUIRE(::dup2(file, STDERR_FILENO) == STDERR_FILENO);
+  etcdserverpb::AuthUserGetRequest request;
+  const bool is_parsed = parse_message(field(1, "\xff"), request);
+  ::dup2(original, STDERR_FILENO);
+  CHECK_FALSE(is_parsed);
+  CHECK(::lseek(file, 0, SEEK_END) == 0);
+  ::close(file);
+  ::close(original);
 }
 
 TEST_CASE("the elements of all lists are counted before protobuf takes memory for them") {

@@ -1,6 +1,9 @@
 // A backup folder in memory that follows a store. For the tests of src/backup and src/undo.
 #pragma once
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "backup/choice.hpp"
 #include "backup/random_store.hpp"
 #include "catch.hpp"

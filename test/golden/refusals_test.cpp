@@ -1,4 +1,7 @@
 // What each call and each probe answers in each state of a member. Every pair of states is tried, which fixes their order.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "backup/increment.hpp"
 #include "golden/golden.hpp"
 #include "kv/standby_steps.hpp"

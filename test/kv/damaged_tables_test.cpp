@@ -11,6 +11,7 @@
 #include "kv/rocksdb/errors.hpp"
 #include "kv/rocksdb/folder.hpp"
 #include "kv/rocksdb/name_list.hpp"
+#include "kv/rocksdb/open.hpp"
 #include "kv/rocksdb/remains.hpp"
 #include "kv/rocksdb/table_check.hpp"
 #include "read_remains.hpp"
@@ -109,16 +110,15 @@ struct TablesOnDisk {
     plain.compression = rocksdb::kNoCompression;
     plain.target_file_size_base = 450'000;
     plain.level_compaction_dynamic_level_bytes = false;
-    rocksdb::DB* opened = nullptr;
-    REQUIRE(rocksdb::DB::Open(plain, options.directory, &opened).ok());
+    const auto db = open_db(plain, options.directory, OpenMode::read_write).db;
+    REQUIRE(db);
     rocksdb::CompactRangeOptions all;
     all.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForce;
-    REQUIRE(std::unique_ptr<rocksdb::DB>(opened)->CompactRange(all, nullptr, nullptr).ok());
+    REQUIRE(db->CompactRange(all, nullptr, nullptr).ok());
   }
   [[nodiscard]] std::vector<Table> look_at_tables() const {
-    rocksdb::DB* opened = nullptr;
-    REQUIRE(rocksdb::DB::OpenForReadOnly(rocksdb::Options(), options.directory, &opened).ok());
-    const std::unique_ptr<rocksdb::DB> db(opened);
+    const auto db = open_db(rocksdb::Options(), options.directory, OpenMode::read_only).db;
+    REQUIRE(db);
     std::vector<rocksdb::LiveFileMetaData> files;
     db->GetLiveFilesMetaData(&files);
     std::ranges::sort(files, {}, &rocksdb::LiveFileMetaData::file_number);
@@ -245,13 +245,12 @@ TEST_CASE("remains have the write buffer also where a missing table fails every 
   rocksdb::Options lenient;
   lenient.paranoid_checks = false;
   lenient.disable_auto_compactions = lenient.avoid_flush_during_shutdown = true;
-  rocksdb::DB* opened = nullptr;
-  REQUIRE(rocksdb::DB::Open(lenient, store.options.directory, &opened).ok());
-  const std::shared_ptr<rocksdb::DB> db(opened);
+  const std::shared_ptr<rocksdb::DB> db = open_db(lenient, store.options.directory, OpenMode::read_write).db;
+  REQUIRE(db);
   const RecordId id{++meta.current, 0};
   store.whole[id] = store.whole.begin()->second;
   REQUIRE(db->Put({}, seek_name(id), store.whole[id]).ok());
-  const auto remains = remains_of_running(db, std::make_shared<rocksdb::ManagedSnapshot>(opened), meta,
+  const auto remains = remains_of_running(db, std::make_shared<rocksdb::ManagedSnapshot>(db.get()), meta,
                                           [] { return std::map<std::uint64_t, std::string>(); });
   check_narrow(store, store.check_read(*remains), store.of_overwrites(), Harm::deleted);
 }

@@ -8,6 +8,7 @@
 #include "kv/rocksdb/backend.hpp"
 #include "kv/rocksdb/folder.hpp"
 #include "kv/rocksdb/old_meta_filter.hpp"
+#include "kv/rocksdb/open.hpp"
 #include "store_harness.hpp"
 #include "temporary_folder.hpp"
 
@@ -48,10 +49,9 @@ struct Tables {
   // Tables are moved by a thread of low priority, which a busy machine runs late.
   void wait_for_tables_in_level_1(std::ptrdiff_t count) const {
     for (int i = 0; i < 6000; ++i) {
-      rocksdb::DB* opened = nullptr;
       std::vector<rocksdb::LiveFileMetaData> tables;
-      if (rocksdb::DB::OpenForReadOnly(rocksdb::Options(), options.directory, &opened).ok()) {
-        std::unique_ptr<rocksdb::DB>(opened)->GetLiveFilesMetaData(&tables);
+      if (const auto db = open_db(rocksdb::Options(), options.directory, OpenMode::read_only).db) {
+        db->GetLiveFilesMetaData(&tables);
       }
       if (std::ranges::count(tables, 1, &rocksdb::LiveFileMetaData::level) >= count) return;
       std::this_thread::sleep_for(std::chrono::milliseconds(20));
@@ -67,9 +67,8 @@ struct Tables {
   };
   Contents close() {
     h.reset();
-    rocksdb::DB* opened = nullptr;
-    REQUIRE(rocksdb::DB::OpenForReadOnly(rocksdb::Options(), options.directory, &opened).ok());
-    const std::unique_ptr<rocksdb::DB> db(opened);
+    const auto db = open_db(rocksdb::Options(), options.directory, OpenMode::read_only).db;
+    REQUIRE(db);
     Contents contents;
     db->GetLiveFilesMetaData(&contents.tables);
     std::ranges::sort(contents.tables, {}, &rocksdb::LiveFileMetaData::file_number);

@@ -10,7 +10,7 @@ using namespace whitewater::log;
 namespace {
 
 constexpr std::uint64_t ext4 = EXT4_SUPER_MAGIC;
-constexpr std::uint64_t fuse = FUSE_SUPER_MAGIC;
+constexpr std::uint64_t fuse = 0x65735546;
 constexpr std::uint64_t fakeowner = 0x1234;  // no number that is known here
 
 Keeper keeper_of(std::uint64_t magic, const std::string& type, const std::string& source = "x") {

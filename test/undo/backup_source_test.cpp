@@ -1,3 +1,6 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "undo/backup_source.hpp"
 
 #include "backup/recorder.hpp"

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <boost/container/small_vector.hpp>
-#include <boost/system/result.hpp>
 #include <cstdint>
 #include <limits>
 #include <string>
@@ -12,6 +11,7 @@
 
 #include "api/descriptors.hpp"
 #include "api/errors.hpp"
+#include "base/result.hpp"
 
 namespace whitewater::api {
 

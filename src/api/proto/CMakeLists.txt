@@ -12,7 +12,7 @@ endforeach()
 file(CONFIGURE OUTPUT "${proto_dir}/api/proto/options.pb.h" CONTENT "")
 set(descriptors "${proto_dir}/descriptors")
 add_custom_command(OUTPUT ${proto_sources} ${proto_headers} "${descriptors}.bin"
-  COMMAND protobuf::protoc "--proto_path=${CMAKE_SOURCE_DIR}/src" "--proto_path=${Protobuf_INCLUDE_DIR}" "--cpp_out=${proto_dir}"
+  COMMAND protobuf::protoc "--proto_path=${CMAKE_SOURCE_DIR}/src" "--proto_path=${WHITEWATER_PROTOBUF_IMPORTS}" "--cpp_out=${proto_dir}"
           --include_imports "--descriptor_set_out=${descriptors}.bin" ${proto_files}
   DEPENDS ${proto_inputs} options.proto VERBATIM)
 ww_embed("${descriptors}.bin" whitewater_proto_descriptors "${descriptors}.cpp")

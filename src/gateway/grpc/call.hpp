@@ -2,12 +2,12 @@
 // message nor which method is called. Owned by the coroutine that serves the stream; reactor thread.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "api/errors.hpp"
+#include "base/result.hpp"
 #include "net/http2/stream.hpp"
 #include "net/watchdog.hpp"
 

@@ -81,7 +81,7 @@ net::Awaitable<api::Status> GrpcReflection::serve(GrpcCall* call) {
       co_return api::Status{api::GrpcCode::internal, "this is no reflection request"};
     }
     std::string out = GrpcCall::begin_message();
-    answer(request).AppendToString(&out);
+    out += answer(request).SerializeAsString();
     call->write(std::move(out));
     co_await call->stream().wait_for_room(0);
   }

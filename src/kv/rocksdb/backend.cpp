@@ -29,6 +29,7 @@
 #include "kv/rocksdb/inventory.hpp"
 #include "kv/rocksdb/listener.hpp"
 #include "kv/rocksdb/old_meta_filter.hpp"
+#include "kv/rocksdb/open.hpp"
 #include "kv/rocksdb/records.hpp"
 #include "kv/rocksdb/remains.hpp"
 #include "kv/rocksdb/repair.hpp"
@@ -207,10 +208,9 @@ struct RocksdbBackend::State {
     listener->on_no_room_call(options.on_no_room);
     all.listeners.push_back(listener);
     all.compaction_filter = &old_metas;
-    rocksdb::DB* opened = nullptr;
-    const auto status = rocksdb::DB::Open(all, options.directory, &opened);
-    db.reset(opened);
-    return status;
+    OpenedDb opened = open_db(all, options.directory, OpenMode::read_write);
+    db = std::move(opened.db);
+    return opened.status;
   }
 
   [[nodiscard]] std::uint64_t property(const std::string& name) const {

@@ -14,6 +14,7 @@
 #include "kv/rocksdb/errors.hpp"
 #include "kv/rocksdb/folder.hpp"
 #include "kv/rocksdb/name_list.hpp"
+#include "kv/rocksdb/open.hpp"
 #include "kv/rocksdb/records.hpp"
 #include "kv/rocksdb/table_origin.hpp"
 #include "kv/rocksdb/table_reader.hpp"
@@ -183,9 +184,8 @@ std::optional<StoreMeta> newest_meta(rocksdb::DB& db, const std::vector<rocksdb:
 std::unique_ptr<Remains> open_damaged(const RocksdbOptions& options) {
   const StoreFolder folder = look_at(options.directory);
   if (!folder.current || !problem_of(folder).empty()) return nullptr;
-  rocksdb::DB* opened = nullptr;
-  if (!rocksdb::DB::OpenForReadOnly(make_salvage_options(options), options.directory, &opened).ok()) return nullptr;
-  std::shared_ptr<rocksdb::DB> db(opened);
+  std::shared_ptr<rocksdb::DB> db = open_db(make_salvage_options(options), options.directory, OpenMode::read_only).db;
+  if (!db) return nullptr;
   std::vector<rocksdb::LiveFileMetaData> files;
   db->GetLiveFilesMetaData(&files);
   if (files.empty()) return nullptr;

@@ -15,6 +15,7 @@
 #include "kv/rocksdb/backend.hpp"
 #include "kv/rocksdb/errors.hpp"
 #include "kv/rocksdb/folder.hpp"
+#include "kv/rocksdb/open.hpp"
 #include "kv/rocksdb/records.hpp"
 #include "kv/rocksdb/table_origin.hpp"
 #include "kv/rocksdb/tuning.hpp"
@@ -94,10 +95,8 @@ std::string try_remedy(const StoreRemedy& remedy, const StoreFolder& folder, con
   } else if (const auto status = rocksdb::RepairDB(trial, options); !status.ok()) {
     tell_damage(status);
   }
-  rocksdb::DB* opened = nullptr;
-  const auto status = rocksdb::DB::OpenForReadOnly(options, trial, &opened);
+  const auto [status, db] = open_db(options, trial, OpenMode::read_only);
   if (!status.ok()) tell_damage(status);
-  const std::unique_ptr<rocksdb::DB> db(opened);
   // RepairDB leaves out what it cannot read.
   if (!has_manifest && look_at(trial).tables != tables) throw Damage("a table cannot be read");
   const std::string upto = ". It holds everything up to log index " +

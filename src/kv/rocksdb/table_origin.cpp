@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "kv/rocksdb/open.hpp"
 #include "kv/rocksdb/records.hpp"
 #include "kv/rocksdb/tuning.hpp"
 #include "kv/store_files.hpp"
@@ -36,11 +37,8 @@ TableFile table_file(const std::string& directory, const rocksdb::LiveFileMetaDa
 }
 
 rocksdb::Status compare_tables_with_manifest(const RocksdbOptions& options) {
-  rocksdb::DB* opened = nullptr;
-  if (auto status = rocksdb::DB::OpenForReadOnly(make_options(options), options.directory, &opened); !status.ok()) {
-    return status;
-  }
-  const std::unique_ptr<rocksdb::DB> db(opened);
+  const auto [open_status, db] = open_db(make_options(options), options.directory, OpenMode::read_only);
+  if (!open_status.ok()) return open_status;
   std::vector<rocksdb::LiveFileMetaData> tables;
   db->GetLiveFilesMetaData(&tables);
   for (const rocksdb::LiveFileMetaData& table : tables) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <boost/beast/http/basic_parser.hpp>
+#include <boost/version.hpp>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -41,6 +42,9 @@ class HttpParser final : public http::basic_parser<is_request> {
                        error_code& error) override;
   void on_response_impl(int code, string_view, int http_version, error_code& error) override;
   void on_field_impl(http::field, string_view name, string_view value, error_code& error) override;
+#if BOOST_VERSION >= 109000  // earlier versions give the fields of a trailer to on_field_impl, which drops them too
+  void on_trailer_field_impl(http::field, string_view, string_view, error_code&) override {}
+#endif
   void on_header_impl(error_code& error) override;
   void on_body_init_impl(const boost::optional<std::uint64_t>& content_length, error_code& error) override;
   std::size_t on_body_impl(string_view part, error_code& error) override;

@@ -3,7 +3,6 @@
 // method, and never connects again or repeats a call.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -13,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/result.hpp"
 #include "net/event.hpp"
 #include "net/task_group.hpp"
 #include "net/tls_context.hpp"

@@ -153,7 +153,9 @@ net::Awaitable<void> MemberGate::run() {
       return replica.replica().is_leader() && !replica.store().are_peers_closed() &&
              !fsm_.is_held_open(unix_ms_now() / 1000);
     };
-    if (wants_to_close() && members_without_tls().empty() && co_await peering_.member->replica.read_barrier()) {
+    // GCC 16 crashes if this temporary string is in the condition with the co_await.
+    const bool may_close = wants_to_close() && members_without_tls().empty();
+    if (may_close && co_await peering_.member->replica.read_barrier()) {
       follow(replica.store());
       if (wants_to_close()) (void)co_await close();
     }

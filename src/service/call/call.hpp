@@ -3,7 +3,6 @@
 // coroutine is: by its caller, which ends the wait that the call is in.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <memory>
 #include <optional>
 #include <string>
@@ -11,6 +10,7 @@
 #include "api/errors.hpp"
 #include "api/response_header.hpp"
 #include "base/flow.hpp"
+#include "base/result.hpp"
 #include "base/time.hpp"
 #include "net/origin.hpp"
 #include "net/reactor.hpp"

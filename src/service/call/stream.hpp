@@ -5,9 +5,9 @@
 // throws operation_aborted, so the method cleans up in destructors, and awaits nothing on the way out.
 #pragma once
 
-#include <boost/system/result.hpp>
 #include <optional>
 
+#include "base/result.hpp"
 #include "service/call/call.hpp"
 
 namespace whitewater::service {

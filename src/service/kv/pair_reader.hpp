@@ -4,12 +4,12 @@
 #pragma once
 
 #include <algorithm>
-#include <boost/system/result.hpp>
 #include <cstdint>
 #include <optional>
 
 #include "api/encoded_pairs.hpp"
 #include "api/errors.hpp"
+#include "base/result.hpp"
 #include "kv/range_read.hpp"
 #include "net/memory_share.hpp"
 #include "service/host.hpp"

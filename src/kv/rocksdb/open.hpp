@@ -1,0 +1,37 @@
+// Opens a database with every version of RocksDB. Old versions return a raw pointer, and 11 returns only a unique_ptr.
+#pragma once
+
+#include <rocksdb/db.h>
+#include <rocksdb/version.h>
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+namespace whitewater::kv {
+
+enum class OpenMode : std::uint8_t { read_write, read_only };
+
+struct OpenedDb {
+  rocksdb::Status status;
+  std::unique_ptr<rocksdb::DB> db;  // null unless the status is ok
+};
+
+inline OpenedDb open_db(const rocksdb::Options& options, const std::string& directory, OpenMode mode) {
+#if ROCKSDB_MAJOR >= 10
+  std::unique_ptr<rocksdb::DB> db;
+#else
+  rocksdb::DB* db = nullptr;
+#endif
+  OpenedDb opened;
+  opened.status = mode == OpenMode::read_only ? rocksdb::DB::OpenForReadOnly(options, directory, &db)
+                                              : rocksdb::DB::Open(options, directory, &db);
+#if ROCKSDB_MAJOR >= 10
+  opened.db = std::move(db);
+#else
+  opened.db.reset(db);
+#endif
+  return opened;
+}
+
+}  // namespace whitewater::kv
