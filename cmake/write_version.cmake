@@ -29,7 +29,7 @@ if(commit)
   endforeach()
 elseif("$Format:%H$" MATCHES "^[0-9a-f]+$")  # `git archive` fills this in, see .gitattributes
   string(SUBSTRING "${CMAKE_MATCH_0}" 0 12 commit)
-elseif("$ENV{WHITEWATER_COMMIT}" MATCHES "^[0-9A-Za-z.+_-]+$")  # docker/Dockerfile sets it
+elseif("$ENV{WHITEWATER_COMMIT}" MATCHES "^[0-9A-Za-z.+_-]+$")  # the Dockerfile sets it
   set(commit "${CMAKE_MATCH_0}")
 else()
   set(commit unknown)

@@ -1,4 +1,5 @@
-# Three members on one machine, with a volume each and TLS between them. Build the image first (docs/install.md), then:
+# Three members on one machine, with a volume each and TLS between them. compose.yaml in the root adds the build of the image.
+# With an image that you have (docs/install.md):
 #   docker compose -f docker/compose.yaml up -d
 # Clients connect to 127.0.0.1:2379, :22379 and :32379. The cluster page is at /ui there.
 x-image: &image

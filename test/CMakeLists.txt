@@ -7,6 +7,9 @@ if(Catch2_VERSION VERSION_GREATER_EQUAL 3)
   target_compile_definitions(ww_test_main PUBLIC WHITEWATER_CATCH2_V3)
 endif()
 ww_test_pch()
+# What ./dev test runs. The ctest entries that it leaves to ./dev check have the label second_tier.
+add_custom_target(first_tier)
+add_dependencies(first_tier product ww_linearizability ww_sim ww_test_api_server)
 # What tests of many folders use. Every test is linked with it, and names the libraries of src itself.
 ww_test_library(ww_test_support SOURCES core/describe.cpp kv/memory_backend.cpp)
 target_link_libraries(ww_test_support PRIVATE fmt::fmt ww_kv)

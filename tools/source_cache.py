@@ -1,5 +1,5 @@
 """What check_headers and check_tidy share: which files a source depends on inside the repository, a hash over them, and a
-cache of the hashes that passed. Only passes are remembered; a failure is reported again until it is mended."""
+cache, in the build folder, of the hashes that passed. Only passes are remembered; a failure is reported again until it is mended."""
 import concurrent.futures
 import hashlib
 import json
@@ -24,28 +24,21 @@ def tracked_files(*patterns):
     return sorted({ROOT / name for name in names if name and (ROOT / name).exists()})
 
 
-class Ledger:
-    """The files that have passed a check, by their content and the check's rules. It is committed with them, so a fresh clone
-    checks only what no run has seen yet. Unlike the Cache it ignores what a file includes: the row `lint` of ./dev nightly finds
-    what a changed header does to unchanged files."""
-
-    def __init__(self, name, rules):
-        self.path = ROOT / f"tools/linted/{name}.txt"
-        self.rules = rules.encode()
-        self.lines = self.path.read_text().splitlines() if self.path.exists() else []
-
-    def line_of(self, path):
-        return f"{path.relative_to(ROOT)} {hashlib.sha256(self.rules + path.read_bytes()).hexdigest()[:12]}"
-
-    def check(self, files, run):
-        """Returns run(the files that are not on record), an exit code, and records them if it is 0."""
-        lines, known = {path: self.line_of(path) for path in sorted(files)}, set(self.lines)
-        code = run({path for path, line in lines.items() if line not in known})
-        if code == 0 and list(lines.values()) != self.lines:
-            self.path.parent.mkdir(exist_ok=True)
-            self.path.write_text("".join(f"{line}\n" for line in lines.values()))
-            print(f"{self.path.relative_to(ROOT)} has changed: commit it, or every fresh clone checks these files again")
-        return code
+def changed_since(commit, files, rules):
+    """Those of `files` that differ from the commit, include a file that does, or were exempt then. All of them if one of the files
+    `rules` differs, or if the clone lacks the commit."""
+    def git(*arguments):
+        return subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, text=True)
+    difference = git("diff", "--name-only", "--no-renames", "-z", "--end-of-options", commit, "--")
+    if difference.returncode != 0:
+        print(f"this clone lacks the commit {commit}, so every file is checked")
+        return set(files)
+    names = set((difference.stdout + git("ls-files", "-z", "--others", "--exclude-standard").stdout).split("\0"))
+    if names & set(rules):
+        return set(files)
+    names |= set(git("show", f"{commit}:{EXEMPT}").stdout.splitlines()) - set((ROOT / EXEMPT).read_text().splitlines())
+    changed, memo = {ROOT / name for name in names}, {}
+    return {path for path in files if closure_of(path, memo) & changed}
 
 
 def includes_of(path, memo):

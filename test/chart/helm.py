@@ -21,7 +21,7 @@ CHART = ROOT / "helm" / "whitewater"
 HELM = ROOT / ".deps" / "helm"
 NEWEST = "1.34.0"
 RELEASE, NAMESPACE = "ww", "kv"
-# For every program that these tests start. ./dev test runs them at the lowest priority, so they may wait for all of its scenarios.
+# For every program that these tests start. ./dev check runs them at the lowest priority, so they may wait for all of its scenarios.
 SECONDS_MAX = 1800
 SELECTOR = {"app.kubernetes.io/component": "member", "app.kubernetes.io/instance": RELEASE, "app.kubernetes.io/name": "whitewater"}
 MADE = "2026-01-02T03:04:05Z"  # the StatefulSet of the cluster that is looked at

@@ -192,8 +192,8 @@ class Sources(unittest.TestCase):
 
     def test_ports(self):
         self.assertIn("raft_port_default = 8090", "".join(path.read_text() for path in SOURCES.rglob("*.hpp")))
-        self.assertIn("EXPOSE 8090 2379", (helm.ROOT / "docker/Dockerfile").read_text())
-        self.assertIn("USER 10001:10001", (helm.ROOT / "docker/Dockerfile").read_text())
+        self.assertIn("EXPOSE 8090 2379", (helm.ROOT / "Dockerfile").read_text())
+        self.assertIn("USER 10001:10001", (helm.ROOT / "Dockerfile").read_text())
 
     def test_clients_are_served_in_both_address_families(self):
         """Services ask for addresses of both, so members must listen on both."""

@@ -4,7 +4,7 @@ ww_test(test_discovery
   LINK ww_discovery)
 
 # For each reactor, because c-ares waits on descriptors of its own.
-ww_test(test_discovery_io EACH_REACTOR
+ww_test(test_discovery_io EACH_REACTOR SYSTEM_CASES
   SOURCES api_server.cpp api_server_test.cpp api_store.cpp cached_dns_test.cpp dns_responder.cpp
     dns_query_test.cpp dns_source_test.cpp dnsmasq_test.cpp file_source_test.cpp guessing_source_test.cpp kubernetes_source_test.cpp
     test_certificates.cpp
@@ -13,8 +13,7 @@ ww_test(test_discovery_io EACH_REACTOR
 # For the integration tests: the API server as a process.
 add_executable(ww_test_api_server api_server.cpp api_server_main.cpp api_store.cpp test_certificates.cpp)
 ww_common(ww_test_api_server)
-target_precompile_headers(ww_test_api_server REUSE_FROM ww_pch_asio)
+ww_optimise_less(ww_test_api_server asio)
 target_link_libraries(ww_test_api_server PRIVATE ww_discovery_io ww_reactor_${WHITEWATER_TEST_REACTOR})
-target_compile_options(ww_test_api_server PRIVATE $<$<CONFIG:Release>:-O1>)
 set_target_properties(ww_test_api_server PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 ww_compile_apart(dnsmasq_test.cpp file_source_test.cpp)

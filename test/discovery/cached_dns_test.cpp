@@ -300,16 +300,18 @@ void with_real_dns(std::uint32_t ttl, std::uint32_t negative_ttl,
 
 }  // namespace
 
-TEST_CASE("a real DNS cache denies a new service for a while, and the pods are found afterwards", "[dns]") {
+TEST_CASE("a real DNS cache denies a new service for a while, and the pods are found afterwards", "[dns][system]") {
   with_real_dns(2, 6, check_denial_is_cached);
 }
 
-TEST_CASE("through a real cache, a scale from 5 to 7 is seen without a restart", "[dns]") {
+TEST_CASE("through a real cache, a scale from 5 to 7 is seen without a restart", "[dns][system]") {
   with_real_dns(2, 2, check_scale_up_is_seen);
 }
 
-TEST_CASE("a real server and a real cache give a long answer whole, over TCP", "[dns]") {
+TEST_CASE("a real server and a real cache give a long answer whole, over TCP", "[dns][system]") {
   with_real_dns(30, 30, check_long_answer);
 }
 
-TEST_CASE("the responder of these tests answers as a real server does", "[dns]") { with_real_dns(30, 30, compare); }
+TEST_CASE("the responder of these tests answers as a real server does", "[dns][system]") {
+  with_real_dns(30, 30, compare);
+}

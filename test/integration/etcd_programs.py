@@ -25,7 +25,7 @@ def fetch():
         return FOLDER
     why = built.stdout.strip() or "etcd's programs could not be built"
     check(os.environ.get("CI") != "true", why)
-    raise Skip(why.splitlines()[-1] if shutil.which("go") else "Go, which builds etcd, is not installed (./dev test installs it)")
+    raise Skip(why.splitlines()[-1] if shutil.which("go") else "Go, which builds etcd, is not installed (./dev check installs it)")
 
 
 def endpoints(members):

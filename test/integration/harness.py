@@ -47,8 +47,8 @@ CERTAINLY_REFUSED = ("etcdserver: no leader", "etcdserver: not leader", "etcdser
 PASSING = (429, 503, 504)
 SANITIZER = None  # "asan" or "tsan" within sanitizers.watching
 SANITIZER_SLOWDOWN = 4  # multiplies the time limits of waits and scenarios
-NETWORK_THREADS = 0  # of the members of the scenario that runs, whatever the machine has; set by run.py
-SEGMENT_BYTES = None  # of their logs, or the product's default; set by run.py
+NETWORK_THREADS = 0  # of the members of the scenario that runs, whatever the machine has; set by scenario.py
+SEGMENT_BYTES = None  # of their logs, or the product's default; set by scenario.py
 PR_SET_PDEATHSIG = 1
 LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -166,10 +166,11 @@ class Dns:
         self.folder, self.address, self.port, self.process = pathlib.Path(folder), address, port, None
         self.address_of = address_of or member_address
         self.program = shutil.which("dnsmasq", path=os.environ.get("PATH", "") + ":/usr/sbin")
-        check(self.program, "dnsmasq is missing; ./dev install brings it (dnsmasq-base)")
 
     def serve(self, srv, addresses=None, extra=()):
         """srv: ordinals in the SRV answer. addresses: {ordinal: address} of the A records, by default those of the SRV."""
+        if not self.program:
+            raise Skip("dnsmasq is missing; on Debian ./dev install brings it (dnsmasq-base)")
         addresses = {i: self.address_of(i) for i in srv} if addresses is None else addresses
         # As root it keeps user and group: a change of either would end its tie to this process, and it would outlive a killed run.
         lines = [f"port={self.port}", f"listen-address={self.address}", "bind-interfaces", "no-resolv", "no-hosts", "no-poll",
@@ -290,6 +291,9 @@ class Member:
                   "WHITEWATER_BOOTSTRAP_EXPECT": str(self.cluster.expect),
                   "WHITEWATER_DNS_SERVERS": f"{self.cluster.dns.address}:{self.cluster.dns.port}",
                   "WHITEWATER_LOG_SEGMENT_BYTES": SEGMENT_BYTES, **self.cluster.environment, **self.environment}
+        if self.cluster.lists_peers and values["SERVICE_NAME"]:
+            peers = ",".join(f"{member.name}={member.address}:{RAFT_PORT}" for member in self.cluster.members)
+            values = {"WHITEWATER_PEERS": peers, **values, "SERVICE_NAME": None}
         return {name: value for name, value in values.items() if value is not None}
 
     def start(self, *flags):
@@ -390,7 +394,7 @@ def metric(member, name):
 
 class Cluster:
     """Members 0..count-1 with a DNS server, on loopback or in a netns.Network. As a context manager it ends everything and keeps
-    the folder on failure."""
+    the folder on failure. Where dnsmasq is missing, the members get a list of peers, and a scenario that sets DNS records is skipped."""
 
     def __init__(self, context, count=3, expect=None, environment=FAST, network=None):
         self.binary = context.binary
@@ -398,6 +402,7 @@ class Cluster:
         self.expect = count if expect is None else expect
         self.environment = dict(environment)
         self.dns = Dns(self.folder) if network is None else Dns(self.folder, network.dns_address, address_of=network.address)
+        self.lists_peers = not self.dns.program
         self.members = [Member(self, i) for i in range(count)]
         for member in self.members if network else ():
             network.join(member)
@@ -417,7 +422,7 @@ class Cluster:
 
     def start(self, members=None, seconds=40):
         """Full DNS, every member, and ready."""
-        if self.dns.process is None:
+        if self.dns.process is None and not self.lists_peers:
             self.dns.serve(range(len(self.members)))
         for member in members or self.members:
             member.start()

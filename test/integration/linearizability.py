@@ -12,7 +12,7 @@ import pathlib
 import subprocess
 import typing
 
-# run.py sets it to the one of its own build folder.
+# conftest.py sets it to the one of its own build folder.
 PROGRAM = pathlib.Path(__file__).resolve().parents[2] / "build/release/bin/ww_linearizability"
 SECONDS_MAX = 120
 

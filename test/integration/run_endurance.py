@@ -15,7 +15,7 @@ import endurance
 import harness
 import mirror
 import sanitizers
-from run import Context
+from scenario import Context
 
 
 def number_up_to(limit):

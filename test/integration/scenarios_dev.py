@@ -113,20 +113,38 @@ def scenario_up_status_up_down(context):
         check(not (dev.folder / ".run").exists(), ".run is still there")
 
 
+def grow_and_shrink(context, dev):
+    output = dev.up("--members", "5")
+    check("Starting 2 of 5 members" in output and "whitewater-4" in output, output)
+    endpoints = ",".join(f"{NET}.{i}:8090" for i in (1, 2, 3))
+    wait_for("five voters", lambda: " learner " not in cli(context, "members", "--endpoints", endpoints), 60, interval=0.5)
+    output = cli(context, "scale", "--to", "3", "--endpoints", endpoints)
+    check("removed whitewater-4" in output and "removed whitewater-3" in output, output)
+    check("promoted" in cli(context, "membership", "history", "--endpoints", endpoints), "history")
+    wait_for("they end", lambda: dev.run("status", code=None).count("not running") == 2, 30, interval=0.5)
+    output = dev.up("--members", "3")
+    check("whitewater-2" in output and "whitewater-3" not in output, output)
+
+
 def scenario_grow_and_shrink(context):
     """The README's tour: ./dev up --members 5 over three running members, whitewater scale --to 3, ./dev up --members 3."""
     with Dev(context) as dev:
         dev.up()
-        output = dev.up("--members", "5")
-        check("Starting 2 of 5 members" in output and "whitewater-4" in output, output)
-        endpoints = ",".join(f"{NET}.{i}:8090" for i in (1, 2, 3))
-        wait_for("five voters", lambda: " learner " not in cli(context, "members", "--endpoints", endpoints), 60, interval=0.5)
-        output = cli(context, "scale", "--to", "3", "--endpoints", endpoints)
-        check("removed whitewater-4" in output and "removed whitewater-3" in output, output)
-        check("promoted" in cli(context, "membership", "history", "--endpoints", endpoints), "history")
-        wait_for("they end", lambda: dev.run("status", code=None).count("not running") == 2, 30, interval=0.5)
-        output = dev.up("--members", "3")
-        check("whitewater-2" in output and "whitewater-3" not in output, output)
+        grow_and_shrink(context, dev)
+
+
+def scenario_list_of_peers(context):
+    """Without dnsmasq ./dev up gives the members a list of peers. The cluster keeps it when dnsmasq appears, grows, shrinks and restarts."""
+    with Dev(context) as dev:
+        script = dev.folder / "tools/dev/cluster.sh"
+        script.write_text(script.read_text() + "dnsmasq_program() { false; }\n")
+        check("with the list of peers" in dev.up(), "the start does not name the list")
+        shutil.copy(ROOT / "tools/dev/cluster.sh", script)
+        check("running already" in dev.up() and "dnsmasq" not in dev.run("status"), "a second up, or status, misses the DNS server")
+        grow_and_shrink(context, dev)
+        dev.run("down")
+        check("with the list of peers" in dev.up(), "the restart does not use the list")
+        check(cli(context, "members", "--endpoints", f"{NET}.1:8090").count("\n") == 4, "not three members after the restart")
 
 
 def scenario_five_members(context):

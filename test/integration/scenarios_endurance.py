@@ -6,7 +6,7 @@ from etcd_programs import fetch
 from harness import ROOT, check
 
 
-def scenario_verdicts(_):
+def scenario_verdicts(context):
     """Planted losses and leaks are found, and caches that fill up are not taken for leaks."""
     fetch()
     done = subprocess.run(["go", "test", "-vet=off", "./endure", "./mirror", "./nemesis"], cwd=ROOT / "test/compat",

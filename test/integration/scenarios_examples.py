@@ -55,7 +55,7 @@ def scenario_go(context):
     """The Go examples follow a configuration, count under a lock, and hand a leadership over."""
     fetch()  # compiles the client library, outside of the scenario's time
     if not shutil.which("go"):
-        raise Skip("Go is not installed (./dev test installs it)")
+        raise Skip("Go is not installed (./dev check installs it)")
     subprocess.run(["go", "build", "-C", ROOT / "examples/go", "-o", f"{context.folder}/", "./..."], check=True, timeout=600)
     try_examples(context, lambda name: [str(context.folder / name)])
 

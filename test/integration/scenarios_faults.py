@@ -7,7 +7,7 @@ import harness
 from harness import ROOT, Skip, check
 
 if TYPE_CHECKING:
-    from run import Context
+    from scenario import Context
 
 CANNOT_RUN = 3
 

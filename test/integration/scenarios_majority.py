@@ -21,7 +21,7 @@ from scenarios_volume import NO_SPACE
 from scenarios_volume import fill as fill_volume
 
 if TYPE_CHECKING:
-    from run import Context
+    from scenario import Context
 
 
 def crash(*members: Member) -> None:

@@ -28,7 +28,7 @@ from scenarios_snapshot import SMALL_LOG, fill
 from scenarios_watch import Watcher
 
 if TYPE_CHECKING:
-    from run import Context
+    from scenario import Context
 
 QUICK = {**FAST, "WHITEWATER_STABILIZATION_MS": "1000", "WHITEWATER_REPLACE_AFTER_MS": "1000", "WHITEWATER_BCRYPT_COST": "4"}
 SCRUBBING = {**QUICK, "WHITEWATER_SCRUB_INTERVAL_MS": "1000", "WHITEWATER_SCRUB_RATE_BYTES": "16MiB"}

@@ -1,4 +1,4 @@
-"""Network threads. Every third scenario of the other files runs with them too (run.py)."""
+"""Network threads. Half of the scenarios of the other files run with them too (scenario.py)."""
 import json
 import pathlib
 import subprocess

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""With CI=true, fails on a skipped test that test/allowed_skips.txt does not allow. The scenario runner asks problem_with(); as a
+"""With CI=true, fails on a skipped test that test/allowed_skips.txt does not allow. conftest.py asks problem_with(); as a
 program it reads what Catch2 or Python's unittest has printed.
 
 usage: test/integration/skips.py LOG"""

@@ -1,48 +1,52 @@
-"""How run.py chooses the scenarios' network threads, their order, and how many run at once."""
+"""The scenarios' network threads, their order, their tiers, and how many run at once."""
 import unittest
 
-import run
-import workers
+import admission
+import scenario
 
 
 class Choices(unittest.TestCase):
-    names = [name for name, _ in run.scenarios()]
+    names = list(scenario.all_scenarios())
 
     def test_two_commits_run_each_scenario_with_network_threads_and_without(self):
-        commit = run.commit_number()
+        commit = scenario.commit_number()
         self.assertGreater(commit, 0)
         for name in self.names:
-            self.assertEqual({run.threads_for(name, commit), run.threads_for(name, commit + 1)}, {0, 2})
-        self.assertAlmostEqual(sum(run.threads_for(name, commit) > 0 for name in self.names) / len(self.names), 0.5, delta=0.15)
+            self.assertEqual({scenario.threads_for(name, commit), scenario.threads_for(name, commit + 1)}, {0, 2})
+        self.assertAlmostEqual(sum(scenario.threads_for(name, commit) > 0 for name in self.names) / len(self.names), 0.5, delta=0.15)
 
     def test_the_longest_scenarios_exist(self):
-        self.assertLessEqual(set(run.LONGEST), set(self.names))
+        self.assertLessEqual(set(scenario.LONGEST), set(self.names))
+
+    def test_the_first_tier_names_scenarios_that_exist_and_no_subject_twice(self):
+        self.assertLessEqual(set(scenario.first_tier()), set(self.names))
+        self.assertEqual(len({name.partition(".")[0] for name in scenario.first_tier()}), len(scenario.first_tier()))
 
 
 class Admissions(unittest.TestCase):
     def setUp(self):
         self.seconds, self.spare, self.all = 0, 0, 0
-        self.admission = workers.Admission(workers.ALWAYS_AT_ONCE + 2, lambda: (self.spare, self.all), lambda: self.seconds)
+        self.gate = admission.Admission(admission.ALWAYS_AT_ONCE + 2, lambda: (self.spare, self.all), lambda: self.seconds)
 
     def pass_a_second(self, spare):
         self.seconds, self.spare, self.all = self.seconds + 1, self.spare + spare, self.all + 100
 
     def test_a_busy_machine_runs_few_scenarios_but_never_none(self):
         self.pass_a_second(spare=10)
-        self.assertTrue(self.admission.allows(workers.ALWAYS_AT_ONCE - 1))
-        self.assertFalse(self.admission.allows(workers.ALWAYS_AT_ONCE))
+        self.assertTrue(self.gate.allows(admission.ALWAYS_AT_ONCE - 1))
+        self.assertFalse(self.gate.allows(admission.ALWAYS_AT_ONCE))
 
     def test_spare_processors_admit_one_scenario_for_each_sample_up_to_the_jobs(self):
-        for running, is_allowed in enumerate((True, True, False), workers.ALWAYS_AT_ONCE):
+        for running, is_allowed in enumerate((True, True, False), admission.ALWAYS_AT_ONCE):
             self.pass_a_second(spare=90)
-            self.assertEqual(self.admission.allows(running), is_allowed)
-            self.assertFalse(self.admission.allows(running))
+            self.assertEqual(self.gate.allows(running), is_allowed)
+            self.assertFalse(self.gate.allows(running))
 
     def test_an_idle_past_does_not_count(self):
         self.pass_a_second(spare=100)
-        self.assertFalse(self.admission.allows(workers.ALWAYS_AT_ONCE + 2))
+        self.assertFalse(self.gate.allows(admission.ALWAYS_AT_ONCE + 2))
         self.pass_a_second(spare=0)
-        self.assertFalse(self.admission.allows(workers.ALWAYS_AT_ONCE))
+        self.assertFalse(self.gate.allows(admission.ALWAYS_AT_ONCE))
 
     def test_one_job_is_one_job(self):
-        self.assertFalse(workers.Admission(1).allows(1))
+        self.assertFalse(admission.Admission(1).allows(1))

@@ -17,7 +17,6 @@ import apiserver_load  # noqa: E402
 import bench  # noqa: E402
 import discovery  # noqa: E402
 import examples  # noqa: E402
-import guide  # noqa: E402
 import loads  # noqa: E402
 import members  # noqa: E402
 import readme  # noqa: E402
@@ -31,42 +30,6 @@ from kube import Failure, Kube, Skip  # noqa: E402
 from release import CHART  # noqa: E402
 from writer import Writer  # noqa: E402
 
-TEXT = """# Guide
-## Option 1: DNS
-```yaml
-a: 1
-```
-```rust
-no
-```
-```yaml
-b: 2
-```
-## Option 2: API
-```yaml
-rbac: 1
-```
-```yaml
-set: 2
-```
-## Option 3: Init
-```yaml
-    spec:
-      # Init container runs first
-      initContainers: old
-      # Main application container
-      containers: []
-```
-### Alternative
-```yaml
-initContainers:
-- name: other
-```
-## Comparison
-```yaml
-never: 1
-```
-"""
 PUT = {"seconds": 10.0, "completed": 997, "failed": 1, "unknown": 1, "dropped": 1, "per_second": 99.7, "latency_us": {"p50": 400.0, "p99": 900.0},
        "gaps": [{"start_s": 4.0, "ms": 180.0}, {"start_s": 1.0, "ms": 90.0}, {"start_s": 7.0, "ms": 12.0}],
        "started_unix_ms": 1_000_000, "first_error": "refused"}
@@ -86,26 +49,11 @@ SIDES = {
                   "file_joined_s": (60, 60.1)}}
 
 
-class Guide(unittest.TestCase):
-    def test_blocks_are_joined_as_documents(self):
-        composed = guide.compose(TEXT)
-        self.assertEqual(composed["dns"], "a: 1\n---\nb: 2\n")
-        self.assertEqual(composed["kubernetes"], "rbac: 1\n---\nset: 2\n")
-
-    def test_the_alternative_takes_the_place_of_the_init_container(self):
-        text = guide.compose(TEXT)["file-kubectl"]
-        self.assertTrue(text.startswith("rbac: 1\n---\n"))
-        self.assertIn("      serviceAccountName: whitewater", text)
-        self.assertIn("      initContainers:\n      - name: other\n", text)
-        self.assertNotIn("old", text)
-        self.assertIn("      containers: []", text)
-
-
 class Examples(unittest.TestCase):
     @mock.patch("examples.is_stand_in", lambda image: False)
     def test_the_guide_is_applied_as_it_is(self):
         for name in ("dns", "kubernetes", "file", "file-kubectl"):
-            self.assertEqual(examples.OPTIONS[name].manifest(), ((guide.MANIFESTS / f"{name}.yaml").read_text(), ""))
+            self.assertEqual(examples.OPTIONS[name].manifest(), ((examples.MANIFESTS / f"{name}.yaml").read_text(), ""))
 
     @mock.patch("examples.is_stand_in", lambda image: True)
     def test_every_change_is_named(self):

@@ -39,7 +39,7 @@ ww_test(test_kv_rocksdb
 
 ww_test(test_kv_damage SOURCES damaged_tables_test.cpp LINK ww_kv_rocksdb HOT ww_kv)
 
-ww_test(test_kv_volume SOURCES full_volume_test.cpp LINK ww_kv_rocksdb)
+ww_test(test_kv_volume SECOND_TIER SOURCES full_volume_test.cpp LINK ww_kv_rocksdb)
 
 ww_test(test_kv_snapshot SOURCES snapshot_test.cpp snapshot_formats_test.cpp LINK ww_kv_rocksdb)
 

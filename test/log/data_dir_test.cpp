@@ -156,7 +156,7 @@ TEST_CASE("a freshly formatted volume for the log is accepted") {
   CHECK(try_open(options_for(temp.path())).code == ExitCode::ok);
 }
 
-TEST_CASE("a volume for the log that loses its data brings a warning with its path") {
+TEST_CASE("a volume for the log that loses its data brings a warning with its path", "[system]") {
   // Intent: the second mount is examined like the first.
   const TempDir temp;
   const std::string log = temp.path() + "/log";
@@ -210,7 +210,7 @@ TEST_CASE("a lock file that another user has left is named, not the directory th
   CHECK(status == 0);
 }
 
-TEST_CASE("a read-only file system is refused with a next step") {
+TEST_CASE("a read-only file system is refused with a next step", "[system]") {
   // Intent: EROFS, by a read-only bind mount.
   const TempDir temp;
   const char* path = temp.path().c_str();
@@ -225,7 +225,8 @@ TEST_CASE("a read-only file system is refused with a next step") {
       });
 }
 
-TEST_CASE("a folder served by a known program is accepted with a warning, by an unknown one it is refused") {
+TEST_CASE("a folder served by a known program is accepted with a warning, by an unknown one it is refused",
+          "[system]") {
   // Intent: FUSE, by the mount's own type and source. Needs bindfs; FUSE's program outlives the child's mounts.
   const TempDir temp;
   const std::string real = temp.path() + "/real";

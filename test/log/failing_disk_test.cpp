@@ -64,7 +64,7 @@ bool append(RaftLog& log, std::uint64_t index) {
 
 }  // namespace
 
-TEST_CASE("S10 every buffered write that a failed write-back may concern fails") {
+TEST_CASE("S10 every buffered write that a failed write-back may concern fails", "[system]") {
   // Intent: Linux tells one sync of an open file about the failure. The other batch in flight must not pass for
   // durable.
   const TempDir dir;
@@ -86,7 +86,7 @@ TEST_CASE("S10 every buffered write that a failed write-back may concern fails")
                     });
 }
 
-TEST_CASE("S10 on btrfs a write that is reported as done is on the disk") {
+TEST_CASE("S10 on btrfs a write that is reported as done is on the disk", "[system]") {
   // Intent: the same where O_DIRECT is accepted and then goes through the page cache, so that it must not be used.
   const TempDir dir;
   const FailingDisk disk(dir.path());
@@ -114,7 +114,7 @@ TEST_CASE("S10 on btrfs a write that is reported as done is on the disk") {
                     });
 }
 
-TEST_CASE("S10 what could not be written back is not read from the page cache after a restart") {
+TEST_CASE("S10 what could not be written back is not read from the page cache after a restart", "[system]") {
   // Intent: the page stays in memory, marked as clean and with good checksums. A member that counts it as durable loses
   // it with the next power cut.
   const TempDir dir;

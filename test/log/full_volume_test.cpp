@@ -69,7 +69,7 @@ bool starts_on_full_volume(const std::string& data) {
 
 }  // namespace
 
-TEST_CASE("S11 a member can start on a full volume, by space that it has set aside") {
+TEST_CASE("S11 a member can start on a full volume, by space that it has set aside", "[system]") {
   // Intent: each start writes, and a member that cannot start serves no reads.
   const TempDir dir;
   const std::string volume = dir.path() + "/volume";
@@ -85,7 +85,8 @@ TEST_CASE("S11 a member can start on a full volume, by space that it has set asi
 }
 
 TEST_CASE(
-    "S11 the warning about a copy-on-write file system says how to prevent a full log, and ends once that is done") {
+    "S11 the warning about a copy-on-write file system says how to prevent a full log, and ends once that is done",
+    "[system]") {
   // Intent: on btrfs an overwritten block takes new space.
   const TempDir dir;
   check_with_mounts([&] { return mount_image(dir.path() + "/image", 300, make_btrfs, dir.path() + "/volume"); },
@@ -102,7 +103,7 @@ TEST_CASE(
                     });
 }
 
-TEST_CASE("S11 on a copy-on-write file system the log refuses commands before the volume is full") {
+TEST_CASE("S11 on a copy-on-write file system the log refuses commands before the volume is full", "[system]") {
   // Intent: a failed write ends the process, so that the last space is for terms, votes and no-ops.
   const TempDir dir;
   check_with_mounts([&] { return mount_image(dir.path() + "/image", 300, make_btrfs, dir.path() + "/volume"); },
@@ -120,7 +121,7 @@ TEST_CASE("S11 on a copy-on-write file system the log refuses commands before th
                     });
 }
 
-TEST_CASE("S11 a log write that finds no space ends the process with a next step") {
+TEST_CASE("S11 a log write that finds no space ends the process with a next step", "[system]") {
   // Intent: exit code 6 and a sentence, and the next start finds the log as it was.
   const TempDir dir;
   check_with_mounts([&] { return mount_image(dir.path() + "/image", 300, make_btrfs, dir.path() + "/volume"); },

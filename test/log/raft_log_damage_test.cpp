@@ -230,7 +230,7 @@ TEST_CASE("the scrub raises no alarm while segments are written, released and us
   }
 }
 
-TEST_CASE("S11 a full volume delays a new file at the start and while the log runs") {
+TEST_CASE("S11 a full volume delays a new file at the start and while the log runs", "[system]") {
   const TempDir dir;
   const auto mount = [&] { return ::mount("none", dir.path().c_str(), "tmpfs", 0, "size=64m") == 0; };
   check_with_mounts(mount, [&] {

@@ -361,7 +361,7 @@ TEST_CASE("S11 a burst that is faster than the log grows waits for its segments,
   CHECK(log.stats().segments <= 12);
 }
 
-TEST_CASE("S11 a log does not count on segments for which others have left no space") {
+TEST_CASE("S11 a log does not count on segments for which others have left no space", "[system]") {
   // Intent: a burst would otherwise be accepted, and fill the segment that is kept for votes.
   const TempDir dir;
   const auto mount = [&] { return ::mount("none", dir.path().c_str(), "tmpfs", 0, "size=128m") == 0; };

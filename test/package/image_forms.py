@@ -40,7 +40,7 @@ def git_url():
 def compile_from_git():
     """The image, and the stage in which it was compiled."""
     with git_url() as url:
-        say(f"docker build {url}: ten to fifteen minutes on two cores, unless Docker has this commit in its cache")
+        say(f"docker build {url}: 5 to 15 minutes on two cores, unless Docker has this commit in its cache")
         image, stage = build(FROM_GIT, url, seconds=3600), build(f"{FROM_GIT}-build", "--target", "build", url, seconds=3600)
     installed = set(run(["docker", "run", "--rm", "--network=none", stage, "dpkg-query", "-Wf", "${Package}\\n"], 60).stdout.split())
     check("clang-19" in installed and not installed & NOT_FOR_THE_BUILD, f"the build has installed {installed & NOT_FOR_THE_BUILD}")

@@ -1,4 +1,4 @@
-"""The Debian package and the archive in build/package-test, without installing them. `./dev test --only package` builds them and runs it."""
+"""The Debian package and the archive in build/package-test, without installing them. `./dev check --only package` builds them and runs it."""
 import os
 import pathlib
 import platform
@@ -17,7 +17,7 @@ PACKAGES = ROOT / "build/package-test"
 IN_CODE = {"x86_64": {"targets of indirect branches (endbr64)": ("f30f1efa", 500),
                       "probes of large stack frames (sub rsp, 4096; mov [rsp], 0)": ("4881ec0010000048c7042400000000", 1)},
            "aarch64": {"signed return addresses (paciasp)": ("3f2303d5", 500)}}
-SECONDS_MAX = 1800  # ./dev test runs this at the lowest priority, so it may wait for all of its scenarios
+SECONDS_MAX = 1800  # ./dev check runs this at the lowest priority, so it may wait for all of its scenarios
 
 
 def output(*command, **more):

@@ -3,6 +3,8 @@
 set -euo pipefail
 # shellcheck source=tools/dev/common.sh
 source tools/dev/common.sh
+# shellcheck source=tools/dev/conda.sh
+source tools/dev/conda.sh
 # shellcheck source=tools/dev/install.sh
 source tools/dev/install.sh
 # shellcheck source=tools/dev/build.sh
@@ -46,7 +48,7 @@ emulate() {
 # qemu-user has no io_uring. It is slow, so the simulator runs fewer seeds.
 run_unit_tests() {
   ip link set lo up
-  ctest --test-dir build/release --parallel "$(nproc)" --output-on-failure --exclude-regex 'uring$|^test_sim(_bootstrap.*)?$'
+  ctest --test-dir build/release --parallel "$(nproc)" --output-on-failure --exclude-regex 'uring(_system)?$' --label-exclude seeds
   build/release/bin/ww_sim --seeds 100 --jobs "$(nproc)"
 }
 

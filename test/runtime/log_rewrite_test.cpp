@@ -125,7 +125,8 @@ TEST_CASE("a kill at any system call of a rewrite leaves the old log or the new 
   CHECK(exchanges > 10);
 }
 
-TEST_CASE("S11 a rewrite on a full volume takes the space of spare files, and without them destroys nothing") {
+TEST_CASE("S11 a rewrite on a full volume takes the space of spare files, and without them destroys nothing",
+          "[system]") {
   const TempDir dir;
   const auto mount = [&] { return ::mount("none", dir.path().c_str(), "tmpfs", 0, "size=64m") == 0; };
   check_with_mounts(mount, [&] {

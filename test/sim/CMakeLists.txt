@@ -7,7 +7,9 @@ target_link_libraries(ww_linearizability PRIVATE ww_history CLI11::CLI11)
 target_compile_options(ww_linearizability PRIVATE ${WHITEWATER_COLD_OPTIONS})
 set_target_properties(ww_linearizability PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 # Static, so that it runs in the load pod of the Kubernetes tests, whose Debian may be another. Sanitizers need the shared libraries.
-if(NOT WHITEWATER_SANITIZER)
+# Some distributions install no static libraries.
+check_linker_flag(CXX -static WHITEWATER_CAN_LINK_STATICALLY)
+if(WHITEWATER_CAN_LINK_STATICALLY AND NOT WHITEWATER_SANITIZER)
   target_link_options(ww_linearizability PRIVATE -static -Wno-unused-command-line-argument)  # -static overrides -pie
 endif()
 
@@ -28,7 +30,7 @@ add_dependencies(ww_sim ww_git_hash)
 target_include_directories(ww_sim PRIVATE "${generated}")
 target_link_libraries(ww_sim PRIVATE ww_sim_lib CLI11::CLI11)
 if(NOT WHITEWATER_SANITIZER)  # the sanitizers have an allocator of their own
-  target_link_libraries(ww_sim PRIVATE PkgConfig::JEMALLOC)
+  target_link_libraries(ww_sim PRIVATE ww_jemalloc)
 endif()
 target_compile_options(ww_sim PRIVATE ${WHITEWATER_COLD_OPTIONS})
 set_target_properties(ww_sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
@@ -38,11 +40,17 @@ ww_test(test_sim_unit TIMEOUT 600
   LINK ww_sim_lib)
 ww_test(test_sim_standby TIMEOUT 600 SOURCES standby/clients.cpp standby/leader.cpp standby/members.cpp standby/standby_test.cpp standby/world.cpp
   LINK ww_replica ww_standby HOT ww_core ww_kv ww_log ww_replica)
-add_test(NAME test_sim COMMAND ww_sim --seeds 2000 --jobs 1)
-ww_time_limit(test_sim 1800)
-set_tests_properties(test_sim PROPERTIES COST 1000)  # the longest begins first
+
+# The entries NAME_1, NAME_101 and so on, of 100 seeds each, so that ctest can spread them over the processors.
+function(ww_seeds name count)
+  foreach(start RANGE 1 ${count} 100)
+    add_test(NAME ${name}_${start} COMMAND ww_sim --start ${start} --seeds 100 --jobs 1 ${ARGN})
+    ww_time_limit(${name}_${start} 300)
+    set_tests_properties(${name}_${start} PROPERTIES LABELS "seeds;second_tier")
+  endforeach()
+endfunction()
+ww_seeds(test_sim_seeds 2000)
+set_tests_properties(test_sim_seeds_1 PROPERTIES LABELS seeds)
 # Empty members that found their cluster, told how many they are or not, and the same checks of every write.
-foreach(bootstrap RANGE 1 2)
-  add_test(NAME test_sim_bootstrap_${bootstrap} COMMAND ww_sim --seeds 200 --jobs 1 --set bootstrap=${bootstrap})
-  ww_time_limit(test_sim_bootstrap_${bootstrap} 300)
-endforeach()
+ww_seeds(test_sim_bootstrap_1 200 --set bootstrap=1)
+ww_seeds(test_sim_bootstrap_2 200 --set bootstrap=2)

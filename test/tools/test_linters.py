@@ -66,23 +66,38 @@ class Linters(unittest.TestCase):
         self.write({"tools/lint_exempt.txt": ""})
         self.assertRegex(self.lint("check_tidy", 1), f"old.hpp:1:.*{FINDING}")
 
+    def commit(self):
+        for arguments in (["add", "."], ["commit", "-qm", "a version"]):
+            subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@localhost", *arguments], cwd=self.root, check=True)
+
     def test_a_fresh_clone_analyses_only_changed_new_and_formerly_exempt_files(self):
-        self.write({"src/kv/same.cpp": "", "src/kv/edited.cpp": "", "src/old/old.cpp": FAULT})
-        self.assertIn("commit it", self.lint("check_tidy", 0, "--new"))
-        shutil.rmtree(self.root / "build/checks")
-        self.assertIn(" 0 checked now", self.lint("check_tidy", 0, "--new"))
-        self.write({"src/kv/edited.cpp": FAULT, "src/new/new.cpp": FAULT, "tools/lint_exempt.txt": ""})
-        for _ in range(2):  # a failure is not recorded
-            printed = self.lint("check_tidy", 1, "--new")
+        self.write({"src/kv/same.cpp": FAULT, "src/kv/edited.cpp": "", "src/old/old.cpp": FAULT})
+        self.commit()
+        self.assertIn(" 0 checked now", self.lint("check_tidy", 0, "--since", "HEAD"))
+        self.write({"src/kv/edited.cpp": FAULT, "tools/lint_exempt.txt": ""})
+        self.commit()
+        self.write({"src/new/new.cpp": FAULT})
+        for _ in range(2):  # a failure is not cached
+            printed = self.lint("check_tidy", 1, "--since", "HEAD^")
             self.assertEqual(set(re.findall(r"(\w+)\.cpp:1:", printed)), {"edited", "new", "old"})
             self.assertIn(" 3 checked now", printed)
 
-    def test_a_new_rule_applies_to_files_that_are_on_record(self):
+    def test_a_changed_header_is_analysed_in_the_unchanged_files_that_include_it(self):
+        self.write({"src/kv/type.hpp": "using Number = double;\n", "src/kv/between.hpp": '#include "kv/type.hpp"\n',
+                    "src/log/user.cpp": '#include "kv/between.hpp"\n' + FAULT.replace("int n", "Number n")})
+        self.lint("check_tidy", 0)
+        self.commit()
+        self.write({"src/kv/type.hpp": "using Number = int;\n"})
+        self.assertRegex(self.lint("check_tidy", 1, "--since", "HEAD"), f"user.cpp:2:.*{FINDING}")
+
+    def test_a_new_rule_or_a_missing_history_brings_in_every_file(self):
         rules = (self.root / ".clang-tidy").read_text()
         self.write({"src/kv/same.cpp": FAULT, ".clang-tidy": rules.replace(FINDING, f"-{FINDING}")})
-        self.lint("check_tidy", 0, "--new")
+        self.commit()
         self.write({".clang-tidy": rules})
-        self.assertIn("same.cpp:1:", self.lint("check_tidy", 1, "--new"))
+        self.assertIn("same.cpp:1:", self.lint("check_tidy", 1, "--since", "HEAD"))
+        self.commit()
+        self.assertIn("same.cpp:1:", self.lint("check_tidy", 1, "--since", "0123456789ab"))
 
     def test_an_exempt_source_is_analysed_when_it_is_named(self):
         self.write({"src/old/old.cpp": FAULT})

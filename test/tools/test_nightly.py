@@ -9,7 +9,7 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT))
-from tools.nightly.command import LOGS, RECORD  # noqa: E402
+from tools.nightly.command import LOGS, RECORD, RESULTS  # noqa: E402
 from tools.nightly.plan import Entry, after_run, format_record, parse_record, plan  # noqa: E402
 from tools.nightly.rows import Need, Row, all_rows  # noqa: E402
 
@@ -90,7 +90,7 @@ class Runs(unittest.TestCase):
             self.assertIn(part, output)
 
     def record(self):
-        return parse_record((self.root / RECORD).read_text()) if (self.root / RECORD).exists() else {}
+        return parse_record((self.root / RESULTS).read_text()) if (self.root / RESULTS).exists() else {}
 
     def await_orphan(self):
         deadline = time.monotonic() + 30
@@ -100,18 +100,28 @@ class Runs(unittest.TestCase):
 
     def test_a_failure_hides_no_later_row_and_each_has_its_log(self):
         commit = self.commit("source")
-        self.check(self.start([BAD, GOOD]), 1, "exit code 3", "1 passed, 1 failed", "--only bad", f"Commit {RECORD}")
+        self.check(self.start([BAD, GOOD]), 1, "exit code 3", "1 passed, 1 failed", "--only bad", "--record")
         self.assertEqual({name: (entry.passed_at, entry.result) for name, entry in self.record().items()},
                          {"bad": ("-", "failed"), "good": (commit, "passed")})
         self.assertEqual((self.root / LOGS / "bad.log").read_text(), "broken\n")
 
     def test_a_row_is_stale_after_a_change_of_the_sources_but_not_of_the_record(self):
         self.check(self.start([GOOD], "--minutes", "1"), 0, "1 passed")
+        self.assertEqual(self.git("status", "--porcelain"), "")
+        self.check(self.start([GOOD]), 0, "up to date: good", "0 passed")
+        self.check(self.start([GOOD], "--record"), 0, f"Commit {RECORD}")
         self.commit()
+        (self.root / RESULTS).unlink()
         self.check(self.start([GOOD]), 0, "up to date: good", "0 passed")
         self.check(self.start([GOOD], "--only", "g*"), 0, "1 passed")
         self.commit("source")
         self.check(self.start([GOOD], "--list"), 0, "1 commits ago", "runs")
+
+    def test_a_later_run_of_another_clone_outranks_the_result_of_this_one(self):
+        self.check(self.start([GOOD]), 0, "1 passed")
+        (self.root / RECORD).write_text("good - 1 failed 9999-01-01T00:00:00\n")
+        self.check(self.start([GOOD], "--record"), 0)
+        self.assertEqual(parse_record((self.root / RECORD).read_text())["good"].result, "failed")
 
     def test_a_row_that_writes_its_page_of_results_is_recorded(self):
         pages = "docs/compatibility.md docs/internals/kubernetes-results.md"

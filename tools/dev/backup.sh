@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ./dev backup-test: the scenarios of backup and restore that need more than ./dev test has: three releases of etcd, an S3 server, and
+# ./dev backup-test: the scenarios of backup and restore that need more than CI has: three releases of etcd, an S3 server, and
 # time for 100 rounds of kills. Sourced by ./dev.
 
 # Debian 12 has etcd 3.4. The package is unpacked and not installed, so that no service starts.

@@ -1,29 +1,11 @@
 # shellcheck shell=bash
-# ./dev test: every check and every test, each timed, with a summary at the end. A failed step does not hide the later ones.
-# Sourced by ./dev.
+# What each step of ./dev test and ./dev check does, and the longer runs of the same tests. Sourced by ./dev.
 
 : "${log_dir:?this file is sourced by ./dev}"
 
-failed_steps=()
-step_times=()
-beside=""
 # ./dev install gives Debian's Python its modules. It is also a fifth faster than one that a version manager has compiled.
 python=python3
-[ -z "$(debian_version)" ] || python=/usr/bin/python3
-
-run_step() { # NAME COMMAND...
-  local name=$1 started
-  shift
-  [ -z "$only_step" ] || [ "$only_step" = "$name" ] || return 0
-  step "$name"
-  started=$(now_ms)
-  if "$@"; then
-    step_times+=("$name $(seconds_since "$started") s")
-  else
-    step_times+=("$name $(seconds_since "$started") s FAILED")
-    failed_steps+=("$name")
-  fi
-}
+[ -z "$(debian_version)" ] || uses_conda || python=/usr/bin/python3
 
 shell_files() {
   local file first
@@ -75,7 +57,7 @@ check_formatting() {
 
 # With the commands of the preset dev, which compiles each file for itself.
 check_with_commands() {
-  (configure_preset dev) && cmake --build build/dev --target generated_sources >/dev/null && python3 "$1" --build-dir build/dev --new
+  (configure_preset dev) && cmake --build build/dev --target generated_sources >/dev/null && python3 "$1" --build-dir build/dev --since "$(last_version_commit)"
 }
 
 # python_tests ARGUMENT...: runs Python's unittest. With CI=true a skipped test fails.
@@ -97,8 +79,8 @@ check_packages() { (pack deb build/package-test && pack archive build/package-te
 # In a shell of its own, since a build that fails ends it.
 run_fuzz() { (build_targets fuzz fuzz && fuzz_tests); }
 
-unit_tests() {
-  ctest --test-dir build/release -j"$((2 * $(nproc)))" --output-on-failure --timeout 300 &&
+unit_tests() { # CTEST ARGUMENT...
+  ctest --test-dir build/release -j"$((2 * $(nproc)))" --output-on-failure --timeout 300 --no-tests=error "$@" &&
     test/integration/skips.py build/release/Testing/Temporary/LastTest.log
 }
 
@@ -106,103 +88,7 @@ unit_tests() {
 scenario_jobs() { echo $(($(nproc) < 3 ? 4 * $(nproc) : 12)); }
 
 # etcd's programs are built first, so that no scenario's members wait for the compiler.
-integration_tests() { tools/fetch_compat .deps/compat && "$python" test/integration/run.py "$@"; }
-
-# These may get no CPU for many minutes. A test that measures time, or has a short time limit, does not belong here.
-patient_checks() {
-  run_step shellcheck check_scripts
-  run_step python check_python
-  run_step layers check_layering
-  run_step format check_formatting
-  run_step seccomp tools/seccomp/generate --check
-  run_step headers check_with_commands tools/check_headers
-  [ "$quick" = 1 ] || run_step tidy check_with_commands tools/check_tidy
-  run_step package check_packages
-  run_step chart check_chart
-  run_step workflows check_workflows
-  run_step go tools/check_go # by now the scenarios have compiled what it needs
-}
-
-# All that does not depend on time runs at the lowest priority, on the CPU that the scenarios leave. The build comes last,
-# because it can use every core when they have ended. If it fails here, it fails again in its own step.
-beside_scenarios() {
-  patient_checks
-  [ "$quick" = 1 ] || (CMAKE_BUILD_PARALLEL_LEVEL=$(nproc) build_targets fuzz fuzz) || true
-}
-
-# shellcheck disable=SC2030,SC2031 # what the steps in the background were is read from the file
-start_beside() { # COMMAND, a function that runs steps
-  mkdir -p "$log_dir"
-  : >"$log_dir/beside.times"
-  say "beside the next steps, with its output in $log_dir/beside.log: $1"
-  set -m # a process group of its own, to end all of it
-  (
-    renice -n 19 -p "$BASHPID" >/dev/null
-    failed_steps=() step_times=()
-    "$1"
-    printf '%s\n' "${step_times[@]}" >"$log_dir/beside.times"
-  ) >"$log_dir/beside.log" 2>&1 &
-  beside=$!
-  set +m
-  trap 'kill -- "-$beside" 2>/dev/null || true' EXIT
-}
-
-# shellcheck disable=SC2031
-await_beside() {
-  local line
-  step "what ran beside the tests"
-  wait "$beside" || true
-  trap - EXIT
-  cat "$log_dir/beside.log"
-  [ -s "$log_dir/beside.times" ] || failed_steps+=("patient_checks")
-  while IFS= read -r line; do
-    step_times+=("$line")
-    [[ $line != *FAILED ]] || failed_steps+=("${line%% *}")
-  done <"$log_dir/beside.times"
-}
-
-run_tests() {
-  local quick=0 only_step="" started
-  while [ $# -gt 0 ]; do
-    case "$1" in
-      --quick) quick=1 ;;
-      --only)
-        [ $# -ge 2 ] || die "test: --only needs the name of a step"
-        only_step=$2
-        shift
-        ;;
-      *) die "test: unknown argument \"$1\" (--quick, --only STEP)" ;;
-    esac
-    shift
-  done
-  started=$(now_ms)
-  install_packages
-  case "$only_step" in
-    "" | integration)
-      install_go
-      build_targets release
-      ;;
-    unit) build_targets release ;;
-    package) build_product product ;;
-    go | workflows | tools | chart | seccomp) install_go ;;
-    shellcheck | python | layers | format | kind | headers | tidy | fuzz) ;;
-    *) die "test: no step \"$only_step\"; ./dev help lists them" ;;
-  esac
-  [ -n "$only_step" ] || start_beside beside_scenarios
-  run_step kind check_kind
-  run_step tools python_tests -m unittest discover -s test/tools
-  run_step unit unit_tests
-  [ -z "$only_step" ] || patient_checks
-  run_step integration integration_tests --build-dir build/release --jobs "$(scenario_jobs)"
-  [ -n "$only_step" ] || await_beside
-  [ "$quick" = 1 ] || run_step fuzz run_fuzz
-  say ""
-  printf '  %s\n' "${step_times[@]}"
-  if [ ${#failed_steps[@]} -gt 0 ]; then
-    die "FAILED after $(seconds_since "$started") s: ${failed_steps[*]}. One step alone: ./dev test --only ${failed_steps[0]}"
-  fi
-  say "OK: every step passed in $(seconds_since "$started") s"
-}
+integration_tests() { tools/fetch_compat .deps/compat && test/integration/run.py "$@"; }
 
 # run_sanitized_test PRESET ARGUMENT...: the arguments are those of test/integration/run.py.
 run_sanitized_test() {

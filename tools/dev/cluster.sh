@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # ./dev up, status and down: a real DNS server and N members on loopback, configured as the example manifests do.
-# Sourced by ./dev.
+# Where dnsmasq is missing, the members get a list of peers instead. Sourced by ./dev.
 
 : "${run_dir:?this file is sourced by ./dev}"
 
@@ -11,6 +11,7 @@ dns_port=5390
 service=whitewater-headless
 domain=cluster.local
 zone=$service.default.svc.$domain
+peers_file=$run_dir/peers.json
 members_max=9
 ready_limit_ms=30000
 
@@ -46,12 +47,24 @@ write_dns_config() { # N
   } >"$run_dir/dnsmasq.conf"
 }
 
+dnsmasq_program() { PATH=$PATH:/usr/sbin command -v dnsmasq; }
+
+# A cluster that was started with the list keeps it, also when dnsmasq is installed later.
+uses_dns() { [ ! -f "$peers_file" ] && dnsmasq_program >/dev/null; }
+
+# Running members read the file again, so it is replaced as a whole.
+write_peers_file() { # N
+  local name list=""
+  for name in $(member_names "$1"); do list+="${list:+, }\"$name=$(member_address "$name"):$port\""; done
+  echo "{\"peers\": [$list]}" >"$peers_file.new"
+  mv "$peers_file.new" "$peers_file"
+}
+
 start_dns() { # N
   running_pid dnsmasq >/dev/null && return 0
-  local dnsmasq pid
-  dnsmasq=$(PATH=$PATH:/usr/sbin command -v dnsmasq) || die "dnsmasq is missing; ./dev install brings it (dnsmasq-base)"
+  local pid
   write_dns_config "$1"
-  setsid "$dnsmasq" --keep-in-foreground --conf-file="$run_dir/dnsmasq.conf" --pid-file= --log-facility=- \
+  setsid "$(dnsmasq_program)" --keep-in-foreground --conf-file="$run_dir/dnsmasq.conf" --pid-file= --log-facility=- \
     </dev/null >"$run_dir/dnsmasq.log" 2>&1 &
   pid=$!
   remember_process dnsmasq "$pid"
@@ -63,11 +76,13 @@ start_member() { # NAME FOUNDERS
   local name=$1 address
   address=$(member_address "$name")
   lines_before[$name]=$(wc -l 2>/dev/null <"$run_dir/$name.log" || echo 0)
-  local -a environment=(
-    "SERVICE_NAME=$service" "SERVICE_PORT_NAME=raft" "NAMESPACE=default" "POD_NAME=$name" "POD_IP=$address"
-    "WHITEWATER_DATA_DIR=$run_dir/$name" "WHITEWATER_BOOTSTRAP_EXPECT=$2"
-    "WHITEWATER_DNS_SERVERS=$dns_address:$dns_port" "WHITEWATER_CLUSTER_DOMAIN=$domain"
-  )
+  local -a environment=("POD_NAME=$name" "POD_IP=$address" "WHITEWATER_DATA_DIR=$run_dir/$name" "WHITEWATER_BOOTSTRAP_EXPECT=$2")
+  if uses_dns; then
+    environment+=("SERVICE_NAME=$service" "SERVICE_PORT_NAME=raft" "NAMESPACE=default"
+      "WHITEWATER_DNS_SERVERS=$dns_address:$dns_port" "WHITEWATER_CLUSTER_DOMAIN=$domain")
+  else
+    environment+=("PEERS_FILE=$peers_file")
+  fi
   [ "$2" != 1 ] || environment+=("WHITEWATER_BOOTSTRAP_SINGLE=true")
   setsid env -i "${environment[@]}" "$binary" serve </dev/null >>"$run_dir/$name.log" 2>&1 &
   remember_process "$name" "$!"
@@ -218,7 +233,9 @@ cluster_up() {
   for name in $(member_names "$count"); do
     running_pid "$name" >/dev/null && running=$((running + 1))
   done
-  if [ "$running" = "$count" ] && running_pid dnsmasq >/dev/null; then
+  uses_dns || write_peers_file "$count"
+  if [ "$running" = "$count" ] && { running_pid dnsmasq >/dev/null || ! uses_dns; }; then
+    echo "$count" >"$run_dir/members"
     say "The cluster of $count members is running already."
     show_members "$count"
     return
@@ -226,8 +243,12 @@ cluster_up() {
   if [ -f "$run_dir/members" ]; then
     say "Keeping the data in .run/ (./dev down --wipe removes it)."
   fi
-  step "Starting $((count - running)) of $count members on $net.1..$count port $port, DNS on $dns_address:$dns_port"
-  start_dns "$count"
+  if uses_dns; then
+    step "Starting $((count - running)) of $count members on $net.1..$count port $port, DNS on $dns_address:$dns_port"
+    start_dns "$count"
+  else
+    step "Starting $((count - running)) of $count members on $net.1..$count port $port, with the list of peers in .run/peers.json"
+  fi
   for name in $(member_names "$count"); do
     running_pid "$name" >/dev/null || start_member "$name" "$(<"$run_dir/founders")"
   done
@@ -249,7 +270,7 @@ cluster_status() {
     say "No cluster here; ./dev up starts one."
     return 1
   }
-  for name in dnsmasq $(member_names "$count"); do
+  for name in $(! uses_dns || echo dnsmasq) $(member_names "$count"); do
     if pid=$(running_pid "$name"); then
       if [ "$name" != dnsmasq ]; then
         running=$((running + 1))

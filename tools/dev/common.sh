@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# What the parts of ./dev share: messages, times, and process ids that are ours. Sourced by ./dev in the repository's root.
+# What the parts of ./dev share: messages, times, and process ids that are ours. Sourced by ./dev in the repository's root,
+# also in bash 3.2.
 
 run_dir=$PWD/.run
 export log_dir=$PWD/build/logs
@@ -14,7 +15,8 @@ die() {
 }
 
 now_ms() {
-  local now=${EPOCHREALTIME/[.,]/}
+  local now=${EPOCHREALTIME:-$(date +%s)000000} # bash has the variable since version 5
+  now=${now/[.,]/}
   echo "${now%???}"
 }
 
@@ -22,6 +24,17 @@ now_ms() {
 seconds_since() {
   local ms=$(($(now_ms) - $1))
   printf '%d.%d' $((ms / 1000)) $((ms % 1000 / 100))
+}
+
+# Ninja's lines "[n/all] ..." where n ends in 0 or is the last, and every other line. Not awk: some buffer what they read.
+every_tenth_step() {
+  local line
+  while IFS= read -r line; do
+    if [[ ! $line =~ ^\[([0-9]+)/([0-9]+)\] ]] || [[ ${BASH_REMATCH[1]} == *0 ]] ||
+      [ "${BASH_REMATCH[1]}" = "${BASH_REMATCH[2]}" ]; then
+      printf '%s\n' "$line"
+    fi
+  done
 }
 
 require_number() { # NAME VALUE MIN MAX

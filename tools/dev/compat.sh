@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ./dev compat: tests that others wrote for etcd, and real applications, against Whitewater. No part of ./dev test, because they
+# ./dev compat: tests that others wrote for etcd, and real applications, against Whitewater. No part of CI, because they
 # take long and need Go's module proxy and npm's registry. Sourced by ./dev.
 
 # What test/compat/deployments runs.

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The targets of test/fuzz: the step `fuzz` of ./dev test runs each for seconds with a fixed random seed, and ./dev fuzz for minutes.
+# The targets of test/fuzz: the step `fuzz` of ./dev check runs each for seconds with a fixed random seed, and ./dev fuzz for minutes.
 # Sourced by ./dev.
 
 # The same inputs everywhere, fewer of them on a slow machine: what nobody has seen yet is for ./dev fuzz.

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# ./dev image: the container images, compiled inside or from executables that a build folder holds, and their tests. Sourced by ./dev.
+# ./dev image: the container images, compiled inside or from executables that a build folder holds, and their tests. Sourced by ./dev,
+# also in bash 3.2.
 
 : "${log_dir:?this file is sourced by ./dev}"
 
@@ -47,18 +48,12 @@ source_url() {
 version_in() { sed -n 's/^project(whitewater VERSION \([0-9.]*\).*/\1/p'; } # of the CMakeLists.txt on standard input
 product_version() { version_in <CMakeLists.txt; }
 
-image_arguments() {
-  echo "--build-arg=VERSION=$(product_version)"
-  echo "--build-arg=REVISION=$(git describe --exclude='*' --always --dirty --abbrev=12 2>/dev/null || echo unknown)"
-  echo "--build-arg=SOURCE=$(source_url)"
-}
-
 # make_context BUILD FOLDER TARGET...: what the build in the image would have made, and no sources.
 make_context() {
   local etcd=""
   [[ " ${*:3} " != *" etcd "* ]] || etcd=$1/compat/etcd
   docker/collect_root "$1/bin" "$2/collected" "$etcd"
-  cp -r dev tools docker "$2"
+  cp -r dev tools Dockerfile "$2"
 }
 
 tag_of() { # TAG TARGET
@@ -67,10 +62,10 @@ tag_of() { # TAG TARGET
 
 build_image() { # TAG TARGET BUILD BASE
   local tag target=$2 build=$3 context=. started
-  local -a arguments
+  local -a arguments=("--build-arg=VERSION=$(product_version)" "--build-arg=SOURCE=$(source_url)"
+    "--build-arg=REVISION=$(git describe --exclude='*' --always --dirty --abbrev=12 2>/dev/null || echo unknown)")
   tag=$(tag_of "$1" "$target")
   started=$(now_ms)
-  mapfile -t arguments < <(image_arguments)
   [ -z "$4" ] || arguments+=(--build-arg "BASE_IMAGE=$4")
   [ "$1" != "$image_name" ] || arguments+=(--tag "$(tag_of "whitewater:$(product_version)" "$target")")
   [ "$tag" != "$image_name-etcd" ] || arguments+=(--tag "$kubeadm_image_name")
@@ -79,9 +74,9 @@ build_image() { # TAG TARGET BUILD BASE
     context=$image_context
     arguments+=(--build-arg PREBUILT=yes)
   else
-    step "Image $tag, compiled inside (ten to fifteen minutes on two cores; ./dev image --from-build build/release takes seconds)"
+    step "Image $tag, compiled inside (5 to 15 minutes on two cores; ./dev image --from-build build/release takes seconds)"
   fi
-  docker_build_shown "$log_dir/image.log" --file docker/Dockerfile --tag "$tag" --target "$target" "${arguments[@]}" "$context"
+  docker_build_shown "$log_dir/image.log" --tag "$tag" --target "$target" "${arguments[@]}" "$context"
   say "built in $(seconds_since "$started") s: $(docker image inspect --format '{{.Size}}' "$tag" | awk '{printf "%.1f", $1 / 1000000}') MB"
 }
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# ./dev install: the Debian packages of the build, the tests and ./dev up. Adds packages and touches nothing else of the
-# machine. Sourced by ./dev.
+# ./dev install: chooses where the packages of the build, of ./dev up and of the tests come from, and installs those of Debian.
+# Sourced by ./dev.
 
 : "${log_dir:?this file is sourced by ./dev}"
 
@@ -53,16 +53,27 @@ etcd-client: etcdctl, for the README's tour and the compatibility tests
 LIST
 }
 
-# The same for the checks, the tests and the benchmarks.
-test_packages() {
+# The same for ./dev test.
+first_tier_packages() {
+  cat <<'LIST'
+git: the files that the checks read, and the commit that the simulator reports
+clang-format-19: check of the formatting
+catch2: unit tests
+python3: checks and integration tests
+python3-pytest: runs the integration tests
+python3-pytest-xdist: several at a time
+python3-pytest-timeout: each within a time limit
+openssl: certificates for the integration tests
+LIST
+}
+
+# The same for ./dev check and the benchmarks.
+second_tier_packages() {
   cat <<'LIST'
 libclang-rt-19-dev: sanitizers and libFuzzer, for the presets asan, tsan and fuzz
 strace: kills an import at each of its steps
 llvm-19: names the functions in a sanitizer's report, and merges the counts of tools/record_profile
-clang-format-19: check of the formatting
 clang-tidy-19: static analysis
-git: the files that the checks read, and the commit that the simulator reports
-catch2: unit tests
 libbenchmark-dev: benchmarks
 nsd: a real authoritative DNS server for the tests of discovery (the program; its service is kept off)
 unbound: a real DNS cache in front of it, with its negative caching (the program; its service is kept off)
@@ -74,7 +85,6 @@ mount: mounts that disk
 bindfs: a folder that another program serves, for the tests of the data directory
 libgoogle-perftools-dev: an allocator for members under libfaketime
 libfaketime: steps the wall clock of one member in the integration tests
-python3: checks and integration tests
 python3-yaml: the tests of the Helm chart read what it renders
 libseccomp2: members under the seccomp profiles of containers, without containers, in the integration tests
 prometheus: promtool, which tests the chart's alerts (the program; its service is kept off)
@@ -85,7 +95,6 @@ flake8: check of the Python files
 mypy: check of the types in Python files that are no tests
 procps: ps
 jq: the commands of the runbooks, which the integration tests run
-openssl: certificates for the integration tests
 chromium: the browser in which the cluster page is tested
 chromium-driver: drives it
 fonts-dejavu-core: the text of that page
@@ -98,7 +107,7 @@ mkdocs-material: its theme
 LIST
 }
 
-# release_packages build|minimal|all. Boost >= 1.86 comes from the release itself on Debian 13, from tools/fetch_boost on Debian 12.
+# release_packages build|minimal|test|all. Boost >= 1.86 comes from the release itself on Debian 13, from tools/fetch_boost on Debian 12.
 release_packages() {
   case "$(debian_version)" in
     13*)
@@ -108,12 +117,13 @@ release_packages() {
     *) build_packages ;;
   esac
   [ "$1" = build ] || cluster_packages
-  [ "$1" != all ] || test_packages
+  [ "$1" = build ] || [ "$1" = minimal ] || first_tier_packages
+  [ "$1" != all ] || second_tier_packages
 }
 
 is_installed() { [ "$(dpkg-query -W -f='${db:Status-Status}' "$1" 2>/dev/null || true)" = installed ]; }
 
-missing_packages() { # build|minimal|all
+missing_packages() { # build|minimal|test|all
   local package
   while IFS=: read -r package _; do
     is_installed "$package" || echo "$package"
@@ -170,6 +180,7 @@ keep_services_off() {
 
 check_machine() {
   local kernel major minor
+  [ "$(uname -s)" = Linux ] || die "Whitewater runs only on Linux. Here, this builds the image and starts three members: docker compose up"
   kernel=$(uname -r)
   major=${kernel%%.*}
   minor=${kernel#*.}
@@ -185,27 +196,74 @@ check_machine() {
 }
 
 add_packages() {
-  if [ "$(id -u)" != 0 ] && ! command -v sudo >/dev/null; then
-    die "not root, and sudo is missing. Run as root, then try again:
-  apt-get update && apt-get install -y --no-install-recommends $*"
-  fi
+  can_become_root || die "not root, and sudo is missing. Run as root, then try again:
+  apt-get update && apt-get install -y --no-install-recommends $*
+  ./dev up and ./dev test need no root if micromamba, mamba or conda is on the PATH."
   keep_services_off "$@"
   if [ -z "$(apt-cache policy "$@" 2>/dev/null | grep -v '(none)' | grep Candidate || true)" ] || ! apt_install "$@"; then
     say "  the package lists are missing or old; updating them"
-    as_root apt-get update -qq || die "apt-get update failed. Is there a network? Behind a proxy, set http_proxy. Then try again."
+    as_root apt-get update -qq || die "apt-get update failed. Is there a network? Behind a proxy, set http_proxy. Then try again.
+  If you may not use sudo, ./dev up and ./dev test can take their packages from conda-forge: export WHITEWATER_DEV_PACKAGES=conda"
     apt_install "$@" || die "apt-get could not install the packages; its output is in $log_dir/apt.log.
   No network: connect, or set http_proxy. Held or broken packages: \`apt-get -f install\` shows them."
   fi
 }
 
-install_packages() { # [--minimal | --build] [--print]
+is_known_debian() { [[ $(debian_version) == 1[23]* ]]; }
+
+can_become_root() { [ "$(id -u)" = 0 ] || command -v sudo >/dev/null; }
+
+# package_source SCOPE: debian, conda, or system for the packages that the user has installed. A clone that has once used conda stays with it.
+package_source() {
+  if [ -n "${WHITEWATER_DEV_PACKAGES:-}" ]; then
+    echo "$WHITEWATER_DEV_PACKAGES"
+  elif uses_conda; then
+    echo conda
+  elif is_known_debian && { can_become_root || ! conda_program >/dev/null || [ -z "$(missing_packages "$1")" ]; }; then
+    echo debian
+  elif conda_program >/dev/null; then
+    echo conda
+  else
+    echo system
+  fi
+}
+
+ways_without_debian() {
+  cat <<'TEXT'
+  There are two ways on:
+  - Install micromamba (https://mamba.readthedocs.io), mamba or conda, and run this command again. It then takes the compiler and
+    the libraries from conda-forge into .deps/conda, without root.
+  - Or let Docker build the image and start three members: docker compose up
+TEXT
+}
+
+advice_for_missing_packages() {
+  if [ "$(package_source build)" = system ]; then
+    say "  ./dev install --print lists what is needed, by Debian's names. If you do not want to install that yourself:"
+    ways_without_debian | tail -n +2
+  else
+    say "  If a package is missing: ./dev install"
+  fi
+}
+
+check_own_packages() {
+  local program
+  for program in cmake ninja pkg-config; do
+    command -v "$program" >/dev/null || die "$program is missing, and ./dev installs the system's packages only on Debian 12 and 13.
+$(ways_without_debian)"
+  done
+  say "Nothing is installed: the build takes this machine's own compiler and libraries."
+}
+
+install_packages() { # [--test | --minimal | --build] [--print]
   local only_print=0 scope=all argument
   for argument in "$@"; do
     case "$argument" in
+      --test) scope="test" ;;
       --minimal) scope=minimal ;;
       --build) scope=build ;;
       --print) only_print=1 ;;
-      *) die "install: unknown argument \"$argument\" (--minimal leaves out what only tests need, --build also what only ./dev up needs, --print lists the packages)" ;;
+      *) die "install: unknown argument \"$argument\" (--test, --minimal or --build installs less, and --print only lists the packages)" ;;
     esac
   done
   if [ "$only_print" = 1 ]; then
@@ -213,19 +271,23 @@ install_packages() { # [--minimal | --build] [--print]
     return
   fi
   check_machine
-  case "$(debian_version)" in
-    12* | 13*) ;;
-    *)
-      warn "this is neither Debian 12 nor 13: nothing is installed. ./dev install --print lists what is needed, by Debian's names, and Boost >= 1.86"
-      return
-      ;;
+  case "$(package_source "$scope")" in
+    debian) install_from_debian "$scope" ;;
+    conda) install_from_conda ;;
+    system) check_own_packages ;;
+    *) die "WHITEWATER_DEV_PACKAGES is \"${WHITEWATER_DEV_PACKAGES:-}\"; it may be debian, conda or system" ;;
   esac
+}
+
+install_from_debian() { # SCOPE
+  local scope=$1
+  is_known_debian || die "WHITEWATER_DEV_PACKAGES=debian needs Debian 12 or 13"
   local -a missing
   mapfile -t missing < <(missing_packages "$scope")
   if [ ${#missing[@]} -gt 0 ]; then
-    step "Installing ${#missing[@]} Debian packages"
+    step "Installing ${#missing[@]} Debian packages (1 to 5 minutes)"
     release_packages "$scope" | while IFS=: read -r package why; do
-      is_installed "$package" || printf '  %-20s%s\n' "$package" "$why"
+      is_installed "$package" || printf '  %-24s%s\n' "$package" "$why"
     done
     add_packages "${missing[@]}"
   fi
@@ -257,13 +319,13 @@ install_go() {
   export GOFLAGS
   present=$(go env GOVERSION)
   printf '%s\n' "$needed" "${present#go}" | sort -V -C && return 0
-  step "Fetching Go into .deps/go (the tests need $needed, this machine has ${present#go})"
+  step "Fetching Go into .deps/go (about a minute; the tests need $needed, this machine has ${present#go})"
   tools/fetch_go .deps/go || die "Go could not be fetched. Or install Go $needed or later yourself."
   hash -r
 }
 
 fetch_boost() {
-  step "Fetching the headers of Boost 1.88 into .deps/boost (Debian 12's Boost 1.81 corrupts data on io_uring)"
+  step "Fetching the headers of Boost 1.88 into .deps/boost (half a minute; Debian 12's Boost 1.81 corrupts data on io_uring)"
   tools/fetch_boost .deps/boost || die "the Boost headers could not be fetched. Is there a network? Then try again.
   Or give CMake a Boost >= 1.86 of your own: -DWHITEWATER_BOOST_INCLUDE_DIR=/path/to/include"
 }

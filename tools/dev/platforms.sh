@@ -28,31 +28,31 @@ in_root() {
     exec bash -euo pipefail -c "$2"' sh "$folder" "$2"
 }
 
-bootstrap_root() {
-  local mirror proxy="" log=$log_dir/debootstrap.log
+bootstrap_root() { # RELEASE
+  local base=$roots/base-$1 mirror proxy="" log=$log_dir/debootstrap.log
   require_packages debootstrap
   # shellcheck disable=SC2016 # apt expands it
   mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' 'Identifier: Packages' | sed -n 1p)
   [ -n "$mirror" ] || die "apt knows no mirror of Debian here. Try: apt-get update"
   eval "$(apt-config shell proxy Acquire::http::Proxy)"
-  step "Installing a minimal Debian 13 into $roots/base"
-  rm -rf "$roots/base.new"
+  step "Installing a minimal Debian $1 into $base (1 to 2 minutes)"
+  rm -rf "$base.new"
   http_proxy=${proxy:-${http_proxy:-}} unshare --mount --pid --fork --kill-child \
-    debootstrap --variant=minbase --include=ca-certificates,iproute2 trixie "$roots/base.new" "$mirror" >"$log" 2>&1 ||
+    debootstrap --variant=minbase --include=ca-certificates,iproute2 "$1" "$base.new" "$mirror" >"$log" 2>&1 ||
     die "debootstrap failed; its output is in $log"
-  printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$roots/base.new/usr/sbin/policy-rc.d" # packages start no services
-  echo force-unsafe-io >"$roots/base.new/etc/dpkg/dpkg.cfg.d/unsafe-io"
-  rm -f "$roots"/base.new/var/cache/apt/archives/*.deb
-  mv "$roots/base.new" "$roots/base"
+  printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$base.new/usr/sbin/policy-rc.d" # packages start no services
+  echo force-unsafe-io >"$base.new/etc/dpkg/dpkg.cfg.d/unsafe-io"
+  rm -f "$base.new"/var/cache/apt/archives/*.deb
+  mv "$base.new" "$base"
 }
 
-# prepare_root NAME: makes the root if it is missing, and gives it today's sources and the machine's way to the mirror.
+# prepare_root NAME [RELEASE]: makes the root if it is missing, and gives it today's sources and the machine's way to the mirror.
 prepare_root() {
-  local folder=$roots/$1 proxy=""
-  [ -d "$roots/base" ] || bootstrap_root
+  local folder=$roots/$1 release=${2:-trixie} proxy=""
+  [ -d "$roots/base-$release" ] || bootstrap_root "$release"
   if [ ! -d "$folder" ]; then
     rm -rf "$folder.new"
-    cp -a "$roots/base" "$folder.new"
+    cp -a "$roots/base-$release" "$folder.new"
     mv "$folder.new" "$folder"
   fi
   cp --remove-destination /etc/resolv.conf /etc/hosts "$folder/etc/"

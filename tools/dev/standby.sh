@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ./dev standby-test: the scenarios of a standby that need more than ./dev test has: four releases of etcd, kube-apiserver, a machine
+# ./dev standby-test: the scenarios of a standby that need more than CI has: four releases of etcd, kube-apiserver, a machine
 # to themselves for their figures, and time for 100 rounds of faults. Sourced by ./dev.
 
 fetch_etcd_3_5() {

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ./dev upgrade-test: members of an earlier commit and of this one in one cluster. No part of ./dev test, because it needs a second
+# ./dev upgrade-test: members of an earlier commit and of this one in one cluster. No part of CI, because it needs a second
 # build. Sourced by ./dev.
 
 : "${log_dir:?this file is sourced by ./dev}"

@@ -1,5 +1,5 @@
-"""Runs the checks that CI leaves out: the stalest that fit into the time. test/nightly.txt records where each has passed, after
-each row; commit it. A row's output is in build/logs/nightly/ROW.log.
+"""Runs the checks that CI leaves out: the stalest that fit into the time. The results stay in build/nightly.txt until --record
+writes them into test/nightly.txt, which is committed once for each version. A row's output is in build/logs/nightly/ROW.log.
 
 Exit codes: 0 every row that ran has passed, 1 one has failed or a row of --only cannot run here, 2 nothing was started,
 130 interrupted."""
@@ -16,10 +16,11 @@ import subprocess
 import time
 
 from . import process
-from .plan import Entry, after_run, expected_minutes, format_record, parse_record, plan, stalest_first
+from .plan import Entry, Record, after_run, expected_minutes, format_record, latest, parse_record, plan, stalest_first
 from .rows import Need, Row
 
 RECORD = "test/nightly.txt"
+RESULTS = "build/nightly.txt"
 LOGS = "build/logs/nightly"
 MINUTES = 480
 # A run writes these files itself, so they make no row stale and no work tree dirty.
@@ -39,10 +40,17 @@ class Nightly:
     def __init__(self, root: pathlib.Path, rows: list[Row]) -> None:
         self.root, self.rows = root, rows
         self.results: dict[Row, str] = {}
+        self.record = latest(self.read(RECORD), self.read(RESULTS))
+
+    def read(self, name: str) -> Record:
         try:
-            self.record = parse_record((root / RECORD).read_text() if (root / RECORD).exists() else "")
+            return parse_record((self.root / name).read_text() if (self.root / name).exists() else "")
         except ValueError as error:
-            raise Refusal(f"{RECORD}: {error}. Correct or delete that line") from None
+            raise Refusal(f"{name}: {error}. Correct or delete that line") from None
+
+    def write(self, name: str) -> None:
+        (self.root / LOGS / "record").write_text(format_record(self.record, self.rows))
+        shutil.move(self.root / LOGS / "record", self.root / name)
 
     def git(self, *arguments: str) -> str | None:
         done = subprocess.run(["git", *arguments], cwd=self.root, capture_output=True, text=True)
@@ -92,8 +100,7 @@ class Nightly:
         if commit and self.clean_commit() and self.is_unchanged_since(commit):
             now = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime())
             self.record[row.name] = after_run(self.record.get(row.name, Entry()), not problem, commit, seconds, now)
-            (self.root / LOGS / "record").write_text(format_record(self.record, self.rows))
-            shutil.move(self.root / LOGS / "record", self.root / RECORD)
+            self.write(RESULTS)
         else:
             result += "; not recorded, because the work tree was not that of one commit"
         self.results[row] = result
@@ -125,8 +132,8 @@ class Nightly:
         print(f"nightly: {passed} passed, {len(failed)} failed, {len(rows) - passed - len(failed)} not run")
         if failed:
             print(f"Read {LOGS}/{failed[0]}.log. To run that row again: ./dev nightly --only {failed[0]}")
-        if self.git("status", "--porcelain", RECORD):
-            print(f"Commit {RECORD}.")
+        if self.record != self.read(RECORD):
+            print(f"After the last row of a version: ./dev nightly --record, and commit {RECORD}.")
         return failed
 
 
@@ -155,6 +162,10 @@ def carry_out(root: pathlib.Path, rows: list[Row], arguments: argparse.Namespace
         return 0
     lock = take_lock(root)
     nightly = Nightly(root, rows)
+    if arguments.record:
+        nightly.write(RECORD)
+        print(f"Commit {RECORD}." if nightly.git("status", "--porcelain", RECORD) else f"{RECORD} has every result already.")
+        return 0
     if not arguments.only and not nightly.clean_commit():
         raise Refusal("the work tree has changes, so no result could be recorded. Commit or stash them, or try a row with --only ROW")
     try:
@@ -172,7 +183,10 @@ def main(root: pathlib.Path, rows: list[Row]) -> int:
     parser.add_argument("--only", action="append", default=[], metavar="ROW",
                         help="this row, even if it is up to date; a pattern such as 'mutate-*'; repeatable")
     parser.add_argument("--list", action="store_true", help="show the rows, stalest first, and which of them would run")
+    parser.add_argument("--record", action="store_true", help=f"run nothing, and write the results of this clone into {RECORD}")
     arguments = parser.parse_args()
+    if arguments.record and (arguments.only or arguments.list or arguments.minutes):
+        parser.error("--record runs no row, and takes no other option")
     if arguments.minutes is not None and arguments.minutes < 1:
         parser.error("--minutes needs a number from 1 on")
     for number in process.STOP_SIGNALS:

@@ -4,8 +4,8 @@ import math
 
 from .rows import Row
 
-HEADER = """# Written by ./dev nightly; commit it. For each check outside CI: the commit at which it last passed, the minutes that it takes, and
-# the result and the time (UTC) of its last run.
+HEADER = """# Written by ./dev nightly --record, once for each version. For each check outside CI: the commit at which it last passed, the minutes
+# that it takes, and the result and the time (UTC) of its last run.
 """
 
 
@@ -37,6 +37,11 @@ def format_record(record: Record, rows: list[Row]) -> str:
     """Rows that no longer exist are left out."""
     return HEADER + "".join(f"{row.name:20} {entry.passed_at:12} {entry.minutes:3} {entry.result} {entry.time}\n"
                             for row in rows if (entry := record.get(row.name)))
+
+
+def latest(committed: Record, own: Record) -> Record:
+    """Of each row the later run. Another clone may have recorded one since this clone ran that row."""
+    return {**committed, **{name: entry for name, entry in own.items() if entry.time >= committed.get(name, Entry()).time}}
 
 
 def after_run(before: Entry, has_passed: bool, commit: str, seconds: float, time: str) -> Entry:

@@ -19,6 +19,8 @@ class Row:
 
 DOCKER = Need("Docker", "docker info")
 COMPOSE = Need("Docker Compose", "docker compose version || command -v docker-compose")
+COMPOSE_2 = Need("Docker Compose 2", "docker compose version")
+MICROMAMBA = Need("micromamba", "command -v micromamba")
 CLUSTER = Need("kubectl, and kind or KUBECONFIG", 'command -v kubectl && { command -v kind || [ -n "${KUBECONFIG:-}" ]; }')
 NAMESPACES = Need("root", '[ "$(id -u)" = 0 ] && unshare --mount --pid --net --fork true')
 DEVICES = Need("FUSE and loop devices", "[ -w /dev/fuse ] && [ -w /dev/loop-control ]")
@@ -43,7 +45,7 @@ def unit_tests(preset: str, options: str = "") -> str:
 def all_rows(root: pathlib.Path) -> list[Row]:
     return [
         Row("release", "./dev release-test", RELEASE_MINUTES, (NAMESPACES, DOCKER, CLUSTER)),
-        # ./dev test checks only the files that tools/linted lacks.
+        # ./dev check lints only what has changed since the last version.
         Row("lint", "./dev build dev generated_sources && tools/check_headers && tools/check_tidy", 15),
         Row("profile", "./dev install && tools/record_profile --check", 8),
         Row("asan-unit", unit_tests("asan"), 45),
@@ -62,6 +64,10 @@ def all_rows(root: pathlib.Path) -> list[Row]:
         Row("faults-matrix", "./dev faults matrix --jobs 3", 20),
         Row("faults-power", "./dev faults power --cuts 20 && ./dev faults power --cuts 20 --after-snapshots -- --network-threads 2 && "
             "./dev faults power --errors", 20, (NAMESPACES, DEVICES)),
+        Row("newcomer-conda", "./dev newcomer-test conda", 20, (NAMESPACES, DEBIAN, MICROMAMBA)),
+        *(Row(f"newcomer-{system}", f"./dev newcomer-test {system}", 20, (NAMESPACES, DEBIAN)) for system in ("debian-12", "debian-13")),
+        Row("newcomer-compose", "./dev compose-test", 15, (DOCKER, COMPOSE_2)),
+        *(Row(f"newest-{compiler}", f"./dev newest-test {compiler}", 30, (MICROMAMBA,)) for compiler in ("clang", "gcc")),
         Row("debian-13", "./dev debian13-test", 15, (NAMESPACES, DEBIAN)),
         Row("arm64", "./dev arm64-test", 45, (NAMESPACES, DEBIAN, EMULATION)),
         Row("reproducible", "test/package/reproducible.py", 20, (DEBIAN,)),

@@ -12,7 +12,7 @@ import shutil
 import subprocess
 import tempfile
 
-from ..nightly.command import Nightly, Refusal, is_met
+from ..nightly.command import RECORD, Nightly, Refusal, is_met
 from ..nightly.plan import Entry
 from ..nightly.rows import DEBIAN, DOCKER, Row
 from . import packages, sbom
@@ -26,10 +26,11 @@ def check_commit(root: pathlib.Path) -> None:
     if changes := output("git", "status", "--short", cwd=root):
         raise Refusal(f"the work tree has changes, which the release would lack. Commit or stash them:\n{changes}")
     nightly, row = Nightly(root, []), Row("release", "", 0)
+    nightly.record = nightly.read(RECORD)  # the next version finds this one by the committed record
     if not nightly.is_fresh(row):
         entry = nightly.record.get(row.name, Entry())
         state = "has failed in its last run" if entry.result == "failed" else f"is stale (last passed: {nightly.staleness(entry)})"
-        raise Refusal(f"the row `release` {state}. Run `./dev nightly --only release`, and commit test/nightly.txt")
+        raise Refusal(f"the row `release` {state}. Run `./dev nightly --only release`, then `./dev nightly --record`, and commit test/nightly.txt")
 
 
 def sign(file: pathlib.Path, key: pathlib.Path) -> None:

@@ -4,14 +4,12 @@ Options run one after the other, each from an empty cluster. A step that fails l
 ends its option, not the others."""
 import contextlib
 import json
-import pathlib
 import random
 import time
 
 import docker_nodes
 import examples
 import faults
-import guide
 from examples import HEADLESS, OPTIONS
 from kube import check, say, wait_for
 from loads import History
@@ -185,15 +183,12 @@ def plan(name, only):
 def main(parser):
     parser.add_argument("--only", action="append", default=[], metavar="OPTION[/STEP]", help="repeatable; form runs before any other step")
     parser.add_argument("--record", action="store_true", help=f"write the figures of these options into {PAGE.name}")
-    parser.add_argument("--guide", type=pathlib.Path, help="a copy of the guide, to which the manifests are held first")
     arguments = parser.parse_args()
     if arguments.list:
         print("\n".join(f"{name:14} {option.title:34} {' '.join(plan(name, []))}" for name, option in OPTIONS.items()))
         return 0
     plans = {name: steps for name in OPTIONS if (steps := plan(name, arguments.only))}
     check(plans, f"--only names no option; there are {', '.join(OPTIONS)}")
-    for name, text in guide.compose(arguments.guide.read_text()).items() if arguments.guide else ():
-        check((guide.MANIFESTS / f"{name}.yaml").read_text() == text, "manifests differ from the guide; test/kind/guide.py shows where")
     kube, seed, failed = examples.Example().kube, random.randrange(1, 10**6), []
     say(f"cluster {kube.context}, seed {seed}")
     examples.clear()

@@ -1,15 +1,16 @@
 """The example manifests as options of the discovery suite, their images, and their objects in the cluster."""
 import dataclasses
+import pathlib
 import shutil
 import tempfile
 
 import docker_images
 import loads
 from docker_images import PRODUCT
-from guide import MANIFESTS
 from kube import Kube, check, run, say
 from members import Members
 
+MANIFESTS = pathlib.Path(__file__).resolve().parent.parent / "manifests"
 NAMESPACE = "default"  # the manifests name it
 HEADLESS = "whitewater-headless.default.svc.cluster.local"
 OURS = "whitewater-kind-test"  # a ConfigMap whose presence says that the objects named whitewater are of these tests
