@@ -125,7 +125,7 @@ function(ww_test name)
     add_executable(${program} ${ARG_HOT})
     target_link_libraries(${program} PRIVATE ${name}_objects)
     if(program MATCHES "^${name}_(.+)")
-      target_link_libraries(${program} PRIVATE ww_reactor_${CMAKE_MATCH_1})
+      target_link_libraries(${program} PRIVATE ww_test_reactor ww_reactor_${CMAKE_MATCH_1})
     endif()
     if(ARG_SYSTEM_CASES)
       add_test(NAME ${program} COMMAND ${program} "~[system]~[.]")  # with a filter, Catch2 v2 would also run the hidden cases

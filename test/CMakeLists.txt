@@ -14,6 +14,12 @@ add_dependencies(first_tier product ww_linearizability ww_sim ww_test_api_server
 ww_test_library(ww_test_support SOURCES core/describe.cpp kv/memory_backend.cpp)
 target_link_libraries(ww_test_support PRIVATE fmt::fmt ww_kv)
 
+# Linked as an object into every test on a reactor, because it replaces a weak function of ww_test_main.
+add_library(ww_test_reactor OBJECT net/test_reactor.cpp)
+ww_common(ww_test_reactor)
+ww_optimise_less(ww_test_reactor asio)
+target_include_directories(ww_test_reactor PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
+
 foreach(folder ${WHITEWATER_FOLDERS} sim load golden)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})

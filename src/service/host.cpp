@@ -44,13 +44,15 @@ api::ResponseHeader make_header(Host& host, kv::Revision applied_at) {
 
 net::Awaitable<std::optional<api::Status>> catch_up_with_source(Host* host) {
   Standby* standby = host->standby();
-  co_return standby != nullptr ? co_await standby->catch_up() : std::nullopt;
+  if (standby == nullptr) co_return std::nullopt;
+  co_return co_await standby->catch_up();
 }
 
 net::Awaitable<Standby::FromSource<kv::CommandResponse>> forward_to_source(Host* host, const kv::Command* command,
                                                                            base::Flow flow) {
   Standby* standby = host->standby();
-  co_return standby != nullptr ? co_await standby->forward(command, flow) : std::nullopt;
+  if (standby == nullptr) co_return std::nullopt;
+  co_return co_await standby->forward(command, flow);
 }
 
 api::Status refuse_without_space(Host& host) {

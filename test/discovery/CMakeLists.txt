@@ -14,6 +14,6 @@ ww_test(test_discovery_io EACH_REACTOR SYSTEM_CASES
 add_executable(ww_test_api_server api_server.cpp api_server_main.cpp api_store.cpp test_certificates.cpp)
 ww_common(ww_test_api_server)
 ww_optimise_less(ww_test_api_server asio)
-target_link_libraries(ww_test_api_server PRIVATE ww_discovery_io ww_reactor_${WHITEWATER_TEST_REACTOR})
+target_link_libraries(ww_test_api_server PRIVATE ww_test_reactor ww_discovery_io ww_reactor_${WHITEWATER_TEST_REACTOR})
 set_target_properties(ww_test_api_server PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 ww_compile_apart(dnsmasq_test.cpp file_source_test.cpp)

@@ -28,8 +28,8 @@ constexpr auto service = "whitewater-headless.default.svc.cluster.local";
 const std::string srv_name = std::string("_raft._tcp.") + service + ".";
 
 std::uint16_t free_port() {
-  net::IoContext context;
-  const DnsResponder probe(context.get_executor());
+  const auto context = net::fixture::make_reactor();
+  const DnsResponder probe(context->get_executor());
   return static_cast<std::uint16_t>(std::stoi(probe.server().substr(probe.server().find(':') + 1)));
 }
 

@@ -346,8 +346,8 @@ TEST_CASE("questions cancelled at any moment leave nothing behind", "[dns]") {
 
 // The reactor dies with questions under way, as when the process ends by an exception.
 TEST_CASE("a reactor that is destroyed ends its open questions", "[dns]") {
-  net::IoContext silent_context;
-  const DnsResponder silent(silent_context.get_executor());  // its reactor never runs: it accepts and never answers
+  const auto silent_context = net::fixture::make_reactor();
+  const DnsResponder silent(silent_context->get_executor());  // its reactor never runs: it accepts and never answers
   for (const int turns_ms : {0, 1, 30}) {
     DnsSourceOptions options = options_for(silent);
     options.resolver.try_timeout = milliseconds(10);

@@ -56,8 +56,8 @@ class Dnsmasq {
 };
 
 std::uint16_t free_port() {
-  net::IoContext context;
-  DnsResponder probe(context.get_executor());
+  const auto context = net::fixture::make_reactor();
+  DnsResponder probe(context->get_executor());
   return static_cast<std::uint16_t>(std::stoi(probe.server().substr(probe.server().find(':') + 1)));
 }
 

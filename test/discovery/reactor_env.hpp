@@ -4,13 +4,14 @@
 #include <boost/asio/co_spawn.hpp>
 #include <exception>
 
-#include "net/reactor.hpp"
+#include "net/test_reactor.hpp"
 
 namespace whitewater::discovery {
 
 template <class Make>
 void run_on_reactor(Make make) {
-  net::IoContext context(1);
+  const auto reactor = net::fixture::make_reactor();
+  net::IoContext& context = *reactor;
   std::exception_ptr failure;
   boost::asio::co_spawn(context, make(context.get_executor()), [&](const std::exception_ptr& e) { failure = e; });
   context.run();

@@ -5,6 +5,7 @@ import shutil
 import signal
 import subprocess
 
+import harness
 from harness import NET, RAFT_PORT, ROOT, Client, Failure, Process, Skip, check, wait_for
 
 FOLDER = ROOT / ".deps/compat"
@@ -15,6 +16,7 @@ ENVIRONMENT = {"PATH": "/usr/bin:/bin", "HOME": "/nonexistent"}
 
 def fetch():
     """The folder of the programs, built if they are not. On a machine that must have them, a missing one is a failure."""
+    check(not harness.IS_FIRST_TIER, "this scenario needs Go, so it cannot be in first_tier.txt")
     left_seconds = signal.alarm(0)  # the first build is not a part of the scenario's time
     try:
         built = subprocess.run([ROOT / "tools/fetch_compat", FOLDER], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,

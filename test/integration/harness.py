@@ -49,6 +49,7 @@ SANITIZER = None  # "asan" or "tsan" within sanitizers.watching
 SANITIZER_SLOWDOWN = 4  # multiplies the time limits of waits and scenarios
 NETWORK_THREADS = 0  # of the members of the scenario that runs, whatever the machine has; set by scenario.py
 SEGMENT_BYTES = None  # of their logs, or the product's default; set by scenario.py
+IS_FIRST_TIER = False  # whether that scenario is in first_tier.txt; set by scenario.py
 PR_SET_PDEATHSIG = 1
 LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -160,18 +161,25 @@ def stopped(*processes):
 
 
 class Dns:
-    """dnsmasq that serves what Kubernetes' DNS would: SRV of the named members and their A records."""
+    """dnsmasq that serves what Kubernetes' DNS would: SRV of the named members and their A records.
+    The first tier also runs where dnsmasq is missing. The same members are then written into a peers file."""
 
     def __init__(self, folder, address=DNS_ADDRESS, port=DNS_PORT, address_of=None):
         self.folder, self.address, self.port, self.process = pathlib.Path(folder), address, port, None
         self.address_of = address_of or member_address
         self.program = shutil.which("dnsmasq", path=os.environ.get("PATH", "") + ":/usr/sbin")
+        if not self.program and not IS_FIRST_TIER:
+            raise Skip("dnsmasq is missing; on Debian ./dev install brings it (dnsmasq-base)")
+        self.peers_file = None if self.program else self.folder / "peers.json"
 
     def serve(self, srv, addresses=None, extra=()):
         """srv: ordinals in the SRV answer. addresses: {ordinal: address} of the A records, by default those of the SRV."""
-        if not self.program:
-            raise Skip("dnsmasq is missing; on Debian ./dev install brings it (dnsmasq-base)")
         addresses = {i: self.address_of(i) for i in srv} if addresses is None else addresses
+        if self.peers_file:
+            written = self.peers_file.with_suffix(".new")
+            written.write_text(json.dumps({"peers": [f"{member_name(i)}={addresses[i]}:{RAFT_PORT}" for i in srv]}))
+            written.replace(self.peers_file)
+            return
         # As root it keeps user and group: a change of either would end its tie to this process, and it would outlive a killed run.
         lines = [f"port={self.port}", f"listen-address={self.address}", "bind-interfaces", "no-resolv", "no-hosts", "no-poll",
                  "local=/cluster.local/", "local-ttl=1", *(["user=root", "group=root"] if os.getuid() == 0 else [])]
@@ -184,6 +192,10 @@ class Dns:
         self.process = Process([self.program, "--keep-in-foreground", f"--conf-file={config}", "--pid-file=", "--log-facility=-"],
                                self.folder / f"dnsmasq-{self.address}.log", {"PATH": os.environ.get("PATH", "")})
         wait_for("dnsmasq answers", self._answers, 20)
+
+    @property
+    def is_serving(self):
+        return self.peers_file.exists() if self.peers_file else self.process is not None
 
     def _answers(self):
         check(self.process.is_running(), "dnsmasq ended: " + "; ".join(self.process.lines()[-2:]))
@@ -291,9 +303,8 @@ class Member:
                   "WHITEWATER_BOOTSTRAP_EXPECT": str(self.cluster.expect),
                   "WHITEWATER_DNS_SERVERS": f"{self.cluster.dns.address}:{self.cluster.dns.port}",
                   "WHITEWATER_LOG_SEGMENT_BYTES": SEGMENT_BYTES, **self.cluster.environment, **self.environment}
-        if self.cluster.lists_peers and values["SERVICE_NAME"]:
-            peers = ",".join(f"{member.name}={member.address}:{RAFT_PORT}" for member in self.cluster.members)
-            values = {"WHITEWATER_PEERS": peers, **values, "SERVICE_NAME": None}
+        if self.cluster.dns.peers_file and values["SERVICE_NAME"] == SERVICE:
+            values |= {"PEERS_FILE": str(self.cluster.dns.peers_file), "SERVICE_NAME": None}
         return {name: value for name, value in values.items() if value is not None}
 
     def start(self, *flags):
@@ -394,7 +405,7 @@ def metric(member, name):
 
 class Cluster:
     """Members 0..count-1 with a DNS server, on loopback or in a netns.Network. As a context manager it ends everything and keeps
-    the folder on failure. Where dnsmasq is missing, the members get a list of peers, and a scenario that sets DNS records is skipped."""
+    the folder on failure."""
 
     def __init__(self, context, count=3, expect=None, environment=FAST, network=None):
         self.binary = context.binary
@@ -402,7 +413,6 @@ class Cluster:
         self.expect = count if expect is None else expect
         self.environment = dict(environment)
         self.dns = Dns(self.folder) if network is None else Dns(self.folder, network.dns_address, address_of=network.address)
-        self.lists_peers = not self.dns.program
         self.members = [Member(self, i) for i in range(count)]
         for member in self.members if network else ():
             network.join(member)
@@ -422,7 +432,7 @@ class Cluster:
 
     def start(self, members=None, seconds=40):
         """Full DNS, every member, and ready."""
-        if self.dns.process is None and not self.lists_peers:
+        if not self.dns.is_serving:
             self.dns.serve(range(len(self.members)))
         for member in members or self.members:
             member.start()

@@ -79,6 +79,7 @@ def threads_for(name, commit):
 def run(name, function, context):
     """Raises harness.Skip if the machine does not allow the scenario, and harness.Failure also if a sanitizer has reported."""
     harness.NETWORK_THREADS = context.network_threads
+    harness.IS_FIRST_TIER = name in first_tier()
     harness.SEGMENT_BYTES = None if name.startswith(DEFAULT_SEGMENTS) else "4MiB"
     with sanitizers.watching(name, context.program.parent.parent):
         function(context)

@@ -5,6 +5,7 @@ import gzip
 import json
 import random
 import re
+import shutil
 import socket
 import subprocess
 
@@ -13,10 +14,12 @@ from etcd_programs import ENVIRONMENT, Etcd, Etcdctl
 from harness import DEFAULTS, RAFT_PORT, Cluster, Process, b64, check, metric, wait_for
 from raw_grpc import DATA, RawGrpc, field, frame
 
+CURL = shutil.which("curl") or "curl"  # it may be outside the PATH of ENVIRONMENT
+
 
 def curl(*arguments, data=None):
     body = [] if data is None else ["--data-binary", "@-"]
-    return subprocess.run(["curl", "-s", "-m", "20", *body, *map(str, arguments)], input=data, capture_output=True, env=ENVIRONMENT, timeout=40)
+    return subprocess.run([CURL, "-s", "-m", "20", *body, *map(str, arguments)], input=data, capture_output=True, env=ENVIRONMENT, timeout=40)
 
 
 def grpc(address, method, message, *more, is_compressed=False):

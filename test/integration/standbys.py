@@ -150,7 +150,7 @@ class Standby(Cluster):
         self.store = Store(self.members[-1].address)
 
     def start_unready(self):
-        if self.dns.process is None:
+        if not self.dns.is_serving:
             self.dns.serve(range(len(self.members)))
         for member in self.members:
             member.start()

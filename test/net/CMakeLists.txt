@@ -4,7 +4,7 @@ ww_test(test_net
           operator_reserve_test.cpp send_queue_test.cpp sniff_test.cpp snapshot_message_test.cpp snapshot_fsm_test.cpp
   LINK ww_net ww_net_probe)
 # On the reactor, once per backend.
-ww_test(test_net_io EACH_REACTOR
+ww_test(test_net_io EACH_REACTOR SYSTEM_CASES
   SOURCES http2_test.cpp http_test.cpp http_limits_test.cpp http_parts_test.cpp listener_test.cpp peer_acceptor_test.cpp peer_link_test.cpp reconnects_test.cpp server_tls_test.cpp snapshot_transfer_test.cpp storm_test.cpp
           task_group_test.cpp tls_engine_test.cpp turn_test.cpp watchdog_test.cpp worker_thread_test.cpp peer_tls_test.cpp rpc_test.cpp
           ../discovery/test_certificates.cpp

@@ -315,7 +315,9 @@ TEST_CASE("after stop_accepting a connection whose accept is under way counts as
   });
 }
 
-TEST_CASE("a socket that ignores new connections establishes none, and keeps those that wait for an accept") {
+// Newer kernels let only root attach a filter to a TCP socket.
+TEST_CASE("a socket that ignores new connections establishes none, and keeps those that wait for an accept",
+          "[system]") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     TcpAcceptor acceptor = fixture::listen(executor);
     TcpSocket early = net::fixture::connect_now(executor, acceptor.local_endpoint());

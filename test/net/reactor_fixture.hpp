@@ -18,6 +18,7 @@
 #include "net/reactor.hpp"
 #include "net/socket_util.hpp"
 #include "net/task_group.hpp"
+#include "net/test_reactor.hpp"
 #include "net/timeout.hpp"
 #include "net/watchdog.hpp"
 
@@ -28,7 +29,8 @@ inline constexpr auto test_time_max = std::chrono::seconds(30);
 // `body` is a function or a lambda without captures: Executor -> Awaitable<void>.
 template <class Body>
 void run_on_reactor(Body body) {
-  IoContext context(1);
+  const auto reactor = make_reactor();
+  IoContext& context = *reactor;
   bool is_done = false;
   std::exception_ptr failure;
   asio::co_spawn(context, body(context.get_executor()), [&](std::exception_ptr thrown) {

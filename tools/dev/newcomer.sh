@@ -41,6 +41,7 @@ run_newcomer_test() {
     die "the root could not be prepared; apt's output is in $log_dir/apt-$name.log"
   if [ "$1" = conda ]; then make_foreign "$folder"; else echo 'newcomer ALL=(ALL) NOPASSWD: ALL' >"$folder/etc/sudoers.d/newcomer"; fi
   git bundle create --quiet "$folder/whitewater.bundle" HEAD
+  git config --file "$folder/etc/gitconfig" advice.detachedHead false
   {
     echo "cd; export WHITEWATER_DEV_NET=$newcomer_net"
     while IFS= read -r line; do

@@ -108,7 +108,8 @@ Awaitable<bool> HttpBridge::read_body(Http2Stream* stream, HttpRequest* request,
       memory->hold(0);
     }
     stream->consume(part.size());
-  } while (size_bytes <= options_.body_bytes_max + options_.discard_bytes_max && co_await stream->read_more());
+    if (size_bytes > options_.body_bytes_max + options_.discard_bytes_max) break;
+  } while (co_await stream->read_more());
   co_return has_room;
 }
 

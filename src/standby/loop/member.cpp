@@ -164,7 +164,8 @@ void Member::take_memory(status::StandbyLeader& leader) {
 
 net::Awaitable<void> Member::poll_leader() {
   while (true) {
-    leader_status_ = has_work_for_leader() ? co_await ask_leader({.recalls = true}) : std::nullopt;
+    auto told = has_work_for_leader() ? co_await ask_leader({.recalls = true}) : std::nullopt;
+    leader_status_ = std::move(told);
     if (leader_status_) take_memory(*leader_status_);
     co_await for_state_.wait(Waiters::any_change,
                              net::now() + (has_work_for_leader() ? listen_interval : state_patience));
@@ -179,8 +180,10 @@ net::Awaitable<std::optional<status::StandbyLeader>> Member::ask_leader(status::
 }
 
 net::Awaitable<std::string> Member::answer(rpc::Request request) {
-  if (request.bytes == rpc::reach.head())
-    co_return has_source() ? encode(co_await probe_source(&context_.link)) : std::string();
+  if (request.bytes == rpc::reach.head()) {
+    if (!has_source()) co_return std::string();
+    co_return encode(co_await probe_source(&context_.link));
+  }
   const auto question = decode_question(request.bytes);
   if (!question) co_return std::string();
   if (const auto* asked = std::get_if<ForwardedQuestion>(&*question))
