@@ -109,7 +109,8 @@ TEST_CASE("a name in the hosts file is answered without a DNS question", "[dns]"
   with_responder([](net::Executor executor, DnsResponder& responder) -> net::Awaitable<void> {
     const System machine("search lan.test\n", "10.1.0.1 node-1.example.com node-1\nfd00::1 node-1\n");
     const auto options = machine.options({responder.server()});
-    REQUIRE((co_await query_addresses(executor, options, "node-1")).value() == Names{"10.1.0.1", "fd00::1"});
+    const auto addresses = co_await query_addresses(executor, options, "node-1");
+    REQUIRE(addresses.value() == Names{"10.1.0.1", "fd00::1"});
     REQUIRE((co_await query_addresses(executor, options, "node-1.example.com")).value() == Names{"10.1.0.1"});
     REQUIRE(responder.asked.empty());
   });

@@ -99,7 +99,8 @@ TEST_CASE("holes below the highest known ordinal are guessed, the name above it 
     rig.told->tell({0, 3});
     (void)co_await rig.source.discover();
     co_await net::sleep_for(milliseconds(70));
-    REQUIRE(names_of(*co_await rig.source.discover()) == Names{"whitewater-0", "whitewater-3", "?whitewater-2"});
+    const auto found = co_await rig.source.discover();
+    REQUIRE(names_of(*found) == Names{"whitewater-0", "whitewater-3", "?whitewater-2"});
     REQUIRE(responder.count_asked("1 " + responder_host(4)) == 0);
     REQUIRE(responder.count_asked("1 " + responder_host(1)) == 0);  // itself
   });
@@ -111,7 +112,8 @@ TEST_CASE("a source with a complete list is completed by guesses only until it a
     Rig rig(executor, responder, 2, true);
     (void)co_await rig.source.discover();
     co_await net::sleep_for(milliseconds(70));
-    REQUIRE(names_of(*co_await rig.source.discover()) == Names{"?whitewater-0", "?whitewater-1"});
+    const auto after = co_await rig.source.discover();
+    REQUIRE(names_of(*after) == Names{"?whitewater-0", "?whitewater-1"});
     rig.told->tell({2});
     REQUIRE(names_of(*co_await rig.source.discover()) == Names{"whitewater-2"});
     const auto asked = responder.asked.size();

@@ -17,7 +17,8 @@ struct LargeAnswers {
     }
   }
   net::Awaitable<void> read_all() {
-    const auto answer = co_await service.txn({{}, {{all}}, {}}, &context);
+    kv::TxnRequest request{{}, {{all}}, {}};
+    const auto answer = co_await service.txn(std::move(request), &context);
     REQUIRE(answer.has_value());
     pairs_read += std::get<kv::RangeResponse>(answer->response.responses[0].op).kvs.size();
   }
@@ -38,7 +39,8 @@ net::Awaitable<void> refuse_large_writes(net::Executor /*executor*/) {
     copies.success.push_back({kv::PutRequest{.key = key, .value = "", .ignore_value = true}});
   rig.host.solo->proposed.clear();
   const auto deleted = co_await rig.service.delete_range({"k", "l", true}, &rig.context);
-  const auto read = co_await rig.service.txn({{}, {{kv::PutRequest{"a", ""}}, {rig.all}}, {}}, &rig.context);
+  const kv::TxnRequest read_request{{}, {{kv::PutRequest{"a", ""}}, {rig.all}}, {}};
+  const auto read = co_await rig.service.txn(read_request, &rig.context);
   const auto copied = co_await rig.service.txn(copies, &rig.context);
   for (const api::Status& refusal : {deleted.error(), read.error(), copied.error()}) {
     CHECK(refusal.code == api::GrpcCode::resource_exhausted);
@@ -46,7 +48,8 @@ net::Awaitable<void> refuse_large_writes(net::Executor /*executor*/) {
   }
   CHECK(rig.host.solo->proposed.empty());
   // The branch that is not taken does not count.
-  const auto other = co_await rig.service.txn({{}, {{kv::PutRequest{"a", ""}}}, {{rig.all}}}, &rig.context);
+  const kv::TxnRequest other_request{{}, {{kv::PutRequest{"a", ""}}}, {{rig.all}}};
+  const auto other = co_await rig.service.txn(other_request, &rig.context);
   CHECK(other.has_value());
   const auto fitting = co_await rig.service.delete_range({"k11", "l", true}, &rig.context);
   CHECK(fitting->response.prev_kvs.size() == 3);
@@ -82,8 +85,8 @@ net::Awaitable<void> crowd_the_share(net::Executor executor) {
   CHECK(rig.pairs_read == 0);
   CHECK(rig.answers.held_bytes() == rig.answers.bytes_max());
   // Outside their range, since a slow reader may come after it.
-  const auto small =
-      co_await rig.service.txn({{}, {{kv::PutRequest{"z", "v"}}, {kv::RangeRequest{"z", ""}}}, {}}, &rig.context);
+  const kv::TxnRequest small_request{{}, {{kv::PutRequest{"z", "v"}}, {kv::RangeRequest{"z", ""}}}, {}};
+  const auto small = co_await rig.service.txn(small_request, &rig.context);
   CHECK(small.has_value());
   stalled.hold(0);
   co_await readers.join();
