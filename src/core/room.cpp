@@ -38,6 +38,11 @@ bool Node::has_majority_with_room(std::size_t bytes) const {
 
 bool Node::are_followers_full() const { return role_ == Role::leader && !has_majority_with_room(0); }
 
+bool Node::has_full_log(NodeId id) const {
+  const auto status = statuses_.find(id);
+  return status != statuses_.end() && status->second.room_bytes == 0;
+}
+
 // The last room of a full log is for terms, votes and no-ops: without them nothing commits, and no space is freed. The
 // leader sends the dropped entries again.
 void Node::drop_what_does_not_fit(std::vector<Entry>& entries) {

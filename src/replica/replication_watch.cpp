@@ -18,12 +18,13 @@ bool can_others_go_on(const core::Node& node, const SicknessFsm& sickness) {
   // A follower that started with a damaged store may not know the cluster's configuration. It then sends none of the health reports
   // (pulses) that is_writing() relies on. It still votes and appends entries, so it counts towards the majority.
   const auto takes_entries = [&](core::NodeId id) {
-    return id != node.id() && node.is_there(id) && (sickness.is_writing(id) || !node.has_whole_store(id));
+    return id != node.id() && node.is_there(id) && !node.has_full_log(id) &&
+           (sickness.is_writing(id) || !node.has_whole_store(id));
   };
   const auto can_lead = [&](const core::Member& voter) {
     return takes_entries(voter.id) && node.has_whole_store(voter.id) && sickness.is_up_to_date(voter.id);
   };
-  return core::is_quorum(node.configuration(), takes_entries) && !node.are_followers_full() &&
+  return core::is_quorum(node.configuration(), takes_entries) &&
          std::ranges::any_of(node.configuration().voters, can_lead);
 }
 

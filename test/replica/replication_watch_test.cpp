@@ -48,6 +48,18 @@ TEST_CASE(
   CHECK(*after <= timeouts * leader.timeout + leader.timeout / 2);
 }
 
+TEST_CASE("S161: followers with less room than the lost entries need do not keep their leader") {
+  Leader leader;
+  leader.sickness.on_tick(leader.now, leader.node.configuration(), {});
+  leader.propose(std::string(10'000, 'x'));
+  leader.persist_all();
+  leader.status.room_bytes = 4096;
+  // After a new connection the leader does not know yet that they have the committed entries.
+  for (const std::uint64_t follower : {2, 3}) leader.node.on_peer_connected(core::NodeId(follower));
+  CHECK(leader.run(20 * leader.timeout));
+  CHECK(leader.node.are_followers_full());
+}
+
 TEST_CASE("S161: a follower with a damaged store counts for the next majority although it sends no pulses") {
   Leader leader;
   leader.sickness.on_tick(leader.now, leader.node.configuration(), {});
