@@ -353,7 +353,7 @@ TEST_CASE("a reactor that is destroyed ends its open questions", "[dns]") {
     options.resolver.try_timeout = milliseconds(10);
     options.resolver.tries = 50;
     options.resolver.total_timeout = seconds(5);
-    auto context = std::make_unique<net::IoContext>(1);
+    auto context = net::fixture::make_reactor();
     auto source = std::make_unique<DnsSource>(context->get_executor(), options);
     bool has_ended = false;
     const auto note = [&has_ended](const std::exception_ptr&) { has_ended = true; };
