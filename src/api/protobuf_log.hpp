@@ -3,7 +3,7 @@
 
 namespace whitewater::api {
 
-// Turns those lines off for the whole process. Only the first call does anything. Any thread.
+// Disables libprotobuf's log output for the whole process. This function is thread-safe and idempotent.
 void silence_protobuf_log();
 
 }  // namespace whitewater::api

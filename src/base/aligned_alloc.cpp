@@ -4,7 +4,7 @@
 
 #include <cstdlib>
 
-// Weak, because a static jemalloc has a definition of its own.
+// The symbol is weak so that it does not clash with the aligned_alloc of a statically linked jemalloc.
 extern "C" [[gnu::weak]] void* aligned_alloc(std::size_t alignment, std::size_t size) noexcept {
   return ::memalign(alignment, size);
 }

@@ -270,7 +270,7 @@ class Node {
   [[nodiscard]] bool awaits_newer_log() const { return is_older(last_entry(), log_ends_.newest(last_entry())); }
   // Leader: the voters whose logs have room are no majority.
   [[nodiscard]] bool are_followers_full() const;
-  // Leader: the member has said that its log is full.
+  // For use on the leader: whether member `id` reported in its last status that its log has no free space.
   [[nodiscard]] bool has_full_log(NodeId id) const;
   // Leader: the member is there, and has not said that its store is damaged.
   [[nodiscard]] bool has_whole_store(NodeId id) const;

@@ -25,7 +25,7 @@ constexpr std::uint64_t ceph_magic = 0x00c36400;
 constexpr std::uint64_t xfs_magic = 0x58465342;
 constexpr std::uint64_t zfs_magic = 0x2fc12fc1;
 constexpr std::uint64_t bcachefs_magic = 0xca451a4e;
-constexpr std::uint64_t fuse_magic = 0x65735546;  // only since Linux 5.17
+constexpr std::uint64_t fuse_magic = 0x65735546;  // linux/magic.h defines it only since Linux 5.17
 constexpr std::uint64_t gfs2_magic = 0x01161970;
 
 // Types of mountinfo whose magic number says too little. FUSE's are "fuse.NAME", or "fuseblk" on a block device.

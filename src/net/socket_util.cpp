@@ -89,7 +89,8 @@ void ignore_new_connections(TcpAcceptor& acceptor) {
       {BPF_RET | BPF_K, 0, 0, UINT32_MAX},  // keep all of it
   }};
   const sock_fprog filter{program.size(), program.data()};
-  // A sandbox may have no socket filters, and newer kernels allow them on TCP only with CAP_NET_ADMIN. The socket then takes connections until it is closed.
+  // Attaching the filter can fail: a sandbox may lack socket filters, and newer kernels refuse them on TCP sockets of
+  // unprivileged processes. The error is ignored, and the listener then accepts connections until it is closed.
   (void)::setsockopt(acceptor.native_handle(), SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter);
 }
 

@@ -1,4 +1,5 @@
-// Opens a database with every version of RocksDB. Old versions return a raw pointer, and 11 returns only a unique_ptr.
+// open_db() hides a change in RocksDB's API. In old versions DB::Open and DB::OpenForReadOnly return the database
+// through a DB**, and in RocksDB 11 only through a std::unique_ptr<DB>*.
 #pragma once
 
 #include <rocksdb/db.h>

@@ -153,7 +153,8 @@ net::Awaitable<void> MemberGate::run() {
       return replica.replica().is_leader() && !replica.store().are_peers_closed() &&
              !fsm_.is_held_open(unix_ms_now() / 1000);
     };
-    // GCC 16 crashes if this temporary string is in the condition with the co_await.
+    // This is a separate statement to avoid an internal compiler error in GCC 16, which occurs when the temporary
+    // string that members_without_tls() returns is in the same condition as the co_await below.
     const bool may_close = wants_to_close() && members_without_tls().empty();
     if (may_close && co_await peering_.member->replica.read_barrier()) {
       follow(replica.store());

@@ -92,7 +92,8 @@ class DiversionFsm {
     std::optional<base::Instant> list_due{};
     bool has_renewals_at_risk = false;
     std::uint64_t acks_at_last_look = 0;
-    // The number of consecutive calls of look() at which `has_renewals_at_risk` was set and the client had answered no further PING.
+    // Measures how long this connection has seemed blocked. It counts the consecutive calls of look() that found
+    // `has_renewals_at_risk` set and no new PING acknowledgement from the client.
     unsigned silent_looks = 0;
 
     [[nodiscard]] bool is_measured(const net::Origin& origin) const { return origin.acks.count > stale_acks; }
