@@ -118,6 +118,20 @@ class Packages(InCopy):
         self.dev("install")
         self.assertEqual(len(self.calls()), 2)
 
+    def test_an_update_that_failed_keeps_the_old_environment(self):
+        self.program("bin/micromamba", CONDA)
+        self.dev("install")
+        old = (self.root / "environment.yml").read_text()
+        (self.root / "environment.yml").write_text(old + "  - jq\n")
+        (self.root / "offline").touch()
+        self.dev("install", code=1)
+        (self.root / "environment.yml").write_text(old)
+        self.dev("build")
+        (self.root / "environment.yml").write_text(old + "  - jq\n")
+        (self.root / "offline").unlink()
+        self.dev("install")
+        self.assertEqual([path.name for path in (self.root / ".deps").glob("conda*")], ["conda"])
+
     def test_a_changed_environment_replaces_what_was_built_with_the_old_one(self):
         self.program("bin/micromamba", CONDA)
         self.dev("build")

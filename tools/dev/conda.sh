@@ -26,20 +26,24 @@ wanted_environment() {
   if [ "$(uname -m)" = aarch64 ]; then sed 's/linux-64/linux-aarch64/' environment.yml; else cat environment.yml; fi
 }
 
-# create_environment FOLDER TEXT: replaces FOLDER by the environment that TEXT describes.
+# create_environment FOLDER TEXT: replaces FOLDER by the environment that TEXT describes. The new one must be made at its final path,
+# so the old one is moved aside, and is put back if the installation fails.
 create_environment() {
   local program log=$log_dir/conda.log
   program=$(conda_program) || die "micromamba, mamba or conda is needed, and none is on the PATH. See https://mamba.readthedocs.io"
   step "Installing the compiler and the libraries from conda-forge into ${1#"$PWD"/} (1 to 5 minutes and 2 GB; the output is in ${log#"$PWD"/})"
+  if [ -f "$1/environment.yml" ]; then rm -rf "$1.old" && mv "$1" "$1.old"; fi
   rm -rf "$1"
   mkdir -p "$log_dir" "${1%/*}"
   printf '%s\n' "$2" >"$1.yml"
   CONDA_ALWAYS_YES=true MAMBA_ALWAYS_YES=true "$program" env create --prefix "$1" --file "$1.yml" </dev/null >"$log" 2>&1 || {
+    if [ -d "$1.old" ]; then rm -rf "$1" && mv "$1.old" "$1"; fi
     tail -n 15 "$log" >&2
     die "${program##*/} could not install the packages; all of its output is in $log.
   It needs a way to conda-forge, and a Linux with glibc 2.34 or later. Without these, use Docker: docker compose up"
   }
   mv "$1.yml" "$1/environment.yml"
+  rm -rf "$1.old"
 }
 
 install_from_conda() {
