@@ -54,7 +54,7 @@ TEST_CASE("S161: followers with less room than the lost entries need do not keep
   leader.propose(std::string(10'000, 'x'));
   leader.persist_all();
   leader.status.room_bytes = 4096;
-  // After a new connection the leader does not know yet that they have the committed entries.
+  // After a follower reconnects, the leader does not yet know that this follower has the committed entries.
   for (const std::uint64_t follower : {2, 3}) leader.node.on_peer_connected(core::NodeId(follower));
   CHECK(leader.run(20 * leader.timeout));
   CHECK(leader.node.are_followers_full());
