@@ -72,7 +72,7 @@ MAY_INCLUDE = {
 # Of another layer, only these headers: the pure values that the architecture page names.
 ONLY_HEADERS = {
     ("log", "core"): re.compile(r"core/types\.hpp$"),
-    ("net/peer", "core"): re.compile(r"core/(acknowledged|types|messages)\.hpp$"),
+    ("net/peer", "core"): re.compile(r"core/(acknowledged|lineage|types|messages)\.hpp$"),
     ("discovery", "core"): re.compile(r"core/types\.hpp$"),
     ("founding", "core"): re.compile(r"core/types\.hpp$"),
     ("options", "core"): re.compile(r"core/types\.hpp$"),

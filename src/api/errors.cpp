@@ -281,6 +281,7 @@ Status to_status(boost::system::error_code error) {
       return to_status(Error::not_enough_started_members);
     case Errc::quorum_at_risk:
     case Errc::last_whole_store:
+    case Errc::only_copy_damaged:
     case Errc::change_in_progress:
       return {unavailable, std::string(error_row(Error::unhealthy_cluster).message), error.message()};
     // The other errors concern bytes between members; a client cannot cause them.

@@ -63,6 +63,9 @@ class Category final : public boost::system::error_category {
       case Errc::last_whole_store:
         return "the change would take out the last voter whose store is whole; wait until another one is mended, which "
                "`whitewater doctor` shows";
+      case Errc::only_copy_damaged:
+        return "the only member's store is damaged, so a new member could get no copy of it; `whitewater doctor` has the "
+               "next step";
       case Errc::out_of_order:
         return "part of a transfer out of order";
       case Errc::not_found:

@@ -51,6 +51,7 @@ enum class Errc {
   dns_unreachable,      // nothing listens at the DNS server's address
   not_trusted,          // two processes have not proved to each other that they are members
   last_whole_store,     // the change would leave no voter whose store is whole
+  only_copy_damaged,    // the cluster's only store is damaged, so a new member could get no copy of it
 };
 // The highest number that a message may carry. Messages take all up to here, also those that only a later version
 // knows.

@@ -43,6 +43,8 @@ std::string_view describe(MembershipEventKind kind) {
       return "remove-left";
     case MembershipEventKind::remove_dead:
       return "remove-dead";
+    case MembershipEventKind::readdress:
+      return "readdress";
   }
   return "?";
 }
@@ -90,6 +92,21 @@ std::vector<Departure> AutopilotFsm::departures() const {
   return all;
 }
 
+std::string AutopilotFsm::place_of(const Member& member) const {
+  return options_.is_anonymous ? base::to_hex(member.id) : slot_of_(member.name);
+}
+
+// Under an operator's rule a name is only a label, as in etcd.
+bool AutopilotFsm::have_same_name(const Member& one, const Member& other) const {
+  if (options_.is_manual || !directory_.name_of) return false;
+  const std::string name = directory_.name_of(one.id);
+  return !name.empty() && name == directory_.name_of(other.id);
+}
+
+bool AutopilotFsm::is_wanted(const Member& voter) const {
+  return !options_.is_anonymous && (!wanted_ || wanted_->contains(place_of(voter)));
+}
+
 base::Duration AutopilotFsm::silence(base::Instant now, const core::Node& node, base::NodeId id) const {
   if (id == node.id()) return base::Duration{0};
   const auto progress = node.progress().find(id);
@@ -133,12 +150,19 @@ std::vector<base::NodeId> AutopilotFsm::leaving_voters(const Configuration& conf
 // The old member in the place of `of`, if it is gone: it has been silent for replace_after, or has said good-bye. After
 // a good-bye it need not be silent yet, because a pod starts only after the last one of its name has ended. Were that
 // ever wrong, a member that is about to end would lose its vote to one that holds the same entries.
+//
+// A member with the name of `of` and another address counts too, as after a machine was replaced. It must be silent,
+// because after a good-bye it may only be restarting.
 const Member* AutopilotFsm::gone_holder(base::Instant now, const core::Node& node, const Member& of) const {
-  const std::string slot = slot_of_(of.name);
+  const std::string slot = place_of(of);
   for (const auto* list : {&node.configuration().voters, &node.configuration().learners}) {
     for (const Member& member : *list) {
-      if (member.id == of.id || slot_of_(member.name) != slot) continue;
-      if (silence(now, node, member.id) >= options_.replace_after || departures_.contains(member.id)) return &member;
+      if (member.id == of.id) continue;
+      const bool is_silent = silence(now, node, member.id) >= options_.replace_after;
+      if (place_of(member) == slot ? is_silent || departures_.contains(member.id)
+                                   : is_silent && have_same_name(member, of)) {
+        return &member;
+      }
     }
   }
   return nullptr;
@@ -165,7 +189,9 @@ AutopilotFsm::Decision AutopilotFsm::decide(base::Instant now, const core::Node&
   if (!is_free) return std::nullopt;
   if (auto wanted = remove_left(node)) return wanted;
   if (auto wanted = step_aside(node)) return wanted;
+  if (auto wanted = readdress(node)) return wanted;
   if (auto wanted = replace(now, node)) return wanted;
+  if (auto wanted = take_over(now, node)) return wanted;
   if (auto wanted = options_.is_manual ? promote_added(node) : promote(now, node)) return wanted;
   if (auto wanted = remove_dead(now, node)) {
     last_removal_ = now;
@@ -236,6 +262,41 @@ AutopilotFsm::Decision AutopilotFsm::replace(base::Instant now, const core::Node
   return std::nullopt;
 }
 
+// Writes into the configuration where a member runs now. The address decides whose place a new member takes, and where the
+// others look for the member after a restart. A learner is not moved into a place that another member holds, because it
+// would then take that member's vote.
+AutopilotFsm::Decision AutopilotFsm::readdress(const core::Node& node) const {
+  if (!directory_.address_of) return std::nullopt;
+  const Configuration& configuration = node.configuration();
+  for (const auto* list : {&configuration.voters, &configuration.learners}) {
+    for (const Member& member : *list) {
+      if (!node.is_there(member.id)) continue;
+      const Member moved{member.id, directory_.address_of(member)};
+      if (moved.name.empty() || moved.name == member.name || moved.name.size() > core::member_name_bytes_max) continue;
+      const auto holds_place = [&](const Member& other) {
+        return other.id != member.id && place_of(other) == place_of(moved);
+      };
+      if (list == &configuration.learners && std::ranges::any_of(configuration.members(), holds_place)) continue;
+      return decision(MembershipEventKind::readdress, {{ChangeKind::readdress, moved}},
+                      member.name + " has moved to " + moved.name);
+    }
+  }
+  return std::nullopt;
+}
+
+// Where addresses are no places, nothing says whether a voter that is away will come back. A learner takes its vote, and
+// the voter stays a member, so nothing is lost if it does come back.
+AutopilotFsm::Decision AutopilotFsm::take_over(base::Instant now, const core::Node& node) const {
+  const Member* heir = options_.is_anonymous && !options_.is_manual ? find_heir(node, now) : nullptr;
+  if (heir == nullptr) return std::nullopt;
+  for (const Member& voter : node.configuration().voters) {
+    if (silence(now, node, voter.id) < options_.replace_after && !departures_.contains(voter.id)) continue;
+    return decision(MembershipEventKind::replace, {{ChangeKind::demote, voter}, {ChangeKind::promote, *heir}},
+                    voter.name + " is away, so " + heir->name + " takes its vote");
+  }
+  return std::nullopt;
+}
+
 // Gives votes to learners that have been in step for long enough: one or two at once, so that the number of voters is
 // odd.
 AutopilotFsm::Decision AutopilotFsm::promote(base::Instant now, const core::Node& node) const {
@@ -245,11 +306,10 @@ AutopilotFsm::Decision AutopilotFsm::promote(base::Instant now, const core::Node
   std::vector<MemberChange> changes;
   std::string names;
   for (const Member& learner : configuration.learners) {
-    const bool has_place =
-        std::none_of(configuration.voters.begin(), configuration.voters.end(),
-                     [&](const Member& voter) { return slot_of_(voter.name) == slot_of_(learner.name); });
+    const bool has_place = std::none_of(configuration.voters.begin(), configuration.voters.end(),
+                                        [&](const Member& voter) { return place_of(voter) == place_of(learner); });
     const bool is_taken = std::any_of(changes.begin(), changes.end(), [&](const MemberChange& one) {
-      return slot_of_(one.member.name) == slot_of_(learner.name);
+      return place_of(one.member) == place_of(learner);
     });
     if (!has_place || is_taken || changes.size() == wanted) continue;
     if (!is_stable(now, learner.id, options_.stabilization)) continue;
@@ -271,8 +331,11 @@ AutopilotFsm::Decision AutopilotFsm::promote_added(const core::Node& node) const
 }
 
 // Under an operator's rule the autopilot removes only what it has added itself: a replacement that never got its vote.
-bool AutopilotFsm::may_give_up(const Configuration& configuration, const Member& member) const {
-  const auto has_place = [&](const Member& voter) { return slot_of_(voter.name) == slot_of_(member.name); };
+// A member with another history is never given up, because its disk may hold the only copy of acknowledged writes.
+bool AutopilotFsm::may_give_up(const core::Node& node, const Member& member) const {
+  if (node.is_forked(member.id)) return false;
+  const Configuration& configuration = node.configuration();
+  const auto has_place = [&](const Member& voter) { return place_of(voter) == place_of(member); };
   return !options_.is_manual ||
          (configuration.is_learner(member.id) && std::ranges::any_of(configuration.voters, has_place));
 }
@@ -283,7 +346,7 @@ const Member* AutopilotFsm::find_heir(const core::Node& node, base::Instant now)
       std::find_if(configuration.learners.begin(), configuration.learners.end(), [&](const Member& learner) {
         return is_stable(now, learner.id, options_.stabilization) &&
                std::none_of(configuration.voters.begin(), configuration.voters.end(),
-                            [&](const Member& voter) { return slot_of_(voter.name) == slot_of_(learner.name); });
+                            [&](const Member& voter) { return place_of(voter) == place_of(learner); });
       });
   return heir == configuration.learners.end() ? nullptr : &*heir;
 }
@@ -298,7 +361,7 @@ AutopilotFsm::Decision AutopilotFsm::remove_dead(base::Instant now, const core::
   if (last_removal_ && now - *last_removal_ < options_.stabilization) return std::nullopt;
   const Configuration& configuration = node.configuration();
   const auto dead = [&](const Member& member) {
-    return silence(now, node, member.id) >= options_.dead_server_timeout && may_give_up(configuration, member);
+    return silence(now, node, member.id) >= options_.dead_server_timeout && may_give_up(node, member);
   };
   const auto reason = [&](const Member& member) {
     return fmt::format("{} has not been heard of for {} s", member.name, seconds_of(silence(now, node, member.id)));
@@ -313,8 +376,7 @@ AutopilotFsm::Decision AutopilotFsm::remove_dead(base::Instant now, const core::
   const Member* heir = are_enough ? nullptr : find_heir(node, now);
   if (!are_enough && heir == nullptr) return std::nullopt;
   for (const Member& voter : configuration.voters) {
-    const bool is_wanted = !wanted_ || wanted_->contains(slot_of_(voter.name));
-    if (!dead(voter) || is_wanted) continue;
+    if (!dead(voter) || is_wanted(voter)) continue;
     std::vector<MemberChange> changes{{ChangeKind::remove, voter}};
     if (heir != nullptr) changes.push_back({ChangeKind::promote, *heir});
     return decision(MembershipEventKind::remove_dead, std::move(changes),
@@ -332,14 +394,13 @@ std::optional<base::Instant> AutopilotFsm::gives_up_at(base::Instant now, const 
   if (!is_given_up || member == nullptr || progress == node.progress().end() || is_alive(now, node, id)) {
     return std::nullopt;
   }
-  if (!may_give_up(node.configuration(), *member)) return std::nullopt;
+  if (!may_give_up(node, *member)) return std::nullopt;
   if (node.configuration().is_voter(id)) {
     const auto& voters = node.configuration().voters;
     const auto alive =
         std::count_if(voters.begin(), voters.end(), [&](const Member& voter) { return is_alive(now, node, voter.id); });
-    const bool is_wanted = !wanted_ || wanted_->contains(slot_of_(member->name));
     const bool are_enough = static_cast<std::size_t>(alive) >= options_.voters_min || find_heir(node, now) != nullptr;
-    if (is_wanted || !are_enough) return std::nullopt;
+    if (is_wanted(*member) || !are_enough) return std::nullopt;
   }
   return progress->second.last_contact() + options_.dead_server_timeout;
 }
@@ -349,12 +410,16 @@ AutopilotFsm::Decision AutopilotFsm::join(base::Instant now, const core::Node& n
   const Configuration& configuration = node.configuration();
   for (const auto& [id, joiner] : joiners_) {
     const Member& member = joiner.member;
-    const std::string slot = slot_of_(member.name);
+    const std::string slot = place_of(member);
     const Member* holder = nullptr;
     for (const auto* list : {&configuration.voters, &configuration.learners}) {
       for (const Member& other : *list) {
-        if (slot_of_(other.name) == slot) holder = &other;
+        if (place_of(other) == slot) holder = &other;
       }
+    }
+    if (node.has_lone_damage()) {
+      warning_ = member.name + " cannot join: " + base::make_error_code(base::Errc::only_copy_damaged).message();
+      return std::nullopt;
     }
     if (holder == nullptr && options_.is_manual) {
       warning_ = member.name + " asks to join and was not added: `etcdctl member add` with its peer URL takes it in";
@@ -394,9 +459,10 @@ AutopilotFsm::Decision AutopilotFsm::join(base::Instant now, const core::Node& n
 bool AutopilotFsm::waits_for_vote(base::NodeId id, const Configuration& configuration, base::Duration in_step) const {
   const Member* self = configuration.find(id);
   if (self == nullptr || !configuration.is_learner(id) || in_step >= 2 * options_.stabilization) return false;
-  const std::string slot = slot_of_(self->name);
-  const bool takes_place = std::any_of(configuration.voters.begin(), configuration.voters.end(),
-                                       [&](const Member& voter) { return slot_of_(voter.name) == slot; });
+  const std::string slot = place_of(*self);
+  const bool takes_place =
+      std::any_of(configuration.voters.begin(), configuration.voters.end(),
+                  [&](const Member& voter) { return place_of(voter) == slot || have_same_name(voter, *self); });
   if (options_.is_manual) return takes_place || added_as_voters_.contains(id);
   const std::size_t wanted = configuration.voters.size() % 2 == 0 ? 1 : 2;
   const bool has_room = configuration.voters.size() + wanted <= options_.voters_max;

@@ -28,6 +28,15 @@ struct AutopilotOptions {
   std::size_t voters_min = 3;  // fewer voters than these only by command, or because the StatefulSet says so
   // The operator decides which places there are, and which of them vote. Lost disks are still replaced.
   bool is_manual = false;
+  // Members have no lasting addresses, as behind one DNS name. An address then is no place, and no silent member is
+  // waited for: a learner takes its vote.
+  bool is_anonymous = false;
+};
+
+// What the members have said about themselves. Each function returns an empty string where nothing is known.
+struct MemberDirectory {
+  std::function<std::string(base::NodeId)> name_of;
+  std::function<std::string(const core::Member&)> address_of;  // where the member runs now
 };
 
 // The place that a member has: two members of one place are never voters together for longer than a change takes. The
@@ -40,7 +49,15 @@ struct Joiner {
   base::Instant heard;
 };
 
-enum class MembershipEventKind : std::uint8_t { join, promote, replace, step_aside, remove_left, remove_dead };
+enum class MembershipEventKind : std::uint8_t {
+  join,
+  promote,
+  replace,
+  step_aside,
+  remove_left,
+  remove_dead,
+  readdress
+};
 [[nodiscard]] std::string_view describe(MembershipEventKind kind);
 
 struct AutopilotDecision {
@@ -52,6 +69,7 @@ class AutopilotFsm {
  public:
   AutopilotFsm(AutopilotOptions options, SlotOf slot_of);
 
+  void set_directory(MemberDirectory directory) { directory_ = std::move(directory); }
   // A process outside the configuration says that it belongs to this cluster; at most joiners_max are remembered.
   void on_joiner(base::Instant now, core::Member member);
   // This run of a member was heard. A good-bye of an older run does not count any more.
@@ -84,6 +102,9 @@ class AutopilotFsm {
  private:
   using Decision = std::optional<AutopilotDecision>;
 
+  [[nodiscard]] std::string place_of(const core::Member& member) const;
+  [[nodiscard]] bool have_same_name(const core::Member& one, const core::Member& other) const;
+  [[nodiscard]] bool is_wanted(const core::Member& voter) const;
   [[nodiscard]] bool is_alive(base::Instant now, const core::Node& node, base::NodeId id) const;
   [[nodiscard]] base::Duration silence(base::Instant now, const core::Node& node, base::NodeId id) const;
   [[nodiscard]] bool is_in_step(base::Instant now, const core::Node& node, base::NodeId id) const;
@@ -96,10 +117,12 @@ class AutopilotFsm {
   [[nodiscard]] Decision remove_left(const core::Node& node) const;
   [[nodiscard]] Decision step_aside(const core::Node& node) const;
   [[nodiscard]] Decision replace(base::Instant now, const core::Node& node) const;
+  [[nodiscard]] Decision readdress(const core::Node& node) const;
+  [[nodiscard]] Decision take_over(base::Instant now, const core::Node& node) const;
   [[nodiscard]] Decision promote(base::Instant now, const core::Node& node) const;
   [[nodiscard]] Decision promote_added(const core::Node& node) const;
   // Whether this member may be removed for its silence at all.
-  [[nodiscard]] bool may_give_up(const core::Configuration& configuration, const core::Member& member) const;
+  [[nodiscard]] bool may_give_up(const core::Node& node, const core::Member& member) const;
   // A learner that has kept up for long enough and whose place has no voter; null: there is none.
   [[nodiscard]] const core::Member* find_heir(const core::Node& node, base::Instant now) const;
   [[nodiscard]] Decision remove_dead(base::Instant now, const core::Node& node) const;
@@ -107,6 +130,7 @@ class AutopilotFsm {
 
   AutopilotOptions options_;
   SlotOf slot_of_;
+  MemberDirectory directory_;
   std::map<base::NodeId, Joiner> joiners_;
   std::map<base::NodeId, core::Departure> departures_;
   std::map<base::NodeId, base::Incarnation> newest_runs_;  // heard of, by member

@@ -62,6 +62,8 @@ class BootstrapFsm {
   [[nodiscard]] const founding::BootstrapMeta& meta() const { return founding_.meta(); }
   // As another member of this member's cluster has answered; empty while none has.
   [[nodiscard]] std::vector<core::Member> known_members() const;
+  // See RollCallFsm::has_asked_all().
+  [[nodiscard]] bool has_asked_all() const { return roll_call_ && roll_call_->has_asked_all(); }
   // A member that has nothing left to tell the other founders.
   [[nodiscard]] bool is_settled() const { return founding_.is_settled(); }
 

@@ -61,6 +61,7 @@ class BootstrapLoop {
   void on_peer_seen(std::function<void(const founding::PeerInfo&)> observer) { observer_ = std::move(observer); }
   [[nodiscard]] const founding::BootstrapStatus& status() const { return fsm_.status(); }
   [[nodiscard]] std::vector<core::Member> known_members() const { return fsm_.known_members(); }
+  [[nodiscard]] bool has_asked_all() const { return fsm_.has_asked_all(); }
 
  private:
   struct Waiter {

@@ -28,6 +28,7 @@ class IntroductionFsm {
     if (testimony.committed.index > told.committed.index) told.committed = testimony.committed;
     if (testimony.acknowledged.index > told.acknowledged.index) told.acknowledged = testimony.acknowledged;
     told.last = testimony.last;
+    if (!testimony.lineage.spans.empty()) told.lineage = testimony.lineage;
   }
 
   [[nodiscard]] bool is_over(base::Instant now) const { return silent_.empty() || now >= give_up_; }

@@ -42,6 +42,16 @@ Membership::Membership(AutopilotOptions options, std::string own_name, runtime::
                }),
       registry_(registry),
       sink_(sink) {
+  fsm_.autopilot().set_directory({.name_of =
+                                      [this](base::NodeId id) {
+                                        const MemberAttributes* row = attributes_.table().find(id);
+                                        return row != nullptr ? row->name : std::string();
+                                      },
+                                  .address_of =
+                                      [this](const core::Member& one) {
+                                        return one.id == member_.node().id() ? peers_.identity().address
+                                                                             : peers_.address_of(one);
+                                      }});
   on_base(member.node().committed_configuration());
   member_.observers().on_snapshot_configuration = [this](const core::Configuration& configuration) {
     on_base(configuration);

@@ -1,12 +1,15 @@
 #include "cluster/roll_call_fsm.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "base/assert.hpp"
+#include "founding/rivals.hpp"
 
 namespace whitewater::cluster {
 
+using founding::Contender;
 using founding::MemberState;
 using founding::PeerInfo;
 
@@ -30,48 +33,8 @@ void merge(founding::ClusterFacts& into, const founding::ClusterFacts& from) {
   into.is_stated = true;
   into.has_data = into.has_data || from.has_data;
   into.is_rebuilt = into.is_rebuilt || from.is_rebuilt;
+  into.revision_bits = std::max(into.revision_bits, from.revision_bits);
   if (into.founded_at == 0) into.founded_at = from.founded_at;
-}
-
-struct Contender {
-  base::ClusterId id;
-  founding::ClusterFacts facts;
-};
-
-// Why `a` stays and `b` goes; empty when it is the other way round. Exactly one of two stays, except where one cannot
-// say what it holds: then a cluster with data never goes.
-std::string reason_to_stay(const Contender& a, const Contender& b) {
-  if (!a.facts.is_stated || !b.facts.is_stated) {
-    const auto& stated = a.facts.is_stated ? a : b;
-    if (stated.facts.has_data) return &stated == &a ? "holds data" : "";
-    return &stated == &a ? "" : "may hold data, while the other one holds none";
-  }
-  if (a.facts.has_data != b.facts.has_data) return a.facts.has_data ? "holds data, while the other one holds none" : "";
-  if (is_stray(a.facts, b.facts)) return "";
-  if (is_stray(b.facts, a.facts))
-    return "goes on with its majority, while the other one is a single member that was restored";
-  if (a.facts.is_rebuilt != b.facts.is_rebuilt) return a.facts.is_rebuilt ? "was rebuilt to replace the other one" : "";
-  if (a.facts.founded_at != b.facts.founded_at) {
-    if (a.facts.is_rebuilt) return a.facts.founded_at > b.facts.founded_at ? "was rebuilt last" : "";
-    return a.facts.founded_at < b.facts.founded_at ? "was founded first" : "";
-  }
-  return a.id < b.id ? "has the smaller id, with all else equal" : "";
-}
-
-// The facts cannot tell which data the operator wants, so the text names the other way too.
-std::string how_to_end(const Contender& loser, const Contender& winner) {
-  const std::string id = base::to_hex(loser.id);
-  const std::string stays = base::to_hex(winner.id);
-  const bool is_empty = loser.facts.is_stated && !loser.facts.has_data;
-  std::string other_way;
-  if (winner.facts.is_lone_restore && !loser.facts.is_lone_restore && !is_empty) {
-    other_way = "If cluster " + id + " can get its majority back, start its other members: it then stays. Otherwise: ";
-  } else if (!is_empty) {
-    other_way = "If cluster " + id + " is the right one, stop the members of cluster " + stays + ". Otherwise: ";
-  }
-  return other_way + "Check that cluster " + stays + " has a ready majority (`whitewater members`)" +
-         (is_empty ? "" : ", and save a snapshot of cluster " + id) +
-         ". Only then empty the data directories of cluster " + id + ": its members join the other one";
 }
 
 }  // namespace
@@ -122,6 +85,10 @@ base::Instant RollCallFsm::next_tick() const {
   base::Instant next = next_ask();
   for (const auto& [id, pending] : pending_) next = std::min(next, pending.deadline);
   return next;
+}
+
+bool RollCallFsm::has_asked_all() const {
+  return book_.has_answered && !is_ask_wanted_ && asked_at_ && pending_.empty();
 }
 
 void RollCallFsm::on_cluster_view(founding::ClusterView view) {
@@ -184,9 +151,16 @@ void RollCallFsm::on_answer(base::Instant now, const base::HostPort& address, co
 founding::ClusterFacts RollCallFsm::own_facts() const {
   founding::ClusterFacts facts{true, view_.has_data, options_.founded_at, options_.is_rebuilt};
   facts.has_leader = view_.is_in_configuration && !view_.is_without_leader;
-  facts.is_lone_restore = options_.is_restored && (view_.members.empty() ? first_members_ : view_.members).size() <= 1;
+  const bool is_forced = options_.is_rebuilt && !options_.is_restored;
+  facts.is_lone = !is_forced && is_only_member();
+  facts.revision_bits = static_cast<std::uint8_t>(std::bit_width(view_.revision));
   merge(facts, told_);
   return facts;
+}
+
+bool RollCallFsm::is_only_member() const {
+  const std::vector<core::Member>& members = view_.members.empty() ? first_members_ : view_.members;
+  return members.size() == 1 && members.front().id == self_.node_id;
 }
 
 // True only if discovery names the sender, at the address that it advertises. Pods' addresses are used again, so a
@@ -197,7 +171,7 @@ bool RollCallFsm::is_of_this_service(const PeerInfo& info) const {
   if (const auto known = book_.discovered.find(*address); known != book_.discovered.end())
     return known->second.is_current;
   // A restore may have left this member a list of itself alone. Listed addresses are chosen by people and not used again.
-  if (book_.is_list && own_facts().is_lone_restore &&
+  if (book_.is_list && options_.is_restored && is_only_member() &&
       std::ranges::find(info.members, self_.advertise, &core::Member::name) != info.members.end()) {
     return true;
   }
@@ -212,6 +186,7 @@ bool RollCallFsm::is_of_this_service(const PeerInfo& info) const {
 }
 
 void RollCallFsm::note_other_cluster(base::Instant now, const PeerInfo& info) {
+  forget_replaced_member(now, info);
   if (info.cluster_id.is_zero()) return;
   if (info.cluster_id == self_.cluster_id) {
     if (info.cluster.has_leader) told_leader_at_ = now;
@@ -221,17 +196,30 @@ void RollCallFsm::note_other_cluster(base::Instant now, const PeerInfo& info) {
   auto& other = other_clusters_[info.cluster_id];
   if (other.who.empty()) other.who = info.name + " at " + info.advertise;
   other.heard_at = now;
+  if (other.addresses.size() < core::configuration_members_max) other.addresses.insert(info.advertise);
   // A joiner that waits to be added does not prove that its cluster still exists.
   if (!info.members.empty() && is_of_this_service(info)) {
     other.rival_at = now;
     merge(other.facts, info.cluster);
-    other.facts.is_lone_restore = info.cluster.is_lone_restore;
+    other.facts.is_lone = founding::facts_of(info).is_lone;
     // Both sides remember a leader for as long as they hear of each other, so that an election changes no verdict. A
     // member that has restarted learns it from the stray one.
     other.facts.has_leader = other.facts.has_leader || info.cluster.has_leader;
-    other.has_led_beside = other.has_led_beside || (info.cluster.is_lone_restore && info.cluster.is_outranked);
+    other.has_led_beside = other.has_led_beside || (other.facts.is_lone && info.cluster.is_outranked);
   }
   judge_other_clusters(now);
+}
+
+// Another cluster is gone once the addresses of all its known members answer without it, as they do after their data
+// directories were emptied.
+void RollCallFsm::forget_replaced_member(base::Instant now, const PeerInfo& info) {
+  const std::size_t forgotten = std::erase_if(other_clusters_, [&](auto& item) {
+    return item.first != info.cluster_id && item.second.addresses == std::set{info.advertise};
+  });
+  for (auto& [id, other] : other_clusters_) {
+    if (id != info.cluster_id) other.addresses.erase(info.advertise);
+  }
+  if (forgotten != 0) judge_other_clusters(now);
 }
 
 // Both clusters judge by the same facts, so exactly one of them goes on taking clients. What becomes of the other one's
@@ -241,7 +229,7 @@ void RollCallFsm::judge_other_clusters(base::Instant now) {
   if (other_clusters_.empty()) {
     if (status_.other_cluster.is_zero()) return;
     status_.other_cluster = {};
-    status_.is_outranked = false;
+    status_.is_outranked = status_.is_stray = false;
     status_.reason = "belongs to cluster " + base::to_hex(self_.cluster_id);
     return;
   }
@@ -269,13 +257,15 @@ void RollCallFsm::judge_other_clusters(base::Instant now) {
   status_.reason = std::move(text);
   status_.other_cluster = reported;
   status_.is_outranked = !reason.empty();
+  const bool is_left_over = rival && founding::is_majority(rival->facts) && !own.facts.has_leader;
+  status_.is_stray = status_.is_outranked && (is_only_member() || is_left_over);
 }
 
 void RollCallFsm::note_configured(base::Instant now, const PeerInfo& info) {
   if (!info.members.empty()) configured_heard_at_ = now;
 }
 
-// Gives up a cluster that is gone before it added this member. Example: all pods are deleted at once, and the first new
+// Gives up a cluster that is gone or outranked before it added this member. Example: all pods are deleted at once, and the first new
 // one meets the last old one. This member never voted and holds no entry, so it may begin again as a fresh one, under
 // the same conditions as all others. If a member of the cluster is there after all, it joins again.
 void RollCallFsm::maybe_orphaned(base::Instant now) {
@@ -284,13 +274,9 @@ void RollCallFsm::maybe_orphaned(base::Instant now) {
   if (is_orphaned_ || !has_view_ || was_taken_in) return;
   std::erase_if(empty_answers_,
                 [&](const auto& item) { return now - item.second > 2 * (ask_interval + options_.exchange_timeout); });
-  if (!is_replaced() && !is_deserted(now)) return;
+  if (!status_.is_outranked && !is_deserted(now)) return;
   is_orphaned_ = true;
   outbox_.actions.emplace_back(founding::Orphaned{self_.cluster_id});
-}
-
-bool RollCallFsm::is_replaced() const {
-  return status_.is_outranked && other_clusters_.at(status_.other_cluster).facts.is_rebuilt;
 }
 
 bool RollCallFsm::is_deserted(base::Instant now) const {
@@ -302,7 +288,8 @@ bool RollCallFsm::is_deserted(base::Instant now) const {
 
 base::Instant RollCallFsm::next_ask() const {
   if (!asked_at_) return begun_;
-  const bool is_calm = view_.is_in_configuration && !view_.has_silent_members && !view_.is_without_leader;
+  const bool is_calm =
+      view_.is_in_configuration && !view_.has_silent_members && !view_.is_without_leader && other_clusters_.empty();
   const auto interval = is_calm ? ask_interval_calm : ask_interval;
   return *asked_at_ + (is_ask_wanted_ ? std::min(options_.poll_min, interval) : interval);
 }

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "founding/bootstrap.hpp"
@@ -47,6 +48,8 @@ class RollCallFsm {
   [[nodiscard]] const founding::BootstrapStatus& status() const { return status_; }
   // The members of its cluster, as the newest answer of another member has them; empty until one has answered.
   [[nodiscard]] const std::vector<core::Member>& known_members() const { return witnessed_; }
+  // Every peer that discovery knows has been asked, and has answered or failed to.
+  [[nodiscard]] bool has_asked_all() const;
   // What this member says of itself and of its cluster.
   [[nodiscard]] founding::PeerInfo own_info() const;
   // True for a joiner while this cluster is outranked. Once added, the joiner could not begin anew in the other one.
@@ -61,6 +64,7 @@ class RollCallFsm {
   struct OtherCluster {
     std::string who;  // the first member of it that spoke
     founding::ClusterFacts facts;
+    std::set<std::string> addresses;  // that its members have advertised
     base::Instant heard_at;
     std::optional<base::Instant> rival_at;  // when a member spoke that discovery finds under this very service
     bool has_led_beside = false;            // the own cluster has had a leader while this one was known
@@ -68,13 +72,13 @@ class RollCallFsm {
 
   void on_answer(base::Instant now, const base::HostPort& address, const founding::PeerInfo& info);
   [[nodiscard]] founding::ClusterFacts own_facts() const;
+  [[nodiscard]] bool is_only_member() const;
   [[nodiscard]] bool is_of_this_service(const founding::PeerInfo& info) const;
   void note_other_cluster(base::Instant now, const founding::PeerInfo& info);
+  void forget_replaced_member(base::Instant now, const founding::PeerInfo& info);
   void judge_other_clusters(base::Instant now);
   void note_configured(base::Instant now, const founding::PeerInfo& info);
   void maybe_orphaned(base::Instant now);
-  // A rebuilt cluster has taken the place of this member's.
-  [[nodiscard]] bool is_replaced() const;
   // No member with a configuration has spoken for long, and every peer answers without one.
   [[nodiscard]] bool is_deserted(base::Instant now) const;
   void maybe_ask(base::Instant now);

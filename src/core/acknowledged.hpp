@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/lineage.hpp"
 #include "core/types.hpp"
 
 namespace whitewater::core {
@@ -37,7 +38,8 @@ struct Testimony {
   EntryId acknowledged;  // by the receiver, as far as the sender knows; index 0: nothing is known
   EntryId last{};        // the end of the sender's log; index 0: not told
   bool is_log_empty =
-      false;  // `last` is zero although the sender would have told it. The receiver infers this; it is not sent
+      false;          // `last` is zero although the sender would have told it. The receiver infers this; it is not sent
+  Lineage lineage{};  // of the sender's log; without spans: not told
   bool operator==(const Testimony&) const = default;
 };
 

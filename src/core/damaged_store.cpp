@@ -1,6 +1,8 @@
 // A member whose store is damaged goes on with its log alone (docs/decisions/0022). It votes and acknowledges, applies
 // nothing, and does not lead. A repair brings a store from anywhere in its log, and the entries behind that are applied
 // again, from the disk if memory has dropped them.
+#include <algorithm>
+
 #include "base/assert.hpp"
 #include "core/node.hpp"
 
@@ -27,6 +29,16 @@ void Node::leave_damaged_store() {
   }
 }
 
+bool Node::holds_only_copy() const {
+  const Configuration& members = configuration();
+  if (members.is_joint() || members.voters.size() != 1) return false;
+  return members.learners.empty() ||
+         (members.is_voter(options_.id) && std::ranges::none_of(members.learners, [this](const Member& learner) {
+            const auto progress = progress_.find(learner.id);
+            return acknowledged_.of(learner.id) || (progress != progress_.end() && !progress->second.match().is_zero());
+          }));
+}
+
 bool Node::can_apply_behind(Index index, Term term) const {
   return index.next() >= log_.first_index() && log_.matches(index, term);
 }
@@ -49,7 +61,7 @@ void Node::on_store_mended(base::Instant now, SnapshotPoint point) {
 void Node::resume_apply(Index applied) {
   applied_ = applied;
   if (std::exchange(is_store_damaged_, false)) whole_at_ = committed_;
-  has_unreadable_entry_ = false;
+  has_lone_damage_ = has_unreadable_entry_ = false;
   read_back_.clear();
 }
 

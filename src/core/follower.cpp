@@ -51,6 +51,11 @@ bool Node::is_memory_full() const {
 void Node::on_append(const Message& message, AppendRequest request) {
   WW_ASSERT_MSG(role_ != Role::leader, "two leaders in one term");
   if (!is_well_formed(request, message.term)) return;
+  if (note_contradiction(message.from, request.prev_index, request.prev_term)) return;
+  for (const Entry& entry : request.entries) {
+    if (entry.index > log_.last_index()) break;
+    if (note_contradiction(message.from, entry.index, entry.term)) return;
+  }
   follow(message.from);
   known_committed_ = std::max(known_committed_, request.commit);
 

@@ -164,6 +164,7 @@ base::Result<void> Node::append_proposal(Proposal proposal) {
 //   2. A vote for a learner that does not keep up with the log.
 //   3. A configuration whose majority does not answer now: nothing could commit under it.
 //   4. A configuration in which no voter has a whole store: the last whole copy would leave the cluster.
+//   5. A new member while the only store is damaged: it could get no snapshot, and would end the service of that store.
 base::Result<Configuration> Node::check_change(const ConfigurationChange& change) const {
   if (role_ != Role::leader) return base::make_error_code(base::Errc::not_leader);
   if (transfer_target_) return base::make_error_code(base::Errc::no_leader);
@@ -171,6 +172,9 @@ base::Result<Configuration> Node::check_change(const ConfigurationChange& change
     return base::make_error_code(base::Errc::change_in_progress);
   auto next = next_configuration(configuration(), change);
   if (!next) return next.error();
+  if (has_lone_damage() && has_kind(change, ChangeKind::add_learner)) {
+    return base::make_error_code(base::Errc::only_copy_damaged);
+  }
   for (const MemberChange& one : change.changes) {
     if (one.kind == ChangeKind::promote && !can_promote(one.member.id)) {
       return base::make_error_code(base::Errc::learner_not_ready);
@@ -301,6 +305,7 @@ void Node::send_window(NodeId id, Progress& progress) {
 void Node::replicate() {
   WW_ASSERT(role_ == Role::leader);
   for (auto& [id, progress] : progress_) {
+    if (is_forked(id)) continue;
     // A follower that waits for the commit index gets the gathered entries with it.
     const bool waits = progress.commit_sent() < std::min(progress.awaited(), committed_);
     if (waits || !gathers_for(progress)) send_window(id, progress);

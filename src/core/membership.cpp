@@ -52,6 +52,13 @@ base::Result<void> apply_one(Configuration& target, const MemberChange& change) 
         break;
       }
       return {};
+    case ChangeKind::readdress: {
+      if (change.member.name.size() > member_name_bytes_max) return base::make_error_code(base::Errc::limit_exceeded);
+      Members& members = has(target.voters, id) ? target.voters : target.learners;
+      if (!has(members, id)) break;
+      position_of(members, id)->name = change.member.name;
+      return {};
+    }
   }
   return base::make_error_code(base::Errc::member_not_found);
 }
@@ -63,6 +70,10 @@ std::size_t votes_that_differ(const Members& before, const Members& after) {
 }
 
 }  // namespace
+
+bool has_kind(const ConfigurationChange& change, ChangeKind kind) {
+  return std::ranges::find(change.changes, kind, &MemberChange::kind) != change.changes.end();
+}
 
 std::string encode(const ConfigurationChange& change) {
   WW_ASSERT(change.changes.size() <= configuration_members_max);

@@ -16,11 +16,12 @@ enum class ChangeKind : std::uint8_t {
   promote = 2,      // a learner that has caught up gets a vote
   demote = 3,       // a voter becomes a learner
   remove = 4,       // voter or learner
+  readdress = 5,    // the member has another address. A leader proposes this itself, so it is never encoded
 };
 
 struct MemberChange {
   ChangeKind kind = ChangeKind::add_learner;
-  Member member;  // the name counts for add_learner only
+  Member member;  // the name counts only for add_learner and readdress
   bool operator==(const MemberChange&) const = default;
 };
 
@@ -30,6 +31,8 @@ struct ConfigurationChange {
   std::string reason{};  // for people; kept in the configuration, cut to change_reason_bytes_max
   bool operator==(const ConfigurationChange&) const = default;
 };
+
+[[nodiscard]] bool has_kind(const ConfigurationChange& change, ChangeKind kind);
 
 [[nodiscard]] std::string encode(const ConfigurationChange& change);
 // Errors: malformed, unsupported_version.

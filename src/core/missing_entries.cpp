@@ -20,6 +20,9 @@ bool Node::holds(const EntryId& committed) const {
 void Node::on_told(base::Instant now, NodeId member, const Testimony& testimony) {
   WW_ASSERT(now >= now_);
   now_ = now;
+  note_lineage(member, testimony);
+  if (is_forked(member)) return;
+  note_restored_disk(member, testimony.last);
   note_known_term(testimony.term);
   note_missing(testimony.committed, false);
   note_missing(testimony.acknowledged, true);
@@ -30,7 +33,11 @@ void Node::on_told(base::Instant now, NodeId member, const Testimony& testimony)
 void Node::on_log_ends(base::Instant now, const std::map<NodeId, EntryId>& ends) {
   WW_ASSERT(now >= now_);
   now_ = now;
-  log_ends_.on_round(now, ends, last_entry());
+  look_for_forks();
+  if (!leader_.is_zero()) restored_disks_.clear();
+  std::map<NodeId, EntryId> of_own_history = ends;
+  std::erase_if(of_own_history, [this](const auto& end) { return is_forked(end.first); });
+  log_ends_.on_round(now, of_own_history, last_entry());
   give_way_to_newer_log();
 }
 
@@ -121,7 +128,9 @@ bool Node::may_hold_forgotten_entries(EntryId last) const {
 Testimony Node::testimony_for(NodeId member) {
   if (role_ == Role::leader) note_acknowledged();
   const Term committed_term = log_.term_at(committed_).value_or(Term(0));
-  return {hard_state_.term, {committed_, committed_term}, acknowledged_.of(member).value_or(EntryId{}), last_entry()};
+  return {
+      hard_state_.term, {committed_, committed_term}, acknowledged_.of(member).value_or(EntryId{}), last_entry(), false,
+      lineage()};
 }
 
 std::vector<Acknowledged> Node::acknowledged_by_all() {

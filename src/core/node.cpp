@@ -46,6 +46,7 @@ Node::Node(NodeOptions options, NodeStart start)
       now_(start.now),
       hard_state_(start.hard_state),
       persisted_hard_state_(start.hard_state),
+      lineage_(lineage_of(start.log, start.lineage, start.applied)),
       log_(std::move(start.log)),
       committed_(start.applied),
       known_committed_(start.applied),
@@ -101,7 +102,7 @@ void Node::on_message(base::Instant now, Message message) {
   now_ = now;
   // A misrouted message must not be counted as a vote of its sender (hazard S24).
   if (message.to != options_.id || message.from == options_.id || message.from.is_zero()) return;
-  if (message.term > term_max) return;
+  if (message.term > term_max || is_from_other_history(message)) return;
   if (!is_message_of_current_term(message)) return;
   if (carries_status(message.body) && configuration().contains(message.from)) statuses_[message.from] = message.status;
   std::visit(
@@ -200,6 +201,8 @@ base::Result<void> Node::on_propose_change(base::Instant now, RequestId request,
   WW_ASSERT(now >= now_);
   now_ = now;
   if (role_ == Role::leader) return append_change(request, change);
+  // Only a leader changes addresses, because earlier versions cannot decode such a request.
+  if (has_kind(change, ChangeKind::readdress)) return base::make_error_code(base::Errc::change_in_progress);
   if (leader_.is_zero()) return base::make_error_code(base::Errc::no_leader);
   send(leader_, ForwardedChange{request, std::move(change)});
   return {};
@@ -265,6 +268,7 @@ void Node::append_to_log(Entry entry) {
   uncommitted_bytes_ += cost_bytes(entry);
   // The answer to this append is made before the log has seen the entry.
   room_.bytes -= std::min<std::uint64_t>(room_.bytes, cost_bytes(entry));
+  lineage_.append(entry);
   log_.append(std::move(entry));
 }
 
@@ -272,6 +276,7 @@ void Node::truncate_log(Index from) {
   WW_ASSERT_MSG(from > committed_, "a committed entry would be truncated");
   for (Index i = from; i <= log_.last_index(); i = i.next()) uncommitted_bytes_ -= cost_bytes(log_.at(i));
   log_.truncate_from(from);
+  lineage_.truncate_from(from);
   replace_pending_writes(from);
   persist_from_ = std::min(persist_from_, from);
   // The configuration before the removed entries is in force again (thesis §4.1, hazard S35).
@@ -308,6 +313,8 @@ void Node::install_snapshot(base::Instant now, SnapshotPoint point) {
   WW_ASSERT(needs_snapshot(point.index, point.term));
   WW_ASSERT(point.term <= hard_state_.term);
   log_.reset(point.index, point.term);
+  lineage_.truncate_from(committed_.next());
+  lineage_.extend(point.index, point.index, point.term);
   configurations_.clear();
   configurations_.push_back({point.index, normalized(std::move(point.configuration))});
   committed_ = point.index;
@@ -434,6 +441,11 @@ Output Node::take_output(bool can_apply) {
   }
   note_recovered_entries();
   Output output = std::exchange(output_, {});
+  if (!forks_.empty()) {
+    const auto is_for_forked = [this](const Message& message) { return is_forked(message.to); };
+    std::erase_if(output.messages, is_for_forked);
+    std::erase_if(output.after_persist, is_for_forked);
+  }
   fill_persist(output);
   is_apply_busy_ = !can_apply;
   if (can_apply) fill_committed(output);

@@ -90,6 +90,13 @@ struct NodeStart {
   // Set if the store is damaged. `applied` is then any entry that is known to be committed, and `configuration` is the one
   // at this earlier index; it may be empty.
   std::optional<Index> damaged_at{};
+  Lineage lineage{};  // see lineage_of(); without spans it is made from the log alone
+};
+
+// Where the history of another member parts from this member's.
+struct Fork {
+  Index index;          // the first entry that is known to differ
+  Term seen_in_term{};  // set if an append of this term has shown the fork, and not the member's lineage
 };
 
 // What the own log still takes.
@@ -174,7 +181,7 @@ class Node {
   base::Result<void> on_propose(base::Instant now, Proposal proposal);
   // The same for a change of the configuration. `request` is on its entry; for a change through a joint configuration,
   // on the entry that leaves it. A leader also refuses with change_in_progress, learner_not_ready, quorum_at_risk,
-  // last_whole_store, and with the errors of next_configuration.
+  // last_whole_store, only_copy_damaged, and with the errors of next_configuration.
   base::Result<void> on_propose_change(base::Instant now, RequestId request, ConfigurationChange change);
   // A linearizable read. Its answer comes in Output::reads with `tag`, unless a message was lost.
   base::Result<void> on_read(base::Instant now, std::uint64_t tag);
@@ -191,6 +198,8 @@ class Node {
   void install_snapshot(base::Instant now, SnapshotPoint point);
   // The store cannot be used any more. Nothing is applied until another one comes, from a leader or from a repair.
   void on_store_damaged(base::Instant now);
+  // This member holds_only_copy(), has found damage in its store, and goes on with that store. It adds no member meanwhile.
+  void set_lone_damage(bool is_damaged) { has_lone_damage_ = is_damaged; }
   // The log holds everything behind this committed entry.
   [[nodiscard]] bool can_apply_behind(Index index, Term term) const;
   // As install_snapshot(), for a store from any member. Call it only when can_apply_behind() or needs_snapshot() says so.
@@ -258,6 +267,9 @@ class Node {
   [[nodiscard]] std::size_t uncommitted_bytes() const { return uncommitted_bytes_; }
   [[nodiscard]] Index handed_to_apply() const { return applied_; }
   [[nodiscard]] bool is_store_damaged() const { return is_store_damaged_; }
+  // No other member votes, and none has acknowledged an entry.
+  [[nodiscard]] bool holds_only_copy() const;
+  [[nodiscard]] bool has_lone_damage() const { return has_lone_damage_ && holds_only_copy(); }
   // A mended store has made up for the damaged one once it has applied this entry.
   [[nodiscard]] Index whole_at() const { return whole_at_; }
   // The next entries to be applied are being read from the disk.
@@ -296,6 +308,17 @@ class Node {
   // survive a restart.
   [[nodiscard]] const std::optional<MissingEntry>& missing() const { return missing_; }
   [[nodiscard]] bool holds(const EntryId& committed) const;
+  // The members that hold another history. This member exchanges no messages with them.
+  [[nodiscard]] const std::map<NodeId, Fork>& forks() const { return forks_; }
+  [[nodiscard]] bool is_forked(NodeId member) const { return forks_.contains(member); }
+  // Whether a member of the configuration is among them.
+  [[nodiscard]] bool has_forks() const;
+  // The voters that are not known to hold another history are a majority.
+  [[nodiscard]] bool may_have_majority() const;
+  // Since this member started, a majority has told it of logs that lack entries which those members had acknowledged.
+  [[nodiscard]] bool has_met_restored_majority() const { return has_met_restored_majority_; }
+  // Should survive a restart: see NodeStart::lineage.
+  [[nodiscard]] Lineage lineage() const;
   // What this member tells another one when they connect.
   [[nodiscard]] Testimony testimony_for(NodeId member);
   [[nodiscard]] std::vector<Acknowledged> acknowledged_by_all();
@@ -379,6 +402,16 @@ class Node {
   [[nodiscard]] bool may_hold_forgotten_entries(EntryId last) const;
   void note_acknowledged();
 
+  // forks.cpp
+  [[nodiscard]] Index surely_committed() const;
+  void note_lineage(NodeId member, const Testimony& testimony);
+  void look_for_forks();
+  // True if the leader's entry at `index`, which has `term`, contradicts a committed entry.
+  bool note_contradiction(NodeId leader, Index index, Term term);
+  bool is_from_other_history(const Message& message);
+  void add_fork(NodeId member, Fork fork);
+  void note_restored_disk(NodeId member, EntryId last);
+
   // follower.cpp
   void follow(NodeId leader);
   void on_append(const Message& message, AppendRequest request);
@@ -443,6 +476,7 @@ class Node {
   HardState hard_state_;
   HardState persisted_hard_state_;  // as last put into a Persist
   NodeId leader_;
+  Lineage lineage_;  // its commit index is not kept up to date
   LogView log_;
   Index committed_;
   Index known_committed_;
@@ -452,6 +486,7 @@ class Node {
       configurations_;  // the base, then one per configuration entry that may still be truncated
 
   bool is_store_damaged_ = false;
+  bool has_lone_damage_ = false;
   Index whole_at_;
   bool is_reading_back_ = false;
   Index reading_back_from_;
@@ -468,6 +503,11 @@ class Node {
   std::optional<MissingEntry> missing_;
   AcknowledgedEntries acknowledged_;
   LogEnds log_ends_;
+
+  std::map<NodeId, Lineage> told_lineages_;
+  std::map<NodeId, Fork> forks_;
+  std::set<NodeId> restored_disks_;
+  bool has_met_restored_majority_ = false;
 
   bool do_all_know_promises_ = false;
   Index promised_;   // the highest promise of this term: a leader's own, or its leader's to a follower

@@ -79,6 +79,7 @@ struct ClusterView {
   bool is_without_leader = false;    // as far as this member knows
   bool holds_entries = false;        // in its log; after a restart `commit` is 0 until a leader has told it
   bool has_data = false;             // a key was ever written to its store
+  std::uint64_t revision = 0;        // of its store; 0: not known
 };
 
 // Ask `address` and hand the answer to on_reply, or its absence to on_exchange_failed, with the same id.
@@ -138,6 +139,9 @@ struct BootstrapStatus {
   bool is_inferred = false;       // this run founds, or has founded, without a stated number of founders
   base::ClusterId other_cluster;  // of founded and joined: another one that answers under this service, else zero
   bool is_outranked = false;      // the other cluster stays; this member's has to go, and takes no clients (rule 8)
+  // The cluster is outranked, and no majority of other members counts on this one. If this member has never stored
+  // anything, it should begin anew and join the cluster that stays.
+  bool is_stray = false;
 };
 
 // The actions of both state machines. The ids of exchanges, writes and requests are unique among both.

@@ -38,13 +38,16 @@ constexpr std::uint64_t facts_have_data = 1ULL << 32;
 constexpr std::uint64_t facts_are_rebuilt = 1ULL << 33;
 constexpr std::uint64_t facts_are_outranked = 1ULL << 34;
 constexpr std::uint64_t facts_have_leader = 1ULL << 35;
-constexpr std::uint64_t facts_are_lone_restore = 1ULL << 36;
+constexpr std::uint64_t facts_are_lone = 1ULL << 36;
+constexpr unsigned facts_revision_shift = 37;
+constexpr std::uint64_t facts_revision_mask = 63;
 
 std::uint64_t to_bits(const ClusterFacts& facts) {
   if (!facts.is_stated) return 0;
   return facts_are_stated | (facts.has_data ? facts_have_data : 0) | (facts.is_rebuilt ? facts_are_rebuilt : 0) |
          (facts.is_outranked ? facts_are_outranked : 0) | (facts.has_leader ? facts_have_leader : 0) |
-         (facts.is_lone_restore ? facts_are_lone_restore : 0) | facts.founded_at;
+         (facts.is_lone ? facts_are_lone : 0) | (facts.revision_bits & facts_revision_mask) << facts_revision_shift |
+         facts.founded_at;
 }
 
 ClusterFacts to_facts(std::uint64_t bits) {
@@ -55,7 +58,8 @@ ClusterFacts to_facts(std::uint64_t bits) {
           (bits & facts_are_rebuilt) != 0,
           (bits & facts_are_outranked) != 0,
           (bits & facts_have_leader) != 0,
-          (bits & facts_are_lone_restore) != 0};
+          (bits & facts_are_lone) != 0,
+          static_cast<std::uint8_t>(bits >> facts_revision_shift & facts_revision_mask)};
 }
 
 void put(ByteWriter& writer, const PeerInfo& info) {

@@ -37,14 +37,11 @@ struct ClusterFacts {
   bool is_rebuilt = false;       // made from the data of a cluster that was given up: restored, or forced
   bool is_outranked = false;     // the sender knows another cluster of its service, and that one stays
   bool has_leader = false;       // the sender knows one now
-  bool is_lone_restore = false;  // it was restored from a backup, and the sender is its only member
+  bool is_lone = false;          // the sender is its only member, and it was not made by force-new-cluster
+  // The number of binary digits of its revision, which measures roughly how many writes it has taken; 0: not told.
+  std::uint8_t revision_bits = 0;
   bool operator==(const ClusterFacts&) const = default;
 };
-
-// Somebody has restored a backup onto one member while its cluster goes on: that member replaces nothing.
-[[nodiscard]] inline bool is_stray(const ClusterFacts& one, const ClusterFacts& beside) {
-  return one.is_lone_restore && beside.has_data && beside.has_leader && !beside.is_lone_restore;
-}
 
 // What a process says of itself in HELLO and in every reply to it.
 struct PeerInfo {

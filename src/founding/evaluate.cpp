@@ -2,6 +2,7 @@
 
 #include "base/assert.hpp"
 #include "founding/founding_fsm.hpp"
+#include "founding/rivals.hpp"
 
 // What a complete round of HELLO answers means (rules 2 to 6). That depends on the durable state of this member.
 namespace whitewater::founding {
@@ -61,14 +62,20 @@ void FoundingFsm::compare_origins(Round& round, const FounderSet& founders) cons
   }
 }
 
-// An operator has given up every cluster but the one that was rebuilt last. Their members must not keep a new one from
-// joining it. A stray restored member is the exception: with a joiner it would count as a cluster that replaces.
+// A cluster that has to go must not keep a new member from joining the one that stays. That applies to a stray member, to
+// a cluster that says that it is outranked, and to every cluster but the one that an operator has rebuilt last.
 void FoundingFsm::leave_out_replaced(Round& round) const {
-  std::erase_if(round.clusters, [&](const auto& cluster) {
-    return std::ranges::any_of(round.infos, [&](const auto& other) {
-      return other.second.token == options_.token && is_stray(cluster.second->cluster, other.second.cluster);
-    });
-  });
+  for (const auto& [id, witness] : round.clusters) {
+    const auto replaces_it = [&](const auto& item) {
+      const PeerInfo& other = item.second;
+      if (other.token != options_.token || other.members.empty() || other.cluster_id == id) return false;
+      const auto others_witness = round.clusters.find(other.cluster_id);
+      const bool stays = others_witness != round.clusters.end() && !others_witness->second->cluster.is_outranked;
+      return is_stray(facts_of(*witness), facts_of(other)) || (witness->cluster.is_outranked && stays);
+    };
+    if (std::ranges::any_of(round.infos, replaces_it)) round.given_up.insert(id);
+  }
+  std::erase_if(round.clusters, [&](const auto& cluster) { return round.given_up.contains(cluster.first); });
   const PeerInfo* newest = nullptr;
   for (const auto& [id, witness] : round.clusters) {
     if (!witness->cluster.is_rebuilt || witness->token != options_.token) continue;
@@ -162,6 +169,7 @@ void FoundingFsm::evaluate(base::Instant now) {
   // Restored data is meant to replace a cluster, and so is a rebuilt cluster.
   const bool sees_rebuilt = round.clusters.size() == 1 && round.clusters.begin()->second->cluster.is_rebuilt;
   if (!options_.origin.empty() || sees_rebuilt) clusters_seen_.clear();
+  for (const base::ClusterId id : round.given_up) clusters_seen_.erase(id);
   for (const auto& [id, witness] : round.clusters) clusters_seen_.insert(id);
   waiting_ = round.waiting;
   forget_heard(now, round);

@@ -78,8 +78,9 @@ class FoundingFsm {
   };
   // The round's answers by node id, once it is complete.
   struct Round {
-    std::map<base::NodeId, PeerInfo> infos;                          // without this member
-    std::map<base::ClusterId, const PeerInfo*> clusters;             // one witness each
+    std::map<base::NodeId, PeerInfo> infos;               // without this member
+    std::map<base::ClusterId, const PeerInfo*> clusters;  // one witness each
+    std::set<base::ClusterId> given_up;                   // clusters that have answered, and that another one replaces
     std::map<std::uint32_t, std::vector<const PeerInfo*>> ordinals;  // the others of this member's stem
     std::string waiting;             // a joiner waits to be added to its cluster, which may exist or be gone
     std::string conflict;            // two nodes under one ordinal, other stems

@@ -68,6 +68,11 @@ void ComparisonFsm::hurry(base::Instant now, const Survey& own) {
   start_over(own);
 }
 
+void ComparisonFsm::doubt_majority(base::Instant now, const Survey& own) {
+  doubts_majority_ = true;
+  hurry(now, own);
+}
+
 void ComparisonFsm::want_proof(base::Instant now, const Survey& own) {
   if (proof(now) == Proof::none && !pass_.is_hurried() && !has_open_difference()) hurry(now, own);
 }
@@ -224,7 +229,9 @@ std::optional<ComparisonFsm::Differs> ComparisonFsm::judge(base::Instant now, co
   const core::Configuration& configuration = surveys.own().configuration;
   for (const auto& [hash, members] : groups) {
     // A single voter cannot confirm its own hash.
-    if (members.size() > 1 && core::is_quorum(configuration, [&](NodeId voter) { return members.contains(voter); })) {
+    const bool is_majority =
+        members.size() > 1 && core::is_quorum(configuration, [&](NodeId voter) { return members.contains(voter); });
+    if (is_majority && (hash == own || !(doubts_majority_ || has_forks_))) {
       if (is_retry) close_difference(now, kind, surveys.own());
       if (hash == own) return std::nullopt;
       return Differs{"this member differs from " + names_of(surveys, members) + " in " + describe(trial.subject)};
@@ -241,8 +248,9 @@ std::optional<ComparisonFsm::Differs> ComparisonFsm::judge(base::Instant now, co
     if (is_retry) close_difference(now, kind, surveys.own());
     return std::nullopt;
   }
-  const std::string sentence =
-      "this member and " + names_of(surveys, opponents) + " differ in " + describe(trial.subject);
+  const std::string sentence = "this member and " + names_of(surveys, opponents) + " differ in " +
+                               describe(trial.subject) +
+                               (doubts_majority_ ? ", after a majority of the disks went back to older copies" : "");
   if (is_retry) {
     differences_.at(kind).opponents = std::move(opponents);
     differences_.at(kind).sentence = sentence;
@@ -280,6 +288,7 @@ void ComparisonFsm::end_pass(base::Instant now) {
   const bool is_fresh = pass_.is_hurried() || now - pass_.began_at() <= options_.proof_age_max;
   proven_at_ = is_fresh && !pass_.is_resumed() ? std::optional(now) : std::nullopt;
   was_last_partial_ = is_partial_;
+  if (!is_partial_ && !has_open_difference() && !pass_.is_resumed()) doubts_majority_ = false;
   position_ = {};
   pass_.end(now);
 }

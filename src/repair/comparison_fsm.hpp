@@ -47,6 +47,11 @@ class ComparisonFsm {
   void hurry(base::Instant now, const Survey& own);
   // The same, unless proof() has an answer or will have one.
   void want_proof(base::Instant now, const Survey& own);
+  // A majority has gone back to older disks, so this member may be the only one that is right. Until a whole pass has found
+  // no difference, a majority that disagrees with this member leads to a dispute, and not to a repair.
+  void doubt_majority(base::Instant now, const Survey& own);
+  // The same holds while some member is known to hold another history.
+  void set_has_forks(bool has_forks) { has_forks_ = has_forks; }
   // The store is damaged or replaced, and nothing that was found of it counts any more.
   void forget_store();
 
@@ -54,6 +59,8 @@ class ComparisonFsm {
   // What this member and others disagree about, while no majority decides; else empty.
   [[nodiscard]] std::string dispute(base::Instant now) const;
   [[nodiscard]] bool has_open_difference() const { return !differences_.empty(); }
+  // Should survive a restart.
+  [[nodiscard]] bool doubts_majority() const { return doubts_majority_; }
   [[nodiscard]] const Pass& pass() const { return pass_; }
   [[nodiscard]] kv::RecordId position() const { return position_; }
   [[nodiscard]] bool was_last_pass_partial() const { return was_last_partial_; }
@@ -105,6 +112,8 @@ class ComparisonFsm {
   std::optional<base::Instant> unanswered_since_;
   base::Instant ask_again_at_;
   std::optional<std::uint64_t> hurried_in_round_;
+  bool doubts_majority_ = false;
+  bool has_forks_ = false;
   bool is_partial_ = false;
   bool was_last_partial_ = false;
   std::optional<base::Instant> proven_at_;

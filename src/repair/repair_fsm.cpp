@@ -34,6 +34,7 @@ RepairFsm::RepairFsm(RepairOptions options, const replica::MemberFsm& member, co
       donor_(start.first_view, options.piece_bytes) {
   WW_ASSERT(damaged_.has_value() == node().is_store_damaged());
   look(now);
+  if (start.doubts_majority) comparison_.doubt_majority(now, surveys_.own());
 }
 
 void RepairFsm::look(base::Instant now) {
@@ -61,6 +62,10 @@ void RepairFsm::look(base::Instant now) {
   }
   donor_.close_unused_views(now);
   surveys_.of.insert_or_assign(surveys_.self, survey(now, have_surveys_spans_));
+  comparison_.set_has_forks(node().has_forks());
+  if (node().has_met_restored_majority() && !std::exchange(has_met_restored_majority_, true)) {
+    comparison_.doubt_majority(now, surveys_.own());
+  }
   is_doubted_ |= comparison_.has_open_difference();
   wants_proof_ &= store_state() == StoreState::whole && comparison_.proof(now) == Proof::none;
   if (wants_proof_) comparison_.want_proof(now, surveys_.own());
@@ -182,6 +187,7 @@ SurveyQuestion RepairFsm::question_for(NodeId member) const {
 
 void RepairFsm::on_surveys(base::Instant now, std::map<NodeId, Survey> others) {
   surveys_.of = std::move(others);
+  std::erase_if(surveys_.of, [this](const auto& survey) { return node().is_forked(survey.first); });
   ++surveys_.round;
   have_surveys_spans_ = std::exchange(asks_for_spans_, lacks_something(now));
   look(now);

@@ -32,6 +32,7 @@ struct RepairStart {
   std::uint64_t first_view = 0;
   PassStart comparison;
   kv::RecordId compared_upto;
+  bool doubts_majority = false;  // see ComparisonFsm::doubts_majority()
 };
 
 class RepairFsm {
@@ -138,6 +139,7 @@ class RepairFsm {
   std::optional<core::Fetched> fetched_;
   std::uint64_t fetched_in_round_ = 0;
   ComparisonFsm comparison_;
+  bool has_met_restored_majority_ = false;
   bool wants_proof_ = false;  // and has not had it since
   bool is_doubted_ = false;   // a compaction may end a difference, but not in a view that was opened before
   Donor donor_;

@@ -20,7 +20,7 @@ void LeaseClock::on_time(base::Instant now, const RaftState& raft) {
   const base::Duration tolerance = election_timeout_ / 2;
   if (std::exchange(applied_, raft.applied) != raft.applied || !raft.has_unapplied) last_progress_ = now;
   const bool is_stuck = now - last_progress_ > tolerance;
-  const bool was_running = std::exchange(is_running_, raft.has_leader && !is_stuck && !is_log_full_);
+  const bool was_running = std::exchange(is_running_, raft.has_leader && !is_stuck && !refuses_renewals_);
   if (!is_running_) return;
 
   const base::Duration passed = now - std::exchange(last_running_, now);

@@ -32,7 +32,8 @@ class LeaseClock {
       : election_timeout_(election_timeout), last_running_(now), last_progress_(now) {}
 
   void on_time(base::Instant now, const RaftState& raft);
-  void set_log_full(bool is_full) { is_log_full_ = is_full; }
+  // The clock stands still while the cluster refuses renewals, as it does when the log is full.
+  void set_refuses_renewals(bool refuses) { refuses_renewals_ = refuses; }
 
   [[nodiscard]] Time now() const { return time_; }
   [[nodiscard]] bool is_running() const { return is_running_; }
@@ -50,7 +51,7 @@ class LeaseClock {
   base::Instant last_progress_;  // an entry was applied, or none waited
   core::Index applied_;
   core::Term term_;  // in which the clock last ran
-  bool is_log_full_ = false;
+  bool refuses_renewals_ = false;
   bool is_running_ = false;
   Time time_{0};
   Time term_start_{0};

@@ -44,7 +44,7 @@ class Lessor {
   // All leases of a store that this member begins with. Many are entered in slices, one in each on_changes().
   void begin(const kv::LeaseTable& leases);
   void on_time(base::Instant now, const RaftState& raft);
-  void set_log_full(bool is_full) { clock_.set_log_full(is_full); }
+  void set_refuses_renewals(bool refuses) { clock_.set_refuses_renewals(refuses); }
   void set_may_end(MayEnd may_end) { may_end_ = std::move(may_end); }
   void on_changes(const kv::LeaseTable& leases, std::span<const kv::LeaseChange> changes);
   // What the leader proposes now; nothing on a follower. What is lost is asked for again later.

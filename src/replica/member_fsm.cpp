@@ -113,7 +113,8 @@ void MemberFsm::tell(base::LogLevel level, std::string_view component, std::stri
 }
 
 void MemberFsm::on_message(base::Instant now, core::Message message) {
-  core::is_of_pulse(message.body) ? sickness_.on_message(now, message) : replica_.on_message(now, std::move(message));
+  if (!core::is_of_pulse(message.body)) return replica_.on_message(now, std::move(message));
+  if (!replica_.node().is_forked(message.from)) sickness_.on_message(now, message);
 }
 
 void MemberFsm::on_peer_gone(base::Instant now, core::NodeId peer) {
@@ -127,6 +128,7 @@ void MemberFsm::on_tick(base::Instant now, const LogStatus& log, ProcessStatus p
   // First, or the pause between two ticks would count as lag.
   note_catch_up(now);
   watch_sickness(log.oldest_write_age, process);
+  watch_forks();
   count_leases();
   if (replica_.is_store_damaged()) return;
   if (!is_frozen_) {
@@ -146,6 +148,21 @@ void MemberFsm::note_catch_up(base::Instant now) {
   const bool is_as_far_as_before = applied >= std::min(log_end_at_start_, node.log().last_index());
   catch_up_.observe(now, node.known_committed(), applied,
                     is_as_far_as_before && node.log().matches(applied, node.term()));
+}
+
+void MemberFsm::watch_forks() {
+  const core::Node& node = replica_.node();
+  std::erase_if(told_forks_, [&](core::NodeId member) { return !node.is_forked(member); });
+  for (const auto& [id, fork] : node.forks()) {
+    if (!told_forks_.insert(id).second) continue;
+    const core::Member* member = node.configuration().find(id);
+    tell(
+        base::LogLevel::error, "raft",
+        "two histories: " + (member != nullptr ? member->name : base::to_hex(id)) +
+            " holds other entries than this member, as happens after a majority of the disks was restored from copies. "
+            "Neither history is changed until you choose one: see `whitewater doctor`",
+        {{"peer_id", base::to_hex(id)}, {"from_index", fork.index.value}});
+  }
 }
 
 void MemberFsm::watch_disk(base::Duration write_age) {
@@ -304,7 +321,7 @@ void MemberFsm::watch_log_room(bool is_log_full, core::LogRoom room) {
   if (!is_full) log_had_room_at_ = replica_.now();
   const bool is_being_freed = !is_volume_full_ && replica_.now() - log_had_room_at_ < log_freeing_time_max;
   replica_.set_log_full(is_full, is_being_freed);
-  lessor_.set_log_full(is_full);
+  lessor_.set_refuses_renewals(is_full || refuses_clients_);
   const bool is_lasting = are_followers_full && !is_being_freed;
   if (is_lasting && !are_full_followers_told_) {
     tell(base::LogLevel::warn, "log",

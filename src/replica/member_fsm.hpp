@@ -101,6 +101,8 @@ class MemberFsm {
   [[nodiscard]] MemberEffects take_effects(bool is_log_full, core::LogRoom room = {});
   [[nodiscard]] bool has_more() const { return replica_.has_more(); }
 
+  // While the whole cluster refuses its clients they cannot renew their leases, so no lease expires.
+  void set_refuses_clients(bool refuses) { refuses_clients_ = refuses; }
   void set_may_end(MayEnd may_end) { lessor_.set_may_end(std::move(may_end)); }
 
   [[nodiscard]] const CatchUp& catch_up() const { return catch_up_; }
@@ -128,6 +130,7 @@ class MemberFsm {
   void propose_for_leases(base::Instant now);
   void propose_compaction(base::Instant now);
   void on_compaction_done(const ProposalDone& done);
+  void watch_forks();
   void watch_disk(base::Duration write_age);
   void note_catch_up(base::Instant now);
   void watch_sickness(base::Duration write_age, ProcessStatus process);
@@ -149,8 +152,10 @@ class MemberFsm {
   ReplicationWatch replication_;
   Lessor lessor_;
   const kv::Store* counted_store_ = nullptr;  // a snapshot brings another
-  bool is_frozen_ = false;                    // kv::StandbyState::is_frozen
-  std::set<Ticket> lessor_tickets_;           // of the lessor's own proposals, which no client waits for
+  std::set<core::NodeId> told_forks_;
+  bool refuses_clients_ = false;
+  bool is_frozen_ = false;           // kv::StandbyState::is_frozen
+  std::set<Ticket> lessor_tickets_;  // of the lessor's own proposals, which no client waits for
   AutoCompactor auto_compactor_;
   CompactionPace compaction_pace_;
   ImagePace image_pace_;

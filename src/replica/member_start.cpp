@@ -1,5 +1,6 @@
 #include "replica/member_start.hpp"
 
+#include <algorithm>
 #include <ranges>
 #include <utility>
 
@@ -21,6 +22,7 @@ core::NodeStart node_start(log::RecoveredLog& recovered, StoredState stored, bas
   start.acknowledged = std::move(stored.acknowledged);
   start.missing = stored.missing;
   start.damaged_at = stored.damaged_at;
+  start.lineage = std::move(stored.lineage);
   return start;
 }
 
@@ -33,8 +35,18 @@ std::vector<core::Member> members_to_ask(const core::NodeStart& start) {
 }
 
 core::Testimony testimony_at_start(core::Term term, core::EntryId last,
-                                   const std::vector<core::Acknowledged>& acknowledged, core::NodeId peer) {
-  return {term, {}, core::AcknowledgedEntries(acknowledged).of(peer).value_or(core::EntryId{}), last};
+                                   const std::vector<core::Acknowledged>& acknowledged, core::NodeId peer,
+                                   core::Lineage lineage) {
+  return {term, {},    core::AcknowledgedEntries(acknowledged).of(peer).value_or(core::EntryId{}),
+          last, false, std::move(lineage)};
+}
+
+core::Lineage lineage_at_start(const core::NodeStart& start, core::NodeId self) {
+  core::Lineage lineage = core::lineage_of(start.log, start.lineage, start.applied);
+  const auto noted = core::AcknowledgedEntries(start.acknowledged).of(self);
+  if (noted && lineage.term_at(noted->index) == noted->term)
+    lineage.committed = std::max(lineage.committed, noted->index);
+  return lineage;
 }
 
 core::EntryId end_of(const log::RecoveredLog& recovered) {

@@ -17,6 +17,7 @@ struct StoredState {
   std::optional<core::Index> damaged_at;  // see core::NodeStart
   std::vector<core::Acknowledged> acknowledged;
   std::optional<core::MissingEntry> missing;
+  core::Lineage lineage{};  // as the member has last written it down
 };
 
 // Takes the entries out of `recovered`. The time and the known term are left to the caller.
@@ -28,8 +29,10 @@ struct StoredState {
 
 // What a member without a replica tells `peer`. `last` is the end of its log.
 [[nodiscard]] core::Testimony testimony_at_start(core::Term term, core::EntryId last,
-                                                 const std::vector<core::Acknowledged>& acknowledged,
-                                                 core::NodeId peer);
+                                                 const std::vector<core::Acknowledged>& acknowledged, core::NodeId peer,
+                                                 core::Lineage lineage = {});
+// The lineage that a member tells before it has a replica. `start` is what node_start() has returned.
+[[nodiscard]] core::Lineage lineage_at_start(const core::NodeStart& start, core::NodeId self);
 [[nodiscard]] core::EntryId end_of(const log::RecoveredLog& recovered);
 
 // Whether `missing` replaces the note on the disk. After its introduction, a member that lacks entries that it has never

@@ -45,7 +45,7 @@ Replica::Replica(ReplicaOptions options, core::NodeStart start, std::unique_ptr<
       last_tick_(start.now),
       node_(options.node, std::move(start)),
       store_(std::move(store)),
-      pending_(first_sequence(options.incarnation)),
+      pending_(first_sequence(options.incarnation) + options.sequence_offset),
       next_read_tag_(first_sequence(options.incarnation)) {
   WW_ASSERT(store_ != nullptr);
   WW_ASSERT(store_->applied_index() == node_.handed_to_apply());
@@ -227,7 +227,8 @@ void Replica::on_snapshot_sent(base::Instant now, core::NodeId peer, core::Index
 void Replica::on_damage_found(base::Instant now, const std::string& sentence) {
   look_at_clock(now);
   store_->give_up_images();
-  if (is_alone() || node_.is_store_damaged()) return;
+  if (node_.is_store_damaged()) return;
+  if (is_alone()) return node_.set_lone_damage(true);
   store_->note_damage(sentence);
   node_.on_store_damaged(now_);
   end_requests(base::Errc::no_leader, base::Errc::dropped);

@@ -26,7 +26,8 @@ namespace whitewater::replica {
 
 struct ReplicaOptions {
   core::NodeOptions node;
-  base::Incarnation incarnation;                      // makes request ids unique over restarts
+  base::Incarnation incarnation;      // makes request ids unique over restarts
+  std::uint32_t sequence_offset = 0;  // random, so that a run on an older disk does not repeat the ids of a lost run
   base::Duration request_timeout = base::seconds(7);  // etcd's: 5 s and two election time-outs
   base::Duration read_retry_interval = base::milliseconds(500);
   std::size_t pending_proposals_max = 16384;  // more are refused with too_many_requests
@@ -143,6 +144,8 @@ class Replica {
   // Gives up the damaged store, to make room for a whole one.
   std::unique_ptr<kv::Store> take_damaged_store();
   void on_fetched(base::Instant now, core::Fetched fetched);
+  // The damage that this member has found while it is_alone() was a passing error.
+  void on_damage_refuted() { node_.set_lone_damage(false); }
   // Runs work on a store that is not known to be damaged. Damage that it meets stops the store's use, and not the member.
   // A member that is alone has no other store, so it goes on reading this one: is_read_only().
   template <class Work>
@@ -199,7 +202,7 @@ class Replica {
   [[nodiscard]] bool is_store_damaged() const {
     return node_.is_store_damaged() || store_->applied_index() < node_.whole_at();
   }
-  [[nodiscard]] bool is_alone() const { return node_.configuration().members().size() == 1; }
+  [[nodiscard]] bool is_alone() const { return node_.holds_only_copy(); }
   // This member is alone, and damage keeps it from applying or storing entries. It refuses writes, and answers reads from what
   // it has applied. The log keeps the rest for the next start.
   [[nodiscard]] bool is_read_only() const { return is_read_only_; }

@@ -107,7 +107,7 @@ bool is_left_by_member(std::string_view name) { return name != forced_name && na
 bool is_of_member(std::string_view name) {
   constexpr std::array names{"identity",   "log",     "store", "membership.jsonl", "attributes",   "ran_in",
                              "removed_in", "place",   "copy",  "missing",          "acknowledged", "founded_at",
-                             "restored",   "differs", "scrub", "guarded"};
+                             "restored",   "differs", "scrub", "guarded",          "lineage",      "restored_majority"};
   constexpr std::array beginnings{"store-", "store.", "founders-", "segment-"};
   return std::ranges::find(names, name) != names.end() ||
          std::ranges::any_of(beginnings, [&](std::string_view one) { return name.starts_with(one); });
@@ -265,8 +265,8 @@ log::DataDir open_data_dir(log::DataDirOptions options, const Rejoin& rejoin, ba
   }
   {
     log::DataDir directory = log::DataDir::open(options);
-    // Removed and without a cluster id: its cluster was gone before it added this member. It holds no data, so it may
-    // begin anew without rejoin_removed.
+    // Removed and without a cluster id: the member has given up a cluster in which it has stored nothing. So it may begin
+    // anew without rejoin_removed.
     const bool is_orphan = directory.meta().cluster.is_zero();
     if (directory.meta().state != log::MetaState::removed || !(is_orphan || may_rejoin(directory, rejoin)))
       return directory;
@@ -274,7 +274,7 @@ log::DataDir open_data_dir(log::DataDirOptions options, const Rejoin& rejoin, ba
         is_orphan ? empty_archive : std::string(archive_prefix) + base::to_hex(directory.meta().node);
     sink.warn("server",
               is_orphan
-                  ? "the cluster that this member waited for is gone, so it begins anew"
+                  ? "this member holds no data of its former cluster, so it begins anew"
                   : "this member was removed from its cluster and begins anew (rejoin_removed); what it held is kept",
               {{"folder", directory.path() + "/" + archive}});
     if (is_orphan) {

@@ -2,9 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <sstream>
+#include <tuple>
 #include <utility>
 
+#include "base/codec.hpp"
 #include "base/small_file.hpp"
 #include "runtime/sealed_text.hpp"
 
@@ -16,6 +19,7 @@ constexpr const char* missing_name = "missing";
 constexpr const char* place_name = "place";
 constexpr const char* copy_name = "copy";
 constexpr const char* closure_name = "closure";
+constexpr const char* lineage_name = "lineage";
 constexpr std::size_t file_bytes_max = 16UL << 10;
 
 }  // namespace
@@ -84,33 +88,61 @@ ClosureNote decode_closure(std::string_view text) {
   return closure;
 }
 
+std::string encode(const LineageNote& note) {
+  std::string bytes;
+  base::ByteWriter(bytes).u64(note.cluster.value);
+  return sealed(bytes + core::encode(note.lineage));
+}
+
+LineageNote decode_lineage_note(std::string_view text) {
+  base::ByteReader reader(unsealed(text).value_or(""));
+  const base::ClusterId cluster(reader.u64());
+  auto lineage = core::decode_lineage(reader.bytes(reader.remaining_bytes()));
+  return lineage ? LineageNote{cluster, std::move(*lineage)} : LineageNote();
+}
+
 MemberNotes::MemberNotes(std::string directory) : directory_(std::move(directory)) {
   const auto read = [&](const char* name) { return read_whole(directory_ + "/" + name, file_bytes_max); };
   acknowledged_ = decode_acknowledged(read(acknowledged_name));
   missing_ = decode_missing(read(missing_name));
   place_ = decode_place(read(place_name));
   closure_ = decode_closure(read(closure_name));
+  lineage_ = decode_lineage_note(read(lineage_name));
   is_copy_ = !read(copy_name).empty();
+}
+
+core::Lineage MemberNotes::lineage(base::ClusterId cluster) const {
+  return lineage_.cluster == cluster ? lineage_.lineage : core::Lineage();
 }
 
 std::vector<SmallFile> MemberNotes::files() const {
   std::vector<SmallFile> files;
-  if (!acknowledged_.empty() && !being_stored_) files.push_back({acknowledged_name, encode(acknowledged_)});
+  const bool is_settled = !being_stored_ && !is_store_failed_;
+  if (!acknowledged_.empty() && is_settled) files.push_back({acknowledged_name, encode(acknowledged_)});
+  if (lineage_ != LineageNote() && is_settled) files.push_back({lineage_name, encode(lineage_)});
   if (missing_) files.push_back({missing_name, encode(*missing_)});
   if (place_) files.push_back({place_name, encode(*place_)});
   if (closure_ != ClosureNote()) files.push_back({closure_name, encode(closure_)});
   return files;
 }
 
-std::function<bool()> MemberNotes::begin_storing(std::vector<core::Acknowledged> acknowledged) {
-  being_stored_ = std::move(acknowledged);
-  return [directory = directory_, text = encode(*being_stored_)] {
-    return base::replace_file(directory, acknowledged_name, text, base::Sync::no) == 0;
+std::function<bool()> MemberNotes::begin_storing(std::vector<core::Acknowledged> acknowledged, LineageNote lineage) {
+  std::vector<std::pair<const char*, std::string>> files;
+  if (acknowledged != acknowledged_ || is_store_failed_) files.emplace_back(acknowledged_name, encode(acknowledged));
+  if (lineage != lineage_ || is_store_failed_) files.emplace_back(lineage_name, encode(lineage));
+  if (files.empty()) return {};
+  being_stored_.emplace(std::move(acknowledged), std::move(lineage));
+  return [directory = directory_, files = std::move(files)] {
+    return std::ranges::all_of(files, [&](const auto& file) {
+      return base::replace_file(directory, file.first, file.second, base::Sync::no) == 0;
+    });
   };
 }
 
 void MemberNotes::end_storing(bool is_written) {
-  if (is_written) acknowledged_ = std::move(being_stored_.value());
+  // After a failure the content of the files is not known, so they are not compared until the next attempt has succeeded.
+  std::tie(acknowledged_, lineage_) = std::move(being_stored_.value());
+  is_store_failed_ = !is_written;
   being_stored_.reset();
 }
 
@@ -143,6 +175,8 @@ void MemberNotes::forget_members() {
   store(std::optional<core::MissingEntry>());
   remove_whole(directory_, acknowledged_name);
   acknowledged_.clear();
+  remove_whole(directory_, lineage_name);
+  lineage_ = {};
 }
 
 void MemberNotes::store(const Place& place) {

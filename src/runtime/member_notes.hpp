@@ -1,11 +1,12 @@
 // MemberNotes: what a member remembers about its cluster beside log and store: how far each member has acknowledged,
-// which committed entry its own log lacks, where its data last ran, and whether it is a copy. Small text files in the
-// data directory, which earlier versions leave alone. Owned by the server; the replica's thread. Decides nothing.
+// which committed entry its own log lacks, the lineage of that log, where its data last ran, and whether it is a copy. Small
+// files in the data directory, which earlier versions leave alone. Owned by the server; the replica's thread. Decides nothing.
 #pragma once
 
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/acknowledged.hpp"
@@ -30,6 +31,12 @@ struct ClosureNote {
   bool operator==(const ClosureNote&) const = default;
 };
 
+struct LineageNote {
+  base::ClusterId cluster{};  // the folder may have belonged to another one
+  core::Lineage lineage{};
+  bool operator==(const LineageNote&) const = default;
+};
+
 // Each ends with a checksum of what stands before it. Nothing for damaged text.
 [[nodiscard]] std::string encode(const std::vector<core::Acknowledged>& acknowledged);
 [[nodiscard]] std::vector<core::Acknowledged> decode_acknowledged(std::string_view text);
@@ -39,6 +46,8 @@ struct ClosureNote {
 [[nodiscard]] std::optional<Place> decode_place(std::string_view text);
 [[nodiscard]] std::string encode(const ClosureNote& closure);
 [[nodiscard]] ClosureNote decode_closure(std::string_view text);
+[[nodiscard]] std::string encode(const LineageNote& note);
+[[nodiscard]] LineageNote decode_lineage_note(std::string_view text);
 
 class MemberNotes {
  public:
@@ -48,6 +57,8 @@ class MemberNotes {
   [[nodiscard]] const std::optional<core::MissingEntry>& missing() const { return missing_; }
   [[nodiscard]] const std::optional<Place>& place() const { return place_; }
   [[nodiscard]] const ClosureNote& closure() const { return closure_; }
+  // Has no spans unless the note is of this cluster.
+  [[nodiscard]] core::Lineage lineage(base::ClusterId cluster) const;
   // Another member has said that this data is a copy whose original runs.
   [[nodiscard]] bool is_copy() const { return is_copy_; }
   [[nodiscard]] std::vector<SmallFile> files() const;
@@ -58,8 +69,9 @@ class MemberNotes {
   void store(const Place& place);
   void store(const ClosureNote& closure);
   void store_is_copy(bool is_copy);
-  // `acknowledged` changes all the time, so another thread writes it: give end_storing() what the returned work returns.
-  [[nodiscard]] std::function<bool()> begin_storing(std::vector<core::Acknowledged> acknowledged);
+  // These two change all the time, so another thread writes them: give end_storing() what the returned work returns. The
+  // function is empty if neither has changed.
+  [[nodiscard]] std::function<bool()> begin_storing(std::vector<core::Acknowledged> acknowledged, LineageNote lineage);
   void end_storing(bool is_written);
   // What was remembered of the members of a cluster that this one belongs to no more.
   void forget_members();
@@ -71,7 +83,10 @@ class MemberNotes {
   std::optional<Place> place_;
   ClosureNote closure_;
   bool is_copy_ = false;
-  std::optional<std::vector<core::Acknowledged>> being_stored_;  // meanwhile its file has either content
+  LineageNote lineage_;
+  // Meanwhile each of the two files has either its old or its new content.
+  std::optional<std::pair<std::vector<core::Acknowledged>, LineageNote>> being_stored_;
+  bool is_store_failed_ = false;
 };
 
 }  // namespace whitewater::runtime

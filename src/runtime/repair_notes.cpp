@@ -15,7 +15,8 @@ namespace {
 constexpr const char* repairs_name = "repairs";
 constexpr const char* differs_name = "differs";
 constexpr const char* scrub_name = "scrub";
-constexpr const char* guarded_name = "guarded";  // empty
+constexpr const char* guarded_name = "guarded";                      // empty
+constexpr const char* restored_majority_name = "restored_majority";  // empty
 constexpr std::size_t note_bytes_max = 32UL << 10;
 constexpr std::int64_t day_seconds = 86400;
 
@@ -53,6 +54,7 @@ RepairNotes::RepairNotes(std::string directory) : directory_(std::move(directory
   std::istringstream scrub(read(scrub_name));
   if (PassNotes passes; scrub >> passes.scrub >> passes.comparison) passes_ = passes;
   is_guarded_ = ::access((directory_ + "/" + guarded_name).c_str(), F_OK) == 0;
+  doubts_majority_ = ::access((directory_ + "/" + restored_majority_name).c_str(), F_OK) == 0;
 }
 
 std::uint32_t RepairNotes::repairs_in_a_day(std::int64_t unix_s) const {
@@ -93,17 +95,22 @@ void RepairNotes::store(const PassNotes& passes) {
   if (passes != passes_ && base::replace_file(directory_, scrub_name, text, base::Sync::no) == 0) passes_ = passes;
 }
 
-void RepairNotes::note_guarded(bool is_guarded) {
-  if (std::exchange(is_guarded_, is_guarded) == is_guarded) return;
-  if (is_guarded) (void)base::replace_file(directory_, guarded_name, "", base::Sync::no);
-  if (!is_guarded) (void)::unlink((directory_ + "/" + guarded_name).c_str());
+void RepairNotes::note_flag(const char* name, bool& flag, bool is_set) const {
+  if (std::exchange(flag, is_set) == is_set) return;
+  if (is_set) (void)base::replace_file(directory_, name, "", base::Sync::no);
+  if (!is_set) (void)::unlink((directory_ + "/" + name).c_str());
 }
+
+void RepairNotes::note_guarded(bool is_guarded) { note_flag(guarded_name, is_guarded_, is_guarded); }
+
+void RepairNotes::note_doubts_majority(bool doubts) { note_flag(restored_majority_name, doubts_majority_, doubts); }
 
 // `repairs` is not among them: an operator deletes it to forgive a disk.
 std::vector<SmallFile> RepairNotes::files() const {
   std::vector<SmallFile> files;
   if (!difference_.empty()) files.push_back({differs_name, sealed(difference_)});
   if (is_guarded_) files.push_back({guarded_name, ""});
+  if (doubts_majority_) files.push_back({restored_majority_name, ""});
   return files;
 }
 

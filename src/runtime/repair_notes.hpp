@@ -42,6 +42,8 @@ class RepairNotes {
   [[nodiscard]] const std::optional<PassNotes>& passes() const { return passes_; }
   // Auth was on when the store was last whole.
   [[nodiscard]] bool is_guarded() const { return is_guarded_; }
+  // See repair::ComparisonFsm::doubts_majority().
+  [[nodiscard]] bool doubts_majority() const { return doubts_majority_; }
   [[nodiscard]] std::vector<SmallFile> files() const;
 
   // A full volume may lose any of them. The next comparison finds a difference again.
@@ -50,9 +52,12 @@ class RepairNotes {
   void forget_difference();
   void store(const PassNotes& passes);
   void note_guarded(bool is_guarded);
+  void note_doubts_majority(bool doubts);
 
  private:
   [[nodiscard]] std::string repairs_text() const;
+  // The flag is set while an empty file of this name exists.
+  void note_flag(const char* name, bool& flag, bool is_set) const;
 
   std::string directory_;
   std::vector<std::int64_t> repaired_unix_s_;
@@ -60,6 +65,7 @@ class RepairNotes {
   std::string difference_;  // the file's text
   std::optional<PassNotes> passes_;
   bool is_guarded_ = false;
+  bool doubts_majority_ = false;
 };
 
 }  // namespace whitewater::runtime

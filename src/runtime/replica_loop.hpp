@@ -135,6 +135,8 @@ class ReplicaLoop final : public service::ReplicaAccess {
   // While set, this member counts as not caught up.
   void hold_clients_back(bool holds) { holds_clients_back_ = holds; }
   void set_may_end(replica::MayEnd may_end) { fsm_.set_may_end(std::move(may_end)); }
+  void on_damage_refuted() { fsm_.replica().on_damage_refuted(); }
+  void set_refuses_clients(bool refuses) { fsm_.set_refuses_clients(refuses); }
   void set_in_preferred_zone(bool is_in) { process_.is_in_preferred_zone = is_in; }
   // Members that are about to end and are not to lead.
   void set_leaving(std::set<base::NodeId> leaving) { fsm_.replica().set_leaving(std::move(leaving)); }

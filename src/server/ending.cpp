@@ -4,6 +4,7 @@
 #include <csignal>
 
 #include "cluster/leave_fsm.hpp"
+#include "kv/quota_table.hpp"
 #include "net/descriptor.hpp"
 #include "net/timeout.hpp"
 #include "server/parts.hpp"
@@ -26,6 +27,16 @@ constexpr base::Duration ask_again_after = base::milliseconds(50);
 
 base::Duration hand_over_max(const options::Options& options) {
   return base::milliseconds(2 * options.election_timeout_ms);
+}
+
+// The process goes on as a new member, since nobody may be there to start it again.
+[[noreturn]] void begin_anew(Parts& parts, const std::string& reason) {
+  parts.context.sink.warn("server", reason);
+  founding::BootstrapMeta meta;
+  meta.state = founding::MemberState::removed;  // and no cluster id: the next run sets the data aside
+  parts.disk.identity->store(meta);
+  parts.peering->member->replica.stop();
+  throw DiskChanged{};
 }
 
 }  // namespace
@@ -238,17 +249,23 @@ void end_removed(Parts& parts) {
                : "it will not take part any more. With --rejoin-removed it joins as a new member, and sets its data aside"));
 }
 
-// The cluster that this member waited to be added to is gone. The process goes on, since nobody may be there to start it.
+// The cluster that this member waited to be added to is gone.
 void end_orphaned(Parts& parts) {
   WW_ASSERT_MSG(parts.peering->member->replica.node().log().last_index().is_zero(),
                 "a member that holds entries was taken in");
-  parts.context.sink.warn("server", "this member waited to be added to cluster " +
-                                        base::to_hex(parts.disk.identity->cluster()) + ", which is gone or replaced");
-  founding::BootstrapMeta meta;
-  meta.state = founding::MemberState::removed;  // and no cluster id: the next run begins as a new member
-  parts.disk.identity->store(meta);
-  parts.peering->member->replica.stop();
-  throw DiskChanged{};
+  begin_anew(parts, "this member waited to be added to cluster " + base::to_hex(parts.disk.identity->cluster()) +
+                        ", which is gone or replaced");
+}
+
+void maybe_end_stray(Parts& parts) {
+  const founding::BootstrapStatus& status = parts.peering->bootstrap->status();
+  const runtime::ReplicaLoop& replica = parts.peering->member->replica;
+  if (!status.is_stray || replica.is_store_damaged() || replica.node().missing()) return;
+  const kv::Store& store = replica.store();
+  const bool has_applied_all = store.applied_index() == replica.node().log().last_index();
+  if (!has_applied_all || !store.is_blank() || !store.quotas().all().empty()) return;
+  begin_anew(parts, "this member has never stored anything in cluster " + base::to_hex(parts.disk.identity->cluster()) +
+                        ", so it leaves that cluster and joins cluster " + base::to_hex(status.other_cluster));
 }
 
 }  // namespace whitewater::server

@@ -49,5 +49,7 @@ class Ending final : public StopSteps, public cluster::OwnRemoval {
 // Each writes down what the next run has to know. A removed member then throws FatalError, an orphan DiskChanged.
 [[noreturn]] void end_removed(Parts& parts);
 [[noreturn]] void end_orphaned(Parts& parts);
+// Acts like end_orphaned() if this member is a stray one (founding::BootstrapStatus) and has never stored anything.
+void maybe_end_stray(Parts& parts);
 
 }  // namespace whitewater::server

@@ -39,7 +39,18 @@ void log_readiness(const Parts& parts, const Facts& facts, std::string& last_fai
   last_failing = std::move(failing);
 }
 
+std::function<bool()> begin_storing_notes(Parts& parts) {
+  runtime::ReplicaLoop& replica = parts.peering->member->replica;
+  std::vector<core::Acknowledged> acknowledged = replica.acknowledged_by_all();
+  return parts.disk.notes->begin_storing(std::move(acknowledged),
+                                         {parts.disk.identity->cluster(), replica.node().lineage()});
+}
+
 }  // namespace
+
+void store_last_notes(Parts& parts) {
+  if (const auto work = begin_storing_notes(parts)) parts.disk.notes->end_storing(work());
+}
 
 // Options that are read from the context at each use take effect by the copy; the others need a call here.
 void take_live_options(Parts& parts, const options::Options& changed) {
@@ -84,7 +95,11 @@ net::Awaitable<void> watch_member(Parts* parts) {
     }
     const options::Options& options = parts->context.options;
     member.replica.set_in_preferred_zone(!options.zone.empty() && options.zone == options.preferred_leader_zone);
-    if (parts->context.condition.is_orphaned && !parts->context.condition.is_stopping) end_orphaned(*parts);
+    member.replica.set_refuses_clients(own.serving.is_outranked);
+    if (!parts->context.condition.is_stopping) {
+      if (parts->context.condition.is_orphaned) end_orphaned(*parts);
+      maybe_end_stray(*parts);
+    }
     // As in etcd: from the moment at which it serves clients, and also as a learner.
     if (!is_announced && member.replica.has_caught_up()) is_announced = notify_systemd("READY=1");
     log_readiness(*parts, own, last_failing);
@@ -99,9 +114,7 @@ net::Awaitable<void> keep_notes(Parts* parts) {
   net::WorkerThread worker("notes");
   const std::string pod_uid = parts->context.options.pod_uid;
   while (true) {
-    if (auto acknowledged = member.replica.acknowledged_by_all(); acknowledged != notes.acknowledged()) {
-      notes.end_storing(co_await worker.run(notes.begin_storing(std::move(acknowledged))));
-    }
+    if (const auto work = begin_storing_notes(*parts)) notes.end_storing(co_await worker.run(work));
     if (member.takes_part() && !pod_uid.empty()) co_await worker.run([&] { parts->disk.identity->note_run(pod_uid); });
     co_await net::sleep_aligned(note_interval);
   }

@@ -14,6 +14,8 @@ void take_live_options(Parts& parts, const options::Options& changed);
 net::Awaitable<void> watch_member(Parts* parts);
 // Writes down how far the members have acknowledged, and that this run takes part.
 net::Awaitable<void> keep_notes(Parts* parts);
+// Writes the same notes once more, after keep_notes() has ended.
+void store_last_notes(Parts& parts);
 // Keeps the series that the cluster page plots.
 net::Awaitable<void> watch_activity(Parts* parts);
 

@@ -114,7 +114,7 @@ PeeringHooks peering_hooks(Parts& parts, std::string root_password) {
                 parts.services->watch().on_revision(revision);
                 if (parts.standby) parts.standby->on_revision();
               },
-          .on_store_gone = [&parts] { (void)parts.services->maybe_end_streams_for_damage(); },
+          .on_store_gone = [&parts] { (void)parts.services->maybe_end_streams(); },
           .on_removed = [&parts](const std::string& how) { parts.ending.on_removed(how); }};
 }
 
@@ -153,6 +153,8 @@ Parts::Parts(net::Executor executor, options::ConfigWatch& watched, About about,
   config.on_change([this](const options::Options& changed) { take_live_options(*this, changed); });
 }
 
-Parts::~Parts() = default;
+Parts::~Parts() {
+  if (peering->member && context.condition.is_stopping && !is_disk_late(disk)) store_last_notes(*this);
+}
 
 }  // namespace whitewater::server

@@ -230,6 +230,14 @@ bool ProcessHost::was_guarded() const { return parts_.disk.repairs->is_guarded()
 
 bool ProcessHost::sends_clients_away() const { return status::sends_clients_away(health_of(facts_of(parts_))); }
 
+bool ProcessHost::is_outranked() const { return parts_.peering->bootstrap->status().is_outranked; }
+
+std::string ProcessHost::trouble() const {
+  const status::HealthInput health = health_of(facts_of(parts_));
+  if (!health.damage.empty()) return health.damage;
+  return report_of(health.serving.obstacle_to(status::calls::any), health);
+}
+
 void ProcessHost::begin_proof() { parts_.peering->repairs->begin_proof(); }
 
 net::Awaitable<bool> ProcessHost::await_proof() {

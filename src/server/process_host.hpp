@@ -37,7 +37,9 @@ class ProcessHost final : public service::Host {
   repair::Condition condition() const override;
   net::Awaitable<std::vector<repair::MemberReport>> check(bool begins) override;
   bool was_guarded() const override;
+  bool is_outranked() const override;
   bool sends_clients_away() const override;
+  std::string trouble() const override;
   void begin_proof() override;
   net::Awaitable<bool> await_proof() override;
 

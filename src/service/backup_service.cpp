@@ -78,7 +78,7 @@ net::Awaitable<StreamEnd> BackupService::snapshot(SnapshotStream* stream, CallCo
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Snapshot"))) {
     co_return std::move(*refused);
   }
-  if (auto refused = host_.guard().refusal_of(calls::write)) co_return std::move(*refused);
+  if (auto refused = host_.guard().refusal_of(calls::snapshot)) co_return std::move(*refused);
   if (saves_ == saves_max) co_return api::to_status(api::Error::too_many_requests);
   Audit audit(host_.guard(), context->caller, "Snapshot");
   Save save(*this);
@@ -121,7 +121,7 @@ net::Awaitable<StreamEnd> BackupService::send_file(SnapshotStream* stream, Save*
   while (!save->is_whole) {
     const bool is_last = file.remaining_bytes() == 0;
     if (is_last && (!co_await host_.await_proof() || is_given_up(*save->store, replica))) {
-      co_return host_.guard().refusal_of(calls::write).value_or(refuse_for_damage());
+      co_return host_.guard().refusal_of(calls::snapshot).value_or(refuse_for_damage());
     }
     std::string blob =
         co_await reader.run([&] { return is_last ? file.take_digest() : file.take(snapshot_blob_bytes); });

@@ -61,6 +61,8 @@ status::ServingState Guard::state() {
   const kv::Store& store = replica->store();
   const Standby* standby = host_.standby();
   return {.is_store_damaged = replica->is_store_damaged(),
+          .is_outranked = host_.is_outranked(),
+          .is_diverged = replica->is_diverged(),
           .has_caught_up = replica->has_caught_up(),
           .serves_before_catch_up = serves_before_catch_up_,
           .waits_for_auth = waits_for_auth_ && !store.auth().was_ever_enabled(),
@@ -77,14 +79,20 @@ status::ServingState Guard::state() {
 Guard::Refusal Guard::refusal_of(status::CallClass call) {
   using enum status::Obstacle;
   switch (state().obstacle_to(call)) {
-    case none:
-      break;
     case no_replica:
       return refuse_because(
           api::Error::no_leader,
           "this member is not in a cluster now; ask another one. `whitewater doctor` tells its operator why");
     case store_damaged:
       return refuse_for_damage();
+    case outranked:
+      return refuse_because(api::Error::no_leader,
+                            "this member belongs to another cluster than its peers, and takes no clients; ask another "
+                            "one. `whitewater doctor` tells its operator more");
+    case diverged:
+      return refuse_because(api::Error::no_leader,
+                            "this member holds another history than its peers, and takes no clients; ask another one. "
+                            "`whitewater doctor` tells its operator more");
     case catching_up:
       return refuse_because(
           api::Error::no_leader,
@@ -108,13 +116,14 @@ Guard::Refusal Guard::refusal_of(status::CallClass call) {
       return api::to_status(kv::ErrorCode::standby);
     case fenced:
       return api::to_status(kv::ErrorCode::fenced);
+    default:
+      return std::nullopt;  // No other obstacle is in a call class: see status::served_anyway.
   }
-  return std::nullopt;
 }
 
 bool Guard::expects_leader() {
   const ReplicaAccess* replica = host_.replica();
-  if (replica == nullptr || !replica->node().expects_leader()) return false;
+  if (replica == nullptr || !replica->node().expects_leader() || host_.is_outranked()) return false;
   const Standby* standby = host_.standby();
   return standby == nullptr || !standby->is_stale();
 }

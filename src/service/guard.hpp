@@ -92,7 +92,7 @@ class Guard {
 
   // Whether clients are served now. Also without a replica.
   [[nodiscard]] bool serves_clients() {
-    return host_.replica() == nullptr ? serves_before_catch_up_ : serves(calls::client);
+    return host_.replica() == nullptr ? serves_before_catch_up_ : serves(calls::client | calls::any);
   }
 
   void note_refusal(const Caller& caller, std::string_view call, const api::Status& refusal);

@@ -67,6 +67,10 @@ class ReplicaAccess {
   // The store is damaged, or a repaired one is not yet as far as the damaged one was. No client may be told anything of it,
   // and its users and roles prove nothing: after a start it is an empty stand-in.
   [[nodiscard]] virtual bool is_store_damaged() const = 0;
+  // Other members hold another history than this one, and this one cannot go on without them.
+  [[nodiscard]] bool is_diverged() const {
+    return node().has_forks() && (!has_caught_up() || !node().may_have_majority());
+  }
   // This member is alone, and damage has stopped its store's writes.
   [[nodiscard]] virtual bool is_read_only() const = 0;
   // The volume is almost full, the store has grown to its quota, or its index to its share of the memory: what needs more
@@ -144,8 +148,12 @@ class Host {
   virtual net::Awaitable<std::vector<repair::MemberReport>> check(bool begins) = 0;
   // Auth was on when the store was last whole. A damaged store cannot tell.
   [[nodiscard]] virtual bool was_guarded() const = 0;
-  // This member still answers the calls that reach it, and relies on its probes to keep clients away.
+  // Another cluster under the same service stays, and this member's cluster has to go.
+  [[nodiscard]] virtual bool is_outranked() const = 0;
+  // See status::sends_clients_away().
   [[nodiscard]] virtual bool sends_clients_away() const = 0;
+  // Says for the operator how this member is damaged, outranked or diverged; empty if it is none of these. It names no key.
+  [[nodiscard]] virtual std::string trouble() const = 0;
   // Before the store is given to a backup: begins to compare it with other members, unless that has just been done.
   virtual void begin_proof() = 0;
   // When that has ended. False: this store is damaged, differs or is disputed. True also if no other member could answer.

@@ -98,6 +98,9 @@ Reply<pb::StatusResponse> status_of(Host& host) {
     status.add_errors("memberID:" + std::to_string(alarm.member.value) + " alarm:" + pb::AlarmType_Name(alarm.type) +
                       " ");
   }
+  if (is_damaged(host) || !host.guard().serves(calls::any)) {
+    if (std::string trouble = host.trouble(); !trouble.empty()) status.add_errors(std::move(trouble));
+  }
   if (status.leader() == 0) status.add_errors(api::to_status(api::Error::no_leader).message);
   return {header_of(host), std::move(status)};
 }

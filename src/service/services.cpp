@@ -180,12 +180,16 @@ std::vector<status::ClientLoad> Services::busiest_clients(std::size_t count) con
 
 void Services::end_waits() { all_->turns.end_waits(); }
 
-bool Services::maybe_end_streams_for_damage() {
-  if (!guard().state().is_store_damaged) return false;
-  (void)all_->watch.maybe_give_up_store();
-  all_->lease.end_keep_alives([](const Caller&) { return true; }, to_be_repeated(refuse_for_damage()));
+bool Services::maybe_end_streams() {
+  const auto everybody = [](const Caller&) { return true; };
+  const Guard::Refusal refusal = guard().refusal_of(calls::any | status::Obstacle::store_damaged);
+  if (!refusal) return false;
+  if (!all_->watch.maybe_give_up_store()) (void)all_->watch.end_calls(everybody, to_be_repeated(*refusal));
+  all_->lease.end_keep_alives(everybody, to_be_repeated(*refusal));
   return true;
 }
+
+bool Services::answers_only_operators() { return is_out_for_damage(all_->host) || !guard().serves(calls::any); }
 
 Diversion::Orders Services::divert(bool is_allowed) {
   ReplicaAccess* replica = all_->host.replica();

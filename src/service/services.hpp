@@ -56,9 +56,11 @@ class Services {
   // Of what clients do and read. Once in each status::sample_interval.
   void end_sample(base::Duration length);
   [[nodiscard]] std::vector<status::ClientLoad> busiest_clients(std::size_t count) const;
-  // While the replica is_store_damaged(): ends the watches and keep-alives, and the waits of locks and elections. True if so.
-  // Call it several times a second, and before a repaired store takes the damaged one's place.
-  bool maybe_end_streams_for_damage();
+  // While this member's store is damaged, or the member is outranked or diverged, this ends the watches and keep-alives and
+  // returns true. Call it several times a second, and before a repaired store takes the damaged one's place.
+  bool maybe_end_streams();
+  // This member refuses clients for a reason that may last, and tells an operator's status request what that reason is.
+  [[nodiscard]] bool answers_only_operators();
   // As Diversion::look.
   [[nodiscard]] Diversion::Orders divert(bool is_allowed);
 

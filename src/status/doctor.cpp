@@ -5,9 +5,11 @@
 #include <map>
 
 #include "base/advice.hpp"
+#include "base/ids.hpp"
 #include "status/absent_members.hpp"
 #include "status/damage_findings.hpp"
 #include "status/fields.hpp"
+#include "status/member_findings.hpp"
 #include "status/security.hpp"
 #include "status/sickness_findings.hpp"
 #include "status/standby_findings.hpp"
@@ -28,6 +30,7 @@ constexpr const char* placement_subject = "placement";
 constexpr const char* addresses_subject = "addresses";
 constexpr const char* history_subject = "history";
 constexpr const char* clients_subject = "clients";
+constexpr std::string_view list_step = "list every member in --peers, on every member, and restart them one by one";
 constexpr std::string_view crowd_step =
     "`whitewater top` shows the clients. Look for watches, streams or connections that this one opens and never closes; if it "
     "needs them all, give the members more memory";
@@ -41,7 +44,7 @@ std::string joined(const std::vector<std::string>& names) {
 bool is_waiting_for_cluster(const DoctorInput& in) { return in.health.phase == StartupPhase::waiting_for_peers; }
 
 std::size_t wanted_peers(const DoctorInput& in) {
-  return in.bootstrap.members != 0 ? in.bootstrap.members : static_cast<std::size_t>(in.bootstrap.expect);
+  return in.bootstrap.members != 0 ? lasting_members(in) : static_cast<std::size_t>(in.bootstrap.expect);
 }
 
 // Whether bootstrap itself names the next step; if not, the cause may be that discovery finds no peers.
@@ -138,6 +141,8 @@ const CheckRow* row_of(std::string_view check) {
 // Checks that fail only because of another failure are left out.
 bool is_consequence(std::string_view check, const DoctorInput& in, const AbsentMembers& absent) {
   if (check == "leader" && absent.explains_no_leader) return true;
+  // judge_histories() has the cause. The usual advice for these checks could cost one of the histories.
+  if (in.health.serving.is_diverged && (check == "leader" || check == "serving" || check == "applied")) return true;
   if (check == "applied" && !in.health.is_leader_known) return true;  // only a leader tells how far the cluster is
   if (!in.health.damage.empty()) {
     if (check == "serializable_read" || check == "applied" || check == "initial_check") return true;
@@ -170,7 +175,7 @@ void add_failed_checks(const DoctorInput& in, const AbsentMembers& absent, Findi
     } else if (const CheckRow* row = row_of(result.name)) {
       finding.about = row->about;
       finding.next_step = row->next_step;
-    } else if (in.health.phase == StartupPhase::serving && !in.health.outranked.empty()) {
+    } else if (in.health.phase == StartupPhase::serving && in.health.serving.is_outranked) {
       finding.about = bootstrap_subject;
       finding.next_step = "`whitewater members` at both shows who belongs to which";
     } else if (result.error == waits_for_auth_text) {
@@ -228,7 +233,7 @@ void add_quotas(const DoctorInput& in, Findings& findings) {
 }
 
 void add_bootstrap(const DoctorInput& in, Findings& findings) {
-  if (!in.bootstrap.other_cluster.empty() && in.health.outranked.empty()) {  // else a check says it
+  if (!in.bootstrap.other_cluster.empty() && !in.health.serving.is_outranked) {  // else a check says it
     findings.push_back({Severity::problem, bootstrap_subject,
                         in.bootstrap.rivalry.empty()
                             ? "another cluster, " + in.bootstrap.other_cluster + ", answers under this service"
@@ -236,14 +241,16 @@ void add_bootstrap(const DoctorInput& in, Findings& findings) {
                         "find its members with `whitewater members --endpoints` at each address, and stop those of the "
                         "wrong one. The runbook WhitewaterSeveralLeaders tells how they join again"});
   }
-  if (in.bootstrap.expect != 0 && in.bootstrap.members > in.bootstrap.expect) {
-    const std::string members = std::to_string(in.bootstrap.members);
+  if (in.bootstrap.expect != 0 && lasting_members(in) > in.bootstrap.expect) {
+    const std::string members = std::to_string(lasting_members(in));
+    const std::string state_it = "state --bootstrap-expect " + members + " on all members";
     findings.push_back({Severity::warning, bootstrap_subject,
                         "the cluster has " + members + " members, and after the loss of disks " +
                             std::to_string(in.bootstrap.expect) + " of them could found a second one",
-                        "state --bootstrap-expect " + members +
-                            " on all members; with the chart, `helm upgrade` with replicaCount=" + members +
-                            " does it, and restarts nobody"});
+                        in.discovery.method == "static"
+                            ? std::string(list_step) + ". Leave out --bootstrap-expect, or set it to " + members
+                            : state_it + "; with the chart, `helm upgrade` with replicaCount=" + members +
+                                  " does it, and restarts nobody"});
   }
   if (!in.bootstrap.is_inferred) return;
   const std::string count = in.bootstrap.members != 0 ? std::to_string(in.bootstrap.members) : "N";
@@ -298,7 +305,7 @@ void add_discovery(const DoctorInput& in, Findings& findings) {
     findings.push_back(
         {severity, discovery_subject,
          "records are missing: " + count + " of " + std::to_string(wanted) + " members are named by " + where + error,
-         discovery_step(in)});
+         discovery.method == "static" && error.empty() ? std::string(list_step) : discovery_step(in)});
   } else if (!discovery.last_error.empty()) {
     findings.push_back(
         {Severity::warning, discovery_subject,
@@ -444,7 +451,7 @@ void add_unready_peers(const DoctorInput& in, Findings& findings) {
     const auto is_damaged = [&](const repair::MemberReport& other) {
       return other.name == peer.name && other.report && other.report->condition != repair::Condition::whole;
     };
-    if (!peer.is_reachable || peer.is_ready || peer.symptom != base::Symptom::none ||
+    if (!peer.is_reachable || peer.is_ready || peer.fork_index != 0 || peer.symptom != base::Symptom::none ||
         std::ranges::any_of(in.damage.others, is_damaged))
       continue;
     findings.push_back({Severity::warning, members_subject, peer.name + " is not ready: " + peer.reason,
@@ -452,17 +459,40 @@ void add_unready_peers(const DoctorInput& in, Findings& findings) {
   }
 }
 
+std::string silent_peer_step(const DoctorInput& in, const DoctorInput::Peer& peer) {
+  const std::string remove = "`whitewater member remove " + base::to_hex(base::NodeId(peer.id)) + "`";
+  if (is_being_replaced(in, peer)) {
+    return "wait: a new member takes its place once that member has caught up. If this lasts, " + remove +
+           " takes the old one out";
+  }
+  if (in.discovery.method == "dns-name") {
+    return "start it again, or start a new member, which takes its vote. If it was scaled in, " + remove +
+           " takes it out now";
+  }
+  // Peers are listed where there is no Kubernetes.
+  const std::string look = in.discovery.method == "static"
+                               ? "look at its process and its log (`systemctl status whitewater` at its machine)"
+                               : "`kubectl get pod " + peer.name + "` and its log";
+  return look + "; a member that stays away is replaced by a new one of its name";
+}
+
+void add_backup(const DoctorInput& in, Findings& findings) {
+  const std::int64_t silence_s = in.unix_s - in.backup_verified_unix_s;
+  if (in.backup_verified_unix_s == 0 || silence_s < backup_silence_s_max) return;
+  findings.push_back(
+      {Severity::warning, "backup", "the backup has stood still for " + std::to_string(silence_s / 60) + " min",
+       "read the log of `whitewater backup`; after a rotation it needs the new secret or certificate too. If "
+       "it was stopped for good, this warning ends when the members restart"});
+}
+
 void add_peers(const DoctorInput& in, const AbsentMembers& absent, Findings& findings) {
   for (const auto& peer : in.peers) {
     const bool is_told = std::find(absent.members.begin(), absent.members.end(), &peer) != absent.members.end();
     if (peer.is_reachable || is_told) continue;
-    // Peers are listed where there is no Kubernetes.
-    const std::string look = in.discovery.method == "static"
-                                 ? "look at its process and its log (`systemctl status whitewater` at its machine)"
-                                 : "`kubectl get pod " + peer.name + "` and its log";
     findings.push_back({Severity::warning, members_subject, peer.name + " (" + peer.address + "): " + peer.reason,
-                        look + "; a member that stays away is replaced by a new one of its name"});
+                        silent_peer_step(in, peer)});
   }
+  add_too_few_voters(in, findings);
   add_unready_peers(in, findings);
   add_doubles(in, findings);
   for (const auto& peer : in.peers) {
@@ -535,13 +565,14 @@ std::string_view describe(Severity severity) { return severity_names.at(static_c
 
 std::vector<Finding> diagnose(const DoctorInput& input) {
   Findings findings;
-  const AbsentMembers absent = judge_absent_members(input);
+  if (std::optional<Finding> histories = judge_histories(input)) findings.push_back(std::move(*histories));
+  const AbsentMembers absent = input.health.serving.is_diverged ? AbsentMembers() : judge_absent_members(input);
   if (absent.explains_no_leader) findings.push_back(*absent.finding);
   add_failed_checks(input, absent, findings);
   if (findings.empty() && !is_known_to_load(input.health)) {
     findings.push_back({Severity::ok,
                         members_subject,
-                        "ready: " + role_text(input) + " a cluster of " + std::to_string(input.bootstrap.members),
+                        "ready: " + role_text(input) + " a cluster of " + std::to_string(lasting_members(input)),
                         {}});
   }
   if (absent.finding && !absent.explains_no_leader) findings.push_back(*absent.finding);
@@ -557,6 +588,7 @@ std::vector<Finding> diagnose(const DoctorInput& input) {
   add_config(input, findings);
   add_disk(input, findings);
   add_history(input, findings);
+  add_backup(input, findings);
   add_clients(input, findings);
   add_quotas(input, findings);
   add_standby(input, findings);

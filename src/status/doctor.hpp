@@ -25,6 +25,9 @@ inline constexpr std::int64_t slow_write_us_min = 10'000;
 // Nothing in Raft needs a common clock. Certificates, tokens and people who compare log lines do.
 inline constexpr std::int64_t clock_offset_ms_max = 1'000;
 
+// `whitewater backup` reports several times a minute. After this long without a report it counts as standing still.
+inline constexpr std::int64_t backup_silence_s_max = 120;
+
 // Below, an operator is told that a certificate expires.
 inline constexpr std::int64_t certificate_days_min = 21;
 
@@ -72,6 +75,12 @@ struct DoctorInput {
     bool is_second_choice = false;  // epoll, although the operator did not ask for it
     std::string next_step;          // what makes io_uring usable here
   };
+  // What a member's store holds, for the choice between two histories.
+  struct Holdings {
+    std::uint64_t commit_index = 0;
+    std::int64_t revision = 0;  // 0: the member has not told it
+    std::uint64_t keys = 0;
+  };
   struct Peer {
     std::string name;
     std::string address;
@@ -86,6 +95,9 @@ struct DoctorInput {
     std::optional<std::int64_t> absent_ms;   // since discovery, which still names others, no longer names it
     base::Symptom symptom = base::Symptom::none;
     bool is_ready = true;
+    std::uint64_t id = 0;
+    std::uint64_t fork_index = 0;  // from this entry on it holds another history than this member; 0: it does not
+    Holdings holdings{};
   };
   // Where etcd's users look first.
   struct EtcdPort {
@@ -154,9 +166,11 @@ struct DoctorInput {
   Certificate certificate;  // that clients see
   Security security;
   std::vector<Listener> listeners;
-  std::int64_t unix_s = 0;           // now
-  std::vector<Peer> peers;           // the other members of the configuration
-  std::vector<VoterPlace> voters;    // of the configuration, this member included
+  Holdings holdings;
+  std::int64_t backup_verified_unix_s = 0;  // the newest that any member was told; 0: none was
+  std::int64_t unix_s = 0;                  // now
+  std::vector<Peer> peers;                  // the other members of the configuration
+  std::vector<VoterPlace> voters;           // of the configuration, this member included
   std::uint64_t members_wanted = 0;  // how many members there should be, as the request states; 0: any number is fine
   std::uint64_t max_voters = 7;      // of the options: further members have no vote
 };

@@ -20,9 +20,21 @@ namespace {
 
 using Text = std::string;
 using CheckFunction = Text (*)(const HealthInput&);
+constexpr std::size_t obstacles_per_check_max = 7;
+// A check of readiness has no function. It reports the first of its obstacles that applies, so that the probes cannot
+// report a state which availability.hpp does not know.
 struct Check {
   std::string_view name;
-  CheckFunction run;
+  CheckFunction function = nullptr;
+  std::array<Obstacle, obstacles_per_check_max> obstacles{};
+
+  [[nodiscard]] Text run(const HealthInput& in) const {
+    if (function != nullptr) return function(in);
+    for (const Obstacle obstacle : obstacles) {
+      if (Text text = report_of(obstacle, in); !text.empty()) return text;
+    }
+    return {};
+  }
 };
 
 Text check_event_loop(const HealthInput& in) {
@@ -48,12 +60,7 @@ Text starting(const HealthInput& in) {
   return text;
 }
 
-Text check_initial_check(const HealthInput& in) {
-  return in.awaits_initial_check ? "the store has not been compared with the other members since the start" : Text();
-}
-
-Text check_applied(const HealthInput& in) {
-  if (in.serving.has_caught_up && in.applied_lag_ms <= applied_lag_ms_max) return {};
+Text catching_up(const HealthInput& in) {
   if (in.applied_index >= in.committed_index) {
     return in.is_leader_known ? "catching up: the leader has not told yet how far the cluster is"
                               : "catching up: only a leader can tell how far the cluster is";
@@ -62,69 +69,11 @@ Text check_applied(const HealthInput& in) {
          " entries are applied";
 }
 
-// Why these calls are refused, for the operator; empty: they are served.
-Text explain(CallClass call, const HealthInput& in) {
-  switch (in.serving.obstacle_to(call)) {
-    case Obstacle::no_replica:
-      return starting(in);
-    case Obstacle::store_damaged:
-    case Obstacle::read_only:
-      return "the store is damaged";
-    case Obstacle::catching_up:
-      return in.awaits_initial_check ? check_initial_check(in) : check_applied(in);
-    case Obstacle::enabling_auth:
-      return Text(waits_for_auth_text);
-    case Obstacle::disputed:
-      return "the members' data differ";
-    case Obstacle::standby_loading:
-      return Text(standby_loading_text);
-    case Obstacle::fenced:
-      return "a standby has fenced this cluster";
-    case Obstacle::standby:
-    case Obstacle::none:
-      break;
-  }
-  return {};
-}
-
-Text check_serializable_read(const HealthInput& in) {
-  return in.serving.is_store_damaged ? explain(calls::store, in) : in.store_error;
-}
+Text corrupt_alarm(std::string_view cause) { return "alarm activated: CORRUPT: " + Text(cause); }
 
 Text check_started(const HealthInput& in) {
   return in.phase >= StartupPhase::waiting_for_peers ? Text() : starting(in);
 }
-
-Text check_data_corruption(const HealthInput& in) {
-  constexpr CallClass alarms = CallClass() | Obstacle::disputed | Obstacle::read_only | Obstacle::fenced;
-  const Text cause = in.damage.empty() ? explain(alarms, in) : in.damage;
-  return cause.empty() ? cause : "alarm activated: CORRUPT: " + cause;
-}
-
-// When two clusters are behind one service only one of them may serve clients.
-Text check_serving(const HealthInput& in) {
-  if (in.phase != StartupPhase::serving || !in.serving.has_replica) return starting(in);
-  if (!in.outranked.empty()) return in.outranked;
-  if (in.serving.is_stale && in.serving.has_caught_up) return in.staleness;
-  if (is_known_to_load(in)) return Text(standby_loading_text);
-  // A store that has not caught up cannot tell whether auth is on.
-  return in.serving.waits_for_auth && in.serving.has_caught_up ? Text(waits_for_auth_text) : in.overload;
-}
-
-Text check_member(const HealthInput& in) {
-  return in.member == Standing::none ? "not a member of the cluster" : Text();
-}
-
-Text check_non_learner(const HealthInput& in) {
-  const bool fails = in.member == Standing::learner && !in.is_learner_by_intent;
-  return fails ? "this member is a learner and not yet promoted" : Text();
-}
-
-Text check_leader(const HealthInput& in) { return in.is_leader_known ? Text() : "etcdserver: no leader"; }
-
-Text check_not_draining(const HealthInput& in) { return in.is_draining ? "draining" : Text(); }
-
-Text check_disk(const HealthInput& in) { return late_write(in, in.disk_stall_limit_ms); }
 
 // Not part of readiness: the log fills on all members at about the same time, and without ready members reads would end
 // with the writes.
@@ -137,32 +86,43 @@ Text check_proof(const HealthInput& in) { return in.proof_error ? *in.proof_erro
 constexpr std::array livez_checks{Check{"serializable_read", check_store_error}, Check{"event_loop", check_event_loop},
                                   Check{"disk_watchdog", check_disk_watchdog}, Check{"fatal", check_fatal}};
 constexpr std::array startupz_checks{Check{"started", check_started}, Check{"fatal", check_fatal}};
-// etcd's names for what etcd checks too, in its order.
-constexpr std::array readyz_checks{Check{"data_corruption", check_data_corruption},
-                                   Check{"serializable_read", check_serializable_read},
-                                   Check{"non_learner", check_non_learner},
-                                   Check{"serving", check_serving},
-                                   Check{"member", check_member},
-                                   Check{"leader", check_leader},
-                                   Check{"applied", check_applied},
-                                   Check{"initial_check", check_initial_check},
-                                   Check{"disk", check_disk},
-                                   Check{"not_draining", check_not_draining}};
+// etcd's names for what etcd checks too.
+constexpr Check data_corruption_check{
+    "data_corruption", nullptr, {Obstacle::damage_reported, Obstacle::disputed, Obstacle::read_only, Obstacle::fenced}};
+constexpr Check serializable_read_check{
+    "serializable_read", nullptr, {Obstacle::store_damaged, Obstacle::store_failed}};
+constexpr Check non_learner_check{"non_learner", nullptr, {Obstacle::learner}};
+constexpr Check serving_check{"serving",
+                              nullptr,
+                              {Obstacle::no_replica, Obstacle::outranked, Obstacle::diverged, Obstacle::stale_standby,
+                               Obstacle::standby_loading, Obstacle::enabling_auth, Obstacle::overloaded}};
+constexpr Check member_check{"member", nullptr, {Obstacle::not_member}};
+constexpr Check leader_check{"leader", nullptr, {Obstacle::no_leader}};
+constexpr Check applied_check{"applied", nullptr, {Obstacle::catching_up, Obstacle::behind}};
+constexpr Check initial_check{"initial_check", nullptr, {Obstacle::unchecked}};
+constexpr Check disk_check{"disk", nullptr, {Obstacle::disk_stalled}};
+constexpr Check not_draining_check{"not_draining", nullptr, {Obstacle::draining}};
+
+// In etcd's order.
+constexpr std::array readyz_checks{
+    data_corruption_check, serializable_read_check, non_learner_check, serving_check, member_check,
+    leader_check,          applied_check,           initial_check,     disk_check,    not_draining_check};
+static_assert(std::ranges::all_of(readyz_checks, [](const Check& check) { return check.function == nullptr; }));
 constexpr std::array healthz_checks{Check{"started", check_started},
                                     Check{"event_loop", check_event_loop},
                                     Check{"disk_watchdog", check_disk_watchdog},
                                     Check{"fatal", check_fatal},
-                                    Check{"data_corruption", check_data_corruption},
-                                    Check{"serializable_read", check_serializable_read},
-                                    Check{"non_learner", check_non_learner},
-                                    Check{"serving", check_serving},
-                                    Check{"member", check_member},
-                                    Check{"leader", check_leader},
-                                    Check{"applied", check_applied},
-                                    Check{"initial_check", check_initial_check},
-                                    Check{"disk", check_disk},
+                                    data_corruption_check,
+                                    serializable_read_check,
+                                    non_learner_check,
+                                    serving_check,
+                                    member_check,
+                                    leader_check,
+                                    applied_check,
+                                    initial_check,
+                                    disk_check,
                                     Check{"space", check_space},
-                                    Check{"not_draining", check_not_draining}};
+                                    not_draining_check};
 // Runs only by name or with ?mode=write. As part of the kubelet's probe it would make every pod unready when the quorum
 // is lost, and the Service would have no members left.
 constexpr Check linearizable_check{"linearizable_read", check_proof};
@@ -298,17 +258,27 @@ api::HttpAnswer healthz_answer(const std::vector<CheckResult>& results, const He
 
 // Why this member takes no clients, whatever they ask; empty: it takes them.
 Text refusal_of_clients(const HealthInput& input) {
-  for (const CheckFunction check : {check_serializable_read, check_serving, check_not_draining}) {
-    if (Text error = check(input); !error.empty()) return error;
+  for (const Check* check : {&serializable_read_check, &serving_check, &not_draining_check}) {
+    if (Text error = check->run(input); !error.empty()) return error;
   }
-  return explain(calls::keys | Obstacle::enabling_auth, input);
+  // The checks above leave out what a member cannot know before it has caught up.
+  switch (input.serving.obstacle_to(calls::keys | Obstacle::enabling_auth)) {
+    case Obstacle::none:
+      return {};
+    case Obstacle::enabling_auth:
+      return Text(waits_for_auth_text);
+    case Obstacle::standby_loading:
+      return Text(standby_loading_text);
+    default:
+      return input.awaits_initial_check ? initial_check.run(input) : catching_up(input);
+  }
 }
 
 // etcd's order: alarms, then the leader, then the read.
 Text health_reason(const Probe& probe, const HealthInput& input) {
   if (!input.space_error.empty() && !contains(probe.excluded, "NOSPACE")) return "ALARM NOSPACE";
-  if (!check_data_corruption(input).empty() && !contains(probe.excluded, "CORRUPT")) return "ALARM CORRUPT";
-  if (is_known_to_load(input)) return "RANGE ERROR:" + check_serving(input);
+  if (!data_corruption_check.run(input).empty() && !contains(probe.excluded, "CORRUPT")) return "ALARM CORRUPT";
+  if (is_known_to_load(input)) return "RANGE ERROR:" + serving_check.run(input);
   if (!probe.is_serializable && !input.is_leader_known) return "RAFT NO LEADER";
   Text error = refusal_of_clients(input);
   if (error.empty() && !probe.is_serializable) error = check_proof(input);
@@ -327,6 +297,61 @@ api::HttpAnswer health_answer(const Probe& probe, const HealthInput& input) {
 }
 
 }  // namespace
+
+// A store that has not caught up cannot tell whether auth is on, or whether its cluster is a standby.
+std::string report_of(Obstacle obstacle, const HealthInput& in) {
+  const ServingState& state = in.serving;
+  const auto when = [](bool applies, std::string_view text) { return applies ? Text(text) : Text(); };
+  switch (obstacle) {
+    case Obstacle::no_replica:
+      return in.phase != StartupPhase::serving || !state.has_replica ? starting(in) : Text();
+    case Obstacle::store_damaged:
+      return when(state.is_store_damaged, "the store is damaged");
+    case Obstacle::outranked:
+      return when(state.is_outranked, in.outranked.empty() ? "another cluster stays" : std::string_view(in.outranked));
+    case Obstacle::diverged:
+      return when(state.is_diverged, diverged_text);
+    case Obstacle::catching_up:
+      return state.has_caught_up ? Text() : catching_up(in);
+    case Obstacle::enabling_auth:
+      return when(state.waits_for_auth && state.has_caught_up, waits_for_auth_text);
+    case Obstacle::disputed:
+      return state.is_disputed ? corrupt_alarm("the members' data differ") : Text();
+    case Obstacle::read_only:
+      return state.is_read_only ? corrupt_alarm("the store is damaged") : Text();
+    case Obstacle::standby_loading:
+      return when(is_known_to_load(in), standby_loading_text);
+    case Obstacle::fenced:
+      return state.is_fenced ? corrupt_alarm("a standby has fenced this cluster") : Text();
+    case Obstacle::stale_standby:
+      return when(state.is_stale && state.has_caught_up, in.staleness);
+    case Obstacle::damage_reported:
+      return in.damage.empty() ? Text() : corrupt_alarm(in.damage);
+    case Obstacle::store_failed:
+      return in.store_error;
+    case Obstacle::not_member:
+      return when(in.member == Standing::none, "not a member of the cluster");
+    case Obstacle::learner:
+      return when(in.member == Standing::learner && !in.is_learner_by_intent,
+                  "this member is a learner and not yet promoted");
+    case Obstacle::no_leader:
+      return when(!in.is_leader_known, "etcdserver: no leader");
+    case Obstacle::behind:
+      return in.applied_lag_ms > applied_lag_ms_max ? catching_up(in) : Text();
+    case Obstacle::unchecked:
+      return when(in.awaits_initial_check, "the store has not been compared with the other members since the start");
+    case Obstacle::disk_stalled:
+      return late_write(in, in.disk_stall_limit_ms);
+    case Obstacle::overloaded:
+      return in.overload;
+    case Obstacle::draining:
+      return when(in.is_draining, "draining");
+    case Obstacle::standby:  // A standby is ready: it serves reads, and forwards writes.
+    case Obstacle::none:
+      break;
+  }
+  return {};
+}
 
 std::string_view describe(StartupPhase phase) {
   switch (phase) {
@@ -394,7 +419,7 @@ std::vector<CheckResult> run_checks(ProbeKind kind, const HealthInput& input) {
 }
 
 bool sends_clients_away(const HealthInput& input) {
-  return input.is_draining || !input.outranked.empty() || !input.overload.empty();
+  return input.is_draining || !input.serving.serves(calls::any) || !input.overload.empty();
 }
 
 bool is_ready(const HealthInput& input) { return have_passed(run_checks(ProbeKind::readyz, input)); }

@@ -23,6 +23,9 @@ inline constexpr std::string_view waits_for_auth_text = "authentication is being
 inline constexpr std::string_view standby_loading_text =
     "this standby has not loaded its source yet; see `whitewater standby status`";
 
+inline constexpr std::string_view diverged_text =
+    "this member holds another history than the other members, and takes no clients";
+
 enum class StartupPhase : std::uint8_t {
   reading_metadata,  // the data directory's identity
   replaying_log,     // may take minutes; phase_text reports the progress
@@ -53,7 +56,7 @@ struct HealthInput {
   std::int64_t event_loop_gap_ms = 0;  // since the loop's previous turn, measured before this probe woke it
   std::int64_t disk_stalled_ms = 0;    // age of the oldest log write that has not returned; 0: none is late
   std::int64_t disk_stall_limit_ms = 5'000;
-  std::string outranked;  // why this cluster has to go: another one under the same service stays; empty: there is none
+  std::string outranked;  // why serving.is_outranked
   std::string staleness;  // why serving.is_stale; it names no key
   std::string overload;   // why not even a small request of a new client is served; empty: it is
   // Why there is no room for writes. They are refused while reads go on (etcd's alarm NOSPACE). Empty: there is room.
@@ -102,7 +105,9 @@ struct CheckResult {
 // The checks behind a probe in the order of its output; without exclusions. For log lines ("why not ready") and
 // metrics.
 [[nodiscard]] std::vector<CheckResult> run_checks(ProbeKind kind, const HealthInput& input);
-// The member relies on its probes to keep clients away, and still answers the calls that arrive.
+// What the probes say about this obstacle; empty if it does not apply.
+[[nodiscard]] std::string report_of(Obstacle obstacle, const HealthInput& input);
+// The member takes no clients for a reason that etcd has no alarm for.
 [[nodiscard]] bool sends_clients_away(const HealthInput& input);
 // A member that has not caught up cannot tell whether its cluster is a standby.
 [[nodiscard]] inline bool is_known_to_load(const HealthInput& in) {

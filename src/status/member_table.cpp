@@ -41,6 +41,9 @@ void fields(Fields& io, MemberRow& row) {
   io.sparse("symptom", symptom);
   const auto* known = std::ranges::find(base::symptoms, symptom, &base::SymptomRow::name);
   if (known != base::symptoms.end()) row.symptom = known->symptom;
+  io.sparse("revision", row.revision);
+  io.sparse("keys", row.keys);
+  io.sparse("backup_verified_unix_s", row.backup_verified_unix_s);
   io.raw("stats", row.stats);
 }
 

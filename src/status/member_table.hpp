@@ -52,12 +52,16 @@ struct MemberRow {
   std::string peer_tls{};
   std::string version{};  // of its executable; empty: an earlier one, which does not tell
   base::Symptom symptom = base::Symptom::none;
-  std::string stats{};        // MemberStats, as a JSON object; empty: not asked for, or not told
-  bool is_scaled_in = false;  // the StatefulSet has no place for it; not part of the table
+  // Set only while the member knows of another history: what its own store holds.
+  std::int64_t revision = 0;
+  std::uint64_t keys = 0;
+  std::int64_t backup_verified_unix_s = 0;  // as `whitewater backup` has last told this member; 0: it has not
+  std::string stats{};                      // MemberStats, as a JSON object; empty: not asked for, or not told
+  bool is_scaled_in = false;                // the StatefulSet has no place for it; not part of the table
   // Its clock minus the asking member's; not part of the table.
   std::optional<std::int64_t> clock_offset_ms;
 };
-// A list and a newline. Every key but "stats" and "symptom" is always there; an ordinal that is not known is "".
+// A list and a newline. Every key up to "version" is always there; an ordinal that is not known is "".
 [[nodiscard]] std::string encode_member_table(std::span<const MemberRow> rows);
 // Nothing for a body that is no such table.
 [[nodiscard]] std::optional<std::vector<MemberRow>> parse_member_table(std::string_view body);

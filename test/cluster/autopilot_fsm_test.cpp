@@ -2,6 +2,8 @@
 // and when it proposes nothing.
 #include "cluster/autopilot_fsm.hpp"
 
+#include <map>
+
 #include "catch.hpp"
 #include "core/solo_env.hpp"
 
@@ -93,6 +95,66 @@ void check_change(const std::optional<AutopilotDecision>& wanted, MembershipEven
 TEST_CASE("a cluster whose members all answer is not changed") {
   AutopilotEnv env(configuration({1, 2, 3}));
   CHECK_FALSE(env.run(seconds(30)).has_value());
+}
+
+TEST_CASE("S174: the configuration gets the address at which a member runs now") {
+  AutopilotEnv env(configuration({1, 2, 3}, {4}));
+  std::map<std::uint64_t, std::string> moved;
+  env.fsm.set_directory({.name_of = {}, .address_of = [&](const Member& one) { return moved[one.id.value]; }});
+  SECTION("of the leader itself, whose place a new disk can then take") {
+    moved[1] = "ww-9.svc:8090";
+    check_change(env.run_and_do(seconds(1)), MembershipEventKind::readdress, {{ChangeKind::readdress, 1}});
+    CHECK(env.solo.node.configuration().find(base::NodeId(1))->name == moved[1]);
+  }
+  SECTION("not of a member that does not answer") {
+    env.silent = {2};
+    CHECK_FALSE(env.run(seconds(3)).has_value());
+    moved[2] = "ww-9.svc:8090";
+  }
+  SECTION("not of a learner that would take the place of a voter") { moved[4] = "ww-2.svc:8090"; }
+  CHECK_FALSE(env.run(seconds(5)).has_value());
+}
+
+TEST_CASE("S174: a new member takes the vote of a silent member with its name, whatever their addresses are") {
+  const bool is_manual = GENERATE(false, true);
+  AutopilotEnv env(configuration({1, 2, 3}, {4}), {.is_manual = is_manual});
+  env.fsm.set_directory({.name_of = [](base::NodeId id) { return id.value >= 3 ? "third" : ""; }, .address_of = {}});
+  env.depart(3);  // It may only be restarting.
+  CHECK_FALSE(env.run(seconds(15)).has_value());
+  env.silent = {3};
+  const auto wanted = env.run(seconds(15));
+  if (is_manual) {
+    CHECK_FALSE(wanted.has_value());
+  } else {
+    check_change(wanted, MembershipEventKind::replace, {{ChangeKind::remove, 3}, {ChangeKind::promote, 4}});
+  }
+}
+
+TEST_CASE("where addresses are no places, a learner takes the vote of a voter that is away, which stays a member") {
+  Configuration members = configuration({1, 2, 3}, {4});
+  members.learners.front().name = members.voters[1].name;  // The address was used again.
+  AutopilotEnv env(members, {.dead_server_timeout = seconds(60), .is_anonymous = true});
+  CHECK_FALSE(env.run(seconds(15)).has_value());
+  env.silent = {3};
+  check_change(env.run_and_do(seconds(15)), MembershipEventKind::replace,
+               {{ChangeKind::demote, 3}, {ChangeKind::promote, 4}});
+  check_change(env.run(seconds(60)), MembershipEventKind::remove_dead, {{ChangeKind::remove, 3}});
+}
+
+TEST_CASE("S170: a member that holds another history is not removed for its silence") {
+  AutopilotEnv env(configuration({1, 2, 3}, {4}), {.dead_server_timeout = seconds(15)});
+  core::Testimony other;
+  other.lineage = {{{core::Index(1), core::Index(9), core::Term(7)}}, core::Index(9)};
+  env.solo.node.on_told(env.solo.now, base::NodeId(4), other);
+  CHECK_FALSE(env.run(seconds(30)).has_value());
+}
+
+TEST_CASE("S173: nobody joins a single member whose store is damaged, and the log says why") {
+  AutopilotEnv env(configuration({1}));
+  env.solo.node.set_lone_damage(true);
+  env.joiners = {member(2, "ww-2")};
+  CHECK_FALSE(env.run(seconds(5)).has_value());
+  CHECK(env.fsm.warning().find("store is damaged") != std::string::npos);
 }
 
 TEST_CASE("with manual membership nobody joins, gains or loses a vote, or leaves without a command") {

@@ -11,7 +11,7 @@ ww_test(test_core_paper SOURCES paper_election_test.cpp paper_membership_test.cp
 ww_test(test_core_hazards
   SOURCES hazard_durability_test.cpp hazard_disk_test.cpp hazard_replication_test.cpp hazard_election_test.cpp
           hazard_snapshot_test.cpp missing_entries_test.cpp promises_test.cpp failover_test.cpp log_ends_test.cpp
-          member_status_test.cpp
+          member_status_test.cpp forks_test.cpp
   LINK core_test_env)
 ww_test(test_core_transcripts SOURCES transcript_test.cpp LINK core_test_env)
 target_compile_definitions(test_core_transcripts_objects PRIVATE WHITEWATER_TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata")

@@ -92,7 +92,7 @@ TEST_CASE("S89: an empty member joins the cluster that has a leader, and not a s
   PeerInfo healthy = member_of(empty.peer(1), 9);
   healthy.cluster = {.is_stated = true, .has_data = true, .has_leader = true};
   PeerInfo stray = member_of(empty.peer(2), 7);
-  stray.cluster = {.is_stated = true, .has_data = true, .is_rebuilt = true, .is_lone_restore = true};
+  stray.cluster = {.is_stated = true, .has_data = true, .is_rebuilt = true, .is_lone = true};
   empty.round({healthy, stray});
   CHECK(empty.persist().cluster_id == base::ClusterId(9));
 }

@@ -12,14 +12,16 @@ constexpr std::uint32_t tuesday = monday + 86'400;
 
 // A member that belongs to a cluster of its own.
 struct Side : Bench {
-  Side(std::uint32_t ordinal, std::uint64_t cluster, ClusterFacts facts) : Bench(ordinal) {
-    disk = {MemberState::member, base::ClusterId(cluster), 0, {}, facts.founded_at,
-            facts.is_rebuilt,    facts.is_lone_restore};
+  Side(std::uint32_t ordinal, std::uint64_t cluster, ClusterFacts facts) : Bench(ordinal), own(facts) {
+    disk = {MemberState::member, base::ClusterId(cluster),         0, {}, facts.founded_at,
+            facts.is_rebuilt,    facts.is_rebuilt && facts.is_lone};
     start();
     see(facts.has_data);
   }
   void see(bool has_data, bool has_leader = true) {
     ClusterView view{base::Term(2), base::Index(7), {{options.node_id, options.advertise}}};
+    if (!own.is_lone) view.members.push_back({base::NodeId(900), "whitewater-9.ww:8090"});
+    view.revision = (1ULL << own.revision_bits) / 2;
     view.is_in_configuration = true;
     view.has_data = has_data;
     view.is_without_leader = !has_leader;
@@ -35,10 +37,12 @@ struct Side : Bench {
     fsm->on_tick(now);
     take();
   }
+
+  ClusterFacts own;
 };
 
 constexpr ClusterFacts restored_alone{
-    .is_stated = true, .has_data = true, .founded_at = tuesday, .is_rebuilt = true, .is_lone_restore = true};
+    .is_stated = true, .has_data = true, .founded_at = tuesday, .is_rebuilt = true, .is_lone = true};
 
 // HELLO in both directions.
 void meet(Side& a, Side& b) {
@@ -272,4 +276,75 @@ TEST_CASE("S89: a joiner stays with its cluster beside a stray restored member",
   stray.cluster = restored_alone;
   joiner.answer(stray);
   CHECK_FALSE(joiner.is_outranked());
+}
+
+TEST_CASE("S168: a cluster with a leader outranks an older trial, whatever that one holds", "[bootstrap]") {
+  const bool is_lone = GENERATE(false, true);
+  Side trial(1, 5,
+             {.is_stated = true, .has_data = true, .founded_at = monday, .is_lone = is_lone, .revision_bits = 20});
+  trial.see(true, is_lone);  // One member that is left of a trial with three has no leader.
+  Side real(0, 9, {.is_stated = true, .has_data = true, .founded_at = tuesday, .revision_bits = 3});
+  meet(real, trial);
+  CHECK_FALSE(real.is_outranked());
+  CHECK(trial.is_outranked());
+  CHECK(trial.fsm->status().is_stray);
+  CHECK(real.reason().find("empty the data directories of cluster 0000000000000005") != std::string::npos);
+}
+
+TEST_CASE("S168: without a majority on either side, the cluster with more writes outranks an older one",
+          "[bootstrap]") {
+  Side trial(1, 5, {.is_stated = true, .has_data = true, .founded_at = monday, .is_lone = true, .revision_bits = 2});
+  Side real(0, 9,
+            {.is_stated = true,
+             .has_data = true,
+             .founded_at = tuesday,
+             .is_lone = GENERATE(false, true),
+             .revision_bits = 9});
+  real.see(true, real.own.is_lone);
+  meet(real, trial);
+  CHECK_FALSE(real.is_outranked());
+  CHECK(trial.reason().find("has taken more writes") != std::string::npos);
+}
+
+TEST_CASE("S168: a single member of an earlier version, which does not say that it is alone, outranks no majority",
+          "[bootstrap]") {
+  Side real(0, 9, {true, true, tuesday});
+  auto trial = member_of(real.peer(1), 5);
+  trial.members = {{trial.node_id, trial.advertise}};
+  trial.cluster = {.is_stated = true, .has_data = true, .founded_at = monday, .has_leader = true};
+  real.answer(trial);
+  CHECK_FALSE(real.is_outranked());
+}
+
+TEST_CASE("S168: the members of a working cluster never count as stray, also while it is empty", "[bootstrap]") {
+  Side trial(1, 5, {.is_stated = true, .has_data = true, .founded_at = monday, .is_lone = true});
+  Side empty(0, 9, {true, false, tuesday});
+  empty.see(false, GENERATE(false, true));
+  meet(empty, trial);
+  CHECK(empty.is_outranked());
+  CHECK_FALSE(empty.fsm->status().is_stray);
+}
+
+TEST_CASE("another cluster is forgotten as soon as the address of its only member answers without it", "[bootstrap]") {
+  Side trial(1, 5, {.is_stated = true, .founded_at = monday, .is_lone = true});
+  Side real(0, 9, {true, true, tuesday});
+  meet(real, trial);
+  REQUIRE(real.fsm->status().other_cluster == base::ClusterId(5));
+  real.answer(real.peer(2));
+  CHECK(real.fsm->status().other_cluster == base::ClusterId(5));
+  real.answer(real.peer(1));
+  CHECK(real.fsm->status().other_cluster.is_zero());
+}
+
+TEST_CASE("S168: a new member joins the working cluster, although a trial answers too", "[bootstrap]") {
+  Bench fresh(2);
+  fresh.start();
+  auto real = member_of(fresh.peer(0), 9);
+  real.members = {{real.node_id, real.advertise}, {base::NodeId(900), "whitewater-9.ww:8090"}};
+  real.cluster = {.is_stated = true, .has_data = true, .founded_at = tuesday, .has_leader = true};
+  auto trial = member_of(fresh.peer(1), 5);
+  trial.members = {{trial.node_id, trial.advertise}};
+  trial.cluster = {.is_stated = true, .has_data = true, .founded_at = monday, .has_leader = true};
+  fresh.round({real, trial});
+  CHECK(fresh.persist().cluster_id == base::ClusterId(9));
 }

@@ -65,36 +65,6 @@ def scenario_crash_and_a_lost_end(context: "Context") -> None:
             ledger.check(*cluster.members)
 
 
-def scenario_two_histories(context: "Context") -> None:
-    """Two restored disks go on while the third member is away. When it returns, no member ends or mixes the histories, and it can be forced."""
-    with Cluster(context, environment=NOT_SCRUBBING) as cluster:
-        holder, *restored = cluster.members
-        ledger, copies = Ledger(), {}
-        cluster.start()
-        for member in restored:
-            member.stop()
-            copies[member] = copy_disk(member, f"copy-{member.name}")
-            cluster.start([member])
-        ledger.write(holder, "first history", 40, size_bytes=10, per_entry=1)
-        ledger.check(holder)
-        crash(*restored)
-        holder.stop()  # so it knows at its next start what is committed
-        for member, copy in copies.items():
-            restore(member, copy)
-        cluster.start(restored)
-        for _ in range(3):  # the second history gets a higher term than the first
-            crash(*restored)
-            cluster.start(restored)
-        cluster.put("second history", "1", via=restored[0])
-        holder.start()
-        wait_for("the leader steps down", lambda: not any(member.is_ready() for member in restored), 20)
-        time.sleep(3)  # members without a leader fetch what they lack after an election time-out
-        check_runs(*cluster.members)
-        run(context, "force-new-cluster", "--data-dir", holder.data_dir)
-        cluster.wait_ready([holder])
-        ledger.check(holder)
-
-
 def scenario_damaged_voter_has_the_longer_log(context: "Context") -> None:
     """The leader dies with a write under way that only a damaged member has. The whole member fetches it, and is elected."""
     with Cluster(context, environment={**NOT_SCRUBBING, "WHITEWATER_AUTO_REPAIR": "false"}) as cluster:

@@ -53,6 +53,7 @@ class PathHandler final : public Http2Handler {
   }
 
   [[nodiscard]] bool ends_hold(const Http2Stream& stream) const override { return stream.path() == "/probe"; }
+  [[nodiscard]] bool is_question(const Http2Stream& stream) const override { return stream.path() == "/status"; }
 
   int running = 0;
   int written = 0;
@@ -62,7 +63,7 @@ TEST_CASE("a server that holds its connections back answers a probe, and other r
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     PathHandler handler;
     Http2Rig rig(executor, handler);
-    rig.server.set_holding(true);
+    rig.server.set_hold(Hold::all);
     const auto early = co_await rig.connect();
     const std::int32_t waiting = co_await early->ask("/echo", "early");
     co_await early->reset(co_await early->ask("/echo", "given up"));
@@ -71,9 +72,27 @@ TEST_CASE("a server that holds its connections back answers a probe, and other r
     const auto probe = co_await rig.connect();
     CHECK((co_await probe->finish(co_await probe->ask("/probe", "well"))).body == "well");
     CHECK(rig.server.counters().requests == 1);
-    rig.server.set_holding(false);
+    rig.server.set_hold(Hold::none);
     CHECK((co_await early->finish(waiting)).body == "early");
     CHECK(rig.server.counters().requests == 2);
+    co_await rig.stop();
+  });
+}
+
+TEST_CASE("S175: a server that holds all but questions answers those, and refuses any other request as not begun") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    PathHandler handler;
+    Http2Rig rig(executor, handler, {.question_delay = base::milliseconds(1)});
+    rig.server.set_hold(Hold::all_but_questions);
+    const auto refused = co_await rig.connect();
+    const auto patient = co_await rig.connect();
+    for (Http2Client* client : {&*refused, &*patient}) {
+      CHECK((co_await client->finish(co_await client->ask("/status", "damaged"))).body == "damaged");
+    }
+    CHECK((co_await refused->finish(co_await refused->ask("/echo", "a write"))).error == NGHTTP2_REFUSED_STREAM);
+    CHECK(rig.server.counters().requests == 2);
+    rig.server.set_hold(Hold::none);
+    CHECK((co_await patient->finish(co_await patient->ask("/echo", "well again"))).body == "well again");
     co_await rig.stop();
   });
 }
@@ -83,7 +102,7 @@ TEST_CASE("a request that is held back for too long, or until the server stops, 
     for (const bool stops : {false, true}) {
       PathHandler handler;
       Http2Rig rig(executor, handler, {.hold_timeout = stops ? base::seconds(3600) : base::milliseconds(1)});
-      rig.server.set_holding(true);
+      rig.server.set_hold(Hold::all);
       const auto client = co_await rig.connect();
       const std::int32_t id = co_await client->ask("/echo", "early");
       if (stops) {

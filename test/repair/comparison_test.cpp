@@ -1,4 +1,6 @@
 // Member 1 compares its store. Each member has one hash for everything.
+#include <functional>
+
 #include "catch.hpp"
 #include "repair/comparison_fsm.hpp"
 #include "repair/samples.hpp"
@@ -10,6 +12,7 @@ struct Verdict {
   bool differs = false;
   bool is_disputed = false;
   Proof proof = Proof::none;
+  bool doubts_majority = false;
 };
 
 Survey comparable(const core::Configuration& configuration) {
@@ -22,13 +25,15 @@ Survey comparable(const core::Configuration& configuration) {
 }
 
 // `hashes` are of the members 1, 2 and so on; zero: that one is away.
-Verdict compare(const core::Configuration& configuration, const std::vector<std::uint64_t>& hashes) {
+Verdict compare(const core::Configuration& configuration, const std::vector<std::uint64_t>& hashes,
+                const std::function<void(ComparisonFsm&, const Survey&)>& prepare = {}) {
   Surveys surveys{NodeId(1), {}};
   for (std::size_t i = 0; i < hashes.size(); ++i) {
     if (hashes[i] != 0) surveys.of.emplace(NodeId(i + 1), comparable(configuration));
   }
   base::Instant now{};
   ComparisonFsm fsm({}, now, {}, {});
+  if (prepare) prepare(fsm, surveys.own());
   fsm.want_proof(now, surveys.own());
   for (int step = 0; step < 300; ++step, now = now + base::milliseconds(50)) {
     ++surveys.round;
@@ -37,7 +42,7 @@ Verdict compare(const core::Configuration& configuration, const std::vector<std:
     const auto* ask = std::get_if<Ask>(&action);
     if (ask != nullptr) fsm.on_answer(now, Hash{hashes.at(ask->member.value - 1), {10, kv::record_sub_lease - 1}, 1});
   }
-  return {false, !fsm.dispute(now).empty(), fsm.proof(now)};
+  return {false, !fsm.dispute(now).empty(), fsm.proof(now), fsm.doubts_majority()};
 }
 
 }  // namespace
@@ -51,6 +56,17 @@ TEST_CASE("S94: a member differs only from an agreeing majority") {
     CHECK(verdict.is_disputed);
     CHECK(verdict.proof == Proof::none);
   }
+}
+
+TEST_CASE("S172: members whose disks went back are no majority for a repair, until a whole pass has agreed") {
+  const auto after_restore = [](ComparisonFsm& fsm, const Survey& own) { fsm.doubt_majority({}, own); };
+  const Verdict outvoted = compare(voters_upto(3), {1, 2, 2}, after_restore);
+  CHECK((!outvoted.differs && outvoted.is_disputed && outvoted.doubts_majority));
+  const Verdict agreed = compare(voters_upto(3), {1, 1, 1}, after_restore);
+  CHECK((!agreed.is_disputed && !agreed.doubts_majority));
+  CHECK_FALSE(compare(voters_upto(5), {1, 2, 2, 2, 0}, [](ComparisonFsm& fsm, const Survey&) {
+                fsm.set_has_forks(true);
+              }).differs);
 }
 
 TEST_CASE("S94: the only voter is no majority against a learner") {

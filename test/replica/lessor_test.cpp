@@ -243,11 +243,11 @@ TEST_CASE("S56: time does not count while renewals cannot be applied") {
   leases.pass(seconds(5));
   SECTION("the leader hears no majority") { leases.raft.has_leader = false; }
   SECTION("one entry takes long") { leases.raft.has_unapplied = true; }
-  SECTION("the log is full") { leases.lessor.set_log_full(true); }
+  SECTION("the log is full") { leases.lessor.set_refuses_renewals(true); }
   leases.pass(seconds(60));
   leases.raft.has_leader = true;
   leases.raft.has_unapplied = false;
-  leases.lessor.set_log_full(false);
+  leases.lessor.set_refuses_renewals(false);
   leases.pass(seconds(5));
   CHECK(leases.is_there(1));
   CHECK(leases.end_of(1, seconds(2)));

@@ -36,7 +36,7 @@ TEST_CASE("notes come back after a restart") {
   {
     MemberNotes notes(folder.path);
     CHECK(notes.acknowledged().empty());
-    notes.end_storing(notes.begin_storing(known)());
+    notes.end_storing(notes.begin_storing(known, {})());
     notes.store(missing);
     notes.store(Place{"prod", "db-0.db.prod.svc.cluster.local"});
     notes.store_is_copy(true);

@@ -69,7 +69,7 @@ TEST_CASE("each thing that keeps clients away makes a member not ready") {
       {"a damaged store", [](Facts& facts) { facts.serving.is_store_damaged = true; }},
       {"the first comparison", [](Facts& facts) { facts.awaits_initial_check = true; }},
       {"another cluster that stays", [](Facts& facts) {
-         facts.bootstrap.is_outranked = true;
+         facts.serving.is_outranked = true;
          facts.bootstrap.reason = "cluster 7 stays";
        }}};
   for (const auto& [name, apply] : troubles) {

@@ -5,6 +5,7 @@
 #include "net/reactor_fixture.hpp"
 #include "service/damage.hpp"
 #include "service/kv_client.hpp"
+#include "service/maintenance_service.hpp"
 
 namespace whitewater::service::damaged_store_test {
 namespace {
@@ -211,9 +212,9 @@ TEST_CASE("watches, keep-alives, waits for a lock, observers and saves end when 
     for (OpenStream* stream : {&watch, &keep_alive, &observer}) tasks.spawn(stream->run());
     tasks.spawn(wait_for_lock(&client, &lock_end));
     CHECK(co_await eventually([&] { return client.member().services.watch().counts().watches == 3; }));
-    CHECK_FALSE(client.member().services.maybe_end_streams_for_damage());
+    CHECK_FALSE(client.member().services.maybe_end_streams());
     client.replica().is_damaged = true;
-    CHECK(client.member().services.maybe_end_streams_for_damage());
+    CHECK(client.member().services.maybe_end_streams());
     CHECK(co_await eventually([&] { return tasks.running_count() == 0; }));
     tasks.cancel();
     co_await tasks.join();
@@ -222,6 +223,46 @@ TEST_CASE("watches, keep-alives, waits for a lock, observers and saves end when 
     CHECK(lock_end.value().code == api::GrpcCode::unavailable);
     CHECK((save.is_aborted && !watch.is_aborted));
     CHECK_FALSE(client.replica().store().is_held());
+  });
+}
+
+TEST_CASE("S169: an outranked member refuses every method but those of an operator, and ends its streams") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    KvClient client(executor, Threads::one);
+    REQUIRE((co_await client.put({.key = "a", .value = "1"})).has_value());
+    client.replica().persist_store();
+    OpenStream watch(client, "/etcdserverpb.Watch/Watch", api::WatchRequest(api::WatchCreateRequest{.key = "a"}));
+    OpenStream keep_alive(client, "/etcdserverpb.Lease/LeaseKeepAlive", api::Encoded());
+    net::TaskGroup tasks(executor);
+    for (OpenStream* stream : {&watch, &keep_alive}) tasks.spawn(stream->run());
+    CHECK(co_await eventually([&] { return client.member().services.watch().counts().watches == 1; }));
+
+    client.member().host.has_stronger_rival = true;
+    client.member().host.told_trouble = "cluster 7 stays";
+    CHECK(client.member().services.maybe_end_streams());
+    CHECK(co_await eventually([&] { return tasks.running_count() == 0; }));
+    tasks.cancel();
+    co_await tasks.join();
+    const api::Status outranked = client.member().host.guard().refusal_of(calls::any).value();
+    for (const api::Method& method : api::methods()) {
+      const std::string name(method.name);
+      if (name.starts_with("/etcdserverpb.Maintenance/") || name.starts_with("/grpc.") ||
+          name.ends_with("/Authenticate"))
+        continue;
+      INFO(name);
+      if (method.gives_stream) {
+        OpenStream stream(client, name.c_str(), api::Encoded());
+        co_await stream.run();
+        CHECK(refusal_of(stream.end.value()) == outranked);
+      } else {
+        CHECK(refusal_of(co_await call(&client, name, api::Encoded())) == outranked);
+      }
+    }
+    CHECK(status_of(client.member().host).response.errors(0) == "cluster 7 stays");
+    CHECK((co_await call(&client, "/etcdserverpb.Maintenance/Status", api::Encoded())).has_value());
+    OpenStream save(client, snapshot_method, api::Encoded());
+    co_await save.run();
+    CHECK(save.has_digest());
   });
 }
 

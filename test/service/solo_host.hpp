@@ -180,7 +180,9 @@ class SoloHost final : public Host {
     co_return reports;
   }
   bool was_guarded() const override { return has_guarded_note; }
+  bool is_outranked() const override { return has_stronger_rival; }
   bool sends_clients_away() const override { return is_sending_away; }
+  std::string trouble() const override { return told_trouble; }
   void begin_proof() override { ++proofs_begun; }
   net::Awaitable<bool> await_proof() override { co_return is_proven; }
 
@@ -188,7 +190,9 @@ class SoloHost final : public Host {
   int checks_begun = 0;
   Standby* as_standby = nullptr;
   bool has_dispute = false;
+  bool has_stronger_rival = false;
   bool is_sending_away = false;
+  std::string told_trouble;
   bool has_guarded_note = false;
   int proofs_begun = 0;
   bool is_proven = true;

@@ -170,7 +170,7 @@ void SimMember::start() {
   core::NodeStart start = replica::node_start(
       recovered,
       {store->applied_index(), lacks_configuration ? core::Configuration{} : configuration_of(*store),
-       opened.damaged ? std::optional(opened.stored) : std::nullopt, acknowledged_, missing_},
+       opened.damaged ? std::optional(opened.stored) : std::nullopt, acknowledged_, missing_, lineage_},
       election_timeout, rng_);
   std::vector<core::NodeId> others;
   for (const core::Member& member : replica::members_to_ask(start)) others.push_back(member.id);
@@ -203,7 +203,8 @@ core::Testimony SimMember::testimony_for(std::size_t member) {
     return replica::testimony_at_start(salvage.hard_state().term, salvage.survey().last, acknowledged_, id_of(member));
   }
   const log::RecoveredLog& log = starting_->recovered;
-  return replica::testimony_at_start(log.hard_state.term, replica::end_of(log), acknowledged_, id_of(member));
+  return replica::testimony_at_start(log.hard_state.term, replica::end_of(log), acknowledged_, id_of(member),
+                                     replica::lineage_at_start(starting_->start, id_of(position_)));
 }
 
 // A member that mends its log need not hold whole what it has written.
@@ -345,7 +346,7 @@ void SimMember::copy_disk() {
   WW_ASSERT(is_up());
   copy_ = std::make_unique<DiskCopy>(DiskCopy{disk_, *store_disk_, installed_, missing_, acknowledged_,
                                               world_.checker.disk_state(position_), gate_.disk, log_id_, difference_,
-                                              is_edited_});
+                                              is_edited_, lineage_});
 }
 
 void SimMember::restore_copy() {
@@ -358,6 +359,7 @@ void SimMember::restore_copy() {
   installed_ = copy_->installed;
   missing_ = copy_->missing;
   acknowledged_ = copy_->acknowledged;
+  lineage_ = copy_->lineage;
   gate_.disk = copy_->gate;
   log_id_ = copy_->log_id;
   difference_ = copy_->difference;
@@ -778,6 +780,10 @@ void SimMember::keep_house() {
   });
   if (has_repair(world_.options)) process_->planner.seal();
   acknowledged_ = replica.acknowledged_by_all();
+  lineage_ = replica.node().lineage();
+  require(replica.node().forks().empty(), [&] {
+    return fmt::format("member {} takes a member of its own history for one of another (S171)", position_ + 1);
+  });
   replica::LogStatus log = log_status();
   // In some runs the log says that it has no room, so that it is released without waiting for any member.
   if (rng_.chance(world_.options.release_early_percent, 100)) {

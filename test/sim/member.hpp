@@ -294,6 +294,7 @@ class SimMember {
   std::uint64_t incarnation_ = 0;
   std::optional<core::MissingEntry> missing_;
   std::vector<core::Acknowledged> acknowledged_;
+  core::Lineage lineage_;
   SimGate gate_;
   core::Index served_;  // how far its store has come while it served clients
   bool is_edited_ = false;

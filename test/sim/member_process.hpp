@@ -86,6 +86,7 @@ struct SimMember::DiskCopy {
   std::uint64_t log_id;
   std::string difference;
   bool is_edited;
+  core::Lineage lineage;
 };
 
 }  // namespace whitewater::sim

@@ -207,6 +207,7 @@ TEST_CASE("of two clusters under one service the one that has to go is not ready
   in.bootstrap.other_cluster = "00000000000000ab";
   in.bootstrap.rivalry = "this one stays";
   CHECK(only(in, "bootstrap", Severity::problem).text == "this one stays");
+  in.health.serving.is_outranked = true;
   in.health.outranked = in.bootstrap.rivalry = "this one goes";
   CHECK(only(in, "bootstrap", Severity::problem).text == "this one goes");
   CHECK(status::run_checks(status::ProbeKind::readyz, in.health)[3].error == "this one goes");
@@ -539,4 +540,66 @@ TEST_CASE("the client that holds most is named, and a member without room for a 
   CHECK_FALSE(status::is_ready(in.health));
   CHECK(status::diagnose(in).front().severity == Severity::problem);
   CHECK(status::diagnose(in).front().text == in.health.overload + "; the largest client is 10.0.0.7 (app)");
+}
+
+TEST_CASE("S174: a member and its replacement count once") {
+  DoctorInput in = ready_member();
+  in.bootstrap.members = 4;
+  in.peers.back().role = "learner";
+  in.peers.push_back({"whitewater-2", "127.0.0.1:8090", "unreachable", false, "does not answer", {}});
+  in.peers.back().id = 0xab;
+  CHECK(of_subject(in, "bootstrap", Severity::warning).empty());
+  CHECK(of_subject(in, "discovery", Severity::warning).empty());
+  const std::string step = only(in, "members", Severity::warning).next_step;
+  CHECK((step.starts_with("wait") && step.find("member remove 00000000000000ab") != std::string::npos));
+}
+
+TEST_CASE("a list of peers that lacks a member is to be completed, and no larger number of founders is advised alone") {
+  DoctorInput in = ready_member();
+  in.discovery.method = "static";
+  in.bootstrap.members = 4;
+  in.peers.push_back({"whitewater-3", "whitewater-3.x:8090", "learner", true, "", {}});
+  CHECK(only(in, "bootstrap", Severity::warning).next_step.starts_with("list every member in --peers"));
+  CHECK(only(in, "discovery", Severity::warning).next_step.starts_with("list every member in --peers"));
+}
+
+TEST_CASE("a cluster that would not survive the loss of one member is a warning, unless it is meant to be single") {
+  DoctorInput in = ready_member();
+  in.voters.resize(2);
+  CHECK(only(in, "members", Severity::warning).text.starts_with("the cluster has 2 voting members"));
+  in.voters.resize(1);
+  in.peers.clear();
+  in.bootstrap.members = 1;
+  CHECK(only(in, "members", Severity::warning).next_step.starts_with("start more members"));
+  in.discovery.found = 1;
+  CHECK(of_subject(in, "members", Severity::warning).empty());
+}
+
+TEST_CASE("S170: doctor shows what each of two histories holds, and gives no advice that could cost one") {
+  DoctorInput in = ready_member();
+  in.health.serving.is_diverged = true;
+  in.health.serving.has_caught_up = in.health.is_leader_known = false;
+  in.holdings = {64, 61, 60};
+  for (DoctorInput::Peer& peer : in.peers) {
+    peer.fork_index = 25;
+    peer.holdings = {34, 31, 30};
+  }
+  const std::vector<Finding> findings = status::diagnose(in);
+  CHECK(std::ranges::count(findings, Severity::problem, &Finding::severity) == 1);
+  const Finding finding = only(in, "histories", Severity::problem);
+  for (const char* part : {"whitewater-0 holds 40 committed entries from there on, and has 60 keys at revision 61",
+                           "whitewater-2 holds 10 committed entries from there on, and has 30 keys at revision 31"}) {
+    CHECK(finding.text.find(part) != std::string::npos);
+  }
+  CHECK(finding.next_step.ends_with("two-histories.md"));
+}
+
+TEST_CASE("a backup that has reported and then stands still is a warning") {
+  DoctorInput in = ready_member();
+  in.unix_s = 1'800'000'000;
+  CHECK(of_subject(in, "backup", Severity::warning).empty());
+  in.backup_verified_unix_s = in.unix_s - 60;
+  CHECK(of_subject(in, "backup", Severity::warning).empty());
+  in.backup_verified_unix_s = in.unix_s - 300;
+  CHECK(only(in, "backup", Severity::warning).text == "the backup has stood still for 5 min");
 }

@@ -3,6 +3,7 @@
 
 #include <boost/json.hpp>
 #include <functional>
+#include <map>
 
 #include "catch.hpp"
 
@@ -119,7 +120,8 @@ TEST_CASE("a member that refuses clients fails every check of readiness, whateve
          in.serving.has_caught_up = false;
        }},
       {"auth is being enabled", [](auto& in) { in.serving.waits_for_auth = true; }},
-      {"an outranked cluster", [](auto& in) { in.outranked = "another one stays"; }},
+      {"an outranked cluster", [](auto& in) { in.serving.is_outranked = true; }},
+      {"another history", [](auto& in) { in.serving.is_diverged = true; }},
       {"drained or stopping", [](auto& in) { in.is_draining = true; }},
       {"no memory for clients", [](auto& in) { in.overload = "clients hold all the memory"; }},
       {"a fence", [](auto& in) { in.serving.is_fenced = true; }},
@@ -133,6 +135,44 @@ TEST_CASE("a member that refuses clients fails every check of readiness, whateve
       INFO(target);
       CHECK(ask(target, input).status == 503);
     }
+  }
+}
+
+TEST_CASE("S169: every obstacle makes a member unready, and refuses calls unless it is listed as served anyway") {
+  const std::map<Obstacle, std::function<void(HealthInput&)>> causes = {
+      {Obstacle::no_replica, [](auto& in) { in.serving.has_replica = false; }},
+      {Obstacle::store_damaged, [](auto& in) { in.serving.is_store_damaged = true; }},
+      {Obstacle::outranked, [](auto& in) { in.serving.is_outranked = true; }},
+      {Obstacle::diverged, [](auto& in) { in.serving.is_diverged = true; }},
+      {Obstacle::catching_up, [](auto& in) { in.serving.has_caught_up = false; }},
+      {Obstacle::enabling_auth, [](auto& in) { in.serving.waits_for_auth = true; }},
+      {Obstacle::disputed, [](auto& in) { in.serving.is_disputed = true; }},
+      {Obstacle::read_only, [](auto& in) { in.serving.is_read_only = true; }},
+      {Obstacle::standby_loading, [](auto& in) { in.serving.is_loading = true; }},
+      {Obstacle::standby, [](auto& in) { in.serving.is_standby = true; }},
+      {Obstacle::fenced, [](auto& in) { in.serving.is_fenced = true; }},
+      {Obstacle::stale_standby, [](auto& in) { in.serving.is_stale = true; }},
+      {Obstacle::damage_reported, [](auto& in) { in.damage = "a table"; }},
+      {Obstacle::store_failed, [](auto& in) { in.store_error = "closed"; }},
+      {Obstacle::not_member, [](auto& in) { in.member = Standing::none; }},
+      {Obstacle::learner, [](auto& in) { in.member = Standing::learner; }},
+      {Obstacle::no_leader, [](auto& in) { in.is_leader_known = false; }},
+      {Obstacle::behind, [](auto& in) { in.applied_lag_ms = applied_lag_ms_max + 1; }},
+      {Obstacle::unchecked, [](auto& in) { in.awaits_initial_check = true; }},
+      {Obstacle::disk_stalled, [](auto& in) { in.disk_stalled_ms = in.disk_stall_limit_ms + 1; }},
+      {Obstacle::overloaded, [](auto& in) { in.overload = "clients hold all the memory"; }},
+      {Obstacle::draining, [](auto& in) { in.is_draining = true; }}};
+  REQUIRE(causes.size() == obstacle_count);
+  for (const auto& [obstacle, cause] : causes) {
+    HealthInput input = healthy();
+    input.staleness = "the source does not answer";
+    cause(input);
+    INFO("obstacle " << static_cast<std::uint32_t>(obstacle));
+    CHECK(input.serving.obstacle_to(refusing_obstacles) == (served_anyway.has(obstacle) ? Obstacle::none : obstacle));
+    const HttpAnswer readiness = ask("/readyz", input);
+    CHECK(readiness.status == (obstacle == Obstacle::standby ? 200 : 503));
+    CHECK(readiness.body.find(report_of(obstacle, input)) != std::string::npos);
+    CHECK(report_of(obstacle, healthy()).empty());
   }
 }
 
@@ -355,7 +395,7 @@ TEST_CASE("in no state does a probe pass while the member refuses the calls that
                                     .serving = state,
                                     .staleness = "the source does not answer"};
     const bool serves_all = state.serves(status::calls::backup) && state.serves(status::calls::login) &&
-                            !state.is_fenced && !(state.is_stale && state.has_caught_up);
+                            !state.is_fenced && !state.is_diverged && !(state.is_stale && state.has_caught_up);
     INFO("flags " << bits);
     REQUIRE(is_ready(input) == (serves_all && state.has_caught_up));
     REQUIRE((answer_probe({.kind = status::ProbeKind::health, .is_serializable = true}, input).status == 200) ==

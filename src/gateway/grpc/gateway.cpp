@@ -221,6 +221,12 @@ bool GrpcGateway::ends_hold(const net::Http2Stream& stream) const {
   return !is_grpc(stream.headers().get("content-type")) || stream.path().starts_with("/grpc.");
 }
 
+bool GrpcGateway::is_question(const net::Http2Stream& stream) const {
+  const std::string_view path = stream.path();
+  return path == "/etcdserverpb.Maintenance/Status" || path == "/etcdserverpb.Maintenance/Alarm" ||
+         path == "/etcdserverpb.Maintenance/Snapshot";
+}
+
 net::Awaitable<void> GrpcGateway::serve(net::Http2Stream* stream) {
   if (const api::Method* method = admitted_unary_method(*stream)) return serve_unary(stream, method);
   const bool is_other = others_ != nullptr && !stream->headers().get("content-type").starts_with("application/grpc");

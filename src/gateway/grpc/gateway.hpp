@@ -24,6 +24,8 @@ class GrpcGateway final : public net::Http2Handler {
   [[nodiscard]] std::unique_ptr<net::Http2Task> make_task(net::Http2Stream& stream) override;
   // Pages, JSON, and gRPC's own services, such as its health check.
   [[nodiscard]] bool ends_hold(const net::Http2Stream& stream) const override;
+  // What `etcdctl endpoint status`, `alarm list` and `snapshot save` call.
+  [[nodiscard]] bool is_question(const net::Http2Stream& stream) const override;
 
  private:
   class UnaryTask;

@@ -191,6 +191,7 @@ Http2Connection::Http2Connection(Http2Server& server, Stream stream)
       deadline_(server.watchdog_, [this] { abort_connection(stream_.socket()); }),
       stall_look_(server.watchdog_, [this] { look_for_stalls(); }),
       hold_limit_(server.watchdog_, [this] { turn_away(); }),
+      question_delay_(server.watchdog_, [this] { open_for_questions(); }),
       window_ping_(server.watchdog_, [this] { answer_window_ping(); }),
       silence_(server.watchdog_, [this] { on_silence(); }),
       buffers_(server.options_.clients, stream_),
@@ -238,7 +239,8 @@ Http2Connection::~Http2Connection() {
 Awaitable<void> Http2Connection::run(std::string head) {
   submit_settings();
   if (server_.is_draining_) begin_drain();
-  is_held_ = server_.is_holding_;
+  is_held_ = server_.hold_ != Hold::none;
+  follow_hold();
   tasks_.spawn(write_loop());
   server_.counters_.received_bytes += head.size();
   stream_.count(&Traffic::received_bytes, head.size());
@@ -267,6 +269,22 @@ bool Http2Connection::stays_held() {
   if (!is_held_) hold_limit_.disarm();
   if (is_held_ && !hold_limit_.is_linked()) hold_limit_.arm(server_.options_.hold_timeout);
   return is_held_;
+}
+
+void Http2Connection::follow_hold() {
+  question_delay_.disarm();
+  if (server_.hold_ == Hold::all_but_questions && is_held_) question_delay_.arm(server_.options_.question_delay);
+  if (server_.hold_ != Hold::none) return;
+  takes_only_questions_ = false;
+  end_hold();
+}
+
+// A client that has sent other requests without waiting for the SETTINGS stays held.
+void Http2Connection::open_for_questions() {
+  const auto is_question = [this](const Http2Stream* one) { return server_.handler_.is_question(*one); };
+  if (!is_held_ || !std::ranges::all_of(starting_, is_question)) return;
+  takes_only_questions_ = true;
+  end_hold();
 }
 
 void Http2Connection::end_hold() {
@@ -545,7 +563,15 @@ void Http2Connection::on_request_head(Http2Stream& stream) {
   } else if (is_stopping_) {
     reset(stream, NGHTTP2_REFUSED_STREAM);  // nothing was done, so the client may ask another member
   } else if (stream_.reserve_place() != nullptr && !stream_.reserve_place()->admits(stream.path_, now())) {
-    leave_reserve(stream);
+    ++count_of(RefusalKind::connection_limit);
+    end_before(stream, "too many connections");
+  } else if (takes_only_questions_ && !server_.handler_.is_question(stream) && !server_.handler_.ends_hold(stream)) {
+    ++count_of(RefusalKind::connection_not_caught_up);
+    // A channel of gRPC connects again at once. That connection is kept waiting, so that it gets no more calls.
+    if (Reconnects* reconnects = server_.options_.reconnects; reconnects != nullptr && origin() != nullptr) {
+      reconnects->expect(origin()->address, now());
+    }
+    end_before(stream, "this member takes no clients");
   } else {
     // Short answers that this client leaves unread must not take the room of other clients' short answers.
     const MemoryShare& answers = server_.answers_;
@@ -603,10 +629,9 @@ void Http2Connection::on_silence() {
 }
 
 // The GOAWAY says that this request has not begun, so its client repeats it on another connection.
-void Http2Connection::leave_reserve(Http2Stream& stream) {
-  ++count_of(RefusalKind::connection_limit);
+void Http2Connection::end_before(Http2Stream& stream, std::string_view reason) {
   is_stopping_ = stream.is_reset_ = true;
-  submit_goaway(session_.get(), std::max(stream.id_ - 2, 0), "too many connections");
+  submit_goaway(session_.get(), std::max(stream.id_ - 2, 0), reason);
   wake_writer();
 }
 

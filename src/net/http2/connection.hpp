@@ -28,7 +28,8 @@ class Http2Connection : public Http2Server::Hook {
   // `head`: what was read already.
   Awaitable<void> run(std::string head);
   [[nodiscard]] const Origin* origin() const { return stream_.origin().get(); }
-  void end_hold();
+  // The server's Hold has changed.
+  void follow_hold();
   // Sends a PING, unless an earlier PING or the SETTINGS are still unacknowledged.
   void send_ping();
   void begin_drain();
@@ -50,6 +51,8 @@ class Http2Connection : public Http2Server::Hook {
   void submit_settings();
   // Whether the requests that have come still wait.
   [[nodiscard]] bool stays_held();
+  void end_hold();
+  void open_for_questions();
   void turn_away();
   Awaitable<void> keep_waiting(std::shared_ptr<const Reconnects::Wait> wait);
   Awaitable<void> read_loop();
@@ -79,7 +82,7 @@ class Http2Connection : public Http2Server::Hook {
   void answer_window_ping();
   void on_ack();
   void on_silence();
-  void leave_reserve(Http2Stream& stream);
+  void end_before(Http2Stream& stream, std::string_view reason);
   void on_body(Http2Stream& stream, std::string_view bytes);
   void on_closed(Http2Stream& stream, std::uint32_t error);
   void on_handled(Http2Stream& stream);
@@ -94,6 +97,7 @@ class Http2Connection : public Http2Server::Hook {
   Deadline deadline_;
   Deadline stall_look_;            // armed while a stream may have output
   Deadline hold_limit_;            // armed once a request waits for the end of the hold
+  Deadline question_delay_;        // armed while the connection is held under Hold::all_but_questions
   Deadline window_ping_;           // armed while a client's measurement of its window waits for the answer
   Deadline silence_;               // armed if the options ask for pings; each read starts it again
   base::Instant progress_at_;      // when the client last took bytes of any answer
@@ -115,6 +119,7 @@ class Http2Connection : public Http2Server::Hook {
   Event has_output_;
   bool is_writer_awake_ = false;  // it looks for output before it sleeps again
   bool is_held_ = false;          // nothing is written, and no handler is started
+  bool takes_only_questions_ = false;
   bool has_written_ = false;
   bool is_pinged_ = false;  // a keep-alive PING was sent, and nothing has been read since
   bool is_stopping_ = false;

@@ -32,10 +32,9 @@ Awaitable<void> Http2Server::serve(Stream stream, std::string head) {
   co_await connection.run(std::move(head));
 }
 
-void Http2Server::set_holding(bool is_holding) {
-  is_holding_ = is_holding;
-  if (is_holding) return;
-  for (Http2Connection& connection : connections_) connection.end_hold();
+void Http2Server::set_hold(Hold hold) {
+  hold_ = hold;
+  for (Http2Connection& connection : connections_) connection.follow_hold();
 }
 
 void Http2Server::ask_to_reconnect(const std::vector<std::shared_ptr<const Origin>>& spared) {

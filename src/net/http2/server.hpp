@@ -28,6 +28,18 @@ class Http2Handler {
   [[nodiscard]] virtual std::unique_ptr<Http2Task> make_task(Http2Stream& /*stream*/) { return nullptr; }
   // Whether this request is answered while the server holds its connections back.
   [[nodiscard]] virtual bool ends_hold(const Http2Stream& /*stream*/) const { return true; }
+  // Whether this request is an operator's question about the server itself: see Hold::all_but_questions.
+  [[nodiscard]] virtual bool is_question(const Http2Stream& /*stream*/) const { return false; }
+};
+
+// Which new connections the server holds back.
+enum class Hold : std::uint8_t {
+  none,
+  all,
+  // A new connection is held only for question_delay, which is enough for a client with several endpoints to send its calls
+  // elsewhere. Then its questions are answered. Its first other request ends it, in a way that lets the client repeat that
+  // request at another server.
+  all_but_questions,
 };
 
 struct Http2ServerOptions {
@@ -35,9 +47,10 @@ struct Http2ServerOptions {
   std::uint32_t head_bytes_max = 64U << 10;
   std::uint32_t stream_window_bytes = 1U << 20;
   std::int32_t connection_window_bytes = 16 << 20;
-  base::Duration write_timeout = client_patience;   // until the socket takes something
-  base::Duration end_timeout = base::seconds(2);    // for the last answers when the server stops
-  base::Duration hold_timeout = base::seconds(7);   // for the requests of a connection that is held back
+  base::Duration write_timeout = client_patience;           // until the socket takes something
+  base::Duration end_timeout = base::seconds(2);            // for the last answers when the server stops
+  base::Duration hold_timeout = base::seconds(7);           // for the requests of a connection that is held back
+  base::Duration question_delay = base::milliseconds(500);  // see Hold::all_but_questions
   base::Duration ping_interval{0};                  // a client that is silent for so long gets a PING; zero: never
   base::Duration ping_timeout = base::seconds(20);  // its connection ends if it stays silent for so much longer
   ClientShare* clients = nullptr;                   // counts streams and the buffers of connections
@@ -70,7 +83,7 @@ class Http2Server final : public StreamHandler {
   // While it holds, a new connection hears nothing, not even the server's SETTINGS. A channel of gRPC waits for these, and
   // gives its calls to other servers meanwhile. Clients of HTTP send their request at once, which ends the hold of their
   // connection if the handler says so. Other requests wait, and are refused as not begun after hold_timeout.
-  void set_holding(bool is_holding);
+  void set_hold(Hold hold);
   // Tells the clients of the open connections, except for those in `spared`, to open their next requests on another connection.
   void ask_to_reconnect(const std::vector<std::shared_ptr<const Origin>>& spared = {});
   // The same for all connections, including those that open before end_drain().
@@ -107,7 +120,7 @@ class Http2Server final : public StreamHandler {
       connections_;
   Event connection_ended_;
   bool is_draining_ = false;
-  bool is_holding_ = false;
+  Hold hold_ = Hold::none;
 };
 
 }  // namespace whitewater::net

@@ -3,6 +3,7 @@
 // those it knows.
 #include "base/assert.hpp"
 #include "base/codec.hpp"
+#include "core/lineage.hpp"
 #include "net/peer/handshake.hpp"
 
 namespace whitewater::net {
@@ -45,20 +46,25 @@ void read_run(ByteReader& reader, base::RunId& run, bool& takes_part, core::Test
 constexpr std::uint8_t closure_tag = 1;
 constexpr std::uint8_t promise_tag = 2;  // of the versions 6 to 8: an entry that the sender's log holds
 constexpr std::uint8_t log_end_tag = 3;
+constexpr std::uint8_t lineage_tag = 4;
 
-void write_tagged(ByteWriter& writer, const Closure& closure, const core::EntryId& last) {
+void write_tagged(ByteWriter& writer, const Closure& closure, const core::Testimony& testimony) {
   if (closure != Closure()) {
     writer.u8(closure_tag);
     writer.u8(closure.is_closed ? 1 : 0);
     writer.u64(closure.as_of.value);
   }
-  if (last != core::EntryId()) {
+  if (testimony.last != core::EntryId()) {
     writer.u8(log_end_tag);
-    write(writer, last);
+    write(writer, testimony.last);
+  }
+  if (!testimony.lineage.spans.empty()) {
+    writer.u8(lineage_tag);
+    writer.blob(core::encode(testimony.lineage));
   }
 }
 
-void read_tagged(ByteReader& reader, Closure& closure, core::EntryId& last) {
+void read_tagged(ByteReader& reader, Closure& closure, core::Testimony& testimony) {
   const auto next_tag = [&] { return reader.at_end() ? 0 : reader.u8(); };
   auto tag = next_tag();
   if (tag == closure_tag) {
@@ -66,7 +72,13 @@ void read_tagged(ByteReader& reader, Closure& closure, core::EntryId& last) {
     closure.as_of = base::Index(reader.u64());
     tag = next_tag();
   }
-  if (tag == promise_tag || tag == log_end_tag) last = read_entry_id(reader);
+  if (tag == promise_tag || tag == log_end_tag) {
+    testimony.last = read_entry_id(reader);
+    tag = next_tag();
+  }
+  if (tag == lineage_tag) {
+    testimony.lineage = core::decode_lineage(reader.blob(core::lineage_bytes_max)).value_or(core::Lineage());
+  }
 }
 
 std::string_view cut(std::string_view text, std::size_t bytes_max) { return text.substr(0, bytes_max); }
@@ -88,7 +100,7 @@ std::string encode(const Hello& hello) {
   writer.blob(cut(hello.sender_name, core::member_name_bytes_max));
   writer.blob(cut(hello.sender_address, advertised_address_bytes_max));
   write_run(writer, hello.run, hello.takes_part, hello.testimony);
-  write_tagged(writer, hello.closure, hello.testimony.last);
+  write_tagged(writer, hello.closure, hello.testimony);
   WW_ASSERT(out.size() <= handshake_payload_bytes_max);
   return out;
 }
@@ -108,7 +120,7 @@ base::Result<Hello> decode_hello(std::string_view bytes) {
   hello.sender_name = reader.blob(core::member_name_bytes_max);
   hello.sender_address = reader.blob(advertised_address_bytes_max);
   if (reader.ok() && !reader.at_end()) read_run(reader, hello.run, hello.takes_part, hello.testimony);
-  read_tagged(reader, hello.closure, hello.testimony.last);
+  read_tagged(reader, hello.closure, hello.testimony);
   if (!reader.ok()) return Errc::malformed;
   if (channel < static_cast<std::uint8_t>(Channel::raft)) return Errc::malformed;
   if (channel > static_cast<std::uint8_t>(Channel::snapshot)) return Errc::malformed;
@@ -131,7 +143,7 @@ std::string encode(const HelloReply& reply) {
   writer.blob(cut(reply.address, advertised_address_bytes_max));
   write_run(writer, reply.run, reply.takes_part, reply.testimony);
   writer.u64(reply.known_incarnation.value);
-  write_tagged(writer, reply.closure, reply.testimony.last);
+  write_tagged(writer, reply.closure, reply.testimony);
   WW_ASSERT(out.size() <= handshake_payload_bytes_max);
   return out;
 }
@@ -150,7 +162,7 @@ base::Result<HelloReply> decode_hello_reply(std::string_view bytes) {
   if (reader.ok() && !reader.at_end()) {
     read_run(reader, reply.run, reply.takes_part, reply.testimony);
     reply.known_incarnation = base::Incarnation(reader.u64());
-    read_tagged(reader, reply.closure, reply.testimony.last);
+    read_tagged(reader, reply.closure, reply.testimony);
   }
   if (!reader.ok()) return Errc::malformed;
   if (reply.node.is_zero()) return Errc::malformed;

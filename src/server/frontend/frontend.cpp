@@ -173,7 +173,7 @@ net::ListenerOptions Frontend::listener_options() {
 
 void Frontend::start() {
   for (std::size_t i = 0; i < threads_.size(); ++i) context_.tasks.spawn(threads_[i]->run(i));
-  at_all_servers([](ClientServers& servers) { servers.http2.set_holding(true); });
+  at_all_servers([](ClientServers& servers) { servers.http2.set_hold(net::Hold::all); });
   context_.tasks.spawn(keep_channels_away());
   context_.tasks.spawn(listener_->run());
   context_.tasks.spawn(local_door_->run());
@@ -183,14 +183,20 @@ void Frontend::start() {
 // etcd's Go client gives every member that has answered its connection a share of the calls, whatever becomes of them. A
 // member that has caught up once goes on serving without a leader, as etcd's do: its store is of use for serializable reads.
 net::Awaitable<void> Frontend::keep_channels_away() {
-  for (bool holds = true;; co_await net::sleep_aligned(holds ? catch_up_poll_interval : damage_poll_interval)) {
+  using net::Hold;
+  for (Hold hold = Hold::all;;
+       co_await net::sleep_aligned(hold == Hold::none ? damage_poll_interval : catch_up_poll_interval)) {
     divert_clients();
-    const bool is_damaged = services_.maybe_end_streams_for_damage();
-    if (holds != services_.guard().serves_clients()) continue;
-    holds = !holds;
+    const bool has_ended_streams = services_.maybe_end_streams();
+    Hold wanted = services_.answers_only_operators() ? Hold::all_but_questions : Hold::all;
+    if (services_.guard().serves_clients()) wanted = Hold::none;
+    if (wanted == hold) continue;
     // Channels that are connected already are told to connect anew, and are then held like the others.
-    at_all_servers([holds, sends_away = is_damaged && !is_draining_](ClientServers& servers) {
-      servers.http2.set_holding(holds);
+    const bool sends_away = hold == Hold::none && has_ended_streams && !is_draining_;
+    if (wanted == Hold::none) context_.reconnects.end_all(net::now());
+    hold = wanted;
+    at_all_servers([hold, sends_away](ClientServers& servers) {
+      servers.http2.set_hold(hold);
       if (sends_away) servers.http2.ask_to_reconnect();
     });
   }

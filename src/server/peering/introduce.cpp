@@ -109,7 +109,7 @@ core::Testimony testimony_for(Peering& peering, base::NodeId peer) {
   const repair::Salvage* salvage = disk.damaged_log ? &disk.damaged_log->salvage : nullptr;
   return replica::testimony_at_start(salvage != nullptr ? salvage->hard_state().term : disk.recovered.hard_state.term,
                                      salvage != nullptr ? salvage->survey().last : replica::end_of(disk.recovered),
-                                     disk.notes->acknowledged(), peer);
+                                     disk.notes->acknowledged(), peer, peering.lineage_at_start);
 }
 
 void note_missing(Peering& peering, const std::optional<core::MissingEntry>& missing) {

@@ -3,6 +3,7 @@
 #include "backup/restore.hpp"
 #include "base/advice.hpp"
 #include "base/backoff.hpp"
+#include "options/check.hpp"
 #include "replica/member_start.hpp"
 #include "server/peering/introduce.hpp"
 #include "server/peering/log_beginning.hpp"
@@ -20,6 +21,8 @@ constexpr base::Duration ask_replicas_timeout = base::milliseconds(1500);
 constexpr base::Duration ask_replicas_min = base::milliseconds(100);
 constexpr base::Duration ask_replicas_max = base::seconds(10);
 constexpr base::Duration watch_replicas_interval = base::seconds(30);
+constexpr base::Duration rivals_wait_max = base::seconds(3);
+constexpr base::Duration rivals_poll_interval = base::milliseconds(5);
 // The time of a founding is in whole seconds, and up to two behind. A cluster whose revision follows from it hands out
 // none for that long, so that its successor gets a later time.
 constexpr base::Duration founding_time_precision = base::seconds(2);
@@ -70,7 +73,8 @@ core::NodeStart node_start(Peering& peering) {
                               {},
                               disk.damaged_store ? std::optional(disk.stored) : std::nullopt,
                               disk.notes->acknowledged(),
-                              disk.notes->missing()};
+                              disk.notes->missing(),
+                              disk.notes->lineage(disk.identity->cluster())};
   if (const std::string_view bytes = disk.store->configuration(); !bytes.empty()) {
     auto configuration = core::decode_configuration(bytes);
     if (!configuration) throw FatalError(ExitCode::corrupt, "the store holds a configuration that does not decode");
@@ -123,13 +127,28 @@ net::Awaitable<void> find_cluster(Peering* peering) {
   co_await begin_log_behind_snapshot(peering->context.executor, &disk);
 }
 
+// A member that is alone elects itself at once. It may be a trial that has now been given the options of a real cluster,
+// so it looks for that cluster before it takes its first client.
+net::Awaitable<void> look_for_rivals(Peering* peering, std::vector<core::Member> members) {
+  const Disk& disk = peering->disk;
+  if (members.size() != 1 || members.front().id != peering->node() || disk.damaged_store) co_return;
+  founding::ClusterView view = cluster_view_of_disk(true, disk.store->current_revision());
+  view.members = std::move(members);
+  peering->bootstrap->on_cluster_view(std::move(view));
+  const base::Instant give_up = net::now() + rivals_wait_max;
+  while (!peering->bootstrap->has_asked_all() && net::now() < give_up) co_await net::sleep_for(rivals_poll_interval);
+}
+
 net::Awaitable<void> serve_member(Peering* peering) {
   const bool was_member = peering->disk.identity->bootstrap().state == founding::MemberState::member;
   if (peering->disk.damaged_log) co_await mend_log(&peering->context, &peering->disk, peering->repairs.get());
   co_await find_cluster(peering);
   core::NodeStart start = node_start(*peering);
+  peering->lineage_at_start = replica::lineage_at_start(start, peering->node());
   std::map<base::NodeId, core::Testimony> told;
   if (was_member) {
+    const bool has_peers = !options::usable_methods(peering->context.options).empty();
+    if (has_peers) co_await look_for_rivals(peering, replica::members_to_ask(start));
     co_await introduce(peering, &start);
     told = peering->introduction->fsm().told();
     start.known_term = peering->introduction->fsm().known_term();

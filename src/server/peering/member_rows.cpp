@@ -55,7 +55,9 @@ net::HttpClientOptions client_options(const Peering& peering, base::NodeId membe
 
 net::Awaitable<void> ask_row(Peering* peering, core::Member member, KeptConnection* kept, status::MemberRow* row) {
   row->id = member.id.value;
-  row->name = peering->search->name_at(member.name);
+  const cluster::MemberAttributes* attributes = peering->member->attributes.table().find(member.id);
+  row->name =
+      attributes != nullptr && !attributes->name.empty() ? attributes->name : peering->search->name_at(member.name);
   row->address = member.name;
   row->role = "unreachable";
   const net::HttpClientOptions options = client_options(*peering, member.id);

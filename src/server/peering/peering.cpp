@@ -111,6 +111,7 @@ founding::ClusterView cluster_view_of_disk(bool holds_entries, kv::Revision revi
   // others that this member does not wait to be added.
   view.commit = base::Index(holds_entries ? 1 : 0);
   view.has_data = revision > 1;  // an empty store is at revision 1
+  view.revision = static_cast<std::uint64_t>(revision);
   return view;
 }
 

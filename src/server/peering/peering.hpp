@@ -52,6 +52,7 @@ struct Peering {
   std::unique_ptr<cluster::BootstrapLoop> bootstrap;
   std::unique_ptr<runtime::Peers> peers;
   std::unique_ptr<cluster::Introduction> introduction;  // while it lasts
+  core::Lineage lineage_at_start;                       // what this member tells the others until it has a replica
   runtime::SnapshotCounters snapshot_counters;
   std::unique_ptr<RunningMember> member;  // once this process belongs to a cluster
   std::unique_ptr<runtime::StoreExchange> exchange;

@@ -30,6 +30,7 @@ replica::MemberOptions member_options(const Peering& peering) {
   replica.store_delay = base::milliseconds(10);
   replica.overlay_bytes_max = peering.context.budget.overlay_bytes;
   replica.incarnation = peering.disk.identity->incarnation();
+  replica.sequence_offset = static_cast<std::uint32_t>(peering.context.run.value);
   replica.request_timeout = base::milliseconds(options.request_timeout_ms);
   replica.pending_proposals_max = options.proposal_queue_requests;
   replica.pending_bytes_max = options.proposal_queue_bytes;

@@ -55,7 +55,8 @@ void Repairs::begin(Scrub::OtherFiles other_files, std::function<void()> on_stor
       std::exchange(disk_.damaged_store, std::nullopt),
       context_.rng.next(),
       start_of(noted.comparison),
-      {static_cast<kv::Revision>(noted.comparison.major), static_cast<std::uint32_t>(noted.comparison.minor)}};
+      {static_cast<kv::Revision>(noted.comparison.major), static_cast<std::uint32_t>(noted.comparison.minor)},
+      disk_.repairs->doubts_majority()};
   fsm_.emplace(options, replica().fsm(), disk_.log->planner(), std::move(start), net::now());
   scrub_.emplace(context_, disk_, replica(), std::move(other_files), noted.scrub,
                  std::bind_front(&Repairs::on_scrub_finding, this));
@@ -86,6 +87,7 @@ net::Awaitable<void> Repairs::look_loop() {
     look();
     look_at_lone_damage();
     look_at_start();
+    disk_.repairs->note_doubts_majority(fsm_->comparison().doubts_majority());
     if (replica().has_caught_up()) disk_.repairs->note_guarded(replica().store().auth().is_enabled());
     if (!old_member_damage_.empty() && replica().has_caught_up() &&
         replica().node().configuration().contains(self_.id)) {
@@ -156,6 +158,7 @@ void Repairs::look_at_lone_damage() {
   needs_restart_ = !goes_on && policy.repairs_in_a_day >= policy.repairs_per_day_max;
   if (needs_restart_ || (!goes_on && context_.condition.is_stopping)) return;
   book_.on_mended(repair::Part::store, std::exchange(lone_damage_, std::nullopt)->sentence());
+  replica().on_damage_refuted();
   if (goes_on) return look();
   context_.sink.warn("repair", "opening the data anew, so that the store takes writes again");
   replica().stop();

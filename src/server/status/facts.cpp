@@ -90,7 +90,7 @@ status::HealthInput health_of(const Facts& facts) {
   if (input.member == status::Standing::none) input.phase_text = facts.bootstrap.reason;
   input.is_learner_by_intent = input.member == status::Standing::learner && !replica.waits_for_vote;
   if (replica.failure && !replica.failure->is_damage) input.fatal = input.store_error = replica.failure->text;
-  if (facts.bootstrap.is_outranked) input.outranked = facts.bootstrap.reason;
+  if (facts.serving.is_outranked) input.outranked = facts.bootstrap.reason;
   input.is_leader = replica.role == core::Role::leader;
   input.is_leader_known = !replica.leader.is_zero();
   input.disk_stall_limit_ms = milliseconds_of(facts.disk_stall_limit);

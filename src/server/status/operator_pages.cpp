@@ -73,6 +73,10 @@ status::DoctorInput::Damage damage_facts(Parts& parts, const std::vector<status:
   return facts;
 }
 
+status::DoctorInput::Holdings holdings_of(const status::MemberRow& row) {
+  return {row.commit_index, row.revision, row.keys};
+}
+
 status::DoctorInput::Peer peer_facts(const Parts& parts, status::MemberRow row) {
   const auto to_ms = [](std::optional<base::Duration> time) {
     return time ? std::optional<std::int64_t>(*time / base::milliseconds(1)) : std::nullopt;
@@ -91,7 +95,12 @@ status::DoctorInput::Peer peer_facts(const Parts& parts, status::MemberRow row) 
   peer.votes = row.votes;
   peer.symptom = row.symptom;
   peer.is_scaled_in = row.is_scaled_in;
+  peer.id = row.id;
+  peer.holdings = holdings_of(row);
   if (parts.peering->member) {
+    const auto& forks = parts.peering->member->replica.node().forks();
+    if (const auto fork = forks.find(base::NodeId(row.id)); fork != forks.end())
+      peer.fork_index = fork->second.index.value;
     peer.stopped_ms = to_ms(parts.peering->member->membership.stopped_for(base::NodeId(row.id)));
     peer.absent_ms = to_ms(parts.peering->member->membership.absent_for(base::NodeId(row.id)));
   }
@@ -102,7 +111,16 @@ status::DoctorInput::Peer peer_facts(const Parts& parts, status::MemberRow row) 
 
 status::HealthInput OperatorPages::health() { return health_of(facts_of(parts_)); }
 
-status::MemberRow OperatorPages::own_row() { return row_of(facts_of(parts_)); }
+status::MemberRow OperatorPages::own_row() {
+  status::MemberRow row = row_of(facts_of(parts_));
+  row.backup_verified_unix_s = parts_.services->backup_verified_unix_s();
+  const runtime::ReplicaLoop* replica = parts_.peering->member ? &parts_.peering->member->replica : nullptr;
+  if (replica != nullptr && !replica->node().forks().empty() && !replica->is_store_damaged()) {
+    row.revision = replica->store().current_revision();
+    row.keys = replica->store().size().keys;
+  }
+  return row;
+}
 
 net::Awaitable<std::vector<status::MemberRow>> OperatorPages::all_rows() { return ask_all_rows(parts_.peering.get()); }
 
@@ -141,7 +159,9 @@ status::DoctorInput OperatorPages::doctor_facts(std::vector<status::MemberRow> r
   facts.unix_s = unix_ms_now() / 1000;
   facts.voters = voter_places(*parts_.peering, rows);
   for (status::MemberRow& row : rows) {
+    facts.backup_verified_unix_s = std::max(facts.backup_verified_unix_s, row.backup_verified_unix_s);
     if (row.id == parts_.node().value) {
+      facts.holdings = holdings_of(row);
       facts.role = std::move(row.role);
       continue;
     }

@@ -9,6 +9,16 @@
 #include "service/guard.hpp"
 
 namespace whitewater::service {
+namespace {
+
+// An operator needs these methods to examine a member that takes no clients, and to save its data.
+bool is_for_operators(const api::Method& method) {
+  const std::string_view name = method.name;
+  return name.starts_with("/etcdserverpb.Maintenance/") || name.starts_with("/grpc.health.") ||
+         name == "/etcdserverpb.Auth/Authenticate";
+}
+
+}  // namespace
 
 Dispatcher::Dispatcher(net::Executor replica_thread, std::vector<Row> rows, PageHandler pages, Host& host,
                        status::ServerMetrics& metrics, ClientMeter& clients, Diversion& diversion)
@@ -47,6 +57,7 @@ std::unique_ptr<PendingCall> Dispatcher::open(const api::Method& method, api::Re
 }
 
 std::unique_ptr<PendingCall> Dispatcher::serve(const api::Method& method, api::Request& request, CallContext& context) {
+  if (auto refused = refusal_by_state(method)) return std::make_unique<CoroutineCall>(std::move(*refused));
   return std::get<UnaryHandler>(rows_[method.index].handler)(method, request, context);
 }
 
@@ -73,6 +84,10 @@ net::Awaitable<StreamEnd> Dispatcher::stream(const api::Method* method, ClientSt
     }
   }
   if (host_.is_restarting()) co_await host_.await_restart();
+  if (auto refused = refusal_by_state(*method)) {
+    counted.code = refused->code;
+    co_return std::move(*refused);
+  }
   const auto& handler = std::get<StreamHandler>(rows_[method->index].handler);
   StreamEnd end = co_await within_deadline(*context, handler(method, client, context));
   counted.code = end ? api::GrpcCode::ok : end.error().code;
@@ -114,6 +129,11 @@ std::optional<api::Status> Dispatcher::refusal_of(const api::Method& method, con
   if (lacks_wanted_leader(context)) return api::to_status(api::Error::no_leader);
   if (context.caller.borrows_certificate) return host_.guard().judge_borrower(context.caller, method.name);
   return std::nullopt;
+}
+
+std::optional<api::Status> Dispatcher::refusal_by_state(const api::Method& method) {
+  if (host_.guard().serves(calls::any) || is_for_operators(method)) return std::nullopt;
+  return host_.guard().refusal_of(calls::any);
 }
 
 std::optional<api::Status> Dispatcher::refusal_of_stream(const api::Method& method, CallContext& context) {

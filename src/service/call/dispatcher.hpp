@@ -1,5 +1,5 @@
 // Dispatcher: what holds for every call, whatever its method and protocol: its deadline, "hasleader", a borrowed
-// certificate, its client, a sickness, a restart, and the metrics. Then it calls the method's handler. It knows no method.
+// certificate, its client, a sickness, a restart, status::calls::any, and the metrics. Then it calls the method's handler.
 // Owned by Services; the replica's thread.
 #pragma once
 
@@ -44,6 +44,8 @@ class Dispatcher final : public Boundary {
                                                        CallContext* context);
   [[nodiscard]] bool lacks_wanted_leader(const CallContext& context);
   [[nodiscard]] std::optional<api::Status> refusal_of(const api::Method& method, const CallContext& context);
+  // Asked immediately before a handler runs, because the state may change while a call waits for a restart.
+  [[nodiscard]] std::optional<api::Status> refusal_by_state(const api::Method& method);
   [[nodiscard]] std::optional<api::Status> refusal_of_stream(const api::Method& method, CallContext& context);
 
   net::Executor replica_thread_;

@@ -1,0 +1,93 @@
+// What a member does about another member that holds a different history (docs/decisions/0011). That happens when a majority
+// goes back to older copies of its disks and commits new entries while the member with the newer disk is away. Raft would
+// splice the two logs or overwrite one of them, and both hold acknowledged writes. So the two members ignore each other until
+// an operator has chosen a history. A side that is a majority goes on working.
+#include <algorithm>
+
+#include "core/node.hpp"
+
+namespace whitewater::core {
+
+// The member's own note survives a restart, so it may be ahead of the commit index.
+Index Node::surely_committed() const {
+  const std::optional<EntryId> noted = acknowledged_.of(options_.id);
+  return noted && log_.matches(noted->index, noted->term) ? std::max(committed_, noted->index) : committed_;
+}
+
+Lineage Node::lineage() const { return {lineage_.spans, surely_committed()}; }
+
+bool Node::has_forks() const {
+  return std::ranges::any_of(forks_, [this](const auto& fork) { return configuration().contains(fork.first); });
+}
+
+bool Node::may_have_majority() const {
+  return is_quorum(configuration(), [this](NodeId id) { return !is_forked(id); });
+}
+
+void Node::note_lineage(NodeId member, const Testimony& testimony) {
+  if (testimony.lineage.spans.empty() && !testimony.is_log_empty) return;
+  if (told_lineages_.size() >= 2 * configuration_members_max) {
+    std::erase_if(told_lineages_,
+                  [this](const auto& told) { return !configuration().contains(told.first) && !is_forked(told.first); });
+    if (told_lineages_.size() >= 2 * configuration_members_max && !told_lineages_.contains(member)) return;
+  }
+  told_lineages_.insert_or_assign(member, testimony.lineage);
+  // The member may have another disk by now.
+  if (const std::optional<Index> fork = find_fork(lineage(), testimony.lineage)) return add_fork(member, {*fork});
+  forks_.erase(member);
+}
+
+// A fork shows only once both sides have committed an entry behind it, which may be after their handshake.
+void Node::look_for_forks() {
+  const Lineage own = lineage();
+  for (const auto& [member, told] : told_lineages_) {
+    if (is_forked(member)) continue;
+    if (const std::optional<Index> fork = find_fork(own, told)) add_fork(member, {*fork});
+  }
+}
+
+// No rightful leader has another entry in the place of a committed one. A deposed leader may, if the entry was fetched from
+// a member that follows a later leader.
+bool Node::note_contradiction(NodeId leader, Index index, Term term) {
+  const std::optional<Term> own = log_.term_at(index);
+  if (!own || *own == term || index <= fetched_commit_ || index > surely_committed()) return false;
+  add_fork(leader, {index, hard_state_.term});
+  return true;
+}
+
+// A fork that only a leader's append has shown lasts as long as that leader's term. The next append shows it again.
+bool Node::is_from_other_history(const Message& message) {
+  const auto fork = forks_.find(message.from);
+  if (fork == forks_.end()) return false;
+  const Term term = fork->second.seen_in_term;
+  if (term.is_zero() || message.term <= term) return true;
+  forks_.erase(fork);
+  return false;
+}
+
+void Node::add_fork(NodeId member, Fork fork) {
+  forks_.insert_or_assign(member, fork);
+  log_ends_.on_gone(member);
+  if (leader_ == member) become_follower(hard_state_.term, NodeId{});
+  // An entry of the other history never arrives here.
+  const auto told = told_lineages_.find(member);
+  if (missing_ && missing_->entry.index >= fork.index && told != told_lineages_.end() &&
+      told->second.term_at(missing_->entry.index) == missing_->entry.term) {
+    missing_.reset();
+  }
+  // No leader may come to say what is committed, and the operator needs the store of this history to choose between the two.
+  set_committed(surely_committed());
+}
+
+// A handshake tells where the sender's log ended when it dialled. Only without a leader can it not have acknowledged more since.
+void Node::note_restored_disk(NodeId member, EntryId last) {
+  if (!leader_.is_zero()) return;
+  const std::optional<EntryId> acknowledged = acknowledged_.of(member);
+  if (!acknowledged || last.index.is_zero() || last.index >= acknowledged->index) return;
+  if (configuration().contains(member)) restored_disks_.insert(member);
+  if (is_quorum(configuration(), [this](NodeId id) { return restored_disks_.contains(id); })) {
+    has_met_restored_majority_ = true;
+  }
+}
+
+}  // namespace whitewater::core

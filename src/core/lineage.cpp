@@ -1,0 +1,148 @@
+#include "core/lineage.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/codec.hpp"
+#include "base/crc32c.hpp"
+
+namespace whitewater::core {
+namespace {
+
+// The sequence numbers of requests begin at a random number in each run of a member, so two runs do not repeat them.
+std::uint32_t stamp_of(const Entry& entry) {
+  if (entry.request == RequestId()) return 0;
+  std::string bytes;
+  base::ByteWriter writer(bytes);
+  writer.u64(entry.index.value);
+  writer.u64(entry.request.node.value);
+  writer.u64(entry.request.sequence);
+  return std::max<std::uint32_t>(base::crc32c(bytes), 1);
+}
+
+// A span is known to begin with the first entry of its term only if the entry before it is recorded too.
+void stamp_if_second(std::vector<TermSpan>& spans, std::size_t at, const Entry& entry) {
+  TermSpan& span = spans[at];
+  if (entry.index == span.first.next() && at > 0 && spans[at - 1].last.next() == span.first)
+    span.stamp = stamp_of(entry);
+}
+
+// Seven bits in each byte, the lowest first.
+void write_varint(base::ByteWriter& writer, std::uint64_t value) {
+  for (; value >= 0x80; value >>= 7U) writer.u8(static_cast<std::uint8_t>(value | 0x80U));
+  writer.u8(static_cast<std::uint8_t>(value));
+}
+
+std::optional<std::uint64_t> read_varint(base::ByteReader& reader) {
+  std::uint64_t value = 0;
+  for (unsigned shift = 0; shift < 64; shift += 7) {
+    const std::uint8_t byte = reader.u8();
+    value |= static_cast<std::uint64_t>(byte & 0x7fU) << shift;
+    if (byte < 0x80) return value;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+void Lineage::append(const Entry& entry) {
+  extend(entry.index, entry.index, entry.term);
+  stamp_if_second(spans, spans.size() - 1, entry);
+}
+
+void Lineage::extend(Index first, Index last, Term term) {
+  // Terms never go back along a log, so spans of a later term belong to a log that this member does not have any more.
+  while (!spans.empty() && spans.back().term > term) spans.pop_back();
+  if (!spans.empty() && spans.back().term == term) {
+    spans.back().last = last;
+    return;
+  }
+  if (spans.size() == lineage_spans_max) spans.erase(spans.begin());
+  spans.push_back({first, last, term});
+}
+
+void Lineage::truncate_from(Index index) {
+  while (!spans.empty() && spans.back().first >= index) spans.pop_back();
+  if (spans.empty() || spans.back().last < index) return;
+  spans.back().last = index.prev();
+  if (spans.back().last == spans.back().first) spans.back().stamp = 0;
+}
+
+std::optional<Term> Lineage::term_at(Index index) const {
+  const auto span = std::ranges::lower_bound(spans, index, {}, &TermSpan::last);
+  return span != spans.end() && span->first <= index ? std::optional(span->term) : std::nullopt;
+}
+
+Lineage lineage_of(const LogStart& log, const Lineage& noted, Index committed) {
+  if (log.last_index.is_zero()) return {};
+  const Index first = log.terms.empty() ? log.last_index.next() : log.terms.front().first;
+  const bool knows_previous = log.prev_term && first > Index(1);
+  Lineage lineage{noted.spans, committed};
+  lineage.truncate_from(std::min(noted.committed.next(), knows_previous ? first.prev() : first));
+  if (knows_previous) lineage.extend(first.prev(), first.prev(), *log.prev_term);
+  for (std::size_t i = 0; i < log.terms.size(); ++i) {
+    const Index last = i + 1 < log.terms.size() ? log.terms[i + 1].first.prev() : log.last_index;
+    if (log.terms[i].first <= last) lineage.extend(log.terms[i].first, last, log.terms[i].term);
+  }
+  for (std::size_t i = 0; i < lineage.spans.size(); ++i) {
+    TermSpan& span = lineage.spans[i];
+    if (span.last == span.first) continue;
+    const auto same = std::ranges::find(noted.spans, span.term, &TermSpan::term);
+    if (same != noted.spans.end() && same->first == span.first) span.stamp = same->stamp;
+    if (!log.entries.empty() && span.first.next() >= log.entries.front().index) {
+      stamp_if_second(lineage.spans, i, log.entries[span.first.next() - log.entries.front().index]);
+    }
+  }
+  return lineage;
+}
+
+std::optional<Index> find_fork(const Lineage& one, const Lineage& other) {
+  const Index committed = std::min(one.committed, other.committed);
+  for (const TermSpan& a : one.spans) {
+    for (const TermSpan& b : other.spans) {
+      if (a.term == b.term) {
+        if (a.stamp == 0 || b.stamp == 0 || a.stamp == b.stamp) continue;
+        return a.first == b.first ? a.first.next() : std::min(a.first, b.first);
+      }
+      // Entries that are not committed may differ: a later leader replaces them.
+      const Index overlap = std::max(a.first, b.first);
+      if (overlap <= std::min({a.last, b.last, committed})) return overlap;
+    }
+  }
+  return std::nullopt;
+}
+
+// Indices and terms are written as differences, which are small.
+std::string encode(const Lineage& lineage) {
+  std::string bytes;
+  base::ByteWriter writer(bytes);
+  write_varint(writer, lineage.committed.value);
+  TermSpan previous;
+  for (const TermSpan& span : lineage.spans) {
+    write_varint(writer, span.first - previous.last);
+    write_varint(writer, span.last - span.first);
+    write_varint(writer, span.term.value - previous.term.value);
+    writer.u32(span.stamp);
+    previous = span;
+  }
+  return bytes;
+}
+
+std::optional<Lineage> decode_lineage(std::string_view bytes) {
+  base::ByteReader reader(bytes);
+  const auto committed = read_varint(reader);
+  if (!committed || !reader.ok()) return std::nullopt;
+  Lineage lineage{{}, Index(*committed)};
+  for (TermSpan previous; !reader.at_end(); previous = lineage.spans.back()) {
+    const Index first(previous.last.value + read_varint(reader).value_or(0));
+    const Index last(first.value + read_varint(reader).value_or(UINT64_MAX));
+    const Term term(previous.term.value + read_varint(reader).value_or(0));
+    const std::uint32_t stamp = reader.u32();
+    const bool is_in_order = first > previous.last && last >= first && term > previous.term;
+    if (!reader.ok() || !is_in_order || lineage.spans.size() == lineage_spans_max) return std::nullopt;
+    lineage.spans.push_back({first, last, term, stamp});
+  }
+  return lineage;
+}
+
+}  // namespace whitewater::core

@@ -1,0 +1,77 @@
+#include "status/member_findings.hpp"
+
+#include <algorithm>
+
+namespace whitewater::status {
+namespace {
+
+constexpr std::size_t voters_to_survive_a_loss = 3;
+
+// For example "ww-2 holds 40 entries from there on, and has 60 keys at revision 61".
+std::string describe_holdings(const std::string& name, const DoctorInput::Holdings& holdings,
+                              std::uint64_t fork_index) {
+  if (holdings.revision == 0) return name + " does not say what it holds";
+  const std::uint64_t entries = holdings.commit_index + 1 - std::min(holdings.commit_index + 1, fork_index);
+  return name + " holds " + std::to_string(entries) + " committed entries from there on, and has " +
+         std::to_string(holdings.keys) + " keys at revision " + std::to_string(holdings.revision);
+}
+
+}  // namespace
+
+bool is_being_replaced(const DoctorInput& input, const DoctorInput::Peer& peer) {
+  if (peer.is_reachable) return false;
+  const bool are_addresses_reused = input.discovery.method == "dns-name";
+  const auto replaces_it = [&](const std::string& name, const std::string& address) {
+    return name == peer.name || (address == peer.address && !are_addresses_reused);
+  };
+  return replaces_it(input.name, input.address) ||
+         std::ranges::any_of(input.peers, [&](const DoctorInput::Peer& other) {
+           return other.is_reachable && replaces_it(other.name, other.address);
+         });
+}
+
+std::size_t lasting_members(const DoctorInput& input) {
+  // Behind one DNS name, a member that was scaled in stays in the configuration without a vote for a while.
+  const auto is_leaving = [&](const DoctorInput::Peer& peer) {
+    return is_being_replaced(input, peer) ||
+           (input.discovery.method == "dns-name" && !peer.is_reachable && !peer.votes);
+  };
+  const auto leaving = static_cast<std::size_t>(std::ranges::count_if(input.peers, is_leaving));
+  return input.bootstrap.members - std::min(input.bootstrap.members, leaving);
+}
+
+void add_too_few_voters(const DoctorInput& input, std::vector<Finding>& findings) {
+  const std::size_t voters = input.voters.size();
+  const bool is_meant_to_be_single = input.bootstrap.members <= 1 && input.discovery.found <= 1;
+  if (voters == 0 || voters >= voters_to_survive_a_loss || is_meant_to_be_single) return;
+  findings.push_back({Severity::warning, "members",
+                      "the cluster has " + std::to_string(voters) +
+                          (voters == 1 ? " voting member" : " voting members") +
+                          ", so the loss of one stops all writes",
+                      "start more members until there are three: they get their votes once they have caught up"});
+}
+
+std::optional<Finding> judge_histories(const DoctorInput& input) {
+  std::uint64_t fork_index = 0;
+  for (const DoctorInput::Peer& peer : input.peers) {
+    if (peer.fork_index != 0 && (fork_index == 0 || peer.fork_index < fork_index)) fork_index = peer.fork_index;
+  }
+  if (fork_index == 0) return std::nullopt;
+  std::string own = input.name;
+  std::string others;
+  for (const DoctorInput::Peer& peer : input.peers) {
+    if (peer.fork_index != 0) {
+      others += (others.empty() ? "" : "; ") + describe_holdings(peer.name, peer.holdings, fork_index);
+    } else if (peer.is_reachable && peer.holdings.revision != 0) {
+      own += " (with " + peer.name + ")";
+    }
+  }
+  return Finding{Severity::problem, "histories",
+                 "the members hold two histories, which differ from entry " + std::to_string(fork_index) +
+                     " on: a majority has gone back to older disks and taken writes. In one, " +
+                     describe_holdings(own, input.holdings, fork_index) + ". In the other, " + others,
+                 "keep every disk: neither history is changed until you choose one. Save a snapshot of each with "
+                 "`whitewater snapshot save`, then follow docs/runbooks/two-histories.md"};
+}
+
+}  // namespace whitewater::status

@@ -1,0 +1,22 @@
+// What `whitewater doctor` says about the set of members: how many there are, which are being replaced, and which hold
+// another history. Pure, any thread; the facts come with DoctorInput.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "status/doctor.hpp"
+
+namespace whitewater::status {
+
+// This peer does not answer, and a member that does has its name or its address.
+[[nodiscard]] bool is_being_replaced(const DoctorInput& input, const DoctorInput::Peer& peer);
+// The number of members that the cluster is meant to have: a member and its replacement count once. Zero without a cluster.
+[[nodiscard]] std::size_t lasting_members(const DoctorInput& input);
+
+// A warning if the cluster is meant to have several members, and would not survive the loss of one voter.
+void add_too_few_voters(const DoctorInput& input, std::vector<Finding>& findings);
+// A problem if some members hold another history than this one.
+[[nodiscard]] std::optional<Finding> judge_histories(const DoctorInput& input);
+
+}  // namespace whitewater::status
