@@ -520,16 +520,19 @@ void add_wanted(const DoctorInput& in, Findings& findings) {
   if (in.members_wanted == 0 || in.bootstrap.members == 0) return;  // without a cluster there is a problem already
   Findings found;
   const std::string wanted = std::to_string(in.members_wanted);
-  if (in.bootstrap.members != in.members_wanted) {
+  const std::size_t members = lasting_members(in);
+  if (members != in.members_wanted) {
     std::vector<std::string> names{in.name};
-    for (const auto& peer : in.peers) names.push_back(peer.name);
-    found.push_back({Severity::problem, members_subject,
-                     "the cluster has " + std::to_string(in.bootstrap.members) + " members instead of " + wanted +
-                         ": " + joined(names),
-                     in.bootstrap.members > in.members_wanted
-                         ? "`whitewater scale --to " + wanted +
-                               "` takes out the highest ordinals, `whitewater member remove NAME` any other"
-                         : "a missing member joins once it runs and finds the others: run `whitewater doctor` there"});
+    for (const auto& peer : in.peers) {
+      if (!is_being_replaced(in, peer)) names.push_back(peer.name);
+    }
+    found.push_back(
+        {Severity::problem, members_subject,
+         "the cluster has " + std::to_string(members) + " members instead of " + wanted + ": " + joined(names),
+         members > in.members_wanted
+             ? "`whitewater scale --to " + wanted +
+                   "` takes out the highest ordinals, `whitewater member remove NAME` any other"
+             : "a missing member joins once it runs and finds the others: run `whitewater doctor` there"});
   }
   // The number of voters is kept odd and has a limit. Further members hold the data without a vote.
   const std::uint64_t voters_most = std::min(in.members_wanted, in.max_voters);

@@ -552,6 +552,8 @@ TEST_CASE("S174: a member and its replacement count once") {
   CHECK(of_subject(in, "discovery", Severity::warning).empty());
   const std::string step = only(in, "members", Severity::warning).next_step;
   CHECK((step.starts_with("wait") && step.find("member remove 00000000000000ab") != std::string::npos));
+  in.members_wanted = 3;
+  CHECK(only(in, "members", Severity::problem).text == "without a vote: whitewater-2");
 }
 
 TEST_CASE("a list of peers that lacks a member is to be completed, and no larger number of founders is advised alone") {
