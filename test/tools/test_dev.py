@@ -69,6 +69,32 @@ class Help(InCopy):
         self.assertFalse(set(packages) & {*services, "chromium", "golang-go"})
 
 
+class OperatorTest(InCopy):
+    def setUp(self):
+        super().setUp()
+        self.program("bin/python3", 'echo "$*" >>calls')
+
+    def test_with_a_binary_it_builds_nothing_and_passes_its_options_on(self):
+        self.dev("operator-test", "--seed", "7", "--binary", "new", "--earlier", "old")
+        self.assertEqual(self.calls(), ["-B test/integration/run_operator.py --seed 7 --binary new --earlier old"])
+
+    def test_from_names_the_executable_of_that_commit(self):
+        for name in ("cmake", "ninja", "pkg-config"):
+            self.program(f"bin/{name}", "")
+        self.program("bin/git", 'if [ "$1" = show ]; then cat CMakeLists.txt; else echo abc123; fi')
+        (self.root / ".deps/earlier").mkdir(parents=True)
+        self.program(".deps/earlier/whitewater-abc123", "")
+        self.dev("operator-test", "--from", "abc", "--binary", "new", WHITEWATER_DEV_PACKAGES="system")
+        self.assertEqual(self.calls(), ["-B test/integration/run_operator.py --binary new --earlier .deps/earlier/whitewater-abc123"])
+
+    def test_it_refuses_an_earlier_version_that_is_missing_or_ambiguous(self):
+        self.program("bin/git", "exit 1")
+        self.assertIn("needs a value", self.dev("operator-test", "--from", code=1))
+        self.assertIn("not both", self.dev("operator-test", "--from", "last", "--earlier", "old", code=1))
+        self.assertIn('no commit "abc"', self.dev("operator-test", "--from", "abc", code=1))
+        self.assertEqual(self.calls(), [])
+
+
 class OldBash(InCopy):
     PORTABLE = ("dev", "tools/dev/common.sh", "tools/dev/help.sh", "tools/dev/image.sh")
 

@@ -48,6 +48,9 @@ further_commands() {
      [--from COMMIT]     that commit (cf8a4a8), or `last` for the last version; --binary FILE names an executable instead
      [--jobs N]          so many scenarios at a time; --build-only runs none
      [--build-dir DIR]   use today's executables of DIR as they are
+  operator-test       a random operator follows the manual, with slips; no write may be lost, and the advice of doctor must work
+     [--seeds N]         so many fresh seeds (5); --minutes N begins new ones for so long, and --seed S repeats one
+     [--from COMMIT]     a third of the seeds begin with that commit, or with `last`, and upgrade; --help tells more
   backup-test [--only PART]  moves from and to etcd 3.4, 3.6 and 3.7, a real S3 server, and 100 backups under kills
   standby-test [--only PART]  takeovers from etcd 3.4 to 3.7 under load and under kube-apiserver, and 100 under faults
   sickness-test [--only PART] sick members, also under kube-apiserver and npm's etcd3

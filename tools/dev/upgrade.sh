@@ -36,6 +36,14 @@ build_earlier() {
   rm -rf "$source"
 }
 
+# earlier_commit COMMAND COMMIT|last prints the full hash.
+earlier_commit() {
+  local from=$2
+  [ "$from" != last ] || from=$(last_version_commit)
+  git rev-parse --quiet --verify --end-of-options "$from^{commit}" ||
+    die "$1: this clone has no commit \"$from\". A shallow clone needs: git fetch --unshallow"
+}
+
 run_upgrade_test() {
   local from="" binary="" build_dir="" jobs=1 build_only=0 commit
   while [ $# -gt 0 ]; do
@@ -59,10 +67,7 @@ run_upgrade_test() {
     [ -z "$from" ] || die "upgrade-test: give --from or --binary, not both"
     { [ -f "$binary" ] && [ -x "$binary" ]; } || die "upgrade-test: $binary is no executable; name the earlier version's whitewater"
   else
-    from=${from:-$upgrade_from_default}
-    [ "$from" != last ] || from=$(last_version_commit)
-    commit=$(git rev-parse --quiet --verify --end-of-options "$from^{commit}") ||
-      die "upgrade-test: this clone has no commit \"$from\". A shallow clone needs: git fetch --unshallow"
+    commit=$(earlier_commit upgrade-test "${from:-$upgrade_from_default}")
     binary=.deps/earlier/whitewater-$commit
     say "The earlier version is $(git show "$commit:CMakeLists.txt" | version_in), at ${commit:0:12}."
   fi

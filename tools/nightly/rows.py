@@ -53,6 +53,7 @@ def all_rows(root: pathlib.Path) -> list[Row]:
         Row("tsan-unit", unit_tests("tsan", "--exclude-regex '^test_sim'"), 35),  # the simulator has one thread
         Row("tsan-scenarios", "./dev tsan-test --jobs 2", 45, (NAMESPACES,)),
         Row("upgrade", "./dev upgrade-test && ./dev upgrade-test --from 688f752d", 20),
+        Row("operator", "./dev operator-test --minutes 60 --jobs 3 --from last", 70),
         Row("backup", "./dev backup-test", 20, (S3,)),
         Row("standby", "./dev standby-test", 60, (NAMESPACES, KUBE_APISERVER)),
         Row("sickness", "./dev sickness-test", 25, (NAMESPACES, DEVICES)),
