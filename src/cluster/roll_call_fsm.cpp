@@ -288,8 +288,9 @@ bool RollCallFsm::is_deserted(base::Instant now) const {
 
 base::Instant RollCallFsm::next_ask() const {
   if (!asked_at_) return begun_;
-  const bool is_calm =
-      view_.is_in_configuration && !view_.has_silent_members && !view_.is_without_leader && other_clusters_.empty();
+  const bool has_rival =
+      std::ranges::any_of(other_clusters_, [](const auto& item) { return item.second.rival_at.has_value(); });
+  const bool is_calm = view_.is_in_configuration && !view_.has_silent_members && !view_.is_without_leader && !has_rival;
   const auto interval = is_calm ? ask_interval_calm : ask_interval;
   return *asked_at_ + (is_ask_wanted_ ? std::min(options_.poll_min, interval) : interval);
 }

@@ -247,8 +247,8 @@ void add_bootstrap(const DoctorInput& in, Findings& findings) {
     findings.push_back({Severity::warning, bootstrap_subject,
                         "the cluster has " + members + " members, and after the loss of disks " +
                             std::to_string(in.bootstrap.expect) + " of them could found a second one",
-                        in.discovery.method == "static"
-                            ? std::string(list_step) + ". Leave out --bootstrap-expect, or set it to " + members
+                        in.discovery.method == "static" || in.discovery.method.empty()
+                            ? std::string(list_step) + ". Leave out --bootstrap-single and --bootstrap-expect"
                             : state_it + "; with the chart, `helm upgrade` with replicaCount=" + members +
                                   " does it, and restarts nobody"});
   }
@@ -336,7 +336,7 @@ void add_disk(const DoctorInput& in, Findings& findings) {
   if (!disk.returned.empty()) {
     found.push_back({Severity::warning, disk_subject, "at its start, " + disk.returned,
                      "it gets them back from the others. If nobody has restored this disk, it has lost synced data: "
-                     "look at the volume and its write cache"});
+                     "look at the volume and its write cache. A restart ends this warning"});
   }
   if (!disk.space_risk.empty()) {
     found.push_back({Severity::warning, disk_subject, disk.space_risk, disk.space_advice});

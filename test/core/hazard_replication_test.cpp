@@ -1,6 +1,5 @@
 // Hazards of the catalogue that concern replication, truncation, configurations and reads. test/mutations
 // names the mutation that each of these catches.
-#include "asserts.hpp"
 #include "catch.hpp"
 #include "core/solo_env.hpp"
 
@@ -29,13 +28,15 @@ std::vector<LogRead> log_reads_for(const Output& output, std::uint64_t peer) {
 
 }  // namespace
 
-// No elected leader sends such an append. A member that obeyed it would silently lose acknowledged entries.
-TEST_CASE("S19: a member ends before it replaces what is committed") {
+// Only the leader of another history sends such an append. A member that obeyed it would silently lose acknowledged entries.
+TEST_CASE("S19: a member never replaces what is committed") {
   for (const std::uint64_t conflict : {1, 2}) {
     SoloEnv env(start_with({1, 1, 1}));
     env.receive(2, 1, append(3, 1, 2, {}));
     REQUIRE(env.node.committed() == Index(2));
-    CHECK(asserts([&] { env.receive(3, 2, append(0, 0, 0, make_log(conflict == 1 ? Ids{2} : Ids{1, 2}))); }));
+    CHECK(env.receive(3, 2, append(0, 0, 0, make_log(conflict == 1 ? Ids{2} : Ids{1, 2}))).after_persist.empty());
+    CHECK(env.node.last_entry() == EntryId{Index(3), Term(1)});
+    CHECK(env.node.is_forked(NodeId(3)));
   }
   SoloEnv env(start_with({1, 1, 1}));
   env.receive(2, 1, append(3, 1, 2, {}));

@@ -90,6 +90,7 @@ TEST_CASE("S89: an empty member joins the cluster that has a leader, and not a s
   Bench empty(0);
   empty.start();
   PeerInfo healthy = member_of(empty.peer(1), 9);
+  healthy.members.push_back({base::NodeId(900), "whitewater-9.ww:8090"});
   healthy.cluster = {.is_stated = true, .has_data = true, .has_leader = true};
   PeerInfo stray = member_of(empty.peer(2), 7);
   stray.cluster = {.is_stated = true, .has_data = true, .is_rebuilt = true, .is_lone = true};

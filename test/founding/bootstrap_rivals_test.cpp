@@ -115,7 +115,8 @@ TEST_CASE("rule 8: a cluster that holds data never goes for one whose version do
 TEST_CASE("rule 8: a verdict follows the facts, and ends with the other cluster", "[bootstrap]") {
   Side side(0, 9, {true, false, tuesday});
   auto other = member_of(side.peer(1), 5);
-  other.cluster = {true, false, monday};
+  other.members.push_back({base::NodeId(901), "whitewater-8.ww:8090"});
+  other.cluster = {.is_stated = true, .founded_at = monday, .has_leader = true};
   side.answer(other);
   REQUIRE(side.is_outranked());
   side.see(true);  // its first key

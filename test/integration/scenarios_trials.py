@@ -92,6 +92,8 @@ def scenario_an_older_trial_with_data(context: "Context") -> None:
             check(cluster.get(f"written/{number}", via=real[0]) == "x", "an acknowledged write has not reached the real cluster")
         check(all("[+]serving" in member.readiness() for member in real), "a real member takes no clients")
         check(stray.call("/v3/kv/put", {"key": b64("lost"), "value": ""}).status == 503, "the trial takes a write")
+        check(stray.get("/livez").status == 200, "the trial fails its liveness probe, although a restart would not help")
+        check(stray.get("/health").status == 503 and stray.call("/v3/maintenance/alarm", {}).status == 503, "it passes etcd's health checks")
         check("takes no clients" in errors_in_status(stray), "the status does not name the cause")
         run(context, "snapshot", "save", cluster.folder / "trial.db", "--endpoints", endpoints([stray]))
         check(stray.cluster_id() != real[0].cluster_id(), "the trial's data was given up without the operator")

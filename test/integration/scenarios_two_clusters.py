@@ -24,8 +24,8 @@ def check_whole(cluster, cluster_id):
         check(cluster.get("key", via=member) == "value", f"{member.name} does not have the key")
 
 
-def scenario_the_one_without_data_takes_no_clients(context):
-    """A second cluster, founded on the word of an outdated number of founders, is not ready once the first one is back."""
+def scenario_the_one_without_data_gives_way(context):
+    """A second cluster, founded on the word of an outdated number of founders, joins the first one once that is back."""
     with Cluster(context) as cluster:
         cluster.start()
         cluster.put("key", "value")
@@ -40,21 +40,11 @@ def scenario_the_one_without_data_takes_no_clients(context):
         cluster.dns.serve([0, 1, 2])
         for member in others:
             member.start()
-        cluster.wait_ready(others)
-        wait_for("the cluster without data is not ready", lambda: not first.is_ready(), 20)
-        check("and stays, for it holds data" in first.readiness(), f"it does not say why: {first.readiness()}")
-        check(first.get("/livez").status == 200, "a restart would not help")
-        check(first.get("/health").status == 503 and first.call("/v3/maintenance/alarm", {}).status == 503, "it passes etcd's health checks")
-        # On a busy machine an election may make the other members unready for a moment. The second cluster must never be the cause.
-        for member in others:
-            check("[+]serving" in member.readiness(), f"the cluster with the data takes no clients either: {member.readiness()}")
-        cluster.wait_ready(others)
-
-        first.stop()
-        shutil.rmtree(first.data_dir)
-        first.environment.clear()
-        first.start()
+        wait_for("the member without data joins the old cluster", lambda: first.cluster_id() == old, 30)
+        check("and stays, for it holds data" in first.log.read_text(), "it does not say why it leaves its own cluster")
         check_whole(cluster, old)
+        for member in others:
+            check("takes no clients" not in member.log.read_text(), f"{member.name} has given way to the cluster without data")
 
 
 def scenario_a_stray_restored_member(context):

@@ -123,6 +123,7 @@ def scenario_without_a_lineage(context: "Context") -> None:
         wait_for("a verdict", lambda: state_of(holder) == "disputed" or histories_finding(holder), 60, interval=0.2)
         for member in restored:
             member.kill()
+        wait_for("the holder has no leader", lambda: "leader" not in holder.status(), 20)
         run(context, "force-new-cluster", "--data-dir", holder.data_dir)
         cluster.wait_ready([holder])
         first.check(holder)

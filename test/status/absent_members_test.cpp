@@ -28,6 +28,7 @@ DoctorInput cluster_of(std::uint32_t count) {
   for (std::uint32_t i = 1; i < count; ++i) {
     DoctorInput::Peer peer;
     peer.name = "ww-" + std::to_string(i);
+    peer.address = peer.name + ".x:8090";
     peer.role = i == 1 ? "leader" : "follower";
     peer.is_reachable = true;
     peer.ordinal = i;
