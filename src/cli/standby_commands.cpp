@@ -180,7 +180,8 @@ int run_standby_promote(const Line& line) {
     status::StandbyOrder order{.action = is_forced ? OrderAction::check_force : OrderAction::check,
                                .ticket = new_ticket(),
                                .accepts_clients = line.is_on("--despite-clients"),
-                               .accepts_limits = line.is_on("--despite-limits")};
+                               .accepts_limits = line.is_on("--despite-limits"),
+                               .is_source_stopped = line.is_on("--source-is-stopped")};
     body = is_forced ? insist(line, target, order, false) : pass_check(line, target, order);
     check = report_in(body).leader.value_or(check);
     if (is_dry) return finish(line, line.output == Output::json ? body : format_dry_run(check, is_forced));
@@ -205,7 +206,11 @@ Commands standby_commands() {
       despite_limits,
       {.name = "--force",
        .help = "the source is gone: promote without a fence. Its last writes may be missing",
-       .excludes = "--despite-clients"}};
+       .excludes = "--despite-clients"},
+      {.name = "--source-is-stopped",
+       .help = "with --force, where the members have no source_endpoints and cannot ask: confirm that every member of "
+               "the source is stopped",
+       .needs = "--force"}};
   return {
       {"standby",
        "For an empty cluster that was started with --source-endpoints: it follows an etcd or a Whitewater, and can take "

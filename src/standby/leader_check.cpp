@@ -47,8 +47,11 @@ status::StandbyLeader LeaderFsm::on_order(base::Instant now, const kv::Store& st
   } else if (order.action == Action::promote) {
     answer.refusal = promote(now, store, order).value_or("");
   } else if (order.action == Action::check_force || order.action == Action::force) {
-    ForceVerdict verdict = judge_force(now, store);
-    if (verdict.refusal.empty() && order.action == Action::force) force_until_ = now + options_.promote_limit;
+    ForceVerdict verdict = judge_force(now, store, order.is_source_stopped);
+    if (verdict.refusal.empty() && order.action == Action::force) {
+      force_until_ = now + options_.promote_limit;
+      is_force_confirmed_ = order.is_source_stopped;
+    }
     answer.refusal = std::move(verdict.refusal);
     answer.is_pending = verdict.is_pending;
     answer.caveats = std::move(verdict.caveats);

@@ -140,7 +140,7 @@ class LeaderFsm {
   // In leader_promotion.cpp.
   [[nodiscard]] static Refusal refusal_to_promote(const kv::StandbyState& state);
   [[nodiscard]] Refusal promote(base::Instant now, const kv::Store& store, const status::StandbyOrder& order);
-  [[nodiscard]] ForceVerdict judge_force(base::Instant now, const kv::Store& store);
+  [[nodiscard]] ForceVerdict judge_force(base::Instant now, const kv::Store& store, bool is_confirmed);
   [[nodiscard]] std::string what_may_be_missing(base::Instant now, const kv::Store& store) const;
   [[nodiscard]] Step go_on_promoting(base::Instant now, const kv::Store& store);
   [[nodiscard]] Step end_round(base::Instant now, const kv::Store& store);
@@ -184,6 +184,7 @@ class LeaderFsm {
   Check check_;
   base::Instant promote_until_;  // of an order that is not carried out yet
   base::Instant force_until_;
+  bool is_force_confirmed_ = false;  // StandbyOrder::is_source_stopped of that order
   Attempt attempt_;
 };
 

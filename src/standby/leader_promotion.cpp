@@ -42,12 +42,12 @@ LeaderFsm::Refusal LeaderFsm::promote(base::Instant now, const kv::Store& store,
   return std::nullopt;
 }
 
-ForceVerdict LeaderFsm::judge_force(base::Instant now, const kv::Store& store) {
+ForceVerdict LeaderFsm::judge_force(base::Instant now, const kv::Store& store, bool is_confirmed) {
   const kv::StandbyState& state = store.standby();
   if (!state.is_standby()) return {*refusal_to_promote(state)};
   if (!state.was_whole) return {"the standby has never loaded the whole source, so it has nothing to serve"};
   const bool is_diverged = state.phase == StandbyPhase::diverged;
-  ForceVerdict verdict = contact_.judge_force(now, !is_diverged);
+  ForceVerdict verdict = contact_.judge_force(now, !is_diverged, is_confirmed);
   if (is_diverged) verdict.caveats.emplace_back("the source has another history, so it gets no fence if it comes back");
   return verdict;
 }
@@ -75,7 +75,7 @@ LeaderFsm::Step LeaderFsm::go_on_promoting(base::Instant now, const kv::Store& s
     round_.reset();
     retry_at_ = now;
   }
-  if (now < std::exchange(force_until_, {}) && judge_force(now, store).refusal.empty()) {
+  if (now < std::exchange(force_until_, {}) && judge_force(now, store, is_force_confirmed_).refusal.empty()) {
     return change_phase(StandbyPhase::forced, 0, what_may_be_missing(now, store));
   }
   if (state.is_loading) return std::nullopt;

@@ -52,7 +52,7 @@ bool SourceContact::is_gone(base::Instant now) const {
              });
 }
 
-ForceVerdict SourceContact::judge_force(base::Instant now, bool looks) {
+ForceVerdict SourceContact::judge_force(base::Instant now, bool looks, bool is_confirmed) {
   force_wanted_until_ = now + survey_lifetime;
   ForceVerdict pending{"it is not known yet whether the source is gone; try again in some seconds", true};
   if (survey_.empty() || now - surveyed_at_ > survey_lifetime) return pending;
@@ -70,6 +70,17 @@ ForceVerdict SourceContact::judge_force(base::Instant now, bool looks) {
     } else {
       silent.insert(member.reach->silent.begin(), member.reach->silent.end());
     }
+  }
+  // Without an address to try, the lack of an answer proves nothing (hazard S190).
+  const bool is_asked =
+      std::ranges::any_of(survey_, [](const MemberReach& member) { return member.reach && member.reach->can_ask; });
+  if (!is_asked && !is_confirmed) {
+    return {
+        "no member that answers has source_endpoints, so none can ask whether the source still takes writes. Give the "
+        "members the source's options again. Or stop every member of the source, and add --source-is-stopped"};
+  }
+  if (!is_asked) {
+    return {.caveats = {"no member has asked the source, and none will fence it. If it runs, both take writes"}};
   }
   if (looks && !has_failed_for(now, patience)) return pending;
   if (std::ranges::none_of(survey_,

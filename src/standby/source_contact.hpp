@@ -33,8 +33,9 @@ class SourceContact {
   [[nodiscard]] std::set<base::NodeId> better_leaders(base::Instant now) const;
   // A moment ago, at each address and for each member that has told, nothing has listened or another cluster has answered.
   [[nodiscard]] bool is_gone(base::Instant now) const;
-  // Asks for the survey that it needs. `looks`: this leader still tries the source itself.
-  [[nodiscard]] ForceVerdict judge_force(base::Instant now, bool looks);
+  // Asks for the survey that it needs. `looks`: this leader still tries the source itself. `is_confirmed`: the
+  // operator says that the source is stopped, which counts only where no member can ask it.
+  [[nodiscard]] ForceVerdict judge_force(base::Instant now, bool looks, bool is_confirmed = false);
 
  private:
   std::optional<base::Instant> failing_since_;

@@ -105,6 +105,8 @@ struct Reach {
   std::vector<std::string> answering{};  // addresses at which the source answers, with or without a leader
   std::vector<std::string> silent{};     // at which it may be
   bool knows_members = false;            // of the source, and has tried those too that source_endpoints leaves out
+  // False: it has no source_endpoints. Such a member tells the others nothing, so this field is never sent.
+  bool can_ask = true;
 };
 struct MemberReach {
   base::NodeId id;

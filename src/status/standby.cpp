@@ -97,6 +97,7 @@ void fields(Fields& io, StandbyOrder& order) {
   io.sparse("only_compares", order.only_compares);
   io.sparse("names_keys", order.names_keys);
   io.sparse("recalls", order.recalls);
+  io.sparse("is_source_stopped", order.is_source_stopped);
   const bool needs_ticket = order.action == Action::check || order.action == Action::promote;
   io.require((!needs_ticket || order.ticket != 0) && order.revision <= INT64_MAX);
 }

@@ -27,14 +27,15 @@ struct StandbyOrder {
     force,
   };
   Action action = Action::status;
-  std::uint64_t ticket = 0;      // not zero; the same for a check and its promotion
-  bool accepts_clients = false;  // that the check has found at the source
-  std::uint64_t revision = 0;    // of a comparison; zero for its first page
-  std::string key{};             // at which that page begins
-  bool accepts_limits = false;   // that are lower than the source's
-  bool only_compares = false;    // a check that looks for no client
-  bool names_keys = false;       // in a status
-  bool recalls = false;          // a status for a member, with StandbyLeader::writers and source_urls
+  std::uint64_t ticket = 0;        // not zero; the same for a check and its promotion
+  bool accepts_clients = false;    // that the check has found at the source
+  std::uint64_t revision = 0;      // of a comparison; zero for its first page
+  std::string key{};               // at which that page begins
+  bool accepts_limits = false;     // that are lower than the source's
+  bool only_compares = false;      // a check that looks for no client
+  bool names_keys = false;         // in a status
+  bool recalls = false;            // a status for a member, with StandbyLeader::writers and source_urls
+  bool is_source_stopped = false;  // the operator says so, for a forced promotion where no member can ask the source
 };
 
 // A key or a directory that is written at the source itself. Members keep these for their next leader.

@@ -158,6 +158,22 @@ def scenario_force_beside_members(context):
         check("not known" not in said, said)
 
 
+@row("following", "removes the source's options, and runs `promote --force`")
+def scenario_force_without_the_options(context):
+    """Members that cannot ask the source need --source-is-stopped. That flag does not outweigh a source that answers."""
+    with Source(context, "whitewater") as source, Standby(context, source.urls(), environment=FAST) as standby:
+        standby.start()
+        standby.ask("verify")
+        check("the source answers" in standby.ask("promote", "--force", "--source-is-stopped", code=4), "the flag outweighs an answer")
+        standby.restart(source_endpoints=None)
+        wait_for("the refusal", lambda: "--source-is-stopped" in standby.attempt("promote", "--force", "--dry-run").stderr, 40, interval=0.2)
+        check("source's options again" in standby.ask("promote", "--force", code=4), "the other way is not named")
+        standby.ask("promote", "--source-is-stopped", code=2)
+        source.kill()
+        check("no member has asked the source" in standby.ask("promote", "--force", "--source-is-stopped"), "the danger is not named")
+        standby.put("own", "v")
+
+
 @row("promoting", "ends the command")
 @row("promoting", "is cut")
 @row("promoting", "lifts the fence")

@@ -136,6 +136,26 @@ TEST_CASE("S129: a leader that alone lacks the source hands over, and allows no 
   CHECK(contact.better_leaders(now) == std::set{base::NodeId(3)});
 }
 
+TEST_CASE("S190: where no member can ask the source, a forced promotion needs the operator's word") {
+  const base::Instant now(seconds(100));
+  SourceContact contact;
+  contact.on_failure(now - seconds(3));
+  Survey survey{{base::NodeId(1), "m1", Reach{.can_ask = false}}, {base::NodeId(2), "m2", std::nullopt}};
+  const auto verdict = [&](bool is_confirmed) {
+    contact.on_survey(now, survey);
+    return contact.judge_force(now, true, is_confirmed);
+  };
+  CHECK((verdict(false).refusal.ends_with("--source-is-stopped") && !verdict(false).is_pending));
+  CHECK((verdict(true).refusal.empty() && verdict(true).caveats.size() == 1));
+  survey[1].reach = Reach{.silent = {"e1"}, .knows_members = true};
+  CHECK((verdict(false).refusal.empty() && verdict(false).caveats.size() == 1));
+  survey[1].reach = Reach{.answering = {"e1"}};
+  CHECK(verdict(true).refusal.starts_with("the source answers"));
+  // A leader without the options may still know addresses that the source has advertised.
+  survey = {{base::NodeId(1), "m1", Reach{.answering = {"e1"}, .can_ask = false}}};
+  CHECK(verdict(true).refusal.starts_with("the source answers"));
+}
+
 TEST_CASE("S130: members of the source differ by their revisions or by their hashes") {
   std::vector<SourceCopy> copies{{"e1", "3.6.1", 9, {{1, 2}}}, {"e2", "3.6.4", 11, {{1, 2}}}};
   Audit audit;

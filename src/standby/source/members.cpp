@@ -251,7 +251,7 @@ net::Awaitable<void> compare_limits(Link* link, OwnLimits own, std::uint64_t quo
 
 net::Awaitable<Reach> probe_source(const LinkContext* context) {
   Link link(*context);
-  Reach reach{.knows_members = !context->advertised->empty()};
+  Reach reach{.knows_members = !context->advertised->empty(), .can_ask = !context->source.endpoints.empty()};
   Round round(link, std::bind_front(probe_address, &link, &reach));
   // The source may advertise addresses of a network that this cluster never reaches, so their silence means nothing.
   Reach beyond;
