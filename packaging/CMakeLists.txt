@@ -34,7 +34,7 @@ ww_install_output(whitewater.fish share/fish/vendor_completions.d completion fis
 # All that is installed, without tests and benchmarks.
 add_custom_target(product ALL DEPENDS ${programs} ${printed})
 
-install(FILES whitewater.service DESTINATION lib/systemd/system)
+install(FILES whitewater.service whitewater-backup.service DESTINATION lib/systemd/system)
 install(FILES whitewater.sysusers DESTINATION lib/sysusers.d RENAME whitewater.conf)
 install(FILES config.json DESTINATION share/whitewater)
 # Messages refer to the manual. The context of `docker build` lacks it.

@@ -98,7 +98,7 @@ bool ContinuousBackup::follow() {
   const auto* gap = std::get_if<backup::Gap>(&answer);
   if (gap == nullptr) return take(std::get<std::string>(answer), asked_at, asked_time);
   log_backup(
-      "warn",
+      base::LogLevel::warn,
       fmt::format("gap after revision {}: {}. A new full snapshot follows; the revisions in between cannot be restored",
                   cursor_.revision(), gap->reason));
   note_quiet();
@@ -126,12 +126,12 @@ bool ContinuousBackup::take(const std::string& encoded, Clock::time_point asked_
   cursor_ = increment->to;
   if (is_first) {
     keeper_.on_new_chain(increment->from);
-    log_backup("info",
+    log_backup(base::LogLevel::info,
                fmt::format("following cluster {} from revision {}", base::to_hex(cursor_.cluster), cursor_.revision()));
   }
   if (!increment->has_more) up_to_date_at_ = asked_at;
   if (std::exchange(troubled_at_, std::nullopt))
-    log_backup("info", fmt::format("going on at revision {}", cursor_.revision()));
+    log_backup(base::LogLevel::info, fmt::format("going on at revision {}", cursor_.revision()));
   return increment->has_more;
 }
 
@@ -146,9 +146,10 @@ void ContinuousBackup::prepare_chain(const Cursor& first) {
   const Cursor end = std::exchange(before_gap_, {});
   if (first.cluster != end.cluster || first.covers(end)) return;
   // Its disks were replaced by older copies. A restore would join the two histories, which have the same revisions.
-  log_backup("warn", fmt::format("the cluster has gone back from revision {} to {}. Its backup so far is now in {}, "
-                                 "which can be restored and is never deleted",
-                                 end.revision(), first.revision(), folder_.set_aside(end)));
+  log_backup(base::LogLevel::warn,
+             fmt::format("the cluster has gone back from revision {} to {}. Its backup so far is now in {}, "
+                         "which can be restored and is never deleted",
+                         end.revision(), first.revision(), folder_.set_aside(end)));
   keeper_.on_reopened({});
 }
 
@@ -169,9 +170,10 @@ void ContinuousBackup::look_at_clock() {
   const std::chrono::nanoseconds offset = time_of_day().time_since_epoch() - Clock::now().time_since_epoch();
   const auto jump = std::chrono::round<std::chrono::seconds>(offset - std::exchange(clock_offset_, offset));
   if (std::chrono::abs(jump) < clock_jump_min) return;
-  log_backup("warn", fmt::format("the clock has jumped by {:+} s at revision {}. The backup goes on; restore the times "
-                                 "in between by --revision",
-                                 jump.count(), std::max<kv::Revision>(cursor_.revision(), 0)));
+  log_backup(base::LogLevel::warn,
+             fmt::format("the clock has jumped by {:+} s at revision {}. The backup goes on; restore the times "
+                         "in between by --revision",
+                         jump.count(), std::max<kv::Revision>(cursor_.revision(), 0)));
 }
 
 bool ContinuousBackup::turn() {
@@ -193,7 +195,7 @@ bool ContinuousBackup::is_done() const {
 }
 
 void ContinuousBackup::on_interference(const backup::Interference& what) {
-  log_backup("warn",
+  log_backup(base::LogLevel::warn,
              std::string(what.what()) + ", and not by this backup. It is not verified until it has been read again");
   need_ = Need::reopen;
   verified_at_.reset();
@@ -210,13 +212,14 @@ void ContinuousBackup::on_trouble(const FatalError& error) {
   if ((command_.is_once && !may_get_room) || (error.code() == ExitCode::corrupt && !has_been_served_)) throw error;
   if (!troubled_at_ || Clock::now() - *troubled_at_ >= repeat_line_after) {
     troubled_at_ = Clock::now();
-    log_backup("error", std::string("the backup stands still: ") + error.what());
+    log_backup(base::LogLevel::error, std::string("the backup stands still: ") + error.what());
   }
 }
 
 void ContinuousBackup::run() {
   resume();
-  if (cursor_ != Cursor()) log_backup("info", fmt::format("{} ends at revision {}", command_.path, cursor_.revision()));
+  if (cursor_ != Cursor())
+    log_backup(base::LogLevel::info, fmt::format("{} ends at revision {}", command_.path, cursor_.revision()));
   while (!is_stopped()) {
     bool has_more = false;
     try {
@@ -234,7 +237,8 @@ void ContinuousBackup::run() {
     note_quiet();
     folder_.close();
   }
-  log_backup("info", fmt::format("stopped at revision {}", std::max<kv::Revision>(cursor_.revision(), 0)));
+  log_backup(base::LogLevel::info,
+             fmt::format("stopped at revision {}", std::max<kv::Revision>(cursor_.revision(), 0)));
   if (command_.is_once && !is_done()) check_not_stopped();
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "cli/long_work.hpp"
+#include "cli/output.hpp"
 #include "cli/print.hpp"
 #include "cli/snapshot_download.hpp"
 
@@ -24,8 +25,9 @@ bool has_ended(const std::future<Result>& job) {
 
 }  // namespace
 
-void log_backup(const char* level, const std::string& text) {
-  std::fputs(fmt::format("{} {} {}\n", backup::format_time(time_of_day()), level, text).c_str(), stderr);
+void log_backup(base::LogLevel level, const std::string& text) {
+  const char* name = level == base::LogLevel::error ? "error" : level == base::LogLevel::warn ? "warn" : "info";
+  print_to_stderr(level, fmt::format("{} {} {}\n", backup::format_time(time_of_day()), name, text));
 }
 
 void SnapshotKeeper::on_reopened(const backup::Cursor& end) {
@@ -68,7 +70,7 @@ void SnapshotKeeper::finish_taking() {
     // The file may lie in a folder that has been replaced since.
     if (!is_folder_same_) return;
     folder_.add_full(*taken.part, taken.full);
-    log_backup("info",
+    log_backup(base::LogLevel::info,
                fmt::format("saved and verified {} ({})", taken.full.name(), describe_size(taken.part->size_bytes())));
     // A gap may have come meanwhile, or a member without a leader may have served an older state.
     if (!taken.full.at.covers(unbroken_from_)) {
@@ -84,7 +86,7 @@ void SnapshotKeeper::finish_taking() {
     const bool is_of_disk = error.code() == base::ExitCode::disk;
     if (is_of_disk) on_write_failed();
     if (command_.is_once && error.code() != base::ExitCode::corrupt && !(is_of_disk && may_make_room_)) throw;
-    if (!is_stopped()) log_backup("error", std::string("no full snapshot: ") + error.what());
+    if (!is_stopped()) log_backup(base::LogLevel::error, std::string("no full snapshot: ") + error.what());
     retry_at_ = Clock::now() + job_retry_pause;
   }
 }
@@ -101,12 +103,13 @@ void SnapshotKeeper::finish_verifying() {
   verify_at_ = next_verification();
   verified_ = verdict.whole;
   if (!is_chain_same_) return;
-  for (const std::string& problem : verdict.problems) log_backup("warn", problem + ". A new full snapshot follows");
+  for (const std::string& problem : verdict.problems)
+    log_backup(base::LogLevel::warn, problem + ". A new full snapshot follows");
   const bool was_restorable = std::exchange(is_restorable_, verdict.leads_to_end);
   if (!verdict.problems.empty()) full_due_at_ = {};
   if (!is_restorable_ || was_restorable) return;
   unbroken_from_ = verified_->at;
-  log_backup("info", "verified " + verified_->name() + " and the changes after it");
+  log_backup(base::LogLevel::info, "verified " + verified_->name() + " and the changes after it");
   // A snapshot from the future is of unknown age.
   const auto age = time_of_day() - verified_->time;
   const bool is_due = !verdict.problems.empty() || age < std::chrono::seconds(0) || age >= command_.full_every;
@@ -124,7 +127,7 @@ void SnapshotKeeper::expire(const backup::Cursor& cursor) {
       folder_.delete_expired({*verified_, cursor.cluster, time_of_day(), command_.keep, fulls_min});
   if (deleted == 0) return;
   may_make_room_ = true;
-  log_backup("info", fmt::format("deleted {} files that --keep does not need", deleted));
+  log_backup(base::LogLevel::info, fmt::format("deleted {} files that --keep does not need", deleted));
 }
 
 void SnapshotKeeper::tend(const backup::Cursor& cursor) {

@@ -10,13 +10,14 @@
 #include <string>
 
 #include "backup/backup_folder.hpp"
+#include "base/log_line.hpp"
 #include "cli/backup_commands.hpp"
 #include "cli/snapshot_verification.hpp"
 
 namespace whitewater::cli {
 
 // A line of the backup's log, on standard error.
-void log_backup(const char* level, const std::string& text);
+void log_backup(base::LogLevel level, const std::string& text);
 
 class SnapshotKeeper {
  public:

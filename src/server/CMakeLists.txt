@@ -1,4 +1,5 @@
 ww_library(ww_process SOURCES process.cpp)
+ww_library(ww_systemd SOURCES systemd.cpp LINK ww_base)
 ww_library(ww_log_sink SOURCES fail_stop.cpp log_queue.cpp log_sink.cpp LINK ww_base spdlog::spdlog Threads::Threads)
 
 # One member: the wiring of all layers, and the executables whitewater (io_uring) and whitewater-epoll.
@@ -11,8 +12,9 @@ ww_library(ww_server ASIO COLD
           peering/member_gate.cpp peering/own_attributes.cpp peering/peer_calls.cpp peering/peer_search.cpp
           peering/member_rows.cpp peering/peering.cpp peering/placement.cpp peering/running_member.cpp
           repair/damage_book.cpp repair/log_repair.cpp repair/questions.cpp repair/repairs.cpp repair/scrub.cpp
-          damaged_disk.cpp disk.cpp etcd_guard.cpp etcd_import.cpp new_cluster.cpp restore_inbox.cpp standby.cpp stop_order.cpp systemd.cpp
-  LINK ww_cluster_io ww_discovery_setup ww_gateway ww_repair ww_service ww_standby_io)
+          damaged_disk.cpp disk.cpp etcd_guard.cpp etcd_import.cpp new_cluster.cpp restore_inbox.cpp standby.cpp stop_order.cpp
+          service_reports.cpp
+  LINK ww_cluster_io ww_discovery_setup ww_gateway ww_repair ww_service ww_standby_io ww_systemd)
 ww_library(ww_main ASIO COLD SOURCES main.cpp allocator.cpp LINK ww_cli ww_discover ww_log_sink ww_process ww_server)
 if(NOT WHITEWATER_SANITIZER)  # the sanitizers have an allocator of their own
   target_compile_definitions(ww_main PRIVATE WHITEWATER_JEMALLOC)

@@ -40,6 +40,11 @@ void end_by_failure() {
     const int code = report_end(error, *last_line_sink);
     (void)last_line_sink->flush(failure_lines_time);
     std::_Exit(code);
+  } catch (const std::exception& error) {
+    // The lines of the runtime's handler have no priority in the journal.
+    if (std::getenv("JOURNAL_STREAM") != nullptr)
+      last_line_sink->write_to_stderr(std::string("whitewater: unexpected failure: ") + error.what() + "\n");
+    end_by_bug();
   } catch (...) {
     end_by_bug();
   }

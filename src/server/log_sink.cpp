@@ -192,6 +192,11 @@ Write open_output(const std::string& name, const LogOutputs& outputs) {
   }
 }
 
+std::string marked(ProcessLogSink::Marking marking, std::string_view output, base::LogLevel level, std::string text) {
+  if (marking == nullptr || (output != "stderr" && output != "stdout")) return text;
+  return marking(output == "stderr" ? STDERR_FILENO : STDOUT_FILENO, level, text);
+}
+
 std::string dropped_line(LogLineFormat format, std::uint64_t lines) {
   const base::LogLine line{base::LogLevel::warn,
                            "server",
@@ -221,18 +226,21 @@ struct ProcessLogSink::Impl {
 
   void add(const std::string& name, Write write) {
     const std::lock_guard lock(mutex);
-    outputs.try_emplace(name, std::move(write), std::bind_front(dropped_line, format));
+    outputs.try_emplace(name, std::move(write), [name, format = format, marking = marking](std::uint64_t lines) {
+      return marked(marking, name, base::LogLevel::warn, dropped_line(format, lines));
+    });
   }
   // No output is removed while other threads write.
-  std::vector<LogQueue*> queues() {
+  std::vector<std::pair<std::string_view, LogQueue*>> queues() {
     const std::lock_guard lock(mutex);
-    std::vector<LogQueue*> all;
-    for (auto& [name, queue] : outputs) all.push_back(&queue);
+    std::vector<std::pair<std::string_view, LogQueue*>> all;
+    for (auto& [name, queue] : outputs) all.emplace_back(name, &queue);
     return all;
   }
 
   LogLineFormat format;
   std::atomic<base::LogLevel> level;
+  Marking marking;
   std::vector<base::LogField> member_fields{};
   std::string (*reword)(std::string_view) = nullptr;
   std::mutex mutex{};
@@ -240,7 +248,8 @@ struct ProcessLogSink::Impl {
   base::LineLimiter limiter{lines_at_once, line_interval};
 };
 
-ProcessLogSink::ProcessLogSink(LogLineFormat format, base::LogLevel level) : impl_(new Impl{format, level}) {
+ProcessLogSink::ProcessLogSink(LogLineFormat format, base::LogLevel level, Marking marking)
+    : impl_(new Impl{format, level, marking}) {
   add_stderr();
 }
 
@@ -262,7 +271,7 @@ void ProcessLogSink::write(base::LogLine line) {
   }
   if (*left_out != 0) line.fields.emplace_back("lines_left_out", *left_out);
   const std::string text = stamped(impl_->format, format_log_line(impl_->format, line, impl_->member_fields));
-  for (LogQueue* queue : impl_->queues()) queue->push(text);
+  for (const auto& [name, queue] : impl_->queues()) queue->push(marked(impl_->marking, name, line.level, text));
 }
 
 void ProcessLogSink::set_level(base::LogLevel level) { impl_->level = level; }
@@ -280,7 +289,7 @@ void ProcessLogSink::add_stderr() { impl_->add("stderr", open_output("stderr", {
 void ProcessLogSink::write_to_stderr(std::string text) {
   add_stderr();
   const std::lock_guard lock(impl_->mutex);
-  impl_->outputs.at("stderr").push(std::move(text));
+  impl_->outputs.at("stderr").push(marked(impl_->marking, "stderr", base::LogLevel::error, std::move(text)));
 }
 
 void ProcessLogSink::set_member_fields(std::vector<base::LogField> fields) { impl_->member_fields = std::move(fields); }
@@ -290,13 +299,14 @@ void ProcessLogSink::set_wording(std::string (*reword)(std::string_view)) { impl
 bool ProcessLogSink::flush(base::Duration limit) {
   const auto give_up = std::chrono::steady_clock::now() + limit;
   bool is_flushed = true;
-  for (LogQueue* queue : impl_->queues()) is_flushed &= queue->flush(give_up - std::chrono::steady_clock::now());
+  for (const auto& [name, queue] : impl_->queues())
+    is_flushed &= queue->flush(give_up - std::chrono::steady_clock::now());
   return is_flushed;
 }
 
 std::uint64_t ProcessLogSink::dropped_lines() const {
   std::uint64_t lines = 0;
-  for (const LogQueue* queue : impl_->queues()) lines += queue->dropped_lines();
+  for (const auto& [name, queue] : impl_->queues()) lines += queue->dropped_lines();
   return lines;
 }
 

@@ -30,7 +30,10 @@ struct LogOutputs {
 
 class ProcessLogSink final : public base::LogSink {
  public:
-  ProcessLogSink(LogLineFormat format, base::LogLevel level);
+  // Returns what is written to stdout or stderr for these lines: cli::with_priority. Null: the lines themselves.
+  using Marking = std::string (*)(int descriptor, base::LogLevel level, std::string_view lines);
+
+  ProcessLogSink(LogLineFormat format, base::LogLevel level, Marking marking = nullptr);
   ~ProcessLogSink() override;
 
   [[nodiscard]] bool is_enabled(base::LogLevel level) const override;
@@ -41,7 +44,7 @@ class ProcessLogSink final : public base::LogSink {
   void set_outputs(const LogOutputs& outputs);
   // For the line that says why the process ends: whoever has started it looks there first.
   void add_stderr();
-  // As it is, behind the lines that wait.
+  // An error that is no log line, behind the lines that wait.
   void write_to_stderr(std::string text);
   // Fields that every later line carries (member, node_id, cluster_id). Before other threads write.
   void set_member_fields(std::vector<base::LogField> fields);

@@ -3,12 +3,13 @@
 #include <boost/asio/co_spawn.hpp>
 #include <cstdio>
 #include <exception>
-#include <iostream>
 
+#include "base/assert.hpp"
 #include "base/or_terminate.hpp"
 #include "cli/commands.hpp"
 #include "cli/create_secret.hpp"
 #include "cli/discover.hpp"
+#include "cli/output.hpp"
 #include "net/launcher.hpp"
 #include "net/timeout.hpp"
 #include "net/worker_thread.hpp"
@@ -78,6 +79,7 @@ int run_member(const options::OptionInputs& inputs, const options::LoadedOptions
     while (true) {
       options::ConfigWatch config(inputs, loaded, sink);
       config.on_change([&](const options::Options& options) { sink.set_level(options.log_level); });
+      ServiceReports::report_opening(notify_systemd, watchdog_limit());
       try {
         return run_server(config, reactor, sink);
       } catch (const IdAssigned& assigned) {
@@ -104,17 +106,22 @@ int serve(int argc, char** argv) {
   const options::LoadedOptions loaded = load_options(inputs);
   const bool is_etcd = options::is_started_as_etcd(inputs);
   if (!loaded.errors.empty()) {
+    std::string lines;
     for (const std::string& error : loaded.errors) {
-      std::cerr << (is_etcd ? "etcd: " + options::in_etcd_terms(error) : "whitewater: " + error) << "\n";
+      lines += (is_etcd ? "etcd: " + options::in_etcd_terms(error) : "whitewater: " + error) + "\n";
     }
-    std::cerr << (is_etcd ? "etcd: see `etcd --help`\n" : "whitewater: see `whitewater serve --help`\n");
+    lines += is_etcd ? "etcd: see `etcd --help`\n" : "whitewater: see `whitewater serve --help`\n";
+    cli::print_to_stderr(base::LogLevel::error, lines);
     return static_cast<int>(base::ExitCode::usage);
   }
   const bool is_json = loaded.options.log_format == options::LogFormatChoice::json;
-  ProcessLogSink sink(is_json ? LogLineFormat::json : LogLineFormat::text, loaded.options.log_level);
+  ProcessLogSink sink(is_json ? LogLineFormat::json : LogLineFormat::text, loaded.options.log_level,
+                      cli::with_priority);
   if (is_etcd) sink.set_wording(options::in_etcd_terms);
   const FailStop fail_stop(sink);
-  return end_with_last_lines(run_member(inputs, loaded, argv, sink), sink);
+  const int code = run_member(inputs, loaded, argv, sink);
+  notify_systemd("STATUS=");  // the manager would go on showing the last one
+  return end_with_last_lines(code, sink);
 }
 
 }  // namespace
@@ -122,6 +129,7 @@ int serve(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   using namespace whitewater;
+  base::print_assertions_by([](const char* line) { cli::print_to_stderr(base::LogLevel::error, line); });
   cli::Process process = cli::this_process();
   process.serve = [&] { return server::serve(argc, argv); };
   process.discover = [&](const cli::DiscoverCommand& command) { return cli::discover(command, argv); };

@@ -4,6 +4,7 @@
 #include "server/new_cluster.hpp"
 #include "server/parts.hpp"
 #include "server/peering/joining.hpp"
+#include "server/service_reports.hpp"
 
 namespace whitewater::server {
 
@@ -15,6 +16,7 @@ net::Awaitable<void> run(Parts* parts) {
   tasks.spawn(parts->ending.wait_for_signal());
   if (WatchedTls* files = peering->gate->files()) tasks.spawn(files->run());
   tasks.spawn(watch_activity(parts));
+  tasks.spawn(report_to_service_manager(parts));
   tasks.spawn(watch_for_new_cluster(peering));
   tasks.spawn(join_the_others(peering));
   co_await tasks.join();

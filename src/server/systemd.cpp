@@ -4,11 +4,33 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <charconv>
 #include <cstddef>
+#include <cstdint>
 #include <cstdlib>
+#include <string>
+#include <thread>
 
 namespace whitewater::server {
 namespace {
+
+using base::microseconds;
+
+constexpr int pings_per_limit = 4;
+constexpr microseconds look_interval_min = base::milliseconds(10);
+constexpr microseconds look_interval_max = base::milliseconds(250);
+// systemd ignores a message of more than 4 KiB.
+constexpr std::size_t status_bytes_max = 1024;
+
+// The manager's queue may be full for a moment, and without this message it would kill the member.
+void switch_watchdog_off(const ServiceReports::Send& send, microseconds limit) {
+  constexpr int attempts = 100;
+  if (limit == microseconds(0)) return;
+  for (int attempt = 0; attempt < attempts && !send("WATCHDOG_USEC=0"); ++attempt) {
+    std::this_thread::sleep_for(base::milliseconds(10));
+  }
+}
 
 std::string_view notify_socket() {
   const char* variable = std::getenv("NOTIFY_SOCKET");
@@ -18,6 +40,17 @@ std::string_view notify_socket() {
 }  // namespace
 
 bool has_service_manager() { return !notify_socket().empty(); }
+
+std::chrono::microseconds watchdog_limit() {
+  const char* variable = std::getenv("WATCHDOG_USEC");
+  const char* pid = std::getenv("WATCHDOG_PID");
+  if (!has_service_manager() || variable == nullptr || (pid != nullptr && pid != std::to_string(::getpid()))) return {};
+  const std::string_view text = variable;
+  std::int64_t count = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
+  const bool is_valid = error == std::errc() && end == text.data() + text.size() && count > 0;
+  return std::chrono::microseconds(is_valid ? count : 0);
+}
 
 bool notify_systemd(std::string_view state) {
   const std::string_view path = notify_socket();
@@ -35,6 +68,32 @@ bool notify_systemd(std::string_view state) {
                static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + path.size()));
   ::close(socket);
   return sent >= 0;
+}
+
+void ServiceReports::report_opening(const Send& send, microseconds limit) {
+  switch_watchdog_off(send, limit);
+  send("STATUS=opening the disk");
+}
+
+ServiceReports::~ServiceReports() {
+  switch_watchdog_off(send_, limit_);
+  send_("STATUS=finishing requests and closing the disk");
+}
+
+base::Duration ServiceReports::look_interval() const {
+  if (limit_ == microseconds(0)) return look_interval_max;
+  return std::clamp(limit_ / pings_per_limit, look_interval_min, look_interval_max);
+}
+
+void ServiceReports::look(base::Instant now, std::string status, bool is_alive) {
+  if (status.size() > status_bytes_max) status.resize(status_bytes_max);
+  // systemd ignores a text that is not UTF-8, and a line break would begin another assignment.
+  std::ranges::replace_if(status, [](char c) { return c < ' ' || c > '~'; }, '?');
+  if (status != status_ && send_("STATUS=" + status)) status_ = std::move(status);
+  if (limit_ == microseconds(0)) return;
+  if (!is_watched_) is_watched_ = send_("WATCHDOG_USEC=" + std::to_string(limit_.count()));
+  const bool is_due = !pinged_at_ || std::chrono::ceil<microseconds>(now - *pinged_at_) >= limit_ / pings_per_limit;
+  if (is_due && is_alive && send_("WATCHDOG=1")) pinged_at_ = now;
 }
 
 }  // namespace whitewater::server

@@ -3,6 +3,7 @@ import contextlib
 import json
 import re
 import socket
+import time
 
 from etcd_programs import ENVIRONMENT, Etcdctl, fetch
 from harness import Client, Process, check, wait_for
@@ -111,14 +112,21 @@ def scenario_systemd_hears_when_it_serves(context):
                        "ETCD_CLIENT_CERT_AUTH": "False", "ETCD_DATA_DIR": str(context.folder / "a")}
         first = Process([own_etcd(context), "--name=a", cluster, *URLS], context.folder / "a.log", environment)
         stack.callback(first.kill)
-        manager.settimeout(3)
-        with contextlib.suppress(TimeoutError):
-            check(False, f"without the other founder: {manager.recv(99)}")
+
+        def next_state(seconds):
+            """The next message that is no status text, or None."""
+            end = time.monotonic() + seconds
+            with contextlib.suppress(TimeoutError):
+                while (left := end - time.monotonic()) > 0:
+                    manager.settimeout(left)
+                    if not (message := manager.recv(99)).startswith(b"STATUS="):
+                        return message
+            return None
+        check(next_state(3) is None, "it is ready without the other founder")
         start_etcd(context, stack, "b", [cluster, *(flag.replace(HOST, HOSTS[1]) for flag in URLS)])
-        manager.settimeout(40)
-        check(manager.recv(99) == b"READY=1", "the first message")
+        check(next_state(40) == b"READY=1", "the first message")
         check(Client(HOST, 2379).request("POST", "/v3/kv/put", PUT).status == 200, "ready, and a put fails")
-        check(first.stop() == 0 and manager.recv(99) == b"STOPPING=1", "the second message")
+        check(first.stop() == 0 and next_state(40) == b"STOPPING=1", "the second message")
 
 
 def scenario_log_files(context):

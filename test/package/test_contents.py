@@ -78,6 +78,13 @@ class DebianPackage(Unpacked):
         addresses = {name: value for name, value in re.findall(r"^(listen\w*) +(\S+)", values, re.MULTILINE) if value != "-"}
         self.assertEqual({"listen": "127.0.0.1:8090"}, addresses)
 
+    def test_the_unit_of_the_backup_has_the_sandbox_of_the_member(self):
+        member, backup = ((self.root / f"usr/lib/systemd/system/{name}.service").read_text() for name in ("whitewater", "whitewater-backup"))
+        sandbox = {line for line in member[member.index("StateDirectoryMode="):].splitlines() if not line.startswith("#")}
+        self.assertEqual(set(), sandbox - set(backup.splitlines()))
+        program = re.search(r"^ExecStart=/(\S+) backup --to ", backup, re.MULTILINE)[1]
+        self.assertIn("--to", output(self.root / program, "backup", "--help"))
+
     def test_bash_completes_by_the_installed_script(self):
         script = 'source "$1"; COMP_WORDS=(whitewater lease gr); COMP_CWORD=2; _whitewater; echo "${COMPREPLY[@]}"'
         self.assertEqual("grant\n", output("bash", "-c", script, "-", self.root / "usr/share/bash-completion/completions/whitewater.bash",
