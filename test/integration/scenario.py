@@ -15,7 +15,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 LIMIT_SECONDS = 300  # at least, against what hangs: a slow machine needs a multiple of the usual time
 # These begin first, so that none of them runs alone at the end.
 LONGEST = ("takeover.faults", "snapshot.installed_under_load", "storms.bootstrap_storms", "ui.login", "ui.leader_is_killed",
-           "two_clusters.the_one_without_data_takes_no_clients")
+           "two_clusters.the_one_without_data_gives_way")
 # A new member fills three log segments with zeros, which is most of what a short scenario costs. So only these use the default size.
 DEFAULT_SEGMENTS = ("crash.", "docs.", "large_values.", "restart.", "upgrade.")
 
