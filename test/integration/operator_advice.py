@@ -135,20 +135,33 @@ def stop_double(site: Site, finding: Finding) -> bool:
     return bool(wrong)
 
 
-def empty_other_cluster(site: Site, finding: Finding) -> bool:
-    """Only the keys of a trial may be given up here, and only if the saved snapshot holds them."""
-    named = finding.says(r"Only then empty the data directories of cluster ([0-9a-f]+)")
-    assert named
-    cluster_id = int(named[1], 16)
-    check(cluster_id != site.writer.cluster_id, f"doctor advises to empty the cluster that the application uses: {finding}")
-    members = [machine for machine in site.all_machines if machine.is_running() and machine.cluster_id() == cluster_id]
+def give_up_cluster(site: Site, finding: Finding, cluster_id: int, saves: bool) -> bool:
+    """Replaces the volumes of that cluster's members. Only the keys of a trial are given up, and only if the saved snapshot holds them."""
+    def is_member(machine: Machine) -> bool:
+        if machine is finding.machine and finding.says(f"^belongs to cluster {cluster_id:016x}"):
+            return True
+        return machine.is_running() and machine.cluster_id() == cluster_id
+    members = [machine for machine in site.all_machines if is_member(machine)]
     if not members or not any(machine.serving_cluster() for machine in site.others(*members)):
         return False
     for machine in members:
-        if finding.says("save a snapshot"):
-            site.writer.give_up(machine.trial_keys & site.save_snapshot(machine))
+        if saves:
+            site.writer.give_up(machine.trial_keys & site.save_snapshot(machine, may_restart=True))
         site.replace_volume(machine)
     return True
+
+
+def empty_named_cluster(site: Site, finding: Finding) -> bool:
+    named = finding.says(r"Only then empty the data directories of cluster ([0-9a-f]+)")
+    assert named
+    check(int(named[1], 16) != site.writer.cluster_id, f"doctor advises to empty the cluster that the application uses: {finding}")
+    return give_up_cluster(site, finding, int(named[1], 16), saves=bool(finding.says("save a snapshot")))
+
+
+def empty_wrong_cluster(site: Site, finding: Finding) -> bool:
+    """docs/runbooks/WhitewaterSeveralLeaders.md. The operator keeps the cluster that the application uses."""
+    named = {int(digits, 16) for digits in re.findall(r"cluster,? ([0-9a-f]{16})", finding.text)}
+    return any(give_up_cluster(site, finding, cluster_id, saves=True) for cluster_id in sorted(named - {site.writer.cluster_id}))
 
 
 def choose_history(site: Site, finding: Finding) -> bool:
@@ -185,7 +198,8 @@ ADVICE: tuple[tuple[str, Action], ...] = (
     (r"^does it run, and listen there\?", start_silent_member),
     (r"^both need a secret in common", share_secret),
     (r"two-histories\.md", choose_history),
-    (r"Only then empty the data directories of cluster", empty_other_cluster),
+    (r"Only then empty the data directories of cluster", empty_named_cluster),
+    (r"stop those of the wrong one\. The runbook WhitewaterSeveralLeaders", empty_wrong_cluster),
     (r"start it once with --rejoin-removed", rejoin),
     (r"stop the wrong one, then `whitewater member remove` takes it out by id", stop_double),
     (r"^start (them|the others) again|^start every other member|^start a member that has its data", start_absent_members),

@@ -136,10 +136,18 @@ class Site:
     def remove_member(self, member: str) -> None:
         self.insist(f"member remove {member}", lambda: self.command(self.machines, "member", "remove", member), "no member")
 
-    def save_snapshot(self, machine: Machine) -> set[str]:
-        """The keys of the test that the saved file holds."""
+    def save_snapshot(self, machine: Machine, may_restart: bool = False) -> set[str]:
+        """The keys of the test that the saved file holds. With `may_restart` the member gets the option that its refusal names."""
         file = self.folder / f"snapshot-{next(self._files)}.db"
-        self.insist(f"snapshot save at {machine.name}", lambda: self.command([machine], "snapshot", "save", str(file)))
+
+        def save() -> subprocess.CompletedProcess[str]:
+            return self.command([machine], "snapshot", "save", str(file))
+        self.step(f"snapshot save at {machine.name}")
+        if (result := save()).returncode != 0:
+            if may_restart and "--serve-before-catch-up" in result.stderr:
+                self.stop(machine)
+                self.start(machine, "--serve-before-catch-up")
+            self.insist("snapshot save again", save)
         return {key.decode() for key in KEY_PATTERN.findall(file.read_bytes())}
 
     def force(self, machine: Machine, held: set[str]) -> None:
