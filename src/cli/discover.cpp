@@ -191,7 +191,10 @@ int look_and_report(const DiscoverCommand& command, const options::Options& opti
 int discover(const DiscoverCommand& command, char** argv) {
   auto arguments = command.arguments;
   if (command.method) arguments.push_back("--discovery=" + std::string(choice_name(*command.method)));
-  const options::LoadedOptions loaded = load_options(options::gather_option_inputs(std::move(arguments)));
+  options::OptionInputs inputs = options::gather_option_inputs(std::move(arguments));
+  // This command founds nothing, so it needs no number of founders.
+  inputs.environment["WHITEWATER_JOIN_ONLY"] = "true";
+  const options::LoadedOptions loaded = load_options(inputs);
   for (const auto& error : loaded.errors) std::fprintf(stderr, "whitewater discover: %s\n", error.c_str());
   if (!loaded.errors.empty()) return CliExit::usage;
   try {

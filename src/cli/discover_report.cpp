@@ -61,7 +61,7 @@ std::variant<DiscoverCommand, CliText> parse_discover(const std::vector<std::str
   if (!problem.empty()) return wrong(problem);
   if (method) {
     command.method = options::choice_of<options::DiscoveryMethod>(*method);
-    if (!command.method) return wrong("--method: \"" + *method + "\" is not auto|static|file|kubernetes|dns");
+    if (!command.method) return wrong("--method: \"" + *method + "\" is not auto|static|file|kubernetes|dns|dns-name");
     if (*command.method == options::DiscoveryMethod::automatic) command.method.reset();
   }
   if (min) {
@@ -98,6 +98,8 @@ std::string next_step(options::DiscoveryMethod method, boost::system::error_code
       if (error == base::Errc::malformed) return "check SERVICE_NAME, SERVICE_PORT_NAME and NAMESPACE";
       return "is the DNS server of /etc/resolv.conf (or --dns-servers) reachable from here? A network policy must "
              "allow port 53, UDP and TCP";
+    case options::DiscoveryMethod::dns_name:
+      return "is the DNS server of /etc/resolv.conf (or --dns-servers) reachable from here, and does it know the name?";
     case options::DiscoveryMethod::kubernetes:
       return "may this service account list pods? `kubectl auth can-i list pods "
              "--as=system:serviceaccount:NAMESPACE:NAME`; do pods carry the labels? `kubectl get pods -l SELECTOR`";
@@ -159,7 +161,7 @@ std::string format_progress(const DiscoverView& view, std::uint64_t wanted) {
 
 Flags discover_flags() {
   return {{"--method", "METHOD",
-           "dns, kubernetes, file or static (default: what a member would use is waited for, all are shown)"},
+           "dns, dns-name, kubernetes, file or static (default: what a member would use is waited for, all are shown)"},
           {"--min", "N", "wait until that many peers are seen (default 1)"},
           {"--timeout", "TIME", "longest wait (default 60s)"},
           {"--output", "FILE",

@@ -120,6 +120,7 @@ void CandidateBook::rebuild(base::Instant now) {
     set_.peers.back().is_current = known.last_seen == now;
     if (!set_.peers.back().is_current) set_.is_stale = true;
   }
+  if (set_.is_list) set_.expect = static_cast<std::uint32_t>(set_.peers.size());
 }
 
 Result<std::vector<Candidate>> parse_peer_list(std::string_view text, std::uint16_t default_port) {

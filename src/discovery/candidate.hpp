@@ -86,6 +86,8 @@ class CandidateBook {
  public:
   CandidateBook(std::string source, std::string absence);
 
+  // The set is the list of the founders, and states their number.
+  void treat_as_list() { set_.is_list = true; }
   // A good answer. An empty list counts as a failure. Returns true when the set of addresses changed.
   bool on_answer(base::Instant now, std::vector<Candidate> peers, base::Duration ttl);
   // Time-out, NXDOMAIN, garbage: the last known set stays valid without limit.

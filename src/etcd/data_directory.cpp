@@ -60,6 +60,7 @@ FoundData examine_data_directory(const std::string& data_dir, const std::string&
     return found;
   }
   if (const std::string refusal = log::refusal_of_etcd_data(data_dir); !refusal.empty()) refuse_directory(refusal);
+  found.has_been_member = log::has_been_member(data_dir);
   found.is_restored = log::awaits_founding(data_dir);
   found.was_wiped_like_etcd = log::was_wiped_like_etcd(data_dir);
   if (!found.is_restored || !log::was_imported(data_dir)) return found;

@@ -28,6 +28,8 @@ constexpr Group groups[] = {
     {interpreted, "listen-peer-urls", "for members alone (http://localhost:2380)"},
     {interpreted, "advertise-client-urls, initial-advertise-peer-urls", "what the list of members says of this one"},
     {interpreted, "initial-cluster, initial-cluster-token", "NAME=URL,... of the founders, all of which must start"},
+    {interpreted, "discovery-srv, discovery-srv-name",
+     "the domain whose SRV records name the founders instead, and a suffix of their service"},
     {interpreted, "initial-cluster-state",
      "new, or existing: join after `etcdctl member add`, and never found a cluster"},
     {passed_on, "force-new-cluster?",
@@ -86,7 +88,7 @@ constexpr Group groups[] = {
     {harmless,
      "discovery-cacert, discovery-cert, discovery-dial-timeout, discovery-fallback, discovery-insecure-skip-tls-verify?, "
      "discovery-insecure-transport?, discovery-keepalive-time, discovery-keepalive-timeout, discovery-key, "
-     "discovery-password, discovery-proxy, discovery-request-timeout, discovery-srv-name, discovery-user, "
+     "discovery-password, discovery-proxy, discovery-request-timeout, discovery-user, "
      "distributed-tracing-address, distributed-tracing-instance-id, distributed-tracing-sampling-rate, "
      "distributed-tracing-service-name, proxy-dial-timeout, proxy-failure-wait, proxy-read-timeout, "
      "proxy-refresh-interval, proxy-write-timeout",
@@ -106,8 +108,8 @@ constexpr Group groups[] = {
 
     {refused, "cors!, host-whitelist!",
      "every origin and every Host is served. Require client certificates or a user instead, and leave it out", "*"},
-    {refused, "discovery, discovery-endpoints, discovery-srv, discovery-token",
-     "a member without data needs the members in --initial-cluster"},
+    {refused, "discovery, discovery-endpoints, discovery-token",
+     "a member without data needs the members in --initial-cluster, or --discovery-srv"},
     {refused, "proxy", "there is no v2 proxy; `etcd grpc-proxy` of the real etcd works in front of Whitewater", "off"},
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/host_port.hpp"
 #include "options/value.hpp"
 
 namespace whitewater::etcd {
@@ -43,6 +44,30 @@ std::string add_own_address(const Settings& settings, Translation& out) {
   return *address;
 }
 
+// The records are the list of founders. etcd asks for both schemes; here all members have the scheme of this one.
+void add_srv_records(const Settings& settings, bool may_found, Translation& out) {
+  const std::string domain(base::without_root(settings.value_of("discovery-srv", "")));
+  const std::string urls = settings.value_of("initial-advertise-peer-urls", "");
+  if (!settings.value_of("initial-cluster", "").empty()) {
+    return out.refuse("--discovery-srv and --initial-cluster both name the members: leave one of them out");
+  }
+  if (urls.empty()) {
+    return out.refuse(
+        "--discovery-srv needs --initial-advertise-peer-urls, with the host and port of this member's SRV record");
+  }
+  if (!base::is_host_valid(domain) || base::is_ip_literal(domain)) {
+    return out.refuse("--discovery-srv: \"" + domain + "\" is not a DNS domain, such as example.com");
+  }
+  const std::string suffix = settings.value_of("discovery-srv-name", "");
+  const std::string service = urls.starts_with(tls_scheme) ? "etcd-server-ssl" : "etcd-server";
+  out.add("discovery", "dns");
+  out.add("service-name", domain + ".");
+  out.add("service-port-name", suffix.empty() ? service : service + "-" + suffix);
+  out.add("srv-lists-founders", "true");
+  out.add("bootstrap-expect", "0");
+  if (!may_found) out.add("join-only", "true");
+}
+
 }  // namespace
 
 void follow_data(const FoundData& data, Settings& settings, Translation& out) {
@@ -72,6 +97,7 @@ void add_members(const Settings& settings, Translation& out) {
   if (state != "new" && state != "existing") {
     return out.refuse("--initial-cluster-state: \"" + state + "\" is not new or existing");
   }
+  if (!settings.value_of("discovery-srv", "").empty()) return add_srv_records(settings, state == "new", out);
   std::vector<ListedMember> members = listed_members(settings.value_of("initial-cluster", ""), out);
   bool may_found = state == "new";
   if (std::ranges::count(members, settings.name(), &ListedMember::name) == 0) {

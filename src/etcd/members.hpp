@@ -14,6 +14,7 @@ namespace whitewater::etcd {
 struct FoundData {
   // Of etcd's data that is still to found its cluster, NAME=URL each. None or one: its member is alone.
   std::optional<std::vector<std::string>> founders;
+  bool has_been_member = false;
   bool is_restored = false;  // and has not founded its cluster yet
   bool was_wiped_like_etcd = false;
 };

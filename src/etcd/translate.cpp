@@ -53,16 +53,19 @@ void add_by_table(const Settings& settings, Translation& out) {
 }
 
 // etcd asks a discovery service only while it has no data. Without the members' list this one must never found a cluster.
-void pass_over_discovery(Settings& settings, Translation& out) {
+void pass_over_discovery(const FoundData& data, Settings& settings, Translation& out) {
   const bool is_import = std::ranges::count(out.arguments, "--import-etcd=true") > 0;
   for (const std::string name : {"discovery", "discovery-endpoints", "discovery-srv", "discovery-token"}) {
     const Flag& flag = *find_flag(name);
-    if (!settings.asks_for(flag)) continue;
-    out.warnings.push_back("--" + name + " has no effect here: only a member that has its data starts with it");
+    const bool is_srv = name == "discovery-srv";
+    if (!settings.asks_for(flag) || (is_srv && !is_import && !data.has_been_member)) continue;
+    out.warnings.push_back("--" + name +
+                           (is_srv ? " is not needed: this member has its data, which names the others"
+                                   : " has no effect here: only a member that has its data starts with it"));
     settings.values.erase(name);
     if (is_import) continue;
     settings.values["initial-cluster-state"] = "existing";
-    out.refusal_without_data = unsupported(flag);
+    if (!is_srv) out.refusal_without_data = unsupported(flag);
   }
 }
 
@@ -82,8 +85,9 @@ Translation translate(const std::vector<std::string>& arguments, const std::map<
   out.data_dir = settings.data_dir();
   out.add("name", settings.name());
   out.add("data-dir", out.data_dir);
-  if (read_data) follow_data(read_data(out.data_dir, settings.value_of("wal-dir", "")), settings, out);
-  pass_over_discovery(settings, out);
+  const FoundData data = read_data ? read_data(out.data_dir, settings.value_of("wal-dir", "")) : FoundData();
+  follow_data(data, settings, out);
+  pass_over_discovery(data, settings, out);
   add_by_table(settings, out);
   add_listeners(settings, out);
   add_members(settings, out);

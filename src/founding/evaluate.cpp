@@ -212,6 +212,10 @@ void FoundingFsm::evaluate_fresh(base::Instant now, const Round& round, Proposal
                       "--into-members`; with the chart follow docs/runbooks/restore.md, and read the logs of the pods "
                       "of its backup and its restore. Only for a new, empty cluster run `whitewater start-empty`");
   }
+  if (book_.is_list && book_.discovered.empty() && is_inferring()) {
+    return set_status(BootstrapPhase::looking, "the list of founders is not known yet (" + book_.absence + ")",
+                      book_.next_step);
+  }
   if (!round.mismatch.empty()) {
     settling_ = {};
     return set_status(round.may_mismatch_pass ? BootstrapPhase::looking : BootstrapPhase::refused, round.mismatch);
@@ -256,6 +260,12 @@ void FoundingFsm::evaluate_single(base::Instant now) {
     return set_status(BootstrapPhase::refused,
                       "one founder makes a cluster of one, whose data has no second copy: " +
                           std::string("set --bootstrap-single if you want that, or --bootstrap-expect 3"));
+  }
+  if (book_.is_list && book_.states_one) {
+    const Proposal listed = propose_listed();
+    if (listed.set.find(options_.node_id) == nullptr) {
+      return set_status(BootstrapPhase::looking, listed.obstacle, listed.next_step);
+    }
   }
   // A list of peers names the single founder. Of the pods of a StatefulSet it is the first.
   if (!book_.is_list && ordinal_.value_or(first_ordinal()) != first_ordinal()) {
@@ -324,6 +334,11 @@ void FoundingFsm::evaluate_follower(base::Instant now, const Round& round, Propo
     if (has_settled(now, std::move(proposal.set), proposal.basis))
       return drop_preparation("the coordinator's disk is gone and nobody is a member");
     return set_status(BootstrapPhase::preparing, "the coordinator answers with another disk; asking once more");
+  }
+  if (proposal.next_step.empty() && proposal.basis == Basis::seen && !ordinal_) {
+    proposal.next_step =
+        "start the missing members with their data. If one of them is gone for good, empty the data "
+        "directories of those that wait like this one: they hold no keys yet";
   }
   set_status(BootstrapPhase::preparing,
              "promised to found with " + coordinator.name + ", which does not answer; " +

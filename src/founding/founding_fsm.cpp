@@ -85,6 +85,11 @@ void FoundingFsm::on_tick(base::Instant now) {
 }
 
 void FoundingFsm::on_new_peer(base::Instant now) {
+  // A list with one entry is the operator's word that a cluster of one is meant. The number in a peers file is not.
+  if (book_.is_list && book_.states_one && given_expect_ == 0 && may_change_terms()) {
+    options_.expect = 1;
+    options_.single = true;
+  }
   poll_.reset();
   next_round_ = std::min(next_round_, std::max(now, round_started_ + options_.poll_min));
 }

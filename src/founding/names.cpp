@@ -121,6 +121,9 @@ FoundingFsm::Proposal FoundingFsm::propose_listed() const {
     proposal.next_step = "if " + options_.name +
                          " is to found the cluster with them, put it into the list of every member, under the name "
                          "that it has (--name, POD_NAME)";
+    if (book_.are_records)
+      proposal.next_step =
+          "if " + options_.name + " is to found the cluster, add an SRV record for " + options_.advertise;
   } else if (book_.discovered.size() != options_.expect) {
     proposal.obstacle = "the list names " + std::to_string(book_.discovered.size()) + " peers (" + listed + ") and " +
                         count + " are to found the cluster: the names do not say which";
@@ -170,9 +173,12 @@ FoundingFsm::Proposal FoundingFsm::propose_everybody(const Round& round) const {
     proposal.obstacle = "more than " + std::to_string(options_.expect) +
                         " members exist, and their names do not say which of them found the cluster; seen " +
                         names_of(proposal.set) + (silent.empty() ? "" : "; known and silent: " + silent);
-    proposal.next_step = "--bootstrap-expect " + std::to_string(count + silent_count) +
-                         " on all members if all of these are to found it, or name the founders by --peers" +
-                         (silent.empty() ? "" : ". A member that is gone for good is forgotten after ten minutes");
+    proposal.next_step =
+        "--bootstrap-expect " + std::to_string(count + silent_count) +
+        " on all members if all of these are to found it, or name the founders by --peers" +
+        (silent.empty()
+             ? ""
+             : ". A member that is gone for good is forgotten after ten minutes, or at a restart of this one, once discovery no longer names it");
     proposal.is_for_person = silent.empty();
   } else if (count < options_.expect) {
     const auto unknown = options_.expect - count - silent_count;

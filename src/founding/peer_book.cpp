@@ -8,6 +8,8 @@ bool PeerBook::take(const discovery::PeerSet& peers) {
   bool is_new = !has_answered;
   has_answered = true;
   is_list = peers.is_list;
+  are_records = peers.source == "dns";
+  states_one = peers.expect == 1;
   absence = peers.absence.empty() ? "not found by discovery" : peers.absence;
   next_step = peers.next_step;
   if (!peers.last_error.empty()) absence += "; last question: " + peers.last_error;

@@ -116,6 +116,26 @@ bool is_dns_name(std::string_view text) {
   }
 }
 
+void check_dns_name(const Options& options, std::vector<std::string>& errors) {
+  const auto name = base::parse_host_port(options.peers_dns_name, base::raft_port_default);
+  if (options.peers_dns_name.empty()) {
+    errors.emplace_back("discovery: dns-name needs --peers-dns-name, the name whose addresses are the members");
+  } else if (!name || base::is_ip_literal(name->host)) {
+    errors.push_back("peers_dns_name: \"" + options.peers_dns_name +
+                     "\" is not one DNS name, as HOST or HOST:PORT. Addresses and lists belong in --peers");
+  }
+  // No name or number singles out a founder here, so only the count keeps new members from founding several clusters.
+  if (options.bootstrap_single) {
+    errors.emplace_back(
+        "bootstrap_single: with peers_dns_name every new member could found a cluster of its own. "
+        "Leave it out and set --bootstrap-expect 3; for a cluster of one leave out --peers-dns-name");
+  } else if (options.bootstrap_expect < 2 && !options.join_only) {
+    errors.emplace_back(
+        "peers_dns_name: needs the number of members that found the cluster, at least 2. Set "
+        "--bootstrap-expect 3 (WHITEWATER_BOOTSTRAP_EXPECT), or --join-only if the cluster exists");
+  }
+}
+
 void check_discovery(const LoadedOptions& loaded, std::vector<std::string>& errors) {
   const Options& options = loaded.options;
   check_label("namespace", options.kube_namespace, errors);
@@ -132,6 +152,9 @@ void check_discovery(const LoadedOptions& loaded, std::vector<std::string>& erro
       if (!is_dns_label(options.service_port_name)) {
         errors.push_back("service_port_name: \"" + options.service_port_name + "\" is not a DNS label");
       }
+      break;
+    case DiscoveryMethod::dns_name:
+      check_dns_name(options, errors);
       break;
     case DiscoveryMethod::file:
       if (options.peers_file.empty()) {
@@ -157,7 +180,7 @@ void check_discovery(const LoadedOptions& loaded, std::vector<std::string>& erro
     case DiscoveryMethod::automatic:
       if (!options.bootstrap_single) {
         errors.emplace_back(
-            "no way to find peers: set SERVICE_NAME (DNS), LABEL_SELECTOR (Kubernetes API), PEERS_FILE, or --peers "
+            "no way to find peers: set SERVICE_NAME (DNS), LABEL_SELECTOR (Kubernetes API), PEERS_FILE, --peers-dns-name, or --peers "
             "name=host:port,... or, for a cluster of one, --bootstrap-single. To try it out: --dev");
       }
       break;
@@ -167,7 +190,8 @@ void check_discovery(const LoadedOptions& loaded, std::vector<std::string>& erro
 void check_bootstrap(LoadedOptions& loaded) {
   const Options& options = loaded.options;
   auto& errors = loaded.errors;
-  if (options.bootstrap_expect == 1 && !options.bootstrap_single) {
+  const bool may_be_single = effective_discovery(options) != DiscoveryMethod::dns_name;
+  if (options.bootstrap_expect == 1 && !options.bootstrap_single && may_be_single) {
     errors.emplace_back(
         "bootstrap_expect: 1 founds a cluster of this member alone; if that is meant, add --bootstrap-single");
   }
@@ -184,6 +208,9 @@ void check_bootstrap(LoadedOptions& loaded) {
   } else if (options.bootstrap_single && is_static && options.peers.size() > 1) {
     loaded.warnings.emplace_back(
         "bootstrap_single: each of the peers that has it may found a cluster of its own. Leave it out, so that they found one together");
+  }
+  if (options.bootstrap_expect == 1 && options.join_only && !may_be_single) {
+    errors.emplace_back("bootstrap_expect: 1 is not possible with peers_dns_name; beside --join-only leave it out");
   }
   if (options.bootstrap_expect == majority_of_one_pair) {
     loaded.warnings.emplace_back("bootstrap_expect: 2 members survive no failure; 3 survive one");
@@ -305,6 +332,7 @@ std::vector<DiscoveryMethod> usable_methods(const Options& options) {
   if (!options.peers_file.empty()) methods.push_back(DiscoveryMethod::file);
   if (!options.label_selector.empty()) methods.push_back(DiscoveryMethod::kubernetes);
   if (!options.service_name.empty()) methods.push_back(DiscoveryMethod::dns);
+  if (!options.peers_dns_name.empty()) methods.push_back(DiscoveryMethod::dns_name);
   return methods;
 }
 
@@ -326,6 +354,9 @@ std::string reason_of_method(const Options& options) {
       break;
     case DiscoveryMethod::dns:
       reason = "SERVICE_NAME is set";
+      break;
+    case DiscoveryMethod::dns_name:
+      reason = "peers_dns_name is set";
       break;
     case DiscoveryMethod::automatic:
       return "nothing says how to find peers";
@@ -444,6 +475,7 @@ void derive_defaults(const OptionInputs& inputs, LoadedOptions& loaded) {
   if (options.name.empty()) {
     // A pod's host name may be fully qualified; its first label is the pod's name.
     options.name = inputs.host_name.substr(0, inputs.host_name.find('.'));
+    options.is_named_by_disk = effective_discovery(options) == DiscoveryMethod::dns_name;
     mark_derived(loaded, "name");
   }
   if (options.listen.empty()) {

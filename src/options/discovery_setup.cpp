@@ -5,10 +5,12 @@
 #include "base/error.hpp"
 #include "base/outside_file.hpp"
 #include "discovery/dns/guessing_source.hpp"
+#include "discovery/dns/name_source.hpp"
 #include "discovery/dns/resolv_conf.hpp"
 #include "discovery/dns/source.hpp"
 #include "discovery/file_source.hpp"
 #include "discovery/kubernetes/source.hpp"
+#include "discovery/own_address.hpp"
 #include "discovery/static_source.hpp"
 #include "net/listen_url.hpp"
 #include "options/check.hpp"
@@ -26,6 +28,13 @@ constexpr base::Duration own_record_delay = base::milliseconds(1500);
 std::uint16_t listen_port(const Options& options) {
   const auto place = base::parse_host_port(net::split_listen_url(options.listen).place, base::raft_port_default);
   return place ? place->port : base::raft_port_default;
+}
+
+// Nothing if it listens at every address.
+std::optional<base::HostPort> specific_listen_address(const Options& options) {
+  const auto listen = base::parse_host_port(net::split_listen_url(options.listen).place, listen_port(options));
+  if (!listen || listen->host.empty() || base::is_wildcard_host(listen->host)) return std::nullopt;
+  return *listen;
 }
 
 std::string place_text(const std::string& host, std::uint16_t port) { return describe(base::HostPort{host, port}); }
@@ -79,8 +88,20 @@ std::unique_ptr<discovery::PeerSource> make_dns(net::Executor executor, const Op
   dns.expect = static_cast<std::uint32_t>(options.bootstrap_expect);
   dns.first = static_cast<std::uint32_t>(options.bootstrap_first);
   dns.default_port = listen_port(options);
+  dns.is_list = options.srv_lists_founders;
   dns.resolver = resolver_options(options);
   return std::make_unique<discovery::DnsSource>(executor, dns);
+}
+
+std::unique_ptr<discovery::PeerSource> make_dns_name(net::Executor executor, const Options& options) {
+  const auto name = base::parse_host_port(options.peers_dns_name, listen_port(options));
+  if (!name) {
+    throw FatalError(ExitCode::usage, "peers_dns_name: \"" + options.peers_dns_name + "\" is not HOST or HOST:PORT");
+  }
+  const bool is_ipv6 = advertised_address(options).starts_with('[');
+  const auto family = is_ipv6 ? discovery::DnsType::aaaa : discovery::DnsType::a;
+  return std::make_unique<discovery::DnsNameSource>(
+      executor, discovery::DnsNameOptions{*name, family, resolver_options(options)});
 }
 
 std::unique_ptr<discovery::PeerSource> make_file(net::Executor executor, const Options& options, base::LogSink& log) {
@@ -121,7 +142,11 @@ MadeSource make_source(net::Executor executor, const Options& options, base::Rng
   switch (method) {
     case DiscoveryMethod::dns:
       made.source = make_dns(executor, options);
+      if (options.srv_lists_founders) return made;
       break;
+    case DiscoveryMethod::dns_name:
+      made.source = make_dns_name(executor, options);
+      return made;
     case DiscoveryMethod::file:
       made.source = make_file(executor, options, log);
       break;
@@ -181,6 +206,17 @@ discovery::RefreshOptions refresh_options(const Options& options, bool is_fresh)
   return refresh;
 }
 
+std::string name_of_node(base::NodeId node) {
+  // Eight digits are too many for an ordinal, even if all of them are decimal.
+  constexpr std::size_t digits = 8;
+  return "ww-" + base::to_hex(node).substr(0, digits);
+}
+
+bool guesses_own_address(const Options& options) {
+  return effective_discovery(options) == DiscoveryMethod::dns_name && options.advertise.empty() &&
+         options.pod_ip.empty() && !specific_listen_address(options);
+}
+
 // A host name if there is one, because a pod's address changes with every restart (docs/decisions/0005).
 std::string advertised_address(const Options& options) {
   if (!options.advertise.empty()) return options.advertise;
@@ -193,6 +229,11 @@ std::string advertised_address(const Options& options) {
       if (place) return describe(*place);
     }
   }
+  if (guesses_own_address(options)) {
+    if (!options.guessed_host.empty()) return place_text(options.guessed_host, port);
+    return place_text(discovery::guess_own_host(discovery::interface_addresses(), {}), port);
+  }
+  if (method == DiscoveryMethod::dns_name && !options.pod_ip.empty()) return place_text(options.pod_ip, port);
   // The hosts file is right for this address: it has the full name, or a short one if the pod has no name in DNS.
   const auto own = own_hosts_entry(options);
   if (!options.pod_ip.empty() && own.address == options.pod_ip) {
@@ -205,9 +246,7 @@ std::string advertised_address(const Options& options) {
     }
   }
   if (!options.pod_ip.empty()) return place_text(options.pod_ip, port);
-  const auto listen = base::parse_host_port(net::split_listen_url(options.listen).place, port);
-  const bool is_any = !listen || listen->host.empty() || base::is_wildcard_host(listen->host);
-  if (!is_any) return describe(*listen);
+  if (const auto listen = specific_listen_address(options)) return describe(*listen);
   const auto own_place = own_entry(options);
   return own_place.empty() ? place_text(options.name, port) : own_place;
 }
@@ -226,6 +265,8 @@ std::string describe_place(const Options& options) {
       const auto service = resolved_service(options);
       return "the SRV record " + (service ? service->srv_name : discovery::describe(service_name(options)));
     }
+    case DiscoveryMethod::dns_name:
+      return "the addresses of " + options.peers_dns_name;
     case DiscoveryMethod::automatic:
       break;
   }

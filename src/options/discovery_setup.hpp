@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "base/ids.hpp"
 #include "base/log_line.hpp"
 #include "base/rng.hpp"
 #include "discovery/dns/guesses.hpp"
@@ -38,8 +39,12 @@ void adopt_peers_file(Options& options, base::LogSink& log);
 
 // "host:port" under which the others reach this member. The first of: --advertise, the list's own entry, the name that
 // Kubernetes gave this pod if it belongs to POD_IP, the ordinal's name in the service's domain (dns), POD_IP, the
-// listen address.
+// listen address. With dns-name: --advertise, POD_IP, a specific listen address, the address of an interface.
 [[nodiscard]] std::string advertised_address(const Options& options);
+// The method is dns-name, and no option says which address of this machine is the member's.
+[[nodiscard]] bool guesses_own_address(const Options& options);
+// "ww-" and the first digits of the id, for a member whose host name does not last. It never has an ordinal.
+[[nodiscard]] std::string name_of_node(base::NodeId node);
 
 // Where the chosen method looks: the question, the file, the selector. One line for people.
 [[nodiscard]] std::string describe_place(const Options& options);

@@ -21,7 +21,7 @@
 
 namespace whitewater::options {
 
-enum class DiscoveryMethod : std::uint8_t { automatic, static_list, file, kubernetes, dns };
+enum class DiscoveryMethod : std::uint8_t { automatic, static_list, file, kubernetes, dns, dns_name };
 enum class LogFormatChoice : std::uint8_t { automatic, json, text };
 enum class CompactionMode : std::uint8_t { periodic, revision };
 
@@ -29,9 +29,10 @@ inline constexpr std::uint64_t max_voters_limit = 31;
 
 struct Options {
   // The member's identity.
-  std::string name;     // POD_NAME, else the host name
-  std::string pod_ip;   // POD_IP; empty outside Kubernetes
-  std::string pod_uid;  // WHITEWATER_POD_UID; may be empty
+  std::string name;               // POD_NAME, else the host name
+  bool is_named_by_disk = false;  // the name is a placeholder until the node id is known (name_of_node)
+  std::string pod_ip;             // POD_IP; empty outside Kubernetes
+  std::string pod_uid;            // WHITEWATER_POD_UID; may be empty
   std::string data_dir;
 
   // What a failure may take away together with this member; empty: not known.
@@ -49,7 +50,8 @@ struct Options {
   bool separate_ports = false;
   std::vector<std::string> advertise_client_urls;
   std::vector<std::string> advertise_peer_urls;
-  std::string advertise;  // empty: the server chooses (pod host name if it resolves to POD_IP, else POD_IP)
+  std::string advertise;     // empty: the server chooses (pod host name if it resolves to POD_IP, else POD_IP)
+  std::string guessed_host;  // the interface's address that this run advertises, where it is told none (dns-name)
 
   // TLS of its clients; PEM files.
   std::string cert_file;  // empty: no TLS
@@ -93,6 +95,8 @@ struct Options {
   std::string kubernetes_folder;   // token, ca.crt and namespace of the service account
   std::string service_name;
   std::string service_port_name;
+  bool srv_lists_founders = false;
+  std::string peers_dns_name;            // host or host:port
   std::string kube_namespace;            // empty: the source finds it
   std::string cluster_domain;            // empty: from the search list of resolv.conf
   std::vector<std::string> dns_servers;  // host:port; empty: resolv.conf

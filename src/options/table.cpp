@@ -20,7 +20,8 @@ std::vector<OptionRow> make_table() {
   constexpr auto none = OptionUnit::none;
   constexpr auto live = OptionChange::live;
   return {
-      {"name", "POD_NAME", "Identity", &O::name, "", "name of this member (default: the host name)"},
+      {"name", "POD_NAME", "Identity", &O::name, "",
+       "name of this member (default: the host name; with peers_dns_name one made from its id)"},
       {"pod_ip", "POD_IP", "Identity", &O::pod_ip, "", "address of this pod, from the downward API"},
       {"pod_uid", "WHITEWATER_POD_UID", "Identity", &O::pod_uid, "",
        "uid of this pod, from the downward API; with it only another pod rejoins (rejoin_removed)"},
@@ -118,7 +119,7 @@ std::vector<OptionRow> make_table() {
 
       {"discovery", "WHITEWATER_DISCOVERY", "Discovery", &O::discovery, "auto",
        "how peers are found; auto takes the first of: static when peers are listed, file when PEERS_FILE is set, "
-       "kubernetes when LABEL_SELECTOR is set, dns when SERVICE_NAME is set"},
+       "kubernetes when LABEL_SELECTOR is set, dns when SERVICE_NAME is set, dns-name when peers_dns_name is set"},
       {"peers", "WHITEWATER_PEERS", "Discovery", &O::peers, "",
        "name=host:port list of all members, for static discovery"},
       {"peers_file", "PEERS_FILE", "Discovery", &O::peers_file, "",
@@ -134,6 +135,10 @@ std::vector<OptionRow> make_table() {
        "headless service whose SRV records name the members"},
       {"service_port_name", "SERVICE_PORT_NAME", "Discovery", &O::service_port_name, "raft",
        "name of that service's port, the first label of the SRV record"},
+      {"srv_lists_founders", "WHITEWATER_SRV_LISTS_FOUNDERS", "Discovery", &O::srv_lists_founders, "false",
+       "the SRV records are complete from the start, and all members in them found the cluster, as with etcd's --discovery-srv"},
+      {"peers_dns_name", "WHITEWATER_PEERS_DNS_NAME", "Discovery", &O::peers_dns_name, "",
+       "HOST or HOST:PORT of a DNS name with an A or AAAA record for each member, such as a service of Docker Compose; needs bootstrap_expect or join_only"},
       {"namespace", "NAMESPACE", "Discovery", &O::kube_namespace, "",
        "namespace of that service or of the pods (default: from resolv.conf or the service account)"},
       {"cluster_domain", "WHITEWATER_CLUSTER_DOMAIN", "Discovery", &O::cluster_domain, "",

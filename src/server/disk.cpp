@@ -2,6 +2,7 @@
 
 #include "base/text.hpp"
 #include "cluster/data_place.hpp"
+#include "discovery/own_address.hpp"
 #include "options/check.hpp"
 #include "options/discovery_setup.hpp"
 #include "replica/log_start.hpp"
@@ -19,13 +20,15 @@ constexpr std::size_t recovered_entries_bytes_max = 1UL << 30;
 constexpr base::Duration late_write_min = base::milliseconds(100);
 
 // The name guards against the volume of another member. As in etcd it is only a label where commands state the members,
-// and a member without peers has nobody to be mistaken for.
+// and a member without peers has nobody to be mistaken for. Behind one DNS name, names do not last.
 log::DataDirOptions data_dir_options(const options::Options& options) {
   const bool is_alone = options.bootstrap_single && options::usable_methods(options).empty();
-  return {options.data_dir, options.name, options.allow_unsafe_fs, options.manual_membership || is_alone};
+  const bool is_anonymous = effective_discovery(options) == options::DiscoveryMethod::dns_name;
+  return {options.data_dir, options.is_named_by_disk ? std::string() : options.name, options.allow_unsafe_fs,
+          options.manual_membership || is_alone || is_anonymous};
 }
 
-Disk open_identity(const options::Options& options, base::LogSink& sink) {
+Disk open_identity(options::Options& options, base::LogSink& sink) {
   log::DataDirOptions tolerant = data_dir_options(options);
   tolerant.may_lack_identity = true;
   const runtime::Rejoin rejoin{options.rejoin_removed && !may_be_forced(options), options.pod_uid};
@@ -37,6 +40,7 @@ Disk open_identity(const options::Options& options, base::LogSink& sink) {
   disk.identity = std::make_unique<runtime::Identity>(std::move(directory));
   disk.notes = std::make_unique<runtime::MemberNotes>(disk.identity->directory().path());
   disk.repairs = std::make_unique<runtime::RepairNotes>(disk.identity->directory().path());
+  take_name_and_address(disk, options);
   if (was_renamed) {
     disk.notes->store_is_copy(false);
     disk.notes->store(cluster::place_of(options, options::advertised_address(options)));
@@ -116,8 +120,16 @@ log::LogOptions log_options(const Disk& disk, const options::Options& options) {
 
 bool is_disk_late(const Disk& disk) { return disk.log && disk.log->stats().oldest_write_age > late_write_min; }
 
-Disk open_disk(const options::Options& options, const kv::RocksdbOptions& store_options,
+void take_name_and_address(const Disk& disk, options::Options& options) {
+  if (options.is_named_by_disk) options.name = options::name_of_node(disk.identity->node());
+  if (!guesses_own_address(options)) return;
+  const std::string remembered = disk.notes->place() ? disk.notes->place()->host : std::string();
+  options.guessed_host = discovery::guess_own_host(discovery::interface_addresses(), remembered);
+}
+
+Disk open_disk(const options::Options& given, const kv::RocksdbOptions& store_options,
                const std::vector<base::LogField>& about, base::LogSink& sink) {
+  options::Options options = given;
   maybe_import_etcd(options, sink);
   while (true) {
     Disk disk = open_identity(options, sink);

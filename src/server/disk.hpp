@@ -52,8 +52,11 @@ struct Disk {
 // Data that copy_as or force_new_cluster turns into a cluster of its own is renamed first. `store_options` state
 // everything but the folder; `about` is added to the line that says who this member is. Throws FatalError with the exit
 // code for data that cannot be used. Damage is no such case where other members can mend it (damaged_disk.hpp).
-[[nodiscard]] Disk open_disk(const options::Options& options, const kv::RocksdbOptions& store_options,
+[[nodiscard]] Disk open_disk(const options::Options& given, const kv::RocksdbOptions& store_options,
                              const std::vector<base::LogField>& about, base::LogSink& sink);
+
+// With dns-name, completes the options by what follows from the disk: the member's name, and its guessed address.
+void take_name_and_address(const Disk& disk, options::Options& options);
 
 // Thrown to end a run whose disk has to be opened anew: the process goes on with what it holds then.
 struct DiskChanged {};

@@ -128,6 +128,7 @@ Parts::Parts(net::Executor executor, options::ConfigWatch& watched, About about,
   if (!log::has_been_member(options.data_dir)) check_tls_files(options, sink);
   disk = open_disk(options, store_options(context),
                    {{"reactor", net::reactor_name()}, {"reactor_reason", context.about.reactor_reason}}, sink);
+  take_name_and_address(disk, context.options);
   sink.info("server", "memory: " + describe(context.budget), {{"memory_mib", options.memory_bytes >> 20}});
   context.rng = base::Rng(context.rng.next() ^ node().value);
   const std::string root_password = disk.store->auth().was_ever_enabled() ? "" : read_root_password(options);

@@ -42,7 +42,7 @@ TEST_CASE("discover's own flags are taken out of the line, the rest are options 
 }
 
 TEST_CASE("a wrong value of discover's flags says what it takes") {
-  CHECK(holds(refused({"--method", "smoke"}), "\"smoke\" is not auto|static|file|kubernetes|dns"));
+  CHECK(holds(refused({"--method", "smoke"}), "\"smoke\" is not auto|static|file|kubernetes|dns|dns-name"));
   for (const auto* min : {"0", "257", "-1", "many"})
     CHECK(holds(refused({"--min", min}), "is not a number from 1 to 256"));
   for (const auto* time : {"0", "2h", "soon"})

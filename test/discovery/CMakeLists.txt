@@ -1,6 +1,6 @@
 ww_test(test_discovery
   SOURCES api_store.cpp candidate_test.cpp dns_answer_test.cpp guesses_test.cpp kubernetes_objects_test.cpp kubernetes_watch_test.cpp
-    peers_file_test.cpp refresh_fsm_test.cpp resolv_conf_test.cpp
+    own_address_test.cpp peers_file_test.cpp refresh_fsm_test.cpp resolv_conf_test.cpp
   LINK ww_discovery)
 
 # For each reactor, because c-ares waits on descriptors of its own.

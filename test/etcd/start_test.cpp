@@ -206,11 +206,45 @@ TEST_CASE("a name that members cannot use is refused with the rule") {
 }
 
 TEST_CASE("a discovery flag needs a member's data, and never leads to a new cluster") {
-  const Translation translation = translate({"--discovery-srv=example.org"}, {});
-  CHECK(translation.refusal_without_data.starts_with("--discovery-srv is not supported: "));
-  const Start start = start_with({"--discovery-srv=example.org"});
+  const Translation translation = translate({"--discovery=http://example.org"}, {});
+  CHECK(translation.refusal_without_data.starts_with("--discovery is not supported: "));
+  const Start start = start_with({"--discovery=http://example.org"});
   CHECK(start.options.join_only);
   CHECK_FALSE(start.options.bootstrap_single);
+}
+
+TEST_CASE("SRV records name the founders of a member without data") {
+  const std::string srv = "--discovery-srv=example.org";
+  const std::string url = "--initial-advertise-peer-urls=http://a.example.org:2380";
+  check_readings({
+      {{srv, url}, "service_name", "example.org.", ""},
+      {{srv, url}, "service_port_name", "etcd-server", ""},
+      {{srv, url}, "srv_lists_founders", "true", ""},
+      {{srv, url}, "bootstrap_single", "false", ""},
+      {{srv, url}, "join_only", "false", ""},
+      {{srv, url, "--initial-cluster-state=existing"}, "join_only", "true", ""},
+  });
+  const Start with_tls =
+      start_with({srv, "--discovery-srv-name=blue", "--peer-auto-tls", "--listen-peer-urls=https://127.0.0.1:2380",
+                  "--initial-advertise-peer-urls=https://a.example.org:2380"});
+  CHECK(with_tls.options.service_port_name == "etcd-server-ssl-blue");
+  CHECK(start_with({srv}).refusal.starts_with("--discovery-srv needs --initial-advertise-peer-urls"));
+  CHECK(start_with({srv, url, "--initial-cluster=default=http://a.example.org:2380"})
+            .refusal.ends_with("leave one of them out"));
+  CHECK(start_with({"--discovery-srv=http://example.org", url}).refusal.ends_with("such as example.com"));
+  CHECK(start_with({srv, url, "--discovery-srv-name=a.b"}).refusal.starts_with("--discovery-srv-name: "));
+}
+
+TEST_CASE("a member with data asks for no SRV record and founds no cluster") {
+  const auto of_member = [](const std::string&, const std::string&) {
+    FoundData data;
+    data.has_been_member = true;
+    return data;
+  };
+  const Translation translation = translate({"--discovery-srv=example.org"}, {}, {}, of_member);
+  CHECK(translation.refusal.empty());
+  CHECK(std::ranges::count(translation.arguments, "--join-only=true") == 1);
+  CHECK(std::ranges::count(translation.arguments, "--discovery=dns") == 0);
 }
 
 TEST_CASE("the limit of requests is lowered to what the memory allows") {

@@ -40,6 +40,10 @@ void BootstrapWorld::start(std::size_t i) {
     member.host = free_host();
     member.options.advertise = member.host + ":8090";
   }
+  if (options_.is_anonymous) {
+    // The order of the names, which decides who coordinates, is not that of the disks' ages.
+    member.name = member.options.name = "ww-" + base::to_hex(base::Rng(options_.seed ^ member.node_id.value).next());
+  }
   member.book.emplace("dns", "no SRV record");
   ++member.run;
   ++member.incarnation;
@@ -131,6 +135,9 @@ std::vector<discovery::Candidate> BootstrapWorld::answer_of_discovery() {
     const auto& old = old_hosts_[rng_.in_range(0, old_hosts_.size() - 1)];
     const auto equals = old.find('=');
     peers.push_back(discovery::make_candidate(old.substr(0, equals), {old.substr(equals + 1), 8090}));
+  }
+  if (options_.is_anonymous) {
+    for (auto& peer : peers) peer = discovery::make_candidate(base::describe(peer.address), peer.address);
   }
   return peers;
 }
@@ -328,7 +335,8 @@ void BootstrapWorld::check_promises(const BootstrapMeta& decision) {
   if (options_.expect == 0 ? size < 3 : !stated_sizes_.contains(size))
     failure_ = "a set of the wrong size was committed";
   const bool is_counted = counts_from(*set, options_.first) || (options_.expect != 0 && counts_from(*set, 1));
-  if (options_.names.empty() && !is_counted) failure_ = "a set that begins elsewhere was committed";
+  if (options_.names.empty() && !options_.is_anonymous && !is_counted)
+    failure_ = "a set that begins elsewhere was committed";
   for (const auto& founder : set->founders) founders_.insert(founder.node_id);
   for (const auto& member : members_) {
     if (!set->find(member.node_id) || member.disk.set_hash == decision.set_hash) continue;

@@ -30,6 +30,8 @@ struct WorldOptions {
   std::uint32_t first = 0;         // ordinal of the first member
   std::vector<std::string> names;  // of all members, instead of ordinals
   bool is_list = false;            // all members have the same list of all peers
+  // One DNS name: a member is named after its disk, and discovery knows only addresses. Needs is_moving.
+  bool is_anonymous = false;
 };
 
 class BootstrapWorld {

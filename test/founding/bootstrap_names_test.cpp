@@ -281,3 +281,21 @@ TEST_CASE("founders stand in the order of their numbers", "[bootstrap]") {
   REQUIRE_FALSE(counts_from(set, 0));
   REQUIRE_FALSE(refusal_of(set).empty());
 }
+
+TEST_CASE("a single SRV record founds a cluster of one only at its own member", "[bootstrap]") {
+  const std::uint32_t ordinal = GENERATE(0U, 1U);
+  Bench bench(ordinal, 0);
+  bench.fsm = std::make_unique<cluster::BootstrapFsm>(bench.options, bench.disk, bench.now);
+  discovery::CandidateBook records("dns", "no SRV record");
+  records.treat_as_list();
+  bench.fsm->on_peers(bench.now, records.set());
+  REQUIRE(bench.reason() == "the list of founders is not known yet (no SRV record)");
+  records.on_answer(bench.now, {discovery::make_candidate("whitewater-1.ww:8090", {"whitewater-1.ww", 8090})},
+                    seconds(5));
+  bench.fsm->on_peers(bench.now, records.set());
+  auto listed = bench.peer(1);
+  listed.expect = 1;
+  bench.round({listed});
+  REQUIRE(bench.all<Persist>().size() == ordinal);
+  if (ordinal == 0) REQUIRE(bench.fsm->status().next_step.ends_with("add an SRV record for whitewater-0.ww:8090"));
+}

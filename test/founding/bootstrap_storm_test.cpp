@@ -17,7 +17,7 @@ void start_all(BootstrapWorld& world) {
   for (std::size_t i = 0; i < world.size(); ++i) world.start(i);
 }
 
-enum class Count { stated, inferred, replicas, growing, named };
+enum class Count { stated, inferred, replicas, growing, named, anonymous };
 
 // Members that are numbered from 0 or 1, have no number, or are in one list, and often more of them than found.
 void draw_names(WorldOptions& options, base::Rng& draw) {
@@ -40,7 +40,7 @@ void draw_names(WorldOptions& options, base::Rng& draw) {
 WorldOptions draw_world(base::Rng& draw, Count count) {
   WorldOptions options;
   options.seed = draw.next();
-  const bool is_stated = count == Count::stated || count == Count::named;
+  const bool is_stated = count == Count::stated || count == Count::named || count == Count::anonymous;
   const auto size = static_cast<std::uint32_t>(draw.in_range(is_stated ? 2 : 3, 5));
   // At first perhaps another one than it will be.
   if (count == Count::replicas) options.replicas = static_cast<std::uint32_t>(draw.in_range(3, 6));
@@ -53,6 +53,10 @@ WorldOptions draw_world(base::Rng& draw, Count count) {
   options.is_jittery = true;
   options.is_moving = draw.chance(1, 3);
   if (count == Count::named) draw_names(options, draw);
+  if (count == Count::anonymous) {
+    options.is_anonymous = options.is_moving = true;
+    if (draw.chance(1, 3)) options.members += static_cast<std::uint32_t>(draw.in_range(1, options.expect + 1));
+  }
   return options;
 }
 
@@ -113,6 +117,17 @@ void wipe_at_random(BootstrapWorld& world, base::Rng& draw, std::uint64_t window
   };
 }
 
+// A name that came from a lost disk never answers again. Does what the founders that wait for it advise.
+void empty_who_asks_for_it(BootstrapWorld& world) {
+  std::vector<std::size_t> asking;
+  for (std::size_t i = 0; i < world.size(); ++i) {
+    const auto& fsm = world.member(i).fsm;
+    if (fsm && fsm->status().next_step.find("empty the data directories") != std::string::npos) asking.push_back(i);
+  }
+  for (const std::size_t i : asking) world.wipe(i);
+  start_all(world);
+}
+
 // One seeded storm: random start order, members late, losses, late messages, bad answers, garbage and stale addresses,
 // crashes, pod 0's disk wiped, two live pods of one name.
 std::string storm(std::uint64_t seed, Count count) {
@@ -122,16 +137,17 @@ std::string storm(std::uint64_t seed, Count count) {
   const auto pods = world.size();
   const std::uint64_t window_ms = count == Count::stated ? 9000 : 30000;
   // Names that leave a choice found nothing while more members exist than the count.
-  const bool has_choice = pods > options.expect && (options.first != 0 || !options.names.empty());
+  const bool is_unnumbered = !options.names.empty() || options.is_anonymous;
+  const bool has_choice = pods > options.expect && (options.first != 0 || is_unnumbered);
   // Members whose names have no number wait for one that is gone for as long as its name is remembered.
-  const auto limit = options.names.empty() ? seconds(120) : discovery::candidate_keep + seconds(120);
+  const auto limit = is_unnumbered ? discovery::candidate_keep + seconds(120) : seconds(120);
   start_at_random(world, draw, window_ms);
   crash_at_random(world, draw, window_ms);
   if (count == Count::growing) grow_at_random(world, draw, window_ms);
   // Majority loss is data loss, which no protocol heals: of two founders none may be wiped.
   if (draw.chance(1, 2) && options.expect != 2) wipe_at_random(world, draw, window_ms);
   std::optional<std::pair<std::size_t, std::size_t>> twins;
-  if (draw.chance(1, 6) && options.expect != 2) {
+  if (draw.chance(1, 6) && options.expect != 2 && !options.is_anonymous) {
     const auto i = draw.in_range(0, pods - 1);
     twins = std::pair(i, world.add_twin(i));
     world.at(milliseconds(draw.in_range(0, window_ms)), [&world, twin = twins->second] { world.start(twin); });
@@ -142,6 +158,7 @@ std::string storm(std::uint64_t seed, Count count) {
   if (count == Count::replicas) world.scale(static_cast<std::uint32_t>(pods));
   if (twins) world.end_twin(twins->first, twins->second);
   start_all(world);
+  if (options.is_anonymous && !world.run_until_formed(seconds(60))) empty_who_asks_for_it(world);
   if (!world.run_until_formed(limit) && !(has_choice && world.check().empty())) {
     return "not formed\n" + world.describe();
   }
@@ -179,6 +196,32 @@ TEST_CASE("rule 9: bootstrap storms among members of any names never hold two cl
     const auto failure = storm(seed, Count::named);
     if (!failure.empty()) FAIL("storm seed " << seed << "\n" << failure);
   }
+}
+
+TEST_CASE("bootstrap storms behind one DNS name, with new addresses at each start, never hold two clusters",
+          "[bootstrap]") {
+  for (std::uint64_t seed = 1; seed <= inferred_storms; ++seed) {
+    const auto failure = storm(seed, Count::anonymous);
+    if (!failure.empty()) FAIL("storm seed " << seed << "\n" << failure);
+  }
+}
+
+TEST_CASE("behind one DNS name new members found nothing while the addresses of a cluster are silent", "[bootstrap]") {
+  WorldOptions options;
+  options.members = 6;
+  options.is_anonymous = options.is_moving = true;
+  BootstrapWorld world(options);
+  for (std::size_t i = 0; i < 3; ++i) world.start(i);
+  REQUIRE(world.run_until_formed(seconds(60)));
+  for (std::size_t i = 0; i < 3; ++i) world.isolate(i, true);
+  start_all(world);
+  world.run_for(seconds(900));
+  for (std::size_t i = 3; i < 6; ++i) {
+    REQUIRE(world.member(i).disk.state == MemberState::fresh);
+    REQUIRE(world.member(i).fsm->status().reason.find("known and silent: 10.0.0.") != std::string::npos);
+  }
+  world.heal();
+  REQUIRE(world.run_until_formed(seconds(60)));
 }
 
 TEST_CASE("bootstrap storms while the stated number of founders grows end with exactly one cluster", "[bootstrap]") {

@@ -83,7 +83,7 @@ def scenario_what_starts_etcd_starts_a_member(context):
 
 def scenario_discovery_flags_need_data(context):
     """As in etcd, a member that has its data does not look at them. Without data they are refused, and found no cluster."""
-    flags = [*URLS, "--discovery-srv=example.invalid"]
+    flags = [*URLS, "--discovery=http://example.invalid"]
     refused = run(context, own_etcd(context), "--name=a", *flags, text=True)
     check(refused.returncode == 2 and not (context.folder / "a.etcd").exists(), str(refused))
     for these in (URLS, flags):

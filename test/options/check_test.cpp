@@ -299,3 +299,24 @@ TEST_CASE("peers beside the bootstrap_single of the package's options get a warn
   setting.arguments = {"--bootstrap-single", "--peers", "machine=a:1,b=b:1,c=c:1"};
   CHECK(mentions(setting.load().warnings, "a cluster of its own"));
 }
+
+TEST_CASE("one DNS name for all members needs a count of at least two, or join_only") {
+  const auto load = [](std::vector<std::string> arguments) {
+    Setting setting;
+    setting.environment = {{"WHITEWATER_PEERS_DNS_NAME", "ww"}};
+    setting.arguments = std::move(arguments);
+    return setting.load();
+  };
+  CHECK(mentions(load({}).errors, "Set --bootstrap-expect 3"));
+  CHECK(mentions(load({"--bootstrap-expect=1"}).errors, "Set --bootstrap-expect 3"));
+  CHECK_FALSE(mentions(load({"--bootstrap-expect=1"}).errors, "add --bootstrap-single"));
+  CHECK(mentions(load({"--bootstrap-single", "--join-only"}).errors, "could found a cluster of its own"));
+  CHECK(mentions(load({"--join-only", "--peers-dns-name=10.0.0.1"}).errors, "is not one DNS name"));
+  CHECK(mentions(load({"--join-only", "--peers-dns-name=a,b"}).errors, "is not one DNS name"));
+  CHECK(mentions(errors_with({"--join-only", "--discovery=dns-name"}), "needs --peers-dns-name"));
+  CHECK(load({"--join-only", "--peers-dns-name=ww.example.org.:7000"}).errors.empty());
+  CHECK(load({"--bootstrap-expect=3"}).errors.empty());
+  CHECK(load({"--bootstrap-expect=3"}).options.is_named_by_disk);
+  CHECK_FALSE(load({"--bootstrap-expect=3", "--name=a"}).options.is_named_by_disk);
+  CHECK(effective_discovery(load({"--service-name=headless"}).options) == DiscoveryMethod::dns);
+}

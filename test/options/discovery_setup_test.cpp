@@ -63,3 +63,24 @@ TEST_CASE("only a new pod that asks DNS waits for its records before the first q
   pod.options.kubernetes_api.clear();
   CHECK(refresh_options(pod.options, true).first_delay == base::Duration(0));
 }
+
+TEST_CASE("a name that is made from a node id has no ordinal") {
+  CHECK(name_of_node(base::NodeId(0x8f3a00c1d2e4b596)) == "ww-8f3a00c1");
+  CHECK_FALSE(discovery::ordinal_of(name_of_node(base::NodeId(0x1234567812345678))));
+  CHECK_FALSE(discovery::ordinal_of(name_of_node(base::NodeId(1))));
+}
+
+TEST_CASE("behind one DNS name a member advertises an address, and guesses it only if no option has one") {
+  Pod pod(std::string("10.1.2.3 ") + full_name + "\n");
+  Options& options = pod.options;
+  options.discovery = DiscoveryMethod::dns_name;
+  options.guessed_host = "10.9.9.9";
+  options.listen = "10.1.2.4:7000";
+  CHECK(advertised_address(options) == "10.1.2.3:7000");
+  options.pod_ip.clear();
+  CHECK(advertised_address(options) == "10.1.2.4:7000");
+  options.listen = "[::]:7000";
+  CHECK(advertised_address(options) == "10.9.9.9:7000");
+  options.advertise = "stated:1";
+  CHECK_FALSE(guesses_own_address(options));
+}

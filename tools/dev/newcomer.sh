@@ -75,4 +75,6 @@ run_compose_test() {
   docker compose exec -T ww-2 whitewater get greeting --expect hello || die "another member does not have the value"
   [ "$(docker compose exec -T ww-1 whitewater members | grep -cE ' (leader|follower) ')" = 3 ] || die "the cluster has not three voters"
   say "OK: docker compose up has started three members"
+  step "docker compose up --scale (4 minutes)"
+  python3 -B "$OLDPWD/test/package/compose_scale.py" || die "docker/compose.scale.yaml has failed"
 }

@@ -33,7 +33,7 @@ constexpr std::size_t hosts_bytes_max = 1UL << 20;
 constexpr auto system_hosts_path = "/etc/hosts";
 constexpr auto local_server = "127.0.0.1:53";  // libc's, where resolv.conf names none
 
-std::vector<std::string> addresses_of(const std::string& message, DnsType type) {
+std::vector<std::string> addresses_of(const std::string& message, DnsType type, std::size_t limit) {
   std::vector<std::string> addresses;
   hostent* host = nullptr;
   const auto* bytes = reinterpret_cast<const unsigned char*>(message.data());
@@ -44,7 +44,7 @@ std::vector<std::string> addresses_of(const std::string& message, DnsType type) 
   const std::unique_ptr<hostent, decltype(&ares_free_hostent)> owner(host, &ares_free_hostent);
   for (char** address = host->h_addr_list; *address != nullptr; ++address) {
     std::array<char, INET6_ADDRSTRLEN> text{};
-    if (addresses.size() == addresses_per_candidate_max) break;
+    if (addresses.size() == limit) break;
     if (inet_ntop(host->h_addrtype, *address, text.data(), text.size()) != nullptr) addresses.emplace_back(text.data());
   }
   return addresses;
@@ -83,10 +83,19 @@ class Round {
     std::vector<std::string> all;
     for (std::size_t i = 0; i < topics_.size(); ++i) {
       if (!topics_[i].answered) continue;
-      auto some = addresses_of(message(i), topics_[i].question.type);
+      auto some = addresses_of(message(i), topics_[i].question.type, addresses_per_candidate_max);
       all.insert(all.end(), some.begin(), some.end());
     }
     return all;
+  }
+  // Those of `family`, or those of the other one if a server has said that there are none of `family`.
+  [[nodiscard]] std::vector<std::string> addresses_preferring(DnsType family) const {
+    const std::size_t preferred = topics_.front().question.type == family ? 0 : 1;
+    for (const std::size_t i : {preferred, 1 - preferred}) {
+      if (!topics_[i].answered) break;
+      if (auto some = addresses_of(message(i), topics_[i].question.type, candidates_max); !some.empty()) return some;
+    }
+    return {};
   }
   [[nodiscard]] bool is_answered() const {
     return std::all_of(topics_.begin(), topics_.end(), [](const Topic& topic) { return topic.answered.has_value(); });
@@ -213,6 +222,39 @@ std::vector<std::string> find_in_hosts_files(const ResolverOptions& options, con
   return addresses_in_hosts(base::read_outside_file(system_hosts_path, hosts_bytes_max).text, host);
 }
 
+// Asks DNS for each name that `host` may mean. Without a `family`, both count.
+net::Awaitable<Result<std::vector<std::string>>> search_addresses(net::Executor executor, ResolverOptions options,
+                                                                  std::string host, std::optional<DnsType> family,
+                                                                  ServerFailures* failures) {
+  const auto end = net::now() + options.total_timeout;
+  const auto conf = read_resolv_conf(options);
+  auto servers = servers_of(options, conf);
+  boost::system::error_code error = Errc::not_found;
+  const auto names = names_to_ask(host, conf);
+  bool is_search_over = false;
+  for (const auto& name : names) {
+    const bool is_as_it_stands = name == host;
+    if (is_search_over && !is_as_it_stands) continue;
+    // Keeps half of the remaining time for the name as it stands, in case the servers are silent about a search domain.
+    const auto begin = net::now();
+    const bool is_before_it = !is_as_it_stands && &name != &names.back();
+    const auto name_end = is_before_it ? begin + (end - begin) / 2 : end;
+    Round round(executor, options, {{name, DnsType::a}, {name, DnsType::aaaa}});
+    co_await round.run(servers, name_end);
+    auto addresses = family ? round.addresses_preferring(*family) : round.addresses();
+    if (!addresses.empty()) co_return addresses;
+    if (round.is_answered()) continue;
+    // If one family gets "no such name" and the other no answer, the name may exist.
+    if (failures != nullptr) *failures = round.failures();
+    error = reason_of(round.failures());
+    // As in libc, the search goes on only after a server failure for this one domain. After silence it ends, because
+    // the name may exist here and a further domain may have the same name for something else. The name as it stands is
+    // still asked.
+    if (error != Errc::dns_failed) is_search_over = true;
+  }
+  co_return error;
+}
+
 }  // namespace
 
 ResolvConf read_resolv_conf(const ResolverOptions& options) {
@@ -240,33 +282,16 @@ net::Awaitable<Result<std::string>> query_srv(net::Executor executor, ResolverOp
 
 net::Awaitable<Result<std::vector<std::string>>> query_addresses(net::Executor executor, ResolverOptions options,
                                                                  std::string host, ServerFailures* failures) {
-  const auto end = net::now() + options.total_timeout;
   if (auto addresses = find_in_hosts_files(options, host); !addresses.empty()) co_return addresses;
-  const auto conf = read_resolv_conf(options);
-  auto servers = servers_of(options, conf);
-  boost::system::error_code error = Errc::not_found;
-  const auto names = names_to_ask(host, conf);
-  bool is_search_over = false;
-  for (const auto& name : names) {
-    const bool is_as_it_stands = name == host;
-    if (is_search_over && !is_as_it_stands) continue;
-    // Keeps half of the remaining time for the name as it stands, in case the servers are silent about a search domain.
-    const auto begin = net::now();
-    const bool is_before_it = !is_as_it_stands && &name != &names.back();
-    const auto name_end = is_before_it ? begin + (end - begin) / 2 : end;
-    Round round(executor, options, {{name, DnsType::a}, {name, DnsType::aaaa}});
-    co_await round.run(servers, name_end);
-    if (auto addresses = round.addresses(); !addresses.empty()) co_return addresses;
-    if (round.is_answered()) continue;
-    // If one family gets "no such name" and the other no answer, the name may exist.
-    if (failures != nullptr) *failures = round.failures();
-    error = reason_of(round.failures());
-    // As in libc, the search goes on only after a server failure for this one domain. After silence it ends, because
-    // the name may exist here and a further domain may have the same name for something else. The name as it stands is
-    // still asked.
-    if (error != Errc::dns_failed) is_search_over = true;
-  }
-  co_return error;
+  co_return co_await search_addresses(executor, std::move(options), std::move(host), std::nullopt, failures);
+}
+
+net::Awaitable<Result<std::vector<std::string>>> query_one_family(net::Executor executor, ResolverOptions options,
+                                                                  std::string host, DnsType family,
+                                                                  ServerFailures* failures) {
+  // The answer of the other family does not shorten the wait for this one.
+  options.second_family_grace = options.total_timeout;
+  return search_addresses(executor, std::move(options), std::move(host), family, failures);
 }
 
 net::Awaitable<Result<bool>> does_name_exist(net::Executor executor, ResolverOptions options, std::string name) {

@@ -28,7 +28,7 @@ struct ResolverOptions {
   base::Duration second_family_grace = base::milliseconds(200);  // AAAA after A answered, or the reverse
 };
 
-// Errors of all three: dns_silent, dns_refused, dns_failed, dns_unreachable, malformed (no usable server, or an
+// Errors of all questions: dns_silent, dns_refused, dns_failed, dns_unreachable, malformed (no usable server, or an
 // unreadable answer). They throw operation_aborted when cancelled. `failures`, if given, must outlive the question; it
 // gets what each server did when none gave an answer.
 
@@ -41,6 +41,13 @@ net::Awaitable<base::Result<std::string>> query_srv(net::Executor executor, Reso
 net::Awaitable<base::Result<std::vector<std::string>>> query_addresses(net::Executor executor, ResolverOptions options,
                                                                        std::string host,
                                                                        ServerFailures* failures = nullptr);
+
+// For a name that stands for many members: at most candidates_max addresses, all of one family, so that no member counts
+// twice. The other family is taken only if DNS denies `family`. The hosts file is not read, because it has a
+// container's own address alone. Also not_found, as above.
+net::Awaitable<base::Result<std::vector<std::string>>> query_one_family(net::Executor executor, ResolverOptions options,
+                                                                        std::string host, DnsType family,
+                                                                        ServerFailures* failures = nullptr);
 
 // Whether DNS knows the absolute name at all, with whatever records. Errors as above: silence is not a "no".
 net::Awaitable<base::Result<bool>> does_name_exist(net::Executor executor, ResolverOptions options, std::string name);

@@ -12,7 +12,9 @@ DnsSource::DnsSource(net::Executor executor, DnsSourceOptions options)
     : executor_(executor),
       options_(std::move(options)),
       resolver_(executor, options_.resolver),
-      book_("dns", "no SRV record") {}
+      book_("dns", "no SRV record") {
+  if (options_.is_list) book_.treat_as_list();
+}
 
 Result<ResolvedServiceName> DnsSource::resolve_name() const {
   return resolve_service_name(options_.service, read_resolv_conf(options_.resolver).search);
@@ -27,19 +29,25 @@ net::Awaitable<Result<PeerSet>> DnsSource::discover() {
   resolved_ = std::move(*resolved);
   question_ = resolved_.srv_name;
   auto answer = co_await ask_srv();
+  // A part of a list would state too few founders.
+  if (options_.is_list && answer && answer->is_partial) answer = base::make_error_code(Errc::malformed);
   std::vector<Candidate> found;
   base::Duration ttl{0};
   if (answer) {
     found = std::move(answer->peers);
     ttl = answer->ttl;
-    for (const auto& peer : found) resolver_.remember(peer.address.host, peer.addresses);
+    for (auto& peer : found) {
+      resolver_.remember(peer.address.host, peer.addresses);
+      // The host of a record need not be called like its member, so only the address shows whose record it is.
+      if (options_.is_list) peer = make_candidate(describe(peer.address), peer.address, peer.addresses);
+    }
   }
   // If no server answers, asking for the ordinals' names would only cost the same time-outs again.
   if (answer || answer.error() == Errc::not_found) co_await ask_ordinals(found);
   if (!found.empty()) {
     // The SRV record of a service with an address of its own points to the service itself.
     const auto& host = found.front().address.host;
-    const bool is_headless = found.size() > 1 || host + "." != resolved_.host_suffix;
+    const bool is_headless = options_.is_list || found.size() > 1 || host + "." != resolved_.host_suffix;
     book_.on_answer(net::now(), std::move(found), ttl);
     if (!is_headless) {
       book_.on_failure(
@@ -49,6 +57,9 @@ net::Awaitable<Result<PeerSet>> DnsSource::discover() {
     co_return book_.set();
   }
   auto trouble = explain_trouble(options_.resolver, "SRV record for " + question_, answer.error(), failures_);
+  if (options_.is_list && trouble.next_step.empty()) {
+    trouble.next_step = "publish an SRV record of that name for each member, with the host and port of its peer URL";
+  }
   book_.on_failure(std::move(trouble.text), std::move(trouble.next_step));
   if (!book_.set().is_known) co_return answer.error();
   co_return book_.set();
@@ -71,7 +82,7 @@ net::Awaitable<Result<SrvAnswer>> DnsSource::ask_srv() {
 }
 
 net::Awaitable<void> DnsSource::ask_ordinals(std::vector<Candidate>& found) {
-  if (!ordinal_of(options_.own_name)) co_return;
+  if (options_.is_list || !ordinal_of(options_.own_name)) co_return;
   std::vector<std::uint32_t> missing;
   for (std::uint32_t i = options_.first; i - options_.first < std::min<std::uint32_t>(options_.expect, candidates_max);
        ++i) {

@@ -24,6 +24,7 @@ struct DnsSourceOptions {
   // How long the SRV answer may be short before the ordinals are asked by name. Caches keep the denial of a name that
   // does not exist yet for up to 30 s.
   base::Duration ordinals_after = base::seconds(2);
+  bool is_list = false;  // the records name the founders, as a list of peers does
   ResolverOptions resolver;
 };
 

@@ -1,5 +1,6 @@
 #include "server/peering/peering.hpp"
 
+#include "discovery/own_address.hpp"
 #include "options/discovery_setup.hpp"
 #include "server/peering/introduce.hpp"
 #include "server/peering/own_attributes.hpp"
@@ -31,6 +32,27 @@ founding::BootstrapOptions bootstrap_options(const Peering& peering) {
   return bootstrap;
 }
 
+// The next run takes the address from the note (take_name_and_address).
+net::Awaitable<void> start_again_at(Peering* peering, std::string host) {
+  peering->context.sink.info("discovery",
+                             "DNS names this member by another of its addresses; starting again with that one",
+                             {{"guessed", peering->advertise}, {"host", host}});
+  runtime::Place place = peering->disk.notes->place().value_or(runtime::Place());
+  place.host = std::move(host);
+  peering->disk.notes->store(place);
+  throw DiskChanged{};
+  co_return;
+}
+
+// On a machine with several networks, the first interface may not be the one that the other members reach.
+void check_guessed_address(Peering& peering, const discovery::PeerSet& peers) {
+  if (peering.context.options.guessed_host.empty() || !guesses_own_address(peering.context.options)) return;
+  const base::HostPort guessed = base::parse_host_port(peering.advertise).value();
+  if (auto host = discovery::corrected_own_host(peers, guessed, discovery::interface_addresses())) {
+    peering.context.tasks.spawn(start_again_at(&peering, std::move(*host)));
+  }
+}
+
 void make_discovery(Peering& peering) {
   options::Options& options = peering.context.options;
   recall_advertised_address(peering.disk, options);
@@ -57,6 +79,7 @@ void make_discovery(Peering& peering) {
     if (peering.context.options.bootstrap_expect == 0 && peers.expect > 1)
       peering.context.options.bootstrap_expect = peers.expect;
     if (peering.context.options.bootstrap_token.empty()) peering.context.options.bootstrap_token = peers.token;
+    check_guessed_address(peering, peers);
     peering.gate->on_peers(peers);
     peering.bootstrap->on_peers(peers);
     if (peering.member) peering.member->membership.on_peers(peers);
