@@ -54,3 +54,5 @@ set_tests_properties(test_sim_seeds_1 PROPERTIES LABELS seeds)
 # Empty members that found their cluster, told how many they are or not, and the same checks of every write.
 ww_seeds(test_sim_bootstrap_1 200 --set bootstrap=1)
 ww_seeds(test_sim_bootstrap_2 200 --set bootstrap=2)
+# The same behind one DNS name, with an autopilot that follows the members' addresses.
+ww_seeds(test_sim_bootstrap_anonymous 200 --set bootstrap=1 --set anonymous=1)

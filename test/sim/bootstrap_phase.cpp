@@ -21,8 +21,8 @@ constexpr base::Duration restart_interval = base::seconds(10);
 constexpr std::uint64_t new_disk_id = 1000;
 
 // With a stated count members may be called anything; in a third of the runs each they are numbered from 0, numbered
-// from 1, and without a number.
-enum Names : std::uint64_t { from_zero, from_one, unnumbered, names_end };
+// from 1, and without a number. With the option `anonymous` they are called after their disks.
+enum Names : std::uint64_t { from_zero, from_one, unnumbered, names_end, anonymous };
 
 std::size_t position_of(base::NodeId id) { return (id.value - 1) % new_disk_id; }
 
@@ -40,12 +40,13 @@ BootstrapPhase::BootstrapPhase(SimWorld& world, std::vector<std::unique_ptr<SimM
     : world_(world), members_(members), rng_(rng), nodes_(world.options.members) {
   const SimOptions& o = world_.options;
   // Fewer than three never found without a count.
-  const bool is_stated = o.bootstrap == 1 || o.members < inferred_members_min;
+  const bool is_stated = o.bootstrap == 1 || o.anonymous != 0 || o.members < inferred_members_min;
   names_ = is_stated && o.members > 1 ? rng_.in_range(from_zero, names_end - 1) : from_zero;
+  if (o.anonymous != 0 && o.members > 1) names_ = anonymous;
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     auto& options = nodes_[i].options;
-    options.name = name_of(i);
     options.node_id = SimMember::id_of(i);
+    options.name = name_of(i);
     options.advertise = SimMember::address_of(i);
     options.expect = is_stated ? static_cast<std::uint32_t>(o.members) : 0;
     options.single = o.members == 1;
@@ -54,8 +55,24 @@ BootstrapPhase::BootstrapPhase(SimWorld& world, std::vector<std::unique_ptr<SimM
 }
 
 std::string BootstrapPhase::name_of(std::size_t i) const {
+  if (names_ == anonymous && i < nodes_.size()) {
+    return "ww-" + base::to_hex(base::Rng(world_.options.seed ^ nodes_[i].options.node_id.value).next());
+  }
   if (names_ == unnumbered) return std::string("member-") + static_cast<char>('a' + i);
   return "member-" + std::to_string(names_ == from_one ? i + 1 : i);
+}
+
+// From so few that an address often passes from one member to another.
+std::string BootstrapPhase::free_address() {
+  while (true) {
+    const base::HostPort address{"10.0.0." + std::to_string(rng_.in_range(1, 2 * nodes_.size())), 8090};
+    if (node_at(address) == nodes_.size()) return describe(address);
+  }
+}
+
+std::size_t BootstrapPhase::node_at(const base::HostPort& address) const {
+  const auto is_there = [text = describe(address)](const Node& node) { return node.options.advertise == text; };
+  return static_cast<std::size_t>(std::ranges::find_if(nodes_, is_there) - nodes_.begin());
 }
 
 void BootstrapPhase::start() {
@@ -92,6 +109,10 @@ void BootstrapPhase::start_node(std::size_t i) {
   auto& node = nodes_[i];
   ++node.run;
   node.options.incarnation = base::Incarnation(node.run);
+  if (names_ == anonymous) {
+    node.options.name = name_of(i);
+    node.options.advertise = free_address();
+  }
   node.tick_at.reset();
   node.fsm = std::make_unique<cluster::BootstrapFsm>(node.options, node.disk, now());
   // It crashed between its decision and the log's first entry.
@@ -112,13 +133,16 @@ void BootstrapPhase::crash_node(std::size_t i, bool keeps_write) {
 
 // The disk goes with all that it promised or decided, and the member begins anew as another node.
 void BootstrapPhase::lose_disk(std::size_t i) {
-  if (is_healed_) return;
+  if (!is_healed_) empty_disk(i);
+}
+
+void BootstrapPhase::empty_disk(std::size_t i) {
   auto& node = nodes_[i];
   ++node.run;
   node.fsm.reset();
   node.writing.reset();
   node.disk = {};
-  node.options.node_id = base::NodeId(SimMember::id_of(i).value + new_disk_id);
+  node.options.node_id = base::NodeId(node.options.node_id.value + new_disk_id);
   if (members_[i]->incarnation() != 0) members_[i]->lose_disk();
   // If no other disk belongs to the cluster, no client has seen it: to answer one takes a majority.
   const bool is_cluster_left =
@@ -134,8 +158,23 @@ void BootstrapPhase::restart_who_asks_for_it() {
     const auto& node = nodes_[i];
     if (!node.fsm || node.disk.state == MemberState::member) continue;
     if (node.fsm->status().reason.find("until a restart") != std::string::npos) crash_node(i, true);
+    if (names_ != anonymous || !node.fsm) continue;
+    // The name of a lost disk never answers again. The members that wait for it say what to do.
+    const std::string step = node.fsm->status().next_step;
+    if (step.find("empty the data directories") != std::string::npos && !cluster_ && has_lost_founder(node.disk)) {
+      empty_disk(i);
+    } else if (step.find("at a restart of this one") != std::string::npos) {
+      crash_node(i, true);
+    }
   }
   world_.scheduler.after(restart_interval, [this] { restart_who_asks_for_it(); });
+}
+
+bool BootstrapPhase::has_lost_founder(const BootstrapMeta& promise) const {
+  const auto set = decode_founder_set(promise.founders);
+  return set && std::ranges::any_of(set->founders, [this](const Founder& founder) {
+           return nodes_[position_of(founder.node_id)].options.node_id != founder.node_id;
+         });
 }
 
 void BootstrapPhase::check_decision(const FounderSet& set) const {
@@ -143,7 +182,8 @@ void BootstrapPhase::check_decision(const FounderSet& set) const {
   const auto size = set.founders.size();
   require(options.expect == 0 ? size >= inferred_members_min : size == options.expect,
           [&] { return "a set of " + std::to_string(size) + " founders was decided"; });
-  require(position_of(set.founders.front().node_id) == 0, [] { return "a set without the first member was decided"; });
+  require(names_ == anonymous || position_of(set.founders.front().node_id) == 0,
+          [] { return "a set without the first member was decided"; });
   for (const auto& founder : set.founders) {
     const std::size_t i = position_of(founder.node_id);
     const auto& node = nodes_[i];
@@ -177,8 +217,10 @@ void BootstrapPhase::discover(std::size_t i) {
   std::vector<discovery::Candidate> peers;
   for (std::size_t k = 0; k < nodes_.size(); ++k) {
     if (!is_healed_ && rng_.chance(missing_percent, 100)) continue;
-    peers.push_back(
-        discovery::make_candidate(nodes_[k].options.name, *base::parse_host_port(SimMember::address_of(k))));
+    const BootstrapOptions& peer = nodes_[k].options;
+    if (names_ == anonymous && nodes_[k].run == 0) continue;  // it has no address yet
+    peers.push_back(discovery::make_candidate(names_ == anonymous ? peer.advertise : peer.name,
+                                              *base::parse_host_port(peer.advertise)));
   }
   discovery::CandidateBook book("sim", "hidden");
   book.on_answer(now(), std::move(peers), base::seconds(5));
@@ -189,7 +231,8 @@ void BootstrapPhase::discover(std::size_t i) {
 
 void BootstrapPhase::on_refused(std::size_t to, std::size_t from) {
   if (to >= nodes_.size() || !nodes_[to].fsm || nodes_[to].disk.state == MemberState::member || !cluster_) return;
-  nodes_[to].fsm->on_member_heard(now(), *cluster_, name_of(from), SimMember::address_of(from));
+  const std::string address = from < nodes_.size() ? nodes_[from].options.advertise : SimMember::address_of(from);
+  nodes_[to].fsm->on_member_heard(now(), *cluster_, name_of(from), address);
   pump(to);
 }
 
@@ -264,7 +307,8 @@ base::Duration BootstrapPhase::draw_delay() {
 }
 
 void BootstrapPhase::exchange(std::size_t i, const SendExchange& action) {
-  const std::size_t to = discovery::ordinal_of(action.address.host).value_or(nodes_.size());
+  const std::size_t to = node_at(action.address);
+  if (names_ == anonymous && to == nodes_.size()) return;  // an old address; ends by its time-out
   require(to < nodes_.size(), [&] { return "an exchange with an address that nobody has"; });
   if (is_cut(i, to)) return;  // ends by its time-out
   world_.scheduler.after(draw_delay(), [this, i, to, run = nodes_[i].run, id = action.id, request = action.request] {

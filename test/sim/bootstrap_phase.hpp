@@ -5,7 +5,7 @@
 // that is up. Owned by the cluster; single-threaded. It decides nothing about founding.
 //
 // Rules: there is one cluster; a set of founders is decided when all of them whose disk is still there have promised
-// it; it has the number that was stated, or no fewer than three, and the first member.
+// it; it has the number that was stated, or no fewer than three, and the first member, where names have an order.
 #pragma once
 
 #include <map>
@@ -43,14 +43,18 @@ class BootstrapPhase {
 
   [[nodiscard]] base::Instant now() const { return base::Instant(base::seconds(1)) + world_.scheduler.now(); }
   [[nodiscard]] std::string name_of(std::size_t i) const;
+  [[nodiscard]] std::string free_address();
+  [[nodiscard]] std::size_t node_at(const base::HostPort& address) const;  // the number of nodes: nobody
   [[nodiscard]] bool answers(std::size_t i) const;
   [[nodiscard]] bool is_cut(std::size_t from, std::size_t to);
   void after(std::size_t i, base::Duration delay, std::function<void()> what);
   void start_node(std::size_t i);
   void crash_node(std::size_t i, bool keeps_write);
   void lose_disk(std::size_t i);
+  void empty_disk(std::size_t i);
   void restart_who_asks_for_it();
   void start_member(std::size_t i);
+  [[nodiscard]] bool has_lost_founder(const founding::BootstrapMeta& promise) const;
   void check_decision(const founding::FounderSet& set) const;
   void discover(std::size_t i);
   void pump(std::size_t i);

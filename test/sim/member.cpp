@@ -33,6 +33,7 @@ cluster::AutopilotOptions autopilot_options(const SimOptions& o) {
   options.replace_after = options.stabilization;
   options.contact_age_max = options.stabilization / 2;
   options.dead_server_timeout = dead_server_timeout;
+  options.is_anonymous = o.anonymous != 0;
   return options;
 }
 
@@ -331,6 +332,12 @@ void SimMember::run(Starting starting) {
     process_->replica->on_told(local_now(), other, testimony);
   note_missing(false);
   process_->membership = std::make_unique<cluster::MembershipFsm>(autopilot_options(o), slot_of, process_->attributes);
+  if (o.anonymous != 0) {
+    process_->addresses[id_of(position_)] = {incarnation_, address()};
+    cluster::MemberDirectory directory;
+    directory.address_of = [this](const core::Member& member) { return process_->addresses[member.id].second; };
+    process_->membership->autopilot().set_directory(std::move(directory));
+  }
   const core::Node& node = process_->replica->node();
   process_->membership->removal().on_base(node, node.committed_configuration());
   give_after(base::microseconds(rng_.in_range(0, o.tick_us)), [this] { tick(); });
@@ -635,11 +642,17 @@ void SimMember::look_after_members() {
   give_after(stabilization / hellos_per_stabilization, [this] { look_after_members(); });
 }
 
+std::string SimMember::address() const {
+  if (world_.options.anonymous == 0) return address_of(place_);
+  // There are few addresses, so a member often gets one that the configuration still has for another.
+  return fmt::format("10.0.0.{}:8090", (position_ + incarnation_) % 8 + 1 + position_ / 8 * 8);
+}
+
 // As the server has it in cluster_view_of().
 founding::PeerInfo SimMember::own_info() const {
   const core::Node& node = process_->replica->node();
   founding::PeerInfo info;
-  info.name = info.advertise = address_of(place_);
+  info.name = info.advertise = address();
   info.node_id = node.id();
   info.incarnation = base::Incarnation(incarnation_);
   info.cluster_id = cluster_id;
@@ -661,7 +674,9 @@ void SimMember::hear(const Hello& hello) {
   give([this, hello] {
     cluster::MembershipFsm& membership = *process_->membership;
     const core::Node& node = process_->replica->node();
-    // Each HELLO has a handshake of its own. All members speak the newest protocol, and addresses never change.
+    // Each HELLO has a handshake of its own. All members speak the newest protocol.
+    auto& known = process_->addresses[hello.sender.node_id];
+    known = std::max(known, std::pair(hello.sender.incarnation.value, hello.sender.advertise));
     membership.on_handshake(node, hello.sender.node_id, hello.sender.incarnation, net::protocol_version_max);
     (void)membership.on_peer_seen(local_now(), node, hello.sender, cluster_id, net::protocol_version_max);
     membership.on_departures(local_now(), hello.departures);

@@ -195,6 +195,8 @@ class SimMember {
   [[nodiscard]] watch::Hub& hub();
   [[nodiscard]] const SimGate& gate() const { return gate_; }
   [[nodiscard]] std::size_t place() const { return place_; }
+  // Of this run. It is that of its place, unless the members are anonymous.
+  [[nodiscard]] std::string address() const;
   [[nodiscard]] std::uint64_t incarnation() const { return incarnation_; }
   [[nodiscard]] std::string describe() const;
 

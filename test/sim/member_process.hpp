@@ -29,6 +29,8 @@ struct SimMember::Process {
   std::unique_ptr<replica::MemberFsm> fsm;
   replica::Replica* replica = nullptr;         // inside fsm
   cluster::AttributeTable attributes{{}, {}};  // stays empty: no place is kept by `member add` here
+  std::map<core::NodeId, std::pair<std::uint64_t, std::string>>
+      addresses;  // of each member's newest run that was heard
   std::unique_ptr<cluster::MembershipFsm> membership;
   std::vector<std::unique_ptr<kv::Store>> replaced_stores;  // a read may still hold them
   std::list<repair::StoreRead> store_reads;

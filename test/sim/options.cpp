@@ -21,6 +21,7 @@ void for_each_option(Options& o, Visit&& visit) {
   WW_OPTION(bootstrap);
   WW_OPTION(bootstrap_settle_ms);
   WW_OPTION(autopilot);
+  WW_OPTION(anonymous);
   WW_OPTION(watchers);
   WW_OPTION(election_timeout_ms);
   WW_OPTION(heartbeat_ms);
@@ -304,6 +305,7 @@ SimOptions draw_options(std::uint64_t seed, std::uint64_t members) {
   o.slow_links_interval_ms = o.pulses * maybe(rng, 70, 1000, 4000);
   o.narrow_links_interval_ms = o.pulses * maybe(rng, 50, 1000, 4000);
   o.narrow_trial = o.pulses * maybe(rng, 30, 1, 1);
+  if (o.autopilot != 0) o.anonymous = maybe(rng, 25, 1, 1);
   return o;
 }
 

@@ -25,6 +25,8 @@ struct SimOptions {
   std::uint64_t bootstrap_settle_ms = 500;
   // The autopilot decides which members there are. Its stabilization time in election time-outs; 0: off.
   std::uint64_t autopilot = 0;
+  // 1: the members are behind one DNS name. Each start has another address, and names follow from the disks.
+  std::uint64_t anonymous = 0;
 
   std::uint64_t watchers = 3;  // clients that watch; they change nothing in a run
 

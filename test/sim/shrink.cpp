@@ -54,6 +54,7 @@ constexpr Knob faults[] = {
     &SimOptions::cas_weight,
     &SimOptions::compact_weight,
     &SimOptions::autopilot,
+    &SimOptions::anonymous,
     &SimOptions::lease_trial,
     &SimOptions::access_interval_ms,
     &SimOptions::quota_interval_ms,

@@ -12,7 +12,7 @@ namespace {
 SimOptions options_as_found(std::uint64_t seed) {
   SimOptions options = draw_options(seed);
   options.slice_units = options.pulses = options.slow_links_interval_ms = 0;
-  options.narrow_links_interval_ms = options.narrow_trial = 0;
+  options.narrow_links_interval_ms = options.narrow_trial = options.anonymous = 0;
   options.access_interval_ms = options.quota_interval_ms = 0;
   options.damage_interval_ms = options.edit_interval_ms = options.compares = options.cut_interval_ms = 0;
   return options;
@@ -283,6 +283,7 @@ TEST_CASE("every place restarts, one after the other, and the autopilot keeps th
   options.duration_ms = 6000;
   SECTION("with their disks, among them two that join") { options.spares = 2; }
   SECTION("without them") { options.rollout_wipe_percent = 100; }
+  SECTION("with their disks, each at a new address") { options.anonymous = 1; }
   std::uint64_t lost = 0;
   for (options.seed = 1; options.seed <= 12; ++options.seed) {
     const SimResult result = run_seed(options);

@@ -1,6 +1,7 @@
 #include "server/peering/running_member.hpp"
 
 #include "base/assert.hpp"
+#include "options/check.hpp"
 #include "options/retention.hpp"
 #include "server/peering/introduce.hpp"
 #include "server/peering/log_beginning.hpp"
@@ -55,6 +56,7 @@ cluster::AutopilotOptions autopilot_options(const options::Options& options) {
   autopilot.dead_server_timeout = base::milliseconds(options.dead_server_timeout_ms);
   autopilot.voters_max = options.max_voters;
   autopilot.is_manual = options.manual_membership;
+  autopilot.is_anonymous = effective_discovery(options) == options::DiscoveryMethod::dns_name;
   return autopilot;
 }
 
