@@ -311,6 +311,11 @@ void FoundingFsm::evaluate_coordinator(base::Instant now, const Round& round, Pr
       return drop_preparation("the founders are not those of the prepared set any more, or not at its addresses");
     }
   }
+  // Among names without a number, a silent peer keeps this member from taking back a set that cannot be completed.
+  if (!ordinal_ && proposal.basis == Basis::seen && !proposal.next_step.empty()) {
+    return set_status(BootstrapPhase::preparing, "waiting for the founders' promises; " + proposal.obstacle,
+                      proposal.next_step);
+  }
   if (heard_.empty() && waiting_.empty()) return report_drives();
   set_status(BootstrapPhase::preparing, heard_.empty() ? waiting_ : describe_heard());
 }
