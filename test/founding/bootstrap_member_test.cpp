@@ -172,10 +172,10 @@ TEST_CASE("where a configured member answered, it is not asked for a minute", "[
     bench.asked(seconds(1), {one});
     REQUIRE(bench.asked(seconds(60), {one}).size() == 6);
   }
-  SECTION("of another cluster") {
+  SECTION("one of another cluster of this service is asked each second") {
     one.cluster_id = base::ClusterId(5);
     bench.asked(seconds(1), {one});
-    REQUIRE(bench.asked(seconds(60), {one}).size() == 6);
+    REQUIRE(bench.asked(seconds(60), {one}).size() == 60);
   }
 }
 

@@ -59,7 +59,7 @@ further_commands() {
   asan-test [--only PART] [--jobs N]  the integration scenarios under AddressSanitizer and UBSan
   tsan-test [--only PART] [--jobs N]  the same under ThreadSanitizer, with network threads
   newcomer-test SYSTEM  follow the README in a bare root: conda (no apt, no root), debian-12 or debian-13; needs root
-  compose-test        `docker compose up` in a clone with Windows' line ends and without links
+  compose-test        `docker compose up` in a clone with Windows' line ends and without links, then `up --scale` under writes
   newest-test COMPILER [PACKAGE...]  plain CMake with conda-forge's newest libraries and clang or gcc, and the unit tests
   debian13-test       in a root of Debian 13: build the package, install it, and run three members
   arm64-test          the same for arm64, cross-built and under qemu-user, and the unit tests
