@@ -1,4 +1,5 @@
-ww_library(ww_base SOURCES assert.cpp crc32c.cpp error.cpp fair_queue.cpp host_port.cpp ids.cpp outside_file.cpp small_file.cpp token_bucket.cpp utf8.cpp
+ww_library(ww_base SOURCES assert.cpp crc32c.cpp error.cpp fair_queue.cpp host_port.cpp ids.cpp journal.cpp outside_file.cpp small_file.cpp
+  token_bucket.cpp utf8.cpp
   LINK Threads::Threads)
 find_package(OpenSSL REQUIRED COMPONENTS Crypto)
 ww_library(ww_sha256 SOURCES sha256.cpp LINK ww_base OpenSSL::Crypto)

@@ -3,7 +3,6 @@
 
 #include <string>
 
-#include "base/log_line.hpp"
 #include "cli/parser.hpp"
 
 namespace whitewater::cli {
@@ -12,9 +11,6 @@ namespace whitewater::cli {
 [[nodiscard]] bool print(const std::string& text);
 // The last output of a command. Returns 0, or the command's exit code for a failure.
 [[nodiscard]] int finish(const Line& line, const std::string& text);
-// If `descriptor` leads to systemd's journal (JOURNAL_STREAM), each line gets the prefix "<N>" of sd-daemon(3).
-[[nodiscard]] std::string with_priority(int descriptor, base::LogLevel level, std::string_view lines);
-void print_to_stderr(base::LogLevel level, std::string_view lines);
 // One line to stderr; returns the exit code.
 int complain(int exit, const std::string& text);
 // Returns the exit code.

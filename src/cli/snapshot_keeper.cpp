@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "base/journal.hpp"
 #include "cli/long_work.hpp"
-#include "cli/output.hpp"
 #include "cli/print.hpp"
 #include "cli/snapshot_download.hpp"
 
@@ -27,7 +27,7 @@ bool has_ended(const std::future<Result>& job) {
 
 void log_backup(base::LogLevel level, const std::string& text) {
   const char* name = level == base::LogLevel::error ? "error" : level == base::LogLevel::warn ? "warn" : "info";
-  print_to_stderr(level, fmt::format("{} {} {}\n", backup::format_time(time_of_day()), name, text));
+  base::print_to_stderr(level, fmt::format("{} {} {}\n", backup::format_time(time_of_day()), name, text));
 }
 
 void SnapshotKeeper::on_reopened(const backup::Cursor& end) {

@@ -103,6 +103,11 @@ bool AutopilotFsm::have_same_name(const Member& one, const Member& other) const 
   return !name.empty() && name == directory_.name_of(other.id);
 }
 
+// Two such members never get votes side by side, because one of them is the other's replacement.
+bool AutopilotFsm::are_one_member(const Member& one, const Member& other) const {
+  return place_of(one) == place_of(other) || have_same_name(one, other);
+}
+
 bool AutopilotFsm::is_wanted(const Member& voter) const {
   return !options_.is_anonymous && (!wanted_ || wanted_->contains(place_of(voter)));
 }
@@ -259,6 +264,17 @@ AutopilotFsm::Decision AutopilotFsm::replace(base::Instant now, const core::Node
     }
     return decision(MembershipEventKind::replace, std::move(changes), reason);
   }
+  // A disk that is replaced twice in a row leaves a learner behind, whose successor has taken the vote.
+  for (const Member& learner : configuration.learners) {
+    const auto succeeds_it = [&](const Member& voter) {
+      return node.is_there(voter.id) && have_same_name(voter, learner);
+    };
+    if (silence(now, node, learner.id) >= options_.replace_after &&
+        std::ranges::any_of(configuration.voters, succeeds_it)) {
+      return decision(MembershipEventKind::replace, {{ChangeKind::remove, learner}},
+                      learner.name + " is silent, and another member votes under its name");
+    }
+  }
   return std::nullopt;
 }
 
@@ -307,10 +323,9 @@ AutopilotFsm::Decision AutopilotFsm::promote(base::Instant now, const core::Node
   std::string names;
   for (const Member& learner : configuration.learners) {
     const bool has_place = std::none_of(configuration.voters.begin(), configuration.voters.end(),
-                                        [&](const Member& voter) { return place_of(voter) == place_of(learner); });
-    const bool is_taken = std::any_of(changes.begin(), changes.end(), [&](const MemberChange& one) {
-      return place_of(one.member) == place_of(learner);
-    });
+                                        [&](const Member& voter) { return are_one_member(voter, learner); });
+    const bool is_taken = std::any_of(changes.begin(), changes.end(),
+                                      [&](const MemberChange& one) { return are_one_member(one.member, learner); });
     if (!has_place || is_taken || changes.size() == wanted) continue;
     if (!is_stable(now, learner.id, options_.stabilization)) continue;
     changes.push_back({ChangeKind::promote, learner});
@@ -346,7 +361,7 @@ const Member* AutopilotFsm::find_heir(const core::Node& node, base::Instant now)
       std::find_if(configuration.learners.begin(), configuration.learners.end(), [&](const Member& learner) {
         return is_stable(now, learner.id, options_.stabilization) &&
                std::none_of(configuration.voters.begin(), configuration.voters.end(),
-                            [&](const Member& voter) { return place_of(voter) == place_of(learner); });
+                            [&](const Member& voter) { return are_one_member(voter, learner); });
       });
   return heir == configuration.learners.end() ? nullptr : &*heir;
 }
@@ -459,10 +474,8 @@ AutopilotFsm::Decision AutopilotFsm::join(base::Instant now, const core::Node& n
 bool AutopilotFsm::waits_for_vote(base::NodeId id, const Configuration& configuration, base::Duration in_step) const {
   const Member* self = configuration.find(id);
   if (self == nullptr || !configuration.is_learner(id) || in_step >= 2 * options_.stabilization) return false;
-  const std::string slot = place_of(*self);
-  const bool takes_place =
-      std::any_of(configuration.voters.begin(), configuration.voters.end(),
-                  [&](const Member& voter) { return place_of(voter) == slot || have_same_name(voter, *self); });
+  const bool takes_place = std::any_of(configuration.voters.begin(), configuration.voters.end(),
+                                       [&](const Member& voter) { return are_one_member(voter, *self); });
   if (options_.is_manual) return takes_place || added_as_voters_.contains(id);
   const std::size_t wanted = configuration.voters.size() % 2 == 0 ? 1 : 2;
   const bool has_room = configuration.voters.size() + wanted <= options_.voters_max;

@@ -104,6 +104,7 @@ class AutopilotFsm {
 
   [[nodiscard]] std::string place_of(const core::Member& member) const;
   [[nodiscard]] bool have_same_name(const core::Member& one, const core::Member& other) const;
+  [[nodiscard]] bool are_one_member(const core::Member& one, const core::Member& other) const;
   [[nodiscard]] bool is_wanted(const core::Member& voter) const;
   [[nodiscard]] bool is_alive(base::Instant now, const core::Node& node, base::NodeId id) const;
   [[nodiscard]] base::Duration silence(base::Instant now, const core::Node& node, base::NodeId id) const;

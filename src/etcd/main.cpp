@@ -12,6 +12,7 @@
 
 #include "api/version.hpp"
 #include "base/error.hpp"
+#include "base/journal.hpp"
 #include "base/small_file.hpp"
 #include "etcd/auto_tls.hpp"
 #include "etcd/data_directory.hpp"
@@ -23,6 +24,10 @@
 namespace {
 
 constexpr std::size_t config_file_bytes_max = 1UL << 20;
+
+void complain(const std::string& text, whitewater::base::LogLevel level = whitewater::base::LogLevel::error) {
+  whitewater::base::print_to_stderr(level, "etcd: " + text + "\n");
+}
 
 std::map<std::string, std::string> environment() {
   std::map<std::string, std::string> variables;
@@ -51,7 +56,7 @@ whitewater::etcd::FoundData read_data(const std::string& data_dir, const std::st
   try {
     return etcd::examine_data_directory(data_dir, wal_dir);
   } catch (const base::FatalError& error) {
-    std::fprintf(stderr, "etcd: %s\n", error.what());
+    complain(error.what());
   }
   std::exit(static_cast<int>(base::ExitCode::data_directory));
 }
@@ -78,9 +83,10 @@ int main(int argc, char** argv) {
   if (!translation.refusal_without_data.empty() && !log::has_been_member(translation.data_dir)) {
     translation.refuse(translation.refusal_without_data);
   }
-  for (const std::string& warning : translation.warnings) std::fprintf(stderr, "etcd: %s\n", warning.c_str());
+  for (const std::string& warning : translation.warnings) complain(warning, base::LogLevel::warn);
   if (!translation.refusal.empty()) {
-    std::fprintf(stderr, "etcd: %s\netcd: see `etcd --help`\n", translation.refusal.c_str());
+    complain(translation.refusal);
+    complain("see `etcd --help`");
     return 2;
   }
   etcd::make_files(translation);
@@ -90,6 +96,7 @@ int main(int argc, char** argv) {
   arguments.push_back(nullptr);
   ::setenv(options::as_etcd_variable, "1", 1);
   ::execv(program.c_str(), arguments.data());
-  std::fprintf(stderr, "etcd: %s cannot be started: %s\n", program.c_str(), std::strerror(errno));
+  const std::string cause = std::strerror(errno);
+  complain(program + " cannot be started: " + cause);
   return 1;
 }

@@ -30,7 +30,7 @@ struct LogOutputs {
 
 class ProcessLogSink final : public base::LogSink {
  public:
-  // Returns what is written to stdout or stderr for these lines: cli::with_priority. Null: the lines themselves.
+  // Returns what is written to stdout or stderr for these lines: base::with_priority. Null: the lines themselves.
   using Marking = std::string (*)(int descriptor, base::LogLevel level, std::string_view lines);
 
   ProcessLogSink(LogLineFormat format, base::LogLevel level, Marking marking = nullptr);

@@ -5,11 +5,11 @@
 #include <exception>
 
 #include "base/assert.hpp"
+#include "base/journal.hpp"
 #include "base/or_terminate.hpp"
 #include "cli/commands.hpp"
 #include "cli/create_secret.hpp"
 #include "cli/discover.hpp"
-#include "cli/output.hpp"
 #include "net/launcher.hpp"
 #include "net/timeout.hpp"
 #include "net/worker_thread.hpp"
@@ -58,7 +58,7 @@ int run_server(options::ConfigWatch& config, const net::Reactor& reactor, Proces
   net::IoContext& context = *reactor.context;
   Parts parts(context.get_executor(), config, {runtime::version_number(), reactor.reason, reactor.next_step}, sink);
   keep_free_memory_for(parts.context.budget.free_memory_time);
-  sink.set_member_fields({{"member", config.options().name}});
+  sink.set_member_fields({{"member", parts.context.options.name}});
   parts.context.tasks.spawn(watch_config(&config));
   std::exception_ptr failure;
   boost::asio::co_spawn(context.get_executor(), run(&parts), [&](const std::exception_ptr& error) { failure = error; });
@@ -111,12 +111,12 @@ int serve(int argc, char** argv) {
       lines += (is_etcd ? "etcd: " + options::in_etcd_terms(error) : "whitewater: " + error) + "\n";
     }
     lines += is_etcd ? "etcd: see `etcd --help`\n" : "whitewater: see `whitewater serve --help`\n";
-    cli::print_to_stderr(base::LogLevel::error, lines);
+    base::print_to_stderr(base::LogLevel::error, lines);
     return static_cast<int>(base::ExitCode::usage);
   }
   const bool is_json = loaded.options.log_format == options::LogFormatChoice::json;
   ProcessLogSink sink(is_json ? LogLineFormat::json : LogLineFormat::text, loaded.options.log_level,
-                      cli::with_priority);
+                      base::with_priority);
   if (is_etcd) sink.set_wording(options::in_etcd_terms);
   const FailStop fail_stop(sink);
   const int code = run_member(inputs, loaded, argv, sink);
@@ -129,7 +129,7 @@ int serve(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   using namespace whitewater;
-  base::print_assertions_by([](const char* line) { cli::print_to_stderr(base::LogLevel::error, line); });
+  base::print_assertions_by([](const char* line) { base::print_to_stderr(base::LogLevel::error, line); });
   cli::Process process = cli::this_process();
   process.serve = [&] { return server::serve(argc, argv); };
   process.discover = [&](const cli::DiscoverCommand& command) { return cli::discover(command, argv); };

@@ -141,6 +141,8 @@ const CheckRow* row_of(std::string_view check) {
 // Checks that fail only because of another failure are left out.
 bool is_consequence(std::string_view check, const DoctorInput& in, const AbsentMembers& absent) {
   if (check == "leader" && absent.explains_no_leader) return true;
+  // The members of an outranked cluster are to be given up, so forcing one of them would be the wrong step.
+  if (check == "leader" && in.health.serving.is_outranked) return true;
   // judge_histories() has the cause. The usual advice for these checks could cost one of the histories.
   if (in.health.serving.is_diverged && (check == "leader" || check == "serving" || check == "applied")) return true;
   if (check == "applied" && !in.health.is_leader_known) return true;  // only a leader tells how far the cluster is
@@ -569,7 +571,8 @@ std::string_view describe(Severity severity) { return severity_names.at(static_c
 std::vector<Finding> diagnose(const DoctorInput& input) {
   Findings findings;
   if (std::optional<Finding> histories = judge_histories(input)) findings.push_back(std::move(*histories));
-  const AbsentMembers absent = input.health.serving.is_diverged ? AbsentMembers() : judge_absent_members(input);
+  const bool takes_part = !input.health.serving.is_diverged && !input.health.serving.is_outranked;
+  const AbsentMembers absent = takes_part ? judge_absent_members(input) : AbsentMembers();
   if (absent.explains_no_leader) findings.push_back(*absent.finding);
   add_failed_checks(input, absent, findings);
   if (findings.empty() && !is_known_to_load(input.health)) {

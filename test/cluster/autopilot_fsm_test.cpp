@@ -130,6 +130,15 @@ TEST_CASE("S174: a new member takes the vote of a silent member with its name, w
   }
 }
 
+TEST_CASE("S174: a replacement gets no vote beside its predecessor, and a learner that it has succeeded is removed") {
+  AutopilotEnv env(configuration({1, 2, 3}, {4, 5}));
+  env.fsm.set_directory(
+      {.name_of = [](base::NodeId id) { return id.value == 3 || id.value == 4 ? "third" : ""; }, .address_of = {}});
+  CHECK_FALSE(env.run(seconds(25)).has_value());
+  env.silent = {4};
+  check_change(env.run(seconds(15)), MembershipEventKind::replace, {{ChangeKind::remove, 4}});
+}
+
 TEST_CASE("where addresses are no places, a learner takes the vote of a voter that is away, which stays a member") {
   Configuration members = configuration({1, 2, 3}, {4});
   members.learners.front().name = members.voters[1].name;  // The address was used again.

@@ -605,3 +605,12 @@ TEST_CASE("a backup that has reported and then stands still is a warning") {
   in.backup_verified_unix_s = in.unix_s - 300;
   CHECK(only(in, "backup", Severity::warning).text == "the backup has stood still for 5 min");
 }
+
+TEST_CASE("an outranked member without a leader is not advised to force a new cluster") {
+  DoctorInput in = ready_member();
+  in.health.serving.is_outranked = true;
+  in.health.is_leader_known = false;
+  for (DoctorInput::Peer& peer : in.peers) peer.is_reachable = false;
+  for (const Finding& finding : status::diagnose(in)) CHECK(finding.next_step.find("force-new") == std::string::npos);
+  CHECK(of_subject(in, "bootstrap", Severity::problem).size() == 1);
+}
