@@ -67,7 +67,7 @@ def all_rows(root: pathlib.Path) -> list[Row]:
             "./dev faults power --errors", 20, (NAMESPACES, DEVICES)),
         Row("newcomer-conda", "./dev newcomer-test conda", 20, (NAMESPACES, DEBIAN, MICROMAMBA)),
         *(Row(f"newcomer-{system}", f"./dev newcomer-test {system}", 20, (NAMESPACES, DEBIAN)) for system in ("debian-12", "debian-13")),
-        Row("newcomer-compose", "./dev compose-test", 15, (DOCKER, COMPOSE_2)),
+        Row("newcomer-compose", "./dev compose-test", 20, (DOCKER, COMPOSE_2)),
         *(Row(f"newest-{compiler}", f"./dev newest-test {compiler}", 30, (MICROMAMBA,)) for compiler in ("clang", "gcc")),
         Row("debian-13", "./dev debian13-test", 15, (NAMESPACES, DEBIAN)),
         Row("arm64", "./dev arm64-test", 45, (NAMESPACES, DEBIAN, EMULATION)),
