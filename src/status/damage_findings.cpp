@@ -13,8 +13,7 @@ constexpr std::pair<std::string_view, std::string_view> steps_by_remedy[] = {
      "free space on the damaged member's volume, or enlarge it. The repair then goes on by itself, without a restart"},
     {base::remedy_reads_again, "wait, and do not restart it: it is ready again if all data reads back whole"},
     {base::remedy_alone,
-     "do not restart it: it serves what it can read, and would not start with lasting damage. Another member cannot "
-     "help, and is not taken in. Once its disk works, "
+     "do not restart it: it serves what it can read, and would not start with lasting damage. Once its disk works, "
      "`whitewater check` reads all data again. Only if that still finds damage: keep the disk, and restore the backup "
      "elsewhere. The runbook WhitewaterMemberDamaged has the steps"},
     {base::remedy_log_file, "wait: it serves meanwhile. Look at its disk and the kernel's log (`dmesg`)"},

@@ -136,7 +136,9 @@ repair::Standing Repairs::lone_standing() const {
   }
   std::string remedy = replica().replica().is_read_only() ? "it refuses writes; " : "";
   if (needs_restart_) return {repair::Condition::left_alone, remedy.append(base::remedy_needs_restart)};
-  remedy.append(base::remedy_alone).append(": if `whitewater check` finds it again, restore the newest backup");
+  remedy.append(base::remedy_alone)
+      .append(
+          ", and a new one could get no copy of it: if `whitewater check` finds it again, restore the newest backup");
   return {repair::Condition::left_alone, std::move(remedy)};
 }
 
