@@ -208,11 +208,10 @@ ADVICE: tuple[tuple[str, Action], ...] = (
     (r"^list every member in --peers", correct_peers),
     # The list is all that `discover` shows, and the addresses that do not answer are those of the list.
     (r"^`whitewater discover` asks now|^run `whitewater doctor` at the members that it waits for", correct_peers),
-    (r"^state --bootstrap-expect \d+ on all members", state_founders),
+    (r"^state --bootstrap-expect \d+ on all members", state_founders),  # with a list, only versions before 1.13 say so
     (r"A restart ends this warning", restart),
     (r"^`whitewater doctor --endpoints \S+` has the next step", wait),  # that member is asked too
     (r"^wait\b|^an election takes seconds|^it gets its vote once it keeps up|^the leader adds a member that asks", wait),
-    (r"^it gets them back from the others", wait),
     (r"^the cluster closes to plain text once every member has shown", wait),
 )
 
