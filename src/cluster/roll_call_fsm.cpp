@@ -88,7 +88,8 @@ base::Instant RollCallFsm::next_tick() const {
 }
 
 bool RollCallFsm::has_asked_all() const {
-  return book_.has_answered && !is_ask_wanted_ && asked_at_ && pending_.empty();
+  if (!book_.has_answered) return false;
+  return book_.targets().empty() || (asked_at_ && !is_ask_wanted_ && pending_.empty());
 }
 
 void RollCallFsm::on_cluster_view(founding::ClusterView view) {

@@ -349,3 +349,23 @@ TEST_CASE("S168: a new member joins the working cluster, although a trial answer
   fresh.round({real, trial});
   CHECK(fresh.persist().cluster_id == base::ClusterId(9));
 }
+
+TEST_CASE("S169: a single member knows when all its peers have answered, and waits for nobody if it has none",
+          "[bootstrap]") {
+  Side side(0, 9, {.is_stated = true, .founded_at = monday, .is_lone = true});
+  side.now = side.now + seconds(1);
+  side.fsm->on_tick(side.now);
+  const auto questions = side.all<SendExchange>();
+  REQUIRE(questions.size() == 2);
+  for (const SendExchange& question : questions) {
+    CHECK_FALSE(side.fsm->has_asked_all());
+    side.fsm->on_exchange_failed(side.now, question.id, "refused");
+  }
+  CHECK(side.fsm->has_asked_all());
+
+  side.fsm = std::make_unique<cluster::BootstrapFsm>(side.options, side.disk, side.now);
+  side.fsm->on_tick(side.now);
+  CHECK_FALSE(side.fsm->has_asked_all());
+  side.peers({0});
+  CHECK(side.fsm->has_asked_all());
+}
