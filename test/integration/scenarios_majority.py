@@ -8,12 +8,11 @@ import subprocess
 import time
 from typing import TYPE_CHECKING
 
-from backups import run
 from damage import flip, in_log, in_table
 from disk import Disk
 from etcd_programs import ENVIRONMENT
 from harness import Cluster, Member, b64, check, wait_for
-from mending import Ledger, LiveOptions, answer, check_runs, id_of, make_leader, start_all, wait_state
+from mending import Ledger, LiveOptions, answer, id_of, make_leader, start_all, wait_state
 from scenarios_copies import copy_disk, restore
 from scenarios_repair import NOT_SCRUBBING, fill_tables, is_served
 from scenarios_snapshot import SMALL_LOG, fill
