@@ -342,8 +342,8 @@ void FoundingFsm::evaluate_follower(base::Instant now, const Round& round, Propo
   }
   if (proposal.next_step.empty() && proposal.basis == Basis::seen && !ordinal_) {
     proposal.next_step =
-        "start the missing members with their data. If one of them is gone for good, empty the data "
-        "directories of those that wait like this one: they hold no keys yet";
+        "start the missing members with their data. If one of them is gone for good, check that no member "
+        "shows a ready majority (`whitewater members`). Only then empty the data directories of those that wait like this one: they hold no keys yet";
   }
   set_status(BootstrapPhase::preparing,
              "promised to found with " + coordinator.name + ", which does not answer; " +
