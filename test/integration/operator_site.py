@@ -100,6 +100,9 @@ class Site:
         self.await_service([machine])
 
     def move_data_aside(self, machine: Machine) -> None:
+        """docs/runbooks/README.md, "Replace a member's volume", with its check that the options name other members."""
+        if not machine.peers:
+            self.write_peers(machine)
         self.step(f"move the data directory of {machine.name} aside")
         machine.move_data_aside()
 
