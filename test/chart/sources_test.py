@@ -19,9 +19,10 @@ SET_BY_CHART = {"name", "pod_ip", "pod_uid", "zone", "node_name", "data_dir", "l
 # The chart has one port and one certificate for members, lets them join by themselves, and its hooks are administrators by the members' secret.
 # They need the JSON API, and Kubernetes keeps the log. An option of the chart reaches all members, and only one may be forced to a new cluster.
 # A member with `dev` listens on loopback, where no probe reaches it.
+# Its members find each other by the Service or the Kubernetes API, so the options of the other ways of discovery do not apply.
 NOT_FOR_THE_CHART = {"listen_peer", "advertise_peer_urls", "peer_client_cert_file", "peer_client_key_file", "manual_membership",
                      "listen_client_http", "peer_admin", "peer_skip_client_san_verification", "json_api", "log_outputs", "log_rotation_bytes",
-                     "log_rotation_files", "import_etcd", "force_new_cluster", "dev"}
+                     "log_rotation_files", "import_etcd", "force_new_cluster", "dev", "peers_dns_name", "srv_lists_founders"}
 
 
 def read(path):

@@ -77,7 +77,9 @@ void read_tagged(ByteReader& reader, Closure& closure, core::Testimony& testimon
     tag = next_tag();
   }
   if (tag == lineage_tag) {
-    testimony.lineage = core::decode_lineage(reader.blob(core::lineage_bytes_max)).value_or(core::Lineage());
+    // A lineage without terms counts as absent, as it does when it is written.
+    const auto lineage = core::decode_lineage(reader.blob(core::lineage_bytes_max));
+    if (lineage && !lineage->spans.empty()) testimony.lineage = *lineage;
   }
 }
 
