@@ -192,7 +192,7 @@ int discover(const DiscoverCommand& command, char** argv) {
   auto arguments = command.arguments;
   if (command.method) arguments.push_back("--discovery=" + std::string(choice_name(*command.method)));
   options::OptionInputs inputs = options::gather_option_inputs(std::move(arguments));
-  // This command founds nothing, so it needs no number of founders.
+  // `discover` never bootstraps a cluster. Join-only mode keeps the option check from requiring --bootstrap-expect.
   inputs.environment["WHITEWATER_JOIN_ONLY"] = "true";
   const options::LoadedOptions loaded = load_options(inputs);
   for (const auto& error : loaded.errors) std::fprintf(stderr, "whitewater discover: %s\n", error.c_str());

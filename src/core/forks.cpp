@@ -32,7 +32,7 @@ void Node::note_lineage(NodeId member, const Testimony& testimony) {
     if (told_lineages_.size() >= 2 * configuration_members_max && !told_lineages_.contains(member)) return;
   }
   told_lineages_.insert_or_assign(member, testimony.lineage);
-  // The member may have another disk by now.
+  // Each handshake decides anew whether the logs diverge, because the peer's disk may have been replaced since the last one.
   if (const std::optional<Index> fork = find_fork(lineage(), testimony.lineage)) return add_fork(member, {*fork});
   forks_.erase(member);
 }
@@ -55,7 +55,8 @@ bool Node::note_contradiction(NodeId leader, Index index, Term term) {
   return true;
 }
 
-// A fork that only a leader's append has shown lasts as long as that leader's term. The next append shows it again.
+// True if the sender's log diverges from this member's. A fork that was detected in an append request, and not in a handshake,
+// is forgotten when the sender reaches a later term. If the logs still diverge, its next append request reveals that again.
 bool Node::is_from_other_history(const Message& message) {
   const auto fork = forks_.find(message.from);
   if (fork == forks_.end()) return false;

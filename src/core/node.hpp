@@ -93,7 +93,7 @@ struct NodeStart {
   Lineage lineage{};  // see lineage_of(); without spans it is made from the log alone
 };
 
-// Where the history of another member parts from this member's.
+// The point at which another member's log diverges from this member's log (docs/decisions/0011).
 struct Fork {
   Index index;          // the first entry that is known to differ
   Term seen_in_term{};  // set if an append of this term has shown the fork, and not the member's lineage

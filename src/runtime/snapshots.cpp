@@ -229,7 +229,8 @@ net::Awaitable<base::Result<std::string>> SnapshotInstaller::on_offer(net::PeerI
   const ReplicaLoop* member = exchange_.member();
   if (member == nullptr) co_return base::make_error_code(base::Errc::stopped);
   const core::Node& node = member->node();
-  // A member that is cut off by a fork holds a history that no snapshot may replace, whoever sends it.
+  // While this member's log diverges from a peer's, it may hold the only copy of some writes. It then accepts a snapshot only
+  // from the leader that it follows, and never from a peer whose log diverges.
   const bool is_of_other_history = node.is_forked(from.node) || (node.has_forks() && node.leader() != from.node);
   if (offer.term < node.term() || node.role() == core::Role::leader || offer.index_term > offer.term ||
       is_of_other_history) {

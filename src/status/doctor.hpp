@@ -25,7 +25,7 @@ inline constexpr std::int64_t slow_write_us_min = 10'000;
 // Nothing in Raft needs a common clock. Certificates, tokens and people who compare log lines do.
 inline constexpr std::int64_t clock_offset_ms_max = 1'000;
 
-// `whitewater backup` reports several times a minute. After this long without a report it counts as standing still.
+// `whitewater backup` reports several times a minute. After this long without a report, the backup counts as stalled.
 inline constexpr std::int64_t backup_silence_s_max = 120;
 
 // Below, an operator is told that a certificate expires.

@@ -14,7 +14,7 @@ namespace whitewater::status {
 // The number of members that the cluster is meant to have: a member and its replacement count once. Zero without a cluster.
 [[nodiscard]] std::size_t lasting_members(const DoctorInput& input);
 
-// A warning if the cluster is meant to have several members, and would not survive the loss of one voter.
+// Warns if the cluster is configured for several members, but the loss of one voter would cost it the majority.
 void add_too_few_voters(const DoctorInput& input, std::vector<Finding>& findings);
 // A problem if some members hold another history than this one.
 [[nodiscard]] std::optional<Finding> judge_histories(const DoctorInput& input);
