@@ -5,6 +5,7 @@
 
 #include "base/codec.hpp"
 #include "base/crc32c.hpp"
+#include "base/protobuf.hpp"
 
 namespace whitewater::core {
 namespace {
@@ -28,12 +29,7 @@ void stamp_if_second(std::vector<TermSpan>& spans, std::size_t at, const Entry& 
     span.stamp = stamp_of(entry);
 }
 
-// Seven bits in each byte, the lowest first.
-void write_varint(base::ByteWriter& writer, std::uint64_t value) {
-  for (; value >= 0x80; value >>= 7U) writer.u8(static_cast<std::uint8_t>(value | 0x80U));
-  writer.u8(static_cast<std::uint8_t>(value));
-}
-
+// Seven bits in each byte, the lowest first, as append_varint() writes them.
 std::optional<std::uint64_t> read_varint(base::ByteReader& reader) {
   std::uint64_t value = 0;
   for (unsigned shift = 0; shift < 64; shift += 7) {
@@ -117,12 +113,12 @@ std::optional<Index> find_fork(const Lineage& one, const Lineage& other) {
 std::string encode(const Lineage& lineage) {
   std::string bytes;
   base::ByteWriter writer(bytes);
-  write_varint(writer, lineage.committed.value);
+  base::append_varint(bytes, lineage.committed.value);
   TermSpan previous;
   for (const TermSpan& span : lineage.spans) {
-    write_varint(writer, span.first - previous.last);
-    write_varint(writer, span.last - span.first);
-    write_varint(writer, span.term.value - previous.term.value);
+    base::append_varint(bytes, span.first - previous.last);
+    base::append_varint(bytes, span.last - span.first);
+    base::append_varint(bytes, span.term.value - previous.term.value);
     writer.u32(span.stamp);
     previous = span;
   }
