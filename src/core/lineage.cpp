@@ -29,17 +29,6 @@ void stamp_if_second(std::vector<TermSpan>& spans, std::size_t at, const Entry& 
     span.stamp = stamp_of(entry);
 }
 
-// Seven bits in each byte, the lowest first, as append_varint() writes them.
-std::optional<std::uint64_t> read_varint(base::ByteReader& reader) {
-  std::uint64_t value = 0;
-  for (unsigned shift = 0; shift < 64; shift += 7) {
-    const std::uint8_t byte = reader.u8();
-    value |= static_cast<std::uint64_t>(byte & 0x7fU) << shift;
-    if (byte < 0x80) return value;
-  }
-  return std::nullopt;
-}
-
 }  // namespace
 
 void Lineage::append(const Entry& entry) {
@@ -126,17 +115,22 @@ std::string encode(const Lineage& lineage) {
 }
 
 std::optional<Lineage> decode_lineage(std::string_view bytes) {
-  base::ByteReader reader(bytes);
-  const auto committed = read_varint(reader);
-  if (!committed || !reader.ok()) return std::nullopt;
+  const auto committed = base::take_varint(bytes);
+  if (!committed) return std::nullopt;
   Lineage lineage{{}, Index(*committed)};
-  for (TermSpan previous; !reader.at_end(); previous = lineage.spans.back()) {
-    const Index first(previous.last.value + read_varint(reader).value_or(0));
-    const Index last(first.value + read_varint(reader).value_or(UINT64_MAX));
-    const Term term(previous.term.value + read_varint(reader).value_or(0));
+  for (TermSpan previous; !bytes.empty(); previous = lineage.spans.back()) {
+    const auto gap = base::take_varint(bytes);
+    const auto length = base::take_varint(bytes);
+    const auto terms = base::take_varint(bytes);
+    base::ByteReader reader(bytes);
     const std::uint32_t stamp = reader.u32();
+    if (!gap || !length || !terms || !reader.ok()) return std::nullopt;
+    bytes.remove_prefix(sizeof stamp);
+    const Index first(previous.last.value + *gap);
+    const Index last(first.value + *length);
+    const Term term(previous.term.value + *terms);
     const bool is_in_order = first > previous.last && last >= first && term > previous.term;
-    if (!reader.ok() || !is_in_order || lineage.spans.size() == lineage_spans_max) return std::nullopt;
+    if (!is_in_order || lineage.spans.size() == lineage_spans_max) return std::nullopt;
     lineage.spans.push_back({first, last, term, stamp});
   }
   return lineage;

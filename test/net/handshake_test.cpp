@@ -1,8 +1,10 @@
 // The first exchange of a peer connection: who is accepted, who is refused and what they are told.
 #include "net/peer/handshake.hpp"
 
+#include "base/codec.hpp"
 #include "base/rng.hpp"
 #include "catch.hpp"
+#include "core/lineage.hpp"
 #include "net/samples.hpp"
 
 using namespace whitewater;
@@ -71,6 +73,25 @@ TEST_CASE("hello, reply and refusal survive encoding") {
                         .incarnation = self.incarnation,
                         .text = "why"};
   CHECK(decode_refusal(encode(refusal)).value() == refusal);
+}
+
+TEST_CASE("a hello carries a lineage, and a lineage without terms or with bad bytes reads as absent") {
+  const Hello plain = hello_to(2);
+  Hello told = plain;
+  told.testimony.lineage = {{{core::Index(1), core::Index(300), core::Term(2), 77}}, core::Index(200)};
+  CHECK(decode_hello(encode(told)).value() == told);
+
+  const auto with_lineage = [&](std::string_view lineage) {
+    constexpr std::uint8_t lineage_tag = 4;
+    std::string bytes = encode(plain);
+    base::ByteWriter writer(bytes);
+    writer.u8(lineage_tag);
+    writer.blob(lineage);
+    return decode_hello(bytes).value();
+  };
+  CHECK(with_lineage(core::encode(told.testimony.lineage)) == told);
+  CHECK(with_lineage(core::encode(core::Lineage{{}, core::Index(200)})) == plain);
+  CHECK(with_lineage("\x01\x02") == plain);
 }
 
 TEST_CASE("names and addresses at their bounds fit the frame, longer ones are cut") {
