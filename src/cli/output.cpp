@@ -21,8 +21,12 @@ int complain(int exit, const std::string& text) {
 }
 
 int show(const CliText& text) {
-  text.is_error ? base::print_to_stderr(base::LogLevel::error, text.text) : (void)std::fputs(text.text.c_str(), stdout);
-  return text.is_error ? text.exit : 0;
+  if (text.is_error) {
+    base::print_to_stderr(base::LogLevel::error, text.text);
+    return text.exit;
+  }
+  std::fputs(text.text.c_str(), stdout);
+  return 0;
 }
 
 }  // namespace whitewater::cli

@@ -10,13 +10,13 @@
 
 namespace whitewater::discovery {
 
-// Of the interfaces that are up, IPv4 first, without loopback and link-local addresses.
+// Returns the addresses of the interfaces that are up, IPv4 first, without loopback and link-local addresses.
 [[nodiscard]] std::vector<std::string> interface_addresses();
 
 // `remembered` if an interface still has it, else the first of `interfaces`, else the loopback.
 [[nodiscard]] std::string guess_own_host(const std::vector<std::string>& interfaces, const std::string& remembered);
 
-// The one of `interfaces` under which discovery names this member, if it does not know `guessed`.
+// If discovery does not list `guessed`, returns the address in `interfaces` that it lists instead.
 [[nodiscard]] std::optional<std::string> corrected_own_host(const PeerSet& peers, const base::HostPort& guessed,
                                                             const std::vector<std::string>& interfaces);
 

@@ -56,7 +56,7 @@ struct PeerBook {
   std::string absence = "not found by discovery yet";  // why a peer has no address
   std::string next_step;      // how to repair discovery, where that is known; has to be done before anything else
   bool has_answered = false;  // discovery has come back at least once, also with an error
-  bool are_records = false;   // of a DNS service: for advice
+  bool are_records = false;   // the peers come from SRV records, which changes the advice
   bool states_one = false;    // the source itself says that there is one founder
   bool is_list = false;       // discovery is a list that all members have
 };

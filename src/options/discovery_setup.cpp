@@ -30,7 +30,7 @@ std::uint16_t listen_port(const Options& options) {
   return place ? place->port : base::raft_port_default;
 }
 
-// Nothing if it listens at every address.
+// Returns nothing if the member listens at every address.
 std::optional<base::HostPort> specific_listen_address(const Options& options) {
   const auto listen = base::parse_host_port(net::split_listen_url(options.listen).place, listen_port(options));
   if (!listen || listen->host.empty() || base::is_wildcard_host(listen->host)) return std::nullopt;

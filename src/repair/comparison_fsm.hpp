@@ -59,7 +59,7 @@ class ComparisonFsm {
   // What this member and others disagree about, while no majority decides; else empty.
   [[nodiscard]] std::string dispute(base::Instant now) const;
   [[nodiscard]] bool has_open_difference() const { return !differences_.empty(); }
-  // Should survive a restart.
+  // The owner stores this flag, so that it survives a restart.
   [[nodiscard]] bool doubts_majority() const { return doubts_majority_; }
   [[nodiscard]] const Pass& pass() const { return pass_; }
   [[nodiscard]] kv::RecordId position() const { return position_; }

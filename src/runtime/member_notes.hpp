@@ -32,7 +32,7 @@ struct ClosureNote {
 };
 
 struct LineageNote {
-  base::ClusterId cluster{};  // the folder may have belonged to another one
+  base::ClusterId cluster{};  // the data directory may have belonged to another cluster before
   core::Lineage lineage{};
   bool operator==(const LineageNote&) const = default;
 };
@@ -57,7 +57,7 @@ class MemberNotes {
   [[nodiscard]] const std::optional<core::MissingEntry>& missing() const { return missing_; }
   [[nodiscard]] const std::optional<Place>& place() const { return place_; }
   [[nodiscard]] const ClosureNote& closure() const { return closure_; }
-  // Has no spans unless the note is of this cluster.
+  // The result is empty if the note was written in another cluster than `cluster`.
   [[nodiscard]] core::Lineage lineage(base::ClusterId cluster) const;
   // Another member has said that this data is a copy whose original runs.
   [[nodiscard]] bool is_copy() const { return is_copy_; }

@@ -44,7 +44,7 @@ class ProcessLogSink final : public base::LogSink {
   void set_outputs(const LogOutputs& outputs);
   // For the line that says why the process ends: whoever has started it looks there first.
   void add_stderr();
-  // An error that is no log line, behind the lines that wait.
+  // Writes an error text as it is, without the format of a log line, after the lines that are already queued.
   void write_to_stderr(std::string text);
   // Fields that every later line carries (member, node_id, cluster_id). Before other threads write.
   void set_member_fields(std::vector<base::LogField> fields);

@@ -8,7 +8,7 @@ namespace whitewater::server {
 
 struct Parts;
 
-// Until the member stops or this task is cancelled. Without a manager it ends at once.
+// Runs until the member stops or this task is cancelled. It ends at once if there is no service manager.
 net::Awaitable<void> report_to_service_manager(Parts* parts);
 
 }  // namespace whitewater::server

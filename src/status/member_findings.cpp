@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::size_t voters_to_survive_a_loss = 3;
 
-// For example "ww-2 holds 40 entries from there on, and has 60 keys at revision 61".
+// For example "ww-2 holds 40 committed entries from there on, and has 60 keys at revision 61".
 std::string describe_holdings(const std::string& name, const DoctorInput::Holdings& holdings,
                               std::uint64_t fork_index) {
   if (holdings.revision == 0) return name + " does not say what it holds";

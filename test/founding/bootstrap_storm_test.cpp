@@ -166,44 +166,36 @@ std::string storm(std::uint64_t seed, Count count) {
   return world.check().empty() && (world.is_formed() || has_choice) ? std::string() : world.describe();
 }
 
+void run_storms(std::uint64_t seeds, Count count) {
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    const auto failure = storm(seed, count);
+    if (!failure.empty()) FAIL("storm seed " << seed << "\n" << failure);
+  }
+}
+
 }  // namespace
 
 // Safety and liveness of all rules under everything that discovery, network and disks may do.
 TEST_CASE("bootstrap storms with a stated count end with exactly one cluster and never hold two", "[bootstrap]") {
-  for (std::uint64_t seed = 1; seed <= stated_storms; ++seed) {
-    const auto failure = storm(seed, Count::stated);
-    if (!failure.empty()) FAIL("storm seed " << seed << "\n" << failure);
-  }
+  run_storms(stated_storms, Count::stated);
 }
 
 TEST_CASE("bootstrap storms without a count end with exactly one cluster and never hold two", "[bootstrap]") {
-  for (std::uint64_t seed = 1; seed <= inferred_storms; ++seed) {
-    const auto failure = storm(seed, Count::inferred);
-    if (!failure.empty()) FAIL("storm seed " << seed << "\n" << failure);
-  }
+  run_storms(inferred_storms, Count::inferred);
 }
 
 TEST_CASE("bootstrap storms around a StatefulSet that is scaled and read now and then end with exactly one cluster",
           "[bootstrap]") {
-  for (std::uint64_t seed = 1; seed <= inferred_storms; ++seed) {
-    const auto failure = storm(seed, Count::replicas);
-    if (!failure.empty()) FAIL("storm seed " << seed << "\n" << failure);
-  }
+  run_storms(inferred_storms, Count::replicas);
 }
 
 TEST_CASE("rule 9: bootstrap storms among members of any names never hold two clusters", "[bootstrap]") {
-  for (std::uint64_t seed = 1; seed <= stated_storms; ++seed) {
-    const auto failure = storm(seed, Count::named);
-    if (!failure.empty()) FAIL("storm seed " << seed << "\n" << failure);
-  }
+  run_storms(stated_storms, Count::named);
 }
 
 TEST_CASE("bootstrap storms behind one DNS name, with new addresses at each start, never hold two clusters",
           "[bootstrap]") {
-  for (std::uint64_t seed = 1; seed <= inferred_storms; ++seed) {
-    const auto failure = storm(seed, Count::anonymous);
-    if (!failure.empty()) FAIL("storm seed " << seed << "\n" << failure);
-  }
+  run_storms(inferred_storms, Count::anonymous);
 }
 
 TEST_CASE("behind one DNS name new members found nothing while the addresses of a cluster are silent", "[bootstrap]") {
@@ -225,10 +217,7 @@ TEST_CASE("behind one DNS name new members found nothing while the addresses of 
 }
 
 TEST_CASE("bootstrap storms while the stated number of founders grows end with exactly one cluster", "[bootstrap]") {
-  for (std::uint64_t seed = 1; seed <= inferred_storms; ++seed) {
-    const auto failure = storm(seed, Count::growing);
-    if (!failure.empty()) FAIL("storm seed " << seed << "\n" << failure);
-  }
+  run_storms(inferred_storms, Count::growing);
 }
 
 // The same seed must give the same run, or a failing storm could not be repeated.

@@ -88,7 +88,7 @@ class Round {
     }
     return all;
   }
-  // Those of `family`, or those of the other one if a server has said that there are none of `family`.
+  // Returns the addresses of `family`, or those of the other family if a server has said that `family` has none.
   [[nodiscard]] std::vector<std::string> addresses_preferring(DnsType family) const {
     const std::size_t preferred = topics_.front().question.type == family ? 0 : 1;
     for (const std::size_t i : {preferred, 1 - preferred}) {
