@@ -84,6 +84,23 @@ void FoundingFsm::leave_out_replaced(Round& round) const {
   if (newest != nullptr) round.clusters = {{newest->cluster_id, newest}};
 }
 
+void FoundingFsm::remember_clusters(const Round& round) {
+  // Restored data is meant to replace a cluster, and so is a rebuilt cluster.
+  const bool sees_rebuilt = round.clusters.size() == 1 && round.clusters.begin()->second->cluster.is_rebuilt;
+  if (!options_.origin.empty() || sees_rebuilt) clusters_seen_.clear();
+  for (const base::ClusterId id : round.given_up) clusters_seen_.erase(id);
+  // A cluster without data gives way by itself, and may be gone before it has told this member so. It is therefore forgotten
+  // once it is silent while another cluster answers. That other cluster still keeps this member from founding.
+  if (!round.clusters.empty()) {
+    std::erase_if(clusters_seen_, [this](base::ClusterId id) { return !clusters_with_data_.contains(id); });
+  }
+  for (const auto& [id, witness] : round.clusters) clusters_seen_.insert(id);
+  for (const auto& [id, info] : round.infos) {
+    const bool may_hold_data = info.cluster.has_data || !info.cluster.is_stated;
+    if (may_hold_data && round.clusters.contains(info.cluster_id)) clusters_with_data_.insert(info.cluster_id);
+  }
+}
+
 // Sorts the answers by name and finds names that clash. Names without a number clash only where they may found.
 void FoundingFsm::gather_ordinals(Round& round) const {
   std::set<std::string_view> names;
@@ -166,11 +183,7 @@ void FoundingFsm::evaluate(base::Instant now) {
   if (picture != last_picture_) poll_.reset();
   last_picture_ = std::move(picture);
   next_round_ = now + poll_.take_wait();
-  // Restored data is meant to replace a cluster, and so is a rebuilt cluster.
-  const bool sees_rebuilt = round.clusters.size() == 1 && round.clusters.begin()->second->cluster.is_rebuilt;
-  if (!options_.origin.empty() || sees_rebuilt) clusters_seen_.clear();
-  for (const base::ClusterId id : round.given_up) clusters_seen_.erase(id);
-  for (const auto& [id, witness] : round.clusters) clusters_seen_.insert(id);
+  remember_clusters(round);
   waiting_ = round.waiting;
   forget_heard(now, round);
   if (!proposal.obstacle.empty() || !round.conflict.empty()) settling_ = {};  // the next complete round is a first one

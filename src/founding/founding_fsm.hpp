@@ -145,6 +145,7 @@ class FoundingFsm {
   [[nodiscard]] Round gather_round() const;
   void compare_origins(Round& round, const FounderSet& founders) const;
   void leave_out_replaced(Round& round) const;
+  void remember_clusters(const Round& round);
   void gather_ordinals(Round& round) const;
   [[nodiscard]] std::string describe_silence(const std::string& name) const;
   void evaluate(base::Instant now);
@@ -241,7 +242,8 @@ class FoundingFsm {
   Basis settling_basis_ = Basis::count;
   std::uint64_t observed_hash_ = 0;  // of the last round, while nothing is promised and names do not decide alone
   std::set<base::ClusterId> clusters_seen_;
-  std::string waiting_;  // of the last complete round
+  std::set<base::ClusterId> clusters_with_data_;  // a member of each has reported data, or is too old to report it
+  std::string waiting_;                           // of the last complete round
   std::uint32_t attempts_ = 0;
   std::map<base::NodeId, Drive> drives_;
   std::optional<PendingPersist> persisting_;

@@ -139,8 +139,8 @@ void FoundingFsm::drop_preparation(std::string reason) {
   persist(std::move(pending));
 }
 
-// Rule 2: a member that sees a cluster joins it and founds none. A member that has seen two clusters does neither until
-// it is restarted. True when nothing more is to be done with this round.
+// Rule 2: a member that sees a cluster joins it and founds none. A member that remembers two clusters does neither.
+// True when nothing more is to be done with this round.
 bool FoundingFsm::maybe_join(const Round& round) {
   if (clusters_seen_.size() > 1) {
     std::string ids;

@@ -350,6 +350,40 @@ TEST_CASE("S168: a new member joins the working cluster, although a trial answer
   CHECK(fresh.persist().cluster_id == base::ClusterId(9));
 }
 
+TEST_CASE("S168: a new member that has seen two clusters joins the remaining one if the other never held data",
+          "[bootstrap]") {
+  const bool had_data = GENERATE(false, true);
+  Bench fresh(2);
+  fresh.start();
+  auto real = member_of(fresh.peer(0), 9);
+  real.cluster = {.is_stated = true, .has_data = true, .founded_at = tuesday, .has_leader = true};
+  auto trial = member_of(fresh.peer(1), 5);
+  trial.cluster = {.is_stated = true, .has_data = had_data, .founded_at = monday, .has_leader = true};
+  fresh.round({real, trial});
+  trial.cluster.has_data = false;  // as a member says it that is still catching up
+  fresh.round({real, trial});
+  REQUIRE(fresh.phase() == BootstrapPhase::refused);
+  fresh.round({real, fresh.peer(1)});
+  if (had_data) {
+    CHECK(fresh.phase() == BootstrapPhase::refused);
+    CHECK(fresh.all<Persist>().empty());
+  } else {
+    CHECK(fresh.persist().cluster_id == base::ClusterId(9));
+  }
+}
+
+TEST_CASE("S168: a new member founds nothing after two clusters without data have fallen silent", "[bootstrap]") {
+  Bench fresh(0);
+  fresh.start();
+  auto one = member_of(fresh.peer(1), 9);
+  auto other = member_of(fresh.peer(2), 5);
+  one.cluster = other.cluster = {.is_stated = true, .founded_at = monday, .has_leader = true};
+  fresh.round({one, other});
+  for (int round = 0; round < 3; ++round) fresh.round({fresh.peer(1), fresh.peer(2)});
+  CHECK(fresh.phase() == BootstrapPhase::refused);
+  CHECK(fresh.all<Persist>().empty());
+}
+
 TEST_CASE("S169: a single member knows when all its peers have answered, and waits for nobody if it has none",
           "[bootstrap]") {
   Side side(0, 9, {.is_stated = true, .founded_at = monday, .is_lone = true});
