@@ -51,6 +51,7 @@ class Condition:
     away: set[Member] = dataclasses.field(default_factory=set)  # ended or paused
     cuts: set[frozenset[Member]] = dataclasses.field(default_factory=set)  # pairs of which one does not hear the other
     narrow: set[frozenset[Member]] = dataclasses.field(default_factory=set)  # pairs between which large packets are lost
+    narrow_inward: set[Member] = dataclasses.field(default_factory=set)  # large packets leave it, and none reaches it
     bad_log: set[Member] = dataclasses.field(default_factory=set)  # it is damaged, old or gone
     bad_store: set[Member] = dataclasses.field(default_factory=set)
     full: set[Member] = dataclasses.field(default_factory=set)  # its volume
@@ -89,6 +90,9 @@ class Condition:
         touching = self.in_touch()
         if not self.are_linked(touching):
             return touching, False
+        # A follower without clients forwards no large write, so its acknowledgements arrive. A leader behind the small MTU then stays, as at etcd.
+        if touching and self.narrow_inward and (self.bad_store or self.unreachable):
+            return touching | (self.narrow_inward - self.away), False
         serving = set().union(*self.majorities()) - self.bad_store - self.leaving
         # The log of a member with a full volume may stop growing, and the others go on without it.
         return (serving - self.full, True) if serving - self.full else (serving, False)

@@ -29,6 +29,13 @@ class PromiseTest(unittest.TestCase):
     def test_some_member_serves_where_one_link_is_cut(self):
         self.assertEqual(promise(cuts=["ab"]), "one of abc")
 
+    def test_a_leader_that_only_receives_no_large_packets_may_stay_beside_a_follower_without_clients(self):
+        fault = {"narrow": [frozenset("ab"), frozenset("ac")], "narrow_inward": "a"}
+        self.assertEqual(promise(**fault), "each of bc")
+        self.assertEqual(promise(**fault, bad_store="b"), "one of abc")
+        self.assertEqual(promise(**fault, unreachable="b"), "one of abc")
+        self.assertEqual(promise(narrow=fault["narrow"], bad_store="b"), "each of c")
+
     def test_a_majority_must_be_one_in_each_configuration(self):
         self.assertEqual(promise(GROWING, joining="de"), "each of abc")
         self.assertEqual(promise(GROWING, joining="de", away="a"), "nothing")
