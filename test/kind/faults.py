@@ -3,7 +3,7 @@ import contextlib
 import time
 
 import docker_nodes
-from kube import check, say, sleep_aloud, wait_for
+from kube import OURS, check, say, sleep_aloud, wait_for
 from members import started_at
 
 CALM_SECONDS = 5
@@ -106,3 +106,20 @@ def wait_for_kubelets(members):
     nodes = {pod["spec"]["nodeName"] for pod in members.kube.pods().values()}
     wait_for("the kubelets watch their pods",
              lambda: all(mark in members.kubectl("get", "--raw", f"/api/v1/nodes/{node}/proxy/pods").stdout for node in nodes), 180, 2)
+
+
+def wait_for_dns(members):
+    """After the API server was away, each CoreDNS pod answers from its old records for up to several minutes, so new members would not
+    find each other. A new headless Service resolves only when CoreDNS watches both Services and their endpoints again."""
+    name, asking = f"mark-{time.time_ns()}", min(members.kube.pods())
+    servers = [pod["status"]["podIP"] for pod in members.kube.json("-n", "kube-system", "get", "pods", "-l", "k8s-app=kube-dns")["items"]]
+    check(servers, "the namespace kube-system has no pod with the label k8s-app=kube-dns")
+    say("waiting until DNS follows the API server")
+    members.kubectl("expose", "pod", asking, f"--name={name}", "--cluster-ip=None", f"--port={members.port}", f"--labels={OURS}=yes")
+    try:
+        host = f"{name}.{members.kube.namespace}.svc.cluster.local"
+        address = members.kube.pods()[asking]["status"]["podIP"]
+        wait_for("every CoreDNS pod knows a new Service",
+                 lambda: all(address in members.kube.exec(asking, "nslookup", "-type=A", host, server).stdout.split() for server in servers), 240, 2)
+    finally:
+        members.kubectl("delete", "service", name)

@@ -141,6 +141,7 @@ def apiserver(trial):
         faults.stop_apiserver(trial, 120)
     check(not seen["not_served"], f"{seen['not_served']} operations failed while the API server was away")
     faults.wait_for_kubelets(trial)
+    faults.wait_for_dns(trial)
 
 
 def verify(trial):
@@ -161,7 +162,7 @@ def everyone(trial):
 
 
 STEPS = {"form": (form, 300), "guide": (follow_the_guide, 120), "load": (start_load, 240), "scale": (scale, 600), "pod": (follower, 400),
-         "leader": (leader, 400), "rollout": (rollout, 400), "node": (node, 400), "apiserver": (apiserver, 800), "verify": (verify, 240),
+         "leader": (leader, 400), "rollout": (rollout, 400), "node": (node, 400), "apiserver": (apiserver, 1040), "verify": (verify, 240),
          "all": (everyone, 480)}
 NEED_LOAD = {"scale", "pod", "leader", "rollout", "node", "apiserver", "verify"}
 SHORT = ("form", "load", "pod", "rollout", "verify", "all")  # of the option with volumes, which differs in nothing else
