@@ -16,27 +16,40 @@ std::string describe_holdings(const std::string& name, const DoctorInput::Holdin
          std::to_string(holdings.keys) + " keys at revision " + std::to_string(holdings.revision);
 }
 
+// Whether a member with this name and address is the predecessor or the replacement of `peer`.
+bool takes_same_place(const DoctorInput& input, const DoctorInput::Peer& peer, const std::string& name,
+                      const std::string& address) {
+  const bool are_addresses_reused = input.discovery.method == "dns-name";
+  return name == peer.name || (address == peer.address && !are_addresses_reused);
+}
+
 }  // namespace
 
 bool is_being_replaced(const DoctorInput& input, const DoctorInput::Peer& peer) {
   if (peer.is_reachable) return false;
-  const bool are_addresses_reused = input.discovery.method == "dns-name";
-  const auto replaces_it = [&](const std::string& name, const std::string& address) {
-    return name == peer.name || (address == peer.address && !are_addresses_reused);
-  };
-  return replaces_it(input.name, input.address) ||
+  return takes_same_place(input, peer, input.name, input.address) ||
          std::ranges::any_of(input.peers, [&](const DoctorInput::Peer& other) {
-           return other.is_reachable && replaces_it(other.name, other.address);
+           return other.is_reachable && takes_same_place(input, peer, other.name, other.address);
          });
 }
 
 std::size_t lasting_members(const DoctorInput& input) {
-  // Behind one DNS name, a member that was scaled in stays in the configuration without a vote for a while.
-  const auto is_leaving = [&](const DoctorInput::Peer& peer) {
-    return is_being_replaced(input, peer) ||
-           (input.discovery.method == "dns-name" && !peer.is_reachable && !peer.votes);
-  };
-  const auto leaving = static_cast<std::size_t>(std::ranges::count_if(input.peers, is_leaving));
+  std::size_t leaving = 0;
+  std::vector<const DoctorInput::Peer*> counted;  // the silent members that stay
+  for (const DoctorInput::Peer& peer : input.peers) {
+    if (peer.is_reachable) continue;
+    // Behind one DNS name, a member that was scaled in stays in the configuration without a vote for a while.
+    const bool is_scaled_in = input.discovery.method == "dns-name" && !peer.votes;
+    // A replacement may be silent too, for example while it restarts. Only one of the two will stay.
+    const bool is_counted = std::ranges::any_of(counted, [&](const DoctorInput::Peer* other) {
+      return takes_same_place(input, peer, other->name, other->address);
+    });
+    if (is_being_replaced(input, peer) || is_scaled_in || is_counted) {
+      ++leaving;
+    } else {
+      counted.push_back(&peer);
+    }
+  }
   return input.bootstrap.members - std::min(input.bootstrap.members, leaving);
 }
 

@@ -1,7 +1,9 @@
 """The README and the package start a cluster of one. Such a trial never harms the real cluster, and a cluster that has grown from it is
 like any other."""
 import json
+import re
 import shutil
+import signal
 import subprocess
 import time
 from typing import TYPE_CHECKING
@@ -149,6 +151,27 @@ def scenario_a_new_machine_with_a_new_address(context: "Context") -> None:
         replaced.environment["WHITEWATER_PEERS"] = ",".join(f"{m.name}={m.address}:{RAFT_PORT}" for m in cluster.members)
         replaced.start()
         check_survives_a_loss(cluster, replaced)
+
+
+def scenario_doctor_while_the_members_change(context: "Context") -> None:
+    """The old machine hangs, so each report waits for it, and the new member joins and takes its place during such a wait."""
+    with Cluster(context, environment=QUICK) as cluster:
+        grow_from_one(cluster)
+        asked = cluster.leader()
+        old = next(member for member in cluster.members if member is not asked)
+        old.process.child.send_signal(signal.SIGSTOP)
+        cluster.members.append(new := Member(cluster, old.ordinal))
+        new.address, new.data_dir, new.log = f"{NET}.51", cluster.folder / "new", cluster.folder / "new.log"
+        new.environment["WHITEWATER_PEERS"] = ",".join(f"{m.name}={m.address}:{RAFT_PORT}" for m in cluster.members if m is not old)
+        new.start()
+
+        def is_replaced() -> bool:
+            report = asked.get("/whitewater/doctor").body.decode()
+            if f"({new.address}:{RAFT_PORT}): " in report:
+                return False  # The new member has answered too late, so its name may not be known yet.
+            check(re.findall(r"cluster (?:of|has) (\d+)", report) == ["3"], f"doctor miscounts the members: {report}")
+            return f"{old.address}:{RAFT_PORT}" not in report
+        wait_for("the old machine has left the cluster", is_replaced, 40)
 
 
 def scenario_a_damaged_single_member_takes_nobody_in(context: "Context") -> None:

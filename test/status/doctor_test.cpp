@@ -556,6 +556,23 @@ TEST_CASE("S174: a member and its replacement count once") {
   CHECK(only(in, "members", Severity::problem).text == "without a vote: whitewater-2");
 }
 
+TEST_CASE("S174: a member and its replacement count once also while neither answers") {
+  DoctorInput in = ready_member();
+  in.bootstrap.members = 4;
+  in.peers.back().role = "unreachable";
+  in.peers.back().is_reachable = false;
+  DoctorInput::Peer replacement = in.peers.back();
+  SECTION("by name") { replacement.address = "127.0.0.1:8090"; }
+  SECTION("by address, because its name is not known yet") { replacement.name = replacement.address; }
+  in.peers.push_back(replacement);
+  CHECK(of_subject(in, "bootstrap", Severity::warning).empty());
+  // Neither is advised to be removed, because it is not known which of them will stay.
+  for (const Finding& finding : status::diagnose(in)) CHECK_FALSE(finding.next_step.starts_with("wait"));
+
+  in.peers.back() = {"whitewater-3", "whitewater-3.x:8090", "unreachable", false, "does not answer", {}};
+  CHECK(only(in, "bootstrap", Severity::warning).text.starts_with("the cluster has 4 members"));
+}
+
 TEST_CASE("a list of peers that lacks a member is to be completed, and no larger number of founders is advised alone") {
   DoctorInput in = ready_member();
   in.discovery.method = "static";

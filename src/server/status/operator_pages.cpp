@@ -19,7 +19,7 @@ std::uint64_t machine_memory_bytes() {
   return static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE)) >> 20U << 20U;
 }
 
-status::DoctorInput::Bootstrap bootstrap_facts(const Parts& parts) {
+status::DoctorInput::Bootstrap bootstrap_facts(const Parts& parts, const std::vector<status::MemberRow>& rows) {
   const founding::BootstrapStatus& status = parts.peering->bootstrap->status();
   status::DoctorInput::Bootstrap facts;
   facts.expect = parts.context.options.bootstrap_expect;
@@ -32,7 +32,9 @@ status::DoctorInput::Bootstrap bootstrap_facts(const Parts& parts) {
     facts.other_cluster = base::to_hex(status.other_cluster);
     facts.rivalry = status.reason;
   }
-  if (parts.peering->member) facts.members = parts.peering->member->replica.node().configuration().members().size();
+  // The configuration may have changed while the members were asked, and the number must agree with their rows.
+  if (parts.peering->member && !parts.peering->member->replica.node().configuration().members().empty())
+    facts.members = rows.size();
   return facts;
 }
 
@@ -136,7 +138,7 @@ status::DoctorInput OperatorPages::doctor_facts(std::vector<status::MemberRow> r
   facts.health = health();
   if (parts_.peering->member) facts.symptom = parts_.peering->member->replica.symptom();
   facts.max_voters = options.max_voters;
-  facts.bootstrap = bootstrap_facts(parts_);
+  facts.bootstrap = bootstrap_facts(parts_, rows);
   facts.discovery = parts_.peering->search->facts(parts_.peering->member != nullptr);
   facts.disk = disk_facts(parts_);
   facts.damage = damage_facts(parts_, rows);
