@@ -27,6 +27,7 @@ class Writer:
         self.cluster_id = 0  # of the cluster that the application uses; 0 until that has acknowledged a write
         self.foreign: list[Write] = []  # acknowledged by another cluster
         self._owed: set[str] = set()
+        self._given_up: set[str] = set()
         self._numbers = itertools.count()
         self._turn = threading.Lock()  # held during a write
         self._records = threading.Lock()
@@ -64,11 +65,13 @@ class Writer:
             return set(self._owed)
 
     def owe(self, keys: set[str]) -> None:
+        """A key that was given up stays given up, also when the machine whose trial wrote it is enlisted again."""
         with self._records:
-            self._owed |= keys
+            self._owed |= keys - self._given_up
 
     def give_up(self, keys: set[str]) -> None:
         with self._records:
+            self._given_up |= keys
             self._owed -= keys
 
     def _write_until_ended(self) -> None:
