@@ -16,7 +16,9 @@ std::string describe_holdings(const std::string& name, const DoctorInput::Holdin
          std::to_string(holdings.keys) + " keys at revision " + std::to_string(holdings.revision);
 }
 
-// Whether a member with this name and address is the predecessor or the replacement of `peer`.
+// Returns true if the member with `name` and `address` replaces `peer`, or is replaced by it. Two such members share
+// their name or their address. With discovery by one DNS name only the name counts, because an unrelated member may
+// get the address of an earlier one.
 bool takes_same_place(const DoctorInput& input, const DoctorInput::Peer& peer, const std::string& name,
                       const std::string& address) {
   const bool are_addresses_reused = input.discovery.method == "dns-name";
@@ -35,12 +37,14 @@ bool is_being_replaced(const DoctorInput& input, const DoctorInput::Peer& peer) 
 
 std::size_t lasting_members(const DoctorInput& input) {
   std::size_t leaving = 0;
-  std::vector<const DoctorInput::Peer*> counted;  // the silent members that stay
+  std::vector<const DoctorInput::Peer*> counted;  // the unreachable members that are included in the result
   for (const DoctorInput::Peer& peer : input.peers) {
     if (peer.is_reachable) continue;
-    // Behind one DNS name, a member that was scaled in stays in the configuration without a vote for a while.
+    // With discovery by one DNS name, a member whose container was removed by a scale-in remains in the Raft
+    // configuration as a learner for a while. So an unreachable learner is not counted there.
     const bool is_scaled_in = input.discovery.method == "dns-name" && !peer.votes;
-    // A replacement may be silent too, for example while it restarts. Only one of the two will stay.
+    // An old member and its replacement can both be unreachable, for example while the replacement restarts. The
+    // cluster will keep only one of them, so the second one in the list is not counted.
     const bool is_counted = std::ranges::any_of(counted, [&](const DoctorInput::Peer* other) {
       return takes_same_place(input, peer, other->name, other->address);
     });

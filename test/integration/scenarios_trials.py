@@ -3,7 +3,6 @@ like any other."""
 import json
 import re
 import shutil
-import signal
 import subprocess
 import time
 from typing import TYPE_CHECKING
@@ -11,7 +10,7 @@ from typing import TYPE_CHECKING
 from backups import run
 from damage import flip, in_table
 from etcd_programs import ENVIRONMENT, endpoints, fetch
-from harness import FAST, NET, RAFT_PORT, Cluster, Member, b64, check, wait_for
+from harness import FAST, NET, RAFT_PORT, Cluster, Member, b64, check, stopped, wait_for
 from mending import check_runs, wait_state
 from scenarios_repair import NOT_SCRUBBING, fill_tables, is_served, value_at
 
@@ -159,11 +158,9 @@ def scenario_doctor_while_the_members_change(context: "Context") -> None:
         grow_from_one(cluster)
         asked = cluster.leader()
         old = next(member for member in cluster.members if member is not asked)
-        old.process.child.send_signal(signal.SIGSTOP)
         cluster.members.append(new := Member(cluster, old.ordinal))
         new.address, new.data_dir, new.log = f"{NET}.51", cluster.folder / "new", cluster.folder / "new.log"
         new.environment["WHITEWATER_PEERS"] = ",".join(f"{m.name}={m.address}:{RAFT_PORT}" for m in cluster.members if m is not old)
-        new.start()
 
         def is_replaced() -> bool:
             report = asked.get("/whitewater/doctor").body.decode()
@@ -171,7 +168,9 @@ def scenario_doctor_while_the_members_change(context: "Context") -> None:
                 return False  # The new member has answered too late, so its name may not be known yet.
             check(re.findall(r"cluster (?:of|has) (\d+)", report) == ["3"], f"doctor miscounts the members: {report}")
             return f"{old.address}:{RAFT_PORT}" not in report
-        wait_for("the old machine has left the cluster", is_replaced, 40)
+        with stopped(old.process):
+            new.start()
+            wait_for("the old machine has left the cluster", is_replaced, 40)
 
 
 def scenario_a_damaged_single_member_takes_nobody_in(context: "Context") -> None:

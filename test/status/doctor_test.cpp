@@ -566,7 +566,7 @@ TEST_CASE("S174: a member and its replacement count once also while neither answ
   SECTION("by address, because its name is not known yet") { replacement.name = replacement.address; }
   in.peers.push_back(replacement);
   CHECK(of_subject(in, "bootstrap", Severity::warning).empty());
-  // Neither is advised to be removed, because it is not known which of them will stay.
+  // `doctor` advises removing neither member, because it cannot tell which of the two is the replacement.
   for (const Finding& finding : status::diagnose(in)) CHECK_FALSE(finding.next_step.starts_with("wait"));
 
   in.peers.back() = {"whitewater-3", "whitewater-3.x:8090", "unreachable", false, "does not answer", {}};

@@ -32,7 +32,8 @@ status::DoctorInput::Bootstrap bootstrap_facts(const Parts& parts, const std::ve
     facts.other_cluster = base::to_hex(status.other_cluster);
     facts.rivalry = status.reason;
   }
-  // The configuration may have changed while the members were asked, and the number must agree with their rows.
+  // The member count comes from `rows`, which has one status row for each member that was queried. The current Raft
+  // configuration could disagree with `rows`, because a member may have joined or left during those queries.
   if (parts.peering->member && !parts.peering->member->replica.node().configuration().members().empty())
     facts.members = rows.size();
   return facts;
