@@ -524,10 +524,8 @@ void add_wanted(const DoctorInput& in, Findings& findings) {
   const std::string wanted = std::to_string(in.members_wanted);
   const std::size_t members = lasting_members(in);
   if (members != in.members_wanted) {
-    std::vector<std::string> names{in.name};
-    for (const auto& peer : in.peers) {
-      if (!is_being_replaced(in, peer)) names.push_back(peer.name);
-    }
+    std::vector<std::string> names = lasting_peer_names(in);
+    names.insert(names.begin(), in.name);
     found.push_back(
         {Severity::problem, members_subject,
          "the cluster has " + std::to_string(members) + " members instead of " + wanted + ": " + joined(names),

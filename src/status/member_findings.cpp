@@ -35,11 +35,14 @@ bool is_being_replaced(const DoctorInput& input, const DoctorInput::Peer& peer) 
          });
 }
 
-std::size_t lasting_members(const DoctorInput& input) {
-  std::size_t leaving = 0;
+std::vector<std::string> lasting_peer_names(const DoctorInput& input) {
+  std::vector<std::string> names;
   std::vector<const DoctorInput::Peer*> counted;  // the unreachable members that are included in the result
   for (const DoctorInput::Peer& peer : input.peers) {
-    if (peer.is_reachable) continue;
+    if (peer.is_reachable) {
+      names.push_back(peer.name);
+      continue;
+    }
     // With discovery by one DNS name, a member whose container was removed by a scale-in remains in the Raft
     // configuration as a learner for a while. So an unreachable learner is not counted there.
     const bool is_scaled_in = input.discovery.method == "dns-name" && !peer.votes;
@@ -48,12 +51,15 @@ std::size_t lasting_members(const DoctorInput& input) {
     const bool is_counted = std::ranges::any_of(counted, [&](const DoctorInput::Peer* other) {
       return takes_same_place(input, peer, other->name, other->address);
     });
-    if (is_being_replaced(input, peer) || is_scaled_in || is_counted) {
-      ++leaving;
-    } else {
-      counted.push_back(&peer);
-    }
+    if (is_being_replaced(input, peer) || is_scaled_in || is_counted) continue;
+    counted.push_back(&peer);
+    names.push_back(peer.name);
   }
+  return names;
+}
+
+std::size_t lasting_members(const DoctorInput& input) {
+  const std::size_t leaving = input.peers.size() - lasting_peer_names(input).size();
   return input.bootstrap.members - std::min(input.bootstrap.members, leaving);
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "status/doctor.hpp"
@@ -11,6 +12,8 @@ namespace whitewater::status {
 
 // This peer does not answer, and a member that does has its name or its address.
 [[nodiscard]] bool is_being_replaced(const DoctorInput& input, const DoctorInput::Peer& peer);
+// The names of the other members that lasting_members() counts.
+[[nodiscard]] std::vector<std::string> lasting_peer_names(const DoctorInput& input);
 // The number of members that the cluster is meant to have: a member and its replacement count once. Zero without a cluster.
 [[nodiscard]] std::size_t lasting_members(const DoctorInput& input);
 

@@ -573,6 +573,25 @@ TEST_CASE("S174: a member and its replacement count once also while neither answ
   CHECK(only(in, "bootstrap", Severity::warning).text.starts_with("the cluster has 4 members"));
 }
 
+TEST_CASE("doctor names the same members that it counts") {
+  DoctorInput in = ready_member();
+  in.bootstrap.members = 4;
+  in.members_wanted = 5;
+  DoctorInput::Peer extra{"whitewater-3", "127.0.0.1:8090", "unreachable", false, "does not answer", {}};
+  SECTION("a member and its replacement are both unreachable") {
+    in.peers.back().role = "unreachable";
+    in.peers.back().is_reachable = false;
+    extra.name = in.peers.back().name;
+  }
+  SECTION("a learner was scaled in") {
+    in.discovery.method = "dns-name";
+    extra.votes = false;
+  }
+  in.peers.push_back(extra);
+  CHECK(only(in, "members", Severity::problem).text ==
+        "the cluster has 3 members instead of 5: whitewater-0, whitewater-1, whitewater-2");
+}
+
 TEST_CASE("a list of peers that lacks a member is to be completed, and no larger number of founders is advised alone") {
   DoctorInput in = ready_member();
   in.discovery.method = "static";
