@@ -33,6 +33,17 @@ net::Awaitable<base::Result<void>> send(BackupService::SnapshotStream* stream, R
   co_return base::Result<void>();
 }
 
+// A store that has applied no entry cannot be compared with another one, so its snapshot would wait for its proof forever.
+// An empty file is no answer either, because it could replace a good backup.
+Guard::Refusal refusal_of_empty_store(const ReplicaAccess* replica) {
+  if (replica == nullptr || replica->is_store_damaged() || !replica->store().applied_index().is_zero()) return {};
+  api::Status refusal = api::to_status(api::Error::no_leader);
+  refusal.reason = replica->node().last_entry().index.is_zero()
+                       ? "this member has never received any data, so it has nothing to save; ask another one"
+                       : "this member has not applied any entry of its log yet; ask another one, or try again";
+  return refusal;
+}
+
 }  // namespace
 
 void BackupService::set_rate(std::uint64_t bytes_per_s) {
@@ -78,6 +89,7 @@ net::Awaitable<StreamEnd> BackupService::snapshot(SnapshotStream* stream, CallCo
   if (auto refused = co_await host_.guard().admit(&context->caller, administrator("Snapshot"))) {
     co_return std::move(*refused);
   }
+  if (auto refused = refusal_of_empty_store(host_.replica())) co_return std::move(*refused);
   if (auto refused = host_.guard().refusal_of(calls::snapshot)) co_return std::move(*refused);
   if (saves_ == saves_max) co_return api::to_status(api::Error::too_many_requests);
   Audit audit(host_.guard(), context->caller, "Snapshot");

@@ -150,7 +150,10 @@ class Site:
             if may_restart and "--serve-before-catch-up" in result.stderr:
                 self.stop(machine)
                 self.start(machine, "--serve-before-catch-up")
-            self.insist("snapshot save again", save)
+            self.insist("snapshot save again", save, done_if_it_says="has never received any data")
+            if not file.exists():
+                self.step(f"({machine.name} has nothing to save)")
+                return set()
         return {key.decode() for key in KEY_PATTERN.findall(file.read_bytes())}
 
     def force(self, machine: Machine, held: set[str]) -> None:

@@ -100,6 +100,27 @@ def scenario_an_older_trial_with_data(context: "Context") -> None:
         check(stray.cluster_id() != real[0].cluster_id(), "the trial's data was given up without the operator")
 
 
+def scenario_no_snapshot_of_a_member_without_data(context: "Context") -> None:
+    """A member with a new disk has found a cluster without a majority, so it receives nothing. An operator who tries to save it is
+    told so, and an earlier file of the same name is not replaced by an empty snapshot."""
+    with Cluster(context, environment=QUICK) as cluster:
+        cluster.start()
+        cluster.put("real", "yes")
+        _, gone, empty = cluster.members
+        file = empty.data_dir.parent / "saved.db"
+        save = ("snapshot", "save", file, "--endpoints", endpoints([empty]))
+        run(context, *save)
+        saved = file.read_bytes()
+        gone.kill()
+        empty.kill()
+        shutil.rmtree(empty.data_dir)
+        empty.start("--serve-before-catch-up")
+        wait_for("the member has found its cluster", lambda: b"not a member" in getattr(empty.get("/readyz"), "body", b""), 30)
+        refusal = run(context, *save, code=3)
+        check("has never received any data" in refusal, f"the refusal does not name its cause: {refusal}")
+        check(file.read_bytes() == saved, "the earlier snapshot was replaced")
+
+
 def grow_from_one(cluster: Cluster) -> None:
     """The founder runs alone at one address, and then with the others at another one."""
     founder = cluster.members[0]
