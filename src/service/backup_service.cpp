@@ -33,8 +33,10 @@ net::Awaitable<base::Result<void>> send(BackupService::SnapshotStream* stream, R
   co_return base::Result<void>();
 }
 
-// A store that has applied no entry cannot be compared with another one, so its snapshot would wait for its proof forever.
-// An empty file is no answer either, because it could replace a good backup.
+// Refuses the snapshot request if this member has not applied any Raft log entry yet. Before send_file() sends the
+// final checksum, it waits until the store has been compared with other members (Host::await_proof). That comparison
+// never runs for an empty store, so the request would hang. Sending an empty snapshot without the comparison would be
+// unsafe, because the client could overwrite a good backup file with it.
 Guard::Refusal refusal_of_empty_store(const ReplicaAccess* replica) {
   if (replica == nullptr || replica->is_store_damaged() || !replica->store().applied_index().is_zero()) return {};
   api::Status refusal = api::to_status(api::Error::no_leader);

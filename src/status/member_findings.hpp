@@ -10,9 +10,10 @@
 
 namespace whitewater::status {
 
-// This peer does not answer, and a member that does has its name or its address.
+// Returns true if `peer` is unreachable, and a reachable member has taken over its name or its address.
 [[nodiscard]] bool is_being_replaced(const DoctorInput& input, const DoctorInput::Peer& peer);
-// The names of the other members that lasting_members() counts.
+// Returns the names of the peers that are expected to stay in the cluster; this member's own name is not included. An
+// unreachable peer is left out if another member replaces it, or if a scale-in has removed it.
 [[nodiscard]] std::vector<std::string> lasting_peer_names(const DoctorInput& input);
 // The number of members that the cluster is meant to have: a member and its replacement count once. Zero without a cluster.
 [[nodiscard]] std::size_t lasting_members(const DoctorInput& input);
