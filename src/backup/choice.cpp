@@ -96,6 +96,9 @@ Moment moment_of(const InputFolder& folder, const Catalog& catalog, const std::v
 // Empty: the backup is known to have been up to date at that time.
 std::string doubt_about(const Moment& moment, Time time) {
   if (moment.is_current_at(time)) return {};
+  if (moment.is_behind) {
+    return "the backup was still catching up at that time, so writes from before it are missing: choose with --revision";
+  }
   if (!moment.next_time) {
     return fmt::format(
         "the backup of this cluster ends at {}, before that time. Writes in between, if any, are missing",

@@ -116,6 +116,8 @@ OutputFile::OutputFile(std::string path)
     throw base::FatalError(base::ExitCode::data_directory, "another process is writing " + path_);
   }
   if (::ftruncate(fd_.get(), 0) != 0) fail_on("empty", path_);
+  // A leftover file may have a wider mode. Some file systems have no modes, so a failure is ignored.
+  (void)::fchmod(fd_.get(), 0600);
 }
 
 OutputFile::~OutputFile() {

@@ -23,7 +23,8 @@ class Timeline {
     const bool is_copy = continues(increment.to) && increment.from != last_->at;
     if (is_copy) return;
     const bool is_empty = increment.records.empty() && increment.table_changes.empty();
-    step(file, {increment.to, time}, continues(increment.from), is_empty);
+    step(file, {.at = increment.to, .time = time, .is_behind = increment.has_more}, continues(increment.from),
+         is_empty);
   }
   void on_damage(std::string damage) {
     if (last_ && last_->obstacle.empty()) last_->obstacle = std::move(damage);

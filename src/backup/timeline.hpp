@@ -10,6 +10,9 @@
 
 namespace whitewater::backup {
 
+// A backup that keeps up leaves no longer silence without a note that nothing has changed.
+inline constexpr auto silence_max = std::chrono::seconds(2);
+
 // The last state that the backup had received by a time, and what it received next.
 struct Moment {
   Cursor at;
@@ -18,12 +21,11 @@ struct Moment {
   kv::Revision next_revision = 0;
   bool is_quiet = false;   // nothing has changed until next_time
   std::string obstacle{};  // the gap or the damage that follows; empty: none
+  bool is_behind = false;  // the member had more changes to send
 
   // The backup is known to have been up to date at this time, which lies before next_time.
   [[nodiscard]] bool is_current_at(Time wanted) const {
-    // A running backup leaves no longer silence without a note that nothing has changed.
-    constexpr auto silence_max = std::chrono::seconds(2);
-    return is_quiet || wanted - time <= silence_max;
+    return !is_behind && (is_quiet || wanted - time <= silence_max);
   }
 };
 

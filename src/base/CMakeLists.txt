@@ -4,7 +4,7 @@ ww_library(ww_base SOURCES assert.cpp crc32c.cpp error.cpp fair_queue.cpp host_p
 find_package(OpenSSL REQUIRED COMPONENTS Crypto)
 ww_library(ww_sha256 SOURCES sha256.cpp LINK ww_base OpenSSL::Crypto)
 # Boost.JSON's own sources, compiled once, and JSON that people write.
-ww_library(ww_json SOURCES boost_json.cpp json_text.cpp)
+ww_library(ww_json SOURCES boost_json.cpp json_text.cpp yaml_text.cpp)
 # The allocator of the members and of the simulator.
 add_library(ww_aligned_alloc OBJECT aligned_alloc.cpp)
 add_library(ww_jemalloc INTERFACE)

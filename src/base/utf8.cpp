@@ -1,11 +1,38 @@
 #include "base/utf8.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "base/text.hpp"
 
 namespace whitewater::base {
+namespace {
+
+struct Character {
+  std::string_view bytes;
+  std::optional<std::uint32_t> point;  // nothing: it is one byte that is no UTF-8
+};
+
+// Takes the first character off `text`, which is not empty.
+Character take_character(std::string_view& text) {
+  const std::size_t size = static_cast<unsigned char>(text.front()) < 0x80 ? 1 : utf8_sequence_length(text);
+  const std::string_view bytes = text.substr(0, std::max<std::size_t>(size, 1));
+  text.remove_prefix(bytes.size());
+  return {bytes, size == 0 ? std::nullopt : std::optional(code_point_of(bytes))};
+}
+
+std::string as_hex_escapes(std::string_view bytes) {
+  return hex_escaped(bytes, [](unsigned char) { return false; });
+}
+
+// The controls of ASCII and of Latin-1, and the marks that turn the direction of a text.
+bool is_control(std::uint32_t point) {
+  return point < 0x20 || (point >= 0x7F && point < 0xA0) || (point >= 0x202A && point <= 0x202E) ||
+         (point >= 0x2066 && point <= 0x2069);
+}
+
+}  // namespace
 
 std::size_t utf8_sequence_length(std::string_view text) {
   const auto byte = [&text](std::size_t i) -> unsigned {
@@ -46,13 +73,43 @@ bool is_printable(std::uint32_t point) {
 std::string key_text(std::string_view key) {
   std::string text;
   while (!key.empty()) {
-    const std::size_t size = static_cast<unsigned char>(key.front()) < 0x80 ? 1 : utf8_sequence_length(key);
-    const std::string_view sequence = key.substr(0, std::max<std::size_t>(size, 1));
-    const bool is_plain = size != 0 && sequence != "\\" && is_printable(code_point_of(sequence));
-    text += is_plain ? std::string(sequence) : hex_escaped(sequence, [](unsigned char) { return false; });
-    key.remove_prefix(sequence.size());
+    const auto [bytes, point] = take_character(key);
+    text += point && bytes != "\\" && is_printable(*point) ? std::string(bytes) : as_hex_escapes(bytes);
   }
   return text;
+}
+
+std::string escape_controls(std::string_view text, std::string_view kept) {
+  std::string out;
+  while (!text.empty()) {
+    const auto [bytes, point] = take_character(text);
+    const bool is_plain = point && (!is_control(*point) || kept.find(bytes) != std::string_view::npos);
+    out += is_plain ? std::string(bytes) : as_hex_escapes(bytes);
+  }
+  return out;
+}
+
+std::string printable_json(std::string_view json) {
+  std::string out;
+  while (!json.empty()) {
+    const auto [bytes, decoded] = take_character(json);
+    const std::uint32_t point = decoded.value_or(0xFFFF);
+    // Beyond U+FFFF, JSON would need a surrogate pair, which YAML does not read. No control lies there.
+    if (point < 0x7F || point > 0xFFFF || is_printable(point)) {
+      out += bytes;
+      continue;
+    }
+    out += "\\u";
+    for (int shift = 12; shift >= 0; shift -= 4) out += std::string_view("0123456789abcdef")[(point >> shift) & 0xF];
+  }
+  return out;
+}
+
+bool is_text(std::string_view value) {
+  while (!value.empty()) {
+    if (take_character(value).point.value_or(0) == 0) return false;
+  }
+  return true;
 }
 
 }  // namespace whitewater::base

@@ -20,5 +20,12 @@ namespace whitewater::base {
 // A key as people read it: a backslash, and each byte of what is not printable, becomes \xNN. No two keys get the same text,
 // and none can steer a terminal.
 [[nodiscard]] std::string key_text(std::string_view key);
+// Control characters other than `kept`, and bytes that are no UTF-8, become \xNN, so that a terminal obeys none.
+[[nodiscard]] std::string escape_controls(std::string_view text, std::string_view kept = {});
+// Returns the same JSON with \uNNNN for each character that a terminal would obey or hide.
+[[nodiscard]] std::string printable_json(std::string_view json);
+
+// Returns whether the value is UTF-8 without a zero byte.
+[[nodiscard]] bool is_text(std::string_view value);
 
 }  // namespace whitewater::base

@@ -9,7 +9,8 @@ ww_library(ww_cli COLD
           fitted_table.cpp quota_commands.cpp quota_table.cpp standby_commands.cpp standby_report.cpp top_commands.cpp top_report.cpp
           backup_commands.cpp continuous_backup.cpp force_new_cluster.cpp increment_source.cpp restore_push.cpp
           snapshot_keeper.cpp snapshot_restore.cpp snapshot_status.cpp snapshot_verification.cpp
-          undo/commands.cpp undo/diff.cpp undo/history.cpp undo/plan_report.cpp undo/session.cpp undo/undo.cpp undo/wording.cpp
+          undo/commands.cpp undo/diff.cpp undo/history.cpp undo/plan_report.cpp undo/plan_run.cpp undo/session.cpp undo/undo.cpp
+          undo/wording.cpp keys/commands.cpp keys/del.cpp keys/edit.cpp keys/ls.cpp keys/transfer.cpp
   LINK ww_backup ww_client ww_core_types ww_kv ww_log_io ww_restored_data ww_undo_io ww_version)
 
 # The two that ask DNS or the Kubernetes API as a member does. main() hands them to the table.

@@ -15,6 +15,7 @@ using client::not_etcds_answer;
 using client::reading;
 using client::writing;
 
+inline constexpr const char* unknown_write = "The write may or may not have been applied; read the key to find out.";
 inline constexpr const char* safe_to_repeat = "It may or may not have been done; it is safe to repeat the command.";
 
 // The line's target, ready for calls: checks the files of TLS, and reads the password's file or asks the terminal.

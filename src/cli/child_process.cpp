@@ -42,13 +42,13 @@ void cut_at_zero(std::vector<std::string>& texts) {
 }  // namespace
 
 ChildEnd run_child(const std::vector<std::string>& command,
-                   const std::vector<std::pair<std::string, std::string>>& variables) {
+                   const std::vector<std::pair<std::string, std::string>>& variables, bool shares_input) {
   std::vector<std::string> arguments = command;
   std::vector<std::string> environment = child_environment(variables);
   cut_at_zero(environment);
   posix_spawn_file_actions_t files;
   ::posix_spawn_file_actions_init(&files);
-  ::posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  if (!shares_input) ::posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
   pid_t child = 0;
   const int code = ::posix_spawnp(&child, arguments.front().c_str(), &files, nullptr, pointers_to(arguments).data(),
                                   pointers_to(environment).data());

@@ -1,4 +1,4 @@
-// Runs the command that watch and lock were given, with more environment variables, until it ends.
+// Runs the command that watch and lock were given, or an editor, with more environment variables, until it ends.
 #pragma once
 
 #include <string>
@@ -12,8 +12,9 @@ struct ChildEnd {
   std::string problem;  // "" with exit code 0
 };
 
-// stdin is empty; stdout and stderr are those of this process.
+// stdin is empty unless `shares_input`; stdout and stderr are those of this process.
 [[nodiscard]] ChildEnd run_child(const std::vector<std::string>& command,
-                                 const std::vector<std::pair<std::string, std::string>>& variables);
+                                 const std::vector<std::pair<std::string, std::string>>& variables,
+                                 bool shares_input = false);
 
 }  // namespace whitewater::cli

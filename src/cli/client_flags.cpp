@@ -133,6 +133,7 @@ Output read_output(const Settings& settings) {
   const std::string word = options::folded(form);
   if (word == "simple") return Output::simple;
   if (word == "json") return Output::json;
+  if (word == "yaml" && line.command->name == "export") return Output::simple;
   if (word != "table") throw is_not("--output", form, "simple|table|json", EtcdctlExit::feature);
   if (!line.is_etcdctl()) return Output::table;
   if (is_typed) throw WrongLine{"--output: this command has no table", EtcdctlExit::feature};
@@ -176,6 +177,7 @@ Flags client_flags() {
       with_variable("--peer-trusted-ca-file", "FILE", "WHITEWATER_PEER_TRUSTED_CA_FILE",
                     "authorities of the members' certificates")};
   flag_in(flags, "--endpoints").is_repeated = true;
+  flag_in(flags, "--output").alias = "-o";
   return flags;
 }
 

@@ -16,7 +16,11 @@ Data
   put KEY VALUE       write a value ("-": from standard input)
   get KEY             read a key; --prefix, --rev N, --limit N, --keys-only, --value-only, --count-only, --serializable,
                       --expect VALUE (exit code 1 unless it is that)
-  del KEY             delete a key; --prefix
+  del KEY             delete a key; --prefix, --dry-run
+  ls [PREFIX]         list one level of keys, with counts and sizes; --tree
+  edit KEY            change a value in $EDITOR
+  export SELECTION    print keys and values as YAML or JSON
+  import FILE         write the keys of such a file, after a plan
   watch KEY           print each change; --prefix, --rev N, -- COMMAND runs for each
   txn                 several requests together, if conditions hold; from standard input
   compact REVISION    remove the history before a revision
@@ -25,17 +29,18 @@ Data
   elect NAME VALUE    the same for an office that shows its holder; --listen
 
 Mistakes
-  history SELECTION   the changes of some keys with revision and time, and their bursts
+  history SELECTION   the changes of some keys with revision and time, and their bursts; -p shows the values
   diff SELECTION      what was added, changed and deleted --since a point
-  undo SELECTION      bring keys back as they were at a point (--to), while the cluster goes on
+  undo SELECTION      take back a --revision, or bring keys back as they were at a point (--to), while the cluster goes on
 
 Cluster
   members             the members: name, id, role, term, commit index, address, log strategy, reactor
-  member add ADDRESS  ask a process to join; member remove NAME, member promote NAME
+  member add ADDRESS  ask a process to join; member remove NAME, member promote NAME, member list
   membership history  who joined, was promoted or removed, when and why
   scale --to N        take the members with ordinals from N on out, before their pods are removed
   drain               prepare a member for its stop: not ready any more, leadership handed over
   status              each endpoint's own state
+  endpoint status     the same
   doctor              why a member is not ready, and the next step; exit code 1: there is a problem; --members N
   check               have all members read and compare their data now; exit code 1: not all are known to be whole
   top [PREFIX]        who uses the cluster: the largest and busiest prefixes, and the busiest clients
@@ -72,7 +77,7 @@ Member
 Flags of the client commands
   --endpoints LIST    host:port,... to talk to (default WHITEWATER_ENDPOINTS, else 127.0.0.1:8090); the next one is tried
                       when that is safe: for reads always, for writes only if nothing can have been changed
-  --output FORM       simple, table or json (default WHITEWATER_OUTPUT; json is the API's own answer)
+  -o, --output FORM   simple, table or json (default WHITEWATER_OUTPUT; json is the API's own answer)
   --timeout TIME      longest time for the whole command (default 10s)
   --cacert FILE       authority of the servers' certificates; with it, with --cert FILE and --key FILE, or with https://
                       before an endpoint, the connection has TLS (COMMAND --help lists all flags of TLS)
@@ -99,9 +104,9 @@ const CommandTable& command_table() {
   static const CommandTable table = [] {
     CommandTable made{{}, overview};
     for (const auto family :
-         {kv_commands, watch_commands, undo_commands, lease_commands, lock_commands, status_commands, check_commands,
-          top_commands, quota_commands, membership_commands, access_commands, backup_commands, standby_commands,
-          release_commands, local_commands, log_commands, help_commands}) {
+         {kv_commands, key_commands, watch_commands, undo_commands, lease_commands, lock_commands, status_commands,
+          check_commands, top_commands, quota_commands, membership_commands, access_commands, backup_commands,
+          standby_commands, release_commands, local_commands, log_commands, help_commands}) {
       for (Command& command : family()) made.commands.push_back(std::move(command));
     }
     return made;

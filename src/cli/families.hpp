@@ -6,7 +6,8 @@
 
 namespace whitewater::cli {
 
-[[nodiscard]] Commands kv_commands();          // put, get, del, txn, compact
+[[nodiscard]] Commands kv_commands();          // put, get, txn, compact
+[[nodiscard]] Commands key_commands();         // del, ls, edit, export, import; in the folder keys
 [[nodiscard]] Commands watch_commands();       // watch
 [[nodiscard]] Commands undo_commands();        // history, diff, undo; in the folder undo
 [[nodiscard]] Commands lease_commands();       // lease

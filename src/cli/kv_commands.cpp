@@ -1,4 +1,6 @@
-// The commands put, get, del, txn and compact. The flags of the first three are in data_flags.cpp, which txn shares.
+// The commands put, get, txn and compact. The flags of the first two are in data_flags.cpp, which txn shares.
+#include <unistd.h>
+
 #include "base/utf8.hpp"
 #include "cli/ask.hpp"
 #include "cli/client_flags.hpp"
@@ -12,8 +14,6 @@
 
 namespace whitewater::cli {
 namespace {
-
-constexpr const char* unknown_write = "The write may or may not have been applied; read the key to find out.";
 
 int run_put(const Line& line) {
   etcdserverpb::PutRequest put = put_request_of(line);
@@ -29,7 +29,7 @@ int run_put(const Line& line) {
   return finish(line, format_answer(line.output, response, body));
 }
 
-// Raw bytes, or a table.
+// Raw bytes, or a table. A terminal gets no control characters.
 std::string format_range(const Line& line, const etcdserverpb::RangeResponse& range) {
   if (line.is_on("--count-only")) return std::to_string(range.count()) + "\n";
   if (line.output == Output::table) {
@@ -45,7 +45,7 @@ std::string format_range(const Line& line, const etcdserverpb::RangeResponse& ra
     if (!line.is_on("--value-only")) out.append(kv.key()).append("\n");
     if (!line.is_on("--keys-only")) out.append(kv.value()).append("\n");
   }
-  return out;
+  return ::isatty(STDOUT_FILENO) == 1 ? escape_controls(out, "\n\t") : out;
 }
 
 int run_get(const Line& line) {
@@ -64,16 +64,6 @@ int run_get(const Line& line) {
     return complain(CliExit::not_found, "the key holds another value than --expect");
   }
   return CliExit::ok;
-}
-
-int run_del(const Line& line) {
-  const etcdserverpb::DeleteRangeRequest request = delete_request_of(line);
-  const std::string body =
-      body_of(line, call(connect(line), writing("/etcdserverpb.KV/DeleteRange"), request), unknown_write);
-  const auto response = response_in<etcdserverpb::DeleteRangeResponse>(body, CliExit::failure,
-                                                                       "the server's answer is no delete response");
-  if (!print(format_answer(line.output, response, body))) return CliExit::failure;
-  return response.deleted() == 0 ? CliExit::not_found : CliExit::ok;
 }
 
 int run_txn(const Line& line) {
@@ -157,9 +147,6 @@ Commands kv_commands() {
                    "  whitewater get greeting --expect hello        (for scripts)\n"
                    "Exit code 1: no such key, or another value than --expect.",
                    {{"--expect", "VALUE", "exit code 1 unless the key holds exactly this value"}}),
-      data_command(
-          del_row(), run_del, "Deletes a key, or all keys that start with a prefix; prints how many were deleted.",
-          "Examples:\n  whitewater del greeting\n  whitewater del --prefix /users/\nExit code 1: nothing to delete."),
       etcdctl_command(
           {"txn",
            "Carries out requests from standard input together, or others if a condition fails.",
@@ -170,8 +157,7 @@ Commands kv_commands() {
            run_txn,
            {},
            {{"--interactive", "", "say what the next lines are for", "-i"}}}),
-      compact_command("compact"),
-      compact_command("compaction")};
+      compact_command("compact"), compact_command("compaction")};
 }
 
 }  // namespace whitewater::cli

@@ -124,7 +124,7 @@ CliText text_without_command(const CommandTable& table, WordSpan words, const Pr
     names.push_back(command.name.substr(first.size() + 1));
   }
   if (members.empty()) {
-    const auto nearest = options::nearest_name(first, known);
+    const auto nearest = first == "revert" ? "undo --revision" : options::nearest_name(first, known);
     return text_of({"unknown command \"" + first + "\"" + (nearest ? "; did you mean " + *nearest + "?" : "")}, {""});
   }
   const Command group{.name = first, .style = members.front()->style};
@@ -172,7 +172,10 @@ Line parse_arguments(const Command& command, WordSpan behind, const Process& pro
   if (line.wants_help) return line;
   for (const std::string& word : line.words) {
     if (!looks_like_flag(line, word)) continue;
-    throw WrongLine{"there is no flag " + word + "; if it is an argument, write -- before it", EtcdctlExit::error};
+    const bool is_form = (word == "-w" || word.starts_with("--write-out")) && line.values.contains("--output");
+    throw WrongLine{"there is no flag " + word +
+                        (is_form ? "; this command has --output" : "; if it is an argument, write -- before it"),
+                    EtcdctlExit::error};
   }
   if (mark != behind.end()) {
     const bool is_child = usage_of(command).ends_with("[-- COMMAND...]");

@@ -6,14 +6,9 @@
 #include <ctime>
 
 #include "base/ids.hpp"
-#include "base/text.hpp"
 #include "base/utf8.hpp"
 
 namespace whitewater::cli {
-
-std::string escape_controls(std::string_view text) {
-  return base::hex_escaped(text, [](unsigned char byte) { return byte >= 0x20 && byte != 0x7F; });
-}
 
 namespace {
 

@@ -5,13 +5,13 @@
 #include <string>
 #include <vector>
 
+#include "base/utf8.hpp"
 #include "cli/command.hpp"
 #include "status/member_table.hpp"
 
 namespace whitewater::cli {
 
-// Control characters become \xNN, so that a terminal obeys none.
-[[nodiscard]] std::string escape_controls(std::string_view text);
+using base::escape_controls;
 
 // Columns as wide as their widest cell, two blanks between them; control characters are shown as \xNN. Widths count
 // code points, which is right for everything but wide scripts.

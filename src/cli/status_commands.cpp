@@ -141,6 +141,9 @@ int run_alarm_disarm(const Line& line) {
 }  // namespace
 
 Commands status_commands() {
+  const auto etcdctl_spelling = [](const char* name, const std::string& own, int (*run)(const Line&)) {
+    return client_command({.name = name, .summary = "The same as `" + own + "`.", .run = run, .shows_table = true});
+  };
   return {client_command({.name = "members",
                           .summary = "Shows the members of the cluster, as the first endpoint that answers sees them.",
                           .examples = "Examples:\n  whitewater members\n  whitewater members --output json",
@@ -152,6 +155,8 @@ Commands status_commands() {
                                       "Exit code 3: an endpoint did not answer.",
                           .run = run_status,
                           .shows_table = true}),
+          etcdctl_spelling("member list", "members", run_members),
+          etcdctl_spelling("endpoint status", "status", run_status),
           client_command({"doctor",
                           "Explains why a member is not ready, and what would hurt later: cause and next step.",
                           "Examples:\n  whitewater doctor\n  kubectl exec whitewater-2 -- whitewater doctor\n"

@@ -52,10 +52,7 @@ status::Top top_in(const std::string& body) {
 
 // A member that is damaged or has not caught up answers without prefixes. Its answer counts only if no later endpoint has them.
 client::Outcome ask_for_top(const Line& line, const client::Target& target, std::uint64_t rows) {
-  std::string path = fmt::format("{}?rows={}&prefix=", status::TopPage::path, rows);
-  for (const char byte : line.words.empty() ? std::string() : line.words.front()) {
-    path += fmt::format("%{:02X}", static_cast<unsigned char>(byte));
-  }
+  const std::string path = top_target(line.words.empty() ? std::string() : line.words.front(), rows);
   const client::Request request{.path = path, .path_beside = path};
   const auto deadline = target.deadline();
   const auto has_prefixes = [](const client::Outcome& outcome) {

@@ -11,6 +11,7 @@
 #include "base/utf8.hpp"
 #include "cli/print.hpp"
 #include "cli/quota_table.hpp"
+#include "status/router.hpp"
 
 namespace whitewater::cli {
 namespace {
@@ -146,6 +147,12 @@ std::string format_top_screen(const status::Top& top, std::size_t lines, Width w
     std::string text = format_tables(top, rows, rows, width);
     if (rows == 1 || static_cast<std::size_t>(std::ranges::count(text, '\n')) <= lines) return text;
   }
+}
+
+std::string top_target(std::string_view prefix, std::uint64_t rows) {
+  std::string target = fmt::format("{}?rows={}&prefix=", status::TopPage::path, rows);
+  for (const char byte : prefix) target += fmt::format("%{:02X}", static_cast<unsigned char>(byte));
+  return target;
 }
 
 }  // namespace whitewater::cli

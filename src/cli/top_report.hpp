@@ -14,4 +14,7 @@ namespace whitewater::cli {
 // With as many rows as these lines hold.
 [[nodiscard]] std::string format_top_screen(const status::Top& top, std::size_t lines, Width width);
 
+// Returns the path and the query that ask a member for its report on the keys with this prefix.
+[[nodiscard]] std::string top_target(std::string_view prefix, std::uint64_t rows);
+
 }  // namespace whitewater::cli

@@ -85,6 +85,18 @@ Outcome call(const Target& target, const Request& request, Clock::time_point dea
   return all;
 }
 
+Outcome call_in_either_protocol(Endpoint& endpoint, const Request& request, Clock::time_point deadline) {
+  const auto is_from_api = [](const Outcome& outcome) {
+    return outcome.is_done() || outcome.problem.find("etcdserver: ") != std::string::npos;
+  };
+  Outcome as_json = call({{endpoint}}, request, deadline);
+  if (is_from_api(as_json) || Clock::now() >= deadline) return as_json;
+  endpoint.speaks_grpc = true;
+  Outcome by_grpc = call({{endpoint}}, request, deadline);
+  endpoint.speaks_grpc = is_from_api(by_grpc);
+  return endpoint.speaks_grpc ? std::move(by_grpc) : std::move(as_json);
+}
+
 Outcome call_beside(const Target& target, const Request& request, Clock::time_point deadline) {
   Outcome row = call(target, {std::string(status::own_row_target)}, deadline);
   if (row.fate == Fate::unreachable) return row;

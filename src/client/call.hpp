@@ -37,6 +37,9 @@ struct Outcome {
 [[nodiscard]] inline Outcome call(const Target& target, Method method, const Message& request) {
   return call(target, request_of(method, request), target.deadline());
 }
+// Sends a read as JSON, and by gRPC if that brings no answer of the API: etcd's gateway may be off or on another port, and
+// it refuses a client certificate where there are users. `endpoint` then speaks the protocol that the outcome came by.
+[[nodiscard]] Outcome call_in_either_protocol(Endpoint& endpoint, const Request& request, Clock::time_point deadline);
 
 // A request that a member accepts only from its own machine or pod, for the member behind the endpoint. It goes by the
 // member's local socket. If the member runs elsewhere, or the caller is known by its certificate, it goes over the

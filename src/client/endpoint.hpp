@@ -43,6 +43,8 @@ struct Endpoint {
   std::optional<TlsSettings> tls;          // nullopt: plain
   std::optional<MemberSettings> member{};  // in place of `tls`
   std::optional<Login> login{};
+  // The methods of the API are called by gRPC, and not as JSON. The body of a successful answer is then protobuf.
+  bool speaks_grpc = false;
 };
 [[nodiscard]] inline std::string describe(const Endpoint& endpoint) { return describe(endpoint.address); }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "client/connection.hpp"
+#include "client/grpc.hpp"
 #include "client/response_parser.hpp"
 #include "net/http/local_door_name.hpp"
 
@@ -63,6 +64,7 @@ std::string request_text(const std::string& host, const Request& request, const 
 }
 
 HttpAnswer http_call(const Endpoint& endpoint, const Request& request, Clock::time_point deadline) {
+  if (endpoint.speaks_grpc) return grpc_call(endpoint, request, deadline);
   auto connection = open_connection(endpoint, deadline);
   if (auto* problem = std::get_if<HttpProblem>(&connection)) return std::move(*problem);
   return converse(std::get<Socket>(connection), describe(endpoint), request, deadline);

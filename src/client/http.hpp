@@ -29,6 +29,7 @@ inline constexpr std::size_t read_bytes = 64UL << 10;
 // `field`: one more line of the header.
 [[nodiscard]] std::string request_text(const std::string& host, const Request& request, const std::string& field);
 
+// At an endpoint that speaks gRPC, the request must be a method of the API.
 [[nodiscard]] HttpAnswer http_call(const Endpoint& endpoint, const Request& request, Clock::time_point deadline);
 
 // Sends the request to this member by its Unix socket, if it runs on this machine or in this pod

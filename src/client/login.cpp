@@ -40,7 +40,7 @@ std::optional<HttpAnswer> log_in(const Endpoint& endpoint, Request& request, Clo
   const HttpReply& reply = std::get<HttpReply>(answer);
   if (reply.status != 200)
     return HttpProblem{false, "no login: " + judge_answer(false, reply.status, reply.body).message, true};
-  const auto response = message_in<etcdserverpb::AuthenticateResponse>(reply.body);
+  const auto response = answer_in<etcdserverpb::AuthenticateResponse>(endpoint, reply.body);
   request.token = response ? response->token() : "";
   const std::scoped_lock lock(token_mutex);
   kept_token = request.token;

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "client/endpoint.hpp"
 #include "client/request.hpp"
 
 namespace google::protobuf {
@@ -34,6 +35,14 @@ template <class Response>
 [[nodiscard]] std::optional<Response> message_in(std::string_view json) {
   std::optional<Response> response(std::in_place);
   if (!read_json(json, *response)) response.reset();
+  return response;
+}
+// Reads the body of a successful answer from this endpoint, which is protobuf or JSON.
+template <class Response>
+[[nodiscard]] std::optional<Response> answer_in(const Endpoint& endpoint, const std::string& body) {
+  if (!endpoint.speaks_grpc) return message_in<Response>(body);
+  std::optional<Response> response(std::in_place);
+  if (!response->ParseFromString(body)) response.reset();
   return response;
 }
 

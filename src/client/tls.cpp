@@ -28,6 +28,7 @@ namespace {
 
 constexpr int names_shown_max = 8;
 constexpr std::string_view http_1_1 = "\x08http/1.1";  // as ALPN writes it, with its length
+constexpr std::string_view http_2 = "\x02h2";
 
 using net::Certificate;
 using net::certificates_in;
@@ -235,8 +236,9 @@ TlsSession::TlsSession(int fd, const Endpoint& endpoint, net::SharedContext cont
   SSL_set_mode(ssl_.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   if (endpoint.member) return;  // its context has settled the rest
   SSL_set_cert_cb(ssl_.get(), Callbacks::on_certificate_wanted, &notes_);
-  const auto* protocols = reinterpret_cast<const unsigned char*>(http_1_1.data());
-  WW_ASSERT(SSL_set_alpn_protos(ssl_.get(), protocols, http_1_1.size()) == 0);
+  const std::string_view protocol = endpoint.speaks_grpc ? http_2 : http_1_1;
+  const auto* protocols = reinterpret_cast<const unsigned char*>(protocol.data());
+  WW_ASSERT(SSL_set_alpn_protos(ssl_.get(), protocols, static_cast<unsigned>(protocol.size())) == 0);
   const bool verifies = !endpoint.tls->skips_verification;
   SSL_set_verify(ssl_.get(), verifies ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, verifies ? Callbacks::on_verified : nullptr);
 }

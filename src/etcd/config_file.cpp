@@ -6,10 +6,9 @@
 #include <iterator>
 #include <optional>
 #include <set>
-#include <sstream>
 
-#include "base/json_text.hpp"
 #include "base/text.hpp"
+#include "base/yaml_text.hpp"
 #include "options/value.hpp"
 
 namespace whitewater::etcd {
@@ -40,36 +39,6 @@ std::optional<std::string> text_of(const YAML::Node& node) {
     list.append(list.empty() ? "" : ",").append(item.Scalar());
   }
   return list;
-}
-
-// Go's reader ends a line at each of these, and yaml-cpp only at LF.
-std::string with_line_feeds(const std::string& file) {
-  constexpr std::string_view line_ends[] = {"\r\n", "\r", "\u0085", "\u2028", "\u2029"};
-  const std::string text = base::to_utf8(file);
-  std::string lines;
-  for (std::string_view rest = text; !rest.empty();) {
-    const auto* end = std::ranges::find_if(line_ends, [&](std::string_view one) { return rest.starts_with(one); });
-    const bool is_end = end != std::end(line_ends);
-    lines += is_end ? '\n' : rest.front();
-    rest.remove_prefix(is_end ? end->size() : 1);
-  }
-  return lines;
-}
-
-// Looks at the lines: etcd never parses that far, and what follows need not be YAML.
-bool has_second_document(const std::string& lines) {
-  std::istringstream stream(lines);
-  bool is_begun = false;
-  bool is_over = false;
-  for (std::string line; std::getline(stream, line);) {
-    const std::string_view content = base::trimmed(line);
-    if (content.empty() || content.starts_with('#') || line.starts_with('%')) continue;
-    const bool is_mark = line.starts_with("---") || line.starts_with("...");
-    if (is_over && !is_mark) return true;
-    is_over = is_over || (is_mark && is_begun);
-    is_begun = true;
-  }
-  return false;
 }
 
 class ConfigReader {
@@ -145,12 +114,13 @@ class ConfigReader {
 
 Settings read_config_file(const std::string& path, const std::string& text, Translation& out) {
   // A template that failed leaves such a file. With the defaults the member would found a new cluster in another folder.
-  const std::string lines = with_line_feeds(text);
+  const std::string lines = base::with_line_feeds(text);
   if (base::trimmed(lines).empty()) out.refuse(path + ": the file is empty");
   ConfigReader reader(path, out);
   try {
     reader.read_map(YAML::Load(lines), top_level);
-    if (has_second_document(lines)) out.warnings.push_back(path + ": as in etcd, nothing after a further `---` counts");
+    if (base::has_second_document(lines))
+      out.warnings.push_back(path + ": as in etcd, nothing after a further `---` counts");
   } catch (const YAML::Exception& error) {
     out.refuse(reader.place_of(error.mark) + "not valid YAML: " + error.msg);
   }

@@ -39,11 +39,10 @@ net::Awaitable<base::Result<void>> send(BackupService::SnapshotStream* stream, R
 // unsafe, because the client could overwrite a good backup file with it.
 Guard::Refusal refusal_of_empty_store(const ReplicaAccess* replica) {
   if (replica == nullptr || replica->is_store_damaged() || !replica->store().applied_index().is_zero()) return {};
-  api::Status refusal = api::to_status(api::Error::no_leader);
-  refusal.reason = replica->node().last_entry().index.is_zero()
-                       ? "this member has never received any data, so it has nothing to save; ask another one"
-                       : "this member has not applied any entry of its log yet; ask another one, or try again";
-  return refusal;
+  return refuse_because(api::Error::no_leader,
+                        replica->node().last_entry().index.is_zero()
+                            ? "this member has never received any data, so it has nothing to save; ask another one"
+                            : "this member has not applied any entry of its log yet; ask another one, or try again");
 }
 
 }  // namespace

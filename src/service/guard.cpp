@@ -17,13 +17,13 @@ std::string name_of(const Caller& caller) {
   return caller.actor.is_member || is_member(caller) ? "(member)" : "(anonymous)";
 }
 
+}  // namespace
+
 api::Status refuse_because(api::Error error, const char* reason) {
   api::Status refusal = api::to_status(error);
   refusal.reason = reason;
   return refusal;
 }
-
-}  // namespace
 
 Need any_user(std::string_view call, Reach reach) {
   return {.call = call, .is_met = [](const kv::Rights&) { return true; }, .is_for_keys = false, .reach = reach};

@@ -27,6 +27,9 @@ struct GuardOptions {
   bool needs_certificates = false;  // of every caller, because the source of this standby asks for one
 };
 
+// Returns etcd's status for `error`, with an explanation in the field that etcd's clients ignore.
+[[nodiscard]] api::Status refuse_because(api::Error error, const char* reason);
+
 // Whether this member can answer a call alone. A call that needs the cluster waits for a leader.
 enum class Reach : std::uint8_t { member, cluster };
 

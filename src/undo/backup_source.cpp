@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/unordered/unordered_flat_map.hpp>
 
 #include "backup/chain.hpp"
 #include "backup/timeline.hpp"
@@ -12,6 +13,8 @@ namespace {
 
 using backup::BackupFile;
 using backup::format_time;
+
+constexpr std::size_t last_changes_max = 32;
 
 kv::Revision read_records(const backup::History& history, const Observer& observer, const char* step,
                           const backup::History::Visit& visit) {
@@ -25,8 +28,11 @@ kv::Revision read_records(const backup::History& history, const Observer& observ
 // A backup is ordered by revisions, so each question reads all of it.
 class BackupState final : public State {
  public:
-  BackupState(std::shared_ptr<const backup::History> history, kv::Revision revision, const Observer& observer)
-      : history_(std::move(history)), revision_(revision), observer_(observer) {}
+  BackupState(std::shared_ptr<const backup::History> history, kv::Revision revision, const Observer& observer,
+              std::optional<backup::Time> received_at = std::nullopt)
+      : history_(std::move(history)), revision_(revision), observer_(observer), received_at_(received_at) {}
+
+  [[nodiscard]] std::optional<backup::Time> received_at() const override { return received_at_; }
 
   void list(const Selection& selection, const VisitKey& visit) const override {
     read_records(*history_, observer_, "looking for the keys", [&](kv::RecordId id, const kv::RecordView& record) {
@@ -36,6 +42,7 @@ class BackupState final : public State {
   }
 
   void read(std::vector<Wanted> wanted, const Visit& visit) const override {
+    if (!wanted.empty() && wanted.front().id.main == 0) look_up(wanted);
     if (wanted.empty()) return;
     std::ranges::sort(wanted, {}, &Wanted::id);
     auto next = wanted.begin();
@@ -48,9 +55,20 @@ class BackupState final : public State {
   }
 
  private:
+  // Finds the records of keys that were not listed, and drops the keys that do not exist.
+  void look_up(std::vector<Wanted>& wanted) const {
+    boost::unordered_flat_map<std::string_view, Wanted*> by_key;
+    for (Wanted& one : wanted) by_key[one.key] = &one;
+    list({{Pattern({""}, true)}}, [&](std::string_view key, kv::RecordId id) {
+      if (const auto found = by_key.find(key); found != by_key.end()) found->second->id = id;
+    });
+    std::erase_if(wanted, [](const Wanted& one) { return one.id.main == 0; });
+  }
+
   std::shared_ptr<const backup::History> history_;
   kv::Revision revision_;
   const Observer& observer_;
+  std::optional<backup::Time> received_at_;
 };
 
 // Returns the part of the span behind the snapshot's revision.
@@ -70,7 +88,8 @@ class FileSource final : public BackupSource {
   FileSource(std::shared_ptr<backup::SnapshotFile> file, const Observer& observer)
       : file_(std::move(file)),
         observer_(observer),
-        end_(read_records(*file_, observer, "checking the keys", [](kv::RecordId, const kv::RecordView&) {})) {}
+        end_(read_records(*file_, observer, "checking the keys",
+                          [this](kv::RecordId id, const kv::RecordView& record) { keep_as_last(id, record); })) {}
 
   [[nodiscard]] const std::string& name() const override { return file_->name(); }
   [[nodiscard]] kv::Revision end() const override { return end_; }
@@ -115,11 +134,18 @@ class FolderSource final : public BackupSource {
       if (file.kind != BackupFile::Kind::full) changes_.push_back(file);
       end_ = std::max(end_, file.at.revision());
     }
-    if (changes_.empty()) return;
-    (void)read_changes(*folder_, changes_.back(), [&](backup::Time, const backup::Increment& increment) {
-      end_ = std::max(end_, increment.to.revision());
-      return true;
-    });
+    for (auto file = changes_.rbegin(); file != changes_.rend() && last_changes().empty(); ++file) {
+      kv::Revision whole = 0;
+      (void)read_changes(*folder_, *file, [&](backup::Time, const backup::Increment& increment) {
+        whole = increment.to.revision();
+        for (const auto& [id, bytes] : increment.records) {
+          if (const auto record = kv::decode_record(bytes)) keep_as_last(id, *record);
+        }
+        return true;
+      });
+      drop_last_changes_after(whole);
+      end_ = std::max(end_, whole);
+    }
   }
 
   [[nodiscard]] const std::string& name() const override { return folder_->name(); }
@@ -166,9 +192,13 @@ Dated FolderSource::revision_at(backup::Time time, std::optional<kv::Revision> p
                                   "or a later one",
                                   revision)};
   }
+  if (moment.is_behind)
+    return {revision, fmt::format("{} was still catching up at that time, at revision {}", name(), revision)};
   // A running backup notes a quiet time only when it ends.
   const bool is_unchanged = revision == (moment.next_time ? moment.next_revision : present.value_or(0));
-  if (is_unchanged || (moment.obstacle.empty() ? moment.is_current_at(time) : moment.time == time)) return {revision};
+  // If the next increment came late, or none came, its changes may be from before the time.
+  const bool has_kept_up = moment.next_time && moment.is_current_at(*moment.next_time);
+  if (is_unchanged || moment.time == time || (moment.obstacle.empty() && has_kept_up)) return {revision};
   const std::string next =
       moment.next_time ? fmt::format("and revision {} at {}", moment.next_revision, format_time(*moment.next_time))
                        : "and nothing since";
@@ -189,7 +219,8 @@ std::unique_ptr<State> FolderSource::state_at(kv::Revision revision) const {
     auto snapshot = open(*full);
     if (!snapshot) continue;
     return std::make_unique<BackupState>(
-        std::make_shared<backup::Chain>(*folder_, catalog_, *full, std::move(snapshot), reach), revision, observer_);
+        std::make_shared<backup::Chain>(*folder_, catalog_, *full, std::move(snapshot), reach), revision, observer_,
+        reach.time);
   }
   // The next snapshot may still have it in its history.
   if (auto snapshot = later == fulls_.end() ? nullptr : open(*later)) {
@@ -204,7 +235,10 @@ std::unique_ptr<State> FolderSource::state_at(kv::Revision revision) const {
 void FolderSource::read_increments(Span span, const VisitChange& visit, const FillSpan& fill) const {
   const kv::Revision last = std::min(span.until, end_);
   kv::RecordId done{span.after, kv::record_sub_meta};
+  backup::Time current_at;  // when the backup was last up to date
   const auto on_increment = [&](backup::Time time, const backup::Increment& increment) {
+    const bool is_late = time - current_at > backup::silence_max;
+    if (!increment.has_more) current_at = time;
     if (const kv::Revision begin = std::min(increment.from.position.main, last); increment.from.position > done) {
       if (begin > done.main) fill({done.main, begin});
       done = {begin, kv::record_sub_meta};
@@ -213,13 +247,14 @@ void FolderSource::read_increments(Span span, const VisitChange& visit, const Fi
       if (id <= done || id.main > last) continue;
       const auto record = kv::decode_record(bytes);
       if (!record) backup::refuse_folder(*folder_, "holds a record that does not decode");
-      visit(Change::of(id.main, *record, time));
+      visit(Change::of(id.main, *record, time, is_late));
     }
     done = std::max(done, std::min(increment.to.position, {last, kv::record_sub_meta}));
     return done < kv::RecordId{last, kv::record_sub_meta};
   };
   for (std::size_t i = 0; i < changes_.size() && done < kv::RecordId{last, kv::record_sub_meta}; ++i) {
-    if (i + 1 < changes_.size() && changes_[i + 1].at.revision() < span.after) continue;
+    // One file before the span is read too, for `current_at`.
+    if (i + 2 < changes_.size() && changes_[i + 2].at.revision() < span.after) continue;
     observer_.on_count("reading the files of changes", i, changes_.size());
     if (const std::string damage = read_changes(*folder_, changes_[i], on_increment); !damage.empty())
       observer_.on_note(damage);
@@ -237,6 +272,15 @@ void FolderSource::read_snapshots(Span span, const VisitChange& visit, const Fil
 }
 
 }  // namespace
+
+void BackupSource::keep_as_last(kv::RecordId id, const kv::RecordView& record) {
+  if (last_changes_.size() == last_changes_max) last_changes_.pop_front();
+  last_changes_.emplace_back(Change::of(id.main, record));
+}
+
+void BackupSource::drop_last_changes_after(kv::Revision revision) {
+  std::erase_if(last_changes_, [&](const KeptChange& kept) { return kept.get().revision > revision; });
+}
 
 std::unique_ptr<BackupSource> BackupSource::of_folder(std::unique_ptr<backup::InputFolder> folder,
                                                       base::ClusterId cluster, const Observer& observer) {

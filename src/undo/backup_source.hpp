@@ -3,6 +3,7 @@
 // nearest revision that it does.
 #pragma once
 
+#include <deque>
 #include <memory>
 
 #include "backup/snapshot_file.hpp"
@@ -32,13 +33,22 @@ class BackupSource {
   [[nodiscard]] virtual kv::Revision end() const = 0;
   // `present` is the cluster's revision, if it is known.
   [[nodiscard]] virtual Dated revision_at(backup::Time time, std::optional<kv::Revision> present) const = 0;
-  // Valid while this object lives.
+  // The result is valid while this object lives.
   [[nodiscard]] virtual std::unique_ptr<State> state_at(kv::Revision revision) const = 0;
+  // Returns its newest few records of whole revisions, the oldest first. There may be none.
+  [[nodiscard]] const std::deque<KeptChange>& last_changes() const { return last_changes_; }
 
   // Both visit the changes of `span` in their order, and call `fill` for each part that they lack.
   // The increments have times. The snapshots have the history since their last compaction, without times.
   virtual void read_increments(Span span, const VisitChange& visit, const FillSpan& fill) const = 0;
   virtual void read_snapshots(Span span, const VisitChange& visit, const FillSpan& fill) const = 0;
+
+ protected:
+  void keep_as_last(kv::RecordId id, const kv::RecordView& record);
+  void drop_last_changes_after(kv::Revision revision);
+
+ private:
+  std::deque<KeptChange> last_changes_;
 };
 
 }  // namespace whitewater::undo

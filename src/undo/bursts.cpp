@@ -147,13 +147,14 @@ void Stretch::append(const Stretch& later) {
 
 void Tally::add(const Change& change) {
   if (first_revision_ == 0) first_revision_ = change.revision;
-  if (change.time && latest_.time) {
-    latest_.elapsed_ms += std::max<std::int64_t>((*change.time - *latest_.time).count(), 0);
+  const std::optional<backup::Time> time = change.is_late ? std::nullopt : change.time;
+  if (time && latest_.time) {
+    latest_.elapsed_ms += std::max<std::int64_t>((*time - *latest_.time).count(), 0);
   } else if (latest_.revision != 0) {
     latest_.untimed += change.revision - latest_.revision;
   }
   latest_.revision = change.revision;
-  latest_.time = change.time;
+  latest_.time = time;
 
   std::vector<Stretch>& ticks = ticks_.at(static_cast<std::size_t>(change.kind));
   if (!ticks.empty() && ticks.back().last.revision == change.revision) {

@@ -35,6 +35,8 @@ class Tally {
 
   // One for each kind that has occurred.
   [[nodiscard]] std::vector<Stretch> totals() const;
+  // One for each revision with this kind. In a very long history, neighbours are joined.
+  [[nodiscard]] const std::vector<Stretch>& ticks(Kind kind) const { return ticks_.at(static_cast<std::size_t>(kind)); }
   // The strongest few of each kind, in the order of the history.
   [[nodiscard]] std::vector<Stretch> bursts() const;
 

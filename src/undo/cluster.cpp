@@ -36,6 +36,7 @@ Cluster::Cluster(client::Target target, std::string probe_key, const Observer& o
     const auto header = response_of<etcdserverpb::RangeResponse>(send(probe_at(0))).header();
     id_ = base::ClusterId(header.cluster_id());
     revision_ = header.revision();
+    for (client::Endpoint& endpoint : target_.endpoints) endpoint.speaks_grpc = target_.endpoints[current_].speaks_grpc;
   } catch (const Refusal& refusal) {
     if (refusal.is(api::Error::permission_denied)) refuse_reading({probe_key_, probe_key_ + '\0'});
     throw;
@@ -84,6 +85,17 @@ client::Outcome Cluster::call_at(const client::Endpoint& endpoint, const client:
   return client::call({{endpoint}, target_.timeout}, request, target_.deadline());
 }
 
+client::Outcome Cluster::get_page(const std::string& path) const {
+  client::Endpoint endpoint = target_.endpoints[current_];
+  if (std::exchange(endpoint.speaks_grpc, false)) endpoint.login.reset();
+  return call_at(endpoint, {path});
+}
+
+bool Cluster::is_etcd() {
+  if (!is_etcd_) is_etcd_ = get_page("/version").body.find("whitewater") == std::string::npos;
+  return *is_etcd_;
+}
+
 // The guard "this key does not exist" would also hold in another cluster.
 client::Outcome Cluster::check_endpoint(const client::Endpoint& endpoint) {
   if (is_endpoint_checked_) return {};
@@ -96,6 +108,8 @@ client::Outcome Cluster::check_endpoint(const client::Endpoint& endpoint) {
 std::string Cluster::send(client::Request request) {
   request.answer_bytes_max = page_bytes_max;
   return persist([&](const client::Endpoint& endpoint) {
+    if (revision_ == 0)
+      return client::call_in_either_protocol(target_.endpoints[current_], request, target_.deadline());
     client::Outcome checked = request.is_write ? check_endpoint(endpoint) : client::Outcome();
     return checked.is_done() ? call_at(endpoint, request) : checked;
   });
@@ -114,6 +128,7 @@ std::string Cluster::persist(const Attempt& attempt) {
       if (is_final || Refusal(outcome.problem).is_too_large()) throw Refusal(outcome.problem);
       problems += (problems.empty() ? "" : "; ") + outcome.problem;
       is_explained = is_explained && (outcome.is_explained || outcome.fate != client::Fate::unreachable);
+      if (outcome.fate == client::Fate::unknown) ++unanswered_writes_;
       if (!deadline) deadline = target_.deadline();
       current_ = (current_ + 1) % target_.endpoints.size();
       doubt_endpoint();

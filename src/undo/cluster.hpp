@@ -1,4 +1,4 @@
-// Cluster: the live Whitewater or etcd, over the JSON API. It stays with the endpoint that has answered last, outlasts an
+// Cluster: the live Whitewater or etcd, over the JSON API, or by gRPC where that is all that works. It stays with the endpoint that has answered last, outlasts an
 // election, and never mixes the answers of two clusters. Blocks the calling thread. A failure leaves as base::FatalError:
 // a Refusal where the server has said no, else with the code `network`.
 #pragma once
@@ -36,7 +36,7 @@ void set_range(Request& request, const KeyRange& range) {
 
 class Cluster {
  public:
-  // Asks each endpoint at most once. The user must be allowed to read `probe_key`. `observer` outlives it.
+  // Asks each endpoint at most once in each protocol. The user must be allowed to read `probe_key`. `observer` outlives it.
   Cluster(client::Target target, std::string probe_key, const Observer& observer);
 
   [[nodiscard]] base::ClusterId id() const { return id_; }
@@ -50,21 +50,29 @@ class Cluster {
   [[nodiscard]] kv::Revision history_start();
   // Zero: each answer is the newest. Valid while this object lives.
   [[nodiscard]] std::unique_ptr<State> state_at(kv::Revision revision);
-  // Visits the changes of `span` in their order: those within `range`, and maybe others.
-  void read_changes(const KeyRange& range, Span span, const VisitChange& visit);
+  // Visits the changes of `span` in their order: those within `ranges`, and maybe others.
+  void read_changes(const std::vector<KeyRange>& ranges, Span span, const VisitChange& visit);
+  // Returns whether read_changes() had to take a silence for the end of the changes, so that some may be missing.
+  [[nodiscard]] bool has_guessed_an_end() const { return has_guessed_an_end_; }
+  // Returns whether the server is not known to be Whitewater.
+  [[nodiscard]] bool is_etcd();
+  // Counts the writes that were sent again because no answer came. Their first attempt may still arrive.
+  [[nodiscard]] std::uint64_t unanswered_writes() const { return unanswered_writes_; }
 
   // A write is sent again when its outcome is unknown, so it must be guarded.
   template <class Response>
   [[nodiscard]] Response ask(client::Method method, const client::Message& request) {
     return response_of<Response>(send(client::request_of(method, request)));
   }
-  [[nodiscard]] std::string send(client::Request request);
+  // Gets a page beside the API, such as /metrics, in one attempt. A port that speaks only gRPC has none.
+  [[nodiscard]] client::Outcome get_page(const std::string& path) const;
   // After a pause. The next write first asks whether its endpoint still serves this cluster.
   void doubt_endpoint() { is_endpoint_checked_ = false; }
 
  private:
   using Attempt = std::function<client::Outcome(const client::Endpoint&)>;
 
+  [[nodiscard]] std::string send(client::Request request);
   // Goes from endpoint to endpoint while the problem may pass, for the target's time-out.
   [[nodiscard]] std::string persist(const Attempt& attempt);
   [[nodiscard]] client::Outcome call_at(const client::Endpoint& endpoint, const client::Request& request) const;
@@ -74,7 +82,7 @@ class Cluster {
 
   template <class Response>
   [[nodiscard]] Response response_of(const std::string& body) const {
-    std::optional<Response> response = client::message_in<Response>(body);
+    std::optional<Response> response = client::answer_in<Response>(target_.endpoints[current_], body);
     if (!response || !response->has_header()) throw base::FatalError(base::ExitCode::failure, client::not_etcds_answer);
     check_header(response->header());
     return std::move(*response);
@@ -85,6 +93,9 @@ class Cluster {
   const Observer& observer_;
   std::size_t current_ = 0;  // of the endpoints
   bool is_endpoint_checked_ = false;
+  bool has_guessed_an_end_ = false;
+  std::uint64_t unanswered_writes_ = 0;
+  std::optional<bool> is_etcd_;
   base::ClusterId id_;
   kv::Revision revision_ = 0;  // zero: no endpoint has answered yet
 };

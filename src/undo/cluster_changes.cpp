@@ -1,119 +1,198 @@
 // The part of Cluster that reads its history, by a watch from an earlier revision.
 //
-// A watch in JSON cannot ask whether it has caught up. So this one watches all keys: each revision has an event then, and
-// the last one shows the end. A user who may not do that watches the range, until the member falls silent.
-#include "client/http_stream.hpp"
-#include "client/login.hpp"
+// etcd holds the lock that writes need while it serves such a watch, and reads the whole rest of its history anew for every
+// 1,000 revisions that it sends. So only the selected keys are watched. Fragments are never asked for: they cost etcd the
+// square of the events.
+#include <algorithm>
+#include <map>
+
+#include "base/number.hpp"
+#include "client/message_stream.hpp"
 #include "undo/cluster.hpp"
 
 namespace whitewater::undo {
 namespace {
 
-constexpr auto final_silence = std::chrono::seconds(2);
+using std::chrono::milliseconds;
+
+constexpr kv::Revision etcd_batch_revisions = 1000;
+// So many watches, each a batch after the other, are served by one pass over etcd's history.
+constexpr kv::Revision staggered_watches_max = 16;
+// More ranges are watched as one, because each takes a pass of its own.
+constexpr std::size_t separate_ranges_max = 8;
+
+// How a watch learns that it has caught up, if no event of the last revision tells it.
+enum class Ending : std::uint8_t {
+  progress,  // by the answer to a progress request
+  // An older etcd answers that request at once. But it creates no watch during a pass, and begins a pass every 0.1 s. So
+  // the end has come when two further watches were created, each after a second without events.
+  barrier,
+  last_event,  // JSON takes no further request, so all keys are watched: each revision has an event then
+  silence,     // JSON, for a user who may not read all keys
+};
+
+// etcd 3.4.31 and 3.5.13 are the first whose progress comes after all earlier events.
+bool has_reliable_progress(const std::string& version) {
+  const std::string_view patch = std::string_view(version).substr(version.rfind('.') + 1);
+  const unsigned needed = version.starts_with("3.4.") ? 31 : (version.starts_with("3.5.") ? 13 : 0);
+  return version >= "3.4" && base::parse_number<unsigned>(patch).value_or(0) >= needed;
+}
 
 // One reading of a span, over as many streams as it takes.
 class Replay {
  public:
-  Replay(const KeyRange& range, Span span, const VisitChange& visit, const Observer& observer)
-      : range_(range), span_(span), visit_(visit), observer_(observer), revision_(span.after + 1) {}
+  Replay(const KeyRange& range, Span span, Ending ending, Cluster& cluster, const VisitChange& visit)
+      : range_(range), span_(span), ending_(ending), cluster_(cluster), visit_(visit), done_(span.after) {}
 
-  // The next stream begins there.
-  [[nodiscard]] auto position() const { return std::pair(revision_, events_); }
+  // All changes up to this revision have been visited.
+  [[nodiscard]] kv::Revision done() const { return done_; }
 
-  [[nodiscard]] client::Outcome run_at(const client::Endpoint& endpoint, const client::Target& target) {
-    const auto failed = [&](const std::string& problem) {
-      return client::Outcome{client::Fate::unreachable, "", describe(endpoint) + ": " + problem, true};
-    };
-    client::Request request = make_request();
-    if (log_in(endpoint, request, target.deadline())) return failed("no login");
-    auto opened = client::HttpStream::open(endpoint, request, target.deadline());
-    if (const auto* problem = std::get_if<client::HttpProblem>(&opened)) return failed(problem->text);
-    repeated_ = events_;
-    const client::Wakeup never;
-    for (bool is_created = false;; is_created = true) {
-      const bool may_end = is_created && range_ != KeyRange();
-      const auto read = std::get<client::HttpStream>(opened).next(
-          never, may_end ? client::Clock::now() + final_silence : target.deadline());
-      if (const auto* problem = std::get_if<client::HttpProblem>(&read)) return failed(problem->text);
-      const auto* line = std::get_if<client::HttpStream::Line>(&read);
-      if (line == nullptr) return may_end ? client::Outcome() : failed("no answer in time");
+  // Reads one stream. Returns its problem; empty: it has served its purpose, which need not be the end of the span.
+  [[nodiscard]] std::string run_at(client::Endpoint endpoint, const client::Target& target) {
+    endpoint.speaks_grpc = ending_ == Ending::progress || ending_ == Ending::barrier;
+    const kv::Revision first = done_ + 1;
+    const kv::Revision batches = (span_.until - first) / etcd_batch_revisions + 1;
+    const kv::Revision watches = std::exchange(is_dense_, false) ? std::min(batches, staggered_watches_max) : 1;
+    const auto start_of = [first](kv::Revision id) { return first + (id - 1) * etcd_batch_revisions; };
+    client::MessageStream stream(
+        endpoint, client::request_of(client::reading("/etcdserverpb.Watch/Watch"), creation(first)), target.deadline());
+    for (kv::Revision id = 2; id <= watches; ++id) stream.send(creation(start_of(id), id));
+
+    std::map<std::int64_t, etcdserverpb::WatchResponse> waiting;  // the first batch of each staggered watch
+    std::int64_t next_id = 1;
+    kv::Revision created = 0;
+    int barriers = 0;  // since the last event
+    for (auto deadline = target.deadline(); done_ < span_.until;) {
+      cluster_.observer().on_count("reading the cluster's revisions", static_cast<std::uint64_t>(done_ - span_.after),
+                                   static_cast<std::uint64_t>(span_.until - span_.after));
       etcdserverpb::WatchResponse response;
-      if (line->status != 200) return failed(client::judge_answer(false, line->status, line->text).message);
-      if (!client::read_result(line->text, response)) {
-        const auto error = client::error_in(line->text);
-        return failed(error ? error->message : "the answer is no watch response");
+      const auto read =
+          stream.next(response, created == 0 || ending_ == Ending::last_event ? deadline : next_question());
+      if (!read.problem.empty()) return read.problem;
+      if (!read.has_message) {
+        if (created > 0 && ending_ == Ending::silence) break;
+        if (client::Clock::now() >= deadline) return "no answer in time; --timeout waits longer";
+        if (endpoint.speaks_grpc) stream.send(question());
+        continue;
       }
-      if (take(response)) return {};
+      deadline = target.deadline();
+      if (response.compact_revision() != 0) throw Refusal(std::string(api::error_row(api::Error::compacted).message));
+      if (response.canceled()) throw Refusal(response.cancel_reason());
+      if (response.events().empty()) {
+        const bool is_answer = response.created() ? ++created > watches && ++barriers >= 2 : response.watch_id() == -1;
+        if (!is_answer || response.header().revision() < span_.until) continue;
+        if (watches > 1) return {};
+        break;
+      }
+      barriers = 0;
+      if (watches == 1) {
+        is_dense_ = take(response) >= etcd_batch_revisions && endpoint.speaks_grpc && cluster_.is_etcd();
+        if (is_dense_) return {};
+        continue;
+      }
+      if (const std::int64_t id = std::max<std::int64_t>(response.watch_id(), 1); id >= next_id)
+        waiting.try_emplace(id, std::move(response));
+      for (; waiting.contains(next_id); ++next_id) {
+        // A batch that is not full ends the staggering. One that is full reaches the start of the next watch.
+        is_dense_ = take(waiting.extract(next_id).mapped()) >= etcd_batch_revisions;
+        if (!is_dense_ || next_id == watches) return {};
+      }
+      is_dense_ = false;
     }
+    done_ = span_.until;
+    return {};
   }
 
  private:
-  [[nodiscard]] client::Request make_request() const {
+  [[nodiscard]] etcdserverpb::WatchRequest creation(kv::Revision start, std::int64_t id = 0) const {
     etcdserverpb::WatchRequest request;
-    etcdserverpb::WatchCreateRequest& create = *request.mutable_create_request();
-    set_range(create, range_);
-    create.set_start_revision(revision_);
-    create.set_fragment(true);
-    return client::request_of(client::reading("/etcdserverpb.Watch/Watch"), request);
+    set_range(*request.mutable_create_request(), range_);
+    request.mutable_create_request()->set_start_revision(start);
+    request.mutable_create_request()->set_watch_id(id);
+    return request;
   }
 
-  // True at the end of the span.
-  bool take(const etcdserverpb::WatchResponse& response) {
-    if (response.compact_revision() != 0) throw Refusal(std::string(api::error_row(api::Error::compacted).message));
-    if (response.canceled()) throw Refusal(response.cancel_reason());
+  [[nodiscard]] client::Clock::time_point next_question() const {
+    const milliseconds pause(ending_ == Ending::barrier ? 1000 : 2000);
+    return client::Clock::now() + (ending_ == Ending::progress ? milliseconds(50) : pause);
+  }
+
+  [[nodiscard]] etcdserverpb::WatchRequest question() const {
+    etcdserverpb::WatchRequest request = creation(0);
+    request.mutable_create_request()->add_filters(etcdserverpb::WatchCreateRequest::NOPUT);
+    request.mutable_create_request()->add_filters(etcdserverpb::WatchCreateRequest::NODELETE);
+    if (ending_ == Ending::progress) request.mutable_progress_request();
+    return request;
+  }
+
+  // Visits the events that are new. Returns how many revisions the response holds, each of which is whole.
+  kv::Revision take(const etcdserverpb::WatchResponse& response) {
+    kv::Revision count = 0;
+    kv::Revision last = 0;
     for (const mvccpb::Event& event : response.events()) {
       const mvccpb::KeyValue& pair = event.kv();
-      if (pair.mod_revision() > span_.until) return true;
-      if (pair.mod_revision() > revision_) events_ = repeated_ = 0;
-      revision_ = pair.mod_revision();
-      if (repeated_ > 0) {
-        --repeated_;
-        continue;
-      }
-      ++events_;
-      visit_(Change::of(revision_, {event.type() == mvccpb::Event::DELETE, pair.key(), pair.create_revision(),
-                                    pair.version(), pair.lease(), pair.value()}));
+      if (std::exchange(last, pair.mod_revision()) != pair.mod_revision()) ++count;
+      if (!Span{done_, span_.until}.holds(last)) continue;
+      visit_(Change::of(last, {event.type() == mvccpb::Event::DELETE, pair.key(), pair.create_revision(),
+                               pair.version(), pair.lease(), pair.value()}));
     }
-    observer_.on_count("reading the cluster's revisions", static_cast<std::uint64_t>(revision_ - span_.after),
-                       static_cast<std::uint64_t>(span_.until - span_.after));
-    return !response.events().empty() && !response.fragment() && revision_ == span_.until;
+    done_ = std::clamp(last, done_, span_.until);
+    return count;
   }
 
   const KeyRange& range_;
   Span span_;
+  Ending ending_;
+  Cluster& cluster_;
   const VisitChange& visit_;
-  const Observer& observer_;
-  kv::Revision revision_;     // the next stream begins here
-  std::size_t events_ = 0;    // of that revision, which were visited
-  std::size_t repeated_ = 0;  // of those, which this stream has still to send
+  kv::Revision done_;
+  bool is_dense_ = false;  // etcd's last batch was full, so the next stream has staggered watches
 };
 
 }  // namespace
 
-void Cluster::read_changes(const KeyRange& range, Span span, const VisitChange& visit) {
-  const auto is_allowed = [&](const KeyRange& watched) {
-    Replay replay(watched, span, visit, observer_);
-    bool is_over = false;
+void Cluster::read_changes(const std::vector<KeyRange>& ranges, Span span, const VisitChange& visit) {
+  const auto is_allowed = [&](const KeyRange& watched, Ending ending, const VisitChange& take) {
+    Replay replay(watched, span, ending, *this, take);
     // A broken stream that has got ahead counts as an answer, so the time-out begins anew.
     const Attempt attempt = [&](const client::Endpoint& endpoint) {
-      const auto before = replay.position();
-      client::Outcome outcome = check_endpoint(endpoint);
-      if (outcome.is_done()) outcome = replay.run_at(endpoint, target_);
-      is_over = outcome.is_done();
-      if (!is_over) doubt_endpoint();
-      return replay.position() == before ? outcome : client::Outcome();
+      if (client::Outcome checked = check_endpoint(endpoint); !checked.is_done()) return checked;
+      const kv::Revision before = replay.done();
+      const std::string problem = replay.run_at(endpoint, target_);
+      if (!problem.empty()) doubt_endpoint();
+      if (problem.empty() || replay.done() > before) return client::Outcome();
+      return client::Outcome{client::Fate::unreachable, "", describe(endpoint) + ": " + problem, true};
     };
     try {
-      while (!is_over) (void)persist(attempt);
+      while (replay.done() < span.until) (void)persist(attempt);
       return true;
     } catch (const Refusal& refusal) {
       if (!refusal.is(api::Error::permission_denied)) throw;
       return false;
     }
   };
-  if (is_allowed({})) return;
-  if (!is_allowed(range)) refuse_reading(range);
-  observer_.on_note("this user may not read all keys, so the history ends where the member fell silent for 2 s");
+  client::Endpoint by_grpc = target_.endpoints[current_];
+  by_grpc.speaks_grpc = true;
+  const client::Outcome status = call_at(
+      by_grpc, client::request_of(client::reading("/etcdserverpb.Maintenance/Status"), etcdserverpb::StatusRequest()));
+  const std::string version = client::answer_in<etcdserverpb::StatusResponse>(by_grpc, status.body)
+                                  .value_or(etcdserverpb::StatusResponse())
+                                  .version();
+  Ending ending = has_reliable_progress(version) ? Ending::progress : Ending::barrier;
+  if (status.fate == client::Fate::unreachable && !target_.endpoints[current_].speaks_grpc) {
+    if (is_allowed({}, Ending::last_event, visit)) return;
+    ending = Ending::silence;
+    has_guessed_an_end_ = true;
+  }
+  if (ranges.size() == 1 || ranges.size() > separate_ranges_max) {
+    if (is_allowed({ranges.front().begin, ranges.back().end}, ending, visit)) return;
+  }
+  std::multimap<kv::Revision, KeptChange> kept;
+  for (const KeyRange& range : ranges) {
+    if (!is_allowed(range, ending, [&](const Change& change) { kept.emplace(change.revision, change); }))
+      refuse_reading(range);
+  }
+  for (const auto& [revision, one] : kept) visit(one.get());
 }
 
 }  // namespace whitewater::undo

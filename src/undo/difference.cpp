@@ -8,6 +8,9 @@
 namespace whitewater::undo {
 namespace {
 
+// Up to so many keys, reading all values takes about a second.
+constexpr std::size_t quickly_read_keys_max = 10'000;
+
 // The keys that may differ, as far as their revisions tell. Only these are sorted.
 Differences list_both(const Comparison& comparison, const Selection& selection) {
   struct Ids {
@@ -15,8 +18,10 @@ Differences list_both(const Comparison& comparison, const Selection& selection) 
     kv::RecordId to;
   };
   boost::unordered_flat_map<std::string, Ids> listed;
+  Coverage coverage(selection);
   const auto list = [&](const State& state, kv::RecordId Ids::* side) {
-    state.list(selection, [&](std::string_view key, kv::RecordId id) {
+    state.list({selection.included}, [&](std::string_view key, kv::RecordId id) {
+      if (!coverage.see(key)) return;
       const auto found = listed.try_emplace(std::string(key)).first;
       found->second.*side = id;
       if (found->second.from.main == 0 && found->second.to.main == 0) listed.erase(found);
@@ -25,29 +30,14 @@ Differences list_both(const Comparison& comparison, const Selection& selection) 
   // In an undo `to` is the past. It may take long to list, and the present is best seen afterwards.
   list(comparison.to, &Ids::to);
   list(comparison.from, &Ids::from);
-  const bool has_found_keys = !listed.empty();
-  if (comparison.share_revisions)
+  const bool relies_on_presumption = comparison.lineage == Lineage::presumed && listed.size() > quickly_read_keys_max;
+  if (comparison.lineage == Lineage::same || relies_on_presumption)
     erase_if(listed, [](const auto& one) { return one.second.from.main == one.second.to.main; });
-  Differences found{{}, has_found_keys};
+  Differences found{{}, coverage.unmatched()};
   found.keys.reserve(listed.size());
   for (const auto& [key, ids] : listed) found.keys.push_back({key, {ids.from}, {ids.to}});
   std::ranges::sort(found.keys, {}, &Difference::key);
   return found;
-}
-
-// A key of the live cluster may have gone since it was listed. Then its side stays empty.
-void read_side(const Comparison& comparison, const State& state, Side Difference::* side,
-               std::vector<Difference>& keys) {
-  std::vector<State::Wanted> wanted;
-  for (std::size_t i = 0; i < keys.size(); ++i) {
-    const Side listed = std::exchange(keys[i].*side, {});
-    if (listed.exists()) wanted.push_back({keys[i].key, listed.id, i});
-  }
-  state.read(std::move(wanted), [&](std::size_t i, kv::RecordId id, const kv::RecordView& record) {
-    keys[i].*side = Side::of(id, record);
-    keys[i].created = record.create_revision;
-    if (comparison.on_value) comparison.on_value(keys[i], keys[i].*side, record.value);
-  });
 }
 
 }  // namespace
@@ -58,18 +48,32 @@ Digest digest_of(std::string_view value) {
   return digest;
 }
 
-Side Side::of(kv::RecordId id, const kv::RecordView& record) {
-  return {.id = id,
-          .digest = digest_of(record.value),
-          .value_bytes = static_cast<std::uint32_t>(record.value.size()),
-          .is_leased = record.lease != 0};
+Side Side::of(kv::Revision revision, std::string_view value, kv::LeaseId lease) {
+  return {{revision, 0}, digest_of(value), 0, lease, static_cast<std::uint32_t>(value.size())};
+}
+
+void read_sides(const State& state, std::vector<Difference>& keys, Side Difference::* side, const VisitValue& on_value,
+                const std::function<bool(const Difference&)>& is_wanted) {
+  std::vector<State::Wanted> wanted;
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    if (!is_wanted || is_wanted(keys[i])) wanted.push_back({keys[i].key, std::exchange(keys[i].*side, {}).id, i});
+  }
+  state.read(std::move(wanted), [&](std::size_t i, kv::RecordId id, const kv::RecordView& record) {
+    keys[i].*side = Side::of(id.main, record.value, record.lease);
+    (keys[i].*side).id = id;
+    if (side == &Difference::to || keys[i].created == 0) keys[i].created = record.create_revision;
+    if (on_value) on_value(keys[i], keys[i].*side, record.value);
+  });
 }
 
 Differences compare(const Comparison& comparison, const Selection& selection) {
   Differences found = list_both(comparison, selection);
-  read_side(comparison, comparison.from, &Difference::from, found.keys);
-  read_side(comparison, comparison.to, &Difference::to, found.keys);
-  std::erase_if(found.keys, [](const Difference& one) { return one.from.has_value_of(one.to); });
+  for (const auto& [state, side] :
+       {std::pair{&comparison.from, &Difference::from}, {&comparison.to, &Difference::to}}) {
+    const auto is_listed = [side](const Difference& one) { return (one.*side).exists(); };
+    read_sides(*state, found.keys, side, comparison.on_value, is_listed);
+  }
+  std::erase_if(found.keys, [](const Difference& one) { return one.from.holds(one.to); });
   return found;
 }
 

@@ -16,14 +16,15 @@ struct Side {
   kv::RecordId id{};  // zero: the key does not exist
   Digest digest{};
   std::uint64_t saved_at = 0;  // where the plan's file has the value
+  kv::LeaseId lease = 0;
   std::uint32_t value_bytes = 0;
-  bool is_leased = false;
   bool is_text = false;  // only a diff finds that out
 
-  [[nodiscard]] static Side of(kv::RecordId id, const kv::RecordView& record);
+  [[nodiscard]] static Side of(kv::Revision revision, std::string_view value, kv::LeaseId lease = 0);
   [[nodiscard]] bool exists() const { return id.main != 0; }
-  [[nodiscard]] bool has_value_of(const Side& other) const {
-    return exists() == other.exists() && digest == other.digest;
+  // Both have the same value and the same lease, or neither exists.
+  [[nodiscard]] bool holds(const Side& other) const {
+    return exists() == other.exists() && digest == other.digest && lease == other.lease;
   }
 };
 
@@ -39,19 +40,31 @@ struct Difference {
   }
 };
 
+// Whether two states are of one history. There a key with the same revision in both has the same value, and need not be read.
+enum class Lineage : std::uint8_t {
+  unknown,
+  presumed,  // nothing speaks against it; that is relied on only where reading all values would take long
+  same,
+};
+
+// Gets each value that is read, with its side filled in.
+using VisitValue = std::function<void(const Difference&, Side&, std::string_view value)>;
+
 struct Comparison {
   const State& from;
   const State& to;
-  // Both are of one history, so a key with the same revision in both has the same value and need not be read.
-  bool share_revisions = false;
-  // Gets each value that is read, with its side filled in. All those of `from` come first.
-  std::function<void(const Difference&, Side&, std::string_view value)> on_value{};
+  Lineage lineage = Lineage::unknown;
+  VisitValue on_value{};  // all values of `from` come first
 };
 
 struct Differences {
-  std::vector<Difference> keys;  // ascending
-  bool has_found_keys = false;   // the selection matches something, different or not
+  std::vector<Difference> keys;          // ascending
+  std::vector<std::string> unmatched{};  // the patterns that match no key of either state
 };
 [[nodiscard]] Differences compare(const Comparison& comparison, const Selection& selection);
+
+// Fills in this side of `keys`, or of those for which `is_wanted` holds. The side of a key that does not exist is empty.
+void read_sides(const State& state, std::vector<Difference>& keys, Side Difference::* side,
+                const VisitValue& on_value = {}, const std::function<bool(const Difference&)>& is_wanted = {});
 
 }  // namespace whitewater::undo

@@ -44,35 +44,41 @@ const Difference* first_forbidden(Cluster& cluster, std::span<const Difference> 
 // The status of an etcd before 3.6 lacks it.
 std::int64_t quota_in_metrics(Cluster& cluster) {
   constexpr std::string_view name = "\netcd_server_quota_backend_bytes ";
-  const std::string page = cluster.send({"/metrics"});
+  const std::string page = cluster.get_page("/metrics").body;
   const std::size_t at = page.find(name);
   if (at == std::string::npos) return 0;
   const std::string_view rest = std::string_view(page).substr(at + name.size());
   return static_cast<std::int64_t>(options::parse_count(rest.substr(0, rest.find('\n'))).value_or(0));
 }
 
-std::string obstacle_of_store(Cluster& cluster, std::int64_t added, bool is_etcd) {
-  const auto status = cluster.ask<etcdserverpb::StatusResponse>(client::reading("/etcdserverpb.Maintenance/Status"),
-                                                                etcdserverpb::StatusRequest());
+}  // namespace
+
+StoreRoom check_store(Cluster& cluster, std::uint64_t added_bytes) {
+  etcdserverpb::StatusResponse status;
+  try {
+    status = cluster.ask<etcdserverpb::StatusResponse>(client::reading("/etcdserverpb.Maintenance/Status"),
+                                                       etcdserverpb::StatusRequest());
+  } catch (const Refusal&) {
+    return {};
+  }
   const auto is_alarm = [](const std::string& error) { return error.find("NOSPACE") != std::string::npos; };
-  if (is_etcd && std::ranges::any_of(status.errors(), is_alarm))
-    return "etcd has the alarm NOSPACE. Make room, and run `etcdctl alarm disarm`";
+  if (cluster.is_etcd() && std::ranges::any_of(status.errors(), is_alarm))
+    return {"etcd has the alarm NOSPACE. Make room, and run `etcdctl alarm disarm`"};
   const std::int64_t quota = status.dbsizequota() != 0 ? status.dbsizequota() : quota_in_metrics(cluster);
   if (quota <= 0) return {};
-  const std::int64_t needed = std::max(status.dbsizeinuse() + added, is_etcd ? status.dbsize() : 0);
-  if (needed > quota) {
-    return fmt::format(
-        "the store would hold {} bytes with its history, and its quota is {}. Raise --quota-backend-bytes, or select "
-        "less. A compaction makes room too, but removes the history: run `whitewater snapshot save` first",
-        needed, quota);
-  }
-  if (is_etcd && needed + added > quota)
-    cluster.observer().on_note(
-        "etcd's pages may take twice the bytes of the keys, and then its quota stops all writes");
-  return {};
+  const auto added = static_cast<std::int64_t>(added_bytes);
+  // At its quota etcd stops the writes of all clients. It compares the size of its file, whose pages may be half empty,
+  // and its status lags behind the writes. So a twentieth of the quota is kept free.
+  const std::int64_t needed =
+      cluster.is_etcd()
+          ? std::max(status.dbsizeinuse() + 2 * added, status.dbsize() + std::min(added, quota / 20)) + quota / 20
+          : status.dbsizeinuse() + added;
+  if (needed <= quota) return {"", static_cast<std::uint64_t>(quota)};
+  return {fmt::format(
+      "the store would need {} bytes with its history, and its quota is {}. Raise --quota-backend-bytes, or select less. "
+      "A compaction{} makes room too, but removes the history: run `whitewater snapshot save` first",
+      needed, quota, cluster.is_etcd() ? " with `etcdctl defrag`" : "")};
 }
-
-}  // namespace
 
 std::vector<std::string> find_obstacles(Cluster& cluster, const std::vector<Difference>& steps) {
   std::vector<std::string> obstacles;
@@ -82,23 +88,21 @@ std::vector<std::string> find_obstacles(Cluster& cluster, const std::vector<Diff
   }
   if (std::ranges::none_of(steps, &Side::exists, &Difference::to)) return obstacles;
 
-  bool is_etcd = false;
-  try {
-    const auto quotas = status::from_json<std::vector<kv::QuotaUse>>(cluster.send({std::string(status::quotas_path)}));
-    for (const kv::QuotaUse& use : quotas.value_or(std::vector<kv::QuotaUse>())) {
+  if (!cluster.is_etcd()) {
+    const client::Outcome page = cluster.get_page(std::string(status::quotas_path));
+    if (!page.is_done()) cluster.observer().on_note("the quotas of prefixes were not checked: " + page.problem);
+    for (const kv::QuotaUse& use :
+         status::from_json<std::vector<kv::QuotaUse>>(page.body).value_or(std::vector<kv::QuotaUse>())) {
       if (const std::string excess = excess_over(use, steps); !excess.empty())
         obstacles.push_back(excess + ". Raise it with `whitewater quota set`, or select less");
     }
-  } catch (const Refusal& refusal) {
-    is_etcd = refusal.says("HTTP 404");
-    if (!is_etcd) cluster.observer().on_note(std::string("the quotas of prefixes were not checked: ") + refusal.what());
   }
-  try {
-    std::string obstacle = obstacle_of_store(cluster, static_cast<std::int64_t>(added_bytes(steps)), is_etcd);
-    if (!obstacle.empty()) obstacles.push_back(std::move(obstacle));
-  } catch (const Refusal& refusal) {
-    cluster.observer().on_note(std::string("the store's quota was not checked: ") + refusal.what());
-  }
+  std::uint64_t added = 0;
+  for (const Difference& step : steps) added += added_bytes(step);
+  const StoreRoom room = check_store(cluster, added);
+  if (!room.obstacle.empty()) obstacles.push_back(room.obstacle);
+  if (room.obstacle.empty() && room.quota_bytes == 0)
+    cluster.observer().on_note("the store's quota was not checked, because the server does not tell it to this user");
   return obstacles;
 }
 

@@ -10,7 +10,7 @@ namespace whitewater::undo {
 namespace {
 
 // A lock must not come back, and one that is held now is not taken away.
-bool is_leased(const Difference& one) { return one.from.is_leased || one.to.is_leased; }
+bool is_leased(const Difference& one) { return one.from.lease != 0 || one.to.lease != 0; }
 
 bool is_within(Scope scope, const Difference& one) {
   return !one.from.exists() || (one.to.exists() ? scope.reverts_changed : scope.deletes_added);
@@ -25,43 +25,57 @@ kv::KeyUsage growth_of(const Difference& step) {
 
 }  // namespace
 
-Plan make_plan(const State& present, const State& past, bool share_revisions, const Selection& selection, Scope scope,
-               const SaveValue& save) {
-  // The present value is saved before the past one is known, so the file may hold some that no step needs.
-  const auto on_value = [&](const Difference& one, Side& side, std::string_view value) {
-    if (is_within(scope, one) && !is_leased(one) && !one.from.has_value_of(one.to)) side.saved_at = save(value);
-  };
-  Differences found = compare({present, past, share_revisions, on_value}, selection);
-  Plan plan{.steps = std::move(found.keys), .has_found_keys = found.has_found_keys};
-  std::erase_if(plan.steps, [&](const Difference& one) {
+Plan plan_of(std::vector<Difference> keys, const State& present, Scope scope, const SaveValue& save) {
+  Plan plan{std::move(keys)};
+  const auto is_left = [&](const Difference& one) {
+    if (one.from.holds(one.to)) return true;
     if (!is_leased(one) && is_within(scope, one)) return false;
-    std::uint64_t& outside = one.to.exists() ? plan.changed : plan.added;
-    ++(is_leased(one) ? plan.leased : outside);
+    std::vector<std::string>& outside = one.to.exists() ? plan.changed : plan.added;
+    (is_leased(one) ? plan.leased : outside).push_back(one.key);
     return true;
+  };
+  std::erase_if(plan.steps, is_left);
+  // The values that the steps overwrite are read once more, so that the file holds none of the keys that stay.
+  constexpr std::uint64_t not_saved = UINT64_MAX;
+  std::vector<State::Wanted> wanted;
+  for (std::size_t i = 0; i < plan.steps.size(); ++i) {
+    if (!plan.steps[i].from.exists()) continue;
+    wanted.push_back({plan.steps[i].key, plan.steps[i].from.id, i});
+    plan.steps[i].from.saved_at = not_saved;
+  }
+  present.read(std::move(wanted), [&](std::size_t i, kv::RecordId id, const kv::RecordView& record) {
+    if (id.main == plan.steps[i].from.id.main) plan.steps[i].from.saved_at = save(record.value);
+  });
+  std::erase_if(plan.steps, [&](const Difference& step) {
+    if (step.from.saved_at == not_saved) plan.overtaken.push_back(step.key);
+    return step.from.saved_at == not_saved;
   });
   return plan;
 }
 
-std::vector<Side> read_sides(const State& present, std::span<const Difference* const> steps) {
-  std::vector<State::Wanted> wanted;
-  wanted.reserve(steps.size());
-  for (const Difference* step : steps) wanted.push_back({step->key, {}, wanted.size()});
-  std::vector<Side> sides(steps.size());
-  present.read(std::move(wanted),
-               [&](std::size_t i, kv::RecordId id, const kv::RecordView& record) { sides[i] = Side::of(id, record); });
-  return sides;
+Plan make_plan(const State& present, const State& past, Lineage lineage, const Selection& selection, Scope scope,
+               const SaveValue& save) {
+  const auto on_value = [&](const Difference& one, Side& side, std::string_view value) {
+    if (&side == &one.to && is_within(scope, one) && !is_leased(one) && !one.from.holds(one.to))
+      side.saved_at = save(value);
+  };
+  // A presumption that is wrong hides changed keys, so it must not decide which ones are reverted.
+  if (lineage == Lineage::presumed && scope.reverts_changed) lineage = Lineage::unknown;
+  Differences found = compare({present, past, lineage, on_value}, selection);
+  Plan plan = plan_of(std::move(found.keys), present, scope, save);
+  plan.unmatched = std::move(found.unmatched);
+  return plan;
 }
 
 Plan rest_of(std::vector<Difference> steps, const State& present) {
-  std::vector<const Difference*> all(steps.size());
-  std::ranges::transform(steps, all.begin(), [](const Difference& step) { return &step; });
-  const std::vector<Side> sides = read_sides(present, all);
+  std::vector<Difference> now = steps;
+  read_sides(present, now, &Difference::from);
   Plan plan;
   for (std::size_t i = 0; i < steps.size(); ++i) {
-    if (holds(sides[i], steps[i].from)) {
-      steps[i].from.id = sides[i].id;
+    if (now[i].from.holds(steps[i].from)) {
+      steps[i].from.id = now[i].from.id;
       plan.steps.push_back(std::move(steps[i]));
-    } else if (!holds(sides[i], steps[i].to)) {
+    } else if (!now[i].from.holds(steps[i].to)) {
       plan.overtaken.push_back(std::move(steps[i].key));
     }
   }
@@ -76,11 +90,8 @@ std::vector<const Difference*> write_order(const std::vector<Difference>& steps)
   return order;
 }
 
-std::uint64_t added_bytes(const std::vector<Difference>& steps) {
-  std::uint64_t bytes = 0;
-  for (const Difference& step : steps)
-    bytes += kv::record_size_bytes(!step.to.exists(), step.key.size(), step.to.value_bytes);
-  return bytes;
+std::uint64_t added_bytes(const Difference& step) {
+  return kv::record_size_bytes(!step.to.exists(), step.key.size(), step.to.value_bytes);
 }
 
 std::string excess_over(const kv::QuotaUse& use, const std::vector<Difference>& steps) {

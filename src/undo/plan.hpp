@@ -16,23 +16,25 @@ struct Scope {
 struct Plan {
   std::vector<Difference> steps;  // ascending
   // The keys that differ and stay as they are:
-  std::uint64_t leased = 0;              // then or now
-  std::uint64_t changed = 0;             // outside the scope
-  std::uint64_t added = 0;               // the same
-  std::vector<std::string> overtaken{};  // of a saved plan: somebody else has written them since
-  bool has_found_keys = true;
+  std::vector<std::string> leased{};     // then or now
+  std::vector<std::string> changed{};    // outside the scope
+  std::vector<std::string> added{};      // the same
+  std::vector<std::string> overtaken{};  // somebody has written them after the change or the plan that is taken back
+  // The keys that were written and then deleted within the revisions that are taken back.
+  std::vector<std::string> written_before_delete{};
+  std::vector<std::string> unmatched{};  // the patterns of the selection that match no key
 };
 
 // Keeps a value, and returns where.
 using SaveValue = std::function<std::uint64_t(std::string_view)>;
-// Saves both values of each step.
-[[nodiscard]] Plan make_plan(const State& present, const State& past, bool share_revisions, const Selection& selection,
+
+// Sorts `keys` into a plan. They ascend, both their sides are read, and the values that they are to hold are saved. It saves
+// the values that the steps overwrite.
+[[nodiscard]] Plan plan_of(std::vector<Difference> keys, const State& present, Scope scope, const SaveValue& save);
+// Plans the way back to `past`, and saves both values of each step.
+[[nodiscard]] Plan make_plan(const State& present, const State& past, Lineage lineage, const Selection& selection,
                              Scope scope, const SaveValue& save);
 
-// What the keys of these steps hold now.
-[[nodiscard]] std::vector<Side> read_sides(const State& present, std::span<const Difference* const> steps);
-// A key holds this side, and no lease.
-[[nodiscard]] inline bool holds(const Side& now, const Side& side) { return !now.is_leased && now.has_value_of(side); }
 // The steps of a saved plan that are still to do. They are guarded by the present revisions.
 [[nodiscard]] Plan rest_of(std::vector<Difference> steps, const State& present);
 
@@ -40,8 +42,8 @@ using SaveValue = std::function<std::uint64_t(std::string_view)>;
 // were created: a namespace before its objects, an owner before its dependents.
 [[nodiscard]] std::vector<const Difference*> write_order(const std::vector<Difference>& steps);
 
-// What the steps add to the store with its history, at least.
-[[nodiscard]] std::uint64_t added_bytes(const std::vector<Difference>& steps);
+// What a step adds to the store with its history, at least.
+[[nodiscard]] std::uint64_t added_bytes(const Difference& step);
 // Why this quota would stop the steps; empty: it would not.
 [[nodiscard]] std::string excess_over(const kv::QuotaUse& use, const std::vector<Difference>& steps);
 

@@ -1,5 +1,7 @@
 #include "undo/point.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 
@@ -19,17 +21,6 @@ constexpr std::size_t date_bytes = 10;
 constexpr const char* no_point =
     "is no point: write a revision, a time such as 14:05 or 2026-03-01T14:05Z, or 10m for ten minutes ago";
 
-// Commas stand between groups of three digits, so that 1,5 is no revision.
-std::optional<kv::Revision> revision_in(std::string text) {
-  const bool is_grouped = text.find(',') != std::string::npos;
-  for (std::size_t i = 0; is_grouped && i < text.size(); ++i) {
-    if ((text[i] == ',') != ((text.size() - i) % 4 == 0)) return std::nullopt;
-  }
-  if (text.starts_with(',')) return std::nullopt;
-  std::erase(text, ',');
-  return base::is_digits(text) ? base::parse_number<kv::Revision>(text) : std::nullopt;
-}
-
 std::optional<milliseconds> age_in(std::string text) {
   std::erase(text, ' ');
   if (text.ends_with("ago")) text.resize(text.size() - 3);
@@ -48,9 +39,22 @@ std::optional<milliseconds> age_in(std::string text) {
   return rest ? std::optional(whole_days + std::chrono::floor<milliseconds>(*rest)) : std::nullopt;
 }
 
+std::string folded_point(std::string_view text) {
+  std::string word = options::folded(text);
+  return word.ends_with("utc") ? word.replace(word.size() - 3, 3, "z") : word;
+}
+
+// Returns the offset of the zone that the text ends with, or else that of the local zone at `time`.
+std::chrono::seconds offset_in(const std::string& text, Time time, const LocalClock& clock) {
+  const std::size_t zone = text.find_first_of("z+-", text.find(':'));
+  const auto epoch =
+      zone == std::string::npos ? std::nullopt : backup::parse_time("2000-01-02 00:00" + text.substr(zone));
+  if (!epoch) return clock.offset_at(time);
+  return std::chrono::floor<std::chrono::seconds>(backup::parse_time("2000-01-02 00:00z").value() - *epoch);
+}
+
 // The moments that a date with its time may mean. A local clock shows some times twice, and skips others.
-std::optional<std::set<Time>> moments_of(std::string text, const LocalClock& clock) {
-  if (text.ends_with("utc")) text.replace(text.size() - 3, 3, "z");
+std::optional<std::set<Time>> moments_of(const std::string& text, const LocalClock& clock) {
   if (const auto with_zone = backup::parse_time(text)) return std::set{*with_zone};
   const auto shown = backup::parse_time(text + "z");
   if (!shown) return std::nullopt;
@@ -62,31 +66,34 @@ std::optional<std::set<Time>> moments_of(std::string text, const LocalClock& clo
   return moments;
 }
 
-// A time without a day is the last one that has passed.
+// A time without a day is today's, also if that has not come yet: its author may be thinking of another zone.
 std::optional<std::set<Time>> moments_in(std::string text, const LocalClock& clock) {
-  std::vector<int> days_back{-1, 0, 1, 2};
-  for (const auto& [word, back] : {std::pair<std::string_view, int>{"today ", 0}, {"yesterday ", 1}}) {
-    if (!text.starts_with(word)) continue;
-    text.erase(0, word.size());
-    days_back = {back};
-  }
+  const days back(text.starts_with("yesterday ") ? 1 : 0);
+  const bool names_day = back != days(0) || text.starts_with("today ");
+  if (names_day) text.erase(0, text.find(' ') + 1);
   if (text.find(':') == 1) text.insert(0, "0");
   if (text.find(':') != 2) return moments_of(text.size() == date_bytes ? text + " 00:00" : text, clock);
-  std::optional<std::set<Time>> moments;
-  for (const int back : days_back) {
-    const Time day = clock.now + clock.offset_at(clock.now) - days(back);
-    moments = moments_of(backup::format_time(day).substr(0, date_bytes) + " " + text, clock);
-    if (!moments || (moments->empty() ? back >= 0 : *moments->begin() <= clock.now)) break;
-  }
-  return moments;
+  const Time day = clock.now + offset_in(text, clock.now, clock) - back;
+  return moments_of(backup::format_time(day).substr(0, date_bytes) + " " + text, clock);
 }
 
 }  // namespace
 
+// Commas stand between groups of three digits, so that 1,5 is no revision.
+std::optional<kv::Revision> parse_revision(std::string text) {
+  const bool is_grouped = text.find(',') != std::string::npos;
+  for (std::size_t i = 0; is_grouped && i < text.size(); ++i) {
+    if ((text[i] == ',') != ((text.size() - i) % 4 == 0)) return std::nullopt;
+  }
+  if (text.starts_with(',')) return std::nullopt;
+  std::erase(text, ',');
+  return base::is_digits(text) ? base::parse_number<kv::Revision>(text) : std::nullopt;
+}
+
 std::variant<Point, std::string> parse_point(std::string_view text, const LocalClock& clock) {
-  const std::string word = options::folded(text);
+  const std::string word = folded_point(text);
   if (word == "end") return Point(EndOfBackup{});
-  if (const auto revision = revision_in(word)) {
+  if (const auto revision = parse_revision(word)) {
     if (*revision < 1 || *revision > backup::revision_max) return "is no revision: they count from 1";
     return Point(*revision);
   }
@@ -94,8 +101,17 @@ std::variant<Point, std::string> parse_point(std::string_view text, const LocalC
   const auto moments = moments_in(word, clock);
   if (!moments) return no_point;
   if (moments->size() != 1) return "falls into a change of the clocks: add the zone, as in 02:30+01:00";
-  if (*moments->begin() > clock.now) return "is in the future: it is now " + backup::format_time(clock.now);
-  return Point(*moments->begin());
+  if (*moments->begin() <= clock.now) return Point(*moments->begin());
+  return "is in the future: it is now " + time_as_typed(clock.now, text, clock) +
+         ". Add your zone, as in 14:05+01:00, or the day, as in 'yesterday 14:05'";
+}
+
+std::string time_as_typed(Time time, std::string_view typed, const LocalClock& clock) {
+  const std::chrono::seconds offset = offset_in(folded_point(typed), time, clock);
+  const std::string shown = backup::format_time(time + offset);
+  const std::int64_t minutes = std::abs(offset.count()) / 60;
+  return fmt::format("{} {}{}{:02}:{:02}", shown.substr(0, date_bytes), shown.substr(date_bytes + 1, 8),
+                     offset.count() < 0 ? '-' : '+', minutes / 60, minutes % 60);
 }
 
 }  // namespace whitewater::undo

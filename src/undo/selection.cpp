@@ -21,9 +21,25 @@ bool matches_segment(const std::vector<std::string>& pieces, std::string_view te
   return may_go_on || text.empty();
 }
 
+// kube-apiserver keeps an object at RESOURCE/NAMESPACE/NAME, and omits the namespace for a cluster-wide one. A custom
+// resource has its group in front, which always has a dot. Services and endpoints have `services` in front.
+bool is_in_namespace(std::string_view path, std::string_view name) {
+  const auto take_level = [&path] {
+    const std::string_view level = path.substr(0, path.find('/'));
+    path.remove_prefix(std::min(level.size() + 1, path.size()));
+    return level;
+  };
+  const std::string_view first = take_level();
+  if (first == "namespaces") return path == name;
+  if (first == "pods" || first == "events" || first == "leases") return false;
+  if (first == "services" || first.find('.') != std::string_view::npos) take_level();
+  return take_level() == name && !path.empty() && path.find('/') == std::string_view::npos;
+}
+
 }  // namespace
 
-Pattern::Pattern(const std::vector<std::string>& pieces, bool is_prefix) : segments_(1), is_prefix_(is_prefix) {
+Pattern::Pattern(const std::vector<std::string>& pieces, bool is_prefix, std::string text)
+    : segments_(1), is_prefix_(is_prefix), text_(std::move(text)) {
   WW_ASSERT(!pieces.empty());
   for (const std::string& piece : pieces) {
     segments_.back().emplace_back();
@@ -39,7 +55,15 @@ Pattern::Pattern(const std::vector<std::string>& pieces, bool is_prefix) : segme
   range_ = {pieces.front(), is_key ? pieces.front() + '\0' : base::end_of_prefix(pieces.front())};
 }
 
+Pattern Pattern::of_namespace(const std::string& root, const std::string& name) {
+  Pattern pattern({root}, true, "--namespace " + name);
+  pattern.namespace_ = name;
+  return pattern;
+}
+
 bool Pattern::matches(std::string_view key) const {
+  if (!namespace_.empty())
+    return key.starts_with(range_.begin) && is_in_namespace(key.substr(range_.begin.size()), namespace_);
   for (std::size_t i = 0; i + 1 < segments_.size(); ++i) {
     const std::size_t slash = key.find('/');
     if (slash == std::string_view::npos || !matches_segment(segments_[i], key.substr(0, slash), false)) return false;
@@ -69,6 +93,21 @@ std::vector<KeyRange> Selection::ranges() const {
     }
   }
   return apart;
+}
+
+bool Coverage::see(std::string_view key) {
+  const auto has_key = [key](const Pattern& pattern) { return pattern.matches(key); };
+  if (std::ranges::none_of(selection_.included, has_key)) return false;
+  std::erase_if(unmatched_.included, has_key);
+  std::erase_if(unmatched_.excluded, has_key);
+  return std::ranges::none_of(selection_.excluded, has_key);
+}
+
+std::vector<std::string> Coverage::unmatched() const {
+  std::vector<std::string> texts;
+  for (const auto* patterns : {&unmatched_.included, &unmatched_.excluded})
+    std::ranges::transform(*patterns, std::back_inserter(texts), &Pattern::text);
+  return texts;
 }
 
 }  // namespace whitewater::undo

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 
 #include "backup/choice.hpp"
 #include "backup/files.hpp"
@@ -37,6 +38,43 @@ Sources::Sources(Cluster* cluster, const BackupChoice& choice, const Observer& o
   // The members have gone back to older disks, and have given the revisions of that history anew.
   const std::filesystem::path path = std::filesystem::canonical(choice.path);
   if (backup::is_aside_name((is_folder ? path : path.parent_path()).filename().string())) kinship_ = Kinship::foreign;
+  if (is_cluster_a_source()) compare_histories();
+}
+
+// A restored etcd keeps its ids, and so do members that go back to older disks. Both give revisions out again. So the
+// cluster must hold what the backup has received last.
+void Sources::compare_histories() {
+  cluster_trusted_from_ = backup_->end();
+  std::map<std::string_view, Change> newest;
+  for (const KeptChange& kept : backup_->last_changes()) newest[kept.get().key] = kept.get();
+  std::vector<Difference> keys;
+  for (const auto& [key, change] : newest) {
+    const Side side = change.kind == Kind::deleted ? Side() : Side::of(change.revision, change.value, change.lease);
+    keys.push_back({std::string(key), side, {}});
+  }
+  try {
+    if (!cluster_->reaches(backup_->end()) || keys.empty()) return;
+    read_sides(*cluster_->state_at(backup_->last_changes().back().get().revision), keys, &Difference::to);
+    const auto is_equal = [](const Difference& one) { return one.from.holds(one.to) && one.from.id == one.to.id; };
+    cluster_trusted_from_ = 0;
+    if (std::ranges::all_of(keys, is_equal)) return;
+  } catch (const Refusal& refusal) {
+    if (!refusal.is(api::Error::future_revision)) return;  // it is compacted, or this user may not read those keys
+  }
+  kinship_ = Kinship::foreign;
+  observer_.on_note(
+      fmt::format("the cluster's history differs from that in {0}, as after a restore. All revisions are those of {0}",
+                  backup_->name()));
+}
+
+std::string Sources::describe_other_clusters(kv::Revision revision) const {
+  std::string text;
+  for (const auto& [cluster, end] : others_) {
+    if (end < revision) continue;
+    text += fmt::format(". {0} also holds cluster {1} up to revision {2}: --cluster {1} reads that history",
+                        backup_->name(), base::to_hex(cluster), end);
+  }
+  return text;
 }
 
 void Sources::open_folder(const BackupChoice& choice) {
@@ -52,8 +90,14 @@ void Sources::open_folder(const BackupChoice& choice) {
   const base::ClusterId live = cluster_ != nullptr ? cluster_->id() : base::ClusterId();
   const base::ClusterId wanted = is_newest ? held.back() : choice.cluster.value_or(live);
   if (std::ranges::count(held, wanted) == 0) refuse_other(choice.path, held, wanted);
+  chosen_ = wanted;
   kinship_ = wanted == live ? Kinship::same : Kinship::foreign;
   backup_ = BackupSource::of_folder(std::move(folder), wanted, observer_);
+  for (const base::ClusterId other : held) {
+    if (other == wanted || choice.cluster) continue;
+    others_.emplace_back(
+        other, BackupSource::of_folder(std::make_unique<backup::Directory>(choice.path), other, observer_)->end());
+  }
 }
 
 void Sources::open_file(const BackupChoice& choice) {
@@ -89,8 +133,9 @@ bool Sources::shares_a_member(const backup::SnapshotFile& file) const {
 Dated Sources::revision_of(const Point& point) const {
   if (const auto* revision = std::get_if<kv::Revision>(&point)) {
     if (*revision <= last_revision()) return {*revision};
-    refuse_source(fmt::format("there is no revision {} yet: {} is at revision {}", *revision,
-                              is_cluster_a_source() ? "the cluster" : backup_->name(), last_revision()));
+    refuse_source(fmt::format("there is no revision {} yet: {} is at revision {}{}", *revision,
+                              is_cluster_a_source() ? "the cluster" : backup_->name(), last_revision(),
+                              describe_other_clusters(*revision)));
   }
   const auto* time = std::get_if<Time>(&point);
   if (!backup_) {
@@ -105,22 +150,28 @@ Dated Sources::revision_of(const Point& point) const {
 
 Past Sources::state_at(const Point& point) const {
   const auto [revision, doubt] = revision_of(point);
-  if (!doubt.empty()) refuse_source(doubt + ". Give a revision instead; `whitewater history` shows them");
-  const bool is_shared = is_cluster_a_source() && revision <= cluster_->revision();
-  const bool may_ask_cluster = is_shared && !std::holds_alternative<EndOfBackup>(point);
-  if (may_ask_cluster && cluster_->reaches(revision))
-    return {cluster_->state_at(revision), revision, "the cluster's history", true};
-  const auto compacted = [&] {
-    return fmt::format("a compaction has removed the cluster's history before revision {}", cluster_->history_start());
-  };
-  if (!backup_)
-    refuse_source(compacted() + ". For an earlier point, name a backup folder or a snapshot file with --from");
+  if (!doubt.empty())
+    refuse_source(doubt + ". Give a revision instead; `whitewater history` shows them" + describe_other_clusters(0));
+  // After a restore, the same number may be a revision of both clusters.
+  if (const std::string others = describe_other_clusters(revision); !others.empty() && point == Point(revision)) {
+    refuse_source(fmt::format("it is not clear which cluster revision {} is of{}. For the newest, add --cluster {}",
+                              revision, others, base::to_hex(chosen_)));
+  }
+  const bool may_ask_cluster = is_cluster_a_source() && revision <= cluster_->revision() &&
+                               revision >= cluster_trusted_from_ && !std::holds_alternative<EndOfBackup>(point);
+  std::string lack = ". For an earlier point, name a backup folder or a snapshot file with --from";
   try {
-    return {backup_->state_at(revision), revision, backup_->name(), is_shared && kinship_ == Kinship::same};
+    const Lineage lineage = kinship_ == Kinship::same ? Lineage::presumed : Lineage::unknown;
+    if (backup_ && revision <= backup_->end()) return {backup_->state_at(revision), revision, backup_->name(), lineage};
+    if (backup_) lack = fmt::format(", and {} ends at revision {}", backup_->name(), backup_->end());
   } catch (const base::FatalError& error) {
     if (!may_ask_cluster || error.code() != base::ExitCode::corrupt) throw;
-    refuse_source(compacted() + ", and " + error.what());
+    lack = std::string(", and ") + error.what();
   }
+  if (cluster_->reaches(revision))
+    return {cluster_->state_at(revision), revision, "the cluster's history", Lineage::same};
+  refuse_source(fmt::format("a compaction has removed the cluster's history before revision {}{}",
+                            cluster_->history_start(), lack));
 }
 
 std::vector<Span> Sources::read_changes(const Selection& selection, Span span, const VisitChange& visit) const {
@@ -128,22 +179,21 @@ std::vector<Span> Sources::read_changes(const Selection& selection, Span span, c
     if (selection.matches(change.key)) visit(change);
   };
   std::vector<Span> gaps;
-  const FillSpan note_gap = [&](Span gap) { gaps.push_back(gap); };
-  const std::vector<KeyRange> ranges = selection.ranges();
-  const FillSpan fill = [&](Span lacking) {
-    const kv::Revision start = is_cluster_a_source() ? cluster_->history_start() : lacking.until;
-    const Span early{lacking.after, std::min(start, lacking.until)};
-    const Span late{std::max(start, lacking.after),
-                    is_cluster_a_source() ? std::min(lacking.until, cluster_->revision()) : 0};
-    if (!early.is_empty() && backup_) backup_->read_snapshots(early, visit_selected, note_gap);
-    if (!early.is_empty() && !backup_) note_gap(early);
-    if (!late.is_empty()) cluster_->read_changes({ranges.front().begin, ranges.back().end}, late, visit_selected);
+  const FillSpan from_cluster = [&](Span lacking) {
+    kv::Revision start = lacking.until;
+    if (is_cluster_a_source()) {
+      const kv::Revision trusted = std::max(lacking.after, cluster_trusted_from_);
+      start = std::min(start, cluster_->reaches(trusted) ? trusted : cluster_->history_start());
+    }
+    if (start > lacking.after) gaps.push_back({lacking.after, start});
+    if (start < lacking.until) cluster_->read_changes(selection.ranges(), {start, lacking.until}, visit_selected);
   };
+  const FillSpan from_snapshots = [&](Span lacking) { backup_->read_snapshots(lacking, visit_selected, from_cluster); };
   if (span.is_empty()) return gaps;
   if (backup_) {
-    backup_->read_increments(span, visit_selected, fill);
+    backup_->read_increments(span, visit_selected, from_snapshots);
   } else {
-    fill(span);
+    from_cluster(span);
   }
   return gaps;
 }

@@ -1,9 +1,10 @@
-// Sources: where the past comes from. That is the cluster's own history where it reaches, and else a backup. Blocks the
-// calling thread. A refusal leaves as base::FatalError, with the next step.
+// Sources: where the past comes from. That is the backup, if one is named. The cluster's own history stands in for what the
+// backup lacks, unless the two have diverged. Blocks the calling thread. A refusal leaves as base::FatalError, with the next step.
 #pragma once
 
 #include "undo/backup_source.hpp"
 #include "undo/cluster.hpp"
+#include "undo/difference.hpp"
 #include "undo/point.hpp"
 
 namespace whitewater::undo {
@@ -17,8 +18,8 @@ struct BackupChoice {
 struct Past {
   std::unique_ptr<State> state;
   kv::Revision revision = 0;
-  std::string origin;             // for people
-  bool shares_revisions = false;  // with the live cluster
+  std::string origin;                  // for people
+  Lineage lineage = Lineage::unknown;  // with the live cluster
 };
 
 class Sources {
@@ -35,6 +36,8 @@ class Sources {
   [[nodiscard]] Past state_at(const Point& point) const;
   // Visits the changes in their order. Returns the parts of the span that no source holds.
   [[nodiscard]] std::vector<Span> read_changes(const Selection& selection, Span span, const VisitChange& visit) const;
+  // Returns a sentence about each other cluster in the backup's folder that has reached `revision`, with the flag for it.
+  [[nodiscard]] std::string describe_other_clusters(kv::Revision revision) const;
 
  private:
   // How the backup's revisions relate to those of the live cluster.
@@ -47,12 +50,17 @@ class Sources {
   void open_folder(const BackupChoice& choice);
   void open_file(const BackupChoice& choice);
   [[nodiscard]] bool shares_a_member(const backup::SnapshotFile& file) const;
+  void compare_histories();
   [[nodiscard]] bool is_cluster_a_source() const { return cluster_ != nullptr && kinship_ != Kinship::foreign; }
 
   Cluster* cluster_;
   const Observer& observer_;
   std::unique_ptr<BackupSource> backup_;
   Kinship kinship_ = Kinship::same;
+  kv::Revision cluster_trusted_from_ = 0;  // the cluster stands in for no earlier revision
+  base::ClusterId chosen_;                 // among the clusters in the folder
+  std::vector<std::pair<base::ClusterId, kv::Revision>>
+      others_;  // in the folder, with their ends; empty after --cluster
 };
 
 }  // namespace whitewater::undo

@@ -25,7 +25,7 @@ class State {
  public:
   struct Wanted {
     std::string_view key;
-    kv::RecordId id;  // as it was listed
+    kv::RecordId id;  // as it was listed; zero: it was not
     std::size_t tag = 0;
   };
   using VisitKey = std::function<void(std::string_view key, kv::RecordId)>;
@@ -37,6 +37,8 @@ class State {
   virtual void list(const Selection& selection, const VisitKey& visit) const = 0;
   // Visits those that exist, in any order. It holds few values at a time.
   virtual void read(std::vector<Wanted> wanted, const Visit& visit) const = 0;
+  // Returns when a backup received this state, if that is known.
+  [[nodiscard]] virtual std::optional<backup::Time> received_at() const { return std::nullopt; }
 };
 
 enum class Kind : std::uint8_t { added, changed, deleted };
@@ -47,17 +49,38 @@ struct Change {
   std::optional<backup::Time> time;  // at which the backup received it
   Kind kind = Kind::added;
   std::string_view key;
-  std::size_t value_bytes = 0;
-  bool is_leased = false;
+  std::string_view value{};
+  kv::LeaseId lease = 0;
+  kv::Revision created = 0;
+  bool is_late = false;  // the backup was behind, so the change may be much older than `time`
 
   [[nodiscard]] static Change of(kv::Revision revision, const kv::RecordView& record,
-                                 std::optional<backup::Time> time = std::nullopt) {
+                                 std::optional<backup::Time> time = std::nullopt, bool is_late = false) {
     const Kind of_put = record.version == 1 ? Kind::added : Kind::changed;
-    return {revision,         time, record.tombstone ? Kind::deleted : of_put, record.key, record.value.size(),
-            record.lease != 0};
+    const Kind kind = record.tombstone ? Kind::deleted : of_put;
+    return {revision, time, kind, record.key, record.value, record.lease, record.create_revision, is_late};
   }
 };
 using VisitChange = std::function<void(const Change&)>;
+
+// A change that owns its key and its value.
+class KeptChange {
+ public:
+  explicit KeptChange(const Change& change) : change_(change), key_(change.key), value_(change.value) {}
+
+  // The result is valid until this object is moved.
+  [[nodiscard]] Change get() const {
+    Change change = change_;
+    change.key = key_;
+    change.value = value_;
+    return change;
+  }
+
+ private:
+  Change change_;
+  std::string key_;
+  std::string value_;
+};
 
 // The revisions after one, up to and including another.
 struct Span {

@@ -1,5 +1,6 @@
 #include "undo/writer.hpp"
 
+#include "undo/obstacles.hpp"
 #include "undo/plan.hpp"
 #include "undo/plan_file.hpp"
 
@@ -8,6 +9,14 @@ namespace {
 
 // Well within the usual limit of a request, and no long wait for other clients.
 constexpr std::size_t batch_bytes_max = 512UL << 10;
+
+etcdserverpb::Compare guard_of(const std::string& key, kv::Revision revision) {
+  etcdserverpb::Compare guard;
+  guard.set_key(key);
+  guard.set_target(etcdserverpb::Compare::MOD);
+  guard.set_mod_revision(revision);
+  return guard;
+}
 
 }  // namespace
 
@@ -22,24 +31,37 @@ void Writer::run() {
   cluster_.doubt_endpoint();
   while (!waiting_.empty()) {
     cluster_.observer().on_count("writing", total_ - waiting_.size(), total_);
-    write(next_batch());
+    const etcdserverpb::TxnRequest batch = next_batch();
+    check_room(batch.ByteSizeLong());
+    write(batch);
   }
+}
+
+void Writer::check_room(std::uint64_t batch_bytes) {
+  if (batch_bytes >= unchecked_bytes_left_ && cluster_.is_etcd()) {
+    std::uint64_t added = 0;
+    for (const Difference* step : waiting_) added += step->to.exists() ? added_bytes(*step) : 0;
+    const StoreRoom room = added == 0 ? StoreRoom() : check_store(cluster_, added);
+    if (!room.obstacle.empty()) throw Refusal(room.obstacle);
+    unchecked_bytes_left_ = room.quota_bytes == 0 ? UINT64_MAX : room.quota_bytes / 100;
+  }
+  unchecked_bytes_left_ -= std::min(batch_bytes, unchecked_bytes_left_);
 }
 
 etcdserverpb::TxnRequest Writer::next_batch() const {
   etcdserverpb::TxnRequest batch;
   std::size_t bytes = 0;
-  for (std::size_t i = 0; i < std::min(batch_keys_, waiting_.size()); ++i) {
+  if (anchor_) *batch.add_compare() = *anchor_;
+  const std::size_t keys = anchor_ && batch_keys_ == txn_ops_default ? batch_keys_ - 1 : batch_keys_;
+  for (std::size_t i = 0; i < std::min(keys, waiting_.size()); ++i) {
     const Difference& step = *waiting_[i];
     bytes += 2 * step.key.size() + step.to.value_bytes;
     if (i > 0 && bytes > batch_bytes_max) break;
-    etcdserverpb::Compare& guard = *batch.add_compare();
-    guard.set_key(step.key);
-    guard.set_target(etcdserverpb::Compare::MOD);
-    guard.set_mod_revision(step.from.id.main);
+    *batch.add_compare() = guard_of(step.key, step.from.id.main);
     if (step.to.exists()) {
       etcdserverpb::PutRequest& put = *batch.add_success()->mutable_request_put();
       put.set_key(step.key);
+      put.set_ignore_lease(step.to.lease != 0);  // only `edit` writes a key with a lease
       read_saved_value(values_, step.to, *put.mutable_value());
     } else {
       batch.add_success()->mutable_request_delete_range()->set_key(step.key);
@@ -49,30 +71,40 @@ etcdserverpb::TxnRequest Writer::next_batch() const {
 }
 
 void Writer::write(const etcdserverpb::TxnRequest& batch) {
-  const auto count = static_cast<std::size_t>(batch.compare_size());
+  const auto count = static_cast<std::size_t>(batch.success_size());
+  const std::uint64_t unanswered = cluster_.unanswered_writes();
   try {
-    if (cluster_.ask<etcdserverpb::TxnResponse>(client::writing("/etcdserverpb.KV/Txn"), batch).succeeded()) {
-      waiting_.erase(waiting_.begin(), waiting_.begin() + batch.compare_size());
+    const auto answer = cluster_.ask<etcdserverpb::TxnResponse>(client::writing("/etcdserverpb.KV/Txn"), batch);
+    const auto needs_no_key = [](const etcdserverpb::Compare& guard) { return guard.mod_revision() == 0; };
+    if (cluster_.unanswered_writes() > unanswered && std::ranges::all_of(batch.compare(), needs_no_key))
+      written_.may_write_again = true;
+    if (answer.succeeded()) {
+      written_.revision = answer.header().revision();
+      anchor_.reset();
+      if (waiting_.front()->to.exists()) anchor_ = guard_of(waiting_.front()->key, written_.revision);
+      waiting_.erase(waiting_.begin(), waiting_.begin() + batch.success_size());
       written_.keys += count;
       batch_keys_ = std::min(batch_keys_ + 1, batch_keys_max_);
-    } else if (!drop_overtaken(count)) {
+    } else if (!drop_overtaken(count) && !std::exchange(anchor_, std::nullopt)) {
       halve_or_leave(count, written_.overtaken);  // a key comes and goes
     }
   } catch (const Refusal& refusal) {
     if (!refusal.is_too_large()) throw;
-    halve_or_leave(count, written_.too_large);
+    if (count > 1 || !std::exchange(anchor_, std::nullopt)) halve_or_leave(count, written_.too_large);
   }
 }
 
 // A key that holds what the plan wants was written by an attempt whose answer was lost, or by a second undo.
 bool Writer::drop_overtaken(std::size_t count) {
   const std::vector<const Difference*> steps(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(count));
-  const std::vector<Side> sides = read_sides(*cluster_.state_at(0), steps);
+  std::vector<Difference> now(count);
+  std::ranges::transform(steps, now.begin(), [](const Difference* step) { return *step; });
+  read_sides(*cluster_.state_at(0), now, &Difference::from);
   std::vector<const Difference*> rest;
   for (std::size_t i = 0; i < count; ++i) {
-    if (sides[i].id.main == steps[i]->from.id.main) {
+    if (now[i].from.id.main == steps[i]->from.id.main) {
       rest.push_back(steps[i]);
-    } else if (holds(sides[i], steps[i]->to)) {
+    } else if (now[i].from.holds(steps[i]->to)) {
       ++written_.keys;
     } else {
       written_.overtaken.push_back(steps[i]->key);

@@ -272,7 +272,7 @@ TEST_CASE("every command words the same mistake in the same way") {
     CHECK(problem_with({"1", "--nope"}).find("there is no flag --nope;") != std::string::npos);
   }
   CHECK(text_of({"alarm", "x"}).text.find("alarm has the commands list and disarm\n") != std::string::npos);
-  CHECK(text_of({"member"}).text.find("member has the commands add, remove and promote\n") != std::string::npos);
+  CHECK(text_of({"member"}).text.find("member has the commands list, add, remove and promote\n") != std::string::npos);
   CHECK(text_of({"scale"}).text.find("--to is required") != std::string::npos);
 }
 

@@ -1,6 +1,8 @@
-// What `history`, `diff` and `undo` read: a plan's file, a point, a pattern with a key, and two values.
+// What `history`, `diff` and `undo` read: a plan's file, a point, a pattern with a key, and two values. Also the
+// file of `import`.
 #include "backup/random_store.hpp"
 #include "fuzz/fuzz.hpp"
+#include "undo/key_file.hpp"
 #include "undo/plan_file.hpp"
 #include "undo/point.hpp"
 #include "undo/unified_diff.hpp"
@@ -8,7 +10,7 @@
 namespace whitewater::fuzz {
 namespace {
 
-enum class Reader : std::uint8_t { plan, point, pattern, diff, count };
+enum class Reader : std::uint8_t { plan, point, pattern, diff, key_file, count };
 
 void fuzz_plan(std::string_view bytes) {
   const backup::test::MemoryFile file{std::string(bytes)};
@@ -46,6 +48,19 @@ void fuzz_diff(Choices choices) {
   WW_ASSERT(diff.find_first_of("\x1b\r") == std::string::npos);
 }
 
+void fuzz_key_file(std::string_view bytes) {
+  undo::Pairs pairs;
+  try {
+    pairs = undo::read_key_file("file", std::string(bytes));
+  } catch (const base::FatalError&) {
+    return;
+  }
+  for (const auto& [key, value] : pairs) {
+    const std::string entry = undo::format_entry(undo::KeyFileForm::yaml, key, value) + "\n";
+    WW_ASSERT((undo::read_key_file("file", entry) == undo::Pairs{{key, value}}));
+  }
+}
+
 }  // namespace
 
 void fuzz_one(std::string_view input) {
@@ -53,6 +68,7 @@ void fuzz_one(std::string_view input) {
   const auto reader = static_cast<Reader>(choices.u8() % static_cast<unsigned>(Reader::count));
   if (reader == Reader::plan) return fuzz_plan(choices.rest());
   if (reader == Reader::point) return fuzz_point(choices.rest());
+  if (reader == Reader::key_file) return fuzz_key_file(choices.rest());
   reader == Reader::pattern ? fuzz_pattern(choices) : fuzz_diff(choices);
 }
 
@@ -68,7 +84,9 @@ std::vector<std::string> fuzz_seeds() {
           "\00190,210",
           "\0012026-03-01T10:00+01:00",
           "\002\002\006/a/b/c\003/a/\001/",
-          "\003\004a\nb\n\003a\nc"};
+          "\003\004a\nb\n\003a\nc",
+          "\004/a: |\n  x\n  y\n/b: {base64: AAE=}\n",
+          "\004{\"/a\": \"x\\ny\"}"};
 }
 
 }  // namespace whitewater::fuzz

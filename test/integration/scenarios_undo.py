@@ -1,98 +1,14 @@
-"""`history`, `diff` and `undo` on seeded histories and on what people type. The real etcd is the control."""
-import collections
+"""`history`, `diff` and `undo` on what people type. scenarios_undo_model.py has the seeded histories."""
 import datetime
 import random
 import shutil
+import subprocess
 import time
-from base64 import b64decode
 
 from backups import start_backup, wipe
-from harness import Cluster, b64, check, slowdown, wait_for
-from undoing import FULLY, SINGLE, Keys, Proxy, etcd, whitewater
-
-EVERY_KEY = ("--prefix", "")
-SEEDS = range(1, 7)
-
-
-def write_history(keys, rng, states):
-    """Adds the values at each new revision to `states`, as the store itself reads them, and the keys that had a lease."""
-    names = [b"a", b"a/", b"a/1", b"a/2", b"b/*", b"\0", b"\xff\xff", b"\x1b[2J", *(b"k/%d" % i for i in range(8))]
-    lease = keys.call("lease/grant", TTL=3600)["ID"]
-    for _ in range(30):
-        choice, key = rng.random(), rng.choice(names)
-        if choice < 0.55:
-            keys.put(key, rng.choice([b"", b"same", rng.randbytes(20), rng.randbytes(9000)]), lease=rng.choice([0, 0, 0, 0, lease]))
-        elif choice < 0.7:
-            keys.put_all({name: b"%d" % rng.randrange(3) for name in rng.sample(names, 5)})
-        elif choice < 0.95:
-            keys.call("kv/deleterange", key=b64(key), range_end=b64(rng.choice([b"", b"", key + b"\xff", b"l"])))
-        else:
-            keys.call("lease/revoke", ID=lease)
-            lease = keys.call("lease/grant", TTL=3600)["ID"]
-        states[keys.revision()] = keys.values(), keys.values(leased=True)
-
-
-def check_undo(keys, point, then, flags):
-    values, leased = keys.values(), keys.values(leased=True)
-    differing = {b64decode(one["key_base64"]) for one in keys.json("diff", *EVERY_KEY, "--since", point, *flags)["keys"]}
-    old, new = {**then[0], **then[1]}, {**values, **leased}
-    check(differing == {key for key in {*old, *new} if old.get(key) != new.get(key)}, f"the diff since {point} has {differing}")
-
-    report = keys.json("undo", *EVERY_KEY, "--to", point, *FULLY, "--yes", *flags)
-    left_out = {*leased, *then[1]}
-    wanted = {**{key: value for key, value in then[0].items() if key not in left_out}, **{key: values[key] for key in left_out if key in values}}
-    check(keys.values() == wanted, f"the undo to {point} {flags} gives {keys.values()}, not {wanted}")
-    check(keys.values(leased=True) == leased, f"the undo to {point} has touched a key with a lease")
-    check(report["plan"]["left"]["leased"] == len(differing & left_out), f"leased keys are miscounted: {report}")
-    if report["written"]:
-        keys.run("undo", "--take-back", report["file"], "--yes")
-    check((keys.values(), keys.values(leased=True)) == (values, leased), f"taking back the undo to {point} gives other keys")
-
-
-def check_history(keys, states, flags):
-    """Its changes lead from each state to the next."""
-    first, last = min(states), max(states)
-    report = keys.json("history", *EVERY_KEY, "--since", first, "--until", last, "--all", *flags)
-    by_revision, alive = collections.defaultdict(list), {*states[first][0], *states[first][1]}
-    for change in report["changes"]:
-        by_revision[change["revision"]].append(change)
-    check(list(by_revision) == list(range(first + 1, last + 1)) and not report["gaps"], f"{flags}: the revisions are {list(by_revision)}")
-    for revision, changes in by_revision.items():
-        for change in changes:
-            key = b64decode(change["key_base64"])
-            check((key in alive) == (change["change"] != "added"), f"{change} does not fit")
-            alive = alive - {key} if change["change"] == "deleted" else alive | {key}
-        check(alive == {*states[revision][0], *states[revision][1]}, f"{flags}: the changes lead to other keys at {revision}")
-
-
-def check_seeds(keys, has_folder):
-    for seed in SEEDS:
-        rng, states = random.Random(seed), {keys.revision(): (keys.values(), keys.values(leased=True))}
-        source = ("cluster", "file", "folder")[seed % (3 if has_folder else 2)]
-        flags = {"cluster": (), "file": ("--from", f"{seed}.db"), "folder": ("--from", f"backup-{seed}")}[source]
-        print(f"    seed {seed}, from the {source}")
-        if source == "folder":
-            keys.back_up(flags[1])
-        write_history(keys, rng, states)
-        if flags:
-            keys.back_up(flags[1]) if source == "folder" else keys.run("snapshot", "save", flags[1])
-            keys.put("after the backup", str(seed))
-            keys.compact()
-        check_history(keys, states, flags)
-        for point in rng.sample(sorted(states), 8):
-            check_undo(keys, point, states[point], flags)
-
-
-def scenario_any_history(context):
-    """After a seeded history a full undo gives what a read gave at that point, but for leased keys. Taking it back gives the state before."""
-    with whitewater(context) as keys:
-        check_seeds(keys, has_folder=True)
-
-
-def scenario_any_history_at_etcd(context):
-    """The same at a real etcd, from its history and from its snapshot file."""
-    with etcd(context) as keys:
-        check_seeds(keys, has_folder=False)
+from etcd_programs import ENVIRONMENT
+from harness import Cluster, check, slowdown, wait_for
+from undoing import SINGLE, Keys, Proxy, whitewater
 
 
 def scenario_find_and_undo(context):
@@ -157,7 +73,16 @@ def scenario_wrong_lines(context):
         keys.says("--until is before", "diff", "k/", "--since", 3, "--until", 2, code=2)
         keys.says("holds no backup", "undo", "k/", "--to", 2, "--from", ".", code=4)
         keys.says("is no file that", "undo", "--take-back", "saved.db", code=4)
-        keys.says("A prefix ends with /", "undo", "k", "--to", point, "--yes")
+        for wanted, words in (("is not a revision", ("--revision", "5..3")), ("is not a revision", ("--revision", "1")),
+                              ("excludes --to", ("--revision", 2, "--to", 2)), ("added, changed or deleted", ("--revision", 2, "--only", "x")),
+                              ("name of a namespace", ("--namespace", "", "--to", 2)), ("name of a namespace", ("--namespace", "a/b", "--to", 2)),
+                              ("write --exclude before it", ("k/", "--exclude", "k/0001", "k/0002", "--to", 2))):
+            keys.says(wanted, "undo", *words, "--yes", code=2)
+        keys.says("no revision 999 yet", "undo", "--revision", "2..999", "--yes", code=4)
+        for unmatched, words in (('"k"', ("k",)), ('"typo/"', ("k/", "typo/")), ('--exclude "k/000"', ("k/", "--exclude", "k/000")),
+                                 ("--namespace shop", ("--namespace", "shop"))):
+            for command in (("undo", "--yes", "--to", point), ("undo", "--yes", "--revision", point + 1), ("diff", "--since", point)):
+                keys.says(f"no key matches {unmatched}. A prefix ends with /", *command, *words, code=4)
         keys.says("Bring back 3 keys", "undo", "k", "--prefix", "--to", point, "--dry-run")
         check([one["key"] for one in keys.json("history", "--escaped", r"a\x2ab\x2f")["changes"]] == ["a*b/"], "a plain star is not found")
         check(keys.revision() == revision and not keys.plans(), f"something was written: {keys.plans()}")
@@ -174,17 +99,16 @@ def scenario_large_values(context):
 
 
 def scenario_broken_streams(context):
-    """A watch that is cut off within a revision repeats no change. `history` outlasts --timeout only while it gets ahead."""
+    """Behind a proxy without gRPC, a watch that is cut off repeats no change. `history` outlasts --timeout only while it gets ahead."""
     with whitewater(context) as keys, Proxy(keys.endpoints) as proxy:
-        for i in range(45):
-            keys.put(b"long/%d" % i + b"x" * 200_000, "")
         words = ("history", "long/", "--since", keys.revision(), "--timeout", f"{2 * slowdown()}s")
-        keys.delete("long/")
+        for i in range(12):
+            keys.put(f"long/{i}", "x" * 1_000_000)
         proxy.watch_lines, proxy.before = 1, lambda kind, _: kind == "watch" and time.sleep(1.1 * slowdown())
         report = keys.json(*words, endpoints=proxy.endpoint)
-        check(report["count"] == 45 and proxy.counts["watch"] > 3, f"{report['count']} changes in {proxy.counts}")
+        check(report["count"] == 12 and proxy.counts["watch"] > 3, f"{report['count']} changes in {proxy.counts}")
 
-        proxy.counts, proxy.before = {}, lambda *_: proxy.counts.clear()  # each stream ends at the same line
+        proxy.counts, proxy.watch_lines, proxy.before = {}, 0, lambda *_: proxy.counts.clear()  # each stream ends before its first event
         keys.run(*words, endpoints=proxy.endpoint, code=3)
 
 
@@ -213,3 +137,54 @@ def scenario_history_set_aside(context):
             keys.run("undo", "k/", "--to", 3, "--from", source, "--yes")
             check(keys.values() == {b"k/a": b"given up"}, f"{source} gives {keys.values()}")
             keys.delete("k/")
+
+
+def scenario_printed_commands(context):
+    """The commands that `history` and `undo` print take back a single delete and a slow one, and keep the writes in between."""
+    with whitewater(context) as keys:
+        _, values = keys.mistake(3)
+        deleted = keys.revision()
+        keys.follow(keys.run("history", "k/").stdout, f"3 deletes in revision {deleted}")
+        check(keys.values() == values, "the single delete is not taken back")
+        keys.delete("k/")
+        keys.follow(keys.run("undo", "k/", "--to", keys.revision(), "--yes", code=4).stderr, "was the mistake")
+        check(keys.values() == values, "the advice on a late point takes nothing back")
+
+        point = keys.revision()
+        keys.delete("k/0000")
+        keys.put_all({"k/0002": "paid", "k/late": "new", "k/kept": "new"})
+        for key in ("k/0001", "k/0002", "k/late"):
+            keys.delete(key)
+        span = f"4 deletes from revision {point + 1} to {keys.revision()}"
+        wanted = {**values, b"k/0002": b"paid", b"k/late": b"new", b"k/kept": b"new"}
+        plan = keys.says("2 keys written and then deleted\n    k/0002\n    k/late\n", "undo", "k/", "--to", point, "--dry-run")
+        for output, line in ((keys.run("history", "k/", "--since", point).stdout, span), (plan, "run instead")):
+            said = keys.follow(output, line)
+            check(keys.values() == wanted, f"{said} gives {keys.values()}")
+            keys.follow(said, "To take it back")
+
+
+def scenario_patches(context):
+    """`history -p` shows each change against the value before it, also where that lies before the listed changes or in a backup."""
+    with whitewater(context) as keys:
+        keys.put("k/quiet", "a\nold\n")
+        for i in range(25):
+            keys.put("k/busy", str(i))
+        keys.put_all({"k/quiet": "a\n\x1b[2J\n", "k/logo": b"\0"})
+        keys.delete("k/busy")
+        keys.run("snapshot", "save", "saved.db")
+        for flags in ((), ("--from", "saved.db"), ("--all",)):
+            text = keys.run("history", "k/", "-p", *flags).stdout
+            for part in ("-7\n+8\n", "k/quiet\n@@ -1,2 +1,2 @@\n a\n-old\n+\\x1b[2J\n", "k/logo\n(binary)\n", "@@ -1 +0,0 @@\n-24\n"):
+                check(part in text, f"{part!r} is missing with {flags}: {text}")
+
+
+def scenario_closed_pipe(context):
+    """A confirmed undo goes on when its reader has gone, and reports on standard error."""
+    with whitewater(context) as keys:
+        point, values = keys.mistake(3)
+        with subprocess.Popen(keys.command("undo", "k/", "--to", point), stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                              env=ENVIRONMENT, cwd=context.folder) as process:
+            process.stdout.close()
+            said = process.communicate(b"y\n", timeout=60 * slowdown())[1].decode()
+        check(process.returncode == 0 and "To take it back" in said and "Wrote 3 of 3" in said and keys.values() == values, said)

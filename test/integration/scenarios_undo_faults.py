@@ -1,6 +1,8 @@
 """Every step of an undo at which a person or the machine can interfere. Each scenario names its rows of the table in docs/undo.md."""
 import datetime
+import json
 import os
+import re
 import resource
 import shutil
 import signal
@@ -10,10 +12,10 @@ import threading
 import time
 
 import manual
-from backups import PASSWORDS, wipe
+from backups import PASSWORDS, run, wipe
 from etcd_programs import ENVIRONMENT
 from harness import Cluster, b64, check, slowdown, wait_for
-from undoing import FULLY, SINGLE, Keys, Proxy, etcd, whitewater
+from undoing import DROP, FULLY, SINGLE, Keys, Proxy, etcd, whitewater
 
 COVERED = []
 
@@ -93,9 +95,12 @@ def scenario_gaps(context):
 
 
 def check_permissions(keys):
-    point, values = keys.mistake(10)
+    keys.put_all({f"k/{i:04}": "v" for i in range(10)})
+    point, values = keys.put("m/a", ""), keys.values()
+    keys.delete("k/")
     keys.call("auth/role/add", name="root")
     keys.call("auth/role/add", name="reader")
+    keys.call("auth/role/grant", name="reader", perm={"permType": "READ", "key": b64("m/"), "range_end": b64("m0")})
     keys.call("auth/role/grant", name="reader", perm={"permType": "READ", "key": b64("k/"), "range_end": b64("k0")})
     for i in (0, 1, 2, 3, 4, 5, 6, 8, 9):
         keys.call("auth/role/grant", name="reader", perm={"permType": "WRITE", "key": b64(f"k/{i:04}")})
@@ -108,12 +113,13 @@ def check_permissions(keys):
     keys.says("needs --user", "undo", "k/", "--to", point, "--yes", code=4)
     keys.says('may not read all keys from "l/" to "l0"', "undo", "k/", "l/", "--to", point, "--yes", *reader, code=4)
     keys.says("may not write the key k/0007", "undo", "k/", "--to", point, "--yes", "--batch", 1, *reader, code=4)
-    check(not keys.as_root().values(), "something was written")
+    check(list(keys.as_root().values()) == [b"m/a"], "something was written")
     keys.says("10 deletes in revision", "history", "k/", *reader)
+    check([one["key"] for one in keys.json("history", "m/", "k/0001", *reader)["changes"]] == ["k/0001", "m/a", "k/0001"], "ranges are not merged")
 
     said = keys.says("Wrote 9 of 9", "undo", "k/", "--exclude", "k/0007", "--to", point, "--yes", *reader)
     keys.follow(said, "To take it back")
-    check(not keys.values(), "the printed command takes nothing back")
+    check(list(keys.values()) == [b"m/a"], "the printed command takes nothing back")
     said = keys.says("--user root", "undo", "k/", "--to", point, "--yes", "--user", f"root:{PASSWORDS['root']}")
     check(PASSWORDS["root"] not in said and keys.values() == values, said)
 
@@ -150,12 +156,13 @@ def scenario_quotas(context):
 
 @covers("a compaction removes the point while it plans", "the history or the backup goes while it asks")
 def scenario_history_goes(context):
-    """A plan that loses its source begins anew from the backup. A finished plan needs no source."""
+    """A plan that loses its source is refused, and a backup then serves. A finished plan needs no source."""
     with whitewater(context) as keys, Proxy(keys.endpoints) as proxy:
         point, values = keys.mistake()
         keys.run("snapshot", "save", "saved.db")
         proxy.at("values", 2, keys.compact)
-        keys.says("from saved.db", "undo", "k/", "--to", point, "--from", "saved.db", "--yes", endpoints=proxy.endpoint)
+        keys.says("a compaction has removed", "undo", "k/", "--to", point, "--yes", endpoints=proxy.endpoint, code=4)
+        keys.says("from saved.db", "undo", "k/", "--to", point, "--from", "saved.db", "--yes")
         check(keys.values() == values, "keys are missing")
 
         point, values = keys.mistake(value="second")
@@ -180,14 +187,16 @@ def scenario_before_the_answer(context):
         keys.says("--save-in names another folder", "undo", "k/", "--to", point, "--yes", "--save-in", "/dev/null/folder", code=6)
         for answer in ("", "\n", "no\n", "yesterday\n"):
             keys.says("Nothing was changed", "undo", "k/", "--to", point, stdin=answer, code=1)
-        keys.with_pause(lambda process: process.terminate(), "k/", "--to", point, code=1)
-        check(not keys.plans(), f"{keys.plans()} is left")
+        for sent in (signal.SIGTERM, signal.SIGHUP):
+            keys.with_pause(lambda process, sent=sent: process.send_signal(sent), "k/", "--to", point, code=1)
+            check(not keys.plans(), f"{keys.plans()} is left")
 
         def interfere(process):
             keys.says("another process is writing", "undo", "k/", "--to", point, "--yes", code=4)
             process.kill()
         keys.with_pause(interfere, "k/", "--to", point, code=-signal.SIGKILL)
         check(keys.revision() == revision, "something was written")
+        (context.folder / "undo.part").chmod(0o664)
         keys.run("undo", "k/", "--to", point, "--yes")
         saved, = keys.plans()
         check(keys.values() == values and stat.S_IMODE(os.stat(context.folder / saved).st_mode) == 0o600, saved)
@@ -275,6 +284,23 @@ def scenario_cluster_fails(context):
             check_once(values)
 
 
+@covers("a member that was frozen delivers a write after the take-back")
+def scenario_late_write(context):
+    """An attempt that was given up writes nothing after a take-back. Only the first batch has no such guard, and the command says so."""
+    with whitewater(context) as keys, Proxy(keys.endpoints) as proxy:
+        point, _ = keys.mistake(6)
+        for number in (3, 2, 1):
+            proxy.at("write", number, lambda: DROP)
+            said = keys.says("Wrote 6 of 6", "undo", "k/", "--to", point, "--yes", "--batch", 2, endpoints=proxy.endpoint)
+            held = json.loads(proxy.bodies["write", number])
+            keys.follow(said, "To take it back")
+            keys.call("kv/txn", **held)
+            check(("may still arrive" in said) == (number == 1), said)
+            if number == 1:
+                keys.follow(said, "To take it back")
+            check(not keys.values(), f"write {number} has arrived after the take-back")
+
+
 @covers("the members take only smaller requests")
 def scenario_small_requests(context):
     """Batches shrink to the members' limits. A key that fits no request is named, and the others come back."""
@@ -293,3 +319,28 @@ def scenario_small_requests(context):
         keys.says("Wrote 0 of 1 key", *words, code=1)
         del values[b"k/0010/large"]
         check(keys.values() == values, "keys are missing")
+
+
+@covers("the backup's folder also holds an earlier cluster that has reached the revision")
+def scenario_folder_of_two_clusters(context):
+    """After a restore, a revision that the earlier cluster in the folder has reached is used only with --cluster."""
+    with Cluster(context, count=1, environment=SINGLE) as cluster:
+        cluster.start()
+        member = cluster.members[0]
+        keys = Keys(context, member.address)
+        early = keys.put("k/early", "1")
+        folder = keys.back_up()
+        point, values = keys.mistake(3, "old")
+        keys.back_up()
+        wipe([member])
+        run(context, "snapshot", "restore", folder, "--revision", early, "--keep-revisions", "--data-dir", member.data_dir)
+        cluster.start()
+        check(keys.mistake(3, "new")[0] == point, "the revisions are not repeated")
+        keys.back_up()
+        keys.says("also holds cluster", "history", "k/", "--from", folder)
+        words = ("undo", "k/", "--to", point, "--from", folder, *FULLY, "--yes")
+        old, new = re.findall(r"--cluster (\w+)", keys.says("not clear which cluster", *words, code=4))
+        keys.run(*words, "--cluster", new)
+        check(keys.values()[b"k/0001"] == b"new1", keys.values())
+        keys.run(*words, "--cluster", old)
+        check(keys.values() == values, keys.values())

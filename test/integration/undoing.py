@@ -11,9 +11,10 @@ from base64 import b64decode
 
 from backups import Store, run
 from etcd_programs import ENVIRONMENT, ETCD_ADDRESS, Etcd
-from harness import FAST, NET, RAFT_PORT, Cluster, b64, check, slowdown, wait_for
+from harness import FAST, NET, RAFT_PORT, Client, Cluster, b64, check, slowdown, wait_for
 
 SINGLE = {**FAST, "WHITEWATER_BOOTSTRAP_SINGLE": "true", "WHITEWATER_BCRYPT_COST": "4"}
+DROP = "drop"
 FULLY = ("--revert-changed", "--delete-added")
 
 
@@ -24,13 +25,18 @@ class Keys(Store):
         super().__init__(address, port)
         self.context, self.endpoints = context, f"{address}:{port}"
 
+    def client(self):
+        return Client(self.address, self.port, 30)
+
     def command(self, *words, endpoints=None):
         return [str(self.context.binary), *map(str, words), "--endpoints", endpoints or self.endpoints]
 
-    def run(self, *words, code=0, stdin="", endpoints=None):
+    def run(self, *words, code=0, stdin="", endpoints=None, **environment):
+        """`code` may be several."""
         done = subprocess.run(self.command(*words, endpoints=endpoints), input=stdin, capture_output=True, text=True, timeout=120 * slowdown(),
-                              env=ENVIRONMENT, cwd=self.context.folder)
-        check(done.returncode == code, f"whitewater {words}: exit code {done.returncode}: {done.stdout[-2000:]}{done.stderr[-2000:]}")
+                              env={**ENVIRONMENT, **environment}, cwd=self.context.folder)
+        check(done.returncode in (code if isinstance(code, tuple) else (code,)),
+              f"whitewater {words}: exit code {done.returncode}: {done.stdout[-2000:]}{done.stderr[-2000:]}")
         return done
 
     def says(self, wanted, *words, **more):
@@ -43,8 +49,9 @@ class Keys(Store):
 
     def follow(self, output, line, code=0):
         """Runs the command that an undo has printed behind these words, as it stands."""
-        words = shlex.split(re.search(f"{line}: +whitewater (.*)", output)[1])
-        return run(self.context, *words, code=code, stdin=b"yes\n")
+        words = shlex.split(re.search(rf"{line}:?\s+whitewater (.*)", output)[1])
+        with contextlib.chdir(self.context.folder):
+            return run(self.context, *words, code=code, stdin=b"yes\n")
 
     @contextlib.contextmanager
     def started(self, *words, endpoints=None):
@@ -68,6 +75,10 @@ class Keys(Store):
 
     def values(self, revision=0, leased=False):
         return {b64decode(pair["key"]): b64decode(pair.get("value", "")) for pair in self.keys(revision) if ("lease" in pair) == leased}
+
+    def state(self):
+        """The value and the lease of each key."""
+        return {b64decode(pair["key"]): (b64decode(pair.get("value", "")), pair.get("lease")) for pair in self.keys()}
 
     def put_all(self, pairs):
         pairs = list(pairs.items())
@@ -113,13 +124,14 @@ def etcd(context, *flags):
 
 class Proxy(http.server.ThreadingHTTPServer):
     """Passes requests on to `upstream`. `before` and `after` get the kind of each and its number among those of the kind.
-    If `after` returns True, the answer is lost. A watch is cut off after `watch_lines` lines."""
+    If `before` returns DROP, the request is lost, and if `after` returns True, the answer. It speaks no gRPC.
+    A watch is cut off after `watch_lines` lines."""
 
     def __init__(self, upstream):
         super().__init__((f"{NET}.250", 0), Forwarder)
         self.upstream, self.endpoint = upstream, "{}:{}".format(*self.server_address)
         self.before = self.after = lambda kind, number: None
-        self.counts, self.watch_lines = {}, 1000
+        self.counts, self.bodies, self.watch_lines = {}, {}, 1000
 
     def __enter__(self):
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
@@ -140,7 +152,9 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
         proxy, body = self.server, self.rfile.read(int(self.headers.get("Content-Length", 0)))
         kind = "write" if b'"compare"' in body else "values" if b"request_range" in body else self.path.rpartition("/")[2]
         number = proxy.counts[kind] = proxy.counts.get(kind, 0) + 1
-        proxy.before(kind, number)
+        proxy.bodies[kind, number] = body
+        if proxy.before(kind, number) == DROP:
+            return
         with contextlib.suppress(OSError, http.client.HTTPException), \
                 contextlib.closing(http.client.HTTPConnection(proxy.upstream, timeout=20)) as upstream:
             upstream.request(self.command, self.path, body, dict(self.headers))

@@ -130,6 +130,35 @@ TEST_CASE("S154: a time is in doubt where the backup was not up to date") {
   CHECK(dated(30min) == "7?");
   CHECK(dated(2h) == "8?");
   CHECK(dated(2h, 8) == "8");
+  // The next change came an hour later, but it may have been made at once.
+  CHECK(dated(8500ms) == "7?");
+}
+
+TEST_CASE("S154: a time is in doubt while the backup catches up, and what it fetches then is marked as late") {
+  Recorder backup(1);
+  backup.save();
+  backup.put();
+  for (int left = 3; left > 0; --left) backup.source.apply(kv::PutRequest{"k", "while it was away"});
+  backup.now += 1h;
+  backup.poll(1);
+  const backup::Time behind = backup.now;
+  for (int left = 3; left > 0 && backup.has_more; --left) backup.poll(1);
+  const backup::Time caught_up = backup.now;
+  backup.put();
+  const auto source = source_of(backup);
+  for (const backup::Time time : {behind, behind + 500ms, behind + 1500ms})
+    CHECK_THAT(source->revision_at(time, 6).doubt, Catch::Matchers::StartsWith("folder was still catching up"));
+  CHECK(source->revision_at(caught_up + 500ms, 6).doubt.empty());
+  CHECK(backup.outcome({.time = behind + 500ms}).find("still catching up") != std::string::npos);
+
+  std::vector<kv::Revision> late;
+  source->read_increments(
+      {1, 6},
+      [&](const Change& one) {
+        if (one.is_late) late.push_back(one.revision);
+      },
+      [](Span) {});
+  CHECK(late == std::vector<kv::Revision>{3, 4, 5});
 }
 
 TEST_CASE("a damaged snapshot gives way to the one before it") {

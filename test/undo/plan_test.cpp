@@ -4,6 +4,7 @@
 
 #include "backup/random_store.hpp"
 #include "catch.hpp"
+#include "undo/map_state.hpp"
 #include "undo/plan_file.hpp"
 
 namespace whitewater::undo {
@@ -12,37 +13,13 @@ namespace {
 using backup::test::MemoryFile;
 using backup::test::refusal_of;
 
-class MapState final : public State {
- public:
-  struct Pair {
-    std::string value;
-    kv::Revision revision = 2;
-    kv::LeaseId lease = 0;
-  };
-  explicit MapState(std::map<std::string, Pair, std::less<>> pairs) : pairs_(std::move(pairs)) {}
-
-  void list(const Selection&, const VisitKey& visit) const override {
-    for (const auto& [key, pair] : pairs_) visit(key, {pair.revision, 0});
-  }
-  void read(std::vector<Wanted> wanted, const Visit& visit) const override {
-    for (const Wanted& one : wanted) {
-      const auto found = pairs_.find(one.key);
-      if (found == pairs_.end()) continue;
-      const Pair& pair = found->second;
-      visit(one.tag, {pair.revision, 0}, {false, one.key, pair.revision, 1, pair.lease, pair.value});
-    }
-  }
-
- private:
-  std::map<std::string, Pair, std::less<>> pairs_;
-};
-
+using Names = std::vector<std::string>;
 constexpr Scope whole_scope{true, true};
 
 struct Saved {
-  Saved(const MapState& present, const MapState& past, Scope scope, bool share_revisions = true) {
+  Saved(const MapState& present, const MapState& past, Scope scope, Lineage lineage = Lineage::same) {
     PlanWriter writer([this](std::string_view piece) { bytes += piece; });
-    plan = make_plan(present, past, share_revisions, {}, scope,
+    plan = make_plan(present, past, lineage, {{Pattern({""}, true)}}, scope,
                      [&](std::string_view value) { return writer.add_value(value); });
     writer.finish(base::ClusterId(5), 7, plan.steps);
   }
@@ -87,14 +64,34 @@ Saved example(Scope scope) {
 TEST_CASE("S149: by default only missing keys come back, and a key with a lease is never written") {
   const Saved careful = example({});
   CHECK(steps_in(careful.bytes) == "empty:-> gone:->back ");
-  CHECK(std::tuple(careful.plan.changed, careful.plan.added, careful.plan.leased) == std::tuple(1, 1, 3));
+  CHECK(careful.plan.changed == Names{"changed"});
+  CHECK(careful.plan.added == Names{"added"});
+  CHECK(careful.plan.leased == Names{"held", "lock", "locked"});
   CHECK(steps_in(example({.reverts_changed = true}).bytes) == "changed:now>old empty:-> gone:->back ");
   CHECK(steps_in(example({.deletes_added = true}).bytes) == "added:new>- empty:-> gone:->back ");
-  CHECK(example(whole_scope).plan.leased == 3);
+  CHECK(example(whole_scope).plan.leased.size() == 3);
 }
 
 TEST_CASE("S150: in another history the same revision may hold another value") {
-  CHECK(Saved(MapState({{"k", {"ours"}}}), MapState({{"k", {"theirs"}}}), whole_scope, false).plan.steps.size() == 1);
+  CHECK(Saved(MapState({{"k", {"ours"}}}), MapState({{"k", {"theirs"}}}), whole_scope, Lineage::unknown)
+            .plan.steps.size() == 1);
+}
+
+TEST_CASE("S150: a history that is only presumed to be the same decides no write, however many keys there are") {
+  std::map<std::string, MapState::Pair, std::less<>> pairs{{"k", {"ours"}}};
+  CHECK(Saved(MapState(pairs), MapState({{"k", {"theirs"}}}), {}, Lineage::presumed).plan.changed == Names{"k"});
+  for (int i = 0; i < 11'000; ++i) pairs[std::to_string(i)] = {"unchanged secret"};
+  const MapState present(pairs);
+  pairs["k"].value = "theirs";
+  const Saved saved(present, MapState(pairs), whole_scope, Lineage::presumed);
+  CHECK(steps_in(saved.bytes) == "k:ours>theirs ");
+  CHECK(saved.bytes.find("unchanged secret") == std::string::npos);
+}
+
+TEST_CASE("S200: a key that has got a lease or another one has changed, also with the same value") {
+  const MapState past({{"lasting", {"v"}}, {"moved", {"v", 2, 7}}, {"renewed", {"v", 2, 7}}});
+  const MapState present({{"lasting", {"v", 9, 7}}, {"moved", {"v", 9, 8}}, {"renewed", {"v", 9, 7}}});
+  CHECK(Saved(present, past, whole_scope).plan.leased == Names{"lasting", "moved"});
 }
 
 TEST_CASE("S151: the rest of a saved plan leaves what others have written, and is guarded by the present revisions") {

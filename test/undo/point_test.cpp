@@ -38,7 +38,7 @@ TEST_CASE("a point is read as people type it") {
       {"1 day 2 hours ago", "03-09T11:30:00"},
       {"14:05", "03-10T13:05:00"},
       {"9:05:07", "03-10T08:05:07"},
-      {"15:00", "03-09T14:00:00"},
+      {"yesterday 15:00", "03-09T14:00:00"},
       {"13:05Z", "03-10T13:05:00"},
       {"13:05 UTC", "03-10T13:05:00"},
       {"01:00+12:00", "03-10T13:00:00"},
@@ -59,10 +59,20 @@ TEST_CASE("S147: a point that could mean two things, or nothing, is refused") {
     CHECK(meaning_of(text) == "is no point");
   }
   CHECK(meaning_of("0") == "is no revision");
-  CHECK(meaning_of("today 15:00") == "is in the future");
+  for (const char* text : {"today 15:00", "15:00", "14:05Z", "23:55", "09:00-05:00"})
+    CHECK(meaning_of(text) == "is in the future");
   CHECK(meaning_of("2026-03-29 02:30", "2026-11-01T00:00Z") == "falls into a change of the clocks");
   CHECK(meaning_of("02:30", "2026-10-25T05:00Z") == "falls into a change of the clocks");
   CHECK(meaning_of("01:30", "2026-10-25T05:00Z") == "10-24T23:30:00");
+}
+
+TEST_CASE("a time is shown in the zone that was typed") {
+  const LocalClock berlin{utc("2026-03-10T13:30Z"), [](Time) { return 1h; }};
+  const Time time = utc("2026-03-10T01:05:07Z");
+  CHECK(time_as_typed(time, "10m", berlin) == "2026-03-10 02:05:07+01:00");
+  CHECK(time_as_typed(time, "2026-03-10 02:05", berlin) == "2026-03-10 02:05:07+01:00");
+  CHECK(time_as_typed(time, "01:05 UTC", berlin) == "2026-03-10 01:05:07+00:00");
+  CHECK(time_as_typed(time, "2026-03-09T21:35-03:30", berlin) == "2026-03-09 21:35:07-03:30");
 }
 
 }  // namespace whitewater::undo

@@ -47,6 +47,37 @@ TEST_CASE("S146: a namespace's pattern takes neither its neighbours nor what is 
     CHECK_FALSE(shop.matches(key));
 }
 
+TEST_CASE("S146: a namespace has only its own objects, whatever resource is named like it") {
+  const std::string name = GENERATE("shop", "certificates", "endpoints", "specs", "secrets", "namespaces", "pods");
+  const Pattern pattern = Pattern::of_namespace("/registry/", name);
+  const auto matches = [&](std::string path) {
+    return pattern.matches("/registry/" + path.replace(path.find('@'), 1, name));
+  };
+  for (const char* path : {"namespaces/@", "secrets/@/a", "services/specs/@/web", "services/endpoints/@/web",
+                           "cert-manager.io/certificates/@/api", "example.com/pods/@/a", "roles/@/system:reader"}) {
+    CAPTURE(name, path);
+    CHECK(matches(path));
+  }
+  for (const char* path : {"namespaces/@2", "secrets/@2/a", "secrets/other/@", "clusterroles/@",
+                           "cert-manager.io/@/payments/api", "cert-manager.io/@/cluster-wide", "example.com/widgets/@",
+                           "services/@/other/web", "pods/@/a", "events/@/a", "leases/@/a"}) {
+    CAPTURE(name, path);
+    CHECK_FALSE(matches(path));
+  }
+  CHECK_FALSE(pattern.matches("/registry2/secrets/" + name + "/a"));
+}
+
+TEST_CASE("S199: each pattern that matches no key is found, and an exclusion only counts within the selection") {
+  const Selection selection{{Pattern({"/app/"}, true, "app"), Pattern({"/wbe/"}, true, "typo")},
+                            {Pattern({"/app/logins"}, false, "no slash"), Pattern({"/app/tmp/"}, true, "tmp"),
+                             Pattern({"/web/"}, true, "outside")}};
+  Coverage coverage(selection);
+  CHECK(coverage.see("/app/logins/1"));
+  CHECK_FALSE(coverage.see("/app/tmp/1"));
+  CHECK_FALSE(coverage.see("/web/1"));
+  CHECK(coverage.unmatched() == std::vector<std::string>{"typo", "no slash", "outside"});
+}
+
 TEST_CASE("the ranges of a selection are joined where they overlap") {
   using namespace std::string_literals;
   const auto prefix = [](const std::string& text) { return Pattern({text}, true); };

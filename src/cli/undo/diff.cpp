@@ -19,17 +19,6 @@ using undo::Side;
 // Of the texts that are in memory together. A backup is read once for each such page.
 constexpr std::size_t page_text_bytes = 64UL << 20;
 
-// UTF-8 without a zero byte.
-bool is_text(std::string_view value) {
-  for (std::size_t at = 0; at < value.size();) {
-    const auto byte = static_cast<unsigned char>(value[at]);
-    const std::size_t size = byte < 0x80 ? 1 : base::utf8_sequence_length(value.substr(at));
-    if (byte == 0 || size == 0) return false;
-    at += size;
-  }
-  return true;
-}
-
 bool is_of_texts(const Difference& one) {
   return (one.from.is_text || !one.from.exists()) && (one.to.is_text || !one.to.exists());
 }
@@ -92,9 +81,10 @@ class DiffReport {
     for (const Side* side : {&one.from, &one.to}) {
       if (side->exists()) sizes += (sizes.empty() ? "" : " -> ") + with_commas(side->value_bytes) + " B";
     }
-    std::string text =
-        fmt::format("{:<7}  {}  ({}{}{})\n", name_of(one.kind()), key, is_of_texts(one) ? "" : "binary, ", sizes,
-                    one.from.is_leased || one.to.is_leased ? ", with a lease" : "");
+    const char* with_lease = one.from.lease != 0 || one.to.lease != 0 ? ", with a lease" : "";
+    std::string text = fmt::format(
+        "{:<7}  {}  ({}{}{})\n", name_of(one.kind()), key, is_of_texts(one) ? "" : "binary, ", sizes,
+        one.kind() == undo::Kind::changed && one.from.lease != one.to.lease ? ", the lease has changed" : with_lease);
     if (!is_shown(one) || before == after) return text;
     const auto label = [&](const Side& side) {
       return side.exists() ? fmt::format("{}\trevision {}", key, side.id.main) : "/dev/null";
@@ -109,14 +99,14 @@ class DiffReport {
       if (!side.exists()) return;
       boost::json::object fields{{"revision", side.id.main},
                                  {"bytes", side.value_bytes},
-                                 {"leased", side.is_leased},
+                                 {"leased", side.lease != 0},
                                  {"binary", !side.is_text}};
       if (is_shown(one)) fields["text"] = text;
       object[name] = std::move(fields);
     };
     add_side("before", one.from, before);
     add_side("after", one.to, after);
-    return serialize(object);
+    return base::printable_json(serialize(object));
   }
 
   const undo::Past& since_;
@@ -131,7 +121,7 @@ class DiffReport {
 undo::Past state_until(const UndoSession& session, const std::optional<undo::Point>& point) {
   undo::Cluster* cluster = session.cluster();
   if (point || cluster == nullptr) return session.sources().state_at(point.value_or(undo::EndOfBackup{}));
-  return {cluster->state_at(cluster->revision()), cluster->revision(), "the cluster", true};
+  return {cluster->state_at(cluster->revision()), cluster->revision(), "the cluster", undo::Lineage::same};
 }
 
 }  // namespace
@@ -150,12 +140,17 @@ int show_diff(const Line& line) {
     since = session->sources().state_at(since_point);
     until = state_until(*session, until_point);
     if (until_point && until.revision < since.revision) throw WrongLine{"--until is before --since"};
-    const auto note_text = [](const Difference&, Side& side, std::string_view value) { side.is_text = is_text(value); };
+    const auto note_text = [](const Difference&, Side& side, std::string_view value) {
+      side.is_text = base::is_text(value);
+    };
+    // Both states are of the cluster, or both are of the backup.
+    const bool is_one_source = (since.lineage == undo::Lineage::same) == (until.lineage == undo::Lineage::same);
     found =
-        compare({*since.state, *until.state, since.shares_revisions && until.shares_revisions, note_text}, selection);
+        compare({*since.state, *until.state, is_one_source ? undo::Lineage::same : undo::Lineage::unknown, note_text},
+                selection);
   });
+  if (!found.unmatched.empty()) throw undo::Refusal(describe_unmatched(found.unmatched));
   DiffReport(line, since, until, console).print(found.keys);
-  if (!found.has_found_keys) console.note(nothing_selected);
   return CliExit::ok;
 }
 

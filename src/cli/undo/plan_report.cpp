@@ -4,7 +4,6 @@
 
 #include <boost/json/array.hpp>
 
-#include "base/utf8.hpp"
 #include "cli/print.hpp"
 #include "cli/undo/wording.hpp"
 
@@ -14,11 +13,12 @@ namespace {
 struct Action {
   undo::Kind kind;
   const char* verb;
+  const char* verb_of_import;
   const char* json_name;
 };
-constexpr std::array<Action, undo::kind_count> plan_actions{{{undo::Kind::added, "Bring back", "bring_back"},
-                                                             {undo::Kind::changed, "Revert", "revert"},
-                                                             {undo::Kind::deleted, "Delete", "delete"}}};
+constexpr std::array<Action, undo::kind_count> plan_actions{{{undo::Kind::added, "Bring back", "Add", "bring_back"},
+                                                             {undo::Kind::changed, "Revert", "Overwrite", "revert"},
+                                                             {undo::Kind::deleted, "Delete", "Delete", "delete"}}};
 
 struct Part {
   std::uint64_t count = 0;
@@ -36,37 +36,38 @@ Part part_of(const undo::Plan& plan, undo::Kind kind, std::size_t listed_max) {
   return part;
 }
 
-std::string key_lines(std::span<const std::string> first_keys, std::uint64_t count) {
+std::string key_lines(std::span<const std::string> keys, std::uint64_t count, std::size_t listed_max) {
+  keys = keys.first(std::min(keys.size(), listed_max));
   std::string text;
-  for (const std::string& key : first_keys) text += "    " + base::key_text(key) + "\n";
-  if (count > first_keys.size())
-    text += fmt::format("    and {} more; --all lists each\n", with_commas(count - first_keys.size()));
+  for (const std::string& key : keys) text += "    " + base::key_text(key) + "\n";
+  if (count > keys.size()) text += fmt::format("    and {} more; --all lists each\n", with_commas(count - keys.size()));
   return text;
 }
 
 }  // namespace
 
-std::string format_plan(const undo::Plan& plan, std::size_t listed_max) {
+std::string format_plan(const undo::Plan& plan, std::size_t listed_max, Purpose purpose) {
   std::string text;
   for (const Action& action : plan_actions) {
     const Part part = part_of(plan, action.kind, listed_max);
     if (part.count == 0) continue;
-    text += fmt::format("  {} {} ({})\n{}", action.verb, count_of(part.count, "key"), describe_bytes(part.bytes),
-                        key_lines(part.first_keys, part.count));
+    text += fmt::format("  {} {} ({})\n{}", purpose == Purpose::import ? action.verb_of_import : action.verb,
+                        count_of(part.count, "key"), describe_bytes(part.bytes),
+                        key_lines(part.first_keys, part.count, listed_max));
   }
-  for (const auto& [count, why] : {std::pair{plan.changed, "changed since; --revert-changed would revert"},
-                                   {plan.added, "added since; --delete-added would delete"},
-                                   {plan.leased, "with a lease, then or now"}}) {
-    if (count != 0) text += fmt::format("  Leave {} {}\n", count_of(count, "key"), why);
+  for (const auto& [keys, why] : {std::pair{&plan.changed, "changed since; --revert-changed would revert"},
+                                  {&plan.added, "added since; --delete-added would delete"},
+                                  {&plan.leased, "with a lease, then or now"},
+                                  {&plan.overtaken, "that somebody has changed since"}}) {
+    if (!keys->empty()) text += "  Leave " + format_left(*keys, why, listed_max);
   }
-  return text + (plan.overtaken.empty()
-                     ? ""
-                     : "  Leave " + format_left(plan.overtaken, "that somebody has changed since", listed_max));
+  if (plan.written_before_delete.empty()) return text;
+  return text + (purpose == Purpose::point ? "  Not brought back: the later writes to " : "  As they were deleted: ") +
+         format_left(plan.written_before_delete, "written and then deleted", listed_max);
 }
 
 std::string format_left(const std::vector<std::string>& keys, std::string_view why, std::size_t listed_max) {
-  return fmt::format("{} {}\n{}", count_of(keys.size(), "key"), why,
-                     key_lines(std::span(keys).first(std::min(keys.size(), listed_max)), keys.size()));
+  return fmt::format("{} {}\n{}", count_of(keys.size(), "key"), why, key_lines(keys, keys.size(), listed_max));
 }
 
 boost::json::object json_of_plan(const undo::Plan& plan, std::size_t listed_max) {
@@ -75,13 +76,17 @@ boost::json::object json_of_plan(const undo::Plan& plan, std::size_t listed_max)
     const Part part = part_of(plan, action.kind, listed_max);
     object[action.json_name] = {{"count", part.count}, {"bytes", part.bytes}, {"keys", json_of_keys(part.first_keys)}};
   }
-  object["left"] = {{"changed", plan.changed}, {"added", plan.added}, {"leased", plan.leased}};
+  object["left"] = {{"changed", plan.changed.size()}, {"added", plan.added.size()}, {"leased", plan.leased.size()}};
+  object["left_keys"] = {{"changed", json_of_keys(plan.changed, listed_max)},
+                         {"added", json_of_keys(plan.added, listed_max)},
+                         {"leased", json_of_keys(plan.leased, listed_max)}};
+  object["written_before_delete"] = json_of_keys(plan.written_before_delete, listed_max);
   return object;
 }
 
-boost::json::array json_of_keys(const std::vector<std::string>& keys) {
+boost::json::array json_of_keys(std::span<const std::string> keys, std::size_t listed_max) {
   boost::json::array list;
-  for (const std::string& key : keys) list.push_back(json_of_key(key));
+  for (const std::string& key : keys.first(std::min(keys.size(), listed_max))) list.push_back(json_of_key(key));
   return list;
 }
 

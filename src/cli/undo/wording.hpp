@@ -1,4 +1,4 @@
-// The words and the JSON that `history`, `diff` and `undo` share. Pure.
+// The words and the JSON that the commands on selections of keys share. Pure.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -10,17 +10,20 @@ namespace whitewater::cli {
 // Lists are cut off here, unless --all is given.
 inline constexpr std::size_t listed_keys_max = 20;
 
-inline constexpr const char* nothing_selected =
-    "no key matches the selection. A prefix ends with /, or needs --prefix; a pattern needs quotes in a shell";
-
 // "4,812"
 [[nodiscard]] std::string with_commas(std::uint64_t number);
 // "1 key", "4,812 keys"
 [[nodiscard]] std::string count_of(std::uint64_t count, std::string_view noun);
+// "3 s", "12 min", "5 h"
+[[nodiscard]] std::string describe_duration(std::chrono::milliseconds duration);
 [[nodiscard]] const char* name_of(undo::Kind kind);
 // As text, and exactly.
 [[nodiscard]] boost::json::object json_of_key(std::string_view key);
 // So that a shell takes it as one word.
 [[nodiscard]] std::string shell_word(std::string_view text);
+// Returns the words by which a command line selects exactly this key, or this prefix.
+[[nodiscard]] std::string selection_of_key(std::string_view key, bool is_prefix = false);
+// Returns why patterns that match no key stop a command, and the next step.
+[[nodiscard]] std::string describe_unmatched(const std::vector<std::string>& patterns);
 
 }  // namespace whitewater::cli

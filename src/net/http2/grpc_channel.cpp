@@ -3,12 +3,12 @@
 #include <nghttp2/nghttp2.h>
 
 #include <array>
-#include <charconv>
 #include <map>
 
 #include "base/big_endian.hpp"
 #include "base/host_port.hpp"
 #include "base/number.hpp"
+#include "net/http/grpc_wire.hpp"
 #include "net/socket_util.hpp"
 #include "net/stream.hpp"
 #include "net/timeout.hpp"
@@ -16,37 +16,10 @@
 namespace whitewater::net {
 namespace {
 
-constexpr std::size_t grpc_prefix_bytes = 5;  // u8 compressed, u32 size
 constexpr std::int32_t call_window_bytes = 4 << 20;
 constexpr std::int32_t channel_window_bytes = 64 << 20;
 constexpr std::size_t channel_buffer_bytes = 128UL << 10;
 constexpr std::size_t part_bytes_max = 128UL << 10;
-constexpr std::size_t grpc_message_text_bytes_max = 512;
-
-std::string_view chars_of(const std::uint8_t* bytes, std::size_t size) {
-  return {reinterpret_cast<const char*>(bytes), size};
-}
-
-// nghttp2 copies both, and changes neither.
-nghttp2_nv request_field(std::string_view name, std::string_view value) {
-  const auto bytes = [](std::string_view text) {
-    return reinterpret_cast<std::uint8_t*>(const_cast<char*>(text.data()));
-  };
-  return {bytes(name), bytes(value), name.size(), value.size(), NGHTTP2_NV_FLAG_NONE};
-}
-
-std::string without_percent_escapes(std::string_view text) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size() && out.size() < grpc_message_text_bytes_max; ++i) {
-    unsigned byte = 0;
-    const char* digits = text.data() + i + 1;
-    const bool is_escape =
-        text[i] == '%' && text.size() - i > 2 && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-    out += is_escape ? static_cast<char>(byte) : text[i];
-    i += is_escape ? 2 : 0;
-  }
-  return out;
-}
 
 }  // namespace
 

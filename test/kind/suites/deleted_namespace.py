@@ -13,6 +13,7 @@ PAGE = ROOT / "docs/runbooks/deleted-namespace.md"
 KUBEADM, CHART = 0, 1  # the page's first blocks
 KINDS = "deployments,replicasets,secrets,configmaps,services,serviceaccounts,roles,widgets"
 WATCHED_SECONDS = 120
+SHOP = "widgets"  # the namespace is named like the custom resource, which other namespaces have too
 WIDGETS = {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": {"name": "widgets.example.com"},
            "spec": {"group": "example.com", "scope": "Namespaced", "names": {"plural": "widgets", "kind": "Widget"}, "versions": [
                {"name": "v1", "served": True, "storage": True,
@@ -26,6 +27,7 @@ class Operator:
         blocks = pages.scripts_of(PAGE)
         self.bash, self.beginning = bash, blocks[variant]
         self.history, self.set_point, self.stop, self.undo, self.look, self.start = blocks[2:]
+        self.history = self.history.replace("ns=shop", f"ns={SHOP}")
         self.variables = self.history.splitlines()[0]
 
     def run(self, script, stdin=""):
@@ -39,12 +41,12 @@ class Operator:
     def create(self, namespace, *objects):
         return json.loads(self.run(f"kubectl -n {namespace} create -f - -o json", json.dumps({"apiVersion": "v1", "kind": "List", "items": objects})))
 
-    def items(self, kinds, namespace="shop"):
+    def items(self, kinds, namespace=SHOP):
         return json.loads(self.run(f"kubectl -n {namespace} get {kinds} -o json"))["items"]
 
     def objects(self):
         """All that the undo must keep of each."""
-        found = [*self.items(KINDS), json.loads(self.run("kubectl get namespace shop -o json"))]
+        found = [*self.items(KINDS), json.loads(self.run("kubectl get namespace $ns -o json"))]
         return {(one["kind"], one["metadata"]["name"]): (
             [one["metadata"].get(field) for field in ("uid", "ownerReferences", "deletionTimestamp", "creationTimestamp")],
             one.get("spec"), one.get("data")) for one in found}
@@ -56,17 +58,18 @@ class Operator:
 def fill_shop(operator, is_stuck):
     operator.create("default", WIDGETS)
     operator.run("""kubectl wait crd/widgets.example.com --for=condition=Established
-        for name in shop shop2 others; do kubectl create namespace $name; done
-        for name in web worker; do kubectl -n shop create deployment $name --image=localhost/none --replicas=2; done
-        for name in a b c; do kubectl -n shop create secret generic $name --from-literal=password=$RANDOM; done
-        kubectl -n shop expose deployment web --port=80
-        kubectl -n shop create role reader --verb=get --resource=pods
-        kubectl -n shop2 create secret generic old""")
+        for name in $ns ${ns}2 others; do kubectl create namespace $name; done
+        for name in web worker; do kubectl -n $ns create deployment $name --image=localhost/none --replicas=2; done
+        for name in a b c; do kubectl -n $ns create secret generic $name --from-literal=password=$RANDOM; done
+        kubectl -n $ns expose deployment web --port=80
+        kubectl -n $ns create role reader --verb=get --resource=pods
+        kubectl -n ${ns}2 create secret generic old""")
     widget = {"apiVersion": "example.com/v1", "kind": "Widget", "spec": {"size": 3},
               "metadata": {"name": "owner", "finalizers": ["example.com/stuck"] if is_stuck else []}}
-    owner = {"apiVersion": "example.com/v1", "kind": "Widget", "name": "owner", "uid": operator.create("shop", widget)["metadata"]["uid"]}
-    operator.create("shop", {**widget, "metadata": {"name": "dependent", "ownerReferences": [owner]}})
-    operator.create("shop", {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "dependent", "ownerReferences": [owner]}})
+    owner = {"apiVersion": "example.com/v1", "kind": "Widget", "name": "owner", "uid": operator.create(SHOP, widget)["metadata"]["uid"]}
+    operator.create(SHOP, {**widget, "metadata": {"name": "dependent", "ownerReferences": [owner]}})
+    operator.create(SHOP, {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "dependent", "ownerReferences": [owner]}})
+    operator.create(f"{SHOP}2", *({**widget, "metadata": {"name": name}} for name in ("retired", "resized")))
     wait_for("the controllers have made pods", lambda: len(operator.pods()) == 4, 120, 2)
 
 
@@ -100,7 +103,8 @@ def delete_and_bring_back(operator, is_stuck):
     fill_shop(operator, is_stuck)
     before, old_pods = operator.objects(), operator.pods()
     with writing_elsewhere(operator):
-        operator.run(f"kubectl delete namespace shop --wait={str(not is_stuck).lower()}; kubectl -n shop2 delete secret old")
+        operator.run(f"kubectl delete namespace $ns --wait={str(not is_stuck).lower()}; kubectl -n ${{ns}}2 delete secret/old widget/retired")
+        operator.run("""kubectl -n ${ns}2 patch widget/resized --type=merge -p '{"spec": {"size": 4}}'""")
         wait_for("its objects are gone", lambda: len(operator.items(f"{KINDS},pods")) == is_stuck, 120, 2)
         time.sleep(3)  # the backup is a moment behind
         operator.run("ww compact current")
@@ -119,7 +123,9 @@ def delete_and_bring_back(operator, is_stuck):
     after, new_pods = operator.objects(), operator.pods()
     check(after == before, f"these differ: {[name for name in {*before, *after} if before.get(name) != after.get(name)]}")
     check(sorted(new_pods.values()) == sorted(old_pods.values()) and not new_pods.keys() & old_pods.keys(), f"the pods are {new_pods}")
-    check(not operator.items("secrets", "shop2"), "a key of another namespace has come back")
-    cached = json.loads(operator.run("kubectl get --raw '/api/v1/namespaces/shop/secrets?resourceVersion=0'"))["items"]
+    check(not operator.items("secrets", f"{SHOP}2"), "a key of another namespace has come back")
+    widgets = [(one["metadata"]["name"], one["spec"]["size"]) for one in operator.items("widgets", f"{SHOP}2")]
+    check(widgets == [("resized", 4)], f"another namespace has the widgets {widgets}")
+    cached = json.loads(operator.run(f"kubectl get --raw '/api/v1/namespaces/{SHOP}/secrets?resourceVersion=0'"))["items"]
     check(len(cached) == 3, "the API server's cache has not followed")
     say(f"  {len(after)} objects have their UIDs and owners, {WATCHED_SECONDS} s after the controllers have started")
