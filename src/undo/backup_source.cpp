@@ -143,7 +143,7 @@ class FolderSource final : public BackupSource {
         }
         return true;
       });
-      drop_last_changes_after(whole);
+      std::erase_if(last_changes_, [&](const KeptChange& kept) { return kept.get().revision > whole; });
       end_ = std::max(end_, whole);
     }
   }
@@ -276,10 +276,6 @@ void FolderSource::read_snapshots(Span span, const VisitChange& visit, const Fil
 void BackupSource::keep_as_last(kv::RecordId id, const kv::RecordView& record) {
   if (last_changes_.size() == last_changes_max) last_changes_.pop_front();
   last_changes_.emplace_back(Change::of(id.main, record));
-}
-
-void BackupSource::drop_last_changes_after(kv::Revision revision) {
-  std::erase_if(last_changes_, [&](const KeptChange& kept) { return kept.get().revision > revision; });
 }
 
 std::unique_ptr<BackupSource> BackupSource::of_folder(std::unique_ptr<backup::InputFolder> folder,

@@ -45,9 +45,7 @@ class BackupSource {
 
  protected:
   void keep_as_last(kv::RecordId id, const kv::RecordView& record);
-  void drop_last_changes_after(kv::Revision revision);
 
- private:
   std::deque<KeptChange> last_changes_;
 };
 

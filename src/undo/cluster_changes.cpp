@@ -13,13 +13,12 @@
 namespace whitewater::undo {
 namespace {
 
-using std::chrono::milliseconds;
-
 constexpr kv::Revision etcd_batch_revisions = 1000;
 // So many watches, each a batch after the other, are served by one pass over etcd's history.
 constexpr kv::Revision staggered_watches_max = 16;
 // More ranges are watched as one, because each takes a pass of its own.
 constexpr std::size_t separate_ranges_max = 8;
+constexpr kv::Revision created_watches_max = 200;  // on one stream, with those that are only questions
 
 // How a watch learns that it has caught up, if no event of the last revision tells it.
 enum class Ending : std::uint8_t {
@@ -53,12 +52,12 @@ class Replay {
     const kv::Revision first = done_ + 1;
     const kv::Revision batches = (span_.until - first) / etcd_batch_revisions + 1;
     const kv::Revision watches = std::exchange(is_dense_, false) ? std::min(batches, staggered_watches_max) : 1;
-    const auto start_of = [first](kv::Revision id) { return first + (id - 1) * etcd_batch_revisions; };
     client::MessageStream stream(
         endpoint, client::request_of(client::reading("/etcdserverpb.Watch/Watch"), creation(first)), target.deadline());
-    for (kv::Revision id = 2; id <= watches; ++id) stream.send(creation(start_of(id), id));
+    for (kv::Revision id = 2; id <= watches; ++id) stream.send(creation(first + (id - 1) * etcd_batch_revisions, id));
 
     std::map<std::int64_t, etcdserverpb::WatchResponse> waiting;  // the first batch of each staggered watch
+    const std::chrono::milliseconds pause(ending_ == Ending::progress ? 50 : 1000 * (endpoint.speaks_grpc ? 1 : 2));
     std::int64_t next_id = 1;
     kv::Revision created = 0;
     int barriers = 0;  // since the last event
@@ -66,20 +65,21 @@ class Replay {
       cluster_.observer().on_count("reading the cluster's revisions", static_cast<std::uint64_t>(done_ - span_.after),
                                    static_cast<std::uint64_t>(span_.until - span_.after));
       etcdserverpb::WatchResponse response;
-      const auto read =
-          stream.next(response, created == 0 || ending_ == Ending::last_event ? deadline : next_question());
+      const auto read = stream.next(response, created == 0 ? deadline : client::Clock::now() + pause);
       if (!read.problem.empty()) return read.problem;
       if (!read.has_message) {
         if (created > 0 && ending_ == Ending::silence) break;
         if (client::Clock::now() >= deadline) return "no answer in time; --timeout waits longer";
-        if (endpoint.speaks_grpc) stream.send(question());
+        const bool is_long_silent = deadline - client::Clock::now() < target.timeout / 2;
+        if (endpoint.speaks_grpc && created < created_watches_max) stream.send(question(is_long_silent));
         continue;
       }
       deadline = target.deadline();
       if (response.compact_revision() != 0) throw Refusal(std::string(api::error_row(api::Error::compacted).message));
       if (response.canceled()) throw Refusal(response.cancel_reason());
       if (response.events().empty()) {
-        const bool is_answer = response.created() ? ++created > watches && ++barriers >= 2 : response.watch_id() == -1;
+        const bool is_answer = response.created() ? ++created > watches && ending_ == Ending::barrier && ++barriers >= 2
+                                                  : response.watch_id() == -1;
         if (!is_answer || response.header().revision() < span_.until) continue;
         if (watches > 1) return {};
         break;
@@ -112,16 +112,12 @@ class Replay {
     return request;
   }
 
-  [[nodiscard]] client::Clock::time_point next_question() const {
-    const milliseconds pause(ending_ == Ending::barrier ? 1000 : 2000);
-    return client::Clock::now() + (ending_ == Ending::progress ? milliseconds(50) : pause);
-  }
-
-  [[nodiscard]] etcdserverpb::WatchRequest question() const {
+  // A progress request gets no answer while the watch catches up. Then a new watch shows that the member is alive.
+  [[nodiscard]] etcdserverpb::WatchRequest question(bool is_long_silent) const {
     etcdserverpb::WatchRequest request = creation(0);
     request.mutable_create_request()->add_filters(etcdserverpb::WatchCreateRequest::NOPUT);
     request.mutable_create_request()->add_filters(etcdserverpb::WatchCreateRequest::NODELETE);
-    if (ending_ == Ending::progress) request.mutable_progress_request();
+    if (ending_ == Ending::progress && !is_long_silent) request.mutable_progress_request();
     return request;
   }
 

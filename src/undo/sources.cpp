@@ -154,8 +154,9 @@ Past Sources::state_at(const Point& point) const {
     refuse_source(doubt + ". Give a revision instead; `whitewater history` shows them" + describe_other_clusters(0));
   // After a restore, the same number may be a revision of both clusters.
   if (const std::string others = describe_other_clusters(revision); !others.empty() && point == Point(revision)) {
-    refuse_source(fmt::format("it is not clear which cluster revision {} is of{}. For the newest, add --cluster {}",
-                              revision, others, base::to_hex(chosen_)));
+    refuse_source(
+        fmt::format("it is not clear which cluster revision {} is of{}. For the current one, add --cluster {}",
+                    revision, others, base::to_hex(chosen_)));
   }
   const bool may_ask_cluster = is_cluster_a_source() && revision <= cluster_->revision() &&
                                revision >= cluster_trusted_from_ && !std::holds_alternative<EndOfBackup>(point);

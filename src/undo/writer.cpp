@@ -1,5 +1,7 @@
 #include "undo/writer.hpp"
 
+#include <boost/scope/scope_exit.hpp>
+
 #include "undo/obstacles.hpp"
 #include "undo/plan.hpp"
 #include "undo/plan_file.hpp"
@@ -72,12 +74,13 @@ etcdserverpb::TxnRequest Writer::next_batch() const {
 
 void Writer::write(const etcdserverpb::TxnRequest& batch) {
   const auto count = static_cast<std::size_t>(batch.success_size());
-  const std::uint64_t unanswered = cluster_.unanswered_writes();
+  const boost::scope::scope_exit note_unanswered([&, before = cluster_.unanswered_writes()] {
+    const auto needs_no_key = [](const etcdserverpb::Compare& guard) { return guard.mod_revision() == 0; };
+    if (cluster_.unanswered_writes() > before && std::ranges::all_of(batch.compare(), needs_no_key))
+      written_.may_write_again = true;
+  });
   try {
     const auto answer = cluster_.ask<etcdserverpb::TxnResponse>(client::writing("/etcdserverpb.KV/Txn"), batch);
-    const auto needs_no_key = [](const etcdserverpb::Compare& guard) { return guard.mod_revision() == 0; };
-    if (cluster_.unanswered_writes() > unanswered && std::ranges::all_of(batch.compare(), needs_no_key))
-      written_.may_write_again = true;
     if (answer.succeeded()) {
       written_.revision = answer.header().revision();
       anchor_.reset();

@@ -75,7 +75,7 @@ void fuzz_one(std::string_view input) {
 std::vector<std::string> fuzz_seeds() {
   std::string plan(1, '\0');
   undo::PlanWriter writer([&](std::string_view bytes) { plan += bytes; });
-  undo::Side side = undo::Side::of({2, 0}, {.key = "k", .value = "value"});
+  undo::Side side = undo::Side::of(2, "value");
   side.saved_at = writer.add_value("value");
   writer.finish(backup::test::own_cluster, 2, {{"k", {}, side, 2}});
   return {plan,

@@ -12,6 +12,8 @@ FOLDER = ROOT / ".deps/compat"
 ETCD_ADDRESS = f"{NET}.200"
 BUILD_SECONDS_MAX = 1800
 ENVIRONMENT = {"PATH": "/usr/bin:/bin", "HOME": "/nonexistent"}
+# Folders with `etcd`, and with `etcdutl` from 3.5 on. ./dev backup-test sets them.
+RELEASES = {"3.4": "WHITEWATER_ETCD_3_4", "3.7": "WHITEWATER_ETCD_3_7"}
 
 
 def fetch():
@@ -28,6 +30,14 @@ def fetch():
     why = built.stdout.strip() or "etcd's programs could not be built"
     check(os.environ.get("CI") != "true", why)
     raise Skip(why.splitlines()[-1] if shutil.which("go") else "Go, which builds etcd, is not installed (./dev check installs it)")
+
+
+def folder_of(release):
+    if release == "3.6":
+        return fetch()
+    if RELEASES[release] not in os.environ:
+        raise Skip(f"{RELEASES[release]} names no folder with that etcd")
+    return pathlib.Path(os.environ[RELEASES[release]])
 
 
 def endpoints(members):
@@ -48,13 +58,13 @@ def run_program(name, *arguments, seconds=120):
 
 
 class Etcd:
-    """One member of the pinned etcd on loopback, which need not survive a crash."""
+    """One member of the pinned etcd or of `program` on loopback, which need not survive a crash."""
 
-    def __init__(self, folder, *flags):
+    def __init__(self, folder, *flags, program=None):
         client, peer = f"http://{ETCD_ADDRESS}:2379", f"http://{ETCD_ADDRESS}:2380"
         self.address = f"{ETCD_ADDRESS}:2379"
         self.process = Process(
-            [str(fetch() / "etcd"), "--name", "one", "--data-dir", str(folder / "etcd"), "--listen-client-urls", client,
+            [str(program or fetch() / "etcd"), "--name", "one", "--data-dir", str(folder / "etcd"), "--listen-client-urls", client,
              "--advertise-client-urls", client, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
              "--initial-cluster", f"one={peer}", "--log-level", "error", "--unsafe-no-fsync", *flags], folder / "etcd.log",
             {"PATH": "/usr/bin:/bin"})

@@ -1,26 +1,14 @@
 """From a real etcd to Whitewater and back: by snapshots, and by the `etcd` program on etcd's own directory."""
-import os
-import pathlib
 import shutil
 import subprocess
 
 from backups import PASSWORDS, Store, check_same, run
-from etcd_programs import ENVIRONMENT, Etcdctl, fetch
-from harness import Skip, check, wait_for
+from etcd_programs import ENVIRONMENT, Etcdctl, fetch, folder_of
+from harness import check, wait_for
 from import_table import ROWS, Site, digests_of, documented_rows, run_rows
 from scenarios_etcd_membership import found, servers
 
-# Folders with `etcd`, and with `etcdutl` from 3.5 on. ./dev backup-test sets them.
-RELEASES = {"3.4": "WHITEWATER_ETCD_3_4", "3.7": "WHITEWATER_ETCD_3_7"}
 FLAGS = ("--bcrypt-cost=4",)
-
-
-def folder_of(release):
-    if release == "3.6":
-        return fetch()
-    if RELEASES[release] not in os.environ:
-        raise Skip(f"{RELEASES[release]} names no folder with that etcd")
-    return pathlib.Path(os.environ[RELEASES[release]])
 
 
 def restore_by_etcd(programs, file, server, cluster=()):

@@ -3,7 +3,7 @@ import contextlib
 import re
 
 from certificates import Authority
-from etcd_programs import ETCD_ADDRESS, Etcdctl, fetch
+from etcd_programs import ETCD_ADDRESS, Etcdctl, fetch, folder_of
 from harness import Process, b64, check, wait_for
 from undoing import Keys, Proxy, etcd, whitewater
 
@@ -19,9 +19,8 @@ def sent_events(keys):
         return float(re.search(r"(?m)^etcd_debugging_mvcc_events_total (\S+)", client.get("/metrics").body.decode())[1])
 
 
-def scenario_watches_only_the_selection(context):
-    """etcd sends no event of another key. A selection with many revisions is read by staggered watches, and each change is listed once."""
-    with etcd(context) as keys:
+def check_watches(context, release):
+    with etcd(context, program=folder_of(release) / "etcd") as keys:
         keys.put_all({"a/quiet": "1", "z/quiet": "1"})
         for count in (1500, 2700):
             write_revisions(keys, "k/", count)
@@ -31,6 +30,16 @@ def scenario_watches_only_the_selection(context):
         for since, until in ((1, keys.revision()), (500, 4000), (2902, 4902)):
             listed = [one["revision"] for one in keys.json("history", "k/", "--all", "--since", since, "--until", until)["changes"]]
             check(listed == [revision for revision in wanted if since < revision <= until], f"{len(listed)} changes after {since}")
+
+
+def scenario_watches_only_the_selection(context):
+    """etcd sends no event of another key. A selection with many revisions is read by staggered watches, and each change is listed once."""
+    check_watches(context, "3.6")
+
+
+def scenario_etcd_3_4(context):
+    """The same at an etcd that answers a progress request before the watch has caught up."""
+    check_watches(context, "3.4")
 
 
 @contextlib.contextmanager

@@ -117,8 +117,8 @@ def whitewater(context, **environment):
 
 
 @contextlib.contextmanager
-def etcd(context, *flags):
-    with Etcd(context.folder, "--bcrypt-cost=4", *flags):
+def etcd(context, *flags, program=None):
+    with Etcd(context.folder, "--bcrypt-cost=4", *flags, program=program):
         yield Keys(context, ETCD_ADDRESS, 2379)
 
 

@@ -30,7 +30,7 @@ fetch_s3_programs() {
 run_backup_test() {
   local deps=$PWD/.deps
   local -a only=("$@")
-  [ $# -gt 0 ] || only=(--only backup --only moving. --only new_cluster.)
+  [ $# -gt 0 ] || only=(--only backup --only moving. --only new_cluster. --only undo_etcd.)
   install_packages
   install_go
   build_targets release whitewater whitewater-epoll etcd

@@ -80,17 +80,19 @@ std::vector<Entry> list_entries(undo::Cluster& cluster, const std::string& prefi
 void add_sizes(undo::Cluster& cluster, std::vector<Entry>& entries) {
   const auto deadline = Clock::now() + sizing_time_max;
   for (const bool is_for_folders : {true, false}) {
-    for (std::size_t i = entries.size(); i-- > 0 && Clock::now() < deadline;) {
-      if (entries[i].is_folder != is_for_folders) continue;
-      const auto top = status::parse_top(cluster.get_page(top_target(entries[i].path, 1)).body);
+    for (Entry& entry : entries) {
+      if (entry.is_folder != is_for_folders || Clock::now() >= deadline) continue;
+      const auto top = status::parse_top(cluster.get_page(top_target(entry.path, 1)).body);
       if (!top || !top->keys) return;
-      std::optional<std::int64_t> bytes = top->keys->total.alive.bytes;
-      for (std::size_t j = i + 1; !is_for_folders && j < entries.size() && entries[j].path.starts_with(entries[i].path);
-           ++j) {
-        if (entries[j].level != entries[i].level) continue;
-        bytes = bytes && entries[j].bytes ? std::optional(*bytes - *entries[j].bytes) : std::nullopt;
-      }
-      if (bytes > 0) entries[i].bytes = bytes;
+      entry.bytes = top->keys->total.alive.bytes;
+    }
+  }
+  // The size of the key `app` still includes those of the key `app2` and of the folder `app/`, which follow it.
+  for (auto key = entries.rbegin(); key != entries.rend(); ++key) {
+    for (auto next = key.base(); !key->is_folder && next != entries.end() && next->path.starts_with(key->path);
+         ++next) {
+      if (next->level == key->level)
+        key->bytes = key->bytes && next->bytes ? std::optional(*key->bytes - *next->bytes) : std::nullopt;
     }
   }
 }
@@ -98,12 +100,12 @@ void add_sizes(undo::Cluster& cluster, std::vector<Entry>& entries) {
 std::string format_entry(const Entry& entry, bool is_json) {
   if (!is_json) {
     return fmt::format("{:>11}  {:>9}  {:{}}{}\n", with_commas(static_cast<std::uint64_t>(entry.keys)),
-                       entry.bytes ? describe_bytes(static_cast<std::uint64_t>(*entry.bytes)) : "-", "",
+                       entry.bytes > 0 ? describe_bytes(static_cast<std::uint64_t>(*entry.bytes)) : "-", "",
                        2 * entry.level, base::key_text(entry.path));
   }
   boost::json::object object = json_of_key(entry.path);
   object.insert({{"is_prefix", entry.is_folder}, {"level", entry.level + 1}, {"keys", entry.keys}});
-  if (entry.bytes) object["bytes"] = *entry.bytes;
+  if (entry.bytes > 0) object["bytes"] = *entry.bytes;
   return serialize(object);
 }
 

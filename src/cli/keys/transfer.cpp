@@ -56,7 +56,7 @@ int export_keys(const Line& line) {
   std::erase(entries, "");
   std::string out = is_json ? "{" : fmt::format("# revision {}{}", past.revision, entries.empty() ? "\n{}" : "");
   for (const std::string& entry : entries) {
-    out += (!is_json ? "\n" : (&entry == entries.data() ? "\n  " : ",\n  ")) + entry;
+    out.append(is_json && &entry != entries.data() ? "," : "").append(is_json ? "\n  " : "\n").append(entry);
     if (out.size() >= printed_at_once_bytes) console.print(std::exchange(out, {}));
   }
   console.print(out + (is_json ? "\n}\n" : "\n"));

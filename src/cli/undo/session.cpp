@@ -121,7 +121,7 @@ undo::Selection read_selection(const Line& line, Unselected unselected) {
     selection.excluded.push_back(read_pattern(line, "--exclude", word));
   if (line.has("--namespace")) selection.included.push_back(read_namespace(line));
   // In `/app/ --exclude /app/a/ /app/b/` the last word is a selection, although it was hardly meant as one.
-  for (std::size_t i = 1; i < line.words.size() && !selection.excluded.empty(); ++i) {
+  for (std::size_t i = 1; i < line.words.size() && !selection.excluded.empty() && line.values.contains("--yes"); ++i) {
     if (line.words[i].find('*') == std::string::npos && selection.included.front().matches(line.words[i]))
       throw WrongLine{quote(line.words[i]) + " is selected twice. To leave it out, write --exclude before it"};
   }
