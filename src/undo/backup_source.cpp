@@ -236,18 +236,24 @@ void FolderSource::read_increments(Span span, const VisitChange& visit, const Fi
   const kv::Revision last = std::min(span.until, end_);
   kv::RecordId done{span.after, kv::record_sub_meta};
   backup::Time current_at;  // when the backup was last up to date
+  // A large revision spans several increments. Its changes wait here until it is whole, because its rest may be lost.
+  std::vector<KeptChange> waiting;
   const auto on_increment = [&](backup::Time time, const backup::Increment& increment) {
     const bool is_late = time - current_at > backup::silence_max;
     if (!increment.has_more) current_at = time;
     if (const kv::Revision begin = std::min(increment.from.position.main, last); increment.from.position > done) {
-      if (begin > done.main) fill({done.main, begin});
+      if (const kv::Revision whole = done.main - (waiting.empty() ? 0 : 1); begin > whole) fill({whole, begin});
+      waiting.clear();
       done = {begin, kv::record_sub_meta};
     }
     for (const auto& [id, bytes] : increment.records) {
       if (id <= done || id.main > last) continue;
       const auto record = kv::decode_record(bytes);
       if (!record) backup::refuse_folder(*folder_, "holds a record that does not decode");
-      visit(Change::of(id.main, *record, time, is_late));
+      const Change change = Change::of(id.main, *record, time, is_late);
+      const bool is_whole = id.main <= increment.to.revision();
+      if (is_whole) std::ranges::for_each(std::exchange(waiting, {}), visit, &KeptChange::get);
+      is_whole ? visit(change) : (void)waiting.emplace_back(change);
     }
     done = std::max(done, std::min(increment.to.position, {last, kv::record_sub_meta}));
     return done < kv::RecordId{last, kv::record_sub_meta};
@@ -259,7 +265,7 @@ void FolderSource::read_increments(Span span, const VisitChange& visit, const Fi
     if (const std::string damage = read_changes(*folder_, changes_[i], on_increment); !damage.empty())
       observer_.on_note(damage);
   }
-  if (done.main < span.until) fill({done.main, span.until});
+  if (const Span rest{done.main - (waiting.empty() ? 0 : 1), span.until}; !rest.is_empty()) fill(rest);
 }
 
 void FolderSource::read_snapshots(Span span, const VisitChange& visit, const FillSpan& fill) const {

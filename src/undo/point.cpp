@@ -69,8 +69,7 @@ std::optional<std::set<Time>> moments_of(const std::string& text, const LocalClo
 // A time without a day is today's, also if that has not come yet: its author may be thinking of another zone.
 std::optional<std::set<Time>> moments_in(std::string text, const LocalClock& clock) {
   const days back(text.starts_with("yesterday ") ? 1 : 0);
-  const bool names_day = back != days(0) || text.starts_with("today ");
-  if (names_day) text.erase(0, text.find(' ') + 1);
+  if (back != days(0) || text.starts_with("today ")) text.erase(0, text.find(' ') + 1);
   if (text.find(':') == 1) text.insert(0, "0");
   if (text.find(':') != 2) return moments_of(text.size() == date_bytes ? text + " 00:00" : text, clock);
   const Time day = clock.now + offset_in(text, clock.now, clock) - back;

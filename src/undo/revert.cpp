@@ -2,7 +2,7 @@
 
 namespace whitewater::undo {
 
-void Revert::add(const Change& change) {
+bool Revert::add(const Change& change) {
   Trace& trace = traces_[std::string(change.key)];
   Version next{{}, change.created};
   if (change.kind != Kind::deleted) {
@@ -12,8 +12,9 @@ void Revert::add(const Change& change) {
   const bool is_taken_back = !only_ || change.kind == *only_;
   if (is_taken_back && (!trace.is_latest_taken_back || change.kind == Kind::deleted)) trace.target = trace.latest;
   if (is_taken_back) trace.result = next.side;
-  trace.is_latest_taken_back = is_taken_back;
   trace.latest = next;
+  trace.is_latest_taken_back = is_taken_back;
+  return is_taken_back;
 }
 
 Plan Revert::finish(const State& before, const State& present) && {

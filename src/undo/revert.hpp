@@ -15,8 +15,8 @@ class Revert {
   // With `only`, the changes of the other kinds count as other people's writes.
   Revert(std::optional<Kind> only, SaveValue save) : only_(only), save_(std::move(save)) {}
 
-  // Takes every change of the selected keys in those revisions, in the order of the history.
-  void add(const Change& change);
+  // Takes every change of the selected keys in those revisions, in their order. Returns whether it is taken back.
+  bool add(const Change& change);
   // `before` is the state before the first of those revisions.
   [[nodiscard]] Plan finish(const State& before, const State& present) &&;
 

@@ -108,7 +108,10 @@ def check_undos(history, rng, flags, may_refuse=False):
     for first in rng.sample(sorted(history.touched), 8):
         last, only = min(first + rng.choice([0, 2, 8, 30]), max(history.touched)), rng.choice([None, None, "added", "changed", "deleted"])
         words = ("--revision", f"{first}..{last}", *(("--only", only) if only else ()), *flags)
-        done += check_outcome(keys, words, *history.revert(first, last, only, keys.state()), may_refuse)
+        if any(only in (None, history.kind(key, revision)) for revision in range(first, last + 1) for key in history.touched[revision]):
+            done += check_outcome(keys, words, *history.revert(first, last, only, keys.state()), may_refuse)
+        else:
+            keys.run("undo", *words, "--yes", code=REFUSED)
     return done
 
 

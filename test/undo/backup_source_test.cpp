@@ -161,6 +161,24 @@ TEST_CASE("S154: a time is in doubt while the backup catches up, and what it fet
   CHECK(late == std::vector<kv::Revision>{3, 4, 5});
 }
 
+TEST_CASE("S154: a revision of which an increment is lost is missing as a whole") {
+  const std::size_t lost = GENERATE(0, 1, 2, 3);
+  Recorder backup(1);
+  backup.save();
+  for (const char* key : {"a", "b", "c"}) backup.source.apply(kv::PutRequest{key, "v"});
+  backup.poll();
+  backup.source.apply(kv::DeleteRangeRequest{"a", "d"});
+  std::vector<std::string> files;
+  for (int left = 3; left > 0; --left) {
+    backup.file.clear();
+    backup.poll(1);
+    files.push_back(backup.file);
+  }
+  backup.put();
+  if (lost < files.size()) backup.folder.files.erase(files[lost]);
+  CHECK(changes_of(*source_of(backup), {3, 6}) == (lost < files.size() ? "4* [5-5] 6* " : "4* 5* 5* 5* 6* "));
+}
+
 TEST_CASE("a damaged snapshot gives way to the one before it") {
   Recorder backup(1);
   backup.save();

@@ -50,8 +50,7 @@ int edit_and_write(const Line& line, undo::Cluster& cluster, undo::Difference st
   const std::vector steps{step};
   undo::Writer writer(cluster, steps, *file, 1);
   writer.run();
-  if (!writer.written().too_large.empty())
-    throw undo::Refusal("the value is too large for the members' --max-request-bytes");
+  if (!writer.written().too_large.empty()) throw undo::Refusal("the value is over the members' --max-request-bytes");
   if (writer.written().keys == 0) {
     console.note("nothing was written, because somebody has changed the key meanwhile. Your text is in " + path);
     return CliExit::not_found;
@@ -74,8 +73,7 @@ int edit_key(const Line& line) {
   std::string value;
   read_sides(*cluster.state_at(0), keys, &undo::Difference::from,
              [&](const undo::Difference&, undo::Side&, std::string_view read) { value = read; });
-  if (!base::is_text(value))
-    throw undo::Refusal("the value is binary, and an editor would damage it. Use `export` and `import`");
+  if (!base::is_text(value)) throw undo::Refusal("an editor would damage this binary value. Use `export` and `import`");
   const std::filesystem::path path = make_edited_file(line.words.front(), value);
   try {
     const int exit = edit_and_write(line, cluster, keys.front(), value, path, console);

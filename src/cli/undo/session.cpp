@@ -71,20 +71,17 @@ undo::BackupChoice read_backup_choice(const Line& line) {
 
 Command selecting_command(Command command) {
   const Flags shared{
-      {"--namespace", "NAME",
-       "select this namespace of Kubernetes and its objects, but not its pods, events and leases"},
+      {"--namespace", "NAME", "this namespace of Kubernetes with its objects, but no pods, events and leases"},
       {.name = "--etcd-prefix",
        .value = "PREFIX",
-       .help = "as kube-apiserver has it",
-       .fallback = "/registry",
-       .needs = "--namespace"},
+       .help = "kube-apiserver's, for --namespace",
+       .fallback = "/registry"},
       {.name = "--exclude", .value = "SELECTION", .help = "leave these keys out; may be repeated", .is_repeated = true},
       {"--prefix", "", "each selection and exclusion is a prefix, also without a / at its end"},
       {"--escaped", "", R"(in selections \xNN is a byte: \x2a a plain *, \x2f a / that ends a key)"}};
-  command.examples =
-      "A SELECTION is a key. With a / at its end it is all keys below, and * stands for anything but a /. Name as many as "
-      "you like.\n" +
-      command.examples;
+  command.examples.insert(0,
+                          "A SELECTION is a key. With a / at its end it is all keys below, and * stands for anything "
+                          "but a /. Name as many as you like.\n");
   command.arguments.push_back({"[SELECTION...]", "keys, prefixes or patterns"});
   command.flags = command.flags + shared + client_flags();
   flag_in(command.flags, "--output").help = "simple or json";

@@ -113,8 +113,9 @@ int undo_revisions(const Line& line, Console& console, PlanRun& run) {
     before = session.sources().state_at(span.after);
     undo::Revert revert(only, run.begin_draft());
     undo::Coverage coverage(selection);
+    bool has_changes = false;
     const auto gaps = session.sources().read_changes({selection.included}, span, [&](const undo::Change& change) {
-      if (coverage.see(change.key)) revert.add(change);
+      if (coverage.see(change.key)) has_changes = revert.add(change) || has_changes;
     });
     if (!gaps.empty()) throw undo::Refusal(fmt::format("no source holds revision {}. Use --to", gaps.front().until));
     if (cluster.has_guessed_an_end()) throw undo::Refusal("without gRPC, this user may have missed changes. Use --to");
@@ -126,6 +127,8 @@ int undo_revisions(const Line& line, Console& console, PlanRun& run) {
     }
     plan = std::move(revert).finish(*before.state, *present);
     plan.unmatched = coverage.unmatched();
+    if (!has_changes && plan.unmatched.empty())
+      throw undo::Refusal("no such change is in that revision: see `history`");
   });
   const auto time = before.state->received_at();
   const std::string title = fmt::format("Take back revision {}{}, from {}", line.text("--revision"),
