@@ -69,7 +69,8 @@ def fill_shop(operator, is_stuck):
     owner = {"apiVersion": "example.com/v1", "kind": "Widget", "name": "owner", "uid": operator.create(SHOP, widget)["metadata"]["uid"]}
     operator.create(SHOP, {**widget, "metadata": {"name": "dependent", "ownerReferences": [owner]}})
     operator.create(SHOP, {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "dependent", "ownerReferences": [owner]}})
-    operator.create(f"{SHOP}2", *({**widget, "metadata": {"name": name}} for name in ("retired", "resized")))
+    for name in ("retired", "resized"):
+        operator.create(f"{SHOP}2", {**widget, "metadata": {"name": name}})
     wait_for("the controllers have made pods", lambda: len(operator.pods()) == 4, 120, 2)
 
 
