@@ -5,6 +5,7 @@ import http.server
 import json
 import re
 import shlex
+import signal
 import subprocess
 import threading
 from base64 import b64decode
@@ -16,6 +17,11 @@ from harness import FAST, NET, RAFT_PORT, Client, Cluster, b64, check, slowdown,
 SINGLE = {**FAST, "WHITEWATER_BOOTSTRAP_SINGLE": "true", "WHITEWATER_BCRYPT_COST": "4"}
 DROP = "drop"
 FULLY = ("--revert-changed", "--delete-added")
+
+
+def heed_hang_ups():
+    """Under nohup, a command would inherit that SIGHUP is ignored."""
+    signal.signal(signal.SIGHUP, signal.SIG_DFL)
 
 
 class Keys(Store):
@@ -58,7 +64,7 @@ class Keys(Store):
         """Yields the process, and a function that returns its output so far."""
         log = self.context.folder / "started.log"
         with log.open("w") as output, subprocess.Popen(self.command(*words, endpoints=endpoints), stdin=subprocess.PIPE, stdout=output, stderr=output,
-                                                       env=ENVIRONMENT, cwd=self.context.folder) as process:
+                                                       env=ENVIRONMENT, cwd=self.context.folder, preexec_fn=heed_hang_ups) as process:
             try:
                 yield process, log.read_text
             finally:
