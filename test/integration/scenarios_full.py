@@ -158,6 +158,8 @@ def scenario_few_open_files(context):
             leaked = stack.enter_context(socket.create_connection((member.address, RAFT_PORT), 30))
             leaked.sendall(b"GET /version HTTP/1.1\r\nHost: a\r\n\r\n" if number < 1100 else b"")
             time.sleep(0.001)
+            if number % 100 == 0:  # A crowded member closes idle connections, and on a busy machine this loop is slow.
+                check(writer.call("/v3/kv/put", {"key": b64("first")}).status == 200, f"a put fails beside {number} leaked connections")
         for number in range(60):
             reply = writer.call("/v3/kv/put", {"key": b64(f"k{number}"), "value": b64(os.urandom(400_000))})
             check(reply.status == 200, f"put {number} fails: {reply}")
