@@ -10,7 +10,7 @@
 
 namespace whitewater::backup {
 
-// A backup that keeps up leaves no longer silence without a note that nothing has changed.
+// A backup that keeps up records an increment at least this often, or notes afterwards that nothing has changed.
 inline constexpr auto silence_max = std::chrono::seconds(2);
 
 // The last state that the backup had received by a time, and what it received next.

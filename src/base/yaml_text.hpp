@@ -5,9 +5,9 @@
 
 namespace whitewater::base {
 
-// Returns the file in UTF-8, with each kind of line end that Go's reader knows as a line feed. yaml-cpp knows only that one.
+// Converts the file to UTF-8, and each line end that Go's YAML parser accepts to LF, the only one that yaml-cpp knows.
 [[nodiscard]] std::string with_line_feeds(const std::string& file);
-// Looks only at the lines, because what follows the first document need not be YAML.
+// Returns whether a second YAML document follows the first. It does not parse the text, because the rest may be invalid YAML.
 [[nodiscard]] bool has_second_document(const std::string& lines);
 
 }  // namespace whitewater::base

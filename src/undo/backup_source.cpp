@@ -259,7 +259,7 @@ void FolderSource::read_increments(Span span, const VisitChange& visit, const Fi
     return done < kv::RecordId{last, kv::record_sub_meta};
   };
   for (std::size_t i = 0; i < changes_.size() && done < kv::RecordId{last, kv::record_sub_meta}; ++i) {
-    // One file before the span is read too, for `current_at`.
+    // Files that end before the span are skipped, except the last of them: it tells when the backup was last up to date.
     if (i + 2 < changes_.size() && changes_[i + 2].at.revision() < span.after) continue;
     observer_.on_count("reading the files of changes", i, changes_.size());
     if (const std::string damage = read_changes(*folder_, changes_[i], on_increment); !damage.empty())

@@ -1,6 +1,6 @@
-// Cluster: the live Whitewater or etcd, over the JSON API, or by gRPC where that is all that works. It stays with the endpoint that has answered last, outlasts an
-// election, and never mixes the answers of two clusters. Blocks the calling thread. A failure leaves as base::FatalError:
-// a Refusal where the server has said no, else with the code `network`.
+// Cluster: the live Whitewater or etcd, over the JSON API, or by gRPC where only that works. It stays with the endpoint that has
+// answered last, outlasts an election, and never mixes the answers of two clusters. Blocks the calling thread. A failure leaves as
+// base::FatalError: a Refusal where the server has said no, else with the code `network`.
 #pragma once
 
 #include <memory>
@@ -50,9 +50,9 @@ class Cluster {
   [[nodiscard]] kv::Revision history_start();
   // Zero: each answer is the newest. Valid while this object lives.
   [[nodiscard]] std::unique_ptr<State> state_at(kv::Revision revision);
-  // Visits the changes of `span` in their order: those within `ranges`, and maybe others.
+  // Calls `visit` for each change of `span` within `ranges`, oldest first. It may pass other keys too, so the caller must filter.
   void read_changes(const std::vector<KeyRange>& ranges, Span span, const VisitChange& visit);
-  // Returns whether read_changes() had to take a silence for the end of the changes, so that some may be missing.
+  // Returns true if read_changes() stopped because the server fell silent, without proof that it had sent every change.
   [[nodiscard]] bool has_guessed_an_end() const { return has_guessed_an_end_; }
   // Returns whether the server is not known to be Whitewater.
   [[nodiscard]] bool is_etcd();

@@ -14,11 +14,11 @@ namespace whitewater::undo {
 namespace {
 
 constexpr kv::Revision etcd_batch_revisions = 1000;
-// So many watches, each a batch after the other, are served by one pass over etcd's history.
+// Up to this many watches start one batch apart, so that etcd serves all of them in one pass over its history.
 constexpr kv::Revision staggered_watches_max = 16;
-// More ranges are watched as one, because each takes a pass of its own.
+// Beyond this number, the ranges are merged into one watch, because each watch costs etcd a pass over its history.
 constexpr std::size_t separate_ranges_max = 8;
-constexpr kv::Revision created_watches_max = 200;  // on one stream, with those that are only questions
+constexpr kv::Revision created_watches_max = 200;  // on one stream, including those that question() creates
 
 // How a watch learns that it has caught up, if no event of the last revision tells it.
 enum class Ending : std::uint8_t {
@@ -46,7 +46,7 @@ class Replay {
   // All changes up to this revision have been visited.
   [[nodiscard]] kv::Revision done() const { return done_; }
 
-  // Reads one stream. Returns its problem; empty: it has served its purpose, which need not be the end of the span.
+  // Reads one watch stream, and returns its error, or an empty string. Even without an error, the span may need another stream.
   [[nodiscard]] std::string run_at(client::Endpoint endpoint, const client::Target& target) {
     endpoint.speaks_grpc = ending_ == Ending::progress || ending_ == Ending::barrier;
     const kv::Revision first = done_ + 1;

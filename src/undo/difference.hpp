@@ -40,10 +40,10 @@ struct Difference {
   }
 };
 
-// Whether two states are of one history. There a key with the same revision in both has the same value, and need not be read.
+// Whether two states belong to the same history. If so, a key with equal revisions in both has equal values, and need not be read.
 enum class Lineage : std::uint8_t {
   unknown,
-  presumed,  // nothing speaks against it; that is relied on only where reading all values would take long
+  presumed,  // probably the same; this is trusted only where reading all values would take long
   same,
 };
 

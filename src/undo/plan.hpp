@@ -28,8 +28,8 @@ struct Plan {
 // Keeps a value, and returns where.
 using SaveValue = std::function<std::uint64_t(std::string_view)>;
 
-// Sorts `keys` into a plan. They ascend, both their sides are read, and the values that they are to hold are saved. It saves
-// the values that the steps overwrite.
+// Divides `keys` into steps and keys that stay, and saves the values that the steps overwrite. The caller has sorted `keys`,
+// filled in both sides of each, and saved the values that are to be written.
 [[nodiscard]] Plan plan_of(std::vector<Difference> keys, const State& present, Scope scope, const SaveValue& save);
 // Plans the way back to `past`, and saves both values of each step.
 [[nodiscard]] Plan make_plan(const State& present, const State& past, Lineage lineage, const Selection& selection,

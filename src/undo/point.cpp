@@ -44,7 +44,7 @@ std::string folded_point(std::string_view text) {
   return word.ends_with("utc") ? word.replace(word.size() - 3, 3, "z") : word;
 }
 
-// Returns the offset of the zone that the text ends with, or else that of the local zone at `time`.
+// Returns the UTC offset that `text` states at its end, as in 14:05+01:00. Without one, returns the local zone's offset at `time`.
 std::chrono::seconds offset_in(const std::string& text, Time time, const LocalClock& clock) {
   const std::size_t zone = text.find_first_of("z+-", text.find(':'));
   const auto epoch =
@@ -66,7 +66,7 @@ std::optional<std::set<Time>> moments_of(const std::string& text, const LocalClo
   return moments;
 }
 
-// A time without a day is today's, also if that has not come yet: its author may be thinking of another zone.
+// A time without a date means today, even if it is still in the future: the user may have another time zone in mind.
 std::optional<std::set<Time>> moments_in(std::string text, const LocalClock& clock) {
   const days back(text.starts_with("yesterday ") ? 1 : 0);
   if (back != days(0) || text.starts_with("today ")) text.erase(0, text.find(' ') + 1);

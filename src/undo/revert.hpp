@@ -15,9 +15,9 @@ class Revert {
   // With `only`, the changes of the other kinds count as other people's writes.
   Revert(std::optional<Kind> only, SaveValue save) : only_(only), save_(std::move(save)) {}
 
-  // Takes every change of the selected keys in those revisions, in their order. Returns whether it is taken back.
+  // Call this for each change of a selected key in the reverted revisions, oldest first. Returns whether the change will be reverted.
   bool add(const Change& change);
-  // `before` is the state before the first of those revisions.
+  // Returns the plan. `before` is the state of the store just before the first reverted revision.
   [[nodiscard]] Plan finish(const State& before, const State& present) &&;
 
  private:
@@ -26,9 +26,9 @@ class Revert {
     kv::Revision created = 0;
   };
   struct Trace {
-    std::optional<Version> latest;  // after the last change so far; nothing: there was none
-    std::optional<Version> target;  // nothing: what the key holds in `before`
-    std::optional<Side> result;     // of the last change that is taken back; nothing: none is
+    std::optional<Version> latest;  // the key after its newest change; empty before the first one
+    std::optional<Version> target;  // what the key returns to; empty if that is its state in `before`
+    std::optional<Side> result;     // the key after its last reverted change; empty if there is none
     bool is_latest_taken_back = false;
   };
 

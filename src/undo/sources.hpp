@@ -57,10 +57,10 @@ class Sources {
   const Observer& observer_;
   std::unique_ptr<BackupSource> backup_;
   Kinship kinship_ = Kinship::same;
-  kv::Revision cluster_trusted_from_ = 0;  // the cluster stands in for no earlier revision
+  kv::Revision cluster_trusted_from_ = 0;  // earlier revisions are never read from the cluster
   base::ClusterId chosen_;                 // among the clusters in the folder
-  std::vector<std::pair<base::ClusterId, kv::Revision>>
-      others_;  // in the folder, with their ends; empty after --cluster
+  // The other clusters in the backup's folder, each with its last revision. It is empty if --cluster was given.
+  std::vector<std::pair<base::ClusterId, kv::Revision>> others_;
 };
 
 }  // namespace whitewater::undo

@@ -46,7 +46,7 @@ class Writer {
   // The guard "this key does not exist" holds again after a take-back, when a frozen member may still deliver an attempt
   // that was given up. So each batch also requires that a key of the batch before it is unchanged.
   std::optional<etcdserverpb::Compare> anchor_;
-  std::uint64_t unchecked_bytes_left_ = 0;  // that may be written before the next check_room()
+  std::uint64_t unchecked_bytes_left_ = 0;  // what may be written before etcd's quota is checked again
   Written written_;
 };
 

@@ -16,8 +16,8 @@
 namespace whitewater::cli {
 namespace {
 
-// Returns the path of a new file with the value, in a folder that only this user can open. The editor gets the ending of
-// the key, by which it chooses its colours.
+// Returns the path of a new file with the value, in a folder that only this user can open. The file has the key's extension,
+// so that the editor can choose its syntax highlighting.
 std::filesystem::path make_edited_file(const std::string& key, std::string_view value) {
   std::string folder = std::filesystem::temp_directory_path() / "whitewater-edit-XXXXXX";
   if (::mkdtemp(folder.data()) == nullptr)
@@ -29,7 +29,7 @@ std::filesystem::path make_edited_file(const std::string& key, std::string_view 
   return file.path();
 }
 
-// Returns the exit code. Whatever keeps the text from being written leaves as base::FatalError.
+// Runs the editor, writes the result, and returns the exit code. Throws base::FatalError if the editor or the write fails.
 int edit_and_write(const Line& line, undo::Cluster& cluster, undo::Difference step, const std::string& old_value,
                    const std::string& path, Console& console) {
   const ChildEnd end = run_child({"sh", "-c", R"(eval "${VISUAL:-${EDITOR:-vi}}" '"$1"')", "editor", path}, {}, true);

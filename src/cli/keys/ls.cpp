@@ -30,7 +30,7 @@ struct Entry {
   std::optional<std::int64_t> bytes{};  // of the keys and their values
 };
 
-// Counts `key` in its folders, and lists it if it lies within `depth`. `open` holds the places of the previous key's folders.
+// Adds `key` and its parent folders to `entries`, down to `depth` levels. `open` holds the indexes of the previous key's parents.
 void add_key(std::vector<Entry>& entries, std::vector<std::size_t>& open, const std::string& key,
              std::size_t prefix_bytes, std::size_t depth) {
   while (!open.empty() && !key.starts_with(entries[open.back()].path)) open.pop_back();
@@ -44,7 +44,7 @@ void add_key(std::vector<Entry>& entries, std::vector<std::size_t>& open, const 
   if (open.size() < depth) entries.push_back({key, open.size(), false, 1});
 }
 
-// Where a page ends inside a folder of the deepest level, the server counts the rest of that folder, and it is skipped.
+// Reads the keys in pages. If a page ends inside a folder at the deepest level, the remaining keys there are counted, not fetched.
 std::vector<Entry> list_entries(undo::Cluster& cluster, const std::string& prefix, std::size_t depth) {
   const auto ask = [&](const undo::KeyRange& range, std::int64_t limit) {
     etcdserverpb::RangeRequest request;
@@ -60,7 +60,7 @@ std::vector<Entry> list_entries(undo::Cluster& cluster, const std::string& prefi
   undo::KeyRange rest{prefix, base::end_of_prefix(prefix)};
   for (std::int64_t limit = listed_page_min;;) {
     const auto page = ask(rest, limit);
-    // A slash that begins a key ends no level.
+    // A leading slash belongs to the name of the first folder.
     for (const auto& pair : page.kvs())
       add_key(entries, open, pair.key(), std::max<std::size_t>(prefix.size(), 1), depth);
     cluster.observer().on_count("listing", entries.size(), 0);
@@ -76,7 +76,7 @@ std::vector<Entry> list_entries(undo::Cluster& cluster, const std::string& prefi
   }
 }
 
-// etcd's API tells no size without the value. Whitewater's page for `top` does, for all keys that begin with a text.
+// etcd's API cannot report a size without sending the value. So the sizes come from Whitewater's `top` page, which sums up a prefix.
 void add_sizes(undo::Cluster& cluster, std::vector<Entry>& entries) {
   const auto deadline = Clock::now() + sizing_time_max;
   for (const bool is_for_folders : {true, false}) {

@@ -79,7 +79,7 @@ int import_keys(const Line& line) {
   undo::Pairs pairs = read_imported(path, console);
   undo::Coverage coverage(selection);
   const std::size_t unselected = std::erase_if(pairs, [&](const auto& pair) { return !coverage.see(pair.first); });
-  // Otherwise --delete-missing would empty a prefix that the file is not about.
+  // A file without any selected key is refused, because --delete-missing would then delete the whole selection.
   if (pairs.empty()) throw undo::Refusal(path + " holds no selected key. A prefix ends with /, or needs --prefix");
   undo::Cluster cluster(connect(line), pairs.begin()->first, console.observer());
   const auto present = cluster.state_at(0);

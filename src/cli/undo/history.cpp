@@ -41,7 +41,7 @@ std::string revert_of(const Line& line, const undo::Stretch& stretch) {
   return revert_command(line, {stretch.first.revision - 1, stretch.last.revision}, stretch.kind);
 }
 
-// Nothing: the earlier value is not known.
+// Returns the unified diff of two values. `before` is nullopt if the earlier value is not known.
 std::string patch_of(const std::optional<std::string>& before, std::string_view after) {
   if (!before) return "(the earlier value is not in the history)\n";
   if (!base::is_text(*before) || !base::is_text(after)) return *before == after ? "" : "(binary)\n";
@@ -183,7 +183,7 @@ class HistoryReport {
       out_ += fmt::format("  {}\n    the first is {}; the point before it is {}\n    {}\n", describe_stretch(burst),
                           base::key_text(burst.first_key), burst.first.revision - 1, revert_of(line_, burst));
     }
-    // The deletes outside the bursts follow one by one, and then all together.
+    // Each delete that is not part of a burst gets its own undo command. A last command takes back all deletes at once.
     std::vector<undo::Stretch> deletes(listed_deletes().begin(), listed_deletes().end());
     if (tally_.ticks(undo::Kind::deleted).size() > 1 && has_several_keys_) deletes.push_back(totals.back());
     std::erase_if(deletes, [&](const undo::Stretch& one) {

@@ -88,12 +88,12 @@ int PlanRun::run(undo::Cluster& cluster, undo::Plan plan, const Heading& heading
   const std::optional<int> early = present(cluster, heading);
   const int exit = early ? *early : write(cluster, heading.purpose == Purpose::take_back);
   if (line_.output == Output::json) console_.report(serialize(json_) + "\n");
-  // Between a point and now, some locks and events always come and go. So only there they count as no failure.
+  // Skipping a leased key makes the exit code 1, except with --to: locks and events always change between a point and now.
   return exit == CliExit::ok && heading.purpose != Purpose::point && !plan_.leased.empty() ? CliExit::not_found : exit;
 }
 
 std::optional<int> PlanRun::present(undo::Cluster& cluster, const Heading& heading) {
-  // With --all it would hold an object for each key.
+  // The JSON of the plan is built only on request, because with --all it holds an object for each key.
   if (line_.output == Output::json) json_["plan"] = json_of_plan(plan_, listed_max_);
   json_.insert({{"revision", heading.revision},
                 {"written", 0},

@@ -25,7 +25,7 @@ enum class Unselected : std::uint8_t { wrong_line, all_keys };
 [[nodiscard]] std::optional<undo::Point> read_point(const Line& line, std::string_view flag);
 // Returns the flags by which this command has reached the cluster, but no password, each with a blank before it.
 [[nodiscard]] std::string connection_flags(const Line& line);
-// Returns the command that takes back these revisions within the selection of `line`: of several, only one kind of change.
+// Returns the `undo` command for `span` and the selection of `line`. A span of several revisions is limited to changes of kind `only`.
 [[nodiscard]] std::string revert_command(const Line& line, undo::Span span, undo::Kind only = undo::Kind::deleted);
 
 // Long output is printed in pieces of this size.

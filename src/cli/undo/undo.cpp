@@ -24,8 +24,8 @@ void refuse_beside(const Line& line, const std::string& flag, std::initializer_l
   }
 }
 
-// Returns what the changes from `point` on say about the plan: which later writes it does not bring back because their keys
-// were deleted afterwards, and whether an empty plan may be due to a point that is the mistake's own revision.
+// Reads the changes from `point` on, and records in `plan` the keys that were written and then deleted, whose writes it does not
+// restore. Returns advice for the user about these keys, and about an empty plan whose `point` may be one revision too late.
 std::string remark_on_changes(const Line& line, const undo::Sources& sources, kv::Revision point, undo::Plan& plan) {
   std::set<std::string> written;
   std::set<std::string> lost;

@@ -21,9 +21,9 @@ inline constexpr std::size_t listed_keys_max = 20;
 [[nodiscard]] boost::json::object json_of_key(std::string_view key);
 // So that a shell takes it as one word.
 [[nodiscard]] std::string shell_word(std::string_view text);
-// Returns the words by which a command line selects exactly this key, or this prefix.
+// Returns the shell-quoted arguments that select exactly this key, or this prefix.
 [[nodiscard]] std::string selection_of_key(std::string_view key, bool is_prefix = false);
-// Returns why patterns that match no key stop a command, and the next step.
+// Returns the error message for `patterns`, which match no key. It includes advice on how to write a selection.
 [[nodiscard]] std::string describe_unmatched(const std::vector<std::string>& patterns);
 
 }  // namespace whitewater::cli
