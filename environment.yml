@@ -32,6 +32,7 @@ dependencies:
   - spdlog>=1.15
   - yaml-cpp
   - zlib
+  - lz4-c
 
   - catch2
   - clang-format=19

@@ -127,6 +127,8 @@ service:
   loadBalancerSourceRanges: []
   # -- `Cluster` or `Local`, for the types NodePort and LoadBalancer
   externalTrafficPolicy: ""
+  # -- `PreferClose` sends a client to a member in its own zone, so that its watches cause no traffic between zones. Needs Kubernetes 1.31
+  trafficDistribution: ""
   # A service for each member, for clients that need a certain one.
   perPod:
     # -- Create a service for each member

@@ -27,6 +27,8 @@ void EncodedPairs::read_from(std::shared_ptr<const kv::RecordSource> pin, kv::Ca
   caching_ = caching;
 }
 
+bool EncodedPairs::needs_backend() const { return has_unread() && !pin_->are_cached(unread()); }
+
 void EncodedPairs::prepend(std::string_view fields) {
   known_.insert(0, fields);
   for (Gap& gap : gaps_) gap.offset_bytes += fields.size();

@@ -120,6 +120,25 @@ std::string client_table(const status::Top& top, std::size_t rows_max, Width wid
   return "\n" + format_fitted({header, std::move(rows), {"OTHER/S", "IN/S", "CONNS", "WATCHES", "REFUSED/S"}}, width);
 }
 
+std::string milliseconds_cell(std::int64_t us) { return fmt::format("{:.0f} ms", static_cast<double>(us) / 1000); }
+
+std::string slow_request_table(const status::Top& top, std::size_t rows_max, Width width) {
+  const auto or_dash = [](const std::string& text) { return text.empty() ? "-" : text; };
+  std::vector<Words> rows;
+  for (const status::SlowRequest& request : top.slow_requests | std::views::take(rows_max)) {
+    const status::SlowRequest::StageTime* longest = status::longest_stage(request);
+    rows.push_back({or_dash(request.key), base::key_text(request.method.substr(request.method.rfind('/') + 1)),
+                    milliseconds_cell(request.total_us), longest != nullptr ? base::key_text(longest->stage) : "-",
+                    fmt::format("{} s ago", request.age_ms / 1000),
+                    or_dash(base::key_text(request.client.empty() ? request.address : request.client)),
+                    base::key_text(request.member), describe_bytes(request.request_bytes),
+                    describe_bytes(request.answer_bytes), base::key_text(request.outcome)});
+  }
+  if (rows.empty()) return "";
+  const Words header{"SLOW REQUEST", "METHOD", "TOOK", "MOSTLY IN", "WHEN", "CLIENT", "MEMBER", "IN", "OUT", "OUTCOME"};
+  return "\n" + format_fitted({header, std::move(rows), {"IN", "OUTCOME", "MEMBER", "OUT", "CLIENT"}}, width);
+}
+
 std::string without_prefixes(const status::Top& top) {
   if (top.obstacle.empty())
     return "No prefixes: they are shown to root (--user root), by a member that has caught up and serves the JSON API.\n";
@@ -133,7 +152,7 @@ std::string format_tables(const status::Top& top, std::size_t rows_max, std::siz
     text +=
         fmt::format("Without the clients and calls of {}, which {}.\n", base::key_text(member), base::key_text(reason));
   }
-  return text;
+  return text + slow_request_table(top, rows_max, width);
 }
 
 }  // namespace

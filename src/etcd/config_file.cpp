@@ -88,7 +88,7 @@ class ConfigReader {
     }
     // The file gives durations as numbers of nanoseconds.
     const bool is_duration = flag->name == "watch-progress-notify-interval" || flag->name == "corrupt-check-time" ||
-                             flag->name == "compact-hash-check-time";
+                             flag->name == "compact-hash-check-time" || flag->name.starts_with("warning-");
     if (is_duration && options::parse_count(*text)) *text += "ns";
     const std::string name(flag->name);
     const std::string earlier = settings_.value_of(name, "");

@@ -59,6 +59,8 @@ constexpr Group groups[] = {
     {interpreted, "grpc-keepalive-interval, grpc-keepalive-timeout",
      "if one is given: ping a silent client (2h), and close its connection without an answer (20s); 0: no pings"},
     {interpreted, "watch-progress-notify-interval", "as 5s or 1m30s (10m)"},
+    {interpreted, "warning-apply-duration, warning-unary-request-duration",
+     "a request that takes as long as the shorter of those given is logged (100ms)"},
     {interpreted, "initial-corrupt-check?",
      "after a start, serve no client until the store has been compared with the others"},
     {interpreted, "corrupt-check-time, compact-hash-check-enabled?, compact-hash-check-time",
@@ -83,7 +85,7 @@ constexpr Group groups[] = {
      "tune etcd's storage"},
     {harmless,
      "client-cert-file, client-key-file, downgrade-check-time, v2-deprecation, logger, raft-read-timeout, "
-     "raft-write-timeout, warning-apply-duration, warning-unary-request-duration",
+     "raft-write-timeout",
      "are about parts of etcd that do not exist here"},
     {harmless,
      "discovery-cacert, discovery-cert, discovery-dial-timeout, discovery-fallback, discovery-insecure-skip-tls-verify?, "

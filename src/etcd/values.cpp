@@ -80,6 +80,19 @@ void add_progress_interval(const Settings& settings, Translation& out) {
   out.add("watch-progress-interval-ms", std::to_string(wanted / 1ms));
 }
 
+// etcd has one threshold for applying a request and one for the whole call. A value of zero or less means its default.
+void add_slow_request_time(const Settings& settings, Translation& out) {
+  std::optional<std::chrono::nanoseconds> shortest;
+  for (const std::string flag : {"warning-apply-duration", "warning-unary-request-duration"}) {
+    const std::string text = settings.value_of(flag, "0");
+    const auto time = parse_go_duration(text);
+    if (!time) warn_of_value(out, flag, text, "is no duration, such as 300ms, and is ignored");
+    if (time > 0ns) shortest = std::min(*time, shortest.value_or(24h));
+  }
+  if (shortest)
+    out.add("slow-request-ms", std::to_string(std::chrono::ceil<std::chrono::milliseconds>(*shortest).count()));
+}
+
 // Without either flag nobody is pinged: TCP finds a dead client long before etcd's default of two hours.
 void add_keepalive(const Settings& settings, Translation& out) {
   if (settings.value_of("grpc-keepalive-interval", "").empty() &&
@@ -185,6 +198,7 @@ void add_values(const Settings& settings, Translation& out) {
   for (const NumberFlag& row : number_flags) add_number(settings, row, out);
   add_bcrypt_cost(settings, out);
   add_progress_interval(settings, out);
+  add_slow_request_time(settings, out);
   add_keepalive(settings, out);
   add_retention(settings, out);
   add_token(settings, out);

@@ -109,6 +109,12 @@ class RecordSource {
   // For the cache: a record that will be read.
   virtual void keep(RecordId /*id*/, std::string_view /*bytes*/) const {}
   virtual void prefetch(std::span<const RecordId> /*ids*/) const {}
+  // False if read() has to ask the backend for one of these, and so may wait for the disk.
+  [[nodiscard]] virtual bool are_cached(std::span<const RecordId> /*ids*/) const { return true; }
+  // The latest reads of the backend were so slow that they must have waited for the disk.
+  [[nodiscard]] virtual bool is_disk_bound() const { return false; }
+  // A small store gets a smaller cache than the memory would allow. Call it now and then.
+  virtual void fit_cache_to(std::uint64_t /*store_bytes*/) const {}
   [[nodiscard]] virtual std::size_t cache_bytes_max() const { return 0; }
   [[nodiscard]] virtual std::size_t cached_bytes() const { return 0; }
 };

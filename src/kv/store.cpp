@@ -310,6 +310,16 @@ std::optional<KeyValue> Store::pair_before(std::string_view key, Revision revisi
   return overlay_->read_key_value(mark->id(), Caching::look);
 }
 
+std::optional<RecordId> Store::uncached_record_before(std::string_view key, Revision revision) const {
+  WW_ASSERT(revision > state_.compacted);
+  const IndexEntry* entry = indexes_.keys->find(key);
+  const auto mark = entry != nullptr ? entry->alive_at(revision - 1) : std::nullopt;
+  if (!mark) return std::nullopt;
+  const RecordId id = mark->id();
+  if (overlay_->holds(id) || persisted_records()->are_cached({&id, 1})) return std::nullopt;
+  return id;
+}
+
 std::optional<ErrorCode> Store::read_on(RangeRead& read) const {
   const bool is_first = read.revision() == 0;
   const auto refusal = read.step(view());

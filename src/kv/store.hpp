@@ -134,6 +134,8 @@ class Store final : private KeySpace {
   // The pair that the key had before this revision, which is not compacted; nothing: it had none. A watcher that asks will
   // ask again at the key's next change, so the cache takes the new records instead of this one.
   [[nodiscard]] std::optional<KeyValue> pair_before(std::string_view key, Revision revision) const;
+  // The record for which that would have to ask the backend; nothing if it is in memory, or if there is none.
+  [[nodiscard]] std::optional<RecordId> uncached_record_before(std::string_view key, Revision revision) const;
   // range() in pieces: the next one of `read`, which stays with this store.
   [[nodiscard]] std::optional<ErrorCode> read_on(RangeRead& read) const;
   // All of a read of one key, whose pair is used before the store changes. False: it would be refused.

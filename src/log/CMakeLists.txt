@@ -1,6 +1,6 @@
 # Formats, planner, recovery and salvage: pure, and what the simulator runs.
 ww_library(ww_log
-  SOURCES batch_index.cpp block_reader.cpp buffer_pool.cpp format.cpp meta.cpp planner.cpp planner_damage.cpp planner_write.cpp
+  SOURCES batch_index.cpp block_reader.cpp buffer_pool.cpp format.cpp meta.cpp planner.cpp planner_damage.cpp planner_overflow.cpp planner_write.cpp
           recovery.cpp salvage.cpp salvage_end.cpp salvage_survey.cpp segment_check.cpp spare_damage.cpp strategy_fsm.cpp
   LINK ww_base)
 ww_library(ww_etcd_data SOURCES etcd_data.cpp LINK ww_log)

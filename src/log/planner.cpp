@@ -1,4 +1,5 @@
-// Inputs, completions and space. Building batches and rolling segments is in planner_write.cpp, damage in planner_damage.cpp.
+// Inputs, completions and space. Building batches and rolling segments is in planner_write.cpp, damage in planner_damage.cpp,
+// and the segments beyond the budget in planner_overflow.cpp.
 #include "log/planner.hpp"
 
 #include <algorithm>
@@ -9,7 +10,12 @@ namespace whitewater::log {
 
 LogPlanner::LogPlanner(const LogIdentity& identity, Incarnation incarnation, const PlannerLimits& limits,
                        const RecoveredLog& log, std::uint32_t slots, BufferPool& pool)
-    : identity_(identity), incarnation_(incarnation), limits_(limits), pool_(pool), slots_(slots) {
+    : identity_(identity),
+      incarnation_(incarnation),
+      limits_(limits),
+      pool_(pool),
+      slots_(slots),
+      budget_slots_(limits.segments_max) {
   WW_ASSERT(slots_ >= 1);
   WW_ASSERT(!identity.node.is_zero());
   WW_ASSERT(incarnation_ >= log.next_incarnation);
@@ -17,6 +23,7 @@ LogPlanner::LogPlanner(const LogIdentity& identity, Incarnation incarnation, con
   WW_ASSERT(limits_.segment_bytes % block_bytes == 0);
   WW_ASSERT(limits_.writes_in_flight_max >= 1 && limits_.eager_in_flight_max >= 1);
   limits_.segments_max = std::max(limits_.segments_max, slots_);
+  for (Slot slot = 0; slots_ > budget_slots_ && slot < budget_slots_; ++slot) counting_overflow_.insert(slot);
 
   last_index_ = placed_index_ = log.last_index;
   terms_ = log.terms;
@@ -164,6 +171,7 @@ void LogPlanner::on_segment_added(Slot slot) {
   growing_ = false;
   if (slot == slots_) {
     ++slots_;
+    limits_.segments_max = std::max(limits_.segments_max, slots_);
   } else {
     WW_ASSERT(!to_remake_.empty() && to_remake_.front() == slot);
     to_remake_.pop_front();
@@ -201,7 +209,7 @@ void LogPlanner::maybe_grow() {
   } else if (free_.size() + released_slots_.size() >= limits_.free_segments_min) {
     return;
   }
-  if (slots_ >= limits_.segments_max) return;
+  if (slots_ >= slots_allowed()) return;
   growing_ = true;
   output_.grow = slots_;
 }
@@ -265,7 +273,7 @@ bool LogPlanner::is_full(std::size_t bytes) const {
 
 // A burst can be faster than new segments are made. That is no lack of space, so its appends wait.
 std::uint32_t LogPlanner::segments_to_come() const {
-  return std::min(room_to_grow_, limits_.segments_max - slots_ + static_cast<std::uint32_t>(to_remake_.size()));
+  return std::min(room_to_grow_, slots_allowed() - slots_ + static_cast<std::uint32_t>(to_remake_.size()));
 }
 
 std::uint32_t LogPlanner::tail_room_bytes() const {

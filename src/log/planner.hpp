@@ -14,6 +14,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -67,6 +68,11 @@ class LogPlanner {
   void on_room_to_grow(std::uint32_t segments) { room_to_grow_ = segments; }
   // Others have used space. More room than before is ignored, because it does not undo a refusal.
   void on_room_left(std::uint32_t segments) { room_to_grow_ = std::min(room_to_grow_, segments); }
+  // The log may grow by so many segments beyond its budget. Zero takes that back, and lets it shrink.
+  void allow_overflow(std::uint32_t segments);
+  // Gives up the slots beyond the budget, if all of them are free and no header within the budget counts them any more.
+  // If it returns true, the caller removes their files before it makes another one.
+  [[nodiscard]] bool maybe_shrink();
   // Written into the headers of segments from now on.
   void on_cluster(ClusterId cluster) { identity_.cluster = cluster; }
 
@@ -105,8 +111,11 @@ class LogPlanner {
   [[nodiscard]] bool stalled_for_space() const { return stalled_; }
   [[nodiscard]] bool is_growing() const { return growing_; }  // a segment is being made
   [[nodiscard]] std::uint32_t slots() const { return slots_; }
-  // The number of segments that the budget allows; the present number while the disk refuses another one.
-  [[nodiscard]] std::uint32_t slots_max() const { return growth_refused_ ? slots_ : limits_.segments_max; }
+  // The number of segments that the budget and the overflow allow; the present number while the disk refuses another one.
+  [[nodiscard]] std::uint32_t slots_max() const { return growth_refused_ ? slots_ : slots_allowed(); }
+  [[nodiscard]] std::uint32_t budget_slots() const { return budget_slots_; }
+  [[nodiscard]] std::uint32_t overflow_slots() const { return overflow_slots_; }
+  [[nodiscard]] std::uint32_t segment_bytes() const { return limits_.segment_bytes; }
   [[nodiscard]] std::size_t free_slots() const { return free_.size(); }
   [[nodiscard]] std::size_t in_flight() const { return in_flight_.size() + (roll_ ? 1U : 0U); }
   [[nodiscard]] std::uint64_t batches_written() const { return batches_written_; }
@@ -139,6 +148,7 @@ class LogPlanner {
     std::uint64_t op_id;
     LiveSegment segment;
     Buffer buffer;
+    std::uint32_t slot_count;  // in its header
   };
   struct WaitingToken {
     std::uint64_t sequence;  // durable with this batch
@@ -172,6 +182,10 @@ class LogPlanner {
   void advance_durable();
   void advance_first_live();
   void maybe_grow();
+  [[nodiscard]] Slot take_free_slot();
+  [[nodiscard]] std::size_t free_slots_in_budget() const;
+  [[nodiscard]] bool is_overflow_unused() const;
+  [[nodiscard]] std::uint32_t slots_allowed() const;
   [[nodiscard]] std::uint32_t tail_room_bytes() const;
   [[nodiscard]] std::uint32_t segments_to_come() const;
   [[nodiscard]] std::uint64_t available_bytes_with(std::uint32_t new_segments) const;
@@ -218,6 +232,10 @@ class LogPlanner {
   std::uint64_t first_live_ = 0;
   std::uint64_t announced_first_live_ = 0;  // in a batch that was submitted
   std::uint32_t slots_ = 0;
+  std::uint32_t budget_slots_ = 0;  // as configured; limits_.segments_max is never less than slots_
+  std::uint32_t overflow_slots_ = 0;
+  // The slots within the budget whose header on the disk may count files beyond it. A start would take those for lost.
+  std::set<Slot> counting_overflow_;
   bool growing_ = false;
   bool growth_refused_ = false;
   std::uint32_t room_to_grow_ = 0;  // in segments

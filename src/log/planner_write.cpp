@@ -218,8 +218,7 @@ bool LogPlanner::leave_segment() {
 bool LogPlanner::start_roll() {
   WW_ASSERT(!roll_);
   if (free_.empty()) return false;
-  const Slot slot = free_.front();
-  free_.pop_front();
+  const Slot slot = take_free_slot();
 
   SegmentHeader header;
   header.slot = slot;
@@ -238,19 +237,22 @@ bool LogPlanner::start_roll() {
   header.vote = placed_hard_state_.vote.value;
   header.segment_bytes = limits_.segment_bytes;
   header.prev_crc = chain_;
-  header.slot_count = slots_;
+  // The count has to cover the segment that follows this one, so that a start notices when that file is missing.
+  header.slot_count = is_overflow_unused() && free_slots_in_budget() > 0 ? budget_slots_ : slots_;
+  if (header.slot_count > budget_slots_ && slot < budget_slots_) counting_overflow_.insert(slot);
 
   Buffer buffer = pool_.acquire(block_bytes);
   seal_segment_header(header, buffer.data);
   const std::uint64_t op_id = next_op_id_++;
   output_.writes.push_back({op_id, slot, 0, {buffer.data, block_bytes}});
-  roll_.emplace(Roll{op_id, {slot, header.sequence, Index(0), 0}, std::move(buffer)});
+  roll_.emplace(Roll{op_id, {slot, header.sequence, Index(0), 0}, std::move(buffer), header.slot_count});
   return true;
 }
 
 void LogPlanner::finish_roll() {
   WW_ASSERT(roll_.has_value());
   live_.push_back(roll_->segment);
+  if (roll_->slot_count <= budget_slots_) counting_overflow_.erase(roll_->segment.slot);
   pool_.release(std::move(roll_->buffer));
   roll_.reset();
   tail_offset_ = block_bytes;

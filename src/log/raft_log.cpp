@@ -108,6 +108,25 @@ void RaftLog::look_for_space() {
   planner_.on_room_left(room_to_grow(files_.dir(), files_.segment_bytes()));
   if (!is_volume_short_ && now() - appended_at_ >= seal_after_) planner_.seal();
   run_planner();
+  maybe_shrink();
+}
+
+void RaftLog::allow_overflow(std::uint64_t bytes) {
+  check_not_failed();
+  const std::uint64_t segments = std::min<std::uint64_t>(bytes / files_.segment_bytes(), segment_files_max);
+  planner_.allow_overflow(static_cast<std::uint32_t>(segments));
+  run_planner();
+}
+
+void RaftLog::maybe_shrink() {
+  const Slot count = planner_.slots();
+  if (read_in_flight_ || draining_executor_ || !planner_.maybe_shrink()) return;
+  const Slot kept = planner_.slots();
+  for (Slot slot = kept; slot < count; ++slot) executor_->set_file(slot, -1);
+  files_.close_from(kept);
+  grower_.request_removal(kept, count);
+  sink_.info("log", "the log is within its budget again, and gives the rest of its space back",
+             {{"freed_mib", std::uint64_t{count - kept} * files_.segment_bytes() >> 20U}});
 }
 
 // On a copy-on-write file system an overwrite needs new space, so on a full volume a write fails and ends the process.

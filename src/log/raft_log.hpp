@@ -117,7 +117,10 @@ class RaftLog {
   // Tries again what lacked disk space or memory: a segment that the volume refused some time ago, a write that the
   // kernel could not take. Call it now and then: a member without room appends nothing, so no other call would notice
   // that space was freed. It also notices that others have used the space on which the log counts, and seals an idle log.
+  // And it removes the segments beyond the budget once the log has left them.
   void look_for_space();
+  // The log may exceed its budget by so much, until the next call.
+  void allow_overflow(std::uint64_t bytes);
   // The member joined or founded a cluster; later segment headers carry its id.
   void set_cluster(ClusterId cluster) { planner_.on_cluster(cluster); }
   // Throws FatalError(usage) if the segments are too small for an entry with this payload.
@@ -177,6 +180,7 @@ class RaftLog {
   [[nodiscard]] SegmentFileUse file_use(const SegmentUse& use) const;
   void seal_and_wait() noexcept;
   void watch_volume();
+  void maybe_shrink();
   // `error` is an errno, or 0.
   [[noreturn]] void fail(const std::string& what, int error);
   void check_not_failed() const;

@@ -55,7 +55,7 @@ std::string sentence_of(const RecoveryRefusal& refusal, const SegmentFiles& file
 PlannerLimits limits_of(const LogOptions& options, const SegmentFiles& files) {
   PlannerLimits limits;
   limits.segment_bytes = files.segment_bytes();
-  // Segments are reused and never deleted, so on a small volume the log takes at most half: the rest is the store's.
+  // Segments within the budget are reused and never deleted, so on a small volume the log takes at most half: the rest is the store's.
   const std::uint64_t budget_bytes = std::min(options.budget_bytes, volume_space(options.dir).total_bytes / 2);
   const std::uint64_t segments = budget_bytes / files.segment_bytes();
   limits.segments_max = static_cast<std::uint32_t>(std::clamp<std::uint64_t>(segments, 2, segment_files_max));

@@ -88,6 +88,26 @@ base::Result<UniqueFd> make_segment(const ZeroFill& what) {
   return os_error(error);
 }
 
+void remove_segments(const std::string& dir, Slot first, Slot end, const std::function<bool()>& should_stop) {
+  const auto open_segment = [&](Slot slot) {
+    return UniqueFd(::open(in_dir(dir, segment_name(slot)).c_str(), open_flags(false)));
+  };
+  // The headers of these files count each other, so all of them are erased before the first file goes.
+  const std::string zeros(block_bytes, '\0');
+  for (Slot slot = first; slot < end; ++slot) {
+    const UniqueFd file = open_segment(slot);
+    if (should_stop() || ::pwrite(file.get(), zeros.data(), zeros.size(), 0) != block_bytes) return;
+    if (::fdatasync(file.get()) != 0) return;
+  }
+  // The last one goes first, so that the numbers never have a gap.
+  for (Slot slot = end; slot-- > first && !should_stop();) {
+    const UniqueFd file = open_segment(slot);
+    if (::unlink(in_dir(dir, segment_name(slot)).c_str()) != 0 || base::sync_directory(dir) != 0) return;
+    // An idle writer thread may still have the file open, and would keep its space.
+    [[maybe_unused]] const int ignored = ::ftruncate(file.get(), 0);
+  }
+}
+
 bool holds_segments(const std::string& dir) {
   DIR* handle = ::opendir(dir.c_str());
   if (handle == nullptr) return false;

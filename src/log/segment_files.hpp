@@ -29,6 +29,9 @@ struct ZeroFill {
 // Makes one segment file and returns it open: an errno in the error code when the disk refuses, and the half-made file
 // is gone again. Does not sync the directory.
 [[nodiscard]] base::Result<UniqueFd> make_segment(const ZeroFill& fill);
+// Removes the last files of a log, from `first` to before `end`. No other header may count them. After a crash or an error
+// some of them remain, as free segments.
+void remove_segments(const std::string& dir, Slot first, Slot end, const std::function<bool()>& should_stop);
 // The file's name, without its folder.
 [[nodiscard]] std::string segment_name(Slot slot);
 // Whether some segment is in this directory; false where there is no such directory.
@@ -79,6 +82,7 @@ class SegmentFiles final : public LogImage {
   [[nodiscard]] bool remake(Slot slot);
   // For the next slot, or in the place of a file, which is returned.
   UniqueFd set(Slot slot, UniqueFd file);
+  void close_from(Slot first) { files_.resize(first); }
 
   [[nodiscard]] int fd(Slot slot) const { return files_.at(slot).fd.get(); }
   [[nodiscard]] FileId id(Slot slot) const { return files_.at(slot).id; }

@@ -32,10 +32,19 @@ SegmentGrower::~SegmentGrower() {
   if (thread_.joinable()) thread_.join();
 }
 
-void SegmentGrower::request(Slot slot, bool replaces) {
+void SegmentGrower::request(Slot slot, bool replaces) { push({slot, replaces}); }
+
+void SegmentGrower::request_removal(Slot first, Slot end) { push({first, false, end}); }
+
+bool SegmentGrower::is_stopping() {
+  const std::lock_guard lock(mutex_);
+  return stopping_;
+}
+
+void SegmentGrower::push(Request request) {
   {
     const std::lock_guard lock(mutex_);
-    requests_.push_back({slot, replaces});
+    requests_.push_back(request);
   }
   wake_.notify_one();
   if (thread_.joinable()) return;
@@ -57,6 +66,11 @@ void SegmentGrower::run() {
     const Request request = requests_.front();
     requests_.pop_front();
     lock.unlock();
+    if (request.removal_end != 0) {
+      remove_segments(dir_, request.slot, request.removal_end, [this] { return is_stopping(); });
+      lock.lock();
+      continue;
+    }
     GrownSegment grown = make(request);
     lock.lock();
     results_.push_back(std::move(grown));
@@ -67,10 +81,7 @@ void SegmentGrower::run() {
 // The directory is synced before the log may write to the segment: a crash must not take the file's name away
 // afterwards.
 GrownSegment SegmentGrower::make(Request request) {
-  const std::function<bool()> should_stop = [this] {
-    const std::lock_guard lock(mutex_);
-    return stopping_;
-  };
+  const std::function<bool()> should_stop = [this] { return is_stopping(); };
   GrownSegment grown;
   grown.slot = request.slot;
   grown.error = make_log_directory(dir_);

@@ -35,13 +35,18 @@ class SegmentGrower {
   SegmentGrower& operator=(const SegmentGrower&) = delete;
 
   void request(Slot slot, bool replaces);
+  // See remove_segments(). It has no result, and is done before any later request.
+  void request_removal(Slot first, Slot end);
   void take_results(std::vector<GrownSegment>& out);
 
  private:
   struct Request {
     Slot slot;
     bool replaces;
+    Slot removal_end = 0;  // unless it is zero, the files from `slot` to before this one are removed
   };
+  void push(Request request);
+  [[nodiscard]] bool is_stopping();
   void run();
   [[nodiscard]] GrownSegment make(Request request);
 

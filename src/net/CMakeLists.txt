@@ -6,7 +6,7 @@ ww_library(ww_net
           http/message.cpp
           peer/frame.cpp peer/frame_batch.cpp peer/handshake.cpp peer/handshake_codec.cpp peer/message_codec.cpp
           peer/run_table.cpp peer/send_queue.cpp peer/snapshot_fsm.cpp peer/snapshot_message.cpp
-  LINK ww_base ww_core_types)
+  LINK ww_base ww_core_types PkgConfig::LZ4)
 
 # Contexts of TLS, keys and certificates. OpenSSL, but no Asio.
 ww_library(ww_tls SOURCES certificate_rules.cpp keys.cpp member_tls.cpp revocations.cpp server_tls.cpp tls_context.cpp tls_review.cpp LINK ww_sha256 OpenSSL::SSL)

@@ -142,7 +142,6 @@ TlsContext make_member_tls(const TlsTexts& texts, MemberNames names) {
     made.expires_unix_s = std::min(made.expires_unix_s, dialling.expires_unix_s);
   }
   SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
-  SSL_CTX_set_ciphersuites(context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
   SSL_CTX_set_alpn_protos(context, bytes_of(own->protocols), static_cast<unsigned>(own->protocols.size()));
   SSL_CTX_set_alpn_select_cb(context, choose_credential, own.get());
   SSL_CTX_set_cert_cb(context, show_credential, own.get());

@@ -120,6 +120,8 @@ TlsContext make_context(const TlsTexts& texts, std::function<bool(X509_STORE_CTX
   // A resumed session would skip the check of the other side's certificate, which may be withdrawn by now.
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_options(context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE);
+  // AES-128 takes less CPU than AES-256, which OpenSSL would prefer. etcd chooses it too.
+  SSL_CTX_set_ciphersuites(context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
   SSL_CTX_set_num_tickets(context, 0);
   SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN);
   if (!texts.authorities.empty() || !texts.secrets.empty()) {

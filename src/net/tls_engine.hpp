@@ -1,6 +1,6 @@
 // TlsEngine: one side of a TLS connection without its socket. Unlike Asio's ssl::stream it takes all records that one read
 // has brought, and makes all records of a write at once: a batch costs one turn of the reactor, as it does in plain text.
-// Owned by a Stream.
+// OpenSSL reads from its buffers and writes into them, through a BIO of its own. Owned by a Stream.
 #pragma once
 
 #include <openssl/types.h>
@@ -18,10 +18,13 @@ namespace whitewater::net {
 class TlsEngine {
  public:
   TlsEngine(SharedContext context, bool is_server);
+  TlsEngine(const TlsEngine&) = delete;
+  TlsEngine& operator=(const TlsEngine&) = delete;
 
-  // Where the socket's next bytes may be read to.
-  [[nodiscard]] asio::mutable_buffer input() { return asio::buffer(input_); }
-  void on_input(std::size_t size) { on_input({input_.data(), size}); }
+  // Where the socket's next bytes may be read to. Only after shake_hands() or decrypt() has asked for more input.
+  [[nodiscard]] asio::mutable_buffer input();
+  void on_input(std::size_t size);
+  // For bytes that were read elsewhere.
   void on_input(std::string_view bytes);
   // False without an error: more input is needed. Either way there may be output.
   [[nodiscard]] bool shake_hands(error_code& error);
@@ -30,7 +33,7 @@ class TlsEngine {
 
   // The next output may hold so many bytes, instead of 32 KiB. buffer_bytes() counts them from now on.
   void expect_write(std::size_t bytes);
-  // Takes as much as fits into the next output; returns how much.
+  // Takes as much as fits into the next output; returns how much. The bytes must stay valid until take_output().
   std::size_t add(asio::const_buffer bytes);
   void add_end();
   // What is to be sent. It lasts until the next call.
@@ -49,6 +52,8 @@ class TlsEngine {
   [[nodiscard]] const SSL* native() const { return ssl_.get(); }
 
  private:
+  struct Bio;
+
   // Nothing when the call only lacks input.
   [[nodiscard]] error_code error_of(int result);
   void free_output();
@@ -56,8 +61,13 @@ class TlsEngine {
   SharedContext context_;
   std::unique_ptr<SSL, void (*)(SSL*)> ssl_;
   std::string input_;
-  std::string unsealed_;
+  std::string_view unread_;  // the part of input_ that OpenSSL has yet to take
+  std::string_view added_;   // the caller's own bytes if add() was called once, and else gathered_
+  std::string gathered_;
   std::string output_;
+  // What TLS sends by itself waits here, because the socket may still be sending output_.
+  std::string own_output_;
+  bool is_taking_output_ = false;
   std::size_t long_write_bytes_ = 0;
   bool may_grow_ = true;
   error_code read_error_;  // waits until what came before it has been taken

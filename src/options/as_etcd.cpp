@@ -31,6 +31,7 @@ constexpr EtcdName other_etcd_names[] = {{"listen", "--listen-peer-urls"},
                                          {"election_timeout_ms", "--election-timeout"},
                                          {"heartbeat_interval_ms", "--heartbeat-interval"},
                                          {"watch_progress_interval_ms", "--watch-progress-notify-interval"},
+                                         {"slow_request_ms", "--warning-unary-request-duration"},
                                          {"json_api", "--enable-grpc-gateway"},
                                          {"log_rotation_bytes", "--log-rotation-config-json"},
                                          {"log_rotation_files", "--log-rotation-config-json"}};

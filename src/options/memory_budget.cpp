@@ -35,7 +35,7 @@ MemoryBudget share_memory(std::uint64_t memory_bytes) {
   budget.write_buffers = 6;
   // A large member needs less of a reserve than its eighth, and gives the rest to the cache.
   const bool is_large = memory >= 1024 * mib;
-  const std::uint64_t spare_bytes = is_large ? part(16, 128 * mib) : 0;
+  const std::uint64_t spare_bytes = is_large ? part(16, 4096 * mib) : 0;
   const std::uint64_t cache_bytes = part(32, 8 * mib) + spare_bytes;
   budget.block_cache_bytes = std::min(cache_bytes / 4, 8 * mib);
   budget.record_cache_bytes = cache_bytes - budget.block_cache_bytes;

@@ -174,6 +174,7 @@ struct Options {
   std::uint64_t max_txn_ops = 0;
   std::uint64_t request_timeout_ms = 0;
   std::uint64_t watch_progress_interval_ms = 0;
+  std::uint64_t slow_request_ms = 0;
   std::uint64_t max_connections = 0;
   std::uint64_t max_concurrent_streams = 0;
   std::uint64_t grpc_keepalive_interval_ms = 0;  // 0: no pings

@@ -229,8 +229,9 @@ std::vector<OptionRow> make_table() {
       {"proposal_queue_bytes", "WHITEWATER_PROPOSAL_QUEUE_BYTES", "Raft", &O::proposal_queue_bytes, "64MiB",
        "bytes that wait for commit at most; further writes wait for their turn", 2 * mib, 4 * gib, bytes, live},
       {"snapshot_rate_bytes", "WHITEWATER_SNAPSHOT_RATE_BYTES", "Raft", &O::snapshot_rate_bytes, "64MiB",
-       "bytes a second at most of a snapshot that is sent to a member, from the next one on; 0 does not limit", 0,
-       1024 * gib, bytes, live},
+       "bytes a second of a compressed snapshot that is sent to a member, from the next one on; it is exceeded when "
+       "the log would move on first; 0 does not limit",
+       0, 1024 * gib, bytes, live},
       {"lease_reads", "WHITEWATER_LEASE_READS", "Raft", &O::lease_reads, "false",
        "answer linearizable reads on the leader's lease instead of asking a majority each time; trusts that clocks run "
        "at the same speed within a tenth; the same on every member, changed only while all are stopped"},
@@ -257,7 +258,7 @@ std::vector<OptionRow> make_table() {
        "size of one file of the log; fixed when the data directory is created", 4 * mib, gib, bytes},
       {"log_budget_bytes", "WHITEWATER_LOG_BUDGET_BYTES", "Log", &O::log_budget_bytes, "4GiB",
        "size of the log at which writes are refused until space is free, and at most half of the volume; a full log "
-       "grows further only to commit what it holds",
+       "grows further only to commit what it holds, and a leader's for a member that is catching up",
        8 * mib, 1024 * gib, bytes},
       {"allow_unsafe_fs", "WHITEWATER_ALLOW_UNSAFE_FS", "Log", &O::allow_unsafe_fs, "false",
        "accept a data directory on a network file system or an unknown one of FUSE, which may lose acknowledged "
@@ -286,6 +287,9 @@ std::vector<OptionRow> make_table() {
        "time after which a watch without events is told its revision, if its client wants that, as etcd's "
        "--watch-progress-notify-interval; up to a tenth longer",
        100, 86'400'000, ms},
+      {"slow_request_ms", "WHITEWATER_SLOW_REQUEST_MS", "Requests", &O::slow_request_ms, "100",
+       "a request that takes this long is logged with its stages, and shown by `whitewater top`; 0 turns that off", 0,
+       86'400'000, ms, live},
       {"serve_before_catch_up", "WHITEWATER_SERVE_BEFORE_CATCH_UP", "Requests", &O::serve_before_catch_up, "false",
        "to save the keys when the majority is gone for good: serve serializable reads without having heard a leader "
        "since the start; keys, users and permissions may be old",

@@ -25,13 +25,16 @@ void count(const kv::LeaseChange& change, bool is_leader, MemberCounters& counte
 }  // namespace
 
 // With half of the log's budget in use, entries are kept only for followers that answer; with three quarters, for none.
+// The overflow counts towards those three quarters, but not towards the half.
 // A log of few segments may be full earlier, because its reserve can be more than a quarter: that is critical too. A
 // log that is full and may still grow only has to wait.
 LogPressure pressure_of(const LogStatus& log) {
   const std::uint32_t used = log.segments - log.segments_free;
   const bool is_full_for_good = log.is_full && log.segments >= log.segments_max;
-  if (is_full_for_good || used * 4 >= log.segments_max * 3) return LogPressure::critical;
-  if (used * 2 >= log.segments_max) return LogPressure::high;
+  const std::uint32_t budget = std::min(log.segments_budget, log.segments_max);
+  const std::uint32_t allowed = std::min(budget + log.segments_overflow, log.segments_max);
+  if (is_full_for_good || used * 4 >= allowed * 3) return LogPressure::critical;
+  if (used * 2 >= budget) return LogPressure::high;
   return LogPressure::low;
 }
 
@@ -291,6 +294,7 @@ std::optional<core::Index> MemberFsm::keep_house(const LogStatus& log, const Vol
   watch_volume(volume);
   watch_quota();
   watch_index();
+  replica_.store().persisted_records()->fit_cache_to(replica_.store().record_bytes());
   if (!replica_.is_store_damaged()) quota_watch_.look(replica_.store().quotas(), notices_);
   const LogPressure pressure = pressure_of(log);
   const bool is_behind = replica_.store().durable_applied_index() < replica_.store().applied_index();

@@ -30,6 +30,9 @@ struct LogStatus {
   bool is_full = false;
   base::Duration oldest_write_age{0};  // of a write in flight
   core::Index damaged_upto{};          // a release up to here frees every damaged segment; zero: there is none
+  // The configured budget, which `segments_max` exceeds once the log has grown beyond it.
+  std::uint32_t segments_budget = UINT32_MAX;
+  std::uint32_t segments_overflow = 0;  // that the log may have beyond its budget now, for a member that catches up
 };
 [[nodiscard]] LogPressure pressure_of(const LogStatus& log);
 

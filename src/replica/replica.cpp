@@ -639,6 +639,10 @@ core::Index Replica::releasable(LogPressure pressure) const {
   return bound.is_zero() ? bound : bound.prev();
 }
 
+bool Replica::is_log_kept_for_follower() const {
+  return node_.role() == core::Role::leader && node_.releasable_behind_healthy() < store_->durable_applied_index();
+}
+
 // Waiting reads are worth a timer only where the answer to the batch before them takes much longer.
 base::Instant Replica::next_deadline() const {
   constexpr int intervals_min = 4;

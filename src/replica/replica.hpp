@@ -192,6 +192,8 @@ class Replica {
   // it, held by the other members. A member that comes too late gets a snapshot. The result is one entry earlier, so
   // that the first retained entry always has a known predecessor.
   [[nodiscard]] core::Index releasable(LogPressure pressure = LogPressure::low) const;
+  // This leader could release more entries, if a follower that answers did not still need them.
+  [[nodiscard]] bool is_log_kept_for_follower() const;
   void on_log_released(core::Index upto) { node_.on_released(upto); }
 
   [[nodiscard]] const core::Node& node() const { return node_; }

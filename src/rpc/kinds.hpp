@@ -48,6 +48,7 @@ inline constexpr Kind reach{13, 73, 11, Caller::member, base::seconds(15)};
 inline constexpr Kind index_full{14, 74, 13, Caller::member};
 inline constexpr Kind load{15, 75, 13, Caller::member};  // `usage` with the writes that were tried, and with bytes
 inline constexpr Kind renewal{16, 76, 14, Caller::member};
+inline constexpr Kind slow_requests{17, 77, 15, Caller::member};
 // Has a frame type of its own instead of a head. The receiver may have to read from a busy disk.
 inline constexpr Kind repair{0, 0, 5, Caller::same_cluster, base::seconds(8)};
 

@@ -8,10 +8,10 @@
 
 #include "base/or_terminate.hpp"
 #include "kv/command_codec.hpp"
-#include "log/volume.hpp"
 #include "net/task_group.hpp"
 #include "net/timeout.hpp"
 #include "net/turn_meter.hpp"
+#include "replica/snapshot_pace.hpp"
 #include "service/awaited.hpp"
 
 namespace whitewater::runtime {
@@ -161,8 +161,30 @@ void ReplicaLoop::poll_log() {
 
 replica::LogStatus ReplicaLoop::log_status() const {
   const log::LogStats stats = log_.stats();
-  return {stats.segments, stats.segments_free,    stats.segments_max,
-          stats.is_full,  stats.oldest_write_age, stats.damaged_upto};
+  return {.segments = stats.segments,
+          .segments_free = stats.segments_free,
+          .segments_max = stats.segments_max,
+          .is_full = stats.is_full,
+          .oldest_write_age = stats.oldest_write_age,
+          .damaged_upto = stats.damaged_upto,
+          .segments_budget = log_.planner().budget_slots(),
+          .segments_overflow = log_.planner().overflow_slots()};
+}
+
+std::uint64_t ReplicaLoop::log_budget_bytes() const {
+  const log::LogPlanner& planner = log_.planner();
+  return std::uint64_t{std::min(planner.budget_slots(), planner.slots_max())} * planner.segment_bytes();
+}
+
+void ReplicaLoop::allow_log_overflow(const log::VolumeSpace& volume) {
+  const log::LogPlanner& planner = log_.planner();
+  const bool is_wanted = volume.is_known() && is_log_pressed() && fsm_.replica().is_log_kept_for_follower();
+  const replica::LogSpace space{.log_bytes = std::uint64_t{planner.slots()} * planner.segment_bytes(),
+                                .log_budget_bytes = log_budget_bytes(),
+                                .store_bytes = store().record_bytes(),
+                                .volume_free_bytes = volume.free_bytes,
+                                .volume_total_bytes = volume.total_bytes};
+  log_.allow_overflow(is_wanted ? replica::log_overflow_bytes(space) : 0);
 }
 
 bool ReplicaLoop::is_log_pressed() const { return replica::pressure_of(log_status()) != replica::LogPressure::low; }
@@ -197,6 +219,7 @@ net::Awaitable<void> ReplicaLoop::image_loop() {
 void ReplicaLoop::keep_house() {
   log_.look_for_space();
   const log::VolumeSpace volume = log::volume_space(data_dir_);
+  allow_log_overflow(volume);
   const auto upto = fsm_.keep_house(
       log_status(), {volume.free_bytes, volume.reserve_bytes, volume.is_known() ? volume.total_bytes : 0});
   if (upto) log_.release(*upto);

@@ -15,6 +15,7 @@
 #include "base/log_line.hpp"
 #include "kv/leases.hpp"
 #include "log/raft_log.hpp"
+#include "log/volume.hpp"
 #include "net/descriptor.hpp"
 #include "net/event.hpp"
 #include "net/peer/handshake.hpp"
@@ -124,6 +125,9 @@ class ReplicaLoop final : public service::ReplicaAccess {
   [[nodiscard]] std::vector<core::Acknowledged> acknowledged_by_all() { return fsm_.replica().acknowledged_by_all(); }
   void on_snapshot_started(base::NodeId peer, base::Index index) { fsm_.replica().on_snapshot_started(peer, index); }
   void on_snapshot_sent(base::NodeId peer, base::Index index);
+  [[nodiscard]] bool has_ever_caught_up() const { return fsm_.catch_up().has_caught_up(); }  // in this run
+  [[nodiscard]] std::uint64_t log_written_bytes() const { return log_.stats().written_bytes; }
+  [[nodiscard]] std::uint64_t log_budget_bytes() const;
   // The store that is replaced; see Replica::install_snapshot.
   [[nodiscard]] std::unique_ptr<kv::Store> install_snapshot(core::SnapshotPoint point,
                                                             std::unique_ptr<kv::Store> store);
@@ -185,6 +189,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   void perform(replica::MemberEffects effects);
   void finish_reads(std::span<const replica::ReadDone> reads);
   void poll_log();
+  void allow_log_overflow(const log::VolumeSpace& volume);
 
   net::Executor executor_;
   replica::MemberFsm fsm_;

@@ -7,6 +7,7 @@
 
 #include "base/backoff.hpp"
 #include "base/codec.hpp"
+#include "replica/snapshot_pace.hpp"
 
 namespace whitewater::runtime {
 namespace {
@@ -16,6 +17,7 @@ constexpr base::Duration retry_max = base::seconds(10);
 // A chunk that a busy disk refuses is offered again after busy_pause, for up to busy_limit.
 constexpr base::Duration busy_pause = base::milliseconds(5);
 constexpr base::Duration busy_limit = base::seconds(60);
+constexpr base::Duration catch_up_look_interval = base::milliseconds(20);
 constexpr base::Duration forget_interval = base::seconds(1);
 // How long an interrupted transfer is kept. A sender that still runs comes back within seconds.
 constexpr base::Duration interrupted_keep = base::seconds(300);
@@ -53,7 +55,8 @@ base::Result<kv::SnapshotTotal> decode_total(std::string_view bytes) {
 
 class ReaderSource final : public net::SnapshotSource {
  public:
-  ReaderSource(kv::SnapshotReader& reader, StoreProof& proof) : reader_(reader), proof_(proof) {}
+  ReaderSource(kv::SnapshotReader& reader, StoreProof& proof, std::function<bool()> is_late)
+      : reader_(reader), proof_(proof), is_late_(std::move(is_late)) {}
 
   base::Result<void> seek(std::string_view resume_position) override {
     const auto position = decode_position(resume_position);
@@ -70,13 +73,14 @@ class ReaderSource final : public net::SnapshotSource {
     } catch (const kv::StoreDamage&) {
       return base::Errc::checksum_mismatch;  // the store has taken note of it
     }
+    return std::string();
+  }
+  [[nodiscard]] bool is_urgent() const override { return is_late_(); }
+  base::Result<std::string> trailer() override {
     // The receiver uses nothing before the end.
     const std::optional<bool> is_proven = proof_.is_proven();
     if (!is_proven) return base::Errc::change_in_progress;
     if (!*is_proven) return base::Errc::checksum_mismatch;
-    return std::string();
-  }
-  std::string trailer() override {
     const auto total = reader_.total();
     WW_ASSERT(total.has_value());
     return encode_total(*total);
@@ -85,6 +89,7 @@ class ReaderSource final : public net::SnapshotSource {
  private:
   kv::SnapshotReader& reader_;
   StoreProof& proof_;
+  std::function<bool()> is_late_;
 };
 
 // True when the receiver found the records themselves to be wrong. Any other error, as a lost connection, passes by
@@ -103,6 +108,8 @@ std::uint64_t as_mib(std::uint64_t bytes) { return bytes >> 20; }
 struct SnapshotSender::Attempt {
   std::unique_ptr<kv::SnapshotReader> reader;
   core::Term index_term;
+  std::uint64_t log_written_bytes = 0;  // the log's count when the reader was opened
+  std::uint64_t sent_bytes = 0;         // in the attempts that have ended
   [[nodiscard]] base::Index index() const { return reader->header().meta.applied; }
 };
 
@@ -126,7 +133,44 @@ net::Awaitable<void> SnapshotSender::run() {
 }
 
 void SnapshotSender::send(base::NodeId peer) {
-  if (sending_.emplace(peer, true).second) tasks_.spawn(send_until_followed(peer));
+  if (followers_.try_emplace(peer).second) tasks_.spawn(serve_until_caught_up(peer));
+}
+
+bool SnapshotSender::is_sending() const {
+  return std::ranges::any_of(followers_, [](const auto& follower) { return follower.second.is_sent_to; });
+}
+
+std::vector<std::string> SnapshotSender::outrun_members() const {
+  std::vector<std::string> names;
+  for (const auto& [id, follower] : followers_) {
+    const core::Member* member = member_.node().configuration().find(id);
+    if (follower.is_outrun && member != nullptr) names.push_back(member->name);
+  }
+  return names;
+}
+
+// A follower has caught up once the log could release everything that the store has made durable.
+bool SnapshotSender::is_catching_up(base::NodeId peer) const {
+  const core::Node& node = member_.node();
+  const auto progress = node.progress().find(peer);
+  return progress != node.progress().end() && node.is_heard(peer) &&
+         progress->second.match() < member_.store().durable_applied_index();
+}
+
+net::Awaitable<void> SnapshotSender::serve_until_caught_up(base::NodeId peer) {
+  // Removes the peer from followers_, however this coroutine ends.
+  struct Leave {
+    std::map<base::NodeId, Follower>& followers;
+    base::NodeId peer;
+    ~Leave() { followers.erase(peer); }
+  } leave{followers_, peer};
+  Follower& follower = followers_.at(peer);
+  while (is_wanted(peer)) {
+    follower.is_sent_to = true;
+    co_await send_until_followed(peer, &follower);
+    follower.is_sent_to = false;
+    while (!is_wanted(peer) && is_catching_up(peer)) co_await net::sleep_for(catch_up_look_interval);
+  }
 }
 
 bool SnapshotSender::is_wanted(base::NodeId peer) const {
@@ -134,18 +178,19 @@ bool SnapshotSender::is_wanted(base::NodeId peer) const {
   return progress != member_.node().progress().end() && progress->second.state() == core::Progress::State::snapshot;
 }
 
-net::Awaitable<void> SnapshotSender::send_until_followed(base::NodeId peer) {
-  // Removes the peer from sending_, however this coroutine ends.
-  struct Leave {
-    std::map<base::NodeId, bool>& sending;
-    base::NodeId peer;
-    ~Leave() { sending.erase(peer); }
-  } leave{sending_, peer};
+net::Awaitable<void> SnapshotSender::send_until_followed(base::NodeId peer, Follower* follower) {
   Attempt attempt;
   base::Backoff backoff(retry_min, retry_max, base::Rng(rng_.next()));
   while (is_wanted(peer)) {
+    if (follower->has_had_snapshot && !std::exchange(follower->is_outrun, true)) {
+      sink_.warn("snapshot",
+                 "the follower needs another snapshot, because the log has moved on faster than it could follow: see "
+                 "`whitewater doctor`",
+                 {{"peer_id", base::to_hex(peer)}});
+    }
     const auto outcome = co_await send_once(peer, &attempt);
     if (outcome) {
+      follower->has_had_snapshot = true;
       ++counters_.sent;
       backoff.reset();
       attempt = {};
@@ -185,6 +230,8 @@ net::Awaitable<base::Result<base::Index>> SnapshotSender::send_once(base::NodeId
       co_return base::make_error_code(base::Errc::change_in_progress);
     }
     attempt->index_term = *term;
+    attempt->log_written_bytes = member_.log_written_bytes();
+    attempt->sent_bytes = 0;
   }
   const base::Index index = attempt->index();
   // From here on the log keeps the entries that follow the snapshot.
@@ -202,12 +249,18 @@ net::Awaitable<base::Result<base::Index>> SnapshotSender::send_once(base::NodeId
   net::SnapshotSendOptions options;
   options.rate_bytes_per_s = rate_bytes_per_s_;
   options.gate = peers_.gate();
-  ReaderSource source(*attempt->reader, proof_);
   net::SnapshotProgress progress;
+  ReaderSource source(*attempt->reader, proof_, [&, total_bytes = offer.total_bytes] {
+    return replica::is_snapshot_late({.sent_bytes = attempt->sent_bytes + progress.sent_bytes,
+                                      .total_bytes = total_bytes,
+                                      .logged_bytes = member_.log_written_bytes() - attempt->log_written_bytes,
+                                      .log_budget_bytes = member_.log_budget_bytes()});
+  });
   auto result =
       co_await net::send_snapshot(*endpoints, net::make_hello(peers_.identity(), net::Channel::snapshot, peer),
                                   std::move(offer), &source, &progress, options);
   counters_.sent_bytes += progress.sent_bytes;
+  attempt->sent_bytes += progress.sent_bytes;
   co_return result;
 }
 

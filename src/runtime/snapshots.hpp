@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "kv/snapshot.hpp"
 #include "net/peer/snapshot_receiver.hpp"
@@ -46,14 +47,24 @@ class SnapshotSender {
   net::Awaitable<void> run();
   // The follower is sent snapshots, one after the other, until it follows the log again or this member leads no more.
   void send(base::NodeId peer);
-  [[nodiscard]] bool is_sending() const { return !sending_.empty(); }
+  [[nodiscard]] bool is_sending() const;
+  // The names of the followers that needed another snapshot before they had caught up after the last one.
+  [[nodiscard]] std::vector<std::string> outrun_members() const;
   // For snapshots that are begun from now on.
   void set_rate(std::uint64_t rate_bytes_per_s) { rate_bytes_per_s_ = rate_bytes_per_s; }
 
  private:
   struct Attempt;
+  // A follower from its first snapshot until it has caught up.
+  struct Follower {
+    bool is_sent_to = false;
+    bool has_had_snapshot = false;
+    bool is_outrun = false;
+  };
 
-  net::Awaitable<void> send_until_followed(base::NodeId peer);
+  net::Awaitable<void> serve_until_caught_up(base::NodeId peer);
+  net::Awaitable<void> send_until_followed(base::NodeId peer, Follower* follower);
+  [[nodiscard]] bool is_catching_up(base::NodeId peer) const;
   net::Awaitable<base::Result<base::Index>> send_once(base::NodeId peer, Attempt* attempt);
   [[nodiscard]] bool is_wanted(base::NodeId peer) const;
 
@@ -66,7 +77,7 @@ class SnapshotSender {
   base::LogSink& sink_;
   SnapshotCounters& counters_;
   net::TaskGroup tasks_;
-  std::map<base::NodeId, bool> sending_;
+  std::map<base::NodeId, Follower> followers_;
 };
 
 class SnapshotInstaller final : public net::SnapshotHandler {

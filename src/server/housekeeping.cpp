@@ -64,6 +64,7 @@ void take_live_options(Parts& parts, const options::Options& changed) {
                                             changed.bootstrap_single);
   parts.services->kv().set_max_txn_ops(options.max_txn_ops);
   parts.services->guard().set_serves_before_catch_up(options.serve_before_catch_up);
+  parts.services->slow_log().set_threshold(base::milliseconds(options.slow_request_ms));
   parts.services->set_backup_rate(options.backup_rate_bytes);
   parts.frontend->listener().set_client_connections_max(options.max_connections);
   if (!parts.peering->member) return;

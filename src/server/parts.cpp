@@ -144,6 +144,8 @@ Parts::Parts(net::Executor executor, options::ConfigWatch& watched, About about,
   for (const rpc::Kind kind : {rpc::usage, rpc::load}) {
     peering->dispatcher.serve(kind, std::bind_front(&TopReports::answer, top.get(), kind));
   }
+  peering->dispatcher.serve(rpc::slow_requests, std::bind_front(&TopReports::answer_slow_requests, top.get()));
+  services->slow_log().set_threshold(base::milliseconds(options.slow_request_ms));
   add_share_metrics(*this);
   add_quota_metrics(*this);
   add_standby_metrics(*this);

@@ -1,7 +1,8 @@
 # etcd's services, one function for each method, without HTTP or gRPC.
 ww_library(ww_service ASIO
-  SOURCES damage.cpp guard.cpp host.cpp lease_renewals.cpp lease_service.cpp watch_service.cpp
+  SOURCES damage.cpp disk_reader.cpp guard.cpp host.cpp lease_renewals.cpp lease_service.cpp watch_service.cpp
           call/boundary.cpp call/client_meter.cpp call/counted_call.cpp call/dispatcher.cpp call/diversion.cpp call/diversion_fsm.cpp
+          call/slow_log.cpp
           kv/kv_call.cpp kv/kv_service.cpp kv/pair_reader.cpp kv/range_chunks.cpp kv/read_fsm.cpp kv/read_pacer.cpp
           kv/txn_reader.cpp kv/write_fsm.cpp
           remote/boundary.cpp remote/calls.cpp remote/crossing.cpp remote/streams.cpp

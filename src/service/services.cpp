@@ -33,6 +33,12 @@ void add_diversion_metrics(status::Registry& registry, const Diversion& diversio
                             [&diversion] { return static_cast<double>(diversion.connections()); });
 }
 
+void add_slow_request_metric(status::Registry& registry, const SlowLog& log) {
+  registry.counter_callback("whitewater_slow_requests_total",
+                            "Requests that took slow_request_ms or longer, also those that got no line in the log.",
+                            [&log] { return static_cast<double>(log.recent().count()); });
+}
+
 }  // namespace
 
 struct Services::All {
@@ -40,6 +46,7 @@ struct Services::All {
       : host(context.host),
         guard(options.guard, context.host, context.sink),
         clients(context.host, options.watch.clients),
+        slow_log(clients, context.sink),
         auth(options.bcrypt_cost, context.host),
         kv(options.kv, context.host, context.answers),
         cluster(context.host),
@@ -53,7 +60,7 @@ struct Services::All {
         operators(context.host, context.view, auth, backup, context.registry, context.metrics),
         diversion(streams(), options.watch.leader_timeout),
         dispatcher(context.tasks.executor(), rows(), std::bind_front(&OperatorService::page, &operators), context.host,
-                   context.metrics, clients, diversion) {}
+                   context.metrics, clients, diversion, slow_log) {}
 
   std::vector<Row> rows();
   Diversion::Streams streams();
@@ -61,6 +68,7 @@ struct Services::All {
   Host& host;
   Guard guard;
   ClientMeter clients;
+  SlowLog slow_log;
   AuthService auth;
   KvService kv;
   ClusterService cluster;
@@ -148,6 +156,7 @@ Services::Services(const ServicesOptions& options, const ServicesContext& contex
     : all_(std::make_unique<All>(options, context)) {
   add_backup_metrics(context.registry, all_->backup.counters());
   add_diversion_metrics(context.registry, all_->diversion);
+  add_slow_request_metric(context.registry, all_->slow_log);
 }
 
 Services::~Services() = default;
@@ -156,6 +165,7 @@ Boundary& Services::boundary() { return all_->dispatcher; }
 Guard& Services::guard() { return all_->guard; }
 KvService& Services::kv() { return all_->kv; }
 WatchService& Services::watch() { return all_->watch; }
+SlowLog& Services::slow_log() { return all_->slow_log; }
 
 net::Awaitable<Guard::Refusal> Services::enable_with_root(std::string password) {
   return all_->auth.enable_with_root(std::move(password));

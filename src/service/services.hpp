@@ -7,6 +7,7 @@
 #include "net/task_group.hpp"
 #include "service/call/boundary.hpp"
 #include "service/call/diversion.hpp"
+#include "service/call/slow_log.hpp"
 #include "service/guard.hpp"
 #include "service/kv/kv_service.hpp"
 #include "service/operator_view.hpp"
@@ -46,6 +47,7 @@ class Services {
   [[nodiscard]] Guard& guard();
   [[nodiscard]] KvService& kv();
   [[nodiscard]] WatchService& watch();
+  [[nodiscard]] SlowLog& slow_log();
 
   // As in AuthService, BackupService and Turns.
   net::Awaitable<Guard::Refusal> enable_with_root(std::string password);

@@ -298,6 +298,8 @@ net::Awaitable<void> WatchService::write_responses(Call* call) {
     }
     if (outgoing) {
       co_await write(call, std::move(*outgoing));
+    } else if (watch::ColdRecords cold = call->watches.take_cold_records(); !cold.ids.empty()) {
+      co_await previous_reader_.load(host_.replica()->store().pin(cold.revision), std::move(cold.ids));
     } else if (call->watches.is_broken()) {
       co_return call->cut_off("etcdserver: a compaction has removed the rest of a response; watch again");
     } else if (call->watches.lacks_room()) {

@@ -12,6 +12,7 @@
 #include "net/client_share.hpp"
 #include "net/pacer.hpp"
 #include "service/call/stream.hpp"
+#include "service/disk_reader.hpp"
 #include "service/host.hpp"
 #include "watch/watch_counts.hpp"
 
@@ -92,6 +93,7 @@ class WatchService {
   net::MemoryPool::Account events_;
   std::unique_ptr<watch::Hub> hub_;
   net::Pacer pacer_;
+  DiskReader previous_reader_{"watch-read"};
   boost::intrusive::list<Call, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>>
       calls_;  // that have not been ended for damage or sickness
   boost::intrusive::list<Write, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>>

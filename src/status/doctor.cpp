@@ -572,6 +572,7 @@ std::vector<Finding> diagnose(const DoctorInput& input) {
   const bool takes_part = !input.health.serving.is_diverged && !input.health.serving.is_outranked;
   const AbsentMembers absent = takes_part ? judge_absent_members(input) : AbsentMembers();
   if (absent.explains_no_leader) findings.push_back(*absent.finding);
+  add_outrun_members(input, findings);
   add_failed_checks(input, absent, findings);
   if (findings.empty() && !is_known_to_load(input.health)) {
     findings.push_back({Severity::ok,

@@ -133,6 +133,10 @@ struct DoctorInput {
     std::size_t near = 0;     // of the limits by prefix, those that are used to 80 % or more
     std::size_t reached = 0;  // of these, those that refuse writes
   };
+  struct CatchUp {
+    std::vector<std::string> outrun_members;  // to which this leader has to send one snapshot after another
+    bool is_outrun = false;                   // this member has installed several snapshots, and has not caught up yet
+  };
   struct Config {
     std::string path;     // of the options file; empty: there is none
     std::string problem;  // why the next start would fail with it
@@ -160,6 +164,7 @@ struct DoctorInput {
   Config config;
   Clients clients;
   Quotas quotas;
+  CatchUp catch_up;
   StandbyReport standby;
   History history;
   EtcdPort etcd_port;

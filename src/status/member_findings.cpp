@@ -74,6 +74,20 @@ void add_too_few_voters(const DoctorInput& input, std::vector<Finding>& findings
                       "start more members until there are three: they get their votes once they have caught up"});
 }
 
+void add_outrun_members(const DoctorInput& input, std::vector<Finding>& findings) {
+  std::vector<std::string> names = input.catch_up.outrun_members;
+  if (input.catch_up.is_outrun) names.emplace_back("this member");
+  for (const std::string& name : names) {
+    findings.push_back(
+        {Severity::problem, "members",
+         name + " cannot catch up: it gets one snapshot after another, because the log moves on faster "
+                "than it can receive and apply them",
+         "enlarge the volumes or raise log_budget_bytes, so that the log is kept for longer. If that "
+         "does not help, give that member a faster disk or network, or write less until it is ready. "
+         "Raising snapshot_rate_bytes gains little, because a late snapshot is sent without that limit"});
+  }
+}
+
 std::optional<Finding> judge_histories(const DoctorInput& input) {
   std::uint64_t fork_index = 0;
   for (const DoctorInput::Peer& peer : input.peers) {

@@ -20,6 +20,8 @@ namespace whitewater::status {
 
 // Warns if the cluster is configured for several members, but the loss of one voter would cost it the majority.
 void add_too_few_voters(const DoctorInput& input, std::vector<Finding>& findings);
+// A problem if the log moves on faster than a member can receive its snapshot and follow.
+void add_outrun_members(const DoctorInput& input, std::vector<Finding>& findings);
 // A problem if some members hold another history than this one.
 [[nodiscard]] std::optional<Finding> judge_histories(const DoctorInput& input);
 

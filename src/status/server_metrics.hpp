@@ -107,6 +107,7 @@ struct ServerSnapshot {
   std::uint64_t client_received_bytes = 0;
   std::uint64_t snapshots_sent = 0;
   std::uint64_t snapshots_failed = 0;
+  std::uint64_t outrun_members = 0;
   std::uint64_t snapshots_installed = 0;
   std::uint64_t snapshot_sent_bytes = 0;
   std::uint64_t snapshot_received_bytes = 0;

@@ -9,6 +9,7 @@
 
 #include "kv/prefix_use.hpp"
 #include "status/busy_clients.hpp"
+#include "status/slow_requests.hpp"
 
 namespace whitewater::status {
 
@@ -48,6 +49,7 @@ struct Top {
   std::vector<Missing> missing;  // members whose clients and calls are not counted
   std::optional<Keys> keys;      // nothing: the caller may not see their names, or this member does not know them
   std::string obstacle;          // why it does not; empty: it does
+  std::vector<SlowRequest> slow_requests{};  // of all members, the newest first
 };
 
 // Adds up the clients of all members, and keeps the busiest; see busiest_of().

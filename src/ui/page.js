@@ -271,6 +271,17 @@ function showClients() {
     h('p', 'No calls lately.'), usage.missing.map(({member, reason}) => h('p.note', `Without those of ${member}, which ${reason}.`)));
 }
 
+function showSlowRequests() {
+  if (!usage?.slow_requests) return fill('slow-requests', h('p.note', 'This member has not told them.'));
+  const time = us => `${number(us / 1000)} ms`;
+  const rows = usage.slow_requests.map(request => [
+    [h('strong', request.method.split('/').pop()), request.key && h('code', request.key), request.outcome !== 'OK' && h('span.note', request.outcome)],
+    time(request.total_us), request.stages.filter(({us}) => us * 20 >= request.total_us).map(({stage, us}) => `${stage} ${time(us)}`).join(', '),
+    `${number(Math.round(request.age_ms / 1000))} s ago`, request.client || request.address || 'a local process', request.member,
+    bytes(request.request_bytes), bytes(request.answer_bytes)]);
+  fill('slow-requests', rows.length ? table(['Request', 'Took', 'Longest stages', 'When', 'Client', 'At', 'In', 'Out'], rows) : h('p', 'None.'));
+}
+
 function showPrefixes() {
   if (usage?.obstacle) return fill('prefixes', h('p.note', 'Open this page at another member to see them: ', withCode(usage.obstacle)));
   if (!usage?.prefixes) return fill('prefixes', h('p.note', 'The names of keys are shown to root, by a member that has caught up and serves the JSON API.'));
@@ -309,7 +320,7 @@ function show() {
   main.hidden = $('pause').hidden = false;
   $('login').hidden = true;
   $('logout').hidden = !token;
-  for (const section of [showSummary, showFacts, showMembers, showFindings, showLoad, showResources, showClients, showPrefixes, showHistory]) {
+  for (const section of [showSummary, showFacts, showMembers, showFindings, showLoad, showResources, showClients, showSlowRequests, showPrefixes, showHistory]) {
     // A member of another version may say what one section cannot read. The other sections go on.
     try { section(); } catch (error) { console.error(error); }
   }

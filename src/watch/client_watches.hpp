@@ -70,6 +70,8 @@ class ClientWatches final : public Follower {
   [[nodiscard]] std::optional<Outgoing> take(const kv::Store& store, Room room = {});
   // The response of the last take() is in memory no more.
   void on_written() { count_lists(0); }
+  // Directly after take(): see Delivery::take_cold_records.
+  [[nodiscard]] ColdRecords take_cold_records() { return delivery_ ? delivery_->take_cold_records() : ColdRecords(); }
   // The last take() could do nothing for want of room.
   [[nodiscard]] bool lacks_room() const { return lacks_room_; }
   // A compaction has removed the rest of a message that has begun. The stream has to be cut off; the client resumes.

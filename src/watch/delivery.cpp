@@ -1,5 +1,6 @@
 #include "watch/delivery.hpp"
 
+#include <ranges>
 #include <utility>
 
 #include "api/message_size.hpp"
@@ -42,6 +43,7 @@ Delivery::Scan Delivery::scan(const kv::Store& store, const Visit& visit) {
       events = revision.read(store, cursor_.slice);
       if (events == nullptr) return Scan::compacted;
     }
+    if (find_cold_records(store, *events)) return Scan::paused;
     for (; cursor_.event < events->size(); ++cursor_.event) {
       if (work >= work_per_step) return Scan::paused;
       const api::SharedEvent& event = (*events)[cursor_.event];
@@ -53,6 +55,22 @@ Delivery::Scan Delivery::scan(const kv::Store& store, const Visit& visit) {
     }
     if (selection_ == nullptr) return Scan::ended;
   }
+}
+
+// While the page cache holds the store, a read takes less time than handing it to another thread.
+bool Delivery::find_cold_records(const kv::Store& store, const Events& events) {
+  if (!options_.wants_previous || cursor_.slice < slices_searched_) return false;
+  if (!store.persisted_records()->is_disk_bound()) return false;
+  slices_searched_ = cursor_.slice + 1;
+  cold_ = {};
+  for (const api::SharedEvent& event : events | std::views::drop(cursor_.event)) {
+    if (selection_ != nullptr && !is_selected(*selection_, *event)) continue;
+    const auto id = EventPool::uncached_previous_of(store, *event);
+    if (!id) continue;
+    if (cold_.ids.empty()) cold_.revision = event->kv.mod_revision - 1;
+    cold_.ids.push_back(*id);
+  }
+  return !cold_.ids.empty();
 }
 
 // The index tells that for a watch of few keys, unless it has forgotten the revision.

@@ -5,7 +5,9 @@
 
 #include <cstdint>
 #include <memory>
+#include <utility>
 #include <variant>
+#include <vector>
 
 #include "watch/long_revision.hpp"
 
@@ -21,6 +23,12 @@ struct DeliveryOptions {
   bool wants_previous = false;
   std::size_t message_bytes = 0;  // the events beyond go into another fragment
   std::size_t part_bytes = 0;
+};
+
+// Previous values that the next steps will read, and that only the disk may have.
+struct ColdRecords {
+  std::vector<kv::RecordId> ids;
+  kv::Revision revision = 0;  // a read at this one keeps all of them from being erased
 };
 
 class Delivery {
@@ -39,6 +47,8 @@ class Delivery {
   // Does a bounded amount of work. Without room it hands out short messages alone. The response lacks its watch_id.
   [[nodiscard]] Step step(const kv::Store& store, bool has_room);
   [[nodiscard]] bool is_done() const { return is_done_; }
+  // After a step: what should be loaded into the store's cache before the next one. That one works without it too.
+  [[nodiscard]] ColdRecords take_cold_records() { return std::exchange(cold_, {}); }
   // The last response was not of a short message.
   [[nodiscard]] bool has_taken_room() const { return has_taken_room_; }
 
@@ -62,6 +72,7 @@ class Delivery {
   // Calls visit(event, previous) from the cursor on, and stops before the event for which that returns false.
   template <class Visit>
   Scan scan(const kv::Store& store, const Visit& visit);
+  [[nodiscard]] bool find_cold_records(const kv::Store& store, const Events& events);
   [[nodiscard]] bool is_unaffected(const kv::Store& store) const;
   [[nodiscard]] Step measure(const kv::Store& store, bool has_room);
   [[nodiscard]] Step next_part(const kv::Store& store);
@@ -74,6 +85,8 @@ class Delivery {
   DeliveryOptions options_;
   Cursor cursor_;
   Message message_;
+  ColdRecords cold_;
+  std::size_t slices_searched_ = 0;  // for cold records
   bool is_started_ = false;
   bool is_done_ = false;
   bool has_taken_room_ = false;

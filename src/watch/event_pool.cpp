@@ -5,6 +5,14 @@
 #include "base/assert.hpp"
 
 namespace whitewater::watch {
+namespace {
+
+bool may_have_previous(const kv::Store& store, const api::HeldEvent& event) {
+  const bool is_creation = !event.is_delete && event.kv.create_revision == event.kv.mod_revision;
+  return !is_creation && event.kv.mod_revision > store.compact_revision();
+}
+
+}  // namespace
 
 EventPool::~EventPool() {
   WW_ASSERT_MSG(entries_.empty(), "the pool outlives its events");
@@ -33,8 +41,7 @@ Events EventPool::take_events(kv::HistoryRead& read) {
 }
 
 api::SharedEvent EventPool::previous_of(const kv::Store& store, const api::HeldEvent& event) {
-  if (!event.is_delete && event.kv.create_revision == event.kv.mod_revision) return nullptr;
-  if (event.kv.mod_revision <= store.compact_revision()) return nullptr;
+  if (!may_have_previous(store, event)) return nullptr;
   const auto& entry = static_cast<const Entry&>(event);
   if (api::SharedEvent known = entry.previous.lock()) return known;
   std::optional<kv::KeyValue> pair = store.pair_before(event.kv.key, event.kv.mod_revision);
@@ -44,6 +51,11 @@ api::SharedEvent EventPool::previous_of(const kv::Store& store, const api::HeldE
   // What is not lent is among the hub's recent changes.
   if (!entry.is_counted_in(lent_bytes_) && previous->is_counted_in(lent_bytes_)) keep_previous(previous);
   return previous;
+}
+
+std::optional<kv::RecordId> EventPool::uncached_previous_of(const kv::Store& store, const api::HeldEvent& event) {
+  if (!may_have_previous(store, event) || !static_cast<const Entry&>(event).previous.expired()) return std::nullopt;
+  return store.uncached_record_before(event.kv.key, event.kv.mod_revision);
 }
 
 void EventPool::keep_previous(api::SharedEvent previous) {

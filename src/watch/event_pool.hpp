@@ -7,6 +7,7 @@
 #include <boost/intrusive/set.hpp>
 #include <deque>
 #include <mutex>
+#include <optional>
 #include <vector>
 
 #include "api/watch.hpp"
@@ -29,6 +30,9 @@ class EventPool {
   [[nodiscard]] Events take_events(kv::HistoryRead& read);
   // The pair that an event of this pool has replaced or deleted; null: none, or that revision is compacted.
   [[nodiscard]] api::SharedEvent previous_of(const kv::Store& store, const api::HeldEvent& event);
+  // The record that previous_of() would have to ask the store's backend for, if any.
+  [[nodiscard]] static std::optional<kv::RecordId> uncached_previous_of(const kv::Store& store,
+                                                                        const api::HeldEvent& event);
   // Drops the previous values that the pool holds, down to so many bytes.
   void forget_previous(std::size_t kept_bytes = 0);
   // The events in memory are of a store that is given up: none of them is given out again.

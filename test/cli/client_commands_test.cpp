@@ -127,7 +127,7 @@ TEST_CASE("version has the number alone in its first line, and then the commit a
   const auto version = run({"version"});
   CHECK(version.out.starts_with(std::string("whitewater ") + whitewater::runtime::version_number() +
                                 "\ncommit: " + whitewater::runtime::source_commit() + "\n"));
-  CHECK(version.out.find("\npeer protocol: 1 to 14\n") != std::string::npos);
+  CHECK(version.out.find("\npeer protocol: 1 to 15\n") != std::string::npos);
   CHECK(version.out.find("\nlog format: 1\n") != std::string::npos);
   CHECK(version.out.ends_with("\nindex image format: 1\n"));
   CHECK(run({"--version"}).exit == 0);

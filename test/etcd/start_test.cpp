@@ -78,6 +78,10 @@ TEST_CASE("a number that etcd takes is honoured, or brought into its range with 
       {{"--auth-token-ttl=999999999"}, "auth_token_ttl", "31536000", "is lowered"},
       {{"--bcrypt-cost=0"}, "bcrypt_cost", "10", "--bcrypt-cost: 0 is outside"},
       {{"--bcrypt-cost=12"}, "bcrypt_cost", "12", ""},
+      {{"--warning-unary-request-duration=2s"}, "slow_request_ms", "2000", ""},
+      {{"--warning-unary-request-duration=2s", "--warning-apply-duration=500ms"}, "slow_request_ms", "500", ""},
+      {{"--warning-unary-request-duration=0"}, "slow_request_ms", "100", ""},
+      {{"--warning-apply-duration=soon"}, "slow_request_ms", "100", "is ignored"},
       {{"--watch-progress-notify-interval=-1s"}, "watch_progress_interval_ms", "600000", ""},
       {{"--watch-progress-notify-interval=100h"}, "watch_progress_interval_ms", "86400000", "is lowered"},
   });

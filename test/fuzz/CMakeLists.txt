@@ -33,7 +33,7 @@ add_library(fuzz_code STATIC ${pure} ${sources} ../kv/memory_backend.cpp)
 ww_common(fuzz_code)
 target_include_directories(fuzz_code PUBLIC "${CMAKE_SOURCE_DIR}/test")
 target_compile_options(fuzz_code PUBLIC ${fuzz_flags})
-target_link_libraries(fuzz_code PUBLIC fmt::fmt OpenSSL::SSL ww_proto)
+target_link_libraries(fuzz_code PUBLIC fmt::fmt OpenSSL::SSL PkgConfig::LZ4 ww_proto)
 target_precompile_headers(fuzz_code PRIVATE ${WHITEWATER_PCH_STANDARD})
 
 # fuzz_library(NAME [ASIO] SOURCES FILE... LINK ...): files of src, without their ending.

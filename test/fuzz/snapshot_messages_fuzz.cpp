@@ -18,7 +18,7 @@ void check(std::string_view bytes, const Decode& decode) {
 
 void fuzz_one(std::string_view input) {
   Choices choices(input);
-  const std::uint8_t kind = choices.u8() % 6;
+  const std::uint8_t kind = choices.u8() % 7;
   const std::string_view bytes = choices.rest();
   if (kind == 0) check(bytes, decode_snapshot_offer);
   if (kind == 1) check(bytes, decode_snapshot_offer_reply);
@@ -26,6 +26,11 @@ void fuzz_one(std::string_view input) {
   if (kind == 3) check(bytes, decode_snapshot_ack);
   if (kind == 4) check(bytes, decode_snapshot_end);
   if (kind == 5) check(bytes, decode_snapshot_done);
+  if (kind == 6) {
+    std::string buffer;
+    const auto chunk = decode_compressed_snapshot_chunk(bytes, buffer);
+    if (chunk) WW_ASSERT(!chunk->bytes.empty() && chunk->bytes.size() <= snapshot_chunk_bytes_max);
+  }
 }
 
 std::vector<std::string> fuzz_seeds() {
@@ -35,6 +40,7 @@ std::vector<std::string> fuzz_seeds() {
           std::string(1, '\1') + encode(SnapshotOfferReply{base::Errc::too_many_requests, ""}),
           std::string(1, '\1') + encode(SnapshotOfferReply{std::nullopt, "position"}),
           std::string(1, '\2') + encode(SnapshotChunk{7, "bytes"}),
+          std::string(1, '\6') + encode_compressed(SnapshotChunk{7, std::string(1000, 'b')}).value(),
           std::string(1, '\3') + encode(SnapshotAck{7}),
           std::string(1, '\4') + encode(SnapshotEnd{"trailer"}),
           std::string(1, '\5') + encode(SnapshotDone{std::nullopt, Index(100)}),

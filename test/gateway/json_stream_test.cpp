@@ -72,7 +72,8 @@ struct StreamPort {
   using Function = net::Awaitable<service::StreamEnd> (EchoService::*)(EchoService::Stream*, service::CallContext*);
 
   StreamPort(net::Executor executor, Function function)
-      : dispatcher(executor, {service::row(method.name, echo, function)}, {}, host, metrics, clients, diversion),
+      : dispatcher(executor, {service::row(method.name, echo, function)}, {}, host, metrics, clients, diversion,
+                   slow_log),
         http(executor) {
     method.response = &api::message_type("etcdserverpb.PutResponse");
     http.handler.make_response = [this](net::HttpRequest request) {
@@ -90,6 +91,8 @@ struct StreamPort {
   status::ServerMetrics metrics{registry, {}, [] { return status::ServerSnapshot(); }};
   service::ClientMeter clients{host, nullptr};
   service::Diversion diversion{{}, {}};
+  base::NullLogSink no_lines;
+  service::SlowLog slow_log{clients, no_lines};
   service::Dispatcher dispatcher;
   api::JsonEventCache events;
   HttpPort http;

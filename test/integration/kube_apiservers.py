@@ -31,13 +31,13 @@ class ApiServer:
         if self.process:
             self.process.kill()
 
-    def start(self, etcd_urls):
+    def start(self, etcd_urls, *flags):
         key = self.folder / "accounts.key"
         self.process = Process([self.program, f"--etcd-servers={etcd_urls}", f"--cert-dir={self.folder / self.host}", f"--bind-address={self.host}",
                                 f"--secure-port={PORT}", "--advertise-address=192.0.2.1", "--endpoint-reconciler-type=none",
                                 f"--service-account-key-file={key}", f"--service-account-signing-key-file={key}", "--service-account-issuer=test",
                                 f"--token-auth-file={self.folder / 'tokens'}", "--service-cluster-ip-range=10.0.0.0/24",
-                                "--shutdown-watch-termination-grace-period=2s"], self.folder / f"{self.host}.log", ENVIRONMENT)
+                                "--shutdown-watch-termination-grace-period=2s", *flags], self.folder / f"{self.host}.log", ENVIRONMENT)
 
         def is_ready():
             with contextlib.suppress(OSError):

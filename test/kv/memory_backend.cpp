@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <limits>
+#include <mutex>
+#include <set>
+#include <thread>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -234,5 +237,40 @@ void MemoryBackend::flush() {
 }
 
 std::uint64_t MemoryBackend::size_bytes() const { return bytes_; }
+
+class MemoryBackend::Records final : public RecordSource {
+ public:
+  explicit Records(const MemoryBackend& backend) : backend_(backend), disk_(backend.cold_disk_) {}
+
+  [[nodiscard]] bool read(std::span<const RecordId> ids, Caching caching, const Visit& visit) const override {
+    if (disk_->is_on) count_reads(ids, caching);
+    backend_.read(ids, visit);
+    return true;
+  }
+  void note_damage(const std::string& sentence) const override { backend_.note_damage(sentence); }
+  [[nodiscard]] bool are_cached(std::span<const RecordId> ids) const override {
+    const std::scoped_lock lock(mutex_);
+    return !disk_->is_on || std::ranges::all_of(ids, [this](RecordId id) { return cached_.contains(id); });
+  }
+  [[nodiscard]] bool is_disk_bound() const override { return disk_->is_on; }
+
+ private:
+  void count_reads(std::span<const RecordId> ids, Caching caching) const {
+    const std::scoped_lock lock(mutex_);
+    for (const RecordId id : ids) {
+      if (cached_.contains(id)) continue;
+      ++(std::this_thread::get_id() == own_thread_ ? disk_->own_thread_reads : disk_->other_thread_reads);
+      if (caching == Caching::fill) cached_.insert(id);
+    }
+  }
+
+  const MemoryBackend& backend_;
+  std::shared_ptr<ColdDisk> disk_;
+  std::thread::id own_thread_ = std::this_thread::get_id();
+  mutable std::mutex mutex_;
+  mutable std::set<RecordId> cached_;
+};
+
+std::shared_ptr<const RecordSource> MemoryBackend::records() const { return std::make_shared<Records>(*this); }
 
 }  // namespace whitewater::kv

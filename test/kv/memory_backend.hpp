@@ -3,6 +3,7 @@
 // same disk finds the last flushed state. Single-threaded, deterministic, no I/O.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <string>
@@ -56,6 +57,13 @@ class MemoryImage final : public ImageFile {
 // (meta.current, record_sub_meta).
 [[nodiscard]] std::unique_ptr<Remains> open_damaged(std::shared_ptr<MemoryDisk> disk);
 
+// Test hook: while `is_on`, the store behaves as if only a slow disk had its records, until they are read into the cache.
+struct ColdDisk {
+  std::atomic<bool> is_on = false;
+  std::atomic<int> own_thread_reads = 0;    // records for which the thread that made the backend has waited
+  std::atomic<int> other_thread_reads = 0;  // and those for which other threads have
+};
+
 class MemoryBackend : public Backend {
  public:
   explicit MemoryBackend(std::shared_ptr<MemoryDisk> disk = std::make_shared<MemoryDisk>());
@@ -69,6 +77,7 @@ class MemoryBackend : public Backend {
   void for_each_after(RecordId after, const std::function<bool(RecordId, std::string_view)>& visit) const override;
   void read(std::span<const RecordId> ids,
             const std::function<void(std::size_t, std::string_view)>& visit) const override;
+  [[nodiscard]] std::shared_ptr<const RecordSource> records() const override;
   [[nodiscard]] MemoryImage* image_file() override { return &image_; }
   [[nodiscard]] bool write(const WriteGroup& group, WriteMode mode) override;
   [[nodiscard]] std::unique_ptr<BulkWrite> begin_bulk(std::vector<RecordId> erases, const StoreMeta& meta) override;
@@ -86,6 +95,7 @@ class MemoryBackend : public Backend {
   void set_busy(bool busy) { busy_ = busy; }
   // Test hook: a disk without room. Every write is refused while set, and no flush does anything.
   void set_full(bool full) { full_ = full; }
+  [[nodiscard]] ColdDisk& cold_disk() { return *cold_disk_; }
   // Test hook: see MemoryDisk::holes.
   void add_hole(MemoryHole hole) { disk_->holes.push_back(hole); }
   // Test hook: other bytes under a right checksum, here and on the disk. False: there is no such record.
@@ -99,6 +109,7 @@ class MemoryBackend : public Backend {
 
  private:
   class Bulk;
+  class Records;
   // What flush() still has to carry to the disk; erased records are those without bytes.
   struct Unflushed {
     RecordId id;
@@ -116,6 +127,7 @@ class MemoryBackend : public Backend {
   std::vector<Unflushed> unflushed_;
   std::uint64_t bytes_ = 0;
   std::shared_ptr<std::optional<BackendFailure>> failure_ = std::make_shared<std::optional<BackendFailure>>();
+  std::shared_ptr<ColdDisk> cold_disk_ = std::make_shared<ColdDisk>();
   bool is_stopped_ = false;  // by open_remains()
   bool busy_ = false;
   bool full_ = false;

@@ -123,6 +123,16 @@ TEST_CASE("a value is read from the backend once, but a check of the disk reads 
   CHECK(counting.backend->reads == 2);
 }
 
+TEST_CASE("S209: the cache grows beyond 128 MiB only with the store") {
+  constexpr std::size_t mib = 1UL << 20;
+  CountingStore counting(1000 * mib);
+  const RecordSource& records = *counting.h.store().persisted_records();
+  for (const auto& [store_mib, cache_mib] : {std::pair(10UL, 128UL), {600, 300}, {5000, 1000}}) {
+    records.fit_cache_to(store_mib * mib);
+    CHECK(records.cache_bytes_max() == cache_mib * mib);
+  }
+}
+
 TEST_CASE("records that are read after their store has closed are refused") {
   std::shared_ptr<const RecordSource> records;
   {

@@ -38,6 +38,7 @@ class CrashDisk final : public LogImage {
     for (Slot slot = 0; slot < slots; ++slot) add_slot();
   }
   void add_slot() { slots_.emplace_back(segment_bytes_, '\0'); }
+  void remove_slots_from(Slot first) { slots_.resize(first); }
 
   // What the planner asks for in PlannerOutput::grow: the next slot, or a new file for a damaged one.
   void make_slot(Slot slot) {

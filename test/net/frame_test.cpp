@@ -113,7 +113,7 @@ TEST_CASE("garbage is refused from its first byte on") {
 }
 
 TEST_CASE("an unknown type is refused") {
-  for (const std::uint8_t type : {0, 15, 255}) {
+  for (const std::uint8_t type : {0, 16, 255}) {
     const auto header = encode_header({.type = static_cast<FrameType>(type)});
     CHECK(receive(header).failure == Errc::malformed);
   }

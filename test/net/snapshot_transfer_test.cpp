@@ -44,10 +44,12 @@ class StringSource final : public SnapshotSource {
     if (!chunk.empty()) ++chunk_count;
     return chunk;
   }
-  std::string trailer() override { return "trailer of " + std::to_string(content.size()); }
+  [[nodiscard]] bool is_urgent() const override { return position < urgent_bytes; }
+  base::Result<std::string> trailer() override { return "trailer of " + std::to_string(content.size()); }
 
   std::string content;
   std::size_t position = 0;
+  std::size_t urgent_bytes = 0;
   std::size_t chunk_count = 0;
   std::size_t chunks_before_failure = 1UL << 40;
   std::optional<Errc> seek_failure;
@@ -382,6 +384,65 @@ TEST_CASE("a rate limit slows the transfer down") {
     CHECK(now() - before >= base::milliseconds(350));  // half a second less one chunk, and a margin
     co_await member.receiver.stop();
   });
+}
+
+TEST_CASE("S203: an urgent snapshot is sent without regard to the rate") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    SnapshotMember member(executor);
+    auto options = quick_sender();
+    options.rate_bytes_per_s = 1;
+    Sending sending(executor, member.receiver.endpoint(), 1'000'000, options);
+    sending.source.urgent_bytes = 900'000;
+    CHECK(co_await eventually([&] { return member.snapshots.content.size() >= 900'000; }));
+    CHECK_FALSE(sending.result.has_value());
+    sending.tasks.cancel();
+    co_await sending.join();
+    co_await member.receiver.stop();
+  });
+}
+
+TEST_CASE("compressed chunks arrive as they were, and only their compressed size counts for the rate") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    SnapshotMember member(executor);
+    auto options = quick_sender();
+    options.rate_bytes_per_s = 100'000;
+    Sending sending(executor, member.receiver.endpoint(), 20'000, options);
+    sending.source.content += std::string(5'000'000, 'c');  // it would take 50 s uncompressed
+    CHECK(co_await eventually([&] { return sending.result.has_value(); }));
+    sending.tasks.cancel();
+    co_await sending.join();
+    CHECK((member.snapshots.content == sending.source.content));
+    co_await member.receiver.stop();
+  });
+}
+
+TEST_CASE("S206: a member of an earlier version gets no compressed chunk") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    TcpAcceptor acceptor = fixture::listen(executor);
+    Sending sending(executor, acceptor.local_endpoint(), 0);
+    sending.source.content = std::string(chunk_bytes, 'c');
+    auto stream = co_await accept_by_hand(&acceptor);
+    CHECK((co_await stream->read_frame())->type == FrameType::snapshot_offer);
+    co_await answer(stream.get(), FrameType::snapshot_offer_reply, encode(SnapshotOfferReply{}));
+    CHECK((co_await stream->read_frame())->type == FrameType::snapshot_chunk);
+    sending.tasks.cancel();
+    co_await sending.join();
+  });
+}
+
+TEST_CASE("S206: a compressed chunk that lies about its size is refused") {
+  const std::string content(5000, 'c');
+  const std::string whole = encode_compressed({.sequence = 7, .bytes = content}).value();
+  std::string buffer;
+  CHECK(decode_compressed_snapshot_chunk(whole, buffer).value() == SnapshotChunk{7, content});
+  for (const std::uint32_t size_bytes : {0U, 4999U, 5001U, 1U << 31U}) {
+    std::string changed = whole;
+    std::memcpy(&changed[sizeof(std::uint64_t)], &size_bytes, sizeof size_bytes);
+    CHECK(decode_compressed_snapshot_chunk(changed, buffer).error() == Errc::malformed);
+    CHECK(buffer.capacity() < 1U << 20U);
+  }
+  CHECK(decode_compressed_snapshot_chunk(whole.substr(0, whole.size() - 1), buffer).error() == Errc::malformed);
+  CHECK_FALSE(encode_compressed({.sequence = 7, .bytes = content_of(5000)}).has_value());
 }
 
 TEST_CASE("a low rate makes small chunks, so that the receiver does not time out") {

@@ -97,8 +97,13 @@ TEST_CASE("where there is plenty of memory the shares do not depend on it") {
     CHECK(budget.write_buffer_bytes == 8 * mib);
     CHECK(budget.write_buffers == 6);
     CHECK(budget.block_cache_bytes == 8 * mib);
-    CHECK(budget.record_cache_bytes == 128 * mib);
   }
+}
+
+TEST_CASE("the cache of records grows with the memory, up to 4 GiB") {
+  CHECK(share_memory(2048 * mib).record_cache_bytes == 128 * mib);
+  CHECK(share_memory(16'384 * mib).record_cache_bytes == 1024 * mib);
+  CHECK(share_memory(500'000 * mib).record_cache_bytes == 4096 * mib);
 }
 
 TEST_CASE("the limit on connections follows the memory and the open files") {

@@ -57,6 +57,26 @@ TEST_CASE("a put is answered with its revision and this member's header, and can
   });
 }
 
+TEST_CASE("S207: a key and a list that only the disk has are read on other threads") {
+  net::fixture::run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    constexpr int key_count = 30;
+    KvClient kv(executor, Threads::one);
+    for (int i = 0; i < key_count; ++i) {
+      kv::PutRequest put = put_of(10'000);
+      put.key = "k" + std::to_string(i);
+      REQUIRE((co_await kv.put(put)).has_value());
+    }
+    const kv::ColdDisk& disk = kv.replica().make_store_cold();
+    CHECK((co_await kv.range(range_of("k7"))).value().kvs(0).value().size() == 10'000);
+    CHECK(disk.other_thread_reads == 1);
+    kv::RangeRequest all = range_of("k");
+    all.range_end = "l";
+    CHECK((co_await kv.range(all)).value().kvs_size() == key_count);
+    CHECK(disk.other_thread_reads >= key_count);
+    CHECK(disk.own_thread_reads == 0);
+  });
+}
+
 TEST_CASE("a serializable read asks no majority, and any other fails with it") {
   on_both_paths([](net::Executor executor, Threads threads) -> net::Awaitable<void> {
     KvClient kv(executor, threads);

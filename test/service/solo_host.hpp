@@ -105,6 +105,12 @@ class SoloReplica final : public ReplicaAccess {
   void damage_revision(kv::Revision revision) {
     env_.backend->add_hole({{revision - 1, kv::record_sub_meta}, {revision, 0}});
   }
+  // From now on only a slow disk has what was written so far.
+  kv::ColdDisk& make_store_cold() {
+    persist_store();
+    env_.backend->cold_disk().is_on = true;
+    return env_.backend->cold_disk();
+  }
   void persist_store() { env_.replica->store().persist_upto(store().applied_index()); }
   // Until nothing is left to do.
   void compact_physically() {

@@ -149,6 +149,24 @@ class Watching {
   net::TaskGroup tasks_;
 };
 
+TEST_CASE("S207: previous values that only the disk has are read on other threads") {
+  run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
+    Watching watching(executor);
+    watching.begin();
+    for (const char* key : {"a", "b", "c"}) co_await watching.put(key, "old");
+    const kv::ColdDisk& disk = watching.host.solo->make_store_cold();
+    watching.client.send(WatchCreateRequest{.key = "a", .range_end = "z", .prev_kv = true});
+    CHECK(co_await watching.client.line() == "0 created @4");
+    co_await watching.put("a", "new");
+    CHECK(co_await watching.client.line() == "0 @5: a=new before a=old");
+    co_await watching.erase("b", "z");
+    CHECK(co_await watching.client.line() == "0 @6: b deleted before b=old, c deleted before c=old");
+    CHECK(disk.own_thread_reads == 0);
+    CHECK(disk.other_thread_reads == 3);
+    co_await watching.stop();
+  });
+}
+
 TEST_CASE("a watch is created before its first event, and sees what is written from then on") {
   run_on_reactor([](net::Executor executor) -> net::Awaitable<void> {
     Watching watching(executor);

@@ -29,6 +29,7 @@ liburing-dev: writing the log by io_uring
 libc-ares-dev: DNS SRV queries
 libnghttp2-dev: HTTP/2, which gRPC needs
 zlib1g-dev: gRPC requests that are compressed with gzip
+liblz4-dev: compresses the chunks of snapshots
 libyaml-cpp-dev: the --config-file of the etcd program, and whitewater import
 libprotobuf-dev: the messages of etcd's API
 protobuf-compiler: makes code of them

@@ -5,7 +5,7 @@
 run_sickness_test() {
   local deps=$PWD/.deps
   local -a only=("$@")
-  [ $# -gt 0 ] || only=(--only sickness. --only outside. --only memory.smallest_control_plane)
+  [ $# -gt 0 ] || only=(--only sickness. --only outside. --only memory.smallest_control_plane --only split.)
   install_packages
   install_go
   command -v npm >/dev/null || add_packages npm

@@ -125,6 +125,11 @@
   expr: sum by (namespace) (increase(whitewater_snapshots_failed_total{SELECTOR}[30m])) > 3
   labels: {severity: warning}
   summary: Snapshots for members that are far behind end early
+- alert: WhitewaterMemberCannotCatchUp
+  expr: sum by (namespace) (whitewater_members_not_catching_up{SELECTOR}) > 0
+  for: 2m
+  labels: {severity: warning}
+  summary: A member gets one snapshot after another, because the log moves on faster than it follows
 - alert: WhitewaterLogFillsUp
   expr: whitewater_log_segments_used{SELECTOR} / whitewater_log_segments_limit{SELECTOR} > 0.8
   for: 5m

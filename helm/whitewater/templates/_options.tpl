@@ -2,7 +2,7 @@
      All others stand in the pod template: each revision of the StatefulSet keeps its own, so that a mistake in an upgrade reaches no pod of the old one. */}}
 
 {{- define "whitewater.liveOptions" -}}
-auto_repair backup_rate_bytes bootstrap_expect bootstrap_single divert_clients log_level max_connections max_txn_ops preferred_leader_zone proposal_queue_bytes proposal_queue_requests repairs_per_day_max scrub_interval_ms scrub_rate_bytes serve_before_catch_up snapshot_rate_bytes
+auto_repair backup_rate_bytes bootstrap_expect bootstrap_single divert_clients log_level max_connections max_txn_ops preferred_leader_zone proposal_queue_bytes proposal_queue_requests repairs_per_day_max scrub_interval_ms scrub_rate_bytes serve_before_catch_up slow_request_ms snapshot_rate_bytes
 {{- end -}}
 
 {{/* An option as the environment takes it. */}}

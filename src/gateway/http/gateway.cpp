@@ -7,6 +7,7 @@
 #include "gateway/http/json_body.hpp"
 #include "gateway/http/json_stream.hpp"
 #include "net/refusals.hpp"
+#include "service/call/stages.hpp"
 #include "status/member_table.hpp"
 
 namespace whitewater::gateway {
@@ -31,17 +32,14 @@ void allow_other_origins(net::HttpResponse& response) {
 }
 
 std::string server_timing(const service::StageClock& clock, base::Instant answered) {
-  const auto& [times, applied] = *clock.logged;
-  const auto since = [&](std::optional<base::Instant> end) {
-    return end ? milliseconds_of(*end - times.proposed) : -1.0;
-  };
-  return fmt::format(
-      "accept;dur={:.4f}, queue;dur={:.4f}, log_write;dur={:.4f}, replicate;dur={:.4f}, commit;dur={:.4f}, "
-      "apply;dur={:.4f}, reply;dur={:.4f}, total;dur={:.4f}",
-      milliseconds_of(clock.parsed - clock.received), milliseconds_of(times.proposed - clock.parsed),
-      since(times.log_written), since(times.replicated), since(times.committed),
-      times.committed ? milliseconds_of(applied - *times.committed) : -1.0, milliseconds_of(answered - applied),
-      milliseconds_of(answered - clock.received));
+  const service::StageDurations stages = service::stages_of_write(clock, *clock.logged, answered);
+  std::string text;
+  for (std::size_t i = 0; i < stages.size(); ++i) {
+    const std::optional<base::Duration>& time = stages.at(i);
+    text +=
+        fmt::format("{};dur={:.4f}, ", describe(static_cast<status::Stage>(i)), time ? milliseconds_of(*time) : -1.0);
+  }
+  return text + fmt::format("total;dur={:.4f}", milliseconds_of(answered - clock.received));
 }
 
 }  // namespace

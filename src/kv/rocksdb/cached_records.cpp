@@ -10,6 +10,11 @@ namespace {
 
 // Looked up under one lock.
 constexpr std::size_t lookups_max = 64;
+// A record of 10 kB is read from the page cache in about 20 µs, and from a disk in 100 µs or more.
+constexpr std::chrono::nanoseconds disk_read_time_min = std::chrono::microseconds(80);
+// One read counts for no more than this, because its thread may have waited for a core instead.
+constexpr std::chrono::nanoseconds counted_read_time_max = std::chrono::milliseconds(1);
+constexpr int averaged_reads = 32;
 
 }  // namespace
 
@@ -37,9 +42,27 @@ bool CachedRecords::read(std::span<const RecordId> ids, Caching caching, const V
 
 bool CachedRecords::read_backend(std::span<const RecordId> ids, const Visit& visit) const {
   const std::shared_lock lock(closing_);
-  if (backend_ != nullptr) backend_->read(ids, visit);
-  return backend_ != nullptr;
+  if (backend_ == nullptr) return false;
+  const auto began = std::chrono::steady_clock::now();
+  backend_->read(ids, visit);
+  if (!ids.empty()) note_read_time((std::chrono::steady_clock::now() - began) / static_cast<std::int64_t>(ids.size()));
+  return true;
 }
+
+void CachedRecords::note_read_time(std::chrono::nanoseconds per_record) const {
+  const std::chrono::nanoseconds average = read_time_.load(std::memory_order_relaxed);
+  read_time_.store(average + (std::min(per_record, counted_read_time_max) - average) / averaged_reads,
+                   std::memory_order_relaxed);
+}
+
+// The cache also keeps records that nobody will read again, until newer ones push them out. Without this limit, a busy
+// member with a small store would fill all of a large machine's share with those.
+void CachedRecords::fit_cache_to(std::uint64_t store_bytes) const {
+  constexpr std::uint64_t small_cache_bytes = 128UL << 20;
+  cache_.set_bytes_max(std::min<std::uint64_t>(cache_bytes_max_, std::max(small_cache_bytes, store_bytes / 2)));
+}
+
+bool CachedRecords::is_disk_bound() const { return read_time_.load(std::memory_order_relaxed) >= disk_read_time_min; }
 
 void CachedRecords::note_damage(const std::string& sentence) const {
   const std::shared_lock lock(closing_);

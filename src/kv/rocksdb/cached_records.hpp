@@ -2,6 +2,8 @@
 // long as one in the cache, also when its block is in memory. Shared by the backend and the reads that are under way.
 #pragma once
 
+#include <atomic>
+#include <chrono>
 #include <shared_mutex>
 
 #include "kv/backend.hpp"
@@ -19,18 +21,24 @@ class CachedRecords final : public RecordSource {
   void note_damage(const std::string& sentence) const override;
   void keep(RecordId id, std::string_view bytes) const override { cache_.add(id, bytes, true); }
   void prefetch(std::span<const RecordId> ids) const override { cache_.prefetch(ids); }
-  [[nodiscard]] std::size_t cache_bytes_max() const override { return cache_bytes_max_; }
+  [[nodiscard]] bool are_cached(std::span<const RecordId> ids) const override { return cache_.contains(ids); }
+  [[nodiscard]] bool is_disk_bound() const override;
+  void fit_cache_to(std::uint64_t store_bytes) const override;
+  [[nodiscard]] std::size_t cache_bytes_max() const override { return cache_.bytes_max(); }
   [[nodiscard]] std::size_t cached_bytes() const override { return cache_.held_bytes(); }
   // Waits for the reads of the backend that are under way.
   void close();
 
  private:
   [[nodiscard]] bool read_backend(std::span<const RecordId> ids, const Visit& visit) const;
+  void note_read_time(std::chrono::nanoseconds per_record) const;
 
   mutable std::shared_mutex closing_;
   const Backend* backend_;  // null once closed
   std::size_t cache_bytes_max_;
   mutable RecordCache cache_;
+  // A moving average. Two threads may overwrite each other's update, which does no harm.
+  mutable std::atomic<std::chrono::nanoseconds> read_time_{};
 };
 
 }  // namespace whitewater::kv

@@ -13,6 +13,8 @@ constexpr std::size_t segment_bytes_max = 1UL << 20;
 constexpr std::size_t records_per_segment_min = 4;
 // Bounds the number of records. The table never shrinks, and must not take the room of the records for good.
 constexpr std::size_t bytes_per_record_min = 256;
+// A larger table would hold up its readers for too long when it grows.
+constexpr std::size_t records_max = 1UL << 20;
 
 }  // namespace
 
@@ -36,6 +38,11 @@ void RecordCache::find(std::span<const RecordId> ids, std::span<base::SharedByte
   }
 }
 
+bool RecordCache::contains(std::span<const RecordId> ids) const {
+  const std::scoped_lock lock(mutex_);
+  return std::ranges::all_of(ids, [this](RecordId id) { return places_.contains(id); });
+}
+
 void RecordCache::prefetch(std::span<const RecordId> ids) const {
   constexpr std::uint32_t line_bytes = 64;
   constexpr std::uint32_t bytes_max = 384;  // the processor fetches the rest of a longer copy by itself
@@ -56,9 +63,9 @@ void RecordCache::add(RecordId id, std::string_view bytes, bool is_awaited) {
   const std::scoped_lock lock(mutex_);
   if (places_.contains(id)) return;
   append(id, bytes, is_awaited);
-  while (!segments_.empty() && (size_bytes() > bytes_max_ || places_.size() > bytes_max_ / bytes_per_record_min)) {
-    drop_oldest();
-  }
+  const std::size_t bytes_max = bytes_max_;
+  const std::size_t count_max = std::min(bytes_max / bytes_per_record_min, records_max);
+  while (!segments_.empty() && (size_bytes() > bytes_max || places_.size() > count_max)) drop_oldest();
 }
 
 void RecordCache::append(RecordId id, std::string_view bytes, bool is_awaited) {

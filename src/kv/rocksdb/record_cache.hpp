@@ -6,6 +6,7 @@
 // its awaited records move to the newest one. So the current values of busy keys stay, in whatever order the writes come.
 #pragma once
 
+#include <atomic>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <cstddef>
 #include <cstdint>
@@ -28,11 +29,16 @@ class RecordCache {
 
   // Sets `found[i]` to the record `ids[i]`, or to nothing. The bytes stay valid when the cache drops them.
   void find(std::span<const RecordId> ids, std::span<base::SharedBytes> found) const;
+  // Whether it holds all of them. Unlike find(), this does not count as the read that an awaited record waits for.
+  [[nodiscard]] bool contains(std::span<const RecordId> ids) const;
   // The beginning of each record that it holds, into the processor's cache.
   void prefetch(std::span<const RecordId> ids) const;
   // Leaves out a record that would push out many others. Its own size makes the cost of finding it small.
   void add(RecordId id, std::string_view bytes, bool is_awaited = false);
 
+  // A lower limit takes effect with the next add().
+  void set_bytes_max(std::size_t bytes) { bytes_max_ = bytes; }
+  [[nodiscard]] std::size_t bytes_max() const { return bytes_max_; }
   // With what it takes to find them.
   [[nodiscard]] std::size_t held_bytes() const;
 
@@ -58,7 +64,7 @@ class RecordCache {
   void append(RecordId id, std::string_view bytes, bool is_awaited);
   void drop_oldest();
 
-  const std::size_t bytes_max_;
+  std::atomic<std::size_t> bytes_max_;
   const std::size_t segment_bytes_;
   mutable std::mutex mutex_;
   std::deque<Segment> segments_;

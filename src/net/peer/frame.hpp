@@ -46,6 +46,7 @@ enum class FrameType : std::uint8_t {
   snapshot_done = 13,        // acceptor, then it closes
   // On the discovery channel, in place of `bootstrap`: any number of questions, each followed by its answer.
   repair = 14,
+  snapshot_compressed_chunk = 15,  // the dialler of the snapshot channel, in place of `snapshot_chunk`
 };
 
 struct FrameHeader {

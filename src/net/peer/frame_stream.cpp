@@ -14,7 +14,7 @@ namespace whitewater::net {
 namespace {
 
 constexpr std::size_t direct_bytes_max = 64UL << 10;
-constexpr std::size_t sealed_bytes_max = 128UL << 10;  // TLS keeps buffers of three times this size
+constexpr std::size_t sealed_bytes_max = 128UL << 10;  // TLS keeps buffers of twice this size
 
 constexpr int tcp_rto_min_us_option = 45;      // TCP_RTO_MIN_US, since Linux 6.15
 constexpr int retransmission_us_min = 50'000;  // a little more than a delayed acknowledgement takes
@@ -74,20 +74,26 @@ Awaitable<base::Result<void>> FrameStream::write(const FrameBatch* batch) {
   WW_ASSERT(!batch->empty());
   buffers_.clear();
   for (const auto piece : batch->buffers()) buffers_.emplace_back(piece.data(), piece.size());
-  // Most batches are short, and the socket has room. Through the reactor they would wait for the end of the turn.
-  if (buffers_.size() == 1 && buffers_.front().size() <= direct_bytes_max && !stream_.is_encrypted()) {
-    asio::const_buffer& bytes = buffers_.front();
-    const ssize_t sent = ::send(socket().native_handle(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
-    const auto sent_bytes =
-        static_cast<std::size_t>(std::max<ssize_t>(sent, 0));  // the write below finds an error again
-    counters_.sent_bytes += sent_bytes;
-    bytes += sent_bytes;
-    if (bytes.size() == 0) {
-      ++counters_.writes;
-      co_return base::Result<void>();
-    }
-  }
   stream_.expect_write(sealed_bytes_max);
+  if (buffers_.size() == 1 && buffers_.front().size() <= direct_bytes_max) {
+    // Most batches are short, and the socket has room. Through the reactor they would wait for the end of the turn.
+    asio::const_buffer bytes = buffers_.front();
+    counters_.sent_bytes += bytes.size();
+    ++counters_.writes;
+    if (TlsEngine* tls = stream_.tls()) {
+      const std::size_t added_bytes = tls->add(bytes);
+      WW_ASSERT(added_bytes == bytes.size());
+      error_code failure;
+      bytes = tls->take_output(failure);
+      if (failure) co_return failure;
+    }
+    const ssize_t sent = ::send(socket().native_handle(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+    bytes += static_cast<std::size_t>(std::max<ssize_t>(sent, 0));  // the write below finds an error again
+    if (bytes.size() == 0) co_return base::Result<void>();
+    const auto [error, size] = co_await asio::async_write(socket(), bytes, as_result);
+    if (error) co_return error;
+    co_return base::Result<void>();
+  }
   const BufferList list{buffers_.data(), buffers_.data() + buffers_.size()};
   const auto [error, size] = co_await asio::async_write(stream_, list, InLargePieces(), as_result);
   counters_.sent_bytes += size;

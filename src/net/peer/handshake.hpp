@@ -24,7 +24,7 @@ namespace whitewater::net {
 
 // base/features.hpp and rpc/kinds.hpp have the versions of commands and of calls.
 inline constexpr std::uint16_t protocol_version_min = 1;
-inline constexpr std::uint16_t protocol_version_max = 14;
+inline constexpr std::uint16_t protocol_version_max = 15;
 // From this version on heartbeats tell what each member has acknowledged, and the copy of a member is told that it is
 // one.
 inline constexpr std::uint16_t protocol_version_testimony = 2;
@@ -40,6 +40,8 @@ inline constexpr std::uint16_t protocol_version_kept_calls = 10;
 inline constexpr std::uint16_t protocol_version_pulses = 12;
 // From this version on a pulse may tell base::Symptom::entries_lost.
 inline constexpr std::uint16_t protocol_version_entries_lost = 14;
+// From this version on a member takes the chunks of a snapshot in compressed form too.
+inline constexpr std::uint16_t protocol_version_compressed_chunks = 15;
 // host:port, as the configuration will hold it.
 inline constexpr std::size_t advertised_address_bytes_max = core::member_name_bytes_max;
 inline constexpr std::size_t refusal_text_bytes_max = 512;

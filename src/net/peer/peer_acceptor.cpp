@@ -246,6 +246,7 @@ bool PeerAcceptor::on_frame(Session& session, const Frame& frame) {
     case FrameType::snapshot_offer:
     case FrameType::snapshot_offer_reply:
     case FrameType::snapshot_chunk:
+    case FrameType::snapshot_compressed_chunk:
     case FrameType::snapshot_ack:
     case FrameType::snapshot_end:
     case FrameType::snapshot_done:

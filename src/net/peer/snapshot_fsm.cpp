@@ -51,8 +51,10 @@ base::Result<std::optional<base::Index>> SnapshotSendFsm::on_done(const Snapshot
 
 base::Result<SnapshotReceiveFsm::Input> SnapshotReceiveFsm::on_frame(const Frame& frame) {
   if (is_ended_) return Errc::malformed;
-  if (frame.type == FrameType::snapshot_chunk) {
-    const auto chunk = decode_snapshot_chunk(frame.payload);
+  const bool is_compressed = frame.type == FrameType::snapshot_compressed_chunk;
+  if (is_compressed || frame.type == FrameType::snapshot_chunk) {
+    const auto chunk = is_compressed ? decode_compressed_snapshot_chunk(frame.payload, decompressed_)
+                                     : decode_snapshot_chunk(frame.payload);
     if (chunk.has_error()) return chunk.error();
     if (chunk->sequence != received_count_ + 1) return Errc::malformed;
     ++received_count_;

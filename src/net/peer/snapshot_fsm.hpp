@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <variant>
 
 #include "net/peer/snapshot_message.hpp"
@@ -45,10 +46,11 @@ class SnapshotSendFsm {
 class SnapshotReceiveFsm {
  public:
   using Input = std::variant<SnapshotChunk, SnapshotEnd>;
-  // What the frame brings, or malformed. A chunk's bytes lie within the frame.
+  // What the frame brings, or malformed. A chunk's bytes are valid while the frame is, and until the next call.
   [[nodiscard]] base::Result<Input> on_frame(const Frame& frame);
 
  private:
+  std::string decompressed_;
   std::uint64_t received_count_ = 0;
   bool is_ended_ = false;
 };

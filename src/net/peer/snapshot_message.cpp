@@ -1,5 +1,7 @@
 #include "net/peer/snapshot_message.hpp"
 
+#include <lz4.h>
+
 #include "base/assert.hpp"
 #include "base/codec.hpp"
 
@@ -61,6 +63,24 @@ std::string encode(const SnapshotChunk& chunk) {
   return out;
 }
 
+std::optional<std::string> encode_compressed(const SnapshotChunk& chunk) {
+  WW_ASSERT(chunk.sequence > 0);
+  WW_ASSERT(chunk.bytes.size() <= snapshot_chunk_bytes_max);
+  std::string out;
+  ByteWriter writer(out);
+  writer.u64(chunk.sequence);
+  writer.u32(static_cast<std::uint32_t>(chunk.bytes.size()));
+  const std::size_t head_bytes = out.size();
+  const std::size_t room_bytes = chunk.bytes.size() / 8 * 7;
+  out.resize(head_bytes + room_bytes);
+  // LZ4 returns zero when the result does not fit.
+  const int size_bytes = LZ4_compress_default(chunk.bytes.data(), out.data() + head_bytes,
+                                              static_cast<int>(chunk.bytes.size()), static_cast<int>(room_bytes));
+  if (size_bytes <= 0) return std::nullopt;
+  out.resize(head_bytes + static_cast<std::size_t>(size_bytes));
+  return out;
+}
+
 std::string encode(const SnapshotAck& ack) {
   std::string out;
   ByteWriter(out).u64(ack.sequence);
@@ -112,6 +132,20 @@ base::Result<SnapshotChunk> decode_snapshot_chunk(std::string_view bytes) {
   if (!reader.ok() || sequence == 0) return Errc::malformed;
   if (chunk.empty() || chunk.size() > snapshot_chunk_bytes_max) return Errc::malformed;
   return SnapshotChunk{.sequence = sequence, .bytes = chunk};
+}
+
+base::Result<SnapshotChunk> decode_compressed_snapshot_chunk(std::string_view bytes, std::string& buffer) {
+  ByteReader reader(bytes);
+  const auto sequence = reader.u64();
+  const std::size_t size_bytes = reader.u32();
+  const auto block = reader.bytes(reader.remaining_bytes());
+  if (!reader.ok() || sequence == 0) return Errc::malformed;
+  if (size_bytes > snapshot_chunk_bytes_max || block.empty() || block.size() >= size_bytes) return Errc::malformed;
+  buffer.resize(size_bytes);
+  const int decoded_bytes =
+      LZ4_decompress_safe(block.data(), buffer.data(), static_cast<int>(block.size()), static_cast<int>(size_bytes));
+  if (decoded_bytes != static_cast<int>(size_bytes)) return Errc::malformed;
+  return SnapshotChunk{.sequence = sequence, .bytes = buffer};
 }
 
 base::Result<SnapshotAck> decode_snapshot_ack(std::string_view bytes) {

@@ -74,10 +74,14 @@ struct SnapshotDone {
 [[nodiscard]] std::string encode(const SnapshotAck& ack);
 [[nodiscard]] std::string encode(const SnapshotEnd& end);
 [[nodiscard]] std::string encode(const SnapshotDone& done);
+// The payload of a snapshot_compressed_chunk. Nothing if compression would save less than an eighth.
+[[nodiscard]] std::optional<std::string> encode_compressed(const SnapshotChunk& chunk);
 // Errors: malformed, also for a length over its bound.
 [[nodiscard]] base::Result<SnapshotOffer> decode_snapshot_offer(std::string_view bytes);
 [[nodiscard]] base::Result<SnapshotOfferReply> decode_snapshot_offer_reply(std::string_view bytes);
 [[nodiscard]] base::Result<SnapshotChunk> decode_snapshot_chunk(std::string_view bytes);
+// The chunk's bytes are written into `buffer`.
+[[nodiscard]] base::Result<SnapshotChunk> decode_compressed_snapshot_chunk(std::string_view bytes, std::string& buffer);
 [[nodiscard]] base::Result<SnapshotAck> decode_snapshot_ack(std::string_view bytes);
 [[nodiscard]] base::Result<SnapshotEnd> decode_snapshot_end(std::string_view bytes);
 [[nodiscard]] base::Result<SnapshotDone> decode_snapshot_done(std::string_view bytes);

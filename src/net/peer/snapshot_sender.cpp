@@ -9,6 +9,7 @@
 #include "net/peer/peer_dial.hpp"
 #include "net/peer/snapshot_fsm.hpp"
 #include "net/timeout.hpp"
+#include "net/worker_thread.hpp"
 
 namespace whitewater::net {
 namespace {
@@ -25,9 +26,9 @@ constexpr std::size_t paced_chunk_bytes_min = 4096;
 
 // One connection's state, in the frame of send_snapshot.
 struct Sending {
-  Sending(std::unique_ptr<FrameStream> stream, SnapshotSource& source, SnapshotProgress& progress,
-          SnapshotSendOptions options)
-      : stream(std::move(stream)),
+  Sending(DialedPeer dialed, SnapshotSource& source, SnapshotProgress& progress, SnapshotSendOptions options)
+      : stream(std::move(dialed.stream)),
+        compresses(dialed.peer.version >= protocol_version_compressed_chunks),
         source(source),
         progress(progress),
         options(options),
@@ -40,6 +41,7 @@ struct Sending {
   }
 
   std::unique_ptr<FrameStream> stream;
+  bool compresses;
   SnapshotSource& source;
   SnapshotProgress& progress;
   SnapshotSendOptions options;
@@ -47,7 +49,26 @@ struct Sending {
   std::size_t chunk_bytes;
   std::optional<base::TokenBucket> bucket;
   std::optional<base::Index> installed;
+  WorkerThread reader{"snapshot-read"};
 };
+
+struct ChunkFrame {
+  std::string bytes;  // empty at the end of the snapshot
+  std::size_t content_bytes = 0;
+};
+
+// Runs on the reader's thread.
+base::Result<ChunkFrame> make_chunk_frame(SnapshotSource& source, std::size_t bytes_max, std::uint64_t sequence,
+                                          bool compresses) {
+  const auto content = source.next_chunk(bytes_max);
+  if (content.has_error()) return content.error();
+  if (content->empty()) return ChunkFrame();
+  const SnapshotChunk chunk{.sequence = sequence, .bytes = *content};
+  const auto compressed = compresses ? encode_compressed(chunk) : std::nullopt;
+  return ChunkFrame{compressed ? encode_frame(FrameType::snapshot_compressed_chunk, *compressed)
+                               : encode_frame(FrameType::snapshot_chunk, encode(chunk)),
+                    content->size()};
+}
 
 Awaitable<base::Result<void>> write(Sending* sending, FrameType type, std::string payload) {
   co_return co_await with_timeout(sending->stream->write(encode_frame(type, payload)), sending->options.idle_timeout);
@@ -109,18 +130,16 @@ Awaitable<base::Result<void>> explain(Sending* sending, error_code failure) {
   co_return failure;
 }
 
-Awaitable<base::Result<void>> send_chunk(Sending* sending, std::string bytes) {
-  WW_ASSERT(bytes.size() <= snapshot_chunk_bytes_max);
-  if (sending->bucket) {
-    const auto wait = sending->bucket->take(bytes.size(), now());
+Awaitable<base::Result<void>> send_chunk(Sending* sending, ChunkFrame frame, bool is_paced) {
+  if (is_paced) {
+    const auto wait = sending->bucket->take(frame.bytes.size(), now());
     if (wait > base::Duration(0)) co_await sleep_for(wait);
   }
-  const auto size_bytes = bytes.size();
-  auto payload = encode(SnapshotChunk{.sequence = sending->fsm.take_sequence(), .bytes = bytes});
-  bytes = std::string();  // frees this copy: the write may wait long for the receiver
-  const auto written = co_await write(sending, FrameType::snapshot_chunk, std::move(payload));
+  (void)sending->fsm.take_sequence();
+  const auto written =
+      co_await with_timeout(sending->stream->write(std::move(frame.bytes)), sending->options.idle_timeout);
   if (written.has_error()) co_return co_await explain(sending, written.error());
-  sending->progress.sent_bytes += size_bytes;
+  sending->progress.sent_bytes += frame.content_bytes;
   ++sending->progress.sent_chunks;
   co_return base::Result<void>();
 }
@@ -131,21 +150,27 @@ Awaitable<base::Result<void>> stream_chunks(Sending* sending) {
       const auto answered = co_await await_answer(sending, sending->options.idle_timeout);
       if (answered.has_error()) co_return answered.error();
     }
-    auto bytes = sending->source.next_chunk(sending->chunk_bytes);
-    const base::Instant give_up = now() + source_wait_max;
-    while (bytes.has_error() && bytes.error() == base::Errc::change_in_progress && now() < give_up) {
-      co_await sleep_for(source_poll_interval);
-      bytes = sending->source.next_chunk(sending->chunk_bytes);
-    }
-    if (bytes.has_error()) co_return bytes.error();
-    if (bytes->empty()) co_return base::Result<void>();
-    const auto sent = co_await send_chunk(sending, std::move(*bytes));
+    const bool is_paced = sending->bucket && !sending->source.is_urgent();
+    const std::size_t bytes_max = is_paced ? sending->chunk_bytes : sending->options.chunk_bytes;
+    auto frame = co_await sending->reader.run([&] {
+      return make_chunk_frame(sending->source, bytes_max, sending->fsm.sent_count() + 1, sending->compresses);
+    });
+    if (frame.has_error()) co_return frame.error();
+    if (frame->bytes.empty()) co_return base::Result<void>();
+    const auto sent = co_await send_chunk(sending, std::move(*frame), is_paced);
     if (sent.has_error()) co_return sent.error();
   }
 }
 
 Awaitable<base::Result<base::Index>> finish(Sending* sending) {
-  const SnapshotEnd end{.trailer = sending->source.trailer()};
+  auto trailer = sending->source.trailer();
+  const base::Instant give_up = now() + source_wait_max;
+  while (trailer.has_error() && trailer.error() == base::Errc::change_in_progress && now() < give_up) {
+    co_await sleep_for(source_poll_interval);
+    trailer = sending->source.trailer();
+  }
+  if (trailer.has_error()) co_return trailer.error();
+  const SnapshotEnd end{.trailer = std::move(*trailer)};
   // Before the write, because the outcome may arrive before the write is known to be done.
   sending->fsm.on_end_sent();
   sending->progress.is_installing = sending->fsm.is_installing();
@@ -176,7 +201,7 @@ Awaitable<base::Result<base::Index>> send_snapshot(std::vector<Endpoint> endpoin
   auto dialed = co_await dial_any(std::move(endpoints), std::move(hello), options.dial_timeout, options.gate);
   if (dialed.has_error()) co_return dialed.error();
   // The handshake's bound stays: the receiver sends nothing larger.
-  Sending sending(std::move(dialed->stream), *source, *progress, options);
+  Sending sending(std::move(*dialed), *source, *progress, options);
   const auto offered = co_await offer_and_seek(&sending, std::move(offer));
   if (offered.has_error()) co_return offered.error();
   const auto streamed = co_await stream_chunks(&sending);

@@ -1,8 +1,8 @@
 // send_snapshot: one attempt to bring a snapshot to a member, on a connection of its own. Dials, offers, goes on from
 // where the receiver stands, streams chunks with a few of them unacknowledged, and waits for the outcome. Memory is a
 // chunk or two, whatever the snapshot's size; the receiver's disk and the rate limit set the pace. Runs in a task of
-// its caller's TaskGroup on the reactor thread; every wait has a time-out. Does not retry and does not decide who needs
-// a snapshot.
+// its caller's TaskGroup on the reactor thread, and reads and compresses the chunks on a thread of its own. Every wait
+// for the receiver has a time-out. Does not retry and does not decide who needs a snapshot.
 #pragma once
 
 #include <cstdint>
@@ -20,24 +20,27 @@ namespace whitewater::net {
 // With a lower rate the receiver would take the sender for dead between two chunks.
 inline constexpr std::uint64_t snapshot_rate_bytes_per_s_min = 4096;
 
-// The content, which the same source gives in the same order again. Called on the reactor thread, so it must not wait
-// for a disk.
+// The content, which the same source gives in the same order again. All but next_chunk() is called on the reactor thread.
+// No two calls overlap.
 class SnapshotSource {
  public:
   virtual ~SnapshotSource() = default;
   // Called once, before the first chunk: where to begin; empty for the beginning. An error ends the attempt.
   virtual base::Result<void> seek(std::string_view resume_position) = 0;
   // About `bytes_max` bytes: more, up to snapshot_chunk_bytes_max, only where a piece cannot be smaller. Empty at the
-  // end. After change_in_progress it is asked again for a while; any other error ends the attempt.
+  // end. An error ends the attempt. It may wait for a disk.
   virtual base::Result<std::string> next_chunk(std::size_t bytes_max) = 0;
-  // After the last chunk: at most snapshot_trailer_bytes_max.
-  virtual std::string trailer() = 0;
+  // While this is true, chunks are sent without regard to the rate.
+  [[nodiscard]] virtual bool is_urgent() const { return false; }
+  // After the last chunk: at most snapshot_trailer_bytes_max. After change_in_progress it is asked again for a while;
+  // any other error ends the attempt.
+  virtual base::Result<std::string> trailer() = 0;
 };
 
 struct SnapshotSendOptions {
   std::size_t chunk_bytes = 256UL << 10;  // at most; 1 B to snapshot_chunk_bytes_max; smaller at a low rate
   std::size_t window_chunks = 4;          // sent and not acknowledged; 1 to 64
-  std::uint64_t rate_bytes_per_s = 0;     // of chunks; 0: unlimited; at least snapshot_rate_bytes_per_s_min is used
+  std::uint64_t rate_bytes_per_s = 0;     // as sent; 0: unlimited; at least snapshot_rate_bytes_per_s_min is used
   base::Duration dial_timeout = base::seconds(2);       // connect and handshake, per address
   base::Duration offer_timeout = base::seconds(30);     // until the offer is answered
   base::Duration idle_timeout = base::seconds(20);      // for writing a frame, and for the next acknowledgement
@@ -47,7 +50,7 @@ struct SnapshotSendOptions {
 
 // Readable while send_snapshot runs.
 struct SnapshotProgress {
-  std::uint64_t sent_bytes = 0;  // of chunks, on this attempt
+  std::uint64_t sent_bytes = 0;  // of chunks before their compression, on this attempt
   std::uint64_t sent_chunks = 0;
   std::uint64_t acked_chunks = 0;
   bool is_accepted = false;    // the receiver has taken the offer

@@ -184,6 +184,7 @@ status::ServerSnapshot metrics_of(const Facts& facts, const Usage& usage) {
   metrics.log_segments_used = facts.log.segments - facts.log.segments_free;
   metrics.log_segments_max = facts.log.segments_max;
   metrics.snapshots_sent = facts.snapshots.sent;
+  metrics.outrun_members = facts.outrun_members;
   metrics.snapshots_failed = facts.snapshots.failed;
   metrics.snapshots_installed = facts.snapshots.installed;
   metrics.snapshot_sent_bytes = facts.snapshots.sent_bytes;

@@ -56,6 +56,7 @@ struct Facts {
   bool is_log_open = true;  // false: it is damaged, or the vote is lost; `log` is zero
   log::LogStats log;
   runtime::SnapshotCounters snapshots;
+  std::size_t outrun_members = 0;  // see runtime::SnapshotSender
   net::HttpServerCounters http;
   net::ListenerCounters listener;
   net::PeerAcceptorCounters acceptor;

@@ -150,6 +150,9 @@ status::DoctorInput OperatorPages::doctor_facts(std::vector<status::MemberRow> r
   if (parts_.peering->member) {
     const Facts own = facts_of(parts_);
     facts.history = history_of(*own.replica, parts_.peering->member->replica.store().size());
+    facts.catch_up = {
+        .outrun_members = parts_.peering->member->snapshots.outrun_members(),
+        .is_outrun = own.snapshots.installed > 1 && !parts_.peering->member->replica.has_ever_caught_up()};
     for (const kv::QuotaUse& use : parts_.peering->member->replica.store().quotas().all()) {
       facts.quotas.near += use.is_near() ? 1 : 0;
       facts.quotas.reached += use.is_near() && use.is_reached() && !use.quota.is_warn_only ? 1 : 0;

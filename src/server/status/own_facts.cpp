@@ -88,6 +88,7 @@ Facts facts_of(const Parts& parts) {
   facts.is_log_open = parts.disk.log != nullptr;
   if (facts.is_log_open) facts.log = parts.disk.log->stats();
   facts.snapshots = parts.peering->snapshot_counters;
+  if (parts.peering->member) facts.outrun_members = parts.peering->member->snapshots.outrun_members().size();
   facts.http = parts.frontend->traffic();
   facts.listener = parts.frontend->listener().counters();
   facts.acceptor = parts.peering->acceptor->counters();

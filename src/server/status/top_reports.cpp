@@ -25,6 +25,23 @@ std::string why_missing(boost::system::error_code error) {
   return error == base::Errc::connection_lost ? "does not answer" : "does not answer: " + error.message();
 }
 
+std::vector<status::SlowRequest> decode_slow_requests(std::string_view answer) {
+  const std::string head = rpc::slow_requests.answer_head();
+  auto requests = answer.starts_with(head) ? status::parse_slow_requests(answer.substr(head.size())) : std::nullopt;
+  return std::move(requests).value_or(std::vector<status::SlowRequest>());
+}
+
+void add_slow_requests(status::Top& top, const std::string& member, std::vector<status::SlowRequest> requests) {
+  for (status::SlowRequest& request : requests) top.slow_requests.emplace_back(std::move(request)).member = member;
+}
+
+void keep_latest_slow_requests(status::Top& top, const status::TopPage& page) {
+  std::ranges::sort(top.slow_requests, {}, &status::SlowRequest::age_ms);
+  if (top.slow_requests.size() > page.rows) top.slow_requests.resize(page.rows);
+  if (page.may_name_keys) return;
+  for (status::SlowRequest& request : top.slow_requests) request.key.clear();
+}
+
 }  // namespace
 
 bool TopReports::has_store() const { return host_.guard().serves(status::calls::client); }
@@ -44,6 +61,11 @@ net::Awaitable<std::string> TopReports::answer(rpc::Kind kind, rpc::Request /*re
   co_return cluster::encode(kind, own_usage());
 }
 
+net::Awaitable<std::string> TopReports::answer_slow_requests(rpc::Request /*request*/) const {
+  co_return rpc::slow_requests.answer_head() +
+      status::encode_slow_requests(services_.slow_log().recent().latest(net::now()));
+}
+
 net::Awaitable<std::string> TopReports::get(status::TopPage page) {
   while (is_being_made_) co_await net::sleep_for(report_poll_interval);
   Kept& kept = kept_.at(page.may_name_keys ? 1 : 0);
@@ -54,6 +76,7 @@ net::Awaitable<std::string> TopReports::get(status::TopPage page) {
   status::Top top;
   top.member = own_name_;
   Usages usages{{top.member, own_usage()}};
+  add_slow_requests(top, top.member, services_.slow_log().recent().latest(net::now()));
   if (const service::ReplicaAccess* replica = host_.replica()) {
     for (auto& [member, answer] :
          co_await rpc_.call_all(rpc::load, &replica->node(), rpc::load.head(), usage_timeout)) {
@@ -62,6 +85,8 @@ net::Awaitable<std::string> TopReports::get(status::TopPage page) {
       }
       if (auto usage = answer & cluster::decode_usage) {
         usages.emplace_back(name_at_(member.name), std::move(*usage));
+        const auto slow = co_await rpc_.call(rpc::slow_requests, member, rpc::slow_requests.head(), usage_timeout);
+        if (slow) add_slow_requests(top, name_at_(member.name), decode_slow_requests(*slow));
       } else {
         top.missing.push_back({name_at_(member.name), why_missing(usage.error())});
       }
@@ -69,6 +94,7 @@ net::Awaitable<std::string> TopReports::get(status::TopPage page) {
   }
   std::ranges::sort(usages, {}, &Usages::value_type::first);
   top.clients = status::merge_clients(usages, page.rows);
+  keep_latest_slow_requests(top, page);
   const base::Instant survey_began = net::now();
   if (page.may_name_keys) {
     std::vector<kv::KeyLoad> loads;

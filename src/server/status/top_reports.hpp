@@ -25,6 +25,8 @@ class TopReports {
 
   // Once in each status::sample_interval. The first call only begins a sample.
   void take_sample(base::Instant now);
+  // The handler of rpc::slow_requests.
+  net::Awaitable<std::string> answer_slow_requests(rpc::Request request) const;
   // The handler of rpc::usage and rpc::load.
   [[nodiscard]] net::Awaitable<std::string> answer(rpc::Kind kind, rpc::Request request) const;
   // As JSON.

@@ -22,6 +22,7 @@ namespace whitewater::service {
 struct StageClock {
   base::Instant received;  // the last byte of the request was read
   base::Instant parsed;
+  std::optional<base::Instant> confirmed;  // a majority has confirmed that a read sees the newest state
   // What went through the log, also where it was refused there.
   struct Logged {
     replica::StageTimes times;

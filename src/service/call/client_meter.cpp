@@ -42,6 +42,11 @@ void ClientMeter::on_call(Caller& caller, status::CallKind kind) {
   caller.flow = {connection.client, reinterpret_cast<std::uintptr_t>(caller.origin.get())};
 }
 
+std::string_view ClientMeter::name_of(const Caller& caller) const {
+  const auto found = connections_.find(caller.origin.get());
+  return found != connections_.end() ? std::string_view(found->second.name) : std::string_view();
+}
+
 // A proxy may carry the calls of several users on one connection.
 void ClientMeter::identify(Connection& connection, const Caller& caller) {
   const std::string_view user = host_.guard().user_of_token(caller.token);

@@ -26,6 +26,9 @@ class ClientMeter {
   // Counts a call, and sets its caller's flow.
   void on_call(Caller& caller, status::CallKind kind);
 
+  // The name of the user or the certificate with which the caller's connection was last used; empty if there is none.
+  [[nodiscard]] std::string_view name_of(const Caller& caller) const;
+
   // Counts a stream for its client while it lives. Clients without a name count by their address here, because a leak opens
   // many connections.
   class OpenStream {

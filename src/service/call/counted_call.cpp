@@ -1,22 +1,16 @@
 #include "service/call/counted_call.hpp"
 
+#include "service/call/stages.hpp"
+
 namespace whitewater::service {
 
-void CountedCall::record_times(const StageClock& clock) {
-  const base::Instant answered = net::now();
+void CountedCall::record_times(const StageClock& clock, base::Instant answered) {
   metrics_.on_answered(method_, answered - clock.parsed);
   if (!clock.logged) return;
-  const auto record = [&](status::Stage stage, base::Instant from, std::optional<base::Instant> to) {
-    if (to) metrics_.stage(stage).record_ns((*to - from).count());
-  };
-  const auto& [times, applied] = *clock.logged;
-  record(status::Stage::accept, clock.received, clock.parsed);
-  record(status::Stage::queue, clock.parsed, times.proposed);
-  record(status::Stage::log_write, times.proposed, times.log_written);
-  record(status::Stage::replicate, times.proposed, times.replicated);
-  record(status::Stage::commit, times.proposed, times.committed);
-  if (times.committed) record(status::Stage::apply, *times.committed, applied);
-  record(status::Stage::reply, applied, answered);
+  const StageDurations stages = stages_of_write(clock, *clock.logged, answered);
+  for (std::size_t i = 0; i < stages.size(); ++i) {
+    if (const auto& time = stages.at(i)) metrics_.stage(static_cast<status::Stage>(i)).record_ns(time->count());
+  }
 }
 
 }  // namespace whitewater::service

@@ -24,8 +24,8 @@ class CountedCall {
   CountedCall(const CountedCall&) = delete;
   CountedCall& operator=(const CountedCall&) = delete;
 
-  // Of a unary call that is answered now.
-  void record_times(const StageClock& clock);
+  // Of a unary call.
+  void record_times(const StageClock& clock, base::Instant answered);
 
   api::GrpcCode code = api::GrpcCode::canceled;
 

@@ -21,14 +21,15 @@ bool is_for_operators(const api::Method& method) {
 }  // namespace
 
 Dispatcher::Dispatcher(net::Executor replica_thread, std::vector<Row> rows, PageHandler pages, Host& host,
-                       status::ServerMetrics& metrics, ClientMeter& clients, Diversion& diversion)
+                       status::ServerMetrics& metrics, ClientMeter& clients, Diversion& diversion, SlowLog& slow_log)
     : replica_thread_(std::move(replica_thread)),
       rows_(api::methods().size()),
       pages_(std::move(pages)),
       host_(host),
       metrics_(metrics),
       clients_(clients),
-      diversion_(diversion) {
+      diversion_(diversion),
+      slow_log_(slow_log) {
   for (Row& row : rows) {
     const api::Method* method = api::find_method(row.method);
     WW_ASSERT(method != nullptr);
@@ -43,17 +44,18 @@ std::unique_ptr<PendingCall> Dispatcher::open(const api::Method& method, api::Re
   auto refused = refusal_of(method, context);
   if (!refused && diversion_.is_on()) refused = diversion_.refusal_of(method, request, context);
   if (refused) {
-    return std::make_unique<UnaryCall>(metrics_, method, context.caller, nullptr,
+    return std::make_unique<UnaryCall>(metrics_, method, context, nullptr, SlowLog::Key(),
                                        std::make_unique<CoroutineCall>(std::move(*refused)));
   }
   context.clock.parsed = net::now();
+  const SlowLog::Key key = SlowLog::key_of(request);  // before the handler takes the request
   auto served = host_.is_restarting()
                     ? std::make_unique<CoroutineCall>(serve_after_restart(&method, &request, &context))
                     : serve(method, request, context);
   if (needs_timer(context)) {
     served = std::make_unique<CoroutineCall>(run_until(*context.deadline, await_outcome(std::move(served))));
   }
-  return std::make_unique<UnaryCall>(metrics_, method, context.caller, &context.clock, std::move(served));
+  return std::make_unique<UnaryCall>(metrics_, method, context, &slow_log_, key, std::move(served));
 }
 
 std::unique_ptr<PendingCall> Dispatcher::serve(const api::Method& method, api::Request& request, CallContext& context) {

@@ -10,6 +10,7 @@
 #include "service/call/boundary.hpp"
 #include "service/call/client_meter.hpp"
 #include "service/call/diversion.hpp"
+#include "service/call/slow_log.hpp"
 #include "service/host.hpp"
 #include "status/server_metrics.hpp"
 
@@ -29,7 +30,7 @@ class Dispatcher final : public Boundary {
  public:
   // The references outlive it. A method without a row is refused as unimplemented.
   Dispatcher(net::Executor replica_thread, std::vector<Row> rows, PageHandler pages, Host& host,
-             status::ServerMetrics& metrics, ClientMeter& clients, Diversion& diversion);
+             status::ServerMetrics& metrics, ClientMeter& clients, Diversion& diversion, SlowLog& slow_log);
 
   [[nodiscard]] std::unique_ptr<PendingCall> open(const api::Method& method, api::Request& request,
                                                   CallContext& context) override;
@@ -55,6 +56,7 @@ class Dispatcher final : public Boundary {
   status::ServerMetrics& metrics_;
   ClientMeter& clients_;
   Diversion& diversion_;
+  SlowLog& slow_log_;
 };
 
 }  // namespace whitewater::service

@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "net/memory_share.hpp"
+#include "service/disk_reader.hpp"
 #include "service/guard.hpp"
 #include "service/host.hpp"
 #include "service/kv/pair_reader.hpp"
@@ -28,6 +29,8 @@ struct KvState {
   Host& host;
   net::MemoryShare& answers;  // counts what answers hold while they are made
   TxnReader txns{answers};
+  DiskReader key_reader{"key-read"};
+  DiskReader list_reader{"list-read"};
   std::uint64_t calls = 0;  // that reached the replica
   status::CallSamples samples{};
 };

@@ -36,6 +36,7 @@ void KvCall::on_outcome(WriteOutcome&& written) {
 }
 
 void KvCall::on_outcome(base::Result<void>&& barrier) {
+  context_.clock.confirmed = net::now();
   if (!barrier)
     outcome_.emplace(barrier.error() == base::Errc::cancelled ? not_begun() : api::to_status(barrier.error()));
   advance();
@@ -45,7 +46,9 @@ void KvCall::on_outcome(base::Result<void>&& barrier) {
 net::Awaitable<void> KvCall::finish() {
   ReplicaAccess& replica = *kv_.host.replica();
   while (!outcome_) {
-    if (auto* ask = std::get_if<action::AskGuard>(&action_)) {
+    if (auto cold = std::exchange(cold_record_, std::nullopt)) {
+      co_await kv_.key_reader.load(std::move(cold->pin), std::vector(1, cold->id));
+    } else if (auto* ask = std::get_if<action::AskGuard>(&action_)) {
       go_on_unless(co_await kv_.host.guard().admit(&context_.caller, std::move(ask->need)));
     } else if (const auto* measure = std::get_if<action::MeasureAnswer>(&action_)) {
       go_on_unless(co_await kv_.txns.check_write(&replica, measure->write, flow()));
@@ -133,8 +136,12 @@ void KvCall::try_key(const kv::RangeRequest& request) {
   } catch (const base::FatalError&) {
     return;
   }
-  if (pairs.size_bytes() > uncounted_answer_bytes && !memory_.try_hold(pairs.size_bytes())) return;
   if (pairs.has_unread()) pairs.read_from(store.pin_uncompacted(), kv::Caching::fill);
+  if (store.persisted_records()->is_disk_bound() && pairs.needs_backend()) {
+    cold_record_ = ColdRecord{pairs.unread().front(), store.pin(read.revision())};
+    return;
+  }
+  if (pairs.size_bytes() > uncounted_answer_bytes && !memory_.try_hold(pairs.size_bytes())) return;
   kv_.samples.on_answer(request.key, pairs.size_bytes());
   const kv::RangeResponse summary = read.summary();
   std::string end;

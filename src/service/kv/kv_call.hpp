@@ -29,6 +29,12 @@ class KvCall final : public PendingCall, private Waiter<WriteOutcome>, private W
   [[nodiscard]] OutcomeOrRefusal&& take_outcome() override { return std::move(*outcome_); }
 
  private:
+  // A record that try_key() would have had to wait for. It is loaded before the key is read in the general way.
+  struct ColdRecord {
+    kv::RecordId id;
+    std::shared_ptr<const kv::RecordSource> pin;
+  };
+
   // Goes on to the next action that waits, or to the outcome.
   void advance();
   void go_on_unless(std::optional<api::Status> refusal);
@@ -49,6 +55,7 @@ class KvCall final : public PendingCall, private Waiter<WriteOutcome>, private W
   Action action_;
   Listener* listener_ = nullptr;
   net::MemoryShare::Part memory_;  // of the answer for one key
+  std::optional<ColdRecord> cold_record_;
   std::optional<OutcomeOrRefusal> outcome_;
 };
 

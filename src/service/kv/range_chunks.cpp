@@ -11,9 +11,9 @@ constexpr std::uint64_t pairs_bytes_max = std::numeric_limits<std::uint32_t>::ma
 
 class RangeChunks final : public Chunks {
  public:
-  RangeChunks(status::CallSamples& samples, std::string key, std::string header, RangeForm form,
-              std::unique_ptr<PairReader> pairs, std::uint64_t size_bytes)
-      : samples_(samples),
+  RangeChunks(KvState& kv, std::string key, std::string header, RangeForm form, std::unique_ptr<PairReader> pairs,
+              std::uint64_t size_bytes)
+      : kv_(kv),
         key_(std::move(key)),
         header_(std::move(header)),
         form_(form),
@@ -26,7 +26,16 @@ class RangeChunks final : public Chunks {
     if (has_ended_) co_return api::EncodedPairs();
     Next chunk = co_await pairs_->take();
     if (!chunk) co_return chunk;
-    samples_.on_answer(key_, chunk->size_bytes());
+    if (chunk->needs_backend() && chunk->pin()->is_disk_bound()) {
+      std::vector<kv::RecordId> ids(chunk->unread().begin(), chunk->unread().end());
+      co_await kv_.list_reader.load(chunk->pin(), std::move(ids), chunk->caching());
+    }
+    if (chunk->needs_backend()) {
+      auto bytes = co_await kv_.list_reader.run([&chunk] { return read_pairs(std::move(*chunk)); });
+      if (!bytes) co_return bytes.error();
+      chunk = api::EncodedPairs(std::move(*bytes));
+    }
+    kv_.samples.on_answer(key_, chunk->size_bytes());
     has_ended_ = chunk->size_bytes() == 0;
     if (has_ended_ || form_ == RangeForm::message) chunk->prepend(std::exchange(header_, {}));
     if (has_ended_) chunk->append(pairs_->encoded_end());
@@ -34,7 +43,7 @@ class RangeChunks final : public Chunks {
   }
 
  private:
-  status::CallSamples& samples_;
+  KvState& kv_;
   std::string key_;
   std::string header_;  // until a chunk has taken it
   RangeForm form_;
@@ -75,7 +84,7 @@ net::Awaitable<OutcomeOrRefusal> read_range(KvState* kv, kv::RangeRequest reques
     size_bytes = encoded_header.size() + *measured + pairs->encoded_end().size();
   }
   co_return Outcome{{},
-                    std::make_unique<RangeChunks>(kv->samples, std::move(key), std::move(encoded_header), form,
+                    std::make_unique<RangeChunks>(*kv, std::move(key), std::move(encoded_header), form,
                                                   std::move(pairs), size_bytes)};
 }
 
