@@ -22,7 +22,7 @@ sys.dont_write_bytecode = True
 from tables import markdown, programs, rounds  # noqa: E402
 from tables.clusters import ETCD, REPO, Options, output_of, say  # noqa: E402
 from tables.results import ROUNDS_MIN, Result, Row  # noqa: E402
-from tables.rows import TOPICS, damage, disturbances, internals, sickness, size, store, undo  # noqa: E402
+from tables.rows import TOPICS, damage, disturbances, internals, large_cluster, sickness, size, store, undo  # noqa: E402
 
 PAGE, README = REPO / "docs" / "performance.md", REPO / "README.md"
 SOURCES = ("src", "bench", "cmake", "CMakeLists.txt", "CMakePresets.json")
@@ -40,16 +40,15 @@ def parse(words: list[str]) -> tuple[Options, list[Row]]:
     add = parser.add_argument
     add("--only", default="", metavar="REGEX", help="the rows in whose names it is found, with or without their topics")
     add("--before", metavar="PATH|COMMIT", help="an earlier Whitewater in the peers' place: its executable, its folder, or a commit, which is built")
-    add("--record", action="store_true", help="measure the rows of docs/performance.md and write it: about 25 minutes, as root, on a quiet machine")
+    add("--record", action="store_true", help="measure the rows of docs/performance.md and write it: about 70 minutes, as root, on a quiet machine")
     add("--alone", action="store_true", help="leave etcd out")
     add("--rounds", type=int, metavar="N", help=f"(5; with --before 10, of which a verdict needs {ROUNDS_MIN})")
     add("--seconds", type=float, default=1.5, metavar="S", help="of one run; some rows take a multiple (1.5)")
+    add("--phase-seconds", type=float, default=20, metavar="S", help="of each phase of the topic Large cluster (20)")
+    add("--long-nodes", type=int, default=20_000, metavar="N", help="of the run of 20 minutes (20000)")
     add("--keys", type=int, default=1_000_000, metavar="N", help="of the topic Many keys (1000000)")
     add("--backup-keys", type=int, default=100_000, metavar="N", help="of the topic Backups, which needs 20 kB of free space for each (100000)")
-    add("--size-scale", type=float, default=1, metavar="F", help="of the topics Size and Undo, which need 55 GB of free space at 1 (1)")
-    add("--heartbeat-rounds", type=int, default=1, metavar="N", help="(1)")
-    add("--heartbeat-rate", type=int, default=10_000, metavar="N", help="a second (10000)")
-    add("--heartbeat-seconds", type=float, default=300, metavar="S", help="(300); 0 leaves the heartbeats out")
+    add("--size-scale", type=float, default=1, metavar="F", help="of the topics Large cluster, Size and Undo; 1 needs 55 GB (1)")
     add("--binary", type=absolute, metavar="PATH", help="the server or its folder; without it the release preset's is built")
     add("--server-flag", action="append", default=[], metavar="FLAG", help="for today's members; may be repeated: '--network-threads 2'")
     add("--before-flag", action="append", default=[], metavar="FLAG", help="the same for the members of --before")
@@ -63,9 +62,9 @@ def parse(words: list[str]) -> tuple[Options, list[Row]]:
     options = parser.parse_args([f"{word}={next(rest, '')}" if word in FLAG_OPTIONS else word for word in rest])
     if options.rounds is None:
         options.rounds = 10 if options.before else 5
-    counts = (options.rounds, options.heartbeat_rounds, options.heartbeat_rate, options.keys, options.backup_keys)
-    if min(counts) < 1 or not options.seconds >= 0.1 or not (options.heartbeat_seconds == 0 or options.heartbeat_seconds >= 1):
-        parser.error("rounds, rates and keys are at least 1, a run takes at least 0.1 s, and the heartbeats at least 1 s")
+    counts = (options.rounds, options.long_nodes, options.keys, options.backup_keys)
+    if min(counts) < 1 or not options.seconds >= 0.1 or not options.phase_seconds >= 1:
+        parser.error("rounds, nodes and keys are at least 1, a run takes at least 0.1 s, and a phase at least 1 s")
     if options.before_flag and not options.before:
         parser.error("--before-flag needs --before")
     if options.record and (options.only or options.before or options.alone or options.binary or options.server_flag):
@@ -76,7 +75,10 @@ def parse(words: list[str]) -> tuple[Options, list[Row]]:
                 if re.search(options.only, row.name) or re.search(options.only, names[row])]
     except re.error as error:
         parser.error(f"--only: {error}")
-    for row, is_left_out, reason in ((internals.HEARTBEATS, not options.heartbeat_seconds, "--heartbeat-seconds is 0"),
+    for row, is_left_out, reason in (*((row, not (options.only or options.record), "it takes 45 minutes; --only 'Large cluster' measures it")
+                                       for row in large_cluster.TOPIC.rows),
+                                     *((row, options.before or not re.search("Cold|4 x the|20 min", options.only), "--only Cold measures it, as root")
+                                       for row in large_cluster.EXTREMES.rows),
                                      (internals.LOG_APPEND, options.before, "it runs no server, so --before has nothing to compare"),
                                      (disturbances.SLOW_DISK, os.geteuid() != 0, "only root can freeze a disk"),
                                      *((row, not (options.only or options.record), "it takes minutes and 10 GB; --only Damage measures it")

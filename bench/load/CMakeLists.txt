@@ -3,8 +3,8 @@ find_package(OpenSSL REQUIRED COMPONENTS SSL)
 ww_library(ww_load
   # The two that include CLI11 come first, so that a unity build reads it once.
   SOURCES cli.cpp load_commands.cpp
-    addresses.cpp check.cpp compactor.cpp connection.cpp driver.cpp event_ledger.cpp exchange.cpp grpc_exchange.cpp grpc_session.cpp
-    histogram.cpp http_answer.cpp json_exchange.cpp key_space.cpp key_workloads.cpp lease_workloads.cpp load.cpp outcome.cpp
+    addresses.cpp check.cpp compactor.cpp connection.cpp driver.cpp event_ledger.cpp exchange.cpp fleet_workloads.cpp grpc_exchange.cpp
+    grpc_session.cpp histogram.cpp http_answer.cpp json_exchange.cpp key_space.cpp key_workloads.cpp lease_workloads.cpp load.cpp outcome.cpp
     process_cpu.cpp range_client.cpp record.cpp report.cpp requests.cpp schedule.cpp statistics.cpp stream_exchange.cpp system.cpp
     tls.cpp update_workload.cpp watchers.cpp workload.cpp
   LINK ww_status ww_discovery ww_json ww_proto CLI11::CLI11 fmt::fmt OpenSSL::SSL PkgConfig::CARES PkgConfig::NGHTTP2)

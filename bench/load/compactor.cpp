@@ -8,15 +8,19 @@
 namespace whitewater::bench {
 
 Compactor::Compactor(const LoadOptions& options, int epoll, base::Instant begin)
-    : uses_tls_(options.uses_tls),
+    : tls_(options.tls),
+      is_once_(options.compacts_once),
       period_(duration_of(options.compaction_seconds)),
       due_(begin + period_),
       connection_(epoll, event_mark, {.method = {"/etcdserverpb.KV/Compact"}}, *this) {}
 
-void Compactor::on_written(std::int64_t revision) { newest_revision_ = std::max(newest_revision_, revision); }
+void Compactor::on_written(std::int64_t revision) {
+  newest_revision_ = std::max(newest_revision_, revision);
+  if (is_once_ && marked_revision_ == 0) marked_revision_ = revision;
+}
 
 void Compactor::on_tick(base::Instant time, const Addresses& addresses) {
-  if (time < due_) return;
+  if (time < due_ || (is_once_ && asked_revision_ != 0)) return;
   due_ = time + period_;
   give_up();
   const std::int64_t revision = std::exchange(marked_revision_, newest_revision_);
@@ -26,7 +30,7 @@ void Compactor::on_tick(base::Instant time, const Addresses& addresses) {
   is_under_way_ = true;
   // A new connection each time: one that has been idle for a period may have been closed.
   connection_.close();
-  react(connection_.connect(*address, uses_tls_));
+  react(connection_.connect(*address, tls_));
 }
 
 void Compactor::give_up() {
@@ -36,7 +40,7 @@ void Compactor::give_up() {
 void Compactor::react(Connection::Event event) {
   if (event == Connection::Event::connected) {
     std::string request;
-    append_compaction(request, asked_revision_);
+    append_compaction(request, asked_revision_, /*is_physical=*/is_once_);
     connection_.ask(0, request);
   }
   if (connection_.state() == Connection::State::open) event = connection_.flush();

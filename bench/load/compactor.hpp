@@ -1,6 +1,6 @@
 // Compactor: compacts beside a load as Kubernetes' API server does: in each period up to the revision that was the newest
 // when the period before it ended. It has a connection of its own in the load's epoll. A compaction that is not answered
-// when the next one is due has failed.
+// when the next one is due has failed. With `compacts_once` it removes only the history from before the load.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +29,8 @@ class Compactor final : public Exchange::Listener {
   void react(Connection::Event event);
   void fail(const std::string& error);
 
-  bool uses_tls_;
+  TlsContext tls_;
+  bool is_once_;
   base::Duration period_;
   base::Instant due_;
   Connection connection_;

@@ -49,10 +49,10 @@ void Connection::watch(std::uint32_t events) {
   if (::epoll_ctl(epoll_, EPOLL_CTL_MOD, fd_, &event) != 0) ::epoll_ctl(epoll_, EPOLL_CTL_ADD, fd_, &event);
 }
 
-Connection::Event Connection::connect(const Address& address, bool uses_tls) {
+Connection::Event Connection::connect(const Address& address, const TlsContext& tls) {
   WW_ASSERT(state_ == State::closed);
   exchange_ = make_exchange(setup_, address.host, listener_);
-  if (uses_tls) tls_.emplace();
+  if (tls) tls_.emplace(tls, setup_.protocol == Protocol::grpc);
   peer_ = describe(address);
   has_hung_up_ = awaits_room_ = false;
   out_.clear();

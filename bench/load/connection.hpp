@@ -25,9 +25,9 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  Event connect(const Address& address, bool uses_tls);  // from closed
-  void ask(std::size_t slot, std::string_view body);     // while it is open and not ending
-  Event flush();                                         // broken or none
+  Event connect(const Address& address, const TlsContext& tls);  // from closed
+  void ask(std::size_t slot, std::string_view body);             // while it is open and not ending
+  Event flush();                                                 // broken or none
   // Reads once, and calls the listener. The caller flushes afterwards: the protocol may have something to answer.
   Event on_event(std::uint32_t events);
   void close();

@@ -164,8 +164,8 @@ LoadResult Driver::run() {
   begin();
   while (!is_over()) turn(end_);
   const Instant stopped = std::min(now(), end_);
-  while (schedule_ && !is_stopped() && schedule_->left_before(stopped) > 0 && now() < end_ + own_lateness) {
-    turn(end_ + own_lateness);
+  while (schedule_ && schedule_->left_before(stopped) > 0 && now() < stopped + own_lateness) {
+    turn(stopped + own_lateness);
   }
   if (schedule_) statistics_->on_dropped(schedule_->left_before(stopped));
   drain();
@@ -347,7 +347,7 @@ void Driver::open(Lane& lane, Instant time) {
   lane.due = time + std::min(options_.timeout, connect_timeout);
   lane.opened = time;
   lane.has_served = lane.has_erred = false;
-  react(lane, lane.connection.connect(*address, options_.uses_tls));
+  react(lane, lane.connection.connect(*address, options_.tls));
 }
 
 // At the next address. The answer of DNS is usually there before the pause is over.
@@ -448,7 +448,9 @@ void Driver::on_answer(Lane& lane, std::size_t slot, const Answer& answer) {
   const Verdict verdict = workload_.on_acknowledged(asked.ticket, answer.body);
   statistics_->on_answer(asked.intended, answer.size_bytes, verdict.is_missed);
   if (record_ != nullptr) record_->add(asked.ticket, verdict.written_revision);
-  if (watchers_ && verdict.written_revision != 0) watchers_->ledger().on_written(verdict.written_revision);
+  if (watchers_ && verdict.written_revision != 0) {
+    watchers_->ledger().on_written(verdict.written_revision, verdict.watched_prefix);
+  }
   if (compactor_) compactor_->on_written(verdict.written_revision);
   if (options_.on_timing && asked.intended >= measure_from_) {
     options_.on_timing(micros_of(time - asked.intended), answer.timing);

@@ -33,19 +33,27 @@ void EventLedger::on_error(std::string_view text) {
 }
 
 std::uint64_t EventLedger::lag() const {
-  std::uint64_t fewest = written_.count;
-  for (const Watcher& watcher : watchers_) fewest = std::min(fewest, watcher.seen.count);
-  return written_.count - fewest;
+  std::uint64_t most = 0;
+  for (std::size_t prefix = 0; prefix < written_.size(); ++prefix) {
+    std::uint64_t fewest = written_[prefix].count;
+    for (std::size_t i = prefix; i < watchers_.size(); i += written_.size()) {
+      fewest = std::min(fewest, watchers_[i].seen.count);
+    }
+    most = std::max(most, written_[prefix].count - fewest);
+  }
+  return most;
 }
 
 WatchResult EventLedger::result() const {
   WatchResult result{
       .watchers = watchers_.size(), .event_bytes = event_bytes_, .responses = response_count_, .first_error = error_};
-  for (const Watcher& watcher : watchers_) {
+  for (std::size_t i = 0; i < watchers_.size(); ++i) {
+    const Watcher& watcher = watchers_[i];
+    const Tally& written = written_[prefix_of(i)];
     result.events += watcher.seen.count;
-    result.missing += written_.count - std::min(written_.count, watcher.seen.count);
-    const bool has_others = watcher.seen.count > written_.count ||
-                            (watcher.seen.count == written_.count && watcher.seen.sum != written_.sum);
+    result.missing += written.count - std::min(written.count, watcher.seen.count);
+    const bool has_others =
+        watcher.seen.count > written.count || (watcher.seen.count == written.count && watcher.seen.sum != written.sum);
     if (watcher.is_disordered || has_others) ++result.wrong_watchers;
   }
   return result;

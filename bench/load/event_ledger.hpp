@@ -14,9 +14,11 @@ namespace whitewater::bench {
 
 class EventLedger {
  public:
-  explicit EventLedger(std::size_t watchers) : watchers_(watchers) {}
+  // The watchers take the prefixes in turn. Each is owed only the writes below its own.
+  explicit EventLedger(std::size_t watchers, std::size_t prefixes = 1) : watchers_(watchers), written_(prefixes) {}
 
-  void on_written(std::int64_t revision) { written_.add(revision); }
+  [[nodiscard]] std::size_t prefix_of(std::size_t watcher) const { return watcher % written_.size(); }
+  void on_written(std::int64_t revision, std::size_t prefix = 0) { written_.at(prefix).add(revision); }
   void on_response(std::size_t watcher, std::string_view watch_response);
   void on_error(std::string_view text);  // of a watcher or its connection: its events will not come
 
@@ -41,7 +43,7 @@ class EventLedger {
   };
 
   std::vector<Watcher> watchers_;
-  Tally written_;
+  std::vector<Tally> written_;  // by prefix
   std::size_t created_count_ = 0;
   std::uint64_t response_count_ = 0;  // that held events
   std::uint64_t event_bytes_ = 0;

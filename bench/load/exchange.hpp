@@ -15,7 +15,7 @@ namespace whitewater::bench {
 struct Method {
   enum class Kind : std::uint8_t {
     unary,
-    unary_counted,  // an answer may have any size: its bytes are counted and dropped
+    unary_counted,  // an answer may have any size: its bytes are counted, and all but its header are dropped
     pipelined,      // all requests share one stream, which answers them in order
     subscription,   // each request has a stream, whose answers go on until an error
   };

@@ -7,6 +7,7 @@ namespace whitewater::bench {
 namespace {
 
 constexpr std::size_t kept_answer_bytes_max = 2UL << 20;
+constexpr std::size_t header_bytes_max = 64;  // with gRPC's prefix
 
 }  // namespace
 
@@ -19,7 +20,10 @@ GrpcExchange::GrpcExchange(const ExchangeSetup& setup, std::string host, Listene
 bool GrpcExchange::on_data(std::size_t call, std::string_view bytes) {
   Received& received = received_[call];
   received.size_bytes += bytes.size();
-  if (!keeps_answers_) return true;
+  if (!keeps_answers_) {
+    received.bytes.append(bytes.substr(0, header_bytes_max - received.bytes.size()));
+    return true;
+  }
   if (received.size_bytes > kept_answer_bytes_max) return refuse("an answer is too long");
   received.bytes.append(bytes);
   return true;

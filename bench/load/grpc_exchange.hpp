@@ -15,7 +15,7 @@ class GrpcExchange final : public GrpcSession {
 
  private:
   struct Received {
-    std::string bytes;  // empty when they are only counted
+    std::string bytes;  // only the first ones when they are counted
     std::uint64_t size_bytes = 0;
   };
 

@@ -15,17 +15,11 @@ namespace {
 // Of each stream and of the connection: so large that flow control never makes a server wait.
 constexpr std::int32_t window_bytes = 1 << 30;
 
+// The name and the value outlive the session, so nghttp2 need not copy them.
 nghttp2_nv to_nv(std::string_view name, std::string_view value) {
-  // nghttp2 takes names and values as mutable bytes, and does not change them.
-  const auto bytes = [](std::string_view text) {
-    return const_cast<std::uint8_t*>(reinterpret_cast<const std::uint8_t*>(text.data()));
-  };
-  return {bytes(name), bytes(value), name.size(), value.size(),
-          NGHTTP2_NV_FLAG_NO_COPY_NAME | NGHTTP2_NV_FLAG_NO_COPY_VALUE};
-}
-
-std::string_view view(const std::uint8_t* bytes, std::size_t size) {
-  return {reinterpret_cast<const char*>(bytes), size};
+  nghttp2_nv field = net::request_field(name, value);
+  field.flags = NGHTTP2_NV_FLAG_NO_COPY_NAME | NGHTTP2_NV_FLAG_NO_COPY_VALUE;
+  return field;
 }
 
 unsigned number_in(std::string_view text) {
@@ -66,17 +60,17 @@ struct GrpcSession::Callbacks {
                        std::size_t name_size, const std::uint8_t* value, std::size_t value_size, std::uint8_t, void*) {
     Call* call = call_of(session, frame->hd.stream_id);
     if (call == nullptr) return 0;
-    const std::string_view name = view(name_bytes, name_size);
-    if (name == ":status") call->http_status = number_in(view(value, value_size));
-    if (name == "grpc-status") call->grpc_status = view(value, value_size);
-    if (name == "grpc-message") call->grpc_message = view(value, value_size);
+    const std::string_view name = net::chars_of(name_bytes, name_size);
+    if (name == ":status") call->http_status = number_in(net::chars_of(value, value_size));
+    if (name == "grpc-status") call->grpc_status = net::chars_of(value, value_size);
+    if (name == "grpc-message") call->grpc_message = net::chars_of(value, value_size);
     return 0;
   }
   static int on_data(nghttp2_session* session, std::uint8_t, std::int32_t stream, const std::uint8_t* data,
                      std::size_t size, void* user) {
     const Call* call = call_of(session, stream);
     if (call == nullptr || call->http_status != 200) return 0;  // a proxy's page holds no messages
-    return self(user).on_data(number_of(call, user), view(data, size)) ? 0 : NGHTTP2_ERR_CALLBACK_FAILURE;
+    return self(user).on_data(number_of(call, user), net::chars_of(data, size)) ? 0 : NGHTTP2_ERR_CALLBACK_FAILURE;
   }
   // A server may answer and end a call whose requests have not ended. nghttp2 would keep that stream half open.
   static int on_frame(nghttp2_session* session, const nghttp2_frame* frame, void* user) {
@@ -138,7 +132,7 @@ void GrpcSession::send(std::size_t number, std::string_view message, bool ends_r
   }
   std::array<std::uint8_t, grpc_prefix_bytes> prefix{};
   boost::endian::store_big_u32(&prefix[1], static_cast<std::uint32_t>(message.size()));
-  call.unsent.append(view(prefix.data(), prefix.size())).append(message);
+  call.unsent.append(net::chars_of(prefix.data(), prefix.size())).append(message);
   call.ends_requests = ends_requests;
   if (std::exchange(call.is_deferred, false)) nghttp2_session_resume_data(session_.get(), call.stream);
 }
@@ -146,7 +140,7 @@ void GrpcSession::send(std::size_t number, std::string_view message, bool ends_r
 void GrpcSession::append_output(std::string& out) {
   const std::uint8_t* bytes = nullptr;
   for (ssize_t size = 0; (size = nghttp2_session_mem_send(session_.get(), &bytes)) > 0;) {
-    out.append(view(bytes, static_cast<std::size_t>(size)));
+    out.append(net::chars_of(bytes, static_cast<std::size_t>(size)));
   }
 }
 

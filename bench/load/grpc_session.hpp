@@ -9,10 +9,11 @@
 #include <vector>
 
 #include "load/exchange.hpp"
+#include "net/http/grpc_wire.hpp"
 
 namespace whitewater::bench {
 
-inline constexpr std::size_t grpc_prefix_bytes = 5;  // before each message: a flag and the length
+using net::grpc_prefix_bytes;
 
 class GrpcSession : public Exchange {
  public:

@@ -28,15 +28,20 @@ class KeySpace {
   std::string name_;  // always begins with the prefix
 };
 
-// Random hexadecimal text, which compresses to about a half. Each value is a random slice of one long text: that costs
-// nothing for each request, and the values in one block of a store still differ.
-class HexValues {
+// Each value is a random slice of one long text: that costs nothing for each request, and the values in one block of a
+// store still differ.
+class RandomValues {
  public:
-  HexValues(std::size_t value_bytes, std::uint64_t seed);
+  // Hexadecimal text, which compresses to about a half.
+  [[nodiscard]] static RandomValues hexadecimal(std::size_t value_bytes, std::uint64_t seed);
+  // Bytes that LZ4 shrinks about 2.6-fold, as it does a pod. Several values together shrink no better than one.
+  [[nodiscard]] static RandomValues like_pods(std::size_t value_bytes, std::uint64_t seed);
 
   [[nodiscard]] std::string_view draw();
 
  private:
+  RandomValues(std::size_t value_bytes, std::size_t slice_places, std::uint64_t seed);
+
   std::size_t value_bytes_;
   base::Rng rng_;
   std::string text_;

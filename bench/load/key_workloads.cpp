@@ -23,7 +23,7 @@ class Puts final : public Workload {
         keys_(options),
         rng_(options.seed),
         value_(writes.head_of(0) + writes.tail()) {
-    if (options.has_hex_values) hex_values_.emplace(options.value_bytes, rng_.next());
+    if (options.has_hex_values) hex_values_ = RandomValues::hexadecimal(options.value_bytes, rng_.next());
   }
 
   [[nodiscard]] Method method() const override {
@@ -55,7 +55,7 @@ class Puts final : public Workload {
   KeySpace keys_;
   base::Rng rng_;
   std::string value_;
-  std::optional<HexValues> hex_values_;
+  std::optional<RandomValues> hex_values_;
   std::uint64_t next_ = 0;
 };
 
@@ -113,13 +113,44 @@ class Lists final : public Workload {
   base::Rng rng_;
 };
 
+class Scan final : public Workload {
+ public:
+  explicit Scan(const LoadOptions& options)
+      : end_(end_of_prefix(options.key_prefix)), page_keys_(options.page_keys), keys_(options) {}
+
+  [[nodiscard]] Method method() const override { return {"/etcdserverpb.KV/Range", Method::Kind::unary_counted}; }
+  std::uint64_t ask(std::string& body) override {
+    is_asked_ = true;
+    append_range(body, {.key = keys_.name_of(next_), .end = end_, .limit = page_keys_, .revision = revision_});
+    return 0;
+  }
+  Verdict on_acknowledged(std::uint64_t /*ticket*/, std::string_view body) override {
+    is_asked_ = false;
+    next_ += page_keys_;
+    if (revision_ == 0) revision_ = revision_in(Protocol::grpc, body);
+    return {};
+  }
+  void on_error(std::uint64_t /*ticket*/, std::string_view /*error*/) override { is_asked_ = false; }
+  [[nodiscard]] bool can_ask() const override { return !is_asked_ && !is_done(); }
+  [[nodiscard]] bool is_finite() const override { return true; }
+  [[nodiscard]] bool is_done() const override { return next_ >= keys_.count(); }
+
+ private:
+  std::string end_;
+  std::uint64_t page_keys_;
+  KeySpace keys_;
+  std::uint64_t next_ = 0;
+  std::int64_t revision_ = 0;
+  bool is_asked_ = false;
+};
+
 class Fill final : public FiniteWorkload {
  public:
   Fill(const LoadOptions& options, std::size_t batch_puts)
       : FiniteWorkload((options.keys + batch_puts - 1) / batch_puts),
         batch_puts_(batch_puts),
         keys_(options),
-        values_(options.value_bytes, options.seed),
+        values_(RandomValues::hexadecimal(options.value_bytes, options.seed)),
         order_(options.keys) {
     // Not std::shuffle, whose order for a seed depends on the library.
     std::iota(order_.begin(), order_.end(), 0U);
@@ -139,7 +170,7 @@ class Fill final : public FiniteWorkload {
 
   std::size_t batch_puts_;
   KeySpace keys_;
-  HexValues values_;
+  RandomValues values_;
   std::vector<std::uint32_t> order_;
 };
 
@@ -152,6 +183,8 @@ std::unique_ptr<Workload> make_puts(const LoadOptions& options, const Writes& wr
 std::unique_ptr<Workload> make_gets(const LoadOptions& options) { return std::make_unique<Gets>(options); }
 
 std::unique_ptr<Workload> make_lists(const LoadOptions& options) { return std::make_unique<Lists>(options); }
+
+std::unique_ptr<Workload> make_scan(const LoadOptions& options) { return std::make_unique<Scan>(options); }
 
 std::unique_ptr<Workload> make_fill(const LoadOptions& options) {
   const std::size_t fitting = batch_bytes_max / (options.key_prefix.size() + options.value_bytes + 1);

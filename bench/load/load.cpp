@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "load/driver.hpp"
+#include "load/fleet_workloads.hpp"
 #include "load/key_workloads.hpp"
 #include "load/lease_workloads.hpp"
 #include "load/update_workload.hpp"
@@ -24,20 +25,31 @@ LoadResult run_puts(const LoadOptions& options) {
   return result;
 }
 
-// A load of its own, of which nothing is measured.
-std::vector<std::int64_t> list_revisions(const LoadOptions& options) {
+// Runs a finite workload before the load of `options`, and measures nothing of it.
+void prepare(const LoadOptions& options, Workload& workload, const std::string& what) {
   LoadOptions plain;
   plain.protocol = Protocol::grpc;
-  plain.uses_tls = options.uses_tls;
+  plain.tls = options.tls;
   plain.endpoints = options.endpoints;
   plain.connections = 1;
   plain.seconds = listing_seconds_max;
   plain.timeout = options.timeout;
   plain.is_stopped = options.is_stopped;
+  const LoadResult result = drive(plain, workload);
+  if (result.is_unfinished) throw std::runtime_error("cannot " + what + ". " + result.first_error);
+}
+
+std::vector<std::int64_t> list_revisions(const LoadOptions& options) {
   RevisionListing listing(options);
-  const LoadResult result = drive(plain, listing);
-  if (result.is_unfinished) throw std::runtime_error("cannot list the keys' revisions. " + result.first_error);
+  prepare(options, listing, "list the keys' revisions");
   return listing.take_revisions();
+}
+
+LoadResult run_fleet(const LoadOptions& options) {
+  EventLease lease;
+  prepare(options, lease, "grant the events' lease");
+  FleetWrites writes(options, lease.id(), list_revisions);
+  return drive(options, writes);
 }
 
 }  // namespace
@@ -52,7 +64,7 @@ LoadResult run_load(const LoadOptions& options) {
     case Operation::list:
       return drive(options, *make_lists(options));
     case Operation::update: {
-      Updates updates(options, list_revisions(options));
+      Updates updates(options, list_revisions(options), RandomValues::hexadecimal(options.value_bytes, options.seed));
       return drive(options, updates);
     }
     case Operation::fill:
@@ -61,6 +73,12 @@ LoadResult run_load(const LoadOptions& options) {
       return drive(options, *make_grants(options));
     case Operation::renew:
       return drive(options, *make_renewals(options));
+    case Operation::scan:
+      return drive(options, *make_scan(options));
+    case Operation::fleet:
+      return run_fleet(options);
+    case Operation::fleet_fill:
+      return drive(options, *make_fleet_fill(options));
   }
   return {};
 }

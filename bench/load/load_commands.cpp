@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "base/assert.hpp"
+#include "load/fleet_workloads.hpp"
 
 namespace whitewater::bench {
 namespace {
@@ -40,6 +41,17 @@ constexpr const char* grant_footer = "Over gRPC. The leases have the IDs 1 to N.
 constexpr const char* renew_footer =
     R"(Over gRPC. Run `grant` first. The renewals of a connection share one LeaseKeepAlive stream, on which --streams of them
 are under way. An answer with another lease or another TTL counts as missed.)";
+constexpr const char* scan_footer =
+    R"(Over gRPC. All pages are read at the revision of the first, as Kubernetes lists. Answers are counted in bytes, and not decoded,
+so the keys must exist and need --key-digits.)";
+constexpr const char* fleet_footer =
+    R"(Over gRPC, in an open loop. Run `fleet-fill` with the same --nodes first. For each node there are:
+  /registry/leases/   1 object of 500 bytes, updated every 10 s
+  /registry/minions/  1 object of 10 kB, updated every 300 s
+  /registry/pods/     9 objects of 10 kB, of which one is updated every 40 s
+  /registry/events/   a new object of 800 bytes every 40 s, with a lease of an hour
+The numbers in the keys have 8 digits. Writes are the transactions of `update`. Values compress as pods do. Three watchers of
+each kind ask for previous values, each on a connection of its own.)";
 
 template <class Value>
 CLI::Option* add_value(LoadLine& line, const char* name, Value& value, const char* type, const char* meaning) {
@@ -57,15 +69,20 @@ void add_protocol(LoadLine& line) {
 }
 
 // Of a load that lasts for a time.
+void add_duration(LoadLine& line) {
+  LoadOptions& options = line.options;
+  add_value(line, "--seconds", options.seconds, "S", "measured time")->check(CLI::Range(0.1, load_seconds_max));
+  add_value(line, "--warmup", options.warmup_seconds, "S", "time before it, not counted")
+      ->check(CLI::Range(0.0, 3600.0));
+}
+
 void add_pace(LoadLine& line) {
   LoadOptions& options = line.options;
   line.command
       ->add_option("--rate", options.rate, "requests/s over all connections (open loop); without it, a closed loop")
       ->check(CLI::Range(0.001, 1e6))
       ->type_name("R");
-  add_value(line, "--seconds", options.seconds, "S", "measured time")->check(CLI::Range(0.1, load_seconds_max));
-  add_value(line, "--warmup", options.warmup_seconds, "S", "time before it, not counted")
-      ->check(CLI::Range(0.0, 3600.0));
+  add_duration(line);
 }
 
 // A load that lasts until its work is done.
@@ -180,6 +197,38 @@ void define_renew(LoadLine& line) {
   line.command->footer(renew_footer);
 }
 
+void define_scan(LoadLine& line) {
+  make_finite(line);
+  add_keys(line, keys_max);
+  line.options.page_keys = 10'000;
+  add_value(line, "--page", line.options.page_keys, "N", "keys in each answer")
+      ->check(CLI::Range(std::uint64_t{1}, keys_max));
+  line.command->footer(scan_footer);
+}
+
+void add_nodes(LoadLine& line) {
+  add_value(line, "--nodes", line.options.nodes, "N", "nodes of the Kubernetes cluster")
+      ->check(CLI::Range(std::uint64_t{1}, fleet_nodes_max));
+}
+
+void define_fleet(LoadLine& line) {
+  add_nodes(line);
+  add_duration(line);
+  line.options.compacts_once = true;
+  line.command
+      ->add_option("--compact-after", line.options.compaction_seconds,
+                   "after this time, remove the history from before the load, in a physical compaction")
+      ->check(CLI::Range(0.01, load_seconds_max))
+      ->type_name("S");
+  line.command->footer(fleet_footer);
+}
+
+void define_fleet_fill(LoadLine& line) {
+  make_finite(line);
+  add_nodes(line);
+  line.command->footer("Over gRPC, with one transaction for each object. Exit codes are those of `fill`.");
+}
+
 }  // namespace
 
 void add_endpoints(CLI::App& app, std::vector<std::string>& endpoints) {
@@ -198,6 +247,9 @@ LoadCommands::LoadCommands(CLI::App& app) {
   define_fill(add(app, Operation::fill, "fill", "Writes each key once, in random order."));
   define_grant(add(app, Operation::grant, "grant", "Grants leases."));
   define_renew(add(app, Operation::renew, "renew", "Renews random leases for a while."));
+  define_scan(add(app, Operation::scan, "scan", "Reads all keys once, in pages."));
+  define_fleet(add(app, Operation::fleet, "fleet", "Writes and watches for a while as a Kubernetes cluster does."));
+  define_fleet_fill(add(app, Operation::fleet_fill, "fleet-fill", "Creates the objects of that cluster."));
 }
 
 // With the options that all loads have.
@@ -209,7 +261,12 @@ LoadLine& LoadCommands::add(CLI::App& app, Operation operation, const char* name
   options.value_bytes = 0;
   line.command = app.add_subcommand(name, text);
   add_endpoints(*line.command, options.endpoints);
-  line.command->add_flag("--tls", options.uses_tls, "encrypt, and accept any certificate");
+  line.command->add_flag("--tls", line.uses_tls, "encrypt, and accept any certificate");
+  CLI::Option* certificate =
+      line.command->add_option("--cert", line.certificate_file, "encrypt, and show this certificate")
+          ->type_name("FILE");
+  certificate->needs(
+      line.command->add_option("--key", line.key_file, "its key")->type_name("FILE")->needs(certificate));
   add_value(line, "--connections", options.connections, "N", "connections that carry requests")
       ->check(CLI::Range(1, 10'000));
   add_value(line, "--streams", options.streams, "N", "requests under way on each of them; more than one needs gRPC")
@@ -240,7 +297,12 @@ LoadLine LoadCommands::parsed_line() const {
   if (options.streams * options.connections > under_way_max) {
     throw std::runtime_error("--streams: more than " + std::to_string(under_way_max) + " on all connections");
   }
-  return *line;
+  LoadLine parsed = *line;
+  if (parsed.uses_tls || !parsed.certificate_file.empty()) {
+    parsed.options.tls = make_tls_context(parsed.certificate_file, parsed.key_file);
+  }
+  if (options.operation == Operation::fleet) add_fleet_load(parsed.options);
+  return parsed;
 }
 
 }  // namespace whitewater::bench

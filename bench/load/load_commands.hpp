@@ -14,6 +14,9 @@ namespace whitewater::bench {
 struct LoadLine {
   LoadOptions options;
   std::uint64_t timeout_ms = 3000;
+  bool uses_tls = false;
+  std::string certificate_file;
+  std::string key_file;
   std::string json;
   bool is_quiet = false;
   CLI::App* command = nullptr;

@@ -12,15 +12,30 @@
 
 #include "base/time.hpp"
 #include "load/statistics.hpp"
+#include "load/tls.hpp"
 
 namespace whitewater::bench {
 
 enum class Protocol : std::uint8_t { json, grpc };
-// Those from `list` on need gRPC. `fill` and `grant` end when their work is done.
-enum class Operation : std::uint8_t { put, range, serializable_range, list, update, fill, grant, renew };
+// Those from `list` on need gRPC. `fill`, `grant`, `scan` and `fleet_fill` end when their work is done.
+enum class Operation : std::uint8_t {
+  put,
+  range,
+  serializable_range,
+  list,
+  update,
+  fill,
+  grant,
+  renew,
+  scan,
+  fleet,
+  fleet_fill
+};
 
 struct WatchOptions {
   std::size_t watchers = 0;  // of the key prefix, each on a stream of its own
+  // If there are any, the watchers take these prefixes in turn, instead of the key prefix.
+  std::vector<std::string> prefixes{};
   std::size_t connections = 10;
   bool wants_previous = false;  // prev_kv
   // A closed loop pauses while so many of its writes have not reached every watcher. Without this bound a server could
@@ -31,7 +46,7 @@ struct WatchOptions {
 struct LoadOptions {
   Operation operation = Operation::put;
   Protocol protocol = Protocol::json;
-  bool uses_tls = false;
+  TlsContext tls;                      // null for plain text
   std::vector<std::string> endpoints;  // "host:port"; connections go to all of their addresses in turn
   std::size_t connections = 16;
   std::size_t streams = 1;  // requests under way on each connection; more than one needs gRPC
@@ -43,12 +58,14 @@ struct LoadOptions {
   std::uint64_t keys = 10'000;  // drawn at random
   std::string key_prefix = "load/";
   std::size_t key_digits = 0;   // the number in a key is padded with zeros to so many
-  std::uint64_t page_keys = 0;  // list: so many from a random key on; 0: the whole prefix
+  std::uint64_t page_keys = 0;  // list: so many from a random key on; 0: the whole prefix. scan: of each page
   bool is_keys_only = false;    // list
+  std::uint64_t nodes = 1000;   // of the Kubernetes cluster that `fleet` imitates
   std::uint64_t leases = 10'000;
   std::int64_t lease_ttl_seconds = 3600;
   WatchOptions watch;
   double compaction_seconds = 0;              // between compactions; 0: none
+  bool compacts_once = false;                 // physically, after that time, and up to the load's first write
   base::Duration timeout = base::seconds(3);  // of one request, from its sending
   std::uint64_t seed = 1;
   std::string record_path;         // every key is written once, and what is acknowledged is kept there

@@ -40,6 +40,12 @@ Words words_of(Operation operation) {
       return {"grant", "grants"};
     case Operation::renew:
       return {"renew", "renewals"};
+    case Operation::scan:
+      return {"scan", "pages"};
+    case Operation::fleet:
+      return {"fleet", "writes"};
+    case Operation::fleet_fill:
+      return {"fleet-fill", "objects"};
   }
   return {"", ""};
 }

@@ -59,18 +59,22 @@ void append_range(std::string& out, const RangeQuery& query) {
   append_field(out, 1, query.key);
   if (!query.end.empty()) append_field(out, 2, query.end);
   append_field(out, 3, static_cast<std::int64_t>(query.limit));
+  append_field(out, 4, query.revision);
   append_field(out, 7, query.is_serializable ? 1 : 0);
   append_field(out, 8, query.is_keys_only ? 1 : 0);
 }
 
-void append_txn_put(std::string& out, std::string_view key, std::string_view value) {
-  const std::size_t put_bytes = field_bytes(key.size()) + field_bytes(value.size());
+void append_txn_put(std::string& out, std::string_view key, std::string_view value, std::int64_t lease) {
+  const std::size_t lease_bytes = lease == 0 ? 0 : 1 + base::varint_bytes(static_cast<std::uint64_t>(lease));
+  const std::size_t put_bytes = field_bytes(key.size()) + field_bytes(value.size()) + lease_bytes;
   append_length(out, 2, field_bytes(put_bytes));  // success
   append_length(out, 2, put_bytes);               // request_put
   append_put(out, Protocol::grpc, key, value);
+  append_field(out, 3, lease);
 }
 
-void append_update(std::string& out, std::string_view key, std::int64_t mod_revision, std::string_view value) {
+void append_update(std::string& out, std::string_view key, std::int64_t mod_revision, std::string_view value,
+                   std::int64_t lease) {
   constexpr std::int64_t target_mod = 2;
   constexpr std::size_t target_bytes = 2;
   const auto revision = static_cast<std::uint64_t>(mod_revision);
@@ -80,13 +84,16 @@ void append_update(std::string& out, std::string_view key, std::int64_t mod_revi
   append_field(out, 3, key);
   base::append_tag(out, 6, base::WireType::varint);  // mod_revision is in a oneof, so a zero is written too
   base::append_varint(out, revision);
-  append_txn_put(out, key, value);
+  append_txn_put(out, key, value, lease);
   append_length(out, 3, field_bytes(key_bytes));  // failure
   append_length(out, 1, key_bytes);               // request_range
   append_range(out, {.key = key});
 }
 
-void append_compaction(std::string& out, std::int64_t revision) { append_field(out, 1, revision); }
+void append_compaction(std::string& out, std::int64_t revision, bool is_physical) {
+  append_field(out, 1, revision);
+  append_field(out, 2, is_physical ? 1 : 0);
+}
 
 void append_grant(std::string& out, std::int64_t lease, std::int64_t ttl_seconds) {
   append_field(out, 1, ttl_seconds);

@@ -15,6 +15,7 @@ struct RangeQuery {
   std::string_view key{};
   std::string_view end{};  // empty: one key
   std::uint64_t limit = 0;
+  std::int64_t revision = 0;  // 0: the newest
   bool is_keys_only = false;
   bool is_serializable = false;
 };
@@ -27,10 +28,11 @@ void append_put(std::string& out, Protocol protocol, std::string_view key, std::
 void append_get(std::string& out, Protocol protocol, std::string_view key, bool is_serializable);
 void append_range(std::string& out, const RangeQuery& query);
 // A transaction of one put. Several of these in a row are one transaction of all their puts.
-void append_txn_put(std::string& out, std::string_view key, std::string_view value);
+void append_txn_put(std::string& out, std::string_view key, std::string_view value, std::int64_t lease = 0);
 // Kubernetes' update: put if the key was last changed at `mod_revision` (0: it does not exist), else get.
-void append_update(std::string& out, std::string_view key, std::int64_t mod_revision, std::string_view value);
-void append_compaction(std::string& out, std::int64_t revision);
+void append_update(std::string& out, std::string_view key, std::int64_t mod_revision, std::string_view value,
+                   std::int64_t lease = 0);
+void append_compaction(std::string& out, std::int64_t revision, bool is_physical);
 void append_grant(std::string& out, std::int64_t lease, std::int64_t ttl_seconds);
 void append_renewal(std::string& out, std::int64_t lease);
 void append_watch(std::string& out, const std::string& prefix, bool wants_previous);

@@ -2,17 +2,28 @@
 
 #include <openssl/ssl.h>
 
-namespace whitewater::bench {
-namespace {
+#include <array>
+#include <stdexcept>
 
-SSL_CTX* client_context() {
-  static SSL_CTX* const context = SSL_CTX_new(TLS_client_method());
+namespace whitewater::bench {
+
+TlsContext make_tls_context(const std::string& certificate_file, const std::string& key_file) {
+  TlsContext context(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
+  // This is the order in which Go, and so etcd's own client, offers the ciphers.
+  SSL_CTX_set_ciphersuites(context.get(), "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
+  if (certificate_file.empty() && key_file.empty()) return context;
+  if (SSL_CTX_use_certificate_chain_file(context.get(), certificate_file.c_str()) != 1) {
+    throw std::runtime_error("--cert " + certificate_file + ": cannot read a certificate in PEM format");
+  }
+  if (SSL_CTX_use_PrivateKey_file(context.get(), key_file.c_str(), SSL_FILETYPE_PEM) != 1) {
+    throw std::runtime_error("--key " + key_file + ": cannot read the certificate's key in PEM format");
+  }
   return context;
 }
 
-}  // namespace
-
-Tls::Tls() : ssl_(SSL_new(client_context()), SSL_free) {
+Tls::Tls(const TlsContext& context, bool asks_for_http2) : ssl_(SSL_new(context.get()), SSL_free) {
+  constexpr std::array<unsigned char, 3> http2{2, 'h', '2'};
+  if (asks_for_http2) SSL_set_alpn_protos(ssl_.get(), http2.data(), http2.size());
   SSL_set_bio(ssl_.get(), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
   SSL_set_mode(ssl_.get(), SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   SSL_set_connect_state(ssl_.get());

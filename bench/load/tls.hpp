@@ -10,9 +10,15 @@
 
 namespace whitewater::bench {
 
+using TlsContext = std::shared_ptr<SSL_CTX>;
+
+// The connections show this certificate to the server, unless both names are empty. Throws std::runtime_error.
+[[nodiscard]] TlsContext make_tls_context(const std::string& certificate_file, const std::string& key_file);
+
 class Tls {
  public:
-  Tls();
+  // etcd serves gRPC only to a client that asks for HTTP/2 in the handshake.
+  Tls(const TlsContext& context, bool asks_for_http2);
 
   // Encrypts what `out` holds from `from` on. Before the handshake is over, that waits here.
   void seal(std::string& out, std::size_t from);

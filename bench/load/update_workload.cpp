@@ -43,10 +43,10 @@ Verdict RevisionListing::on_acknowledged(std::uint64_t /*ticket*/, std::string_v
   return {};
 }
 
-Updates::Updates(const LoadOptions& options, std::vector<std::int64_t> revisions)
+Updates::Updates(const LoadOptions& options, std::vector<std::int64_t> revisions, RandomValues values)
     : keys_(options),
       rng_(options.seed),
-      values_(options.value_bytes, rng_.next()),
+      values_(std::move(values)),
       revisions_(std::move(revisions)),
       idle_(options.keys) {
   WW_ASSERT(revisions_.size() == options.keys);

@@ -39,7 +39,7 @@ class RevisionListing final : public Workload {
 // update whose outcome was unknown. The ticket is the key's index.
 class Updates final : public Workload {
  public:
-  Updates(const LoadOptions& options, std::vector<std::int64_t> revisions);
+  Updates(const LoadOptions& options, std::vector<std::int64_t> revisions, RandomValues values);
 
   [[nodiscard]] Method method() const override { return {"/etcdserverpb.KV/Txn"}; }
   std::uint64_t ask(std::string& body) override;
@@ -52,7 +52,7 @@ class Updates final : public Workload {
 
   KeySpace keys_;
   base::Rng rng_;
-  HexValues values_;
+  RandomValues values_;
   std::vector<std::int64_t> revisions_;
   std::vector<std::uint32_t> idle_;  // the keys without an update under way, in no order
 };

@@ -17,7 +17,7 @@ class Watchers::Group final : public Exchange::Listener {
         connection_(epoll, event_mark | index,
                     {.method = {"/etcdserverpb.Watch/Watch", Method::Kind::subscription}, .slots = count}, *this) {}
 
-  void open(const Address& address) { react(connection_.connect(address, owner_.uses_tls_)); }
+  void open(const Address& address) { react(connection_.connect(address, owner_.tls_)); }
   void on_event(std::uint32_t events) { react(connection_.on_event(events)); }
 
   void on_answer(std::size_t slot, const Answer& answer) override {
@@ -28,7 +28,9 @@ class Watchers::Group final : public Exchange::Listener {
  private:
   void react(Connection::Event event) {
     if (event == Connection::Event::connected) {
-      for (std::size_t slot = 0; slot < count_; ++slot) connection_.ask(slot, owner_.request_);
+      for (std::size_t slot = 0; slot < count_; ++slot) {
+        connection_.ask(slot, owner_.requests_[owner_.ledger_.prefix_of(first_ + slot)]);
+      }
     }
     if (connection_.state() == Connection::State::open) event = connection_.flush();
     if (event != Connection::Event::none) owner_.ledger_.on_error(connection_.describe_error());
@@ -41,8 +43,11 @@ class Watchers::Group final : public Exchange::Listener {
 };
 
 Watchers::Watchers(const LoadOptions& options, int epoll)
-    : uses_tls_(options.uses_tls), ledger_(options.watch.watchers) {
-  append_watch(request_, options.key_prefix, options.watch.wants_previous);
+    : tls_(options.tls), ledger_(options.watch.watchers, std::max<std::size_t>(1, options.watch.prefixes.size())) {
+  const bool has_prefixes = !options.watch.prefixes.empty();
+  for (const std::string& prefix : has_prefixes ? options.watch.prefixes : std::vector{options.key_prefix}) {
+    append_watch(requests_.emplace_back(), prefix, options.watch.wants_previous);
+  }
   const std::size_t all = options.watch.watchers;
   const std::size_t connections = std::min(all, options.watch.connections);
   for (std::size_t i = 0; i < connections; ++i) {

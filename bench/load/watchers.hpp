@@ -29,9 +29,9 @@ class Watchers {
  private:
   class Group;
 
-  bool uses_tls_;
+  TlsContext tls_;
   EventLedger ledger_;
-  std::string request_;
+  std::vector<std::string> requests_;  // one for each prefix
   std::vector<std::unique_ptr<Group>> groups_;
 };
 

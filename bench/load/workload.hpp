@@ -17,6 +17,7 @@ struct Verdict {
   // It is not the answer that was hoped for: a read found no key, a comparison failed, a lease has another TTL.
   bool is_missed = false;
   std::int64_t written_revision = 0;  // of a put or an update that has changed its key
+  std::size_t watched_prefix = 0;     // which of WatchOptions::prefixes that key has
 };
 
 class Workload {

@@ -8,6 +8,7 @@ import itertools
 import json
 import os
 import pathlib
+import ssl
 import subprocess
 import sys
 import tempfile
@@ -100,6 +101,8 @@ class Cluster(contextlib.ExitStack):
         self.processes: dict[int, subprocess.Popen[bytes]] = {}  # those that are meant to run
         self.loads: list[str] = []  # the commands of whitewater-load so far
         self.parts: dict[str, Any] = {}  # what the setup has prepared for the steps
+        self.client_tls: ssl.SSLContext | None = None  # if the members demand a certificate
+        self.load_flags: list[str] = []  # what whitewater-load then needs
         self._leader = 0
 
     def __exit__(self, *details: Any) -> Literal[False]:
@@ -152,6 +155,8 @@ class Cluster(contextlib.ExitStack):
             process.wait()
 
     def connect(self, member: int, seconds_max: float = 60) -> contextlib.closing[http.client.HTTPConnection]:
+        if self.client_tls:
+            return contextlib.closing(http.client.HTTPSConnection(self.address(member), timeout=seconds_max, context=self.client_tls))
         return contextlib.closing(http.client.HTTPConnection(self.address(member), timeout=seconds_max))
 
     def ask(self, member: int, path: str, message: Mapping[str, object] | None = None) -> str:

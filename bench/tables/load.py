@@ -27,7 +27,7 @@ def command_line(cluster: Cluster, command: str, members: Sequence[int] = (), ti
     # A slow answer is a figure, not an error. Clusters that get the same loads get the same seeds.
     endpoints = ",".join(cluster.address(member) for member in members or [cluster.leader()])
     return [str(cluster.options.tools / "whitewater-load"), *command.format_map(vars(cluster.options)).split(), "--timeout-ms", str(timeout_ms),
-            "--seed", str(len(cluster.loads)), "--endpoints", endpoints, "--json", "-", "--quiet"]
+            "--seed", str(len(cluster.loads)), "--endpoints", endpoints, *cluster.load_flags, "--json", "-", "--quiet"]
 
 
 def fill(cluster: Cluster, command: str) -> None:

@@ -11,7 +11,9 @@ VERDICTS = {"aim": "aim met", "must": "must met", "missed": "**missed**", "gain"
 CPU_COLUMNS = {"members_us": "3 members", "main_us": "leader's main thread", "network_us": "its network threads",
                "other_us": "its other threads", "followers_us": "2 followers", "generator_us": "load generator"}
 # The lines of the README's table, by the rows that fill them.
-HEADLINES = {"put, 64 x 1": "Puts a second, on 64 connections", "linearizable read, 64 x 1": "Linearizable reads a second, on 64 connections",
+HEADLINES = {"most nodes": "Kubernetes nodes, with a p99 within 100 ms", "3,000 nodes: p99, ms": "A write of 3,000 nodes, p99, ms",
+             "3,000 nodes: a replaced member serves, s": "Replacing a member under that load, s",
+             "put, 64 x 1": "Puts a second, on 64 connections", "linearizable read, 64 x 1": "Linearizable reads a second, on 64 connections",
              "put, p99, ms": "One client's put, p99, ms", "no write after kill -9 of the leader, ms": "No write after `kill -9` of the leader, ms",
              "start of all members to the first read, s": "Start with a million keys, s",
              "a member's resident memory, MiB": "A member's memory with a million keys, MiB"}
@@ -55,7 +57,7 @@ def targets_table(topic: Topic, results: Sequence[Result]) -> str:
     head, lines = comparison(results)
     for line, result in zip(lines, results):
         row = result.row
-        bound = ("figure " if row.is_absolute else "") + ("≥" if row.figure == PER_SECOND else "≤")
+        bound = ("figure " if row.is_absolute else "") + ("≥" if row.is_more_better else "≤")
         line += ["" if target is None else f"{bound} {target:g}" for target in (row.must, row.aim)] + [VERDICTS.get(result.verdict(), "")]
     return table([topic.name, *head[1:], "must", "aim", "verdict"], lines)
 

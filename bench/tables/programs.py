@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from tables.clusters import BEFORE, ETCD, OURS, REPO, Options, System, say
 from tables.results import Row
 from tables.rounds import turns_of
-from tables.rows import internals
+from tables.rows import internals, large_cluster
 
 BUILD = REPO / "build" / "release"
 SERVER_TARGETS = ("whitewater", "whitewater-epoll")
@@ -54,9 +54,10 @@ def earlier_server(name: str) -> pathlib.Path:
 
 def provide(rows: Sequence[Row], options: Options) -> None:
     """Sets options.systems and options.tools."""
-    has_server = any(row.setup.members for row in rows)
+    has_server = any(row is not internals.LOG_APPEND for row in rows)
     tools = [name for name, is_needed in (("whitewater-load", has_server), ("write_floor", internals.SINGLE_PUT in rows and not options.before),
-                                          ("bench_log", internals.LOG_APPEND in rows)) if is_needed]
+                                          ("bench_log", internals.LOG_APPEND in rows),
+                                          ("slow_disk", any(row.step is large_cluster.COLD for row in rows))) if is_needed]
     options.systems = {}
     if options.before:
         options.systems[BEFORE] = System(BEFORE, earlier_server(options.before), tuple(shlex.split(" ".join(options.before_flag))))

@@ -8,7 +8,7 @@ from typing import Any
 
 from tables.clusters import BEFORE, ETCD, OURS, Cluster, Setup
 
-PER_SECOND = "per_second"  # the only figure of which more is better
+PER_SECOND, NODES = "per_second", "nodes"  # the only figures of which more is better
 CONFIDENCE = 0.99  # high, because one run judges dozens of rows
 ROUNDS_MIN = math.ceil(math.log2(2 / (1 - CONFIDENCE)))  # fewer rounds all favour one side too often by chance
 # IDs and revisions in an answer take more or fewer bytes from one cluster to another.
@@ -47,6 +47,10 @@ class Row:
     aim: float | None = None
     peer: Peer | None = Peer(ETCD)
     is_absolute: bool = False  # the targets bound the figure, not its ratio to the peer's
+
+    @property
+    def is_more_better(self) -> bool:
+        return self.figure in (PER_SECOND, NODES)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -89,13 +93,13 @@ class Result:
         if self.troubles() or not self.values(OURS):
             return "ERRORS"
         if self.peer == BEFORE:
-            return change_of(self.ratios(), is_more_better=row.figure == PER_SECOND)
+            return change_of(self.ratios(), is_more_better=row.is_more_better)
         values = self.values(OURS) if row.is_absolute or not row.peer else self.ratios()
         if (row.must is None and row.aim is None) or not values:
             return ""
         value = statistics.median(values)
         for name, target in (("aim", row.aim), ("must", row.must)):
-            if target is not None and (value >= target if row.figure == PER_SECOND else value <= target):
+            if target is not None and (value >= target if row.is_more_better else value <= target):
                 return name
         return "" if row.must is None else "missed"
 

@@ -61,3 +61,16 @@ TEST_CASE("the ledger knows when all watches are created, and why one was cancel
   CHECK(ledger.are_all_created());
   CHECK_THAT(ledger.error(), contains_text("no room"));
 }
+
+TEST_CASE("with several prefixes a watcher is owed only the writes below its own") {
+  EventLedger ledger(4, 2);
+  ledger.on_written(5, 0);
+  ledger.on_written(6, 1);
+  ledger.on_written(7, 1);
+  for (const std::size_t watcher : {0U, 2U}) ledger.on_response(watcher, response_with({5}));
+  ledger.on_response(1, response_with({6, 7}));
+  ledger.on_response(3, response_with({6}));
+  CHECK(ledger.lag() == 1);
+  CHECK(ledger.result().missing == 1);
+  CHECK(ledger.result().wrong_watchers == 0);
+}

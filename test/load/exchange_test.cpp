@@ -63,7 +63,7 @@ TEST_CASE("a long answer needs no window update, and is counted where it would b
   talk.exchange->ask(0, "list");
   talk.server.answer(talk.send().at(0).stream, std::string(2'200'000, 'v'));
   CHECK(talk.receive() == is_counted);
-  CHECK(talk.heard == (is_counted ? Heard{"0: "} : Heard{}));
+  CHECK(talk.heard == (is_counted ? Heard{"0: " + std::string(59, 'v')} : Heard{}));
   CHECK(talk.heard_bytes == (is_counted ? 2'200'000 : 0));
 }
 

@@ -1,9 +1,12 @@
 // The workloads without a server. Protobuf's generated classes read what they ask, and write their answers.
+#include <lz4.h>
+
 #include <algorithm>
 #include <set>
 
 #include "api/proto/rpc.pb.h"
 #include "catch.hpp"
+#include "load/fleet_workloads.hpp"
 #include "load/key_workloads.hpp"
 #include "load/lease_workloads.hpp"
 #include "load/requests.hpp"
@@ -110,7 +113,7 @@ TEST_CASE("the revisions are listed page by page, and foreign keys are passed ov
 }
 
 TEST_CASE("an update compares with the revision of the last answer, and is alone on its key") {
-  Updates updates(options_with_keys(1), {0});
+  Updates updates(options_with_keys(1), {0}, RandomValues::hexadecimal(200, 1));
   const auto first = next_of<etcdserverpb::TxnRequest>(updates).second;
   CHECK(first.compare(0).target() == etcdserverpb::Compare::MOD);
   CHECK(first.compare(0).key() == "k/001");
@@ -168,4 +171,63 @@ TEST_CASE("a watch covers the prefix") {
   CHECK(request.create_request().key() == "k/");
   CHECK(request.create_request().range_end() == "k0");
   CHECK(request.create_request().prev_kv());
+}
+
+TEST_CASE("a scan reads page after page at the revision of the first, and repeats what has failed") {
+  LoadOptions options = options_with_keys(250);
+  options.page_keys = 100;
+  const auto scan = make_scan(options);
+  etcdserverpb::RangeResponse page;
+  std::string asked;
+  scan->on_error(next_of<etcdserverpb::RangeRequest>(*scan).first, "no leader");
+  for (std::int64_t revision = 40; !scan->is_done() && revision < 50; ++revision) {
+    const auto [ticket, range] = next_of<etcdserverpb::RangeRequest>(*scan);
+    CHECK_FALSE(scan->can_ask());
+    asked += range.key() + "@" + std::to_string(range.revision()) + " ";
+    page.mutable_header()->set_revision(revision);
+    scan->on_acknowledged(ticket, page.SerializeAsString());
+  }
+  CHECK(asked == "k/001@0 k/101@40 k/201@40 ");
+}
+
+TEST_CASE("a fleet's objects are created once, and its writes have the shares of their kinds") {
+  LoadOptions options;
+  options.nodes = 30;
+  const auto fill = make_fleet_fill(options);
+  std::set<std::string> created;
+  for (int i = 0; i < 330; ++i) created.insert(next_of<etcdserverpb::TxnRequest>(*fill).second.compare(0).key());
+  CHECK(created.size() == 330);
+  CHECK_FALSE(fill->can_ask());
+
+  add_fleet_load(options);
+  FleetWrites writes(options, 77, [](const LoadOptions& kind) { return std::vector<std::int64_t>(kind.keys, 5); });
+  etcdserverpb::TxnResponse done;
+  done.set_succeeded(true);
+  std::map<std::string, int> counts;
+  for (int i = 0; i < 15'330; ++i) {
+    const auto [ticket, txn] = next_of<etcdserverpb::TxnRequest>(writes);
+    const etcdserverpb::PutRequest& put = txn.success(0).request_put();
+    const std::string& prefix =
+        options.watch.prefixes.at(writes.on_acknowledged(ticket, done.SerializeAsString()).watched_prefix);
+    REQUIRE(put.key().starts_with(prefix));
+    REQUIRE(created.insert(put.key()).second == (prefix == "/registry/events/"));
+    REQUIRE(put.lease() == (prefix == "/registry/events/" ? 77 : 0));
+    ++counts[prefix];
+  }
+  CHECK(std::abs(counts["/registry/leases/"] - 10'000) < 300);
+  CHECK(std::abs(counts["/registry/minions/"] - 330) < 100);
+  CHECK(std::abs(counts["/registry/pods/"] - 2500) < 200);
+}
+
+TEST_CASE("values like pods shrink as pods do, also several together") {
+  RandomValues values = RandomValues::like_pods(10'000, 1);
+  for (const int count : {1, 25}) {
+    std::string text;
+    for (int i = 0; i < count; ++i) text += values.draw();
+    std::string compressed(text.size(), '\0');
+    const int size = static_cast<int>(text.size());
+    const double ratio = static_cast<double>(size) / LZ4_compress_default(text.data(), compressed.data(), size, size);
+    CHECK(ratio > 2.3);
+    CHECK(ratio < 2.9);
+  }
 }

@@ -1,6 +1,7 @@
 """The rows of ./dev bench, one topic in each file. docs/internals/benchmarks.md says how to add one."""
-from tables.rows import (backup, damage, disturbances, failover, floods, internals, latency, sickness, size, steady, store, throughput, tls, undo,
-                         zones)
+from tables.rows import (backup, damage, disturbances, failover, floods, internals, large_cluster, latency, sickness, size, steady, store,
+                         throughput, tls, undo, zones)
 
-TOPICS = (throughput.TOPIC, latency.TOPIC, steady.TOPIC, zones.TOPIC, failover.TOPIC, store.TOPIC, tls.TOPIC, disturbances.TOPIC,
-          floods.TOPIC, sickness.TOPIC, backup.TOPIC, undo.TOPIC, damage.TOPIC, size.TOPIC, internals.TOPIC)
+TOPICS = (large_cluster.TOPIC, throughput.TOPIC, latency.TOPIC, steady.TOPIC, zones.TOPIC, failover.TOPIC, store.TOPIC, tls.TOPIC,
+          disturbances.TOPIC, floods.TOPIC, sickness.TOPIC, backup.TOPIC, undo.TOPIC, damage.TOPIC, size.TOPIC,
+          large_cluster.EXTREMES, internals.TOPIC)

@@ -1,17 +1,14 @@
-"""Rows for those who work on Whitewater: the distance to what the machine allows, the replica's thread, and a large control plane."""
+"""Rows for those who work on Whitewater: the distance to what the machine allows, and the replica's thread."""
 import functools
 import json
 import statistics
 
 from tables import disk_floor
 from tables.clusters import Cluster, Failed, Setup, output_of
-from tables.load import FILL, JSON_PUT, ONE, PUT, READ, SMALL_DATA, WIDE, Load
+from tables.load import JSON_PUT, ONE, PUT, READ, SMALL_DATA, WIDE, Load
 from tables.results import PER_SECOND, Peer, Row, Run, Topic
 from tables.rows.throughput import LARGE_BYTES, LARGE_CONNECTIONS, LARGE_PUT, LARGE_STREAMS
-from tables.rows.tls import add_tls
 
-NODE_KEYS = "--key-prefix /registry/leases/kube-node-lease/node- --key-digits 6 --keys 100000"
-COMPACTION_PERIODS = 5  # in a run of the heartbeats; the first one ends without a compaction
 WITH_THREAD = Setup(SMALL_DATA, environment={"WHITEWATER_NETWORK_THREADS": "1"})
 
 
@@ -44,22 +41,9 @@ def on_network_thread(load: Load, cluster: Cluster) -> Run:
     return run
 
 
-def heartbeats(cluster: Cluster) -> Run:
-    seconds, rate = cluster.options.heartbeat_seconds, cluster.options.heartbeat_rate
-    run = Load(f"update {NODE_KEYS} --rate {rate} --connections 3 --streams 1000 --watchers 3 --watch-connections 3 --prev-kv --tls "
-               f"--compact-every {seconds / COMPACTION_PERIODS}", missed_share_max=0.001).run(cluster, seconds)
-    if not run.output["compactions"]["completed"]:
-        run.troubles.append("nothing was compacted")
-    return run
-
-
 SINGLE_PUT = Row("one client's put, p50 / the floor's, µs", Setup(SMALL_DATA), Load(f"{PUT} {ONE}"), "p50_us", 1.4, 1.15, Peer("floor", write_floor))
 LOG_APPEND = Row("log append, p50 / a blocking DSYNC write, µs", Setup(members=0), functools.partial(bench_log, "log_append/automatic"), "p50_us",
                  1.15, 1.05, Peer("floor", functools.partial(bench_log, "bare_write/blocking_dsync")))
-HEARTBEATS = Row("heartbeats of 100,000 nodes, p99, ms",
-                 Setup(f"{FILL} {NODE_KEYS} --value-bytes 500", prepare=add_tls, is_fresh=True,
-                       rounds=lambda options: int(options.heartbeat_rounds)),
-                 heartbeats, "p99_ms", 100, 30, peer=None)
 TOPIC = Topic("Internals", [
     SINGLE_PUT,
     Row("one client's put over HTTP/JSON, p50, µs", Setup(SMALL_DATA), Load(f"{JSON_PUT} {ONE}"), "p50_us", 0.45, 0.36),
@@ -69,5 +53,4 @@ TOPIC = Topic("Internals", [
         functools.partial(on_network_thread, Load(f"{READ} {WIDE}", answer_bytes_min=256)), "main_us", 3, 1, peer=None),
     Row("replica's thread with a network thread, µs of CPU for a put, 64 x 1", WITH_THREAD,
         functools.partial(on_network_thread, Load(f"{PUT} {WIDE}")), "main_us", 8, 4, peer=None),
-    HEARTBEATS,
 ])

@@ -29,4 +29,5 @@ TOPIC = Topic("TLS", [
     cost("between members: puts a second, 64 x 1", PER_SECOND, 0.95, WIDE),
     cost("clients too: one client's put, p50, µs", "p50_us", 1.10, ONE, "--tls"),
     cost("clients too: puts a second, 64 x 1", PER_SECOND, 0.85, WIDE, "--tls"),
+    cost("clients too: the members' CPU for such a put, µs", "members_us", 1.2, WIDE, "--tls"),
 ], """Connections stay open, so no handshake counts. The load generator encrypts on the same cores as the members.""")
