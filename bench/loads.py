@@ -54,6 +54,7 @@ def parse(words: list[str]) -> tuple[Options, list[Row]]:
     add("--before-flag", action="append", default=[], metavar="FLAG", help="the same for the members of --before")
     add("--tools", type=absolute, metavar="DIR", help="holds whitewater-load, write_floor and bench_log; without it they are built")
     add("--etcd", type=absolute, default=REPO / ".deps" / "etcd", metavar="PATH", help="where to find or build etcd, with etcdutl beside it")
+    add("--kine", type=absolute, metavar="PATH", help="kine, for its row; that also needs Debian's PostgreSQL")
     # Not /tmp: that may be a memory file system, where neither system waits for a disk.
     add("--data-dir", type=absolute, default=REPO / "build", metavar="DIR", help="where the clusters' folders are made (build)")
     add("--json", type=absolute, metavar="FILE", help="write everything measured to this file")
@@ -76,9 +77,10 @@ def parse(words: list[str]) -> tuple[Options, list[Row]]:
     except re.error as error:
         parser.error(f"--only: {error}")
     for row, is_left_out, reason in (*((row, not (options.only or options.record), "it takes 45 minutes; --only 'Large cluster' measures it")
-                                       for row in large_cluster.TOPIC.rows),
+                                       for row in (*large_cluster.TOPIC.rows, *large_cluster.DETAILS.rows)),
                                      *((row, options.before or not re.search("Cold|4 x the|20 min", options.only), "--only Cold measures it, as root")
                                        for row in large_cluster.EXTREMES.rows),
+                                     (large_cluster.KINE, options.before or not options.kine, "--kine names no program"),
                                      (internals.LOG_APPEND, options.before, "it runs no server, so --before has nothing to compare"),
                                      (disturbances.SLOW_DISK, os.geteuid() != 0, "only root can freeze a disk"),
                                      *((row, not (options.only or options.record), "it takes minutes and 10 GB; --only Damage measures it")

@@ -3,7 +3,6 @@ import dataclasses
 import json
 import os
 import pathlib
-import shutil
 import ssl
 import subprocess
 import time
@@ -131,7 +130,7 @@ class Fleet:
         """Whitewater replaces an empty member by itself. etcd is told to, as its manual says."""
         cluster = self.cluster
         cluster.stop(member)
-        shutil.rmtree(cluster.data_dir(member))
+        cluster.data_dir(member).rename(cluster.folder / "replaced")  # deleting it would load the disk that the others use
         if cluster.system.name == ETCD:
             leader = cluster.leader()
             cluster.ask(leader, "/v3/cluster/member/remove", {"ID": member_id})

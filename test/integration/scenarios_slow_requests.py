@@ -38,6 +38,7 @@ def top(context, member, *flags):
 
 
 def scenario_line_and_top(context):
+    """The followers stall during a write and a read. The leader's lines name the stage, and `top` shows both at another member."""
     with Cluster(context, environment=ENVIRONMENT) as cluster:
         cluster.start()
         leader = cluster.leader()

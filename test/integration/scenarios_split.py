@@ -30,6 +30,7 @@ def create_each(server, name):
 
 
 def scenario_kube_apiserver(context):
+    """Events and leases go to the second cluster and nothing else does, also after one of its members is killed."""
     server = ApiServer(pathlib.Path(context.folder), f"{NET}.250")
     with Cluster(context) as main, Cluster(context) as busy, server:
         clusters = {"main": main, "busy": busy}

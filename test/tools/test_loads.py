@@ -192,7 +192,8 @@ class Page(Case):
         self.assertRegex(page, r"\| put, 64 × 1 \| 3,0\d0 \| 1,0\d0 \| [23]\.\d\d \(2\.9\d to 3\.0\d\) \| 7.00 \| 7.00 \|")
         self.assertIn("1,000,000 keys", page)
         self.assertEqual([f"## {topic.name}\n" in page for topic in TOPICS],
-                         [topic.name not in ("Steady", "Zones", "Floods", "Sick members", "Undo", "Size", "Cold and long", "Internals")
+                         [topic.name not in ("Large cluster in detail", "Steady", "Zones", "Floods", "Sick members", "Undo", "Size", "Cold and long",
+                                             "Internals")
                           for topic in TOPICS])
         self.assertIn("| Whitewater | etcd 3.7.3 |", readme)
         self.assertEqual(len(re.findall(r"\| 3,0\d0 \| 1,0\d0 \|\n", readme)), len(markdown.HEADLINES))

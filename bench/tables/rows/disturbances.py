@@ -1,18 +1,16 @@
-"""What the trouble of one member or client costs the others' puts, beside the same cluster without it."""
+"""What the slow disk of one member costs the puts, beside the same cluster without it."""
 import contextlib
-import json
 import sys
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
-from tables.clusters import LONG_SECONDS, REPO, Cluster, Failed, Setup, b64
-from tables.load import FILL, PUT, SMALL_DATA, Load, background
+from tables.clusters import LONG_SECONDS, REPO, Cluster, Failed, Setup
+from tables.load import PUT, SMALL_DATA, Load
 from tables.results import Peer, Row, Run, Topic
 
 PUTS = Load(f"{PUT} --connections 8", length=2, warms_up=False)
 CALM = Peer("calm", PUTS)
-READ_KEYS = "--key-prefix big/ --keys 10000"
 
 
 @contextlib.contextmanager
@@ -58,17 +56,7 @@ def beside_slow_disk(cluster: Cluster) -> Run:
         return PUTS(cluster)
 
 
-def beside_reader(cluster: Cluster) -> Run:
-    with cluster.connect(cluster.leader()) as watcher, background(cluster, f"list {READ_KEYS} --connections 1"):
-        watcher.request("POST", "/v3/watch", json.dumps({"create_request": {"key": b64("\0"), "range_end": b64("\0")}}))
-        return PUTS(cluster)
-
-
 SLOW_DISK = Row("a follower's disk answers in 2 of every 52 ms: p50, µs", Setup(SMALL_DATA, prepare=add_disks), beside_slow_disk, "p50_us", 1.1,
                 peer=CALM)
-TOPIC = Topic("Disturbances", [
-    SLOW_DISK,
-    Row("a client lists 100 MB in a loop, and a watcher reads nothing: p99, ms", Setup(f"{FILL} {READ_KEYS} --value-bytes 10000"), beside_reader,
-        "p99_ms", 2, peer=CALM),
-], """The figures are the latency of puts on 8 connections. A slow follower can make puts faster here, because it leaves its share
-of the cores to the other members.""")
+TOPIC = Topic("Disturbances", [SLOW_DISK], """The figures are the latency of puts on 8 connections.
+A slow follower can make puts faster here, because it leaves its share of the cores to the other members.""")

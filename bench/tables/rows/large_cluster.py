@@ -4,6 +4,7 @@ import dataclasses
 import statistics
 from collections.abc import Callable, Iterator
 
+from tables import kine
 from tables.clusters import FAILURES, Cluster, Setup, await_quiet, few_rounds, say
 from tables.fleet import VALUE_BYTES_PER_NODE_AND_SECOND, Fleet, add_cold_disks, add_mutual_tls, written_bytes
 from tables.results import NODES, Peer, Row, Run, Topic
@@ -109,16 +110,20 @@ SMALL, MIDDLE, COLD = AtSize(1000), AtSize(3000), AtSize(COLD_NODES, with_cold_d
 WARM = Peer("warm", AtSize(COLD_NODES, with_little_memory))
 TOPIC = Topic("Large cluster", [
     Row("most nodes", ONCE, MostNodes(), NODES, 5),
-    Row("1,000 nodes: bytes to disk for a byte of values", REPEATED, SMALL, "disk", 1),
-    Row("1,000 nodes: a replaced member serves, s", REPEATED, SMALL, "replace_seconds", 1, 0.5),
     Row("3,000 nodes: p99, ms", REPEATED, MIDDLE, "calm_ms"),
     Row("3,000 nodes: p99 during a list, × calm", REPEATED, MIDDLE, "list_times", 2, 1.5, is_absolute=True),
     Row("3,000 nodes: p99 during a replacement, × calm", REPEATED, MIDDLE, "replace_times", 2, 1.5, is_absolute=True),
-    Row("3,000 nodes: the list, s", REPEATED, MIDDLE, "list_seconds"),
     Row("3,000 nodes: a replaced member serves, s", REPEATED, MIDDLE, "replace_seconds", 1, 0.5),
+], """[Kubernetes' load](large-clusters.md#the-load) runs calmly, beside a list of all pods, and while a follower is replaced. At the most nodes
+no write fails, and each p99 is within 100 ms.""")
+KINE = Row("most nodes of kine on PostgreSQL", ONCE, MostNodes(kine.two_phases), NODES, peer=None)
+DETAILS = Topic("Large cluster in detail", [
+    Row("1,000 nodes: bytes to disk for a byte of values", REPEATED, SMALL, "disk", 1),
+    Row("1,000 nodes: a replaced member serves, s", REPEATED, SMALL, "replace_seconds", 1, 0.5),
+    Row("3,000 nodes: the list, s", REPEATED, MIDDLE, "list_seconds"),
     Row("3,000 nodes: a member's CPU, millicores", REPEATED, MIDDLE, "millicores"),
-], """This is [the load of a Kubernetes cluster](large-clusters.md#the-load), with mutual TLS, in three phases of {phase_seconds:g} s: calm, a list of
-all pods, and a replaced follower. At the most nodes no write fails, and each phase's p99 is within 100 ms.""")
+    KINE,
+])
 EXTREMES = Topic("Cold and long", [
     *(Row(f"store of 4 x the memory: p99 {words}, ms", ONCE, COLD, f"{name}_ms", 2, peer=WARM)
       for name, words in zip(PHASES, ("when calm", "during a list", "during a replacement"))),

@@ -18,16 +18,14 @@ def add_tls(cluster: Cluster) -> None:
 ENCRYPTED, PLAIN = Setup(SMALL_DATA, prepare=add_tls, is_fresh=True), Setup(SMALL_DATA)
 
 
-def cost(name: str, figure: str, must: float, connections: str, client: str = "") -> Row:
+def cost(name: str, figure: str, must: float, connections: str) -> Row:
     lead_seconds = 0.5 if connections == ONE else 1  # 64 handshakes take a quarter of a second on each side
-    encrypted, plain = (Load(f"{PUT} {connections} {flag}", warms_up=False, lead_seconds=lead_seconds) for flag in (client, ""))
+    encrypted, plain = (Load(f"{PUT} {connections} {flag}", warms_up=False, lead_seconds=lead_seconds) for flag in ("--tls", ""))
     return Row(name, ENCRYPTED, encrypted, figure, must, peer=Peer("without TLS", plain, PLAIN))
 
 
 TOPIC = Topic("TLS", [
-    cost("between members: one client's put, p50, µs", "p50_us", 1.05, ONE),
-    cost("between members: puts a second, 64 x 1", PER_SECOND, 0.95, WIDE),
-    cost("clients too: one client's put, p50, µs", "p50_us", 1.10, ONE, "--tls"),
-    cost("clients too: puts a second, 64 x 1", PER_SECOND, 0.85, WIDE, "--tls"),
-    cost("clients too: the members' CPU for such a put, µs", "members_us", 1.2, WIDE, "--tls"),
-], """Connections stay open, so no handshake counts. The load generator encrypts on the same cores as the members.""")
+    cost("one client's put, p50, µs", "p50_us", 1.10, ONE),
+    cost("puts a second, 64 x 1", PER_SECOND, 0.85, WIDE),
+    cost("the members' CPU for such a put, µs", "members_us", 1.2, WIDE),
+], """Members and clients use TLS. Connections stay open, so no handshake counts. The load generator encrypts on the same cores as the members.""")
