@@ -96,7 +96,7 @@ ONLY_HEADERS = {
 # gateway reaches only these headers, however many others lie between.
 BEHIND_BOUNDARY = re.compile(r"(core|kv|log|replica|service|watch)/|status/(server_)?metrics\.hpp$")
 BOUNDARY = {"kv/auth_record.hpp", "kv/command_codec.hpp", "kv/record.hpp", "kv/types.hpp", "replica/stage_times.hpp",
-            "service/call/boundary.hpp", "service/call/call.hpp", "service/call/stream.hpp"}
+            "service/call/boundary.hpp", "service/call/call.hpp", "service/call/stages.hpp", "service/call/stream.hpp"}
 
 # What pure code must not see.
 IMPURE = [

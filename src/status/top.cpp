@@ -94,7 +94,7 @@ void fields(Fields& io, Top& top) {
   io("missing", top.missing);
   io("prefixes", top.keys);
   io.sparse("obstacle", top.obstacle);
-  io("slow_requests", top.slow_requests);
+  if (io.is_reading() || !top.slow_requests.empty()) io("slow_requests", top.slow_requests);
 }
 
 std::string encode_top(const Top& top) { return to_json(top) + '\n'; }

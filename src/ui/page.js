@@ -272,9 +272,9 @@ function showClients() {
 }
 
 function showSlowRequests() {
-  if (!usage?.slow_requests) return fill('slow-requests', h('p.note', 'This member has not told them.'));
+  if (!usage) return fill('slow-requests', h('p.note', 'This member has not told them.'));
   const time = us => `${number(us / 1000)} ms`;
-  const rows = usage.slow_requests.map(request => [
+  const rows = (usage.slow_requests ?? []).map(request => [
     [h('strong', request.method.split('/').pop()), request.key && h('code', request.key), request.outcome !== 'OK' && h('span.note', request.outcome)],
     time(request.total_us), request.stages.filter(({us}) => us * 20 >= request.total_us).map(({stage, us}) => `${stage} ${time(us)}`).join(', '),
     `${number(Math.round(request.age_ms / 1000))} s ago`, request.client || request.address || 'a local process', request.member,
