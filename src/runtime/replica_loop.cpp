@@ -178,7 +178,8 @@ std::uint64_t ReplicaLoop::log_budget_bytes() const {
 
 void ReplicaLoop::allow_log_overflow(const log::VolumeSpace& volume) {
   const log::LogPlanner& planner = log_.planner();
-  const bool is_wanted = volume.is_known() && is_log_pressed() && fsm_.replica().is_log_kept_for_follower();
+  const bool is_wanted =
+      serves_snapshots_ && volume.is_known() && is_log_pressed() && fsm_.replica().is_log_kept_for_follower();
   const replica::LogSpace space{.log_bytes = std::uint64_t{planner.slots()} * planner.segment_bytes(),
                                 .log_budget_bytes = log_budget_bytes(),
                                 .store_bytes = store().record_bytes(),

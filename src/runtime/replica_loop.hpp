@@ -125,6 +125,8 @@ class ReplicaLoop final : public service::ReplicaAccess {
   [[nodiscard]] std::vector<core::Acknowledged> acknowledged_by_all() { return fsm_.replica().acknowledged_by_all(); }
   void on_snapshot_started(base::NodeId peer, base::Index index) { fsm_.replica().on_snapshot_started(peer, index); }
   void on_snapshot_sent(base::NodeId peer, base::Index index);
+  // Whether some follower is receiving a snapshot, or catching up after one. Only then may the log exceed its budget.
+  void set_serves_snapshots(bool serves) { serves_snapshots_ = serves; }
   [[nodiscard]] bool has_ever_caught_up() const { return fsm_.catch_up().has_caught_up(); }  // in this run
   [[nodiscard]] std::uint64_t log_written_bytes() const { return log_.stats().written_bytes; }
   [[nodiscard]] std::uint64_t log_budget_bytes() const;
@@ -216,6 +218,7 @@ class ReplicaLoop final : public service::ReplicaAccess {
   base::Duration cpu_time_{0};  // of this thread until then
   base::Instant compaction_awaited_until_;
   net::Descriptor log_descriptor_;
+  bool serves_snapshots_ = false;
   net::Event log_pressed_;  // half of its budget is in use
   net::Event has_more_;     // the replica has work that waits for no input
   log::LogEvents log_events_;

@@ -160,10 +160,14 @@ bool SnapshotSender::is_catching_up(base::NodeId peer) const {
 net::Awaitable<void> SnapshotSender::serve_until_caught_up(base::NodeId peer) {
   // Removes the peer from followers_, however this coroutine ends.
   struct Leave {
-    std::map<base::NodeId, Follower>& followers;
+    SnapshotSender& sender;
     base::NodeId peer;
-    ~Leave() { followers.erase(peer); }
-  } leave{followers_, peer};
+    ~Leave() {
+      sender.followers_.erase(peer);
+      sender.member_.set_serves_snapshots(!sender.followers_.empty());
+    }
+  } leave{*this, peer};
+  member_.set_serves_snapshots(true);
   Follower& follower = followers_.at(peer);
   while (is_wanted(peer)) {
     follower.is_sent_to = true;

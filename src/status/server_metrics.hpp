@@ -17,21 +17,9 @@
 #include "repair/report.hpp"
 #include "status/activity.hpp"
 #include "status/metrics.hpp"
+#include "status/stage.hpp"
 
 namespace whitewater::status {
-
-// The stages of one write through a member. The server takes a timestamp at each; each is a label of one histogram.
-enum class Stage : std::uint8_t {
-  accept,     // first byte of the request to parsed
-  queue,      // parsed to handed to the core
-  log_write,  // handed to the log to durable here
-  replicate,  // sent to the first acknowledgement that completes a quorum
-  commit,     // handed to the core to committed
-  apply,      // committed to applied
-  reply,      // applied to the answer's last byte handed to the socket
-};
-inline constexpr std::size_t stage_count = 7;
-[[nodiscard]] std::string_view describe(Stage stage);
 
 // One RPC method, called by gRPC or by the gateway (etcd counts the gateway's calls as gRPC calls too).
 struct MethodMetrics {

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "service/call/call.hpp"
-#include "status/server_metrics.hpp"
+#include "status/stage.hpp"
 
 namespace whitewater::service {
 
