@@ -84,8 +84,11 @@ net::Awaitable<void> Peers::run_links(Links* links) {
 void Peers::close_left_links(base::Instant now, const std::set<base::NodeId>& connected) {
   for (auto it = links_.begin(); it != links_.end();) {
     auto& left_since = it->second->left_since;
-    if (left_since && connected.contains(it->first)) left_since = now;
-    if (!left_since || now - *left_since < left_link_keep) {
+    const bool is_connected_here = connected.contains(it->first);
+    if (left_since && is_connected_here) left_since = now;
+    // With TLS, each further dial would cost both sides a handshake on the replica's thread.
+    const bool is_replaced = it->second->is_address_taken && !is_connected_here;
+    if (!left_since || (now - *left_since < left_link_keep && !is_replaced)) {
       ++it;
       continue;
     }
@@ -201,6 +204,7 @@ void Peers::note_met(const net::PeerInfo& peer) {
   if (links == links_.end()) return;
   links->second->version = peer.version;
   links->second->is_unanswered = false;
+  links->second->is_address_taken = false;
 }
 
 void Peers::on_link_up(const net::PeerInfo& peer) {
@@ -233,6 +237,11 @@ void Peers::on_round_trip(base::NodeId peer, base::Duration duration) {
 
 void Peers::on_link_refused(base::NodeId peer, const net::Refusal& refusal) {
   sink_.warn("peer", "refused by the peer: " + refusal.text, {{"peer_id", base::to_hex(peer)}});
+  if (const auto links = links_.find(peer); links != links_.end()) {
+    const bool is_other_member =
+        refusal.reason == net::RefusalReason::wrong_receiver || refusal.reason == net::RefusalReason::self_connection;
+    links->second->is_address_taken = is_other_member && refusal.node != peer;
+  }
   const bool is_superseded =
       refusal.reason == net::RefusalReason::stale_incarnation || refusal.reason == net::RefusalReason::copied;
   if (is_superseded && superseded_) superseded_(refusal);

@@ -39,7 +39,8 @@ class Peers final : public MessageSender, public net::PeerLinkOwner {
   // answered over a link of its own.
   void answer(base::NodeId node, const std::string& address);
   // Ends the links to processes that the configuration does not name and that have not been connected to this member
-  // for `left_link_keep`. Call it from time to time. `connected`: the peers that are connected to this member `now`.
+  // for `left_link_keep`. It does not wait that long if another member answers at their address. Call it from time to time.
+  // `connected`: the peers that are connected to this member `now`.
   void close_left_links(base::Instant now, const std::set<base::NodeId>& connected);
   // A member has said where it can be dialled. That outweighs the configuration; of several runs the newest counts.
   void note_address(base::NodeId node, const std::string& address, base::Incarnation incarnation);
@@ -99,6 +100,7 @@ class Peers final : public MessageSender, public net::PeerLinkOwner {
     std::unique_ptr<net::PeerLink> control;
     std::uint16_t version = 0;                // of the newest connection to it or from it
     bool is_unanswered = false;               // a dial was, and no handshake has succeeded since
+    bool is_address_taken = false;            // another member has answered a dial, and this one has not been met since
     std::optional<Source> source;             // where it connected from last
     std::optional<base::Instant> left_since;  // in no configuration, and not connected to this member
   };

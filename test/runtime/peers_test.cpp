@@ -135,6 +135,30 @@ TEST_CASE("a process that no configuration names is answered while it is connect
   });
 }
 
+TEST_CASE("a member whose address another one has taken is dialled until it is removed, and no longer") {
+  run_on_reactor([](Executor executor) -> Awaitable<void> {
+    Fixture fixture(executor);
+    Receiver successor(executor, identity(33));
+    auto peer = hello_of(successor, "127.0.0.1");
+    peer.node = base::NodeId(22);
+    bool is_refused = false;
+    fixture.peers.on_no_handshake_call([&](base::NodeId) { is_refused = true; });
+    fixture.peers.set_configuration(configuration_with(peer));
+    CHECK(co_await eventually([&] { return is_refused; }));
+    fixture.peers.close_left_links(net::now(), {});
+    CHECK(fixture.peers.traffic().contains(peer.node));
+
+    fixture.peers.set_configuration(configuration_with(hello_of(successor, "127.0.0.1")));
+    // A process that is still connected has yet to learn of its removal.
+    fixture.peers.close_left_links(net::now(), {peer.node});
+    CHECK(fixture.peers.traffic().contains(peer.node));
+    fixture.peers.close_left_links(net::now(), {});
+    CHECK(!fixture.peers.traffic().contains(peer.node));
+    co_await fixture.stop();
+    co_await successor.stop();
+  });
+}
+
 TEST_CASE("strangers that say hello do not fill the address book") {
   run_on_reactor([](Executor executor) -> Awaitable<void> {
     Fixture fixture(executor);
