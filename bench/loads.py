@@ -45,7 +45,7 @@ def parse(words: list[str]) -> tuple[Options, list[Row]]:
     add("--rounds", type=int, metavar="N", help=f"(5; with --before 10, of which a verdict needs {ROUNDS_MIN})")
     add("--seconds", type=float, default=1.5, metavar="S", help="of one run; some rows take a multiple (1.5)")
     add("--phase-seconds", type=float, default=20, metavar="S", help="of each phase of the topic Large cluster (20)")
-    add("--long-nodes", type=int, default=20_000, metavar="N", help="of the run of 20 minutes (20000)")
+    add("--long-nodes", type=int, default=14_000, metavar="N", help="of the run of 20 minutes (14000)")
     add("--keys", type=int, default=1_000_000, metavar="N", help="of the topic Many keys (1000000)")
     add("--backup-keys", type=int, default=100_000, metavar="N", help="of the topic Backups, which needs 20 kB of free space for each (100000)")
     add("--size-scale", type=float, default=1, metavar="F", help="of the topics Large cluster, Size and Undo; 1 needs 55 GB (1)")
