@@ -62,7 +62,7 @@ fuzz_library(fuzz_options_code LINK CLI11::CLI11 SOURCES discovery/dns/resolv_co
   options/check_listeners options/limits options/load options/memory_budget options/retention options/source options/table)
 ww_compile_apart("${CMAKE_SOURCE_DIR}/src/options/memory_budget.cpp" "${CMAKE_SOURCE_DIR}/src/options/limits.cpp")
 fuzz_library(fuzz_status_code LINK ww_ui SOURCES status/damage_reports status/doctor status/door status/fields status/health
-  status/member_stats status/member_table status/quotas status/router status/standby status/top)
+  status/member_stats status/member_table status/quotas status/router status/slow_requests status/standby status/top)
 fuzz_library(fuzz_undo_code LINK PkgConfig::YAML_CPP SOURCES undo/difference undo/key_file undo/plan_file undo/point undo/selection
   undo/unified_diff)
 fuzz_library(fuzz_net_code ASIO LINK PkgConfig::LIBURING PkgConfig::NGHTTP2 ZLIB::ZLIB Threads::Threads SOURCES

@@ -9,6 +9,7 @@
 #include "status/fields.hpp"
 #include "status/member_table.hpp"
 #include "status/quotas.hpp"
+#include "status/slow_requests.hpp"
 #include "status/standby.hpp"
 #include "status/top.hpp"
 
@@ -20,6 +21,7 @@ void fuzz_one(std::string_view input) {
   check_round_trip(input, parse_reports, encode_reports);
   check_round_trip(input, parse_door, encode_door);
   check_round_trip(input, parse_top, encode_top);
+  check_round_trip(input, parse_slow_requests, encode_slow_requests);
   check_round_trip(input, parse_quota_change, encode_quota_change);
   check_round_trip(input, parse_order, encode_order);
   check_round_trip(input, parse_leader, encode_leader);
