@@ -1,4 +1,5 @@
 """The load of a large Kubernetes cluster, with mutual TLS on every link, in phases: calm, a list of all pods, and a replaced follower."""
+import base64
 import dataclasses
 import json
 import os
@@ -118,6 +119,12 @@ class Fleet:
             raise Failed(progress.read_text()[-400:].strip())
         output = json.loads(text)
         return Phase(output["latency_us"]["p99"] / 1000, troubles + troubles_of(output), seconds, output)
+
+    def delete_events(self) -> None:
+        """Their leases last longer than any run, so without this the data itself would grow."""
+        first, end = (base64.b64encode(key).decode() for key in (b"/registry/events/", b"/registry/events0"))
+        if not json.loads(self.cluster.ask(self.cluster.leader(), "/v3/kv/deleterange", {"key": first, "range_end": end})).get("deleted"):
+            raise Failed("the store has no events")
 
     def list_pods(self, member: int) -> None:
         pods = self.nodes * PODS_PER_NODE

@@ -99,6 +99,7 @@ def long_run(stand_in: Cluster) -> Run:
             disk_mib = sum(file.stat().st_size for file in cluster.data_dir(leader).rglob("*") if file.is_file()) / (1 << 20)
             samples.append({"p99": phase.p99_ms, "memory": cluster.memory_mib(leader, "RssAnon"), "disk": disk_mib})
             troubles += phase.troubles
+            fleet.delete_events()
             say(f"    phase {number}: p99 {phase.p99_ms:.1f} ms; the leader has {samples[-1]['memory']:.0f} MiB resident, {disk_mib:.0f} MiB on disk")
     return Run({name: statistics.median(one[name] for one in samples[-3:]) / statistics.median(one[name] for one in samples[2:5])
                 for name in samples[0]}, troubles, samples)
