@@ -172,9 +172,16 @@ class Network:
         """As dropped(), but for this percentage of the packets, which are drawn at random. It needs nftables."""
         return self._filtered(f"numgen random mod 10000 < {round(percent * 100)}", ways)
 
+    @contextlib.contextmanager
     def narrowed(self, largest_bytes, *ways):
         """As dropped(), but only for larger packets, as on a path whose MTU is too small and that sends no ICMP. It needs nftables."""
-        return self._filtered(f"meta length > {largest_bytes}", ways)
+        with contextlib.ExitStack() as stack:
+            # A virtual link passes many TCP segments on as one packet (GSO). The filter would drop that, however small the segments are.
+            for name in {self.names[source.ordinal] for source, _ in ways}:
+                ip("-n", name, "link", "set", "eth0", "gso_max_segs", "1")
+                stack.callback(ip, "-n", name, "link", "set", "eth0", "gso_max_segs", "65535")
+            stack.enter_context(self._filtered(f"meta length > {largest_bytes}", ways))
+            yield
 
     @contextlib.contextmanager
     def _filtered(self, condition, ways):

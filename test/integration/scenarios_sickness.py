@@ -242,7 +242,7 @@ def scenario_small_mtu_and_a_restart(context):
     with started(context) as (cluster, network, leader, (restarted, other)):
         with network.narrowed(1000, *ways_of(cluster, leader)), contextlib.closing(RawGrpc(leader)) as client:
             began = time.monotonic()
-            client.call("KV/Put", field(1, b"lost") + field(2, bytes(5000)))
+            client.call("KV/Put", field(1, b"lost") + field(2, bytes(1_000_000)))
             time.sleep(0.5)
             restarted.kill()
             restarted.start()
