@@ -47,7 +47,7 @@ net::Awaitable<void> Farewell::depart(bool is_for_good, base::Instant give_up) {
 net::Awaitable<bool> Farewell::say_goodbye(bool is_for_good, base::Duration limit) {
   const base::NodeId self = identity_.node();
   const core::Departure own{self, identity_.incarnation(), is_for_good};
-  membership_.on_departures({own});
+  membership_.on_own_departure(own);
   founding::Goodbye goodbye{self, {own}};
   for (const core::Departure& one : membership_.departures()) {
     const bool has_room = goodbye.departures.size() < core::configuration_members_max;

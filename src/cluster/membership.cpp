@@ -130,7 +130,12 @@ void Membership::on_peers(const discovery::PeerSet& peers) {
 }
 
 void Membership::on_departures(const std::vector<core::Departure>& departures) {
-  fsm_.on_departures(net::now(), departures);
+  fsm_.on_departures(net::now(), member_.node(), departures);
+  member_.set_leaving(fsm_.leaving());
+}
+
+void Membership::on_own_departure(const core::Departure& departure) {
+  fsm_.on_own_departure(net::now(), departure);
   member_.set_leaving(fsm_.leaving());
 }
 

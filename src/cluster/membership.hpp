@@ -50,6 +50,8 @@ class Membership {
   void on_replicas(discovery::Replicas replicas) { replicas_ = replicas; }
   // A member has said good-bye, and named others that it knows to be away.
   void on_departures(const std::vector<core::Departure>& departures);
+  // This member says good-bye.
+  void on_own_departure(const core::Departure& departure);
   // True once AutopilotFsm::may_leave() is; false when `limit` has passed or this member does not lead.
   net::Awaitable<bool> wait_until_may_leave(base::NodeId leaver, base::Duration limit);
   [[nodiscard]] std::vector<core::Departure> departures() const { return fsm_.autopilot().departures(); }

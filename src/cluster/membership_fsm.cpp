@@ -52,8 +52,18 @@ bool MembershipFsm::may_join(const founding::PeerInfo& peer, std::uint16_t proto
   return false;
 }
 
-void MembershipFsm::on_departures(base::Instant now, const std::vector<core::Departure>& departures) {
-  for (const core::Departure& departure : departures) autopilot_.on_departure(departure);
+void MembershipFsm::on_departures(base::Instant now, const core::Node& node,
+                                  const std::vector<core::Departure>& departures) {
+  for (const core::Departure& departure : departures) {
+    // Others may still pass on the good-bye of this member's earlier run. Nothing would ever clear that here, because a
+    // member has no handshake with itself.
+    if (departure.node != node.id()) autopilot_.on_departure(departure);
+  }
+  note_leaving(now);
+}
+
+void MembershipFsm::on_own_departure(base::Instant now, const core::Departure& departure) {
+  autopilot_.on_departure(departure);
   note_leaving(now);
 }
 

@@ -38,11 +38,13 @@ class MembershipFsm {
   [[nodiscard]] PeerAction on_peer_seen(base::Instant now, const core::Node& node, const founding::PeerInfo& peer,
                                         base::ClusterId cluster, std::uint16_t protocol_needed);
   // A member has said good-bye, and named others that it knows to be away.
-  void on_departures(base::Instant now, const std::vector<core::Departure>& departures);
+  void on_departures(base::Instant now, const core::Node& node, const std::vector<core::Departure>& departures);
+  // This member says good-bye.
+  void on_own_departure(base::Instant now, const core::Departure& departure);
   // What to propose now. Call it several times a second.
   [[nodiscard]] std::optional<AutopilotDecision> on_look(base::Instant now, const core::Node& node);
 
-  // Members that have said good-bye and are not back. The replica needs them after on_look() and on_departures().
+  // Members that have said good-bye and are not back. The replica needs them after on_look() and after each good-bye.
   [[nodiscard]] std::set<base::NodeId> leaving() const;
   // How long ago this member said good-bye, if it is not back; nothing for any other.
   [[nodiscard]] std::optional<base::Duration> stopped_for(base::Instant now, base::NodeId node) const;

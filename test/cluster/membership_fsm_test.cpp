@@ -78,7 +78,7 @@ TEST_CASE("a process at the address of a kept place is offered that place, and d
 TEST_CASE("a member counts as leaving from its good-bye until a later run of it is heard") {
   JoinerEnv env;
   const base::NodeId leaver(2);
-  env.fsm.on_departures(env.solo.now, {{leaver, base::Incarnation(1)}});
+  env.fsm.on_departures(env.solo.now, env.solo.node, {{leaver, base::Incarnation(1)}});
   CHECK(env.fsm.leaving() == std::set{leaver});
   CHECK(env.fsm.stopped_for(env.solo.now + base::seconds(3), leaver) == base::Duration(base::seconds(3)));
 
@@ -86,6 +86,17 @@ TEST_CASE("a member counts as leaving from its good-bye until a later run of it 
   CHECK_FALSE(env.proposes_join());
   CHECK(env.fsm.leaving().empty());
   CHECK_FALSE(env.fsm.stopped_for(env.solo.now, leaver).has_value());
+}
+
+TEST_CASE("S210: a member that has restarted ignores the good-bye of its earlier run") {
+  JoinerEnv env;
+  const base::NodeId self = env.solo.node.id();
+  const base::NodeId leaver(2);
+  env.fsm.on_departures(env.solo.now, env.solo.node, {{leaver, base::Incarnation(1)}, {self, base::Incarnation(1)}});
+  CHECK(env.fsm.leaving() == std::set{leaver});
+
+  env.fsm.on_own_departure(env.solo.now, {self, base::Incarnation(2)});
+  CHECK(env.fsm.leaving() == std::set{self, leaver});
 }
 
 }  // namespace whitewater::cluster

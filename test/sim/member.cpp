@@ -679,7 +679,7 @@ void SimMember::hear(const Hello& hello) {
     known = std::max(known, std::pair(hello.sender.incarnation.value, hello.sender.advertise));
     membership.on_handshake(node, hello.sender.node_id, hello.sender.incarnation, net::protocol_version_max);
     (void)membership.on_peer_seen(local_now(), node, hello.sender, cluster_id, net::protocol_version_max);
-    membership.on_departures(local_now(), hello.departures);
+    membership.on_departures(local_now(), node, hello.departures);
     process_->replica->set_leaving(membership.leaving());
   });
 }
@@ -688,7 +688,7 @@ void SimMember::say_goodbye() {
   give([this] {
     trace([] { return "says good-bye"; });
     process_->is_leaving = true;
-    process_->membership->on_departures(local_now(), {{id_of(position_), base::Incarnation(incarnation_)}});
+    process_->membership->on_own_departure(local_now(), {id_of(position_), base::Incarnation(incarnation_)});
     process_->replica->set_leaving(process_->membership->leaving());
     say_hello();
   });
