@@ -55,10 +55,12 @@ base::Result<kv::SnapshotTotal> decode_total(std::string_view bytes) {
 
 class ReaderSource final : public net::SnapshotSource {
  public:
-  ReaderSource(kv::SnapshotReader& reader, StoreProof& proof, std::function<bool()> is_late)
-      : reader_(reader), proof_(proof), is_late_(std::move(is_late)) {}
+  ReaderSource(kv::SnapshotReader& reader, StoreProof& proof, std::function<void()> on_accepted,
+               std::function<bool()> is_late)
+      : reader_(reader), proof_(proof), on_accepted_(std::move(on_accepted)), is_late_(std::move(is_late)) {}
 
   base::Result<void> seek(std::string_view resume_position) override {
+    on_accepted_();
     const auto position = decode_position(resume_position);
     if (!position) return position.error();
     if (reader_.seek(*position)) return {};
@@ -89,6 +91,7 @@ class ReaderSource final : public net::SnapshotSource {
  private:
   kv::SnapshotReader& reader_;
   StoreProof& proof_;
+  std::function<void()> on_accepted_;  // called when the receiver has accepted the offer
   std::function<bool()> is_late_;
 };
 
@@ -186,13 +189,7 @@ net::Awaitable<void> SnapshotSender::send_until_followed(base::NodeId peer, Foll
   Attempt attempt;
   base::Backoff backoff(retry_min, retry_max, base::Rng(rng_.next()));
   while (is_wanted(peer)) {
-    if (follower->has_had_snapshot && !std::exchange(follower->is_outrun, true)) {
-      sink_.warn("snapshot",
-                 "the follower needs another snapshot, because the log has moved on faster than it could follow: see "
-                 "`whitewater doctor`",
-                 {{"peer_id", base::to_hex(peer)}});
-    }
-    const auto outcome = co_await send_once(peer, &attempt);
+    const auto outcome = co_await send_once(peer, follower, &attempt);
     if (outcome) {
       follower->has_had_snapshot = true;
       ++counters_.sent;
@@ -217,13 +214,26 @@ net::Awaitable<void> SnapshotSender::send_until_followed(base::NodeId peer, Foll
   }
 }
 
-net::Awaitable<base::Result<base::Index>> SnapshotSender::send_once(base::NodeId peer, Attempt* attempt) {
+// A follower counts as outrun only once it accepts the next snapshot, so that one that is down is not reported as slow.
+void SnapshotSender::on_offer_accepted(base::NodeId peer, Follower& follower) {
+  if (!follower.has_had_snapshot || std::exchange(follower.is_outrun, true)) return;
+  sink_.warn("snapshot",
+             "the follower needs another snapshot, because the log has moved on faster than it could follow: see "
+             "`whitewater doctor`",
+             {{"peer_id", base::to_hex(peer)}});
+}
+
+net::Awaitable<base::Result<base::Index>> SnapshotSender::send_once(base::NodeId peer, Follower* follower,
+                                                                    Attempt* attempt) {
   const core::Node& node = member_.node();
   const core::Member* member = node.configuration().find(peer);
   if (member == nullptr) co_return base::make_error_code(base::Errc::member_not_found);
   const std::string address = peers_.address_of(*member);
   // A snapshot is of no use any more once the log has released what follows it.
-  if (attempt->reader && !node.log().term_at(attempt->index())) attempt->reader.reset();
+  if (attempt->reader && !node.log().term_at(attempt->index())) {
+    attempt->reader.reset();
+    follower->has_had_snapshot = true;  // a reader stays open between attempts only if a part has been sent
+  }
   if (!attempt->reader) {
     proof_.begin_proof();
     if (proof_.is_proven() == false) co_return base::Errc::checksum_mismatch;
@@ -254,7 +264,8 @@ net::Awaitable<base::Result<base::Index>> SnapshotSender::send_once(base::NodeId
   options.rate_bytes_per_s = rate_bytes_per_s_;
   options.gate = peers_.gate();
   net::SnapshotProgress progress;
-  ReaderSource source(*attempt->reader, proof_, [&, total_bytes = offer.total_bytes] {
+  const auto on_accepted = [&] { on_offer_accepted(peer, *follower); };
+  ReaderSource source(*attempt->reader, proof_, on_accepted, [&, total_bytes = offer.total_bytes] {
     return replica::is_snapshot_late({.sent_bytes = attempt->sent_bytes + progress.sent_bytes,
                                       .total_bytes = total_bytes,
                                       .logged_bytes = member_.log_written_bytes() - attempt->log_written_bytes,

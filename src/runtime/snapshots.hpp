@@ -48,7 +48,7 @@ class SnapshotSender {
   // The follower is sent snapshots, one after the other, until it follows the log again or this member leads no more.
   void send(base::NodeId peer);
   [[nodiscard]] bool is_sending() const;
-  // The names of the followers that needed another snapshot before they had caught up after the last one.
+  // The names of the followers that have begun another snapshot, because the log moved on before they had caught up.
   [[nodiscard]] std::vector<std::string> outrun_members() const;
   // For snapshots that are begun from now on.
   void set_rate(std::uint64_t rate_bytes_per_s) { rate_bytes_per_s_ = rate_bytes_per_s; }
@@ -58,14 +58,15 @@ class SnapshotSender {
   // A follower from its first snapshot until it has caught up.
   struct Follower {
     bool is_sent_to = false;
-    bool has_had_snapshot = false;
-    bool is_outrun = false;
+    bool has_had_snapshot = false;  // a complete one, or a part that cannot be resumed because the log has moved on
+    bool is_outrun = false;         // it has accepted another one after that
   };
 
   net::Awaitable<void> serve_until_caught_up(base::NodeId peer);
   net::Awaitable<void> send_until_followed(base::NodeId peer, Follower* follower);
   [[nodiscard]] bool is_catching_up(base::NodeId peer) const;
-  net::Awaitable<base::Result<base::Index>> send_once(base::NodeId peer, Attempt* attempt);
+  net::Awaitable<base::Result<base::Index>> send_once(base::NodeId peer, Follower* follower, Attempt* attempt);
+  void on_offer_accepted(base::NodeId peer, Follower& follower);
   [[nodiscard]] bool is_wanted(base::NodeId peer) const;
 
   net::Executor executor_;

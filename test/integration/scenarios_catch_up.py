@@ -1,11 +1,12 @@
 """A member that is replaced under load catches up, or else the cluster says that it cannot."""
+import pathlib
 import random
 import shutil
-import signal
 import subprocess
 import time
 
-from harness import RAFT_PORT, Cluster, Skip, b64, check, metric, wait_for
+from disk import Disk
+from harness import RAFT_PORT, Cluster, b64, check, metric, stopped, wait_for
 from scenarios_snapshot import VALUE_BYTES, check_same, installed
 
 SEGMENT_MIB, BUDGET_SEGMENTS = 4, 8
@@ -29,17 +30,28 @@ class Writer:
                 self.leader.ask("/v3/kv/compaction", {"revision": answer.json["header"]["revision"]})
 
 
+def as_seen_by(member, path):
+    """The path in the member's mount namespace, which is not this process's if the member runs on a Disk."""
+    return pathlib.Path(f"/proc/{member.process.pid}/root{path}")
+
+
+def snapshots_begun(member):
+    return sum("receiving, because" in line for line in member.process.lines())
+
+
 def replace_follower(cluster, leader):
+    """Returns the new member once the first chunk of its snapshot has arrived."""
     follower = next(member for member in cluster.members if member is not leader)
     follower.kill()
-    shutil.rmtree(follower.data_dir)
+    shutil.rmtree(as_seen_by(leader, follower.data_dir))
     follower.start()
-    wait_for(f"{follower.name} receives a snapshot", lambda: any("receiving, because" in line for line in follower.process.lines()), 60)
+    wait_for(f"{follower.name} accepts a snapshot", lambda: snapshots_begun(follower), 60)
+    wait_for(f"{follower.name} receives a chunk", lambda: metric(follower, "whitewater_snapshot_received_bytes_total"), 20)
     return follower
 
 
 def segment_files(member):
-    return len(list((member.data_dir / "log").glob("segment-*.wwlog")))
+    return len(list(as_seen_by(member, member.data_dir / "log").glob("segment-*.wwlog")))
 
 
 def doctor(context, member):
@@ -63,19 +75,19 @@ def scenario_late_snapshot_is_hurried(context):
 
 def scenario_log_is_kept_beyond_its_budget(context):
     """The receiver is too slow for the log's budget. The leader keeps more of its log meanwhile, and gives the space back afterwards."""
-    with Cluster(context, environment=ENVIRONMENT) as cluster:
-        volume = shutil.disk_usage(cluster.folder)
-        if volume.free < volume.total / 4 + (2 << 30):
-            raise Skip("the log grows beyond its budget only while a quarter of the volume is free")
+    # The log grows only while a quarter of its volume is free, so the members get a volume of their own.
+    with Disk(context.folder, "volume", 4096) as disk, Cluster(context, environment=ENVIRONMENT) as cluster:
+        for member in cluster.members:
+            disk.reach(member)
+            member.data_dir = disk.folder / member.name
         cluster.start()
         leader = cluster.leader()
         writer = Writer(leader, 160)
         follower = replace_follower(cluster, leader)
         for _ in range(10):
-            follower.process.child.send_signal(signal.SIGSTOP)
-            writer.write(4)
-            follower.process.child.send_signal(signal.SIGCONT)
-            time.sleep(0.01)
+            with stopped(follower.process):
+                writer.write(4)
+            follower.get("/readyz")  # However busy the machine is, the follower gets a turn in which it can answer the leader.
         check(segment_files(leader) > BUDGET_SEGMENTS, f"the log has {segment_files(leader)} files")
         wait_for(f"{follower.name} is ready", follower.is_ready, 60)
         check(installed(follower) == 1, f"it has needed {installed(follower)} snapshots")
@@ -92,23 +104,68 @@ def scenario_log_is_kept_beyond_its_budget(context):
         check_same(cluster)
 
 
+def not_catching_up(leader):
+    return metric(leader, "whitewater_members_not_catching_up")
+
+
+def failed_attempts(leader):
+    return metric(leader, "whitewater_snapshots_failed_total")
+
+
+def replace_follower_behind_the_log(cluster):
+    """Returns a writer at the leader, and a new member whose snapshot takes 10 s."""
+    cluster.start()
+    writer = Writer(cluster.leader(), 10)
+    writer.write(30)
+    follower = replace_follower(cluster, writer.leader)
+    check(not_catching_up(writer.leader) == 0, "the first snapshot counts as a problem")
+    return writer, follower
+
+
+def check_is_named_until_it_has_caught_up(context, cluster, leader, follower):
+    wait_for("the metric counts the member", lambda: not_catching_up(leader) == 1, 40)
+    report = doctor(context, leader)
+    check(report.returncode == 1 and f"{follower.name}" in report.stdout and "cannot catch up" in " ".join(report.stdout.split()), report.stdout)
+    check("log_budget_bytes" in report.stdout and "replicaCount=4" not in report.stdout, report.stdout)
+    wait_for(f"{follower.name} is ready", follower.is_ready, 60)
+    wait_for("the metric is zero again", lambda: not_catching_up(leader) == 0, 20)
+    check("cannot catch up" not in " ".join(doctor(context, leader).stdout.split()), "doctor still reports it")
+    check_same(cluster)
+
+
 def scenario_member_that_cannot_catch_up_is_named(context):
     """The log moves on during the snapshot after all. The metric and doctor say so, until the member has caught up."""
     with Cluster(context, environment=ENVIRONMENT) as cluster:
-        cluster.start()
-        leader = cluster.leader()
-        writer = Writer(leader, 10)
-        writer.write(30)
-        follower = replace_follower(cluster, leader)
-        check(metric(leader, "whitewater_members_not_catching_up") == 0, "the first snapshot counts as a problem")
-        follower.process.child.send_signal(signal.SIGSTOP)
-        writer.write(64)
-        follower.process.child.send_signal(signal.SIGCONT)
-        wait_for("the metric counts the member", lambda: metric(leader, "whitewater_members_not_catching_up") == 1, 40)
-        report = doctor(context, leader)
-        check(report.returncode == 1 and f"{follower.name}" in report.stdout and "cannot catch up" in " ".join(report.stdout.split()), report.stdout)
-        check("log_budget_bytes" in report.stdout and "replicaCount=4" not in report.stdout, report.stdout)
-        wait_for(f"{follower.name} is ready", follower.is_ready, 60)
-        wait_for("the metric is zero again", lambda: metric(leader, "whitewater_members_not_catching_up") == 0, 20)
-        check("cannot catch up" not in " ".join(doctor(context, leader).stdout.split()), "doctor still reports it")
-        check_same(cluster)
+        writer, follower = replace_follower_behind_the_log(cluster)
+        with stopped(follower.process):
+            writer.write(64)
+        check_is_named_until_it_has_caught_up(context, cluster, writer.leader, follower)
+
+
+def scenario_member_whose_snapshot_starts_over_is_named(context):
+    """The transfer breaks, and the log moves on before it can be resumed. The member is named once it is back, but not while it is away."""
+    with Cluster(context, environment=ENVIRONMENT) as cluster:
+        writer, follower = replace_follower_behind_the_log(cluster)
+        leader = writer.leader
+        with stopped(follower.process):
+            writer.write(64)
+            failed = failed_attempts(leader)
+            wait_for("the transfer breaks, and the next offer fails", lambda: failed_attempts(leader) >= failed + 2, 60, 0.2)
+            check(not_catching_up(leader) == 0, "a member that is away counts as one that cannot catch up")
+        check_is_named_until_it_has_caught_up(context, cluster, leader, follower)
+        check(installed(follower) == 1, f"it has installed {installed(follower)} snapshots, so the first one was not given up")
+
+
+def scenario_resumed_snapshot_is_no_problem(context):
+    """The transfer breaks while the log stands still. It is resumed, and the member is not named."""
+    with Cluster(context, environment=ENVIRONMENT) as cluster:
+        writer, follower = replace_follower_behind_the_log(cluster)
+        leader = writer.leader
+        with stopped(follower.process):
+            wait_for("the transfer breaks", lambda: failed_attempts(leader), 60, 0.2)
+
+        def is_ready_without_being_named():
+            check(not_catching_up(leader) == 0, "a resumed snapshot counts as another one")
+            return follower.is_ready()
+        wait_for(f"{follower.name} is ready", is_ready_without_being_named, 60, 0.2)
+        check(snapshots_begun(follower) == 1, f"it has begun {snapshots_begun(follower)} snapshots")
