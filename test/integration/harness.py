@@ -328,6 +328,10 @@ class Member:
         except subprocess.TimeoutExpired:
             raise Failure(f"{self.name} still runs after {seconds} s; it was expected to end") from None
 
+    def visible_path(self, path):
+        """A path by which the test reaches `path` as the running member sees it. A Disk is mounted only in the member's namespace."""
+        return pathlib.Path(f"/proc/{self.process.pid}/root{path}")
+
     def last_lines(self, count=3):
         return "\n".join(self.process.lines()[-count:]) if self.process else ""
 

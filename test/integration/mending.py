@@ -2,7 +2,6 @@
 import base64
 import contextlib
 import json
-import pathlib
 import random
 from collections.abc import Iterable, Iterator
 from typing import Any
@@ -123,7 +122,7 @@ def mended(*members: Member, seconds: float = 40) -> Iterator[None]:
     for member in members:
         wait_state(member, "whole", seconds)
         # A stop before that leaves both folders until the next start, and further damage could go to the wrong one.
-        data_dir = pathlib.Path(f"/proc/{member.process.pid}/root{member.data_dir}")  # its volume may be mounted for it alone
+        data_dir = member.visible_path(member.data_dir)
         wait_for(f"{member.name} has removed its replaced store", lambda: len(damage.store_folders(data_dir)) == 1, seconds)
     members[0].cluster.wait_ready(members, seconds)
 

@@ -1,5 +1,4 @@
 """A member that is replaced under load catches up, or else the cluster says that it cannot."""
-import pathlib
 import random
 import shutil
 import subprocess
@@ -7,7 +6,7 @@ import time
 
 from disk import Disk
 from harness import RAFT_PORT, Cluster, b64, check, metric, stopped, wait_for
-from scenarios_snapshot import VALUE_BYTES, check_same, installed
+from scenarios_snapshot import VALUE_BYTES, check_same, installed, snapshots_begun
 
 SEGMENT_MIB, BUDGET_SEGMENTS = 4, 8
 # The long election time-out lets a follower count as answering while the scenario slows it down.
@@ -30,20 +29,11 @@ class Writer:
                 self.leader.ask("/v3/kv/compaction", {"revision": answer.json["header"]["revision"]})
 
 
-def as_seen_by(member, path):
-    """The path in the member's mount namespace, which is not this process's if the member runs on a Disk."""
-    return pathlib.Path(f"/proc/{member.process.pid}/root{path}")
-
-
-def snapshots_begun(member):
-    return sum("receiving, because" in line for line in member.process.lines())
-
-
 def replace_follower(cluster, leader):
     """Returns the new member once the first chunk of its snapshot has arrived."""
     follower = next(member for member in cluster.members if member is not leader)
     follower.kill()
-    shutil.rmtree(as_seen_by(leader, follower.data_dir))
+    shutil.rmtree(leader.visible_path(follower.data_dir))
     follower.start()
     wait_for(f"{follower.name} accepts a snapshot", lambda: snapshots_begun(follower), 60)
     wait_for(f"{follower.name} receives a chunk", lambda: metric(follower, "whitewater_snapshot_received_bytes_total"), 20)
@@ -51,7 +41,7 @@ def replace_follower(cluster, leader):
 
 
 def segment_files(member):
-    return len(list(as_seen_by(member, member.data_dir / "log").glob("segment-*.wwlog")))
+    return len(list(member.visible_path(member.data_dir / "log").glob("segment-*.wwlog")))
 
 
 def doctor(context, member):

@@ -1,7 +1,6 @@
 """A member that is sick but stays: its clients and its leadership go to the others, and nobody fares worse than without that."""
 import contextlib
 import os
-import pathlib
 import subprocess
 import time
 import types
@@ -154,7 +153,7 @@ def scenario_members_change_at_stalled_disk(context):
             while time.monotonic() - began < 11:  # Meanwhile the scrub notes its position, and the attributes of the learner arrive.
                 check(sick.get("/whitewater/membership"), "the sick member has stopped answering")
                 time.sleep(0.5)
-        file = pathlib.Path(f"/proc/{sick.process.pid}/root{sick.data_dir}/membership.jsonl")
+        file = sick.visible_path(sick.data_dir / "membership.jsonl")
         wait_for("the change is in the file", lambda: '"joined"' in file.read_text(), 10)
 
 

@@ -34,6 +34,10 @@ def digest(member):
     return hashlib.sha256(json.dumps(reply.json["kvs"], sort_keys=True).encode()).hexdigest()
 
 
+def snapshots_begun(member):
+    return sum("receiving, because" in line for line in member.process.lines())
+
+
 def installed(member):
     return sum("\"msg\":\"installed\"" in line for line in member.process.lines())
 
@@ -108,7 +112,7 @@ def scenario_killed_while_receiving(context):
         fill(cluster, leader, 40, rng)
         away.start()
         wait_for(f"{away.name} receives a snapshot",
-                 lambda: any("receiving, because" in line for line in away.process.lines()), 20)
+                 lambda: snapshots_begun(away), 20)
         check(not away.is_ready() and "catching up" in away.readiness(), f"ready while it receives: {away.readiness()}")
         away.kill()
         for _ in range(8):
