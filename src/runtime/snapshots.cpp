@@ -214,7 +214,8 @@ net::Awaitable<void> SnapshotSender::send_until_followed(base::NodeId peer, Foll
   }
 }
 
-// A follower counts as outrun only once it accepts the next snapshot, so that one that is down is not reported as slow.
+// Marks the follower as unable to catch up if this is not its first snapshot. The mark waits until the follower accepts
+// the offer, because the leader also keeps offering snapshots to a follower that is down, which is a different problem.
 void SnapshotSender::on_offer_accepted(base::NodeId peer, Follower& follower) {
   if (!follower.has_had_snapshot || std::exchange(follower.is_outrun, true)) return;
   sink_.warn("snapshot",
@@ -232,7 +233,8 @@ net::Awaitable<base::Result<base::Index>> SnapshotSender::send_once(base::NodeId
   // A snapshot is of no use any more once the log has released what follows it.
   if (attempt->reader && !node.log().term_at(attempt->index())) {
     attempt->reader.reset();
-    follower->has_had_snapshot = true;  // a reader stays open between attempts only if a part has been sent
+    // The reader was still open, so an earlier attempt has sent part of this snapshot. See send_until_followed().
+    follower->has_had_snapshot = true;
   }
   if (!attempt->reader) {
     proof_.begin_proof();

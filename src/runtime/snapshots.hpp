@@ -48,7 +48,8 @@ class SnapshotSender {
   // The follower is sent snapshots, one after the other, until it follows the log again or this member leads no more.
   void send(base::NodeId peer);
   [[nodiscard]] bool is_sending() const;
-  // The names of the followers that have begun another snapshot, because the log moved on before they had caught up.
+  // Returns the names of the followers that cannot catch up. Each of them has had to accept a second snapshot, because
+  // this leader released the log entries that follow the first one before the follower had received them.
   [[nodiscard]] std::vector<std::string> outrun_members() const;
   // For snapshots that are begun from now on.
   void set_rate(std::uint64_t rate_bytes_per_s) { rate_bytes_per_s_ = rate_bytes_per_s; }
@@ -58,8 +59,11 @@ class SnapshotSender {
   // A follower from its first snapshot until it has caught up.
   struct Follower {
     bool is_sent_to = false;
-    bool has_had_snapshot = false;  // a complete one, or a part that cannot be resumed because the log has moved on
-    bool is_outrun = false;         // it has accepted another one after that
+    // True once the follower has received a whole snapshot, or part of one that can no longer be resumed because this
+    // leader has released the log entries that follow it.
+    bool has_had_snapshot = false;
+    // True once the follower has accepted a further snapshot after that one. outrun_members() then reports it.
+    bool is_outrun = false;
   };
 
   net::Awaitable<void> serve_until_caught_up(base::NodeId peer);
