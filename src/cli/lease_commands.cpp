@@ -114,7 +114,7 @@ int run_keep_alive(const Line& line) {
     etcdserverpb::LeaseKeepAliveResponse renewal;
     const client::Outcome outcome = renew_lease(target, lease, end, renewal);
     if (!outcome.is_done()) {
-      if (is_once || !outcome.may_pass || Clock::now() >= end)
+      if (is_once || !outcome.is_retryable || Clock::now() >= end)
         throw Failure{EtcdctlExit::connection, problem_of(outcome)};
       std::this_thread::sleep_for(renewal_pause);
       continue;

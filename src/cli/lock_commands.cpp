@@ -67,7 +67,7 @@ class Session {
           const client::Outcome outcome = call(target_, step.request, target_.deadline());
           if (auto next = outcome.is_done() ? fsm.on_answer(outcome.body) : std::nullopt) {
             step = std::move(*next);
-          } else if (outcome.may_pass) {
+          } else if (outcome.is_retryable) {
             std::this_thread::sleep_for(retry_pause);  // as long as the lease holds
           } else {
             return outcome.is_done() ? not_etcds_answer : outcome.problem;
@@ -114,7 +114,7 @@ class Session {
     while (true) {
       const auto outcome = call(target_, request_of(reading("/etcdserverpb.Lease/LeaseRevoke"), request), deadline);
       if (outcome.is_done() || outcome.problem.ends_with("etcdserver: requested lease not found")) return exit;
-      if (!outcome.may_pass || Clock::now() + retry_pause >= deadline) {
+      if (!outcome.is_retryable || Clock::now() + retry_pause >= deadline) {
         return complain(exit != 0 ? exit : EtcdctlExit::error, outcome.problem +
                                                                    "\n  The key was not given back; it is free in " +
                                                                    std::to_string(lease_.ttl()) + " s at the latest.");
@@ -149,7 +149,7 @@ int show_holders(const Line& line) {
   bool is_shown = false;  // a first look that fails ends the command: perhaps the endpoints are wrong
   while (!control.stop.is_wanted && is_printed) {
     const client::Outcome outcome = call(target, reading("/etcdserverpb.KV/Range"), request);
-    if (outcome.may_pass && is_shown) {
+    if (outcome.is_retryable && is_shown) {
       std::this_thread::sleep_for(retry_pause);
       continue;
     }

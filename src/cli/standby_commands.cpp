@@ -44,8 +44,8 @@ std::string insist(const Line& line, const client::Target& target, const status:
                    bool has_ordered) {
   for (const auto give_up = Clock::now() + standby_patience;; std::this_thread::sleep_for(check_poll_interval)) {
     client::Outcome outcome = send_order(target, order);
-    const bool may_pass = outcome.fate == client::Fate::unreachable || outcome.may_pass;
-    if (!outcome.is_done() && may_pass && Clock::now() < give_up) continue;
+    const bool is_retryable = outcome.fate == client::Fate::unreachable || outcome.is_retryable;
+    if (!outcome.is_done() && is_retryable && Clock::now() < give_up) continue;
     if (!outcome.is_done() && has_ordered) outcome.fate = client::Fate::unknown;
     return body_of(line, std::move(outcome), see_status);
   }

@@ -47,8 +47,8 @@ WatchFsm::Step WatchFsm::on_line(unsigned status, std::string_view line) {
     return on_response(std::move(response));
   const auto error = client::error_in(line);
   if (!error) return {Next::resume, std::nullopt, "the answer is no watch response"};
-  const bool may_pass = error->code == code_internal || error->code == code_unavailable;
-  return {may_pass ? Next::resume : Next::finished, std::nullopt, error->message};
+  const bool is_retryable = error->code == code_internal || error->code == code_unavailable;
+  return {is_retryable ? Next::resume : Next::finished, std::nullopt, error->message};
 }
 
 WatchFsm::Step WatchFsm::on_response(etcdserverpb::WatchResponse response) {

@@ -76,7 +76,7 @@ Outcome call(const Target& target, const Request& request, Clock::time_point dea
   Outcome all{Fate::unreachable, "", "", true, true};
   for (const Endpoint& endpoint : target.endpoints) {
     Outcome one = judge(describe(endpoint), request, ask_endpoint(endpoint, request, deadline));
-    if (!one.may_pass) return one;
+    if (!one.is_retryable) return one;
     if (one.fate != Fate::unreachable) all.fate = one.fate;
     all.problem.append(all.problem.empty() ? "" : "; ").append(one.problem);
     all.is_explained = all.is_explained && one.is_explained;

@@ -25,7 +25,7 @@ struct Outcome {
   Fate fate = Fate::done;
   std::string body{};         // when it is done
   std::string problem{};      // one line otherwise
-  bool may_pass = false;      // no endpoint serves it now; nothing was changed
+  bool is_retryable = false;  // no endpoint serves it now; nothing was changed
   bool is_explained = false;  // the problem has its next step
 
   [[nodiscard]] bool is_done() const { return fate == Fate::done; }

@@ -49,8 +49,8 @@ struct GroupLimits {
 // How a read treats the cache of records.
 enum class Caching : std::uint8_t {
   fill,
-  look,    // for a read that is longer than the cache: it would push out its own beginning
-  bypass,  // for a check of what is on the disk
+  no_fill,  // for a read that is longer than the cache: it would push out its own beginning
+  bypass,   // for a check of what is on the disk
 };
 
 enum class WriteMode : std::uint8_t {

@@ -307,7 +307,7 @@ std::optional<KeyValue> Store::pair_before(std::string_view key, Revision revisi
   const auto mark = entry != nullptr ? entry->alive_at(revision - 1) : std::nullopt;
   if (!mark) return std::nullopt;
   overlay_->cache_next_records();
-  return overlay_->read_key_value(mark->id(), Caching::look);
+  return overlay_->read_key_value(mark->id(), Caching::no_fill);
 }
 
 std::optional<RecordId> Store::uncached_record_before(std::string_view key, Revision revision) const {

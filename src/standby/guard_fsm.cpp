@@ -25,24 +25,24 @@ bool guards_source(const kv::StandbyState& state) {
   return state.reason.empty() || state.reason.ends_with(fenced_later);
 }
 
-Errand GuardFsm::next(base::Instant now, const kv::Store& store) {
+Action GuardFsm::next(base::Instant now, const kv::Store& store) {
   const kv::StandbyState& state = store.standby();
   const std::uint64_t id = fence_id(cluster_, state.attempts);
   if (state.phase == kv::StandbyPhase::forced && (has_other_history_ || fence_ == Fence::raised)) {
     const std::string reason = has_other_history_ ? "" : state.reason + std::string(fenced_later);
-    return errand::Propose{{kv::encode_step(kv::ChangePhase{kv::StandbyPhase::promoted, 0, reason})}};
+    return action::Propose{{kv::encode_step(kv::ChangePhase{kv::StandbyPhase::promoted, 0, reason})}};
   }
   if (has_other_history_) kept_.set_contact(now, Contact::gone);
-  if (has_other_history_) return errand::Wait{now + sample_interval};
-  if (fence_ == Fence::missing && !failure_) return errand::Fence{id};
+  if (has_other_history_) return action::Wait{now + sample_interval};
+  if (fence_ == Fence::missing && !failure_) return action::Fence{id};
   if (now >= look_at_) {
     look_at_ = now + fence_look_interval;
-    return errand::LookAtFence{id, !has_list_, now >= sample_at_};
+    return action::LookAtFence{id, !has_list_, now >= sample_at_};
   }
-  if (!to_ask_.empty()) return errand::AskLeases::take_from(to_ask_);
-  errand::AskMembers ask;
+  if (!to_ask_.empty()) return action::AskLeases::take_from(to_ask_);
+  action::AskMembers ask;
   holders_.ask(ask.question);
-  return ask.question.leases.empty() ? Errand(errand::Wait{look_at_}) : ask;
+  return ask.question.leases.empty() ? Action(action::Wait{look_at_}) : ask;
 }
 
 void GuardFsm::on_view(base::Instant now, const kv::Store& store, const FenceView& view) {

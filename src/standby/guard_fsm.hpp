@@ -3,8 +3,8 @@
 #pragma once
 
 #include "base/log_line.hpp"
+#include "standby/actions.hpp"
 #include "standby/census/holders.hpp"
-#include "standby/errands.hpp"
 #include "standby/kept_leases.hpp"
 
 namespace whitewater::standby {
@@ -17,7 +17,7 @@ class GuardFsm {
   GuardFsm(base::ClusterId cluster, Holders& holders, std::vector<base::LogLine>& notices)
       : cluster_(cluster), holders_(holders), notices_(notices) {}
 
-  [[nodiscard]] Errand next(base::Instant now, const kv::Store& store);
+  [[nodiscard]] Action next(base::Instant now, const kv::Store& store);
   void on_view(base::Instant now, const kv::Store& store, const FenceView& view);
   void on_fenced();
   void on_times(std::span<const LeaseTime> times) { kept_.on_times(times); }

@@ -9,7 +9,7 @@
 namespace whitewater::standby {
 namespace {
 
-using Action = status::StandbyOrder::Action;
+using OrderAction = status::StandbyOrder::Action;
 
 // A client that was seen just before the check is waited out. One that is seen during it is not.
 constexpr base::Duration check_wait_max = quiet_time + base::seconds(2);
@@ -34,7 +34,7 @@ status::StandbyLeader LeaderFsm::on_order(base::Instant now, const kv::Store& st
     answer.guard = guard_.describe_source(state);
     answer.is_source_gone = guard_.is_source_gone();
   }
-  if (order.action == Action::check) {
+  if (order.action == OrderAction::check) {
     answer.refusal = begin_check(now, store, order).value_or("");
     answer.has_checked = answer.refusal.empty() && check_.has_ended;
     if (answer.has_checked) {
@@ -44,11 +44,11 @@ status::StandbyLeader LeaderFsm::on_order(base::Instant now, const kv::Store& st
     }
     answer.wait_ms =
         static_cast<std::uint64_t>(std::max(check_.waits_until - now, base::Duration(0)) / base::milliseconds(1));
-  } else if (order.action == Action::promote) {
+  } else if (order.action == OrderAction::promote) {
     answer.refusal = promote(now, store, order).value_or("");
-  } else if (order.action == Action::check_force || order.action == Action::force) {
+  } else if (order.action == OrderAction::check_force || order.action == OrderAction::force) {
     ForceVerdict verdict = judge_force(now, store, order.is_source_stopped);
-    if (verdict.refusal.empty() && order.action == Action::force) {
+    if (verdict.refusal.empty() && order.action == OrderAction::force) {
       force_until_ = now + options_.promote_limit;
       is_force_confirmed_ = order.is_source_stopped;
     }

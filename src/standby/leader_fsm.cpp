@@ -35,51 +35,51 @@ LeaderFsm::LeaderFsm(LeaderOptions options, base::Instant now, const status::Sou
   census_.writers.begin(now, earlier);
 }
 
-Errand LeaderFsm::next(base::Instant now, const kv::Store& store, bool has_room) {
-  Errand errand = decide(now, store, has_room);
-  check_errand(errand, store);
-  errand_ = std::holds_alternative<errand::Propose>(errand) ? errand::Propose{} : errand;
-  errand_at_ = now;
-  if (std::holds_alternative<errand::StopWatch>(errand)) is_watching_ = is_settled_ = false;
-  if (std::holds_alternative<errand::Settle>(errand)) is_settled_ = true;
-  if (std::holds_alternative<errand::StartWatch>(errand)) {
+Action LeaderFsm::next(base::Instant now, const kv::Store& store, bool has_room) {
+  Action action = decide(now, store, has_room);
+  check_action(action, store);
+  action_ = std::holds_alternative<action::Propose>(action) ? action::Propose{} : action;
+  action_at_ = now;
+  if (std::holds_alternative<action::StopWatch>(action)) is_watching_ = is_settled_ = false;
+  if (std::holds_alternative<action::Settle>(action)) is_settled_ = true;
+  if (std::holds_alternative<action::StartWatch>(action)) {
     is_watching_ = true;
     watched_from_ = store.current_revision();
     watch_progress_ = {store.position(), now};
   }
-  return errand;
+  return action;
 }
 
-void LeaderFsm::check_errand(const Errand& errand, const kv::Store& store) const {
+void LeaderFsm::check_action(const Action& action, const kv::Store& store) const {
   const kv::StandbyState& state = store.standby();
   const std::uint64_t current_fence = fence_id(options_.cluster, state.attempts);
-  if (const auto* fence = std::get_if<errand::Fence>(&errand)) {
+  if (const auto* fence = std::get_if<action::Fence>(&action)) {
     WW_ASSERT_MSG(state.is_promoting() || guards_source(state), "the log has a promotion before its fence");
     WW_ASSERT_MSG(fence->id == current_fence, "a successor can tell the fence's id from the store");
-  } else if (const auto* lift = std::get_if<errand::LiftFence>(&errand)) {
+  } else if (const auto* lift = std::get_if<action::LiftFence>(&action)) {
     WW_ASSERT_MSG(attempt_of(options_.cluster, lift->id).has_value(), "a standby lifts only its own fences");
     WW_ASSERT_MSG(state.phase < StandbyPhase::forced, "a promoted cluster leaves its source fenced");
     WW_ASSERT_MSG(!state.is_promoting() || lift->id != current_fence,
                   "a promotion is undone before its fence is lifted");
-  } else if (std::holds_alternative<errand::Load>(errand) || std::holds_alternative<errand::StartWatch>(errand)) {
+  } else if (std::holds_alternative<action::Load>(action) || std::holds_alternative<action::StartWatch>(action)) {
     WW_ASSERT_MSG(is_settled_ && !is_watching_, "one load or watch at a time writes the keys");
     WW_ASSERT_MSG(state.is_standby() || store.is_blank(), "a cluster's own data is never overwritten");
     WW_ASSERT_MSG(state.phase != StandbyPhase::diverged, "a diverged standby may hold the only copy");
-  } else if (std::holds_alternative<errand::Propose>(errand)) {
+  } else if (std::holds_alternative<action::Propose>(action)) {
     WW_ASSERT_MSG(is_settled_, "the store shows what earlier leaders have proposed");
   }
 }
 
-Errand LeaderFsm::decide(base::Instant now, const kv::Store& store, bool has_room) {
+Action LeaderFsm::decide(base::Instant now, const kv::Store& store, bool has_room) {
   const kv::StandbyState& state = store.standby();
   const bool may_watch = state.is_standby() && state.phase != StandbyPhase::diverged && loss_.empty() && has_room;
-  if (is_watching_ && (!is_settled_ || !may_watch)) return errand::StopWatch{};
-  if (!is_settled_) return now < retry_at_ ? Errand(errand::Wait{retry_at_}) : errand::Settle{};
-  if (!planned_.empty()) return errand::Propose{std::exchange(planned_, {})};
+  if (is_watching_ && (!is_settled_ || !may_watch)) return action::StopWatch{};
+  if (!is_settled_) return now < retry_at_ ? Action(action::Wait{retry_at_}) : action::Settle{};
+  if (!planned_.empty()) return action::Propose{std::exchange(planned_, {})};
   if (state.phase >= StandbyPhase::forced && is_checking()) end_check(now, "this cluster has been promoted");
   if (guards_source(state)) {
     round_.reset();
-    return now < retry_at_ ? Errand(errand::Wait{retry_at_}) : guard_.next(now, store);
+    return now < retry_at_ ? Action(action::Wait{retry_at_}) : guard_.next(now, store);
   }
   if (Step step = go_on_promoting(now, store)) return std::move(*step);
   const bool has_own_data = state.phase == StandbyPhase::none && !store.is_blank();
@@ -87,16 +87,16 @@ Errand LeaderFsm::decide(base::Instant now, const kv::Store& store, bool has_roo
     problem_.clear();
     contact_.on_answer();
     if (is_checking()) end_check(now, "this cluster does not follow a source any more");
-    return errand::Wait{now + idle_time};
+    return action::Wait{now + idle_time};
   }
   while (round_) {
     if (Step step = go_on_with_round(now, store, has_room)) return std::move(*step);
   }
-  if (!attempt_.failure.empty() && state.is_promoting() && !state.is_loading) return errand::Wait{now};
+  if (!attempt_.failure.empty() && state.is_promoting() && !state.is_loading) return action::Wait{now};
   return begin_round(now, store);
 }
 
-Errand LeaderFsm::begin_round(base::Instant now, const kv::Store& store) {
+Action LeaderFsm::begin_round(base::Instant now, const kv::Store& store) {
   const kv::StandbyState& state = store.standby();
   purpose_ = Purpose::poll;
   base::Instant due = poll_at_;
@@ -111,13 +111,13 @@ Errand LeaderFsm::begin_round(base::Instant now, const kv::Store& store) {
     due = std::max(*check_.observed_from + options_.check_time, last_sighting_->second + options_.poll_interval / 2);
   }
   due = std::max(due, retry_at_);
-  if (now < due) return errand::Wait{due};
+  if (now < due) return action::Wait{due};
   const bool is_thorough = purpose_ != Purpose::poll || now >= thorough_at_;
   if (is_thorough) thorough_at_ = now + polls_per_thorough * options_.poll_interval;
   // A lease that a member notes meanwhile may be younger than the source's list.
   leases_before_look_.clear();
   for (const auto& [id, entry] : store.leases().all()) leases_before_look_.push_back(id);
-  return errand::Look{store.compact_revision(), is_thorough};
+  return action::Look{store.compact_revision(), is_thorough};
 }
 
 LeaderFsm::Step LeaderFsm::go_on_with_round(base::Instant now, const kv::Store& store, bool has_room) {
@@ -130,7 +130,7 @@ LeaderFsm::Step LeaderFsm::go_on_with_round(base::Instant now, const kv::Store& 
     return needs_load ? load(now, store, has_room) : drain(now, store, has_room);
   }
   if (stage == Stage::ends) return end_round(now, store);
-  if (stage == Stage::asks_leases && !round_->to_ask.empty()) return errand::AskLeases::take_from(round_->to_ask);
+  if (stage == Stage::asks_leases && !round_->to_ask.empty()) return action::AskLeases::take_from(round_->to_ask);
   if (Step step = stage == Stage::asks_members ? ask_members(now, store) : Step()) return step;
   round_->stage = static_cast<Stage>(static_cast<int>(stage) + 1);
   if (stage == Stage::chooses_leases) choose_leases(now, store);
@@ -147,7 +147,7 @@ LeaderFsm::Step LeaderFsm::lift_old_fence(const kv::StandbyState& state) {
     return attempt && *attempt + (state.is_promoting() ? 1 : 0) <= state.attempts;
   });
   if (old == alarms.end()) return std::nullopt;
-  const errand::LiftFence lift{*old};
+  const action::LiftFence lift{*old};
   alarms.erase(old);
   return lift;
 }
@@ -169,21 +169,21 @@ LeaderFsm::Step LeaderFsm::load(base::Instant now, const kv::Store& store, bool 
                         "standby",
                         loss_.empty() ? "loading the source's snapshot" : "starting again from a snapshot: " + loss_,
                         {}});
-    return errand::Load{{sighting.cluster, sighting.index.value_or(0), 0}, loss_};
+    return action::Load{{sighting.cluster, sighting.index.value_or(0), 0}, loss_};
   }
   return std::nullopt;
 }
 
 LeaderFsm::Step LeaderFsm::drain(base::Instant now, const kv::Store& store, bool has_room) {
-  if (!is_watching_ && has_room) return errand::StartWatch{};
+  if (!is_watching_ && has_room) return action::StartWatch{};
   const kv::Revision current = store.current_revision();
   const bool is_drained = current >= round_->view.revision && !store.standby().is_loading;
   if (is_drained || store.position() != watch_progress_.first) watch_progress_ = {store.position(), now};
   if (is_watching_ && now - watch_progress_.second > options_.stall_limit) {
     loss_ = fmt::format("the source is at revision {}, and its watch is silent at {}", round_->view.revision, current);
-    return errand::StopWatch{};
+    return action::StopWatch{};
   }
-  if (!is_drained && now < round_->drain_until) return errand::Wait{round_->drain_until, round_->view.revision};
+  if (!is_drained && now < round_->drain_until) return action::Wait{round_->drain_until, round_->view.revision};
   round_->is_drained = is_drained;
   round_->stage = store.standby().is_loading ? Round::Stage::ends : Round::Stage::chooses_leases;
   // A watch that fails each time has begun with the same problem.
@@ -225,7 +225,7 @@ LeaderFsm::Step LeaderFsm::copy_leases(const kv::Store& store) const {
     const kv::LeaseTable::Entry* entry = store.leases().find(id);
     if (entry != nullptr && entry->keys.empty()) changes.removed.push_back(encode_record(entry->lease));
   }
-  errand::Propose propose{table_steps(changes)};
+  action::Propose propose{table_steps(changes)};
   if (view.compacted > store.compact_revision() && view.compacted <= store.current_revision()) {
     propose.commands.push_back(kv::encode_step(kv::MirrorCompaction{view.compacted}));
   }
@@ -246,12 +246,12 @@ LeaderFsm::Step LeaderFsm::copy_users(base::Instant now, const kv::Store& store)
     attempt_.failure = "users or roles have just changed at the source";
     return std::nullopt;
   }
-  return round_->purpose != Purpose::poll || now >= load_at_ ? Step(errand::FetchUsers{}) : std::nullopt;
+  return round_->purpose != Purpose::poll || now >= load_at_ ? Step(action::FetchUsers{}) : std::nullopt;
 }
 
 LeaderFsm::Step LeaderFsm::ask_members(base::Instant now, const kv::Store& store) {
   if (round_->purpose == Purpose::promotion) return std::nullopt;
-  errand::AskMembers ask;
+  action::AskMembers ask;
   if (!std::exchange(round_->has_asked_about_writes, true))
     census_.writers.ask(now, std::min(round_->view.revision, store.current_revision()), ask.question);
   census_.holders.ask(ask.question);
@@ -264,7 +264,7 @@ void LeaderFsm::on_changes(base::Instant now, std::span<const kv::Change> change
   }
 }
 
-void LeaderFsm::on_done(base::Instant now, const kv::Store& store, ErrandResult result) {
+void LeaderFsm::on_done(base::Instant now, const kv::Store& store, ActionResult result) {
   if (!result) return on_failure(now, store, result.error());
   if (auto* view = std::get_if<SourceView>(&*result)) return on_view(now, std::move(*view));
   if (const auto* users = std::get_if<FetchedUsers>(&*result)) return on_users(now, store, *users);
@@ -274,10 +274,10 @@ void LeaderFsm::on_done(base::Instant now, const kv::Store& store, ErrandResult 
     contact_.on_answer();
     guard_.on_view(now, store, *fence);
   } else if (const auto* answers = std::get_if<std::vector<ForwardedAnswer>>(&*result)) {
-    const ForwardedQuestion& question = std::get<errand::AskMembers>(errand_).question;
-    census_.holders.on_answers(errand_at_, question, *answers);
+    const ForwardedQuestion& question = std::get<action::AskMembers>(action_).question;
+    census_.holders.on_answers(action_at_, question, *answers);
     if (round_) census_.writers.on_answers(store, round_->view.leases, question, *answers);
-  } else if (std::holds_alternative<errand::Load>(errand_)) {
+  } else if (std::holds_alternative<action::Load>(action_)) {
     loss_.clear();
     poll_at_ = now;
     load_at_ = now + load_backoff_.take_wait();
@@ -285,17 +285,17 @@ void LeaderFsm::on_done(base::Instant now, const kv::Store& store, ErrandResult 
                         "standby",
                         "the snapshot is loaded",
                         {{"revision", static_cast<std::uint64_t>(store.current_revision())}}});
-  } else if (std::holds_alternative<errand::Fence>(errand_)) {
+  } else if (std::holds_alternative<action::Fence>(action_)) {
     attempt_.is_fenced = true;
     round_.reset();
     if (guards_source(store.standby())) guard_.on_fenced();
-  } else if (const auto* lift = std::get_if<errand::LiftFence>(&errand_)) {
+  } else if (const auto* lift = std::get_if<action::LiftFence>(&action_)) {
     attempt_.is_lifted |= lift->id == own_fence();
   }
 }
 
 void LeaderFsm::on_view(base::Instant now, SourceView view) {
-  WW_ASSERT(std::holds_alternative<errand::Look>(errand_));
+  WW_ASSERT(std::holds_alternative<action::Look>(action_));
   WW_ASSERT(std::ranges::is_sorted(view.leases));
   backoff_.reset();
   contact_.on_answer();
@@ -336,13 +336,13 @@ void LeaderFsm::on_failure(base::Instant now, const kv::Store& store, const Fail
   using Kind = Failure::Kind;
   const kv::StandbyState& state = store.standby();
   const bool has_saved =
-      std::holds_alternative<errand::Load>(errand_) || std::holds_alternative<errand::FetchUsers>(errand_);
+      std::holds_alternative<action::Load>(action_) || std::holds_alternative<action::FetchUsers>(action_);
   round_.reset();
   retry_at_ = poll_at_ = now + backoff_.take_wait();
   if (has_saved) load_at_ = now + load_backoff_.take_wait();
-  if (std::holds_alternative<errand::FetchUsers>(errand_)) fetch_problem_ = failure.text;
-  if (std::holds_alternative<errand::Propose>(errand_)) fetched_users_.reset();
-  if (std::holds_alternative<errand::Load>(errand_) || failure.kind == Kind::local) is_settled_ = false;
+  if (std::holds_alternative<action::FetchUsers>(action_)) fetch_problem_ = failure.text;
+  if (std::holds_alternative<action::Propose>(action_)) fetched_users_.reset();
+  if (std::holds_alternative<action::Load>(action_) || failure.kind == Kind::local) is_settled_ = false;
   if (failure.kind == Kind::out_of_step) return;
   if (failure.kind != Kind::local) contact_.on_failure(now);
   if (guards_source(state)) {
@@ -351,10 +351,10 @@ void LeaderFsm::on_failure(base::Instant now, const kv::Store& store, const Fail
   }
   // One member of the source may have answered with old data. The next look asks them all.
   const bool is_restored = failure.kind == Kind::restored && (has_saved || std::exchange(seems_restored_, true));
-  const bool may_pass = failure.kind == Kind::unreachable || failure.kind == Kind::unknown;
+  const bool is_retryable = failure.kind == Kind::unreachable || failure.kind == Kind::unknown;
   set_problem(failure.text);
-  if (is_checking() && (!may_pass || contact_.has_failed_for(now, check_patience))) end_check(now, failure.text);
-  if (state.is_promoting() && !may_pass) attempt_.failure = failure.text;
+  if (is_checking() && (!is_retryable || contact_.has_failed_for(now, check_patience))) end_check(now, failure.text);
+  if (state.is_promoting() && !is_retryable) attempt_.failure = failure.text;
   if (is_restored && state.is_standby())
     planned_ = {kv::encode_step(kv::ChangePhase{StandbyPhase::diverged, 0, failure.text})};
 }

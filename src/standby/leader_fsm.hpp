@@ -1,6 +1,6 @@
 // LeaderFsm: every decision of a standby's leader: when to load, watch and poll, and each step of a promotion
 // (docs/decisions/0025). All that a successor needs is in the store, so one lives for one term. Pure: the server's loop
-// (loop/leader_loop.hpp) and the simulator run its errands. What the watch brings is FollowFsm's matter, and what
+// (loop/leader_loop.hpp) and the simulator run its actions. What the watch brings is FollowFsm's matter, and what
 // comes after a promotion is GuardFsm's.
 //
 // It works in rounds. A round looks at the source, waits until the watch has come as far, and then copies what no watch
@@ -42,9 +42,9 @@ class LeaderFsm {
   LeaderFsm(const LeaderFsm&) = delete;
   LeaderFsm& operator=(const LeaderFsm&) = delete;
 
-  // After the last errand's on_done(). `has_room`: the store may grow.
-  [[nodiscard]] Errand next(base::Instant now, const kv::Store& store, bool has_room);
-  void on_done(base::Instant now, const kv::Store& store, ErrandResult result);
+  // After the last action's on_done(). `has_room`: the store may grow.
+  [[nodiscard]] Action next(base::Instant now, const kv::Store& store, bool has_room);
+  void on_done(base::Instant now, const kv::Store& store, ActionResult result);
   // What the watch brings, before FollowFsm gets it.
   void on_changes(base::Instant now, std::span<const kv::Change> changes);
   void on_watch_end(base::Instant now, const WatchEnd& end);
@@ -108,14 +108,14 @@ class LeaderFsm {
     std::vector<std::string> other_clients{};  // the operator may accept these
     std::vector<std::string> caveats{};
   };
-  using Step = std::optional<Errand>;
+  using Step = std::optional<Action>;
   using Refusal = std::optional<std::string>;
 
   // In leader_fsm.cpp: following.
-  [[nodiscard]] Errand decide(base::Instant now, const kv::Store& store, bool has_room);
+  [[nodiscard]] Action decide(base::Instant now, const kv::Store& store, bool has_room);
   // The invariants of every action that changes the source or the store.
-  void check_errand(const Errand& errand, const kv::Store& store) const;
-  [[nodiscard]] Errand begin_round(base::Instant now, const kv::Store& store);
+  void check_action(const Action& action, const kv::Store& store) const;
+  [[nodiscard]] Action begin_round(base::Instant now, const kv::Store& store);
   [[nodiscard]] Step go_on_with_round(base::Instant now, const kv::Store& store, bool has_room);
   [[nodiscard]] Step lift_old_fence(const kv::StandbyState& state);
   [[nodiscard]] Step load(base::Instant now, const kv::Store& store, bool has_room);
@@ -148,8 +148,8 @@ class LeaderFsm {
   [[nodiscard]] std::uint64_t own_fence() const { return fence_id(options_.cluster, attempt_.number); }
 
   LeaderOptions options_;
-  Errand errand_;  // under way, without its commands
-  base::Instant errand_at_;
+  Action action_;  // under way, without its commands
+  base::Instant action_at_;
   bool is_settled_ = false;
   bool is_watching_ = false;
   Commands planned_;

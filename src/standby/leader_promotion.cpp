@@ -14,7 +14,7 @@ using kv::StandbyPhase;
 
 constexpr base::Duration check_lifetime = base::seconds(10);
 
-errand::Propose change_phase(StandbyPhase phase, kv::Revision revision = 0, std::string reason = {}) {
+action::Propose change_phase(StandbyPhase phase, kv::Revision revision = 0, std::string reason = {}) {
   return {{kv::encode_step(kv::ChangePhase{phase, revision, std::move(reason)})}};
 }
 
@@ -79,19 +79,19 @@ LeaderFsm::Step LeaderFsm::go_on_promoting(base::Instant now, const kv::Store& s
     return change_phase(StandbyPhase::forced, 0, what_may_be_missing(now, store));
   }
   if (state.is_loading) return std::nullopt;
-  // An order that had to wait for a long errand is dropped: its operator has been told that nothing happened.
+  // An order that had to wait for a long action is dropped: its operator has been told that nothing happened.
   const bool is_ordered = now < std::exchange(promote_until_, {});
   if (is_ordered && state.phase == StandbyPhase::following) return change_phase(StandbyPhase::holding);
   if (state.phase == StandbyPhase::undoing) {
     if (attempt_.is_lifted) return change_phase(StandbyPhase::following);
-    return now < retry_at_ ? Errand(errand::Wait{retry_at_}) : errand::LiftFence{own_fence()};
+    return now < retry_at_ ? Action(action::Wait{retry_at_}) : action::LiftFence{own_fence()};
   }
   if (!state.is_promoting()) return std::nullopt;
   if (attempt_.failure.empty() && now >= attempt_.give_up_at) {
     attempt_.failure = problem_.empty() ? "it took too long" : problem_;
   }
   if (!attempt_.failure.empty()) return change_phase(StandbyPhase::undoing, 0, attempt_.failure);
-  if (!attempt_.is_fenced) return now < retry_at_ ? Errand(errand::Wait{retry_at_}) : errand::Fence{own_fence()};
+  if (!attempt_.is_fenced) return now < retry_at_ ? Action(action::Wait{retry_at_}) : action::Fence{own_fence()};
   return state.phase == StandbyPhase::holding ? Step(change_phase(StandbyPhase::fenced)) : std::nullopt;
 }
 

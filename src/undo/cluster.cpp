@@ -124,7 +124,7 @@ std::string Cluster::persist(const Attempt& attempt) {
     for (std::size_t left = target_.endpoints.size(); left > 0; --left) {
       client::Outcome outcome = attempt(target_.endpoints[current_]);
       if (outcome.is_done()) return std::move(outcome.body);
-      const bool is_final = outcome.fate == client::Fate::refused && !outcome.may_pass;
+      const bool is_final = outcome.fate == client::Fate::refused && !outcome.is_retryable;
       if (is_final || Refusal(outcome.problem).is_too_large()) throw Refusal(outcome.problem);
       problems += (problems.empty() ? "" : "; ") + outcome.problem;
       is_explained = is_explained && (outcome.is_explained || outcome.fate != client::Fate::unreachable);

@@ -27,17 +27,17 @@ struct Guarded : Pair {
     }
     return false;
   }
-  void perform(const Errand& errand) {
+  void perform(const Action& action) {
     now = now + base::milliseconds(10);
-    if (const auto* propose = std::get_if<errand::Propose>(&errand)) return standby.apply(propose->commands);
-    if (std::holds_alternative<errand::Wait>(errand) || std::holds_alternative<errand::AskMembers>(errand)) return;
+    if (const auto* propose = std::get_if<action::Propose>(&action)) return standby.apply(propose->commands);
+    if (std::holds_alternative<action::Wait>(action) || std::holds_alternative<action::AskMembers>(action)) return;
     if (failure) return guard.on_failure(now, {*failure, "no answer"}, is_gone);
-    if (std::holds_alternative<errand::LookAtFence>(errand))
+    if (std::holds_alternative<action::LookAtFence>(action))
       guard.on_view(now, standby.store(), {revision, 1, has_fence, {{7}}});
-    if (std::holds_alternative<errand::AskLeases>(errand))
+    if (std::holds_alternative<action::AskLeases>(action))
       guard.on_times(std::array{LeaseTime{7, 10, remaining_seconds, now, 1}});
-    if (std::holds_alternative<errand::Fence>(errand)) guard.on_fenced();
-    has_fence |= std::holds_alternative<errand::Fence>(errand);
+    if (std::holds_alternative<action::Fence>(action)) guard.on_fenced();
+    has_fence |= std::holds_alternative<action::Fence>(action);
   }
   bool says(std::string_view words) { return guard.problem(now, standby.store()).find(words) != std::string::npos; }
 
@@ -104,7 +104,7 @@ TEST_CASE("S126: after a forced promotion a source that comes back is guarded, u
   CHECK(s.ends_within(seconds(1)));
   const bool is_restored = GENERATE(false, true);
   s.failure = is_restored ? std::optional(Failure::Kind::restored) : std::nullopt;
-  for (int errands = 0; errands < 100 && s.standby.store().standby().phase == forced; ++errands)
+  for (int actions = 0; actions < 100 && s.standby.store().standby().phase == forced; ++actions)
     s.perform(s.guard.next(s.now, s.standby.store()));
   CHECK(s.standby.store().standby().phase == promoted);
   CHECK(s.has_fence == !is_restored);

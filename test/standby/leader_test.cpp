@@ -17,26 +17,26 @@ struct Led : Pair {
   }
   [[nodiscard]] kv::StandbyPhase phase_after_a_while() {
     LeaderFsm fsm({own}, now, {});
-    for (int errands = 0; errands < 50; ++errands) {
-      ErrandResult result = perform(fsm.next(now, standby.store(), true));
+    for (int actions = 0; actions < 50; ++actions) {
+      ActionResult result = perform(fsm.next(now, standby.store(), true));
       fsm.on_done(now, standby.store(), std::move(result));
     }
     return standby.store().standby().phase;
   }
-  ErrandResult perform(const Errand& errand) {
-    if (const auto* wait = std::get_if<errand::Wait>(&errand)) now = std::max(now, wait->until);
-    if (const auto* propose = std::get_if<errand::Propose>(&errand)) standby.apply(propose->commands);
-    if (const auto* fence = std::get_if<errand::Fence>(&errand)) alarms.insert(fence->id);
-    if (const auto* lift = std::get_if<errand::LiftFence>(&errand)) alarms.erase(lift->id);
-    if (const auto* look = std::get_if<errand::LookAtFence>(&errand))
-      return ErrandResult::value_type(FenceView{3, 0, alarms.contains(look->id)});
-    if (!std::holds_alternative<errand::Look>(errand)) return {};
+  ActionResult perform(const Action& action) {
+    if (const auto* wait = std::get_if<action::Wait>(&action)) now = std::max(now, wait->until);
+    if (const auto* propose = std::get_if<action::Propose>(&action)) standby.apply(propose->commands);
+    if (const auto* fence = std::get_if<action::Fence>(&action)) alarms.insert(fence->id);
+    if (const auto* lift = std::get_if<action::LiftFence>(&action)) alarms.erase(lift->id);
+    if (const auto* look = std::get_if<action::LookAtFence>(&action))
+      return ActionResult::value_type(FenceView{3, 0, alarms.contains(look->id)});
+    if (!std::holds_alternative<action::Look>(action)) return {};
     if (old_answers > 0) {
       --old_answers;
       return restored_source("it is at revision 2");
     }
     SourceView view{.sighting = {source_cluster, 3}, .corrupt_alarms = {alarms.begin(), alarms.end()}, .revision = 3};
-    return ErrandResult::value_type(std::move(view));
+    return ActionResult::value_type(std::move(view));
   }
 
   base::Instant now{base::seconds(1)};

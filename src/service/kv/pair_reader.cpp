@@ -126,7 +126,7 @@ net::Awaitable<boost::system::result<api::EncodedPairs, api::Status>> PairReader
     }
     if (pairs.size_bytes() == 0) continue;
     if (!pin_) pin_ = store_->pin(read_.revision());
-    pairs.read_from(pin_, fits_cache ? kv::Caching::fill : kv::Caching::look);
+    pairs.read_from(pin_, fits_cache ? kv::Caching::fill : kv::Caching::no_fill);
     taken_bytes_ += pairs.size_bytes();
     memory_.hold(pairs.size_bytes());
     co_return pairs;

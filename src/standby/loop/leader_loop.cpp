@@ -18,12 +18,12 @@ constexpr base::Duration inquiry_look_interval = base::milliseconds(100);
 constexpr std::size_t proposals_per_turn = 256;
 
 template <class T>
-ErrandResult result_of(Answer<T> answer) {
+ActionResult result_of(Answer<T> answer) {
   if (!answer) return answer.error();
   if constexpr (std::is_void_v<T>) {
     return {};
   } else {
-    return ErrandResult::value_type(std::move(*answer));
+    return ActionResult::value_type(std::move(*answer));
   }
 }
 
@@ -71,16 +71,16 @@ LeaderLoop::LeaderLoop(const MemberContext& context, base::Term term, const Forw
 net::Awaitable<void> LeaderLoop::run() {
   net::TaskGroup tasks(context_.link.tasks.executor());
   tasks.spawn(run_watches());
-  tasks.spawn(run_errands());
+  tasks.spawn(run_actions());
   tasks.spawn(run_inquiries());
   co_await tasks.join();
 }
 
-net::Awaitable<void> LeaderLoop::run_errands() {
+net::Awaitable<void> LeaderLoop::run_actions() {
   while (true) {
-    Errand errand = fsm_.next(net::now(), context_.store(), !context_.replica.is_space_used_up());
+    Action action = fsm_.next(net::now(), context_.store(), !context_.replica.is_space_used_up());
     for (base::LogLine& line : fsm_.take_notices()) context_.sink.write(std::move(line));
-    ErrandResult result = co_await std::visit([this](auto& one) { return perform(std::move(one)); }, errand);
+    ActionResult result = co_await std::visit([this](auto& one) { return perform(std::move(one)); }, action);
     fsm_.on_done(net::now(), context_.store(), std::move(result));
   }
 }
@@ -92,14 +92,14 @@ void LeaderLoop::on_store_changed(bool is_state_new) {
 }
 
 status::StandbyLeader LeaderLoop::handle_admin_request(const status::StandbyOrder& order) {
-  using Action = status::StandbyOrder::Action;
+  using OrderAction = status::StandbyOrder::Action;
   status::StandbyLeader answer = fsm_.on_order(net::now(), context_.store(), order);
   if (const char* step = work_.step) answer.step = step;
   if (order.recalls) answer.source_urls = *context_.link.advertised;
   answer.done_bytes = work_.done_bytes;
   answer.total_bytes = work_.total_bytes;
-  if (order.action != Action::status) wake_.notify();
-  if (order.action == Action::force && answer.refusal.empty()) is_forced_.notify();
+  if (order.action != OrderAction::status) wake_.notify();
+  if (order.action == OrderAction::force && answer.refusal.empty()) is_forced_.notify();
   return answer;
 }
 
@@ -182,82 +182,82 @@ net::Awaitable<LeaderFsm::WatchEnd> LeaderLoop::watch() {
   co_return proposed.error();
 }
 
-net::Awaitable<ErrandResult> LeaderLoop::perform(errand::Wait wait) {
+net::Awaitable<ActionResult> LeaderLoop::perform(action::Wait wait) {
   awaited_revision_ = wait.revision;
   co_await wake_.wait_for(std::max(wait.until - net::now(), base::Duration(1)));
   awaited_revision_ = INT64_MAX;
-  co_return ErrandResult();
+  co_return ActionResult();
 }
 
-net::Awaitable<ErrandResult> LeaderLoop::perform(errand::Settle) {
+net::Awaitable<ActionResult> LeaderLoop::perform(action::Settle) {
   co_return result_of(co_await settle(&context_, term_));
 }
 
-net::Awaitable<ErrandResult> LeaderLoop::perform(errand::Propose propose) {
+net::Awaitable<ActionResult> LeaderLoop::perform(action::Propose propose) {
   Proposer proposer(context_, term_);
   for (std::string& command : propose.commands) {
     if (auto proposed = co_await proposer.propose(std::move(command)); !proposed) co_return proposed.error();
   }
-  co_return ErrandResult();
+  co_return ActionResult();
 }
 
-net::Awaitable<ErrandResult> LeaderLoop::perform(errand::StartWatch) {
+net::Awaitable<ActionResult> LeaderLoop::perform(action::StartWatch) {
   WW_ASSERT_MSG(!follow_, "the last watch has ended");
   follow_.emplace(context_.store());
   is_watch_wanted_ = true;
   watch_order_.notify();
-  co_return ErrandResult();
+  co_return ActionResult();
 }
 
-net::Awaitable<ErrandResult> LeaderLoop::perform(errand::StopWatch) {
+net::Awaitable<ActionResult> LeaderLoop::perform(action::StopWatch) {
   is_watch_wanted_ = false;
   watch_order_.notify();
   while (follow_) co_await watch_ended_.wait();
-  co_return ErrandResult();
+  co_return ActionResult();
 }
 
 template <class T>
-net::Awaitable<ErrandResult> LeaderLoop::unless_forced(net::Awaitable<Answer<T>> errand) {
-  auto answer = co_await net::race(std::move(errand), until_notified(&is_forced_));
+net::Awaitable<ActionResult> LeaderLoop::unless_forced(net::Awaitable<Answer<T>> action) {
+  auto answer = co_await net::race(std::move(action), until_notified(&is_forced_));
   co_return answer ? result_of(std::move(*answer)) : Failure{Failure::Kind::out_of_step, {}};
 }
 
-net::Awaitable<ErrandResult> LeaderLoop::perform(errand::Look look) {
+net::Awaitable<ActionResult> LeaderLoop::perform(action::Look look) {
   return unless_forced(look_at_source(&link_, look));
 }
 
-net::Awaitable<ErrandResult> LeaderLoop::perform(errand::LookAtFence look) {
+net::Awaitable<ActionResult> LeaderLoop::perform(action::LookAtFence look) {
   co_return result_of(co_await look_at_fence(&link_, look));
 }
 
-net::Awaitable<ErrandResult> LeaderLoop::perform(errand::AskLeases ask) {
+net::Awaitable<ActionResult> LeaderLoop::perform(action::AskLeases ask) {
   co_return result_of(co_await ask_lease_times(&link_, std::move(ask.ids)));
 }
 
-net::Awaitable<ErrandResult> LeaderLoop::perform(errand::Load load) {
+net::Awaitable<ActionResult> LeaderLoop::perform(action::Load load) {
   co_return result_of(co_await load_source(&context_, term_, std::move(load), &work_));
 }
 
-net::Awaitable<ErrandResult> LeaderLoop::perform(errand::FetchUsers) {
+net::Awaitable<ActionResult> LeaderLoop::perform(action::FetchUsers) {
   co_return result_of(co_await fetch_users(&context_, &work_));
 }
 
-net::Awaitable<ErrandResult> LeaderLoop::perform(errand::Fence fence) {
+net::Awaitable<ActionResult> LeaderLoop::perform(action::Fence fence) {
   co_return result_of(co_await raise_fence(&link_, fence.id));
 }
 
-net::Awaitable<ErrandResult> LeaderLoop::perform(errand::LiftFence lift) {
+net::Awaitable<ActionResult> LeaderLoop::perform(action::LiftFence lift) {
   return unless_forced(lift_fence(&link_, lift.id));
 }
 
-net::Awaitable<ErrandResult> LeaderLoop::perform(errand::AskMembers ask) {
+net::Awaitable<ActionResult> LeaderLoop::perform(action::AskMembers ask) {
   std::vector<ForwardedAnswer> answers{forwarded_.answer(net::now(), ask.question)};
   for (const auto& [member, bytes] :
        co_await context_.rpc.call_all(rpc::forwarded, &context_.replica.node(), encode(ask.question))) {
     if (auto answer = bytes ? decode_forwarded(*bytes, ask.question) : bytes.error())
       answers.push_back(std::move(*answer));
   }
-  co_return ErrandResult::value_type(std::move(answers));
+  co_return ActionResult::value_type(std::move(answers));
 }
 
 }  // namespace whitewater::standby

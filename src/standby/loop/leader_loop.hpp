@@ -1,4 +1,4 @@
-// LeaderLoop: carries out the errands of a LeaderFsm, and runs the watch and the inquiries beside them. One for each term in which this member leads
+// LeaderLoop: carries out the actions of a LeaderFsm, and runs the watch and the inquiries beside them. One for each term in which this member leads
 // a standby; the replica's thread. Decides nothing.
 #pragma once
 
@@ -24,28 +24,28 @@ class LeaderLoop {
   }
 
  private:
-  net::Awaitable<void> run_errands();
+  net::Awaitable<void> run_actions();
   net::Awaitable<void> run_inquiries();
   net::Awaitable<Survey> survey();
   net::Awaitable<void> run_watches();
   net::Awaitable<LeaderFsm::WatchEnd> watch();
   net::Awaitable<void> until_watch_unwanted();
   template <class T>
-  net::Awaitable<ErrandResult> unless_forced(net::Awaitable<Answer<T>> errand);
+  net::Awaitable<ActionResult> unless_forced(net::Awaitable<Answer<T>> action);
 
-  net::Awaitable<ErrandResult> perform(errand::Wait wait);
-  net::Awaitable<ErrandResult> perform(errand::Settle);
-  net::Awaitable<ErrandResult> perform(errand::Propose propose);
-  net::Awaitable<ErrandResult> perform(errand::StartWatch);
-  net::Awaitable<ErrandResult> perform(errand::StopWatch);
-  net::Awaitable<ErrandResult> perform(errand::Look look);
-  net::Awaitable<ErrandResult> perform(errand::LookAtFence look);
-  net::Awaitable<ErrandResult> perform(errand::AskLeases ask);
-  net::Awaitable<ErrandResult> perform(errand::Load load);
-  net::Awaitable<ErrandResult> perform(errand::FetchUsers);
-  net::Awaitable<ErrandResult> perform(errand::Fence fence);
-  net::Awaitable<ErrandResult> perform(errand::LiftFence lift);
-  net::Awaitable<ErrandResult> perform(errand::AskMembers ask);
+  net::Awaitable<ActionResult> perform(action::Wait wait);
+  net::Awaitable<ActionResult> perform(action::Settle);
+  net::Awaitable<ActionResult> perform(action::Propose propose);
+  net::Awaitable<ActionResult> perform(action::StartWatch);
+  net::Awaitable<ActionResult> perform(action::StopWatch);
+  net::Awaitable<ActionResult> perform(action::Look look);
+  net::Awaitable<ActionResult> perform(action::LookAtFence look);
+  net::Awaitable<ActionResult> perform(action::AskLeases ask);
+  net::Awaitable<ActionResult> perform(action::Load load);
+  net::Awaitable<ActionResult> perform(action::FetchUsers);
+  net::Awaitable<ActionResult> perform(action::Fence fence);
+  net::Awaitable<ActionResult> perform(action::LiftFence lift);
+  net::Awaitable<ActionResult> perform(action::AskMembers ask);
 
   const MemberContext& context_;
   base::Term term_;
@@ -54,7 +54,7 @@ class LeaderLoop {
   Link link_;
   SnapshotWork work_;
   net::Event wake_;       // ends a Wait
-  net::Event is_forced_;  // ends an errand that waits for the source
+  net::Event is_forced_;  // ends an action that waits for the source
   kv::Revision awaited_revision_ = INT64_MAX;
   std::optional<FollowFsm> follow_;  // while a watch runs
   bool is_watch_wanted_ = false;

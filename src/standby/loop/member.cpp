@@ -12,7 +12,7 @@
 namespace whitewater::standby {
 namespace {
 
-using Action = status::StandbyOrder::Action;
+using OrderAction = status::StandbyOrder::Action;
 
 constexpr base::Duration leadership_look_interval = base::milliseconds(10);
 constexpr base::Duration listen_interval = base::seconds(2);
@@ -225,14 +225,14 @@ status::StandbyReport Member::report() const {
 
 net::Awaitable<Member::Json> Member::handle_admin_request(status::StandbyOrder order) {
   const Action action = order.action;
-  if (action != Action::status && !is_standby()) {
+  if (action != OrderAction::status && !is_standby()) {
     const status::StandbyReport own = report();
     co_return refuse_order(own.phase == status::StandbyPhase::refused ? own.problem() : summary_of(own));
   }
-  if (action == Action::verify) co_return co_await verify(std::move(order));
-  if (action == Action::forward || action == Action::stop_forwarding) {
+  if (action == OrderAction::verify) co_return co_await verify(std::move(order));
+  if (action == OrderAction::forward || action == OrderAction::stop_forwarding) {
     if (auto refused = forwarder_.withholds_keys()) co_return refuse_order(std::move(refused->reason));
-    const std::string step = kv::encode_step(kv::AllowForwarding{action == Action::forward});
+    const std::string step = kv::encode_step(kv::AllowForwarding{action == OrderAction::forward});
     if (auto refused = service::refusal_in(co_await context_.replica.write(net::now(), step)))
       co_return std::move(*refused);
     order = {};
@@ -240,11 +240,12 @@ net::Awaitable<Member::Json> Member::handle_admin_request(status::StandbyOrder o
   // Whoever removes the source's options after the promotion would open the cluster.
   const status::StandbyReport before = report();
   const bool would_open = before.lacks_certificates && !before.is_open;
-  if (would_open && (order.action == Action::promote || (order.action == Action::check && !order.only_compares)))
+  if (would_open &&
+      (order.action == OrderAction::promote || (order.action == OrderAction::check && !order.only_compares)))
     co_return refuse_order(openness_of(before));
   const auto leader = has_work_for_leader() ? co_await ask_leader(order) : std::nullopt;
   if (leader && leader->is_pending) co_return api::Status{api::GrpcCode::unavailable, leader->refusal};
-  if (!leader && order.action != Action::status) co_return api::to_status(api::Error::leader_changed);
+  if (!leader && order.action != OrderAction::status) co_return api::to_status(api::Error::leader_changed);
   if (leader && !leader->refusal.empty()) co_return refuse_order(leader->refusal);
   status::StandbyReport own = report();
   own.leader = leader;

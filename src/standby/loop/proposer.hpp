@@ -39,7 +39,7 @@ class Proposer {
   bool has_met_contradiction_ = false;
 };
 
-// Of errand::Settle.
+// Of action::Settle.
 net::Awaitable<Answer<void>> settle(const MemberContext* context, base::Term term);
 
 }  // namespace whitewater::standby

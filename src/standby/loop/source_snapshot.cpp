@@ -67,7 +67,7 @@ class SnapshotJob {
   SnapshotJob& operator=(const SnapshotJob&) = delete;
 
   net::Awaitable<Answer<void>> save();
-  net::Awaitable<Answer<void>> load(base::Term term, errand::Load load);
+  net::Awaitable<Answer<void>> load(base::Term term, action::Load load);
   net::Awaitable<Answer<FetchedUsers>> users();
 
  private:
@@ -206,7 +206,7 @@ net::Awaitable<void> SnapshotJob::propose_steps(base::Term term, Answer<void>* p
   pipe_.close();
 }
 
-net::Awaitable<Answer<void>> SnapshotJob::load(base::Term term, errand::Load load) {
+net::Awaitable<Answer<void>> SnapshotJob::load(base::Term term, action::Load load) {
   if (cluster_ != load.mark.cluster) {
     co_return Failure{Failure::Kind::foreign, "wrong endpoint: source_endpoints leads to more than one cluster"};
   }
@@ -233,7 +233,7 @@ net::Awaitable<Answer<FetchedUsers>> SnapshotJob::users() {
 
 }  // namespace
 
-net::Awaitable<Answer<void>> load_source(const MemberContext* context, base::Term term, errand::Load load,
+net::Awaitable<Answer<void>> load_source(const MemberContext* context, base::Term term, action::Load load,
                                          SnapshotWork* work) {
   SnapshotJob job(*context, *work);
   if (auto saved = co_await job.save(); !saved) co_return saved;

@@ -147,7 +147,7 @@ net::Awaitable<Answer<void>> add_users(Link* link, Connection* connection, bool 
   co_return Answer<void>();
 }
 
-net::Awaitable<Answer<SourceView>> view_of(Link* link, errand::Look look, Connection* connection) {
+net::Awaitable<Answer<SourceView>> view_of(Link* link, action::Look look, Connection* connection) {
   pb::StatusResponse status;
   const auto sighting = co_await judged_sight(link, connection, &status);
   if (!sighting) co_return sighting.error();
@@ -171,7 +171,7 @@ net::Awaitable<Answer<bool>> refuses_writes(Connection* connection) {
 }
 
 // The status names the alarms, and takes no entry of the source's log.
-net::Awaitable<Answer<FenceView>> fence_view_of(Link* link, errand::LookAtFence look, Connection* connection) {
+net::Awaitable<Answer<FenceView>> fence_view_of(Link* link, action::LookAtFence look, Connection* connection) {
   pb::StatusResponse status;
   const auto sighting = co_await judged_sight(link, connection, &status);
   if (!sighting) co_return sighting.error();
@@ -253,11 +253,11 @@ net::Awaitable<Answer<kv::Revision>> ask_revision(Link* link) {
   co_return sighting->revision;
 }
 
-net::Awaitable<Answer<SourceView>> look_at_source(Link* link, errand::Look look) {
+net::Awaitable<Answer<SourceView>> look_at_source(Link* link, action::Look look) {
   return link->use(std::bind_front(view_of, link, look));
 }
 
-net::Awaitable<Answer<FenceView>> look_at_fence(Link* link, errand::LookAtFence look) {
+net::Awaitable<Answer<FenceView>> look_at_fence(Link* link, action::LookAtFence look) {
   return link->use(std::bind_front(fence_view_of, link, look));
 }
 

@@ -34,9 +34,9 @@ void Clients::ask_source(std::size_t member, const std::function<kv::Revision()>
   const auto revision = std::make_shared<kv::Revision>();
   const auto at_source = [serve, revision] {
     *revision = serve();
-    return standby::ErrandResult();
+    return standby::ActionResult();
   };
-  source_.call(member, at_source, [=, this, run = members_.runs(member)](const standby::ErrandResult& result) {
+  source_.call(member, at_source, [=, this, run = members_.runs(member)](const standby::ActionResult& result) {
     if (result && *revision != 0 && run == members_.runs(member)) answered(*revision);
   });
 }

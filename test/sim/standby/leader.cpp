@@ -10,8 +10,8 @@
 namespace whitewater::sim::standby_world {
 namespace {
 
-namespace errand = standby::errand;
-using standby::ErrandResult;
+namespace action = standby::action;
+using standby::ActionResult;
 using standby::Failure;
 
 backup::SnapshotFile snapshot_file(std::string bytes) {
@@ -42,7 +42,7 @@ void Leader::later(base::Duration time, std::function<void()> work) {
 }
 
 void Leader::go_on() {
-  std::visit([this](const auto& errand) { perform(errand); }, fsm.next(clock_.now, store(), true));
+  std::visit([this](const auto& action) { perform(action); }, fsm.next(clock_.now, store(), true));
   (void)fsm.take_notices();
 }
 
@@ -72,7 +72,7 @@ void Leader::inquire() {
 }
 
 // A process may stand still at any point.
-void Leader::finish(ErrandResult result) {
+void Leader::finish(ActionResult result) {
   const bool stalls = !source_.is_calm && clock_.rng.chance(1, 60);
   later(clock_.upto(stalls ? base::Duration(seconds(6)) : base::microseconds(100)), [this, result = std::move(result)] {
     fsm.on_done(clock_.now, store(), result);
@@ -84,9 +84,9 @@ void Leader::wake() {
   if (std::exchange(is_waiting_, false)) finish({});
 }
 
-void Leader::ask(std::function<ErrandResult()> serve) {
+void Leader::ask(std::function<ActionResult()> serve) {
   source_.call(member, std::move(serve),
-               while_running(Done([this](ErrandResult result) { finish(std::move(result)); })));
+               while_running(Done([this](ActionResult result) { finish(std::move(result)); })));
 }
 
 // In order. A full log refuses a command and takes the next.
@@ -112,30 +112,30 @@ void Leader::propose_in_turn(std::deque<std::string> commands) {
   });
 }
 
-void Leader::perform(const errand::Wait& wait) {
+void Leader::perform(const action::Wait& wait) {
   is_waiting_ = true;
   later(std::max(wait.until - clock_.now, base::Duration(0)), [this, number = ++wait_number_] {
     if (number == wait_number_) wake();
   });
 }
 
-void Leader::perform(const errand::Settle&) {
+void Leader::perform(const action::Settle&) {
   propose(kv::encode_command(kv::TxnRequest{}), [this](const std::optional<Failure>& failure, bool) {
-    finish(failure && failure->kind == Failure::Kind::local ? ErrandResult(*failure) : ErrandResult());
+    finish(failure && failure->kind == Failure::Kind::local ? ActionResult(*failure) : ActionResult());
   });
 }
 
-void Leader::perform(const errand::Propose& propose) {
+void Leader::perform(const action::Propose& propose) {
   propose_in_turn({propose.commands.begin(), propose.commands.end()});
 }
 
-void Leader::perform(const errand::StartWatch&) {
+void Leader::perform(const action::StartWatch&) {
   follow_.emplace(store(), clock_.rng.chance(1, 3) ? 100 : 1'000'000);
   watch(++watch_number_, follow_->watch_from());
   finish({});
 }
 
-void Leader::perform(const errand::StopWatch&) {
+void Leader::perform(const action::StopWatch&) {
   ++watch_number_;
   finish({});
 }
@@ -180,35 +180,35 @@ void Leader::on_changes(std::uint64_t number, std::vector<kv::Change> changes, b
   }
 }
 
-void Leader::perform(const errand::Look& look) {
-  ask([&source = source_, look, expected = standby::expectation_of(standby_cluster, store())]() -> ErrandResult {
+void Leader::perform(const action::Look& look) {
+  ask([&source = source_, look, expected = standby::expectation_of(standby_cluster, store())]() -> ActionResult {
     standby::SourceView view = source.view(look);
     if (auto refused = standby::judge_source(view.sighting, expected)) return *refused;
-    return ErrandResult::value_type(std::move(view));
+    return ActionResult::value_type(std::move(view));
   });
 }
 
-void Leader::perform(const errand::LookAtFence& look) {
+void Leader::perform(const action::LookAtFence& look) {
   ask([&source = source_, look] {
     const standby::SourceView all = source.view({});
     standby::FenceView view{all.revision, all.term, std::ranges::count(all.corrupt_alarms, look.id) > 0};
     if (view.is_fenced && look.lists_leases) view.leases = all.leases;
-    return ErrandResult::value_type(std::move(view));
+    return ActionResult::value_type(std::move(view));
   });
 }
 
-void Leader::perform(const errand::AskLeases& asked) {
+void Leader::perform(const action::AskLeases& asked) {
   ask([&source = source_, asked] {
     std::vector<standby::LeaseTime> times;
     times.reserve(asked.ids.size());
     for (const kv::LeaseId id : asked.ids) times.push_back(source.time_of(id));
-    return ErrandResult::value_type(std::move(times));
+    return ActionResult::value_type(std::move(times));
   });
 }
 
-void Leader::perform(const errand::Load& load) {
+void Leader::perform(const action::Load& load) {
   const auto bytes = std::make_shared<std::string>();
-  const Done plan = [this, bytes, load](const ErrandResult& saved) {
+  const Done plan = [this, bytes, load](const ActionResult& saved) {
     if (!saved) return finish(saved);
     kv::Store& own = members_.store(member);
     if (own.persisted_index() != own.applied_index())
@@ -222,39 +222,39 @@ void Leader::perform(const errand::Load& load) {
   };
   const auto save = [&source = source_, bytes] {
     *bytes = source.snapshot();
-    return ErrandResult();
+    return ActionResult();
   };
   source_.call(
       member, save,
-      while_running(Done([this, plan](const ErrandResult& saved) { later({}, [plan, saved] { plan(saved); }); })));
+      while_running(Done([this, plan](const ActionResult& saved) { later({}, [plan, saved] { plan(saved); }); })));
 }
 
-void Leader::perform(const errand::FetchUsers&) {
+void Leader::perform(const action::FetchUsers&) {
   ask([&source = source_] {
-    return ErrandResult::value_type(standby::FetchedUsers{snapshot_file(source.snapshot()).tables(), "key"});
+    return ActionResult::value_type(standby::FetchedUsers{snapshot_file(source.snapshot()).tables(), "key"});
   });
 }
 
-void Leader::perform(const errand::Fence& fence) {
+void Leader::perform(const action::Fence& fence) {
   ask([&source = source_, fence] {
     source.apply(kv::encode_step(kv::ChangeFence{fence.id, true}));
-    return ErrandResult();
+    return ActionResult();
   });
 }
 
-void Leader::perform(const errand::LiftFence& lift) {
+void Leader::perform(const action::LiftFence& lift) {
   ask([&source = source_, lift] {
     source.apply(kv::encode_step(kv::ChangeFence{lift.id, false}));
-    return ErrandResult();
+    return ActionResult();
   });
 }
 
-void Leader::perform(const errand::AskMembers& asked) {
+void Leader::perform(const action::AskMembers& asked) {
   std::vector<standby::ForwardedAnswer> answers;
   for (std::size_t other = 0; other < Members::count; ++other) {
     if (members_.can_talk(member, other)) answers.push_back(forwarded_.at(other).answer(clock_.now, asked.question));
   }
-  finish(ErrandResult::value_type(std::move(answers)));
+  finish(ActionResult::value_type(std::move(answers)));
 }
 
 }  // namespace whitewater::sim::standby_world

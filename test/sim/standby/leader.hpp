@@ -1,4 +1,4 @@
-// One term of a standby's leader in the simulator: it carries out the errands of the real LeaderFsm, as the server's LeaderLoop
+// One term of a standby's leader in the simulator: it carries out the actions of the real LeaderFsm, as the server's LeaderLoop
 // does. A deposed one goes on with the source until its member notices.
 #pragma once
 
@@ -29,14 +29,14 @@ class Leader : public std::enable_shared_from_this<Leader> {
   bool has_ended = false;
 
  private:
-  using Done = std::function<void(standby::ErrandResult)>;
+  using Done = std::function<void(standby::ActionResult)>;
 
   // Nothing happens once this term has ended.
   template <class... Arguments>
   std::function<void(Arguments...)> while_running(std::function<void(Arguments...)> work);
   void later(base::Duration time, std::function<void()> work);
-  void finish(standby::ErrandResult result);
-  void ask(std::function<standby::ErrandResult()> serve);
+  void finish(standby::ActionResult result);
+  void ask(std::function<standby::ActionResult()> serve);
   void propose(std::string command, const std::function<void(std::optional<standby::Failure>, bool contradicts)>& done);
   void propose_in_turn(std::deque<std::string> commands);
   void watch(std::uint64_t number, kv::Revision next);
@@ -44,19 +44,19 @@ class Leader : public std::enable_shared_from_this<Leader> {
   [[nodiscard]] standby::Survey survey() const;
   void end_watch(std::uint64_t number, const standby::LeaderFsm::WatchEnd& end);
 
-  void perform(const standby::errand::Wait& wait);
-  void perform(const standby::errand::Settle&);
-  void perform(const standby::errand::Propose& propose);
-  void perform(const standby::errand::StartWatch&);
-  void perform(const standby::errand::StopWatch&);
-  void perform(const standby::errand::Look& look);
-  void perform(const standby::errand::LookAtFence& look);
-  void perform(const standby::errand::AskLeases& ask);
-  void perform(const standby::errand::Load& load);
-  void perform(const standby::errand::FetchUsers&);
-  void perform(const standby::errand::Fence& fence);
-  void perform(const standby::errand::LiftFence& lift);
-  void perform(const standby::errand::AskMembers& ask);
+  void perform(const standby::action::Wait& wait);
+  void perform(const standby::action::Settle&);
+  void perform(const standby::action::Propose& propose);
+  void perform(const standby::action::StartWatch&);
+  void perform(const standby::action::StopWatch&);
+  void perform(const standby::action::Look& look);
+  void perform(const standby::action::LookAtFence& look);
+  void perform(const standby::action::AskLeases& ask);
+  void perform(const standby::action::Load& load);
+  void perform(const standby::action::FetchUsers&);
+  void perform(const standby::action::Fence& fence);
+  void perform(const standby::action::LiftFence& lift);
+  void perform(const standby::action::AskMembers& ask);
 
   Clock& clock_;
   Source& source_;

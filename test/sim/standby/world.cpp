@@ -103,10 +103,10 @@ base::Duration Source::travel_time() {
   return clock_.upto(!is_calm && clock_.rng.chance(1, 25) ? base::Duration(seconds(8)) : milliseconds(10));
 }
 
-void Source::call(std::size_t member, std::function<standby::ErrandResult()> serve,
-                  std::function<void(standby::ErrandResult)> done) {
-  const auto answer = std::make_shared<std::function<void(standby::ErrandResult)>>(std::move(done));
-  const auto tell = [answer](standby::ErrandResult result) {
+void Source::call(std::size_t member, std::function<standby::ActionResult()> serve,
+                  std::function<void(standby::ActionResult)> done) {
+  const auto answer = std::make_shared<std::function<void(standby::ActionResult)>>(std::move(done));
+  const auto tell = [answer](standby::ActionResult result) {
     if (*answer) std::exchange(*answer, nullptr)(std::move(result));
   };
   if (!is_reached_by(member))
@@ -120,7 +120,7 @@ void Source::call(std::size_t member, std::function<standby::ErrandResult()> ser
   });
 }
 
-standby::SourceView Source::view(const standby::errand::Look& look) const {
+standby::SourceView Source::view(const standby::action::Look& look) const {
   standby::SourceView view{{source_cluster, store_.current_revision(), store_.applied_index().value}, term, "3.6.0"};
   view.corrupt_alarms.assign(store_.standby().fences.begin(), store_.standby().fences.end());
   if (store_.compact_revision() > look.compacted) view.compacted = store_.compact_revision();

@@ -11,7 +11,7 @@
 
 #include "base/rng.hpp"
 #include "kv/memory_backend.hpp"
-#include "standby/errands.hpp"
+#include "standby/actions.hpp"
 
 namespace whitewater::sim::standby_world {
 
@@ -61,9 +61,9 @@ class Source {
     return !is_stopped && !is_cut_off && member != bad_link;
   }
   // Runs `serve` at the source, and then `done` at the standby: with a failure if either way takes too long.
-  void call(std::size_t member, std::function<standby::ErrandResult()> serve,
-            std::function<void(standby::ErrandResult)> done);
-  [[nodiscard]] standby::SourceView view(const standby::errand::Look& look) const;
+  void call(std::size_t member, std::function<standby::ActionResult()> serve,
+            std::function<void(standby::ActionResult)> done);
+  [[nodiscard]] standby::SourceView view(const standby::action::Look& look) const;
   [[nodiscard]] std::vector<kv::Change> changes_at(kv::Revision revision) const;
   [[nodiscard]] std::string snapshot();
   [[nodiscard]] const kv::Store& store() const { return store_; }

@@ -14,7 +14,7 @@ namespace whitewater::standby {
 // A long list of leases is much work for the source, so it lengthens the time between two polls.
 inline constexpr base::Duration poll_time_per_lease = base::microseconds(50);
 
-namespace errand {
+namespace action {
 
 // It may end earlier, and does so when the watch ends, an order comes, or the store reaches `revision`.
 struct Wait {
@@ -28,7 +28,7 @@ struct Propose {
   Commands commands;
 };
 
-// The watch and its FollowFsm run beside the other errands, until LeaderFsm::on_watch_end() or StopWatch.
+// The watch and its FollowFsm run beside the other actions, until LeaderFsm::on_watch_end() or StopWatch.
 struct StartWatch {};
 struct StopWatch {};
 
@@ -73,20 +73,20 @@ struct AskMembers {
   ForwardedQuestion question;
 };
 
-}  // namespace errand
+}  // namespace action
 
-using Errand = std::variant<errand::Wait, errand::Settle, errand::Propose, errand::StartWatch, errand::StopWatch,
-                            errand::Look, errand::LookAtFence, errand::AskLeases, errand::Load, errand::FetchUsers,
-                            errand::Fence, errand::LiftFence, errand::AskMembers>;
+using Action = std::variant<action::Wait, action::Settle, action::Propose, action::StartWatch, action::StopWatch,
+                            action::Look, action::LookAtFence, action::AskLeases, action::Load, action::FetchUsers,
+                            action::Fence, action::LiftFence, action::AskMembers>;
 
-// These ask every member of one side, so they may be slow. One at a time runs beside the errands.
+// These ask every member of one side, so they may be slow. One at a time runs beside the actions.
 enum class Inquiry : std::uint8_t { none, survey, scrape, audit };
 
 struct FetchedUsers {
   backup::Tables tables;
   std::string token_key;  // a new secret
 };
-using ErrandResult = Answer<std::variant<std::monostate, SourceView, FenceView, std::vector<LeaseTime>, FetchedUsers,
+using ActionResult = Answer<std::variant<std::monostate, SourceView, FenceView, std::vector<LeaseTime>, FetchedUsers,
                                          std::vector<ForwardedAnswer>>>;
 
 }  // namespace whitewater::standby
