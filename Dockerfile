@@ -3,7 +3,7 @@
 #   docker build -t whitewater:1 .
 #   docker build -t whitewater:1-minimal --target minimal .
 #   docker build -t whitewater:1-etcd --target etcd .
-# The base image is a Debian 12 or 13; nothing of it stays in the result but the libraries that the executables load.
+# The base image is a Debian 12 or 13; the result takes from it only the libraries that the executables load, and their records.
 ARG BASE_IMAGE=debian:bookworm-slim
 
 # The packages of the build change seldom, so they are a layer of their own. With PREBUILT=yes (./dev image --from-build) nothing is
@@ -28,7 +28,7 @@ RUN if [ -n "$PREBUILT" ]; then mv collected /collected; else \
       WHITEWATER_COMMIT=$REVISION cmake --build build/release --target product && \
       docker/collect_root build/release/bin /collected build/release/compat/etcd; fi
 
-# The executables, their libraries, CA certificates and a user.
+# The executables, their libraries with licenses and package records, CA certificates and a user.
 FROM scratch AS common
 COPY --from=build /collected/root /
 ENV PATH=/usr/bin:/bin \
@@ -48,7 +48,7 @@ LABEL org.opencontainers.image.title="whitewater" \
 # In the place of etcd's image. It runs as root, because only root may read kubeadm's keys and write its data folder.
 # It sets no option of the server: etcd's flags alone decide which ports are open.
 FROM common AS etcd
-COPY --from=build /collected/busybox /bin
+COPY --from=build /collected/busybox /
 COPY --from=build /collected/etcd /
 EXPOSE 2379 2380
 CMD ["etcd"]
@@ -68,4 +68,4 @@ CMD ["serve"]
 
 # With a busybox, so that a pod can be looked into: kubectl exec POD -- nslookup, cat, sh.
 FROM minimal AS default
-COPY --from=build /collected/busybox /bin
+COPY --from=build /collected/busybox /

@@ -23,7 +23,8 @@ READY_SECONDS_MAX = 30
 STOP_SECONDS_MAX = 5
 LABELS = ("title", "description", "version", "revision", "source", "licenses")
 PROGRAMS = {"usr/bin/whitewater", "usr/bin/whitewater-epoll"}
-MB_MAX = {"minimal": 52, "default": 54, "etcd": 74}  # an image grows one library at a time
+RECORDS = "var/lib/dpkg/status.d/"
+MB_MAX = {"minimal": 53, "default": 55, "etcd": 75}  # an image grows one library at a time
 images = {}
 
 
@@ -96,7 +97,8 @@ class Images(unittest.TestCase):
         minimal, default = (files_of(images[target]) for target in ("minimal", "default"))
         more = default.keys() - minimal.keys()
         self.assertTrue({"bin/busybox", "bin/sh", "bin/cat", "bin/nslookup"} <= more, more)
-        self.assertEqual({"bin"}, {name.split("/")[0] for name in more})
+        self.assertEqual({"usr/share/doc/busybox-static/copyright", f"{RECORDS}busybox-static"},
+                         {name for name in more if not name.startswith("bin/")})
         self.assertEqual(set(), minimal.keys() - default.keys())
 
     def test_both_hold_certificates_and_the_user_by_name(self):
@@ -106,6 +108,18 @@ class Images(unittest.TestCase):
                 self.assertGreater(files["etc/ssl/certs/ca-certificates.crt"].size, 100_000)
                 self.assertIn("etc/passwd", files)
                 self.assertIn("etc/group", files)
+
+    def test_every_package_has_its_record_and_its_license(self):
+        further = {"minimal": set(), "default": {"busybox-static"}, "etcd": {"busybox-static", "etcd-client"}}
+        for target, expected in further.items():
+            with self.subTest(target):
+                files = files_of(images.get(target, f"{images['default']}-{target}"))
+                packages = {name.removeprefix(RECORDS) for name in files if name.startswith(RECORDS)}
+                self.assertLessEqual({"libc6", "libstdc++6", "liburing2", "libcli11-dev", "ca-certificates"}, packages)
+                self.assertEqual(expected, packages & further["etcd"])
+                texts = [f"usr/share/doc/{package}/copyright" for package in packages]
+                for name in (*texts, "usr/share/doc/whitewater/LICENSE", "usr/share/common-licenses/GPL-2", "etc/os-release"):
+                    self.assertGreater(files[name].size, 100, name)
 
     def test_no_image_is_over_its_size_bar(self):
         for target, mb_max in MB_MAX.items():

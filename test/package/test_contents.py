@@ -110,7 +110,7 @@ class Archive(Unpacked):
 
     def test_the_libraries_have_their_licenses(self):
         names = {path.name.partition("_")[0] for path in (self.root / "share/doc/whitewater/libraries").iterdir()}
-        self.assertLessEqual({"libc6", "libstdc++6", "liburing2"}, names)
+        self.assertLessEqual({"libc6", "libcli11-dev", "libstdc++6", "liburing2"}, names)
 
     def test_the_bill_of_materials_has_each_library_in_its_version(self):
         described = sbom.describe([self.package], ROOT / "build/release", "1.2.3", "abc", "2026-01-01T00:00:00Z")
@@ -119,7 +119,21 @@ class Archive(Unpacked):
         listed = {f"{components[one]['name']}_{components[one]['version']}".replace(":", "-") for one in held}
         bundled = {path.name for path in (self.root / "share/doc/whitewater/libraries").iterdir() if path.is_file()}
         self.assertLessEqual(bundled, listed)
-        self.assertEqual({"boost", "libcli11-dev"}, {name.partition("_")[0] for name in listed - bundled})
+        self.assertEqual({"boost"}, {name.partition("_")[0] for name in listed - bundled})
+
+    def test_the_bill_of_materials_names_the_source_packages(self):
+        """Advisories name source packages. test/package/scanners.py gives the document to real scanners."""
+        components = sbom.describe([self.package], ROOT / "build/release", "1.2.3", "abc", "2026-01-01T00:00:00Z")["components"]
+        for_trivy = {one["name"]: part["value"] for one in components for part in one.get("properties", []) if part["name"].endswith(":SrcName")}
+        self.assertEqual("glibc", for_trivy["libc6"])
+        sources = {one["name"] for one in components if "arch=source" in one.get("purl", "")}
+        self.assertLessEqual({"glibc", "openssl", "nghttp2", "rocksdb", *for_trivy.values()}, sources)
+        self.assertEqual(len(components), len({one["bom-ref"] for one in components}))
+
+    def test_a_rebuilt_package_has_the_version_of_its_source(self):
+        package = sbom.parse_package("Package: a1\nArchitecture: all\nSource: a (1:2.0-x-3)\nVersion: 1:2.0-x-3+b1\nBuilt-Using: go (= 1.19-2)\n")
+        self.assertEqual([("a", "1:2.0-x-3"), ("go", "1.19-2")], [(source.name, source.version) for source in package.sources])
+        self.assertEqual(["a", "1", "2.0-x", "3"], [part["value"] for part in package.component()["properties"]])
 
 
 if __name__ == "__main__":

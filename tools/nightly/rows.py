@@ -72,6 +72,7 @@ def all_rows(root: pathlib.Path) -> list[Row]:
         Row("debian-13", "./dev debian13-test", 15, (NAMESPACES, DEBIAN)),
         Row("arm64", "./dev arm64-test", 45, (NAMESPACES, DEBIAN, EMULATION)),
         Row("reproducible", "test/package/reproducible.py", 20, (DEBIAN,)),
+        Row("scanners", f"{IMAGES} && test/package/scanners.py", 10, (NAMESPACES, DEBIAN, DOCKER, MICROMAMBA)),
         Row("package", f"{ON_CLUSTER} && ./dev package --check", 45, (DOCKER, COMPOSE, CLUSTER)),
         Row("kind-discovery", f"{ON_CLUSTER} && ./dev kind test discovery --record", 40, (DOCKER, CLUSTER)),
         *(Row(f"kind-{suite}", f"{ON_CLUSTER} && ./dev kind test {suite}", 40, (DOCKER, CLUSTER)) for suite in ("chart", "tls")),

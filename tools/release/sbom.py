@@ -1,5 +1,9 @@
 """The bill of materials of a release, in CycloneDX: which Debian packages each file holds or needs, and which have built it.
-Scanners cannot tell that themselves, because the archive and the images have no database of packages."""
+
+Debian's advisories name source packages, such as openssl for libssl3, and each scanner looks for that name in another place.
+Grype reads the qualifier `upstream`, Trivy reads properties of its own, and osv-scanner reads only the name in the package URL.
+So each binary package has the qualifier and the properties, and each source package is a component too."""
+import dataclasses
 import hashlib
 import pathlib
 import platform
@@ -24,18 +28,40 @@ def sha256(path: pathlib.Path) -> str:
         return hashlib.file_digest(file, "sha256").hexdigest()
 
 
-def debian_component(control: str) -> Component:
-    """Of a package's control fields. Advisories name its source package."""
+@dataclasses.dataclass(frozen=True)
+class Package:
+    name: str
+    version: str
+    architecture: str
+    sources: tuple["Package", ...] = ()  # The first is its own source. The others are those that it has linked statically.
+
+    def purl(self) -> str:
+        qualifiers = {"arch": self.architecture, "distro": f"debian-{platform.freedesktop_os_release()['VERSION_ID']}"}
+        if self.sources:
+            source = self.sources[0]
+            qualifiers["upstream"] = source.name if source.version == self.version else f"{source.name}@{source.version}"
+        return f"pkg:deb/debian/{self.name}@{urllib.parse.quote(self.version)}?{urllib.parse.urlencode(qualifiers)}"
+
+    def component(self) -> Component:
+        source = self.sources[0] if self.sources else self
+        epoch, upstream, revision = re.findall(r"^(?:(\d+):)?(.*?)(?:-([^-]*))?$", source.version)[0]
+        for_trivy = {"SrcName": source.name, "SrcEpoch": epoch, "SrcVersion": upstream, "SrcRelease": revision}
+        return {"bom-ref": self.purl(), "type": "library", "name": self.name, "version": self.version, "purl": self.purl(),
+                "supplier": {"name": "Debian"},
+                "properties": [{"name": f"aquasecurity:trivy:{name}", "value": value} for name, value in for_trivy.items() if value]}
+
+
+def parse_package(control: str) -> Package:
     fields = dict(re.findall(r"^([\w-]+): (.*)", control, re.MULTILINE))
     name, version = fields["Package"], fields["Version"]
-    qualifiers = {"arch": fields["Architecture"], "distro": f"debian-{platform.freedesktop_os_release()['VERSION_ID']}",
-                  "upstream": re.sub(r" \((.*)\)", r"@\1", fields.get("Source", name))}
-    purl = f"pkg:deb/debian/{name}@{urllib.parse.quote(version)}?{urllib.parse.urlencode(qualifiers)}"
-    return {"bom-ref": purl, "type": "library", "name": name, "version": version, "purl": purl, "supplier": {"name": "Debian"}}
+    source, _, source_version = fields.get("Source", name).partition(" ")
+    linked = re.findall(r"([^\s,]+) \(= ([^)]+)\)", f"{fields.get('Built-Using', '')}, {fields.get('Static-Built-Using', '')}")
+    sources = dict.fromkeys([(source, source_version.strip("()") or version), *linked])
+    return Package(name, version, fields["Architecture"], tuple(Package(*one, "source") for one in sources))
 
 
-def installed(packages: Iterable[str]) -> list[Component]:
-    return [debian_component(output("dpkg-query", "--status", package)) for package in packages]
+def installed(packages: Iterable[str]) -> list[Package]:
+    return [parse_package(output("dpkg-query", "--status", package)) for package in packages]
 
 
 def owners_of_libraries(build: pathlib.Path) -> list[str]:
@@ -57,18 +83,24 @@ def boost(build: pathlib.Path) -> Component:
 
 def describe(files: list[pathlib.Path], build: pathlib.Path, version: str, commit: str, time: str) -> Component:
     """`build` holds the programs that the files were made of."""
-    of_programs = [*installed([*owners_of_libraries(build), *COMPILED_IN]), boost(build)]
-    of_images = [*of_programs, *installed(IN_IMAGES),
-                 *(debian_component(output("apt-cache", "show", "--no-all-versions", package)) for package in DOWNLOADED_FOR_IMAGES)]
+    in_programs = installed([*owners_of_libraries(build), *COMPILED_IN])
+    only_in_images = [*installed(IN_IMAGES),
+                      *(parse_package(output("apt-cache", "show", "--no-all-versions", package)) for package in DOWNLOADED_FOR_IMAGES)]
+    packages = [*in_programs, *only_in_images]
+    sources = dict.fromkeys(source for package in packages for source in package.sources)
+    of_programs = [*(package.component() for package in in_programs), boost(build)]
+    of_images = [*of_programs, *(package.component() for package in only_in_images)]
     parts = {file.name: [] if file.suffix == ".tgz" else of_images if "-images-" in file.name else of_programs for file in files}
     release = platform.freedesktop_os_release()["VERSION_ID"]
     return {
         "bomFormat": "CycloneDX", "specVersion": "1.5", "version": 1,
-        "metadata": {"timestamp": time, "tools": {"components": [{**tool, "type": "application"} for tool in installed(TOOLS)]},
+        "metadata": {"timestamp": time, "tools": {"components": [{**tool.component(), "type": "application"} for tool in installed(TOOLS)]},
                      "component": {"bom-ref": "whitewater", "type": "application", "name": "whitewater", "version": version,
                                    "licenses": [{"license": {"id": "Apache-2.0"}}], "properties": [{"name": "commit", "value": commit}]}},
         "components": [{"bom-ref": "debian", "type": "operating-system", "name": "debian", "version": release}, *of_images,
+                       *(source.component() for source in sources),
                        *({"bom-ref": file.name, "type": "file", "name": file.name, "hashes": [{"alg": "SHA-256", "content": sha256(file)}]}
                          for file in files)],
         "dependencies": [{"ref": "whitewater", "dependsOn": list(parts)},
-                         *({"ref": name, "dependsOn": [part["bom-ref"] for part in held]} for name, held in parts.items())]}
+                         *({"ref": name, "dependsOn": [part["bom-ref"] for part in held]} for name, held in parts.items()),
+                         *({"ref": package.purl(), "dependsOn": [source.purl() for source in package.sources]} for package in packages)]}
