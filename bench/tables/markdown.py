@@ -94,8 +94,18 @@ def paragraph(text: str) -> str:
     return textwrap.fill(" ".join(text.split()), 132, break_on_hyphens=False) + "\n"
 
 
+def ratio_of_medians(result: Result) -> str:
+    """The quotient of the two figures that the page shows, with the range of the rounds' ratios. The median of those ratios, which
+    decides a verdict, can be far from that quotient in a noisy row."""
+    ratios, own, other = result.ratios(), result.median(OURS), result.median(result.peer)
+    if not ratios or not own or not other:
+        return ""
+    return number(own / other) + (f" ({number(min(ratios))} to {number(max(ratios))})" if len(ratios) > 1 else "")
+
+
 def page_table(results: Sequence[Result]) -> str:
     head, lines = comparison(results)
+    lines = [[*line[:-1], ratio_of_medians(result)] for line, result in zip(lines, results)]
     if all(one.row.figure == PER_SECOND and one.peer == ETCD for one in results):
         head = ["Per second", *head[1:], "CPU, µs", "etcd's"]
         lines = [[*line, *(number(one.median(name, "members_us")) for name in (OURS, ETCD))] for line, one in zip(lines, results)]

@@ -47,5 +47,12 @@ class Tables(unittest.TestCase):
                      for name, outcome in (("TestA", "passed"), ("TestB", "failed"))}
         part = {"version": "v1", "functions": functions}
         self.assertEqual(["apiserver/TestB: alone"], report.unexplained_failures({"apiserver": part}))
-        self.assertEqual(["| apiserver: `TestB` | alone |", "| apiserver: `TestA` | Passed alone, and counts so. Beside other tests: crowded |"],
-                         report.rows("apiserver", part)[1])
+        with tempfile.TemporaryDirectory() as folder:
+            page = pathlib.Path(folder, "page.md")
+            page.write_text(report.MARKER)
+            report.write({"apiserver": part}, page)
+            report.write({}, page)
+            sections = dict(section.split("\n", 1) for section in page.read_text().split("\n## ")[1:])
+        self.assertIn("| apiserver: `TestB` | alone |", sections["Failed"])
+        self.assertNotIn("TestA", sections["Failed"])
+        self.assertIn("| apiserver: `TestA` | crowded |", sections["Passed only when run alone"])

@@ -54,6 +54,9 @@ class Judging(Case):
         self.assertEqual(result_of((5, 100), figure="ms").verdict(), "aim")
         self.assertEqual(result_of((5, 100), figure="ms", is_absolute=True).verdict(), "missed")
 
+    def test_the_ratio_on_the_page_is_that_of_the_two_figures_beside_it(self):
+        self.assertIn("| 10.0 | 4.00 | 2.50 (0.75 to 10.0) |", markdown.page_table([result_of((10, 1), (3, 4), (100, 100), figure="ms")]))
+
     def test_one_failed_run_replaces_the_verdict_and_is_printed(self):
         result = result_of((9, 1), (9, 1), (9, 1))
         result.rounds[1]["etcd"] = Run(troubles=["no leader"])

@@ -1,4 +1,4 @@
-"""What it costs to look for damage, and to mend it."""
+"""What it costs to look for damage, and to repair it."""
 import contextlib
 import http.client
 import json
@@ -130,6 +130,6 @@ NO_SCRUB, CALM = Peer("no scrub", without_scrub), Peer("calm", calm)
 SCRUB_ROWS = [Row("scrub and comparison: puts a second, 64 x 1", SCRUBBED, beside_scrub, PER_SECOND, 0.97, peer=NO_SCRUB),
               Row("scrub and comparison: put, p99, ms", SCRUBBED, beside_scrub, "p99_ms", 1.1, peer=NO_SCRUB)]
 REPAIR_ROWS = [Row("repair of 2 GB: 1,000 puts a second, p99, ms", TWO_GB, beside_repair, "p99_ms", 2, peer=CALM),
-               Row("repair of 2 GB: until whole, s", TWO_GB, beside_repair, "seconds", 60, peer=CALM, is_absolute=True)]
+               Row("repair of 2 GB: until the store is intact, s", TWO_GB, beside_repair, "seconds", 60, peer=CALM, is_absolute=True)]
 TOPIC = Topic("Damage", [*SCRUB_ROWS, *REPAIR_ROWS],
               """Scrub and comparison read without a rest, at their default rate. The repair begins when a read meets a flipped bit on a follower.""")

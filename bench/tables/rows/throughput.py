@@ -29,6 +29,6 @@ TOPIC = Topic("Throughput", [
     rate("put of 8 kB, 4 x 16", 3.5, 5, LARGE_PUT),
     rate("events to 1,000 watchers", 2, 5, Load(f"{PUT} {ONE} --streams 64 --watchers 1000 --watch-connections 10 --watch-lag 100")),
     rate("renewals of 40,000 leases, 4 x 64", 1, 3, Load(f"renew {LEASES} {MULTIPLEXED}"), Setup(f"grant {LEASES} {MULTIPLEXED}")),
-], """"4 × 64" means 64 requests under way on each of 4 connections. Reads and puts go to 10,000 random keys with values of 256 bytes. The
+], """"4 × 64" means 64 requests in flight on each of 4 connections. Reads and puts go to 10,000 random keys with values of 256 bytes. The
 lists read 30,000 keys of 2 kB. The update transaction is Kubernetes' own: put if the key is unchanged. CPU is the time that all three members
 take for one request or event.""")

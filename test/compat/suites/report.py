@@ -8,7 +8,8 @@ MARKER = "<!-- ./dev compat writes what follows -->"
 # The heading of each part of the page, and how a row of it names its suite.
 SECTIONS = [("| Tests of | Version | Passed | Failed | Skipped | Whitewater's commit |\n|---|---|---|---|---|---|", r"\| (\w+) \| v"),
             ("## Failed\n\n| Test | Reason |\n|---|---|", r"\| (\w+): `"),
-            ("## Skipped\n\n| Reason | Tests |\n|---|---|", r"\|.* \| (\w+): `")]
+            ("## Skipped\n\n| Reason | Tests |\n|---|---|", r"\|.* \| (\w+): `"),
+            ("## Passed only when run alone\n\n| Test | Failure beside other tests |\n|---|---|", r"\| (\w+): `")]
 
 LOG_LINES = re.compile(r"\s+(logger|testing|leak|feature_gate)\.go:\d+: |\s+\S+\.go:\d+: [IWE]\d{4} ")
 # Why a test is skipped or fails, where its own words do not say it: "suite/test". A failure that is explained here fails no run.
@@ -74,7 +75,7 @@ def failures_of(function):
 
 def passed_only_alone(part):
     """Rows (test, reason)."""
-    return [(name, f"Passed alone, and counts so. Beside other tests: {test['reason']}") for function in part["functions"].values()
+    return [(name, test["reason"]) for function in part["functions"].values()
             for name, test in function.get("failed_in_crowd", {}).items() if not failures_of(function)]
 
 
@@ -116,13 +117,14 @@ def rows(suite, part):
     results = {suite: part}
     numbers = " | ".join(str(count(results, suite, outcome)) for outcome in ("passed", "failed", "skipped"))
     skipped = tests_with(results, "skipped")
-    failed = [(name, reason) for _, name, reason in tests_with(results, "failed")] + passed_only_alone(part)
+    failed = [(name, reason) for _, name, reason in tests_with(results, "failed")]
     # --only and --resume keep results of other commits.
     commits = ", ".join(sorted({function.get("commit", "unknown") for function in part["functions"].values()}))
     return ([f"| {suite} | {part['version']} | {numbers} | {commits} |"],
             [f"| {suite}: `{name}` | {cell(reason)} |" for name, reason in failed],
             [f"| {cell(reason)} | {suite}: {functions_of([test for test in skipped if test[2] == reason])} |"
-             for reason in sorted({reason for _, _, reason in skipped})])
+             for reason in sorted({reason for _, _, reason in skipped})],
+            [f"| {suite}: `{name}` | {cell(reason)} |" for name, reason in passed_only_alone(part)])
 
 
 def recorded_rows(text):
