@@ -5,32 +5,32 @@ import {plot, swatch} from './plot.js';
 const POLL_MS = 2000, TIMEOUT_MS = 5000, LOGIN_TIMEOUT_MS = 20000, STALE_MS = 6000;
 const MINUTES = 5, POINTS = 101, TOP_POLL_MS = 6000, CERTIFICATE_DAYS_MIN = 21;
 const RECENT_SAMPLES = 5, FAILURES_MIN = 10;
-const BACKUP_AGE_MAX_S = 300; // as in the alert WhitewaterBackupTooOld
-// These shares are caches. They are full when all is well.
+const BACKUP_AGE_MAX_S = 300; // The alert WhitewaterBackupTooOld uses the same limit.
+// These shares of memory are caches, so it is normal for them to be full.
 const CACHES = ['records', 'recent_changes'];
 
 const $ = id => document.getElementById(id);
 const main = document.querySelector('main');
 
-let overview = null;     // the newest one; null before the first, and without a login
+let overview = null;     // The latest overview. It is null until the first response, and while a login is required.
 let receivedAt = 0;
-let usage = null;        // the newest report of who uses the cluster (src/status/top.hpp); null: there is none
+let usage = null;        // The latest report of which clients use the cluster (src/status/top.hpp), or null.
 let topAskedAt = 0;
-let failure = '';        // of the newest request
+let failure = '';        // Why the latest request failed, or empty if it succeeded.
 let isPaused = false;
-let request = null;      // aborts the request that is under way
+let request = null;      // The AbortController of the request that is in flight.
 let timer = 0;
-const known = new Map(); // by id: a member's last row, and when it came
+const known = new Map(); // Maps a member's id to its last row and the time at which that row arrived.
 
-// A browser may refuse its storage. The login then lasts until the page is loaded again.
+// A browser may deny access to sessionStorage. The login then lasts until the page is loaded again.
 let token = '';
-try { token = sessionStorage.getItem('token') ?? ''; } catch { /* see above */ }
+try { token = sessionStorage.getItem('token') ?? ''; } catch { /* The token then stays only in memory. */ }
 function setToken(value) {
   token = value;
-  try { sessionStorage.setItem('token', value); } catch { /* see above */ }
+  try { sessionStorage.setItem('token', value); } catch { /* The token then stays only in memory. */ }
 }
 
-// h('p.note', ...) is an element with a class. Children that are empty or false are left out.
+// Creates an element: h('p.note', ...) returns a <p> with the class `note`. Children that are empty or false are left out.
 function h(name, ...children) {
   const [tag, ...classes] = name.split('.');
   const node = document.createElement(tag);
@@ -39,7 +39,7 @@ function h(name, ...children) {
   return node;
 }
 
-// Nodes that have not changed stay. So do the selection in them, and the silence of a screen reader.
+// Replaces only the children that have changed, so that selected text stays selected and a screen reader does not repeat it.
 function fill(id, ...children) {
   const nodes = [...h('div', ...children).childNodes], old = $(id).childNodes;
   if (nodes.length !== old.length) return $(id).replaceChildren(...nodes);
@@ -64,20 +64,20 @@ function bytes(value) {
   const power = Math.min(4, Math.floor(Math.log2(value || 1) / 10));
   return `${number(value / 1024 ** power)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
 }
-// Findings have their commands in backticks.
+// Renders the parts of a finding's text that are in backticks as code.
 const withCode = text => text.split('`').map((part, i) => i % 2 ? h('code', part) : part);
 
 const answers = member => member.role !== 'unreachable';
 const lastRow = member => known.get(member.id)?.row ?? member;
 const nameOf = member => lastRow(member).name || member.address;
 
-// A leader that is cut off says for a moment that it leads. It has the older term.
+// A partitioned leader still reports itself as the leader for a moment, so only a leader with the highest term counts.
 function findLeader() {
   const term = Math.max(...overview.members.map(member => member.term));
   return overview.members.find(member => member.role === 'leader' && member.term === term);
 }
 
-// Members at which many calls have failed in their newest samples. Reads must not hide that most writes are refused.
+// Returns the members whose latest samples have many failed requests. Successful reads must not hide that most writes fail.
 function failingMembers() {
   return overview.members.filter(({stats}) => {
     const sum = name => (stats?.samples?.[name] ?? []).slice(-RECENT_SAMPLES).reduce((a, b) => a + b, 0);
@@ -85,11 +85,11 @@ function failingMembers() {
   });
 }
 
-// The state, the headline and the note of the tile that says whether anything needs the operator now.
+// Returns the state, the headline and the note of the tile that shows whether the operator has to act now.
 function verdict() {
   const found = severity => overview.doctor.findings.filter(finding => finding.severity === severity);
   const problems = found('problem'), urgent = found('warning').filter(finding => !finding.can_wait), failing = failingMembers();
-  const brief = ({text}) => withCode(text.replace(/ \([^\s()]+:\d+\)/g, '')); // a member's address would fill the tile
+  const brief = ({text}) => withCode(text.replace(/ \([^\s()]+:\d+\)/g, '')); // Drops addresses, which would fill the tile.
   if (problems.length) return ['problem', count(problems.length, 'problem'), brief(problems[0])];
   if (urgent.length) return ['warning', count(urgent.length, 'warning'), brief(urgent[0])];
   if (failing.length) return ['warning', 'Many calls fail', `at ${failing.map(nameOf).join(', ')}: see the clients below`];
@@ -120,7 +120,7 @@ function showFacts() {
   const fact = (name, text, state = '') => h('p', h('span.note', name), h(`strong.${state}`, text));
   const all = overview.members.map(member => member.stats).filter(stats => stats?.revision);
   const newest = all.reduce((a, b) => b.revision > a.revision ? b : a, all[0]);
-  // A backup reports to the one member that it asks.
+  // A continuous backup reports its progress only to the member that it reads from, so all members are searched.
   const verified = Math.max(0, ...all.map(stats => stats.backup_verified_unix_s)), age = Math.max(0, overview.unix_s - verified);
   const tls = overview.members.filter(answers).map(member => member.peer_tls);
   const isClosed = tls.every(state => state === 'closed');
@@ -136,7 +136,7 @@ function showFacts() {
 const CONDITIONS = {whole: 'whole', mending: 'being mended', stuck: 'repair is stuck', disputed: 'differs from the others',
   worn: 'worn disk', left_alone: 'damaged'};
 
-// A damaged member may refuse its row and still report, so the reports are a list of their own.
+// A damaged member may fail to send its row of the member table but still send its damage report, so the reports are a separate list.
 function dataOf(member) {
   const {report, earlier_version: isEarlier} = overview.damage.find(one => one.id === member.id) ?? {};
   if (!report) return isEarlier ? 'earlier version' : '–';
@@ -178,8 +178,8 @@ function showFindings() {
   fill('fine', fine.map(item));
 }
 
-// What `read` finds in each member's sample at each point of the plot, joined by `combine`. Members take their samples
-// at different moments. So the newest sample of a member that answers also stands for the time since.
+// Returns one value for each point of the plot: `read` extracts it from each member's sample, and `combine` merges the members'
+// values. Members take their samples at different moments, so a reachable member's latest sample is also used for later points.
 function series(members, read, combine) {
   const columns = members.map(member => {
     const {samples} = lastRow(member).stats;
@@ -223,7 +223,7 @@ function showLoad() {
   fill('unplotted', silent.length > 0 && `No current figures of ${silent.join(', ')}.`);
 }
 
-// Without a limit there is no bar.
+// A usage bar is drawn only for a value that has a limit.
 function gauge(name, used, limit, {format = bytes, isPart = false} = {}) {
   const hasLimit = limit > 0 && limit < 2 ** 60, share = hasLimit ? used / limit : 0;
   const state = CACHES.includes(name) || share < 0.8 ? '' : share < 0.95 ? 'warning' : 'problem';
@@ -321,7 +321,7 @@ function show() {
   $('login').hidden = true;
   $('logout').hidden = !token;
   for (const section of [showSummary, showFacts, showMembers, showFindings, showLoad, showResources, showClients, showSlowRequests, showPrefixes, showHistory]) {
-    // A member of another version may say what one section cannot read. The other sections go on.
+    // A member of another version may send data that one section cannot render. The other sections are still shown.
     try { section(); } catch (error) { console.error(error); }
   }
 }
@@ -357,7 +357,7 @@ function askForLogin(reason) {
   showAge();
 }
 
-// It walks over all keys, so it is asked for less often, and the overview does not wait for it.
+// The server scans all keys for the `top` report, so the page requests it less often than the overview and does not wait for it.
 async function pollTop() {
   if (Date.now() - topAskedAt < TOP_POLL_MS) return;
   const askedAt = topAskedAt = Date.now();
@@ -365,7 +365,7 @@ async function pollTop() {
   try {
     const answer = await fetch('whitewater/top?rows=8', {headers: token ? {Authorization: token} : {}, signal: AbortSignal.timeout(TIMEOUT_MS)});
     if (answer.ok) report = await answer.json();
-  } catch { /* the sections tell that it is missing */ }
+  } catch { /* The sections show that the report is missing. */ }
   if (askedAt !== topAskedAt) return;
   usage = report;
   show();
@@ -380,7 +380,7 @@ async function poll() {
   try {
     answer = await fetch('whitewater/overview', {headers: token ? {Authorization: token} : {}, signal: own.signal});
     body = await answer.json();
-  } catch { /* the next lines tell what is missing */ }
+  } catch { /* The code below reports the missing response or body. */ }
   if (request !== own) return;
   clearTimeout(timer);
   if (answer?.status === 401) return askForLogin(token && 'The login has ended. Log in again.');
@@ -422,7 +422,7 @@ $('logout').addEventListener('click', () => askForLogin(''));
 $('pause').addEventListener('click', () => setPaused(!isPaused));
 for (const id of ['member', 'percentile']) $(id).addEventListener('change', showLoad);
 addEventListener('resize', () => overview && showLoad());
-// A page that nobody sees asks nothing.
+// The page stops polling while its tab is hidden.
 document.addEventListener('visibilitychange', () => $('login').hidden && poll());
 setInterval(showAge, 1000);
 showAge();

@@ -1,7 +1,7 @@
 // A line plot over the last minutes, as SVG. It knows nothing of the cluster.
 
 const HEIGHT = 170, LEFT = 54, RIGHT = 14, TOP = 8, BOTTOM = 20;
-// Colour alone must not tell the lines apart.
+// Each line also gets its own dash pattern, so that readers need not rely on colour.
 const DASHES = ['', '6 4', '1 4', '10 4', '6 4 1 4', '3 4', '1 7', '12 3 3 3'];
 
 function shape(tag, attributes, ...children) {
@@ -17,7 +17,7 @@ function stroke(index, path) {
   return node;
 }
 
-// A scale has its ticks, and maps a value to 0..1.
+// Returns a scale: its tick values, and a function that maps a value to a position between 0 and 1.
 function linearScale(values) {
   const highest = Math.max(1, ...values);
   const power = 10 ** Math.floor(Math.log10(highest / 4));
@@ -32,7 +32,7 @@ function logarithmicScale(values) {
   return {ticks: Array.from({length: high - low + 1}, (_, i) => 10 ** (low + i)), place: value => (Math.log10(value) - low) / (high - low)};
 }
 
-// The sample of a line that a legend shows.
+// Returns the short piece of a line that the legend shows beside its name.
 export const swatch = index => shape('svg', {viewBox: '0 0 22 10', 'aria-hidden': true}, stroke(index, 'M1 5H21'));
 
 // Each line is a list of values at equal steps, up to now. A null leaves a gap.
